@@ -50,7 +50,7 @@ const shape = z
         course: z.record(z.string(), z.array(z.array(count))),
       })
       .optional(),
-    /** In wild order: each of its steps. */
+    /** In the mode `steps`: each of its steps. */
     walk: z
       .object({
         seed: count,

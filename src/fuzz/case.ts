@@ -13,14 +13,14 @@ import { changesOf, type Changes } from "./changes.ts";
 import { Dice, plotAt, troubleAt } from "./troubles.ts";
 
 /**
- * What decides which step comes next. `timed`: time, as links, disks and clocks make it. `wild`: chance; see walked.ts.
+ * What decides which step comes next. `time`: time, as links, disks and clocks make it. `steps`: chance; see walked.ts.
  */
-export const orders = ["timed", "wild"] as const;
-export type Order = (typeof orders)[number];
+export const modes = ["time", "steps"] as const;
+export type Mode = (typeof modes)[number];
 
 /** What may be fixed beforehand, and what shrinking makes smaller. */
 export interface CaseLimits {
-  readonly order?: Order | undefined;
+  readonly mode?: Mode | undefined;
   readonly replicas?: number | undefined;
   /** Numbers of replicas that the protocol accepts; without it any is drawn. */
   readonly sizes?: readonly number[] | undefined;

@@ -32,7 +32,7 @@ export const runKept = async (subject: SubjectSpec, kept: Kept): Promise<Traced>
   return tracedAfresh({
     subject,
     seed: (isWalk ? kept.walk : kept.run).seed,
-    limits: { order: isWalk ? "wild" : "timed" },
+    limits: { mode: isWalk ? "steps" : "time" },
     kept,
   });
 };

@@ -17,7 +17,7 @@ export const replayOf = (
   if (limits.commands !== undefined) words.push(`--commands ${limits.commands}`);
   if (limits.faults !== undefined)
     words.push(`--faults ${limits.faults.length === 0 ? "none" : limits.faults.join(",")}`);
-  if (limits.order !== undefined) words.push(`--order ${limits.order}`);
+  if (limits.mode !== undefined) words.push(`--mode ${limits.mode}`);
   if (workload !== "mixed") words.push(`--workload ${quoted(workload)}`);
   for (const setting of set) words.push(`--set ${quoted(setting)}`);
   return words.join(" ");

@@ -2,6 +2,6 @@ import { caseOf, type CaseLimits } from "./case.ts";
 import { runCase, type CaseOutcome, type Subject } from "./run-case.ts";
 import { walkSeed } from "./walked.ts";
 
-/** What a seed makes under these limits, in either order. */
+/** What a seed makes under these limits, in either mode. */
 export const runSeed = (subject: Subject, seed: number, limits: CaseLimits): CaseOutcome =>
-  limits.order === "wild" ? walkSeed(subject, seed, limits) : runCase(subject, caseOf(seed, limits));
+  limits.mode === "steps" ? walkSeed(subject, seed, limits) : runCase(subject, caseOf(seed, limits));

@@ -1,4 +1,4 @@
-/** A seed's runs in wild order: walks, whose steps chance picks one by one. */
+/** A seed's runs in the mode `steps`: walks, whose steps chance picks one by one. */
 import { RecordedHistory } from "../check/recorded-history.ts";
 import type { OptionValue } from "../core/option.ts";
 import type { FaultKind } from "../core/protocol.ts";

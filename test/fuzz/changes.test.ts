@@ -1,4 +1,4 @@
-/** Members that change in runs under random faults, in both orders. */
+/** Members that change in runs under random faults, in both modes. */
 import { describe, expect, test } from "vitest";
 import { wantedMembers } from "../../src/core/command.ts";
 import type { ReplicaId } from "../../src/core/ids.ts";

@@ -8,7 +8,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { orders } from "../../src/fuzz/case.ts";
+import { modes } from "../../src/fuzz/case.ts";
 import { mutants } from "./catalog.ts";
 import { hunt, huntUnchanged, judgesOf, scheduleFails } from "./hunt.ts";
 import type { Catch } from "./hunter.ts";
@@ -72,8 +72,8 @@ interface Row {
 
 const rowOf = async (mutant: Mutant): Promise<Row> => {
   const reports = [];
-  for (const order of orders)
-    reports.push(await hunt({ ...mutant, limits: { ...mutant.limits, order } }, firstSeeds, seeds));
+  for (const mode of modes)
+    reports.push(await hunt({ ...mutant, limits: { ...mutant.limits, mode } }, firstSeeds, seeds));
   const catches = reports.flat().filter((found) => found !== null);
   const strangers = catches.filter((found) => !judgesOf(found).some((judge) => mutant.judges.includes(judge)));
   for (const { seed, findings } of strangers)
@@ -125,12 +125,12 @@ if (only === undefined) {
   const count = (holds: (row: Row) => boolean): number => rows.filter(holds).length;
   const silence = complaints.length === 0 ? "no complaint" : complaints.join("; ");
   const text = [
-    `${rows.length} mutants; up to ${seeds} seeds from each of ${firstSeeds.length} first seeds, in each order of steps. Chance finds ${count(({ within }) => within)} within ${bound} seeds, by the`,
+    `${rows.length} mutants; up to ${seeds} seeds from each of ${firstSeeds.length} first seeds, in each mode. Chance finds ${count(({ within }) => within)} within ${bound} seeds, by the`,
     `median, and ${count(({ within, some }) => some && !within)} more seldom; these and the other ${count(({ some }) => !some)} count as found by their schedules alone. Found by the one or the other: ${count(({ caught }) => caught)}.`,
     ...(unchanged === 0 ? [] : [`The protocols as they are: ${unchanged} seeds each, ${silence}.`]),
     "",
     table(
-      ["id", "mistake", "who complains", ...orders.map((order) => `seeds, ${order}`), "schedule; remarks"],
+      ["id", "mistake", "who complains", ...modes.map((mode) => `seeds, ${mode}`), "schedule; remarks"],
       rows.map(({ cells }) => cells),
     ),
   ].join("\n");

@@ -76,7 +76,7 @@ export const members: readonly Mutant[] = [
     ],
     judges,
     bound: 200,
-    limits: { order: "wild" },
+    limits: { mode: "steps" },
     schedule: schedule("where a change is overwritten, the members before it count again"),
   },
   {
@@ -113,7 +113,7 @@ export const members: readonly Mutant[] = [
     edits: [{ file: leader, find: " && configurations.areSettled && this", replace: " && this" }],
     judges,
     bound: 40,
-    limits: { order: "wild" },
+    limits: { mode: "steps" },
   },
   {
     id: "RM-9",
@@ -128,7 +128,7 @@ export const members: readonly Mutant[] = [
     ],
     judges,
     bound: 100,
-    limits: { order: "wild" },
+    limits: { mode: "steps" },
   },
   {
     id: "RM-10",
@@ -153,7 +153,7 @@ export const members: readonly Mutant[] = [
     ],
     judges,
     bound: 600,
-    limits: { order: "wild" },
+    limits: { mode: "steps" },
     schedule: schedule("a replica is removed and comes back, and what it has not acknowledged was trimmed meanwhile"),
   },
 ];

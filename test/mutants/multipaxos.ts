@@ -47,7 +47,7 @@ export const multipaxos: readonly Mutant[] = [
     set: manyElections,
     judges: order,
     bound: 1000,
-    limits: { order: "wild" },
+    limits: { mode: "steps" },
     why: rare,
   },
   {
@@ -176,7 +176,7 @@ export const multipaxos: readonly Mutant[] = [
     ],
     judges: ["liveness"],
     bound: 600,
-    limits: { order: "wild" },
+    limits: { mode: "steps" },
     schedule: {
       file: "test/protocols/multipaxos/phase1.test.ts",
       test: "slot by slot, no-ops in the gaps, from answers that know different slots",

@@ -170,7 +170,7 @@ export const raft: readonly Mutant[] = [
     ],
     judges: order,
     bound: 300,
-    limits: { order: "wild" },
+    limits: { mode: "steps" },
     schedule: { file: "test/protocols/raft/election.test.ts", test: "votes of an older term do not count" },
   },
   {

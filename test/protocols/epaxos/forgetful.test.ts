@@ -2,8 +2,8 @@
 import { describe, expect, test } from "vitest";
 import epaxos from "../../../protocols/epaxos/index.ts";
 import { parseOptions } from "../../../src/core/option.ts";
-import { caseOf, orders } from "../../../src/fuzz/case.ts";
-import { runCase } from "../../../src/fuzz/run-case.ts";
+import { modes } from "../../../src/fuzz/case.ts";
+import { runSeed } from "../../../src/fuzz/run-seed.ts";
 import mixed from "../../../workloads/mixed/index.ts";
 import { preAcceptAt, recordsOf, writeOf } from "./support.ts";
 import { Stage } from "./stage.ts";
@@ -59,7 +59,7 @@ test("under any faults, as long as all come back in the end, no judge objects", 
     workloadOptions: parseOptions("mixed", mixed.options, new Map()),
   };
   for (let seed = 1; seed <= 60; seed++) {
-    for (const order of orders)
-      expect(runCase(subject, caseOf(seed, { order })).findings, `fastCommit=told, seed ${seed}, ${order}`).toEqual([]);
+    for (const mode of modes)
+      expect(runSeed(subject, seed, { mode }).findings, `fastCommit=told, seed ${seed}, ${mode}`).toEqual([]);
   }
 });
