@@ -7,6 +7,7 @@ import { addCounts, type FaultCounts } from "../faults/scenario.ts";
 import type { Trace } from "../sim/trace.ts";
 import { acts } from "../walk/acts.ts";
 import { Draw } from "../walk/draw.ts";
+import { Relay } from "../walk/relay.ts";
 import type { Step } from "../walk/step.ts";
 import { Walk } from "../walk/walk.ts";
 import { sizeOf, type CaseLimits } from "./case.ts";
@@ -17,7 +18,7 @@ import { accepts } from "./sizes.ts";
 /** One walk, to be gone again. */
 export interface WalkCase {
   readonly seed: number;
-  /** Which of the seed's walks, from 0: the long ones, then the short ones. */
+  /** Which of the seed's walks, from 0: see `kinds`. */
   readonly nth: number;
   readonly replicas: number;
   /** So many of them, the last, are no members at first. */
@@ -28,18 +29,21 @@ export interface WalkCase {
   readonly steps: readonly Step[];
 }
 
-/** Long walks take about as long together as a run that time drives, short ones a quarter of that. */
-const longWalks = 4;
 const stepsOfWalk = 1000;
-const shortWalks = 4;
+/** From a case's seed to that of its replicas and clients. It stays as it is, because kept files rest on it. */
+const seedsApart = 4;
+
+const relay = (walk: Walk, random: Random, excludes: readonly FaultKind[]): Generator<Step> =>
+  new Relay(walk, random, excludes).steps();
+
+/** What draws each of a seed's walks. They are made from the last to the first, because the short ones are soon done. */
+const kinds = [long, acts, relay].flatMap((kind) => [kind, kind, kind, kind]);
 
 /** Until a judge complains. */
 export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits): CaseOutcome => {
   const outcomes: CaseOutcome[] = [];
-  const walks = longWalks + shortWalks;
-  // The short ones first: they are soon done.
-  for (let i = 0; i < walks && (outcomes.at(-1)?.findings.length ?? 0) === 0; i++)
-    outcomes.push(walkOnce(subject, seed, (longWalks + i) % walks, limits));
+  for (let nth = kinds.length - 1; nth >= 0 && (outcomes.at(-1)?.findings.length ?? 0) === 0; nth--)
+    outcomes.push(walkOnce(subject, seed, nth, limits));
   const faults: FaultCounts = {};
   for (const outcome of outcomes) addCounts(faults, outcome.faults);
   const [commands, undecided] = [sumOf(outcomes, "commands"), sumOf(outcomes, "undecided")];
@@ -87,9 +91,8 @@ const walkOnce = (subject: Subject, seed: number, nth: number, limits: CaseLimit
   const replicas = members + spares;
   const options = optionsOf(subject, replicas, random);
   const { excludes = [] } = subject.protocol;
-  const draw = nth < longWalks ? long : acts;
   const given = { seed, nth, replicas, ...(spares === 0 ? {} : { spares }), clients, options, steps: [] };
-  return go(subject, given, (walk) => draw(walk, random, excludes));
+  return go(subject, given, (walk) => kinds[nth]!(walk, random, excludes));
 };
 
 function* long(walk: Walk, random: Random, excludes: readonly FaultKind[]): Generator<Step> {
@@ -114,7 +117,7 @@ const go = (subject: Subject, given: WalkCase, draw: (walk: Walk) => Iterable<St
       replicas,
       spares,
       clients,
-      seed: seed * longWalks + nth,
+      seed: seed * seedsApart + nth,
     },
     history,
     trace,

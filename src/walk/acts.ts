@@ -2,6 +2,7 @@ import { firstReplicas, membersOf, type ReplicaId, type ReplicaSet } from "../co
 import type { FaultKind } from "../core/protocol.ts";
 import type { Random } from "../core/random.ts";
 import { nextWish } from "./other-members.ts";
+import { deliver, shuffled, typeOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
 import type { Flight, Walk } from "./walk.ts";
 
@@ -47,8 +48,8 @@ function* act(walk: Walk, random: Random, { requests, crashes, cuts, excludes }:
   const waiting = new Set(flights.filter(() => mayWait && random.unit() < old));
   const share = mayWait ? [0, 0, 0.1, 0.2][random.below(4)]! : 0;
   const late = new Map<number, boolean>();
-  const isLate = ({ frame }: Flight): boolean => {
-    const type = frame.bytes[frame.start]!;
+  const isLate = (flight: Flight): boolean => {
+    const type = typeOf(flight);
     if (!late.has(type)) late.set(type, random.unit() < share);
     return late.get(type)!;
   };
@@ -68,7 +69,7 @@ function* act(walk: Walk, random: Random, { requests, crashes, cuts, excludes }:
       if (records > 0 && replica !== slow) yield { type: "sync", replica, records };
     }
     const arriving = flights.filter((flight) => reach.includes(flight.to) && !waiting.has(flight) && !isLate(flight));
-    if (arriving.length > 0) yield* deliver(walk, arriving, random.below(replicas.length));
+    if (arriving.length > 0) yield* deliver(walk, arriving, shuffled(reach, random));
     else if (timers-- === 0 || (excludes.includes("clock") && replicas[actor]!.wait > 0)) break;
     else yield { type: "timer", replica: actor };
   }
@@ -79,11 +80,7 @@ function* act(walk: Walk, random: Random, { requests, crashes, cuts, excludes }:
 const mostRounds = 20;
 
 const reachOf = (members: readonly ReplicaId[], random: Random): ReplicaId[] => {
-  const order = [...members];
-  for (let i = order.length - 1; i > 0; i--) {
-    const j = random.below(i + 1);
-    [order[i], order[j]] = [order[j]!, order[i]!];
-  }
+  const order = shuffled(members, random);
   return order.slice(0, random.below(4) > 0 ? (order.length >> 1) + 1 : 1 + random.below(order.length));
 };
 
@@ -96,18 +93,5 @@ function* linksOf(walk: Walk, reach: readonly ReplicaId[], cut: boolean): Genera
       const up = inReach === 2 || (cut ? inReach === 0 : !isBroken);
       if (isBroken === up) yield { type: "link", between: [b, a], up };
     }
-  }
-}
-
-/** To one replica after the other, from `first` on; on each link in order. */
-function* deliver({ flights, replicas }: Walk, arriving: readonly Flight[], first: ReplicaId): Generator<Step> {
-  const turn = ({ to }: Flight): number => (to - first + replicas.length) % replicas.length;
-  for (const flight of arriving.toSorted((a, b) => turn(a) - turn(b))) {
-    const at = flights.indexOf(flight);
-    if (at < 0) continue; // its link broke, or its receiver
-    const { from, to } = flight;
-    let place = 0;
-    for (let i = 0; i < at; i++) if (flights[i]!.from === from && flights[i]!.to === to) place++;
-    yield { type: "message", from, to, place };
   }
 }

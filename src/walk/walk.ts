@@ -58,6 +58,8 @@ interface Asking {
   sequence: number;
   /** Null: it has an answer to all that it asked. */
   operation: Operation | null;
+  /** What it will ask next, if that is drawn already. */
+  next: Operation | null;
 }
 
 /** What every clock goes on by with each step. */
@@ -118,7 +120,7 @@ export class Walk {
         sites: replicas,
         random: createRandom(seed, `client ${client}`),
       };
-      return { source: workload.create(env, workloadOptions), sequence: 0, operation: null };
+      return { source: workload.create(env, workloadOptions), sequence: 0, operation: null, next: null };
     });
     this.replicas = Array.from({ length: replicas }, (_, self) => new WalkedReplica(this, self));
     for (const self of this.replicas.keys()) this.#start(self, false);
@@ -133,6 +135,12 @@ export class Walk {
 
   isBroken(a: ReplicaId, b: ReplicaId): boolean {
     return this.#broken.has(Math.min(a, b) * 32 + Math.max(a, b));
+  }
+
+  /** What a client that has no request open will ask next. */
+  nextOf(client: number): Operation {
+    const asking = this.clients[client]!;
+    return (asking.next ??= asking.source.next(asking.sequence).operation);
   }
 
   /** False: it cannot be done, and takes no time. */
@@ -295,7 +303,8 @@ export class Walk {
     if (asking === undefined || !this.#isUp(to)) return false;
     const { sequence } = asking;
     if (asking.operation === null) {
-      asking.operation = asking.source.next(sequence).operation;
+      asking.operation = this.nextOf(client);
+      asking.next = null;
       this.#history.called(client, asking.operation, this.now);
     }
     const request = { client, sequence, operation: asking.operation };

@@ -130,9 +130,9 @@ export const epaxosRecovery: readonly Mutant[] = [
       },
     ],
     judges: order,
-    bound: null,
+    bound: 500,
+    limits: { mode: "steps" },
     schedule: { file: "test/protocols/epaxos/rivals.test.ts", test: "voted for in a later ballot" },
-    why: "two command leaders must be cut off, and the rival be recovered three times: votes of a later ballot, then the command, then what was accepted first",
   },
   {
     id: "E-23",
@@ -159,7 +159,7 @@ export const epaxosRecovery: readonly Mutant[] = [
     judges: order,
     bound: null,
     schedule: { file: "test/protocols/epaxos/rivals.test.ts", test: "tried by TryPreAccept" },
-    why: "as E-22, and the first recovery of the rival must end between TryPreAccept and Accept",
+    why: "the schedule of E-22, and the first recovery of the rival must end between TryPreAccept and Accept",
   },
   {
     id: "E-24",

@@ -6,6 +6,7 @@ import { faultKinds, type FaultKind } from "../../src/core/protocol.ts";
 import { createRandom } from "../../src/core/random.ts";
 import { loadProtocol, loadWorkload, resolvePlugin } from "../../src/plugins/modules.ts";
 import { acts } from "../../src/walk/acts.ts";
+import { Relay } from "../../src/walk/relay.ts";
 import type { Step } from "../../src/walk/step.ts";
 import { Walk } from "../../src/walk/walk.ts";
 
@@ -66,4 +67,17 @@ test("commands are executed, and leaders change, though replicas come and go", (
   }
   expect(executed).toBeGreaterThan(30);
   expect(changes).toBeGreaterThan(30);
+});
+
+test.each([[[]], [faultKinds]])("a relay keeps to a model that excludes %j", (excludes: readonly FaultKind[]) => {
+  const seen = new Set<string>();
+  for (let seed = 1; seed <= 30; seed++) {
+    const walk = new Walk({ ...settings, seed }, new RecordedHistory());
+    for (const step of new Relay(walk, createRandom(seed, "relay"), excludes).steps()) {
+      if (step.type === "message" && step.place > 0) seen.add("reorder");
+      if (step.type === "timer" && walk.replicas[step.replica]!.wait > 0) seen.add("clock");
+      expect(walk.do(step), `seed ${seed}`).toBe(true);
+    }
+  }
+  expect(seen).toEqual(new Set(excludes.length === 0 ? ["reorder", "clock"] : []));
 });

@@ -1,0 +1,111 @@
+/**
+ * A short walk in which work is handed on unfinished. Each replica of a minority begins a command and vanishes. Then
+ * one bare majority after the other takes over what it finds, and is mostly interrupted at some phase. Last, replicas
+ * that have missed it all hear of it backwards.
+ */
+import { conflicts, noop, type Command } from "../core/command.ts";
+import { Footprint } from "../core/footprint.ts";
+import { majorityOf, membersOf, type ReplicaId } from "../core/ids.ts";
+import type { FaultKind } from "../core/protocol.ts";
+import type { Random } from "../core/random.ts";
+import { deliver, shuffled, typeOf } from "./rounds.ts";
+import type { Step } from "./step.ts";
+import type { Flight, Walk } from "./walk.ts";
+
+/** Of a leg: some protocols always have something under way. */
+const mostRounds = 40;
+/** Types of messages among which one is drawn to be held back: about as many as a recovery has. */
+const phases = 6;
+
+export class Relay {
+  readonly #walk: Walk;
+  readonly #random: Random;
+  readonly #mayOvertake: boolean;
+  readonly #mayHurry: boolean;
+  /** What the first request touches. */
+  #contended: Command | null = null;
+  /** The replica that was interrupted last: what it has sent waits. */
+  #unheard: ReplicaId | null = null;
+
+  constructor(walk: Walk, random: Random, excludes: readonly FaultKind[]) {
+    this.#walk = walk;
+    this.#random = random;
+    this.#mayOvertake = !excludes.includes("reorder");
+    this.#mayHurry = !excludes.includes("clock");
+  }
+
+  *steps(): Generator<Step> {
+    const random = this.#random;
+    const members = shuffled(membersOf(this.#walk.members), random);
+    const present = members.slice(0, majorityOf(members.length));
+    const away = members.slice(present.length);
+    yield* this.#leg(members, 0);
+    for (const replica of away) {
+      yield* this.#request(replica);
+      // Mostly the last alone lives long enough to ask again.
+      const asksAgain = (replica === away.at(-1)) === random.below(8) > 0;
+      yield* this.#leg([replica], asksAgain ? 2 : 0);
+    }
+    // The replica that will know most acts first, so that most is lost with it.
+    const mailOf = (replica: ReplicaId): number =>
+      away.filter((sender) => this.#walk.flights.some(({ from, to }) => from === sender && to === replica)).length;
+    present.sort((a, b) => mailOf(b) - mailOf(a));
+    for (let left = random.below(4) > 0 ? 1 : 2; left > 0 && away.length > 0; left--) {
+      yield* this.#leg(present, 2 * members.length, random.below(phases));
+      // It vanishes, and the replica that vanished last comes back.
+      this.#unheard = present.shift()!;
+      present.splice(random.below(present.length + 1), 0, away.pop()!);
+      away.push(this.#unheard);
+    }
+    yield* this.#leg(present, 2 * members.length);
+    if (this.#mayOvertake) yield* deliver(this.#walk, this.#walk.flights.toReversed(), members);
+  }
+
+  /** Of a client whose operation conflicts with the first one, if there is such a client. */
+  *#request(replica: ReplicaId): Generator<Step> {
+    const { clients } = this.#walk;
+    const idle = shuffled([...clients.keys()], this.#random).filter((client) => clients[client]!.operation === null);
+    const isRival = (command: Command): boolean => conflicts(command, this.#contended ?? command);
+    const client = idle.find((each) => isRival(this.#commandOf(each))) ?? idle[0];
+    if (client === undefined) return;
+    this.#contended ??= this.#commandOf(client);
+    yield { type: "request", client, replica };
+  }
+
+  #commandOf(client: number): Command {
+    const footprint = new Footprint();
+    footprint.add(this.#walk.nextOf(client));
+    return { ...noop, ...footprint.take() };
+  }
+
+  /**
+   * What is under way to the `present` arrives round after round. When nothing is left, a timer of the first of them
+   * fires. `held`: the place of a type among those that turn up. Messages of that type wait for a later leg, and so do
+   * messages that may not overtake them.
+   */
+  *#leg(present: readonly ReplicaId[], timers: number, held?: number): Generator<Step> {
+    const { replicas, flights } = this.#walk;
+    const [actor] = present as [ReplicaId];
+    const types: number[] = [];
+    const waiting: Flight[] = [];
+    const arrives = (flight: Flight): boolean => {
+      if (!present.includes(flight.to) || flight.from === this.#unheard) return false;
+      if (!types.includes(typeOf(flight))) types.push(typeOf(flight));
+      if (types.indexOf(typeOf(flight)) === held) waiting.push(flight);
+      if (this.#mayOvertake) return waiting.at(-1) !== flight;
+      return !waiting.some(({ from, to }) => from === flight.from && to === flight.to);
+    };
+    for (let round = 0, left = timers; round < mostRounds; round++) {
+      for (const replica of present) {
+        const records = replicas[replica]!.journal.unsynced;
+        if (records > 0) yield { type: "sync", replica, records };
+      }
+      waiting.length = 0;
+      const arriving = flights.filter(arrives);
+      const { wait } = replicas[actor]!;
+      if (arriving.length > 0) yield* deliver(this.#walk, arriving, shuffled(present, this.#random));
+      else if (left-- === 0 || wait === Infinity || (wait > 0 && !this.#mayHurry)) return;
+      else yield { type: "timer", replica: actor };
+    }
+  }
+}
