@@ -1,4 +1,4 @@
-import { defineProtocol, flag, milliseconds, number, retentionOptions, UsageError } from "paxbench";
+import { defineProtocol, flag, milliseconds, number, oneOf, retentionOptions, UsageError } from "paxbench";
 import { messages, records, type Output } from "./messages.ts";
 import { RaftReplica, type Options } from "./replica.ts";
 
@@ -30,9 +30,13 @@ export default defineProtocol({
       ...flag(false, "a leader without answers from a majority steps down; while it leads, others get no votes"),
       tries: [true],
     },
-    joint: {
-      ...flag(false, "change members through a joint configuration, also where a single server comes or goes"),
-      tries: [true],
+    change: {
+      ...oneOf(
+        "single",
+        ["single", "joint"],
+        "how one server comes or goes: by one entry, or through a joint configuration, as several always do",
+      ),
+      tries: ["joint"] as const,
     },
     ...retentionOptions,
   },

@@ -30,7 +30,7 @@ import type { JournalRecord, Message, MessageOf, Output, Timer } from "./message
 export interface Options extends ElectionOptions {
   readonly heartbeat: number;
   readonly checkQuorum: boolean;
-  readonly joint: boolean;
+  readonly change: "single" | "joint";
   readonly trim: number;
   readonly keep: number;
 }
@@ -57,7 +57,9 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
     this.#effects = effects;
     this.#heartbeat = options.heartbeat * millisecond;
     this.#checkQuorum = options.checkQuorum;
-    const configurations = new Configurations(env.members ?? env.everyone, options.joint, () => this.#reconfigured());
+    const configurations = new Configurations(env.members ?? env.everyone, options.change === "joint", () =>
+      this.#reconfigured(),
+    );
     this.#log = new Log(configurations);
     this.#committed = new Committed(env, effects, this.#log, options, () => {
       this.#leadership?.trimming(); // while the log still has what it weighs

@@ -3,7 +3,7 @@
  * each boundary between two messages: of the leader, of another replica that stays, of one that leaves and of one that
  * joins. In virtual time, some minutes a protocol and round:
  *
- *     node test/campaigns/changes.ts [--protocols raft] [--kinds 1-2-1,3-0-3] [--leaders stays] [--victims leader,joins] [--rounds 1] [--seed 1] [--set joint=true]
+ *     node test/campaigns/changes.ts [--protocols raft] [--kinds 1-2-1,3-0-3] [--leaders stays] [--victims leader,joins] [--rounds 1] [--seed 1] [--set change=joint]
  *
  * A protocol may also be a path. The first round (seed 1) has default options, others draw some. `--at` runs a single
  * crash again.

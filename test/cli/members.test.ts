@@ -48,6 +48,25 @@ describe("a cluster of two, and two that stand by", () => {
     expect(stdout).toMatch(rows("member", "member", "stands by", "stands by"));
   });
 
+  it.each([
+    ["add 2", ["member", "member", "member", "stands by"]],
+    ["Replace 2 3", ["member", "member", "stands by", "member"]],
+    ["remove 3", ["member", "member", "stands by", "stands by"]],
+    ["list", ["member", "member", "stands by", "stands by"]],
+  ])("%s", async (words, states) => {
+    const { stdout } = await paxbench("members", "--cluster", file, ...words.split(" "));
+    expect(stdout).toMatch(rows(...states));
+  });
+
+  it.each([
+    ["add 1", "replica 1 is a member already; allowed is one that stands by"],
+    ["replace 2 3", "replica 2 is no member; allowed: 0, 1"],
+    ["remove 0 1", "no member would be left; allowed is to keep one"],
+  ])("refuses %s", async (words, reason) => {
+    const { code, stderr } = await paxbench("members", "--cluster", file, ...words.split(" "));
+    expect([code, stderr]).toEqual([2, `paxbench: members ${words}: ${reason}\n`]);
+  });
+
   it("has one operator at a time", async () => {
     const other = new RunningMembers(await readCluster(file));
     await other.look();
@@ -98,10 +117,15 @@ describe("a cluster of two, and two that stand by", () => {
 
 describe("a mistake is one line", () => {
   it.each([
-    ["0,4", "raft", "members 0,4: allowed are replicas in 0..2, each once, such as 0,1,2"],
-    ["0,0", "raft", "members 0,0: allowed are replicas in 0..2, each once, such as 0,1,2"],
-    ["", "raft", "members : allowed are replicas in 0..2, each once, such as 0,1,2"],
-    ["0,1", "epaxos", "members 0,1: those of epaxos do not change; allowed is paxbench members without them"],
+    ["0,4", "raft", "members 0,4: allowed are replicas in 0..2, each once"],
+    ["0,0", "raft", "members 0,0: allowed are replicas in 0..2, each once"],
+    ["", "raft", "members : allowed are replicas in 0..2, each once"],
+    [
+      "0,1",
+      "epaxos",
+      "members 0,1: those of epaxos do not change, because every replica leads instances, and counts their quorums before they are ordered among others; allowed is list",
+    ],
+    ["replace", "raft", "members replace: allowed: list, add 3, remove 2, replace 2 3, or all members, such as 0,1,3"],
   ])("%j, %s", async (members, protocol, line) => {
     const file = written(folder, "mistake.yaml", await clusterOf(3, 1, { protocol }));
     expect(await paxbench("members", members, "--cluster", file)).toEqual({

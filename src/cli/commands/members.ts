@@ -10,13 +10,14 @@ import { summaries } from "../summaries.ts";
 export default class Members extends Command {
   static override summary = summaries.members;
   static override examples = [
-    "paxbench members --cluster cluster.yaml",
-    "paxbench members 0,1,3 --cluster cluster.yaml",
+    "paxbench members --cluster cluster.yaml list",
+    "paxbench members --cluster cluster.yaml replace 2 3",
   ];
   static override enableJsonFlag = true;
+  static override strict = false;
   static override args = {
-    members: Args.string({
-      description: "replicas that are to be the members, such as 0,1,3; without it the members stay, and are shown",
+    change: Args.string({
+      description: "add 3, remove 2, replace 2 3, or all members to be, such as 0,1,3; default: list, which shows them",
     }),
   };
   static override flags = {
@@ -24,17 +25,20 @@ export default class Members extends Command {
   };
 
   async run(): Promise<{ readonly replicas: readonly RunningReplica[] }> {
-    const { args, flags } = await this.parse(Members);
-    const { readCluster, wantedMembersOf } = await import("../../plan/cluster-file.ts");
+    const { argv, flags } = await this.parse(Members);
+    const words = argv as string[];
+    const { wantedMembersOf } = await import("../../plan/wanted-members.ts");
+    const { readCluster } = await import("../../plan/cluster-file.ts");
     const config = await readCluster(flags.cluster);
-    const wanted = args.members === undefined ? null : await wantedMembersOf(args.members, config);
+    const change = await wantedMembersOf(words, config);
     const { RunningMembers } = await import("../../runtime/processes/running-members.ts");
     const running = new RunningMembers(config);
     try {
       let replicas = await running.look();
-      if (wanted !== null) {
-        refuseAbsent(args.members!, wanted, replicas);
-        await waiting(running.change(replicaSetOf(wanted)), args.members!);
+      if (change !== null) {
+        const wanted = change(replicas.filter(({ member }) => member).map(({ replica }) => replica));
+        refuseAbsent(words.join(" "), wanted, replicas);
+        await waiting(running.change(replicaSetOf(wanted)), wanted.join(","));
         replicas = await running.look();
       }
       const { table } = await import("../table.ts");

@@ -279,7 +279,7 @@ describe("schedules", () => {
   });
 
   test("a leader that finds a joint configuration in its log commits it before the new one follows", () => {
-    const cluster = clusterOf(2, 2, { joint: "true" });
+    const cluster = clusterOf(2, 2, { change: "joint" });
     const change = cluster.change(0, replicaSetOf([0]));
     cluster.drop();
     cluster.crash(0);
@@ -294,7 +294,7 @@ describe("schedules", () => {
   });
 
   test("no snapshot leaves in the middle of a change: it would bring the new members without the old ones", () => {
-    const cluster = clusterOf(3, 3, { joint: "true", keep: "0.01", trim: "1" });
+    const cluster = clusterOf(3, 3, { change: "joint", keep: "0.01", trim: "1" });
     cluster.crash(2);
     cluster.link(0, 2, false);
     cluster.request(0, 1, { bytes: 100_000 });

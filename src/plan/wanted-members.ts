@@ -1,0 +1,47 @@
+/** What an operator types after `paxbench members`. */
+import { UsageError } from "../core/errors.ts";
+import type { ReplicaId } from "../core/ids.ts";
+import { loadProtocol } from "../plugins/modules.ts";
+import type { ClusterConfig } from "../runtime/processes/config.ts";
+
+/** The members to be, from those there are. Throws a `UsageError`. */
+export type WantedMembers = (members: readonly ReplicaId[]) => readonly ReplicaId[];
+
+const forms = "list, add 3, remove 2, replace 2 3, or all members, such as 0,1,3";
+
+/** Null: they are to be listed. Throws a `UsageError`. */
+export const wantedMembersOf = async (
+  words: readonly string[],
+  { protocol, replicas }: Pick<ClusterConfig, "protocol" | "replicas">,
+): Promise<WantedMembers | null> => {
+  const refusal = (reason: string): UsageError => new UsageError(`members ${words.join(" ")}: ${reason}`);
+  const verb = /^[a-z]/i.test(words[0] ?? "") ? words[0]!.toLowerCase() : null;
+  if (words.length === 0 || (verb === "list" && words.length === 1)) return null;
+  const typed = words
+    .slice(verb === null ? 0 : 1)
+    .join(" ")
+    .split(/[\s,]+/);
+  const isKnown = verb === null || verb === "add" || verb === "remove" || (verb === "replace" && typed.length === 2);
+  if (!isKnown) throw refusal(`allowed: ${forms}`);
+  const { name, changesMembers } = await loadProtocol(protocol);
+  if (changesMembers !== true) {
+    const reason = typeof changesMembers === "string" ? `, because ${changesMembers}` : "";
+    throw refusal(`those of ${name} do not change${reason}; allowed is list`);
+  }
+  const named = typed.map((id) => (/^\d+$/.test(id) ? Number(id) : Infinity));
+  if (!named.every((id, place) => id < replicas.length && named.indexOf(id) === place))
+    throw refusal(`allowed are replicas in 0..${replicas.length - 1}, each once`);
+  if (verb === null) return () => named;
+
+  const leaving = named.slice(0, { add: 0, remove: named.length, replace: 1 }[verb]);
+  const joining = named.slice(leaving.length);
+  return (members) => {
+    const stranger = leaving.find((id) => !members.includes(id));
+    if (stranger !== undefined) throw refusal(`replica ${stranger} is no member; allowed: ${members.join(", ")}`);
+    const member = joining.find((id) => members.includes(id));
+    if (member !== undefined) throw refusal(`replica ${member} is a member already; allowed is one that stands by`);
+    const wanted = [...members.filter((id) => !leaving.includes(id)), ...joining];
+    if (wanted.length === 0) throw refusal("no member would be left; allowed is to keep one");
+    return wanted;
+  };
+};
