@@ -40,6 +40,8 @@ export default defineProtocol({
     },
     ...retentionOptions,
   },
+  // One of the two quorums is larger than a majority.
+  needsAll: ({ phase2Quorum }: Options) => phase2Quorum !== 0,
   validate(replicas, { heartbeat, electionTimeout, phase2Quorum }: Options) {
     if (phase2Quorum > replicas)
       throw new UsageError(`multipaxos: phase2Quorum=${phase2Quorum}: allowed are at most the ${replicas} replicas`);
