@@ -158,6 +158,8 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
   #follow(): void {
     const { latest, configuration } = this.#log;
     if (latest.number !== this.#configuration.number) this.#reconfigure();
+    // No donor is left: the members of the configuration that it is in may still need it.
+    if (!this.#takesPart && this.#isMember && !this.#migration.isOpen) this.#takePart(null);
     if (configuration.number === this.#settled.number) return;
     // The StopSign is decided: those that it removes may stop when they know.
     if (this.#paxos.leads) this.#tell((this.#settled.members & ~configuration.members) as ReplicaSet);
@@ -336,12 +338,9 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
   }
 
   #lookAfterMigration(): void {
-    const wasOpen = this.#migration.isOpen;
     this.#migration.look();
     if (this.#log.stopSign !== null && !this.#isMember) this.#tell(this.#configuration.members);
-    // Nobody gives it the log: the members of the configuration that it is in may still need it.
-    if (wasOpen && !this.#migration.isOpen) this.#takePart(null);
-    else this.#standBy();
+    this.#standBy();
   }
 
   onLink(peer: ReplicaId, up: boolean): void {

@@ -130,6 +130,20 @@ describe("a replica that was not there", () => {
     expect(leaders(cluster)).toEqual([0]);
   });
 
+  test("asks again when the link to its only donor breaks", () => {
+    const cluster = clusterOf(3, 3);
+    const change = cluster.change(0, firstReplicas(2));
+    settle(cluster, without([2, 0], [2, 1]));
+    cluster.drop();
+    cluster.fire(2, "round");
+    cluster.deliver({ from: 2, to: 0, type: "heartbeat" });
+    cluster.deliver({ from: 0, to: 2, type: "configured" });
+    cluster.drop();
+    for (const up of [false, true]) cluster.link(2, 0, up);
+    rounds(3, cluster);
+    expect(cluster.executed(2)).toEqual(names(change));
+  });
+
   test("when a StopSign was decided keeps its promises when it gets the state with it", () => {
     const cluster = clusterOf(4, 4, { trim: "1", keep: "0.01" });
     const change = cluster.change(0, firstReplicas(3));
