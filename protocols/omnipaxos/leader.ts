@@ -96,6 +96,11 @@ export class Leader {
     return this.#state.phase;
   }
 
+  /** Those that are sent accepts. */
+  get followers(): ReplicaSet {
+    return this.#state.phase === "accept" ? this.#state.followers : noReplicas;
+  }
+
   /** Whether `propose` will take another command. */
   get hasRoom(): boolean {
     const state = this.#state;

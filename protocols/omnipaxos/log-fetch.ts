@@ -44,6 +44,8 @@ interface Donor {
  * longer. README.md says why that is safe.
  */
 export class LogFetch {
+  /** It is asked for a state, if it can help. Undefined: the nearest is. */
+  stateDonor: ReplicaId | undefined;
   readonly #env: Env;
   readonly #effects: Output;
   readonly #log: Log;
@@ -113,8 +115,8 @@ export class LogFetch {
     const able = nearest.filter((donor) => donor !== self && this.#reach(offers.get(donor)) > agreed);
     // What all of them have trimmed comes with the state of one.
     if (able.every((donor) => offers.get(donor)!.trimmed > agreed) && !this.#parts.some(({ from }) => from <= agreed)) {
-      const [donor] = able;
-      this.#send(donor!, agreed, offers.get(donor!)!.decided);
+      const donor = able.find((each) => each === this.stateDonor) ?? able[0]!;
+      this.#send(donor, agreed, offers.get(donor)!.decided);
     }
     // In turn, the nearest first, until none has room or nothing is left to be asked for.
     let asking = able;

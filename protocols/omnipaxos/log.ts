@@ -1,5 +1,6 @@
 import {
   invariant,
+  membersOf,
   noBallot,
   Retention,
   SnapshotTransfer,
@@ -251,6 +252,8 @@ export class Log implements Keeper {
   /** Slots are kept for these, too, that are to be members. */
   expect(newcomers: ReplicaSet): void {
     this.retention.keepFor((this.#configuration.members | this.latest.members | newcomers) as ReplicaSet);
+    // One replica sends the state. If the others forgot what they offer, each would have to send its own.
+    for (const newcomer of membersOf(newcomers)) this.retention.snapshotLeaves(newcomer, [this.start]);
   }
 
   /** Whether nothing may be accepted behind the log's end, by the configuration that began at `start`. */

@@ -63,9 +63,9 @@ export const messages = union({
    */
   configured: { number: uint, decided: slot, trimmed: slot, stopSign: nullable(command) },
   /** The sender leads, and is to propose a configuration with these `newcomers`: offer them the log. */
-  invite: { newcomers: replicaSet },
-  /** To a newcomer: slots < `decided`, of which the sender still has those ≥ `trimmed`. */
-  offer: { decided: slot, trimmed: slot },
+  invite: { newcomers: replicaSet, followers: replicaSet },
+  /** To a newcomer: slots < `decided`, of which the sender still has those ≥ `trimmed`. `followers` offer them, too. */
+  offer: { decided: slot, trimmed: slot, followers: replicaSet },
   /** From a newcomer: it has the slots < `decided`. */
   learned: { decided: slot },
 });

@@ -1,4 +1,13 @@
-import { hasReplica, millisecond, noReplicas, withReplica, type Env, type Micros, type ReplicaId } from "paxbench";
+import {
+  hasReplica,
+  membersOf,
+  millisecond,
+  noReplicas,
+  withReplica,
+  type Env,
+  type Micros,
+  type ReplicaId,
+} from "paxbench";
 import { lowestBallotOf } from "./configuration.ts";
 import { LogFetch, type Offer } from "./log-fetch.ts";
 import type { Log } from "./log.ts";
@@ -50,13 +59,16 @@ export class Migration {
   }
 
   /** This replica is to be a member. It answers as long as it has the log, or somebody who gives it. */
-  onOffer(from: ReplicaId, { decided, trimmed }: MessageOf<"offer">): void {
+  onOffer(from: ReplicaId, { decided, trimmed, followers }: MessageOf<"offer">): void {
     const { number } = this.#log.latest;
     if (this.#mayGive(from)) {
       if (!this.isOpen) this.#invited = { decided, by: noReplicas };
       this.#isHeard = true;
       this.#donors.set(from, { type: "configured", number, decided, trimmed, stopSign: null });
-      this.#resume();
+      // The state comes from a follower, to spare the leader, and each newcomer takes another one.
+      const able = membersOf(followers).filter(this.#mayGive);
+      const chosen = (this.#fetch.stateDonor = able[this.#env.self % able.length]);
+      if (chosen === undefined || this.#donors.has(chosen) || trimmed <= this.#log.decided) this.#resume();
     }
     this.#invited.by = withReplica(this.#invited.by, from);
     if (this.isOpen || this.#log.decided >= decided)

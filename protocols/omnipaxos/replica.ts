@@ -230,18 +230,18 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
     if (this.#change !== null || members === noReplicas) return this.#effects.reject(command);
     if (newcomers === noReplicas) return this.#order(command);
     this.#change = new Change(this.#env, this.#log, this.#round, command, newcomers);
-    this.#invite(newcomers);
+    this.#invite(newcomers, (this.#paxos.followers & this.#linked) as ReplicaSet);
   }
 
-  /** All members offer them the log, and keep it for them. */
-  #invite(newcomers: ReplicaSet): void {
-    this.#effects.broadcast(this.#configuration.members, { type: "invite", newcomers });
+  /** All members offer them the log, and keep it for them. `followers` are named once, because they may fail. */
+  #invite(newcomers: ReplicaSet, followers = noReplicas): void {
+    this.#effects.broadcast(this.#configuration.members, { type: "invite", newcomers, followers });
   }
 
-  #onInvite({ newcomers }: MessageOf<"invite">): void {
+  #onInvite({ newcomers, followers }: MessageOf<"invite">): void {
     const { decided, start: trimmed } = this.#log;
     this.#log.expect(newcomers);
-    this.#effects.broadcast(newcomers, { type: "offer", decided, trimmed });
+    this.#effects.broadcast(newcomers, { type: "offer", decided, trimmed, followers });
   }
 
   #onLearned(from: ReplicaId, { decided }: MessageOf<"learned">): void {

@@ -5,6 +5,7 @@
 import {
   invariant,
   millisecond,
+  noReplicas,
   proposerOf,
   withoutReplica,
   type Ballot,
@@ -86,6 +87,11 @@ export class SequencePaxos {
 
   get leads(): boolean {
     return this.#leader !== null;
+  }
+
+  /** Those that keep up with this replica, if it leads. */
+  get followers(): ReplicaSet {
+    return this.#leader?.followers ?? noReplicas;
   }
 
   /** At times, as with each heartbeat. */

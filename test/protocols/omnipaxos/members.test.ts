@@ -118,6 +118,29 @@ describe("a StopSign", () => {
   });
 });
 
+test("each newcomer gets one snapshot, from a follower of its own, though members go on and trim", () => {
+  const cluster = clusterOf(3, 5, { trim: "1" });
+  cluster.request(0, 1);
+  settle(cluster);
+  const change = cluster.change(0, firstReplicas(5));
+  const amongMembers = (): void => {
+    for (let sent; (sent = cluster.inFlight.find(({ from, to }) => from < 3 && to < 3));)
+      cluster.deliver({ from: sent.from, to: sent.to });
+  };
+  amongMembers();
+  cluster.request(0, 2);
+  amongMembers();
+  expect([0, 1, 2].map((member) => statusOf(cluster, member)["trimmed"])).toEqual([1, 1, 1]);
+  for (const type of ["offer", "fetch"] as const) cluster.deliverAll({ type });
+  expect(
+    inFlight(cluster, "snapshotPart")
+      .map(({ from, to }) => `${from}>${to}`)
+      .sort(),
+  ).toEqual(["1>4", "2>3"]);
+  settle(cluster);
+  expect(cluster.executed(4).at(-1)).toBe(commandName(change.id));
+});
+
 describe("a replica that was not there", () => {
   test("when its own removal was decided hears of it", () => {
     const cluster = clusterOf(3, 3);
