@@ -227,7 +227,8 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
   /** Newcomers get the log first. Another change that is wanted meanwhile is rejected. */
   #wantMembers(command: Command, members: ReplicaSet): void {
     const newcomers = (members & ~this.#configuration.members) as ReplicaSet;
-    if (this.#change !== null || members === noReplicas) return this.#effects.reject(command);
+    const isOpen = this.#change !== null || this.#log.stopSign !== null;
+    if (isOpen || members === noReplicas) return this.#effects.reject(command);
     if (newcomers === noReplicas) return this.#order(command);
     this.#change = new Change(this.#env, this.#log, this.#round, command, newcomers);
     this.#invite(newcomers, (this.#paxos.followers & this.#linked) as ReplicaSet);

@@ -195,7 +195,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
       const { type, command } = readHandover(reader);
       // A late attempt at a change that was carried out: members may have changed again since.
       const isOutdated = wantedMembers(command) !== null && this.#machine.hasExecutedAllOf(command);
-      if (type === "forward" && !isOutdated) this.#replica.onRequest(command);
+      if (type === "forward" && !isOutdated) this.#ask(command);
       else this.reject(command);
     } else {
       const message = this.#protocol.messages.read(reader);
@@ -278,6 +278,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   }
 
   persist(record: Tagged): void {
+    if (this.#machine.openChanges.isAsked) this.#machine.openChanges.persisted(record, this.#machine.changes);
     if (!this.#host.journals) {
       this.#durable = ++this.#persisted;
       return;
@@ -300,6 +301,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   forward(to: ReplicaId, command: Command): void {
     if (to === this.#env.self) throw new RangeError(`forward to ${to}, which is this replica: allowed are others`);
+    this.#machine.openChanges.passed(command.id);
     this.#transmitTo(to, this.#encodeOwn(forwardTag, command));
   }
 
@@ -339,6 +341,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   }
 
   reject(command: Command): void {
+    this.#machine.openChanges.passed(command.id);
     const origin = originOf(command.id);
     if (origin !== this.#env.self) return this.#transmitTo(origin, this.#encodeOwn(rejectTag, command));
     if (!this.#waiting.delete(command.id)) return;
@@ -377,8 +380,13 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
       fast: false,
     });
     if (this.#waiting.size >= this.#sweepAt) this.#forgetLost();
-    this.#replica.onRequest(command);
+    this.#ask(command);
     this.#settle();
+  }
+
+  #ask(command: Command): void {
+    this.#machine.openChanges.asked(command);
+    this.#replica.onRequest(command);
   }
 
   /** Undefined of others' commands, without a look at all that wait here. */

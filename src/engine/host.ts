@@ -25,6 +25,9 @@ export interface EngineHost {
   respond(client: number, sequence: number, result: OperationResult | null): void;
 }
 
+/** The checks that an engine can find broken by itself. */
+export type Breach = "exactlyOnce" | "ledger";
+
 /** What measures and judges see of an engine. */
 export interface Observer {
   /** The protocol's `commit`, of any command or no-op. */
@@ -49,7 +52,7 @@ export interface Observer {
   /** These are the members from now on; `change` counts the changes of the cluster, this one included. */
   membersChanged(members: ReplicaSet, change: number): void;
   /** The protocol broke its contract. */
-  violated(detail: string): void;
+  violated(detail: string, check: Breach): void;
   /**
    * `value`: the ballot or term that is led; of `fast` and `slow` how many requests the command has. Undefined: the
    * protocol does not say.

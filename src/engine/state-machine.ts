@@ -5,6 +5,7 @@ import { IntervalSet, readIntervals, writeIntervals } from "../core/interval-set
 import { isPutNext, isReadOnly, keysOf, readOperation } from "../core/operation.ts";
 import type { Contention } from "./contention.ts";
 import type { EngineHost, Observer } from "./host.ts";
+import { OpenChanges } from "./open-changes.ts";
 import { readRequest } from "./requests.ts";
 import { Sessions } from "./sessions.ts";
 import { done, Store } from "./store.ts";
@@ -14,6 +15,7 @@ const snapshotFormat = 1;
 
 /** What decided commands change: the store, and which requests of each client took effect. Answers clients. */
 export class StateMachine {
+  readonly openChanges = new OpenChanges();
   readonly #host: EngineHost;
   readonly #observer: Observer;
   /** Null: nobody wants to know. */
@@ -39,6 +41,11 @@ export class StateMachine {
     return this.#executed.reduce((sum, set) => sum + set.size, 0);
   }
 
+  /** Changes of members so far. */
+  get changes(): number {
+    return this.#changes;
+  }
+
   digest(): string {
     return this.#store.digest();
   }
@@ -56,11 +63,11 @@ export class StateMachine {
         keysOf(operation)
           ?.map((key) => `key "${key}"`)
           .join(", ") ?? "a scan";
-      this.#observer.violated(`command ${commandName(command.id)} (${on}) executed twice`);
+      this.#observer.violated(`command ${commandName(command.id)} (${on}) executed twice`, "exactlyOnce");
       return false;
     }
     const members = wantedMembers(command);
-    if (members !== null) this.#changeMembers(members, this.#changes + 1);
+    if (members !== null) this.#carryOut(command, members);
     const reader = this.#reader;
     reader.bytes = command.payload.bytes;
     reader.position = command.payload.start;
@@ -128,6 +135,12 @@ export class StateMachine {
       if (session === undefined || !this.#sessions.executed(session, sequence)) return false;
     }
     return true;
+  }
+
+  #carryOut(change: Command, members: ReplicaSet): void {
+    const complaint = this.openChanges.carriedOut(change.id, this.#changes);
+    if (complaint !== null) this.#observer.violated(complaint, "ledger");
+    this.#changeMembers(members, this.#changes + 1);
   }
 
   #changeMembers(members: ReplicaSet, change: number): void {

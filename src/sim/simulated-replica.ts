@@ -20,7 +20,7 @@ import { createRandom, type Random } from "../core/random.ts";
 import { thrown } from "../core/thrown.ts";
 import { Engine } from "../engine/engine.ts";
 import { isHandover } from "../engine/frames.ts";
-import type { EngineHost, Observer } from "../engine/host.ts";
+import type { Breach, EngineHost, Observer } from "../engine/host.ts";
 import { requestBytes, type Request } from "../engine/requests.ts";
 import type { WorkDone } from "../measure/work.ts";
 import { nearestFirst, nearestSpread } from "../network/topology.ts";
@@ -338,9 +338,9 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
     this.#world.operator.tell(this.#self, members, change);
   }
 
-  violated(detail: string): void {
+  violated(detail: string, check: Breach): void {
     if (++this.#violations > reported) return;
-    this.#report("exactlyOnce", `replica ${this.#self}: ${detail}`);
+    this.#report(check, `replica ${this.#self}: ${detail}`);
   }
 
   interfered(requests: number, together: number): void {

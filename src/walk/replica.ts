@@ -16,7 +16,7 @@ import type { Executed } from "../core/sequence-sets.ts";
 import { createRandom } from "../core/random.ts";
 import { Slice } from "../core/slice.ts";
 import { Engine } from "../engine/engine.ts";
-import type { EngineHost, Observer } from "../engine/host.ts";
+import type { Breach, EngineHost, Observer } from "../engine/host.ts";
 import type { Request } from "../engine/requests.ts";
 import { operatorNumber } from "../sim/operator.ts";
 import { Journal } from "./journal.ts";
@@ -209,8 +209,8 @@ export class WalkedReplica implements EngineHost, Observer {
     trace?.complained(now, this.#self, ledger.violations);
   }
 
-  violated(detail: string): void {
-    this.#walk.violated("exactlyOnce", `replica ${this.#self}: ${detail}`);
+  violated(detail: string, check: Breach): void {
+    this.#walk.violated(check, `replica ${this.#self}: ${detail}`);
   }
 
   noted(note: Note, value: number | undefined): void {

@@ -89,6 +89,7 @@ describe("a cluster of two, and two that stand by", () => {
     expect(stdout).toMatch(rows("stands by", "stands by", "member", "member"));
     expect((await run).code).toBe(130);
     expect(resultOf("during")).toMatchObject({ unknown: 0, gone: [], violations: [] });
+    expect(resultOf("during").warnings.find(({ rule }) => rule === "members")?.detail).toContain("to 2 3:");
   });
 
   it("serves the next run without those that it had at first, whose machines are gone; a load that is new finds the others", async () => {

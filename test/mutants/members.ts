@@ -116,6 +116,21 @@ export const members: readonly Mutant[] = [
     limits: { mode: "steps" },
   },
   {
+    id: "RM-8a",
+    protocol,
+    what: "the same, but not while a joint configuration counts: no invariant of the protocol objects",
+    edits: [
+      {
+        file: leader,
+        find: " && configurations.areSettled && this",
+        replace: " && configurations.latest.old === null && this",
+      },
+    ],
+    judges: ["ledger"],
+    bound: 100,
+    limits: { mode: "steps" },
+  },
+  {
     id: "RM-9",
     protocol,
     what: "a change is answered when its joint configuration is committed: those who leave are still needed",

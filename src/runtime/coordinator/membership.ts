@@ -8,6 +8,8 @@ import type { RunSettings } from "../node/settings.ts";
 export class Membership {
   /** By the replica that knows of most changes. */
   latest: Members;
+  /** The members after each change since clients began. */
+  readonly changedTo: ReplicaId[][] = [];
   readonly #replicas: number;
   readonly #ledger: Ledger;
   readonly #keepsAll: boolean;
@@ -39,7 +41,9 @@ export class Membership {
   told(members: Members): void {
     if (members.changes <= this.latest.changes) return;
     this.latest = members;
-    if (this.#hasBegun) this.#leaveOthers();
+    if (!this.#hasBegun) return;
+    this.changedTo.push(this.all);
+    this.#leaveOthers();
   }
 
   /** Clients begin. On a cluster that runs already, its replicas have said who the members are. */

@@ -59,6 +59,8 @@ export interface RunOutcome {
   /** Replicas that were gone in the end: what they lack by then is not judged. */
   readonly gone: readonly ReplicaId[];
   readonly lost: readonly LostReplica[];
+  /** The members after each change of them, whether a scenario asked for it or an operator. */
+  readonly changedTo?: readonly (readonly ReplicaId[])[];
   /** False: a replica was killed, and the messages that it had counted are gone with it. */
   readonly messagesCounted: boolean;
   /** The run was cut short. Whether its replicas converge was then not judged. */

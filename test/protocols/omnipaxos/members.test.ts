@@ -134,7 +134,7 @@ test("each newcomer gets one snapshot, from a follower of its own, though member
   for (const type of ["offer", "fetch"] as const) cluster.deliverAll({ type });
   expect(
     inFlight(cluster, "snapshotPart")
-      .map(({ from, to }) => `${from}>${to}`)
+      .map(({ sender, to }) => `${sender}>${to}`)
       .sort(),
   ).toEqual(["1>4", "2>3"]);
   settle(cluster);
