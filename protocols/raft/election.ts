@@ -189,6 +189,9 @@ export class Election {
       this.#effects.persist(this.asRecord());
     }
     if (voteGranted) this.#setTimer();
+    // A member that this replica does not know yet hears nothing of its campaigns, and would always be a term behind.
+    const isUnknown = this.campaigns && !this.#log.configurations.involves(from);
+    if (isUnknown && !this.#log.isMoreUpToDateThan(lastLogIndex, lastLogTerm)) this.#setTimer();
     // A refusal leaves ahead of the journal: it promises nothing.
     const outbox = voteGranted ? this.#effects : this.#effects.ahead;
     outbox.send(from, { type: "vote", term: this.#currentTerm, voteGranted });

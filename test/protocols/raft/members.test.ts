@@ -260,6 +260,20 @@ describe("schedules", () => {
     expect(leads(cluster, 3)).toBe(true);
   });
 
+  test("a candidate gives way to one that it does not know, whose log is longer and whose term is not higher", () => {
+    const cluster = clusterOf(3, 4);
+    cluster.change(0, firstReplicas(4));
+    for (const member of [3, 2, 3]) answer(cluster, 0, member);
+    cluster.crash(0);
+    cluster.fire(1, "election");
+    cluster.drop();
+    cluster.pass(999_999);
+    cluster.fire(3, "election");
+    cluster.deliver({ from: 3, to: 1 });
+    const { timers, env } = cluster.lives[1]!;
+    expect(timers.get("election")! - env.now).toBeGreaterThanOrEqual(1_000_000);
+  });
+
   test("a replica goes by the configuration in its log, committed or not: no two lead after two changes", () => {
     const cluster = clusterOf(3, 3);
     cluster.change(0, replicaSetOf([0, 1]));
