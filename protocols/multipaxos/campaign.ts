@@ -26,7 +26,8 @@ export class Campaign {
 
   onPromise(from: ReplicaId, { decided, members, accepted }: MessageOf<"promise">): void {
     this.#promises = withReplica(this.#promises, from);
-    if (this.#log.decided > this.decided) this.#begin(this.#log.decided, this.#self, this.#log.configuration);
+    // Also when it has only come as far as the informant: a leader knows that it is up to date by its log's configuration.
+    if (this.#log.decided >= this.decided) this.#begin(this.#log.decided, this.#self, this.#log.configuration);
     if (decided > this.decided) this.#begin(decided, from, this.configuration.of(members));
     for (const entry of accepted) {
       const highest = this.accepted.get(entry.slot);
