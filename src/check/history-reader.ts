@@ -33,6 +33,7 @@ interface Event {
   readonly key?: unknown;
   readonly value?: unknown;
   readonly time?: unknown;
+  readonly position?: unknown;
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -116,7 +117,7 @@ export class HistoryReader {
     }
   }
 
-  #take({ type: eventType, process: client, f: name, key: eventKey, value, time }: Event): void {
+  #take({ type: eventType, process: client, f: name, key: eventKey, value, time, position }: Event): void {
     if (client === "nemesis" || client === ":nemesis") return;
     const type = oneOf("type", eventType, types);
     if (typeof client !== "number" || !Number.isSafeInteger(client) || client < 0) {
@@ -127,7 +128,7 @@ export class HistoryReader {
     if (typeof time !== "number" && time !== undefined && time !== null)
       return reject(`time is ${json(time)}; allowed is a number of nanoseconds`);
     if (type === "invoke") this.#invoke(client, f, key, value, time ?? null);
-    else this.#complete(client, type, f, key, value, time ?? null);
+    else this.#complete(client, type, f, key, value, time ?? null, position);
   }
 
   /** The key of an event, as text; null for a transaction. */
@@ -173,6 +174,7 @@ export class HistoryReader {
     key: string | null,
     value: unknown,
     time: number | null,
+    position: unknown,
   ): void {
     const operation =
       this.#open.get(client) ?? reject(`${type} of process ${client}, which has nothing open; allowed is invoke`);
@@ -189,6 +191,7 @@ export class HistoryReader {
       else operation.result = answeredOf(operation, value, operation.called);
       operation.returned = this.#line;
       operation.returnedAt = time;
+      if (typeof position === "number") operation.position = position;
     }
     this.#record(operation);
   }

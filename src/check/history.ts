@@ -21,6 +21,8 @@ interface Call {
   /** Nanoseconds on the recorder's clock; null where it kept none. */
   readonly calledAt: number | null;
   readonly returnedAt: number | null;
+  /** Where the store says that it stands in its order. A search tries that first, and no verdict rests on it. */
+  readonly position?: number;
 }
 
 /** What is done to one key. */

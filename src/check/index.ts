@@ -11,3 +11,4 @@ export type { Interval, Model } from "./linearizability/model.ts";
 export { kv } from "./linearizability/kv.ts";
 export { readHistory, type HistoryEvent } from "./history-reader.ts";
 export type { HistoryOperation } from "./history.ts";
+export { checkSequential, type SequentialVerdict, type SequentialWitness } from "./sequential/check.ts";

@@ -69,12 +69,13 @@ export class RecordedHistory {
     this.#room -= lineLength + lengthOf(operation);
   }
 
-  returned(client: number, result: OperationResult, now: Micros): void {
+  returned(client: number, result: OperationResult, now: Micros, position?: number): void {
     if (!result.ok) return this.failed(client, now);
     const entry = this.#close(client);
     if (entry === null) return;
     this.#room -= lineLength + lengthOf(entry.asked) + lengthOfAnswer(result);
     entry.told = { ...entry.told, ...contentOf(entry.asked, result), returned: this.#line++, returnedAt: now * 1000 };
+    if (position !== undefined) entry.told = { ...entry.told, position };
   }
 
   /** What the client waited for had no effect, and never will. */
@@ -114,12 +115,12 @@ export class RecordedHistory {
     const lines: string[] = [];
     for (const { told, ended } of this.#all) {
       const { client, f, key, called, returned, calledAt, returnedAt } = told;
-      const line = (at: number, type: string, value: unknown, time: number | null): void => {
-        lines[at - 1] = JSON.stringify({ index: at - 1, process: client, type, f, key, value, time });
+      const line = (at: number, type: string, value: unknown, time: number | null, position?: number): void => {
+        lines[at - 1] = JSON.stringify({ index: at - 1, process: client, type, f, key, value, time, position });
       };
       line(called, "invoke", callValue(told), calledAt);
       if (ended !== null) line(ended.at, ended.type, callValue(told), ended.time);
-      else if (returned < Infinity) line(returned, "ok", answerValue(told), returnedAt);
+      else if (returned < Infinity) line(returned, "ok", answerValue(told), returnedAt, told.position);
     }
     return lines.map((line) => `${line}\n`).join("") + (this.#room < 0 ? cutLine : "");
   }

@@ -7,6 +7,7 @@ import type { HistoryReader } from "../../check/history-reader.ts";
 import type { HistoryOperation } from "../../check/history.ts";
 import type { Verdict } from "../../check/linearizability/check.ts";
 import type { WitnessJson } from "../../check/linearizability/witness-json.ts";
+import type { SequentialVerdict, SequentialWitness } from "../../check/sequential/check.ts";
 import { UsageError } from "../../core/errors.ts";
 import { millisecond } from "../../core/ids.ts";
 import { parseDuration } from "../../core/option.ts";
@@ -34,10 +35,15 @@ interface CheckResult {
   readonly undecided?: readonly string[];
 }
 
+interface SequentialResult extends Pick<CheckResult, "operations" | "keys" | "elapsedMs" | "reason"> {
+  readonly sequential: boolean | "unknown";
+  readonly witness: SequentialWitness | null;
+}
+
 export default class Check extends Command {
   static override summary = summaries.check;
   static override description =
-    "FILE holds one JSON object a line, in real-time order: process, type (invoke, ok, fail, info), f (read, write, cas, append, swap, delete, scan, txn), key, value, time. Exit code 0: linearizable, 1: not, 3: not decided within the limits.";
+    "FILE holds one JSON object a line, in real-time order: process, type (invoke, ok, fail, info), f (read, write, cas, append, swap, delete, scan, txn), key, value, time. Exit code 0: it has the consistency, 1: not, 3: not decided within the limits.";
   static override examples = [
     "paxbench check results/latest/history.jsonl",
     "paxbench check history.jsonl --html why.html",
@@ -54,12 +60,17 @@ export default class Check extends Command {
       options: ["kv"],
       description: "what the operations are on: a key-value store",
     }),
+    consistency: Flags.string({
+      default: "linearizable",
+      options: ["linearizable", "sequential"],
+      description: "what the history is held against: an order that keeps to real time, or to each client's own order",
+    }),
     html: Flags.string({ helpValue: "FILE", description: "where to draw a refutation as a timeline" }),
     timeout: Flags.string({ default: "60s", helpValue: "TIME", description: "when to give up" }),
     memory: Flags.string({ default: "1024", helpValue: "MIB", description: "what the search may remember" }),
   };
 
-  async run(): Promise<CheckResult> {
+  async run(): Promise<CheckResult | SequentialResult> {
     const { args, flags } = await this.parse(Check);
     const timeout = parseDuration(flags.timeout);
     if (timeout === undefined)
@@ -67,6 +78,8 @@ export default class Check extends Command {
     if (!/^[1-9]\d{0,6}$/.test(flags.memory))
       throw new UsageError(`--memory ${flags.memory}: allowed is a whole number of MiB in 1..9999999`);
 
+    if (flags.html !== undefined && flags.consistency === "sequential")
+      throw new UsageError(`--html ${flags.html}: a timeline shows real time; allowed with --consistency linearizable`);
     if (flags.html !== undefined) mustBeWritable(flags.html);
 
     const { HistoryReader } = await import("../../check/history-reader.ts");
@@ -79,23 +92,33 @@ export default class Check extends Command {
     const reader = new HistoryReader(file);
     const unread = readHistory(reader, file, deadline, line);
     const keys = reader.keys.length;
+    const limits = { clock, deadline, memory: Number(flags.memory) * mebibyte };
+    const sizeAfter = (elapsedMs: number): string =>
+      `${unread === undefined ? "" : "the first "}${counted(reader.invoked, "operation")} on ${counted(keys, "key")}, ${(elapsedMs / 1000).toFixed(1)} s`;
+    if (flags.consistency === "sequential") {
+      const { checkSequential } = await import("../../check/sequential/check.ts");
+      const found: SequentialVerdict =
+        unread === undefined
+          ? checkSequential(reader.operations, limits)
+          : { sequential: "unknown", reason: unread.reason };
+      line.clear();
+      const elapsedMs = Math.round(clock() - started);
+      await this.#showSequential(found, sizeAfter(elapsedMs));
+      process.exitCode = exitCodeOf(found.sequential);
+      return { operations: reader.invoked, keys, elapsedMs, witness: null, ...found };
+    }
     const verdict =
       unread ??
       checkLinearizability(reader.operations, kv, {
-        clock,
-        deadline,
-        memory: Number(flags.memory) * mebibyte,
+        ...limits,
         progress: (share) => line.show(`${bar(share)}  ${reader.invoked} operations on ${keys} keys`),
       });
     line.clear();
 
     const elapsedMs = Math.round(clock() - started);
     const { witnessJson } = await import("../../check/linearizability/witness-json.ts");
-    await this.#show(
-      verdict,
-      `${unread === undefined ? "" : "the first "}${counted(reader.invoked, "operation")} on ${counted(keys, "key")}, ${(elapsedMs / 1000).toFixed(1)} s`,
-    );
-    process.exitCode = verdict.linearizable === "unknown" ? undecided : verdict.linearizable ? 0 : checkFailed;
+    await this.#show(verdict, sizeAfter(elapsedMs));
+    process.exitCode = exitCodeOf(verdict.linearizable);
     if (flags.html !== undefined && verdict.linearizable === false) {
       const { timelinePage } = await import("../../report/timeline/page.ts");
       const { writePage } = await import("../write-page.ts");
@@ -124,11 +147,22 @@ export default class Check extends Command {
       const { witnessText } = await import("../../check/linearizability/witness-text.ts");
       this.log(`not linearizable: ${size}\n\n${witnessText(verdict.witness, kv)}`);
     } else {
-      const limit = verdict.reason === "time" ? "the time is up (--timeout)" : "the memory is used up (--memory)";
-      this.log(`unknown: ${size}; ${limit} with ${counted(verdict.keys.length, "key")} undecided`);
+      this.log(`unknown: ${size}; ${reached[verdict.reason]} with ${counted(verdict.keys.length, "key")} undecided`);
     }
   }
+
+  async #showSequential(verdict: SequentialVerdict, size: string): Promise<void> {
+    const { sequentialText } = await import("../../check/sequential/check.ts");
+    if (verdict.sequential === true) this.log(`sequentially consistent: ${size}`);
+    else if (verdict.sequential === false)
+      this.log(`not sequentially consistent: ${size}\n\n${sequentialText(verdict.witness)}`);
+    else this.log(`unknown: ${size}; ${reached[verdict.reason]}`);
+  }
 }
+
+const reached = { time: "the time is up (--timeout)", memory: "the memory is used up (--memory)" } as const;
+
+const exitCodeOf = (holds: boolean | "unknown"): number => (holds === "unknown" ? undecided : holds ? 0 : checkFailed);
 
 /** The file itself, or the only history in a result folder. */
 const historyAt = (path: string): string => {
@@ -166,7 +200,7 @@ const readHistory = (
   file: string,
   deadline: number,
   progress: ProgressLine,
-): Verdict<HistoryOperation> | undefined => {
+): Extract<Verdict<HistoryOperation>, { linearizable: "unknown" }> | undefined => {
   const memory = getHeapStatistics().heap_size_limit * historyShare;
   let lines = 0;
   for (const line of linesOf(file)) {

@@ -1,0 +1,140 @@
+/**
+ * What follows without a search where only one write can have made the value that a read saw. That write comes before the
+ * read, and every other write of the key comes before both or after both. A circle of such orders refutes the history.
+ */
+import { entryOf, type Event, type Events, type Reason } from "./events.ts";
+
+/** An operation, and why it comes before the next one. */
+export interface Link {
+  readonly event: Event;
+  readonly reason: Reason;
+}
+
+interface Read {
+  readonly reader: Event;
+  readonly key: string;
+  /** Null: it saw the key as it is at first. */
+  readonly source: Event | null;
+}
+
+export class Inference {
+  readonly #events: Events;
+  readonly #reads: Read[] = [];
+  /** By key and chain, in its order. */
+  readonly #writers = new Map<string, Map<number, Event[]>>();
+  /** By event and chain: the last place that comes before it, or is its own. */
+  readonly #clocks: Int32Array;
+
+  static bytesFor({ all, chains }: Events): number {
+    return all.length * chains * Int32Array.BYTES_PER_ELEMENT;
+  }
+
+  constructor(events: Events) {
+    this.#events = events;
+    this.#clocks = new Int32Array(events.all.length * events.chains);
+    const certain = events.all.filter(({ happened }) => happened);
+    for (const reader of certain) {
+      for (const { key, value, makers, appended } of reader.needs) {
+        if (appended || makers.length !== (value === null ? 0 : 1)) continue;
+        const source = makers[0] ?? null;
+        this.#reads.push({ reader, key, source });
+        if (source === null) continue;
+        reader.after.set(source, "reads");
+        if (!source.happened) certain.push(source);
+        source.happened = true;
+      }
+      for (const key of reader.writes) {
+        const writers = entryOf(this.#writers, key, () => new Map());
+        entryOf(writers, reader.chain, () => []).push(reader);
+      }
+    }
+  }
+
+  /** Adds to `Event.after` until nothing more follows, or `goesOn` says no. Answers a circle, if there is one. */
+  run(goesOn: () => boolean): readonly Link[] | null {
+    for (let hasGrown = true; hasGrown;) {
+      const circle = this.#setClocks();
+      if (circle !== null) return circle;
+      hasGrown = false;
+      for (const read of this.#reads) {
+        if (!goesOn()) return null;
+        for (const writers of this.#writers.get(read.key)?.values() ?? [])
+          if (this.#place(writers, read)) hasGrown = true;
+      }
+    }
+    return null;
+  }
+
+  /** The writes of one chain that are nearest to the read: the others follow from them. True: that is news. */
+  #place(writers: readonly Event[], { reader, source }: Read): boolean {
+    const later = writers[firstWhere(writers, (writer) => source === null || this.#isBefore(source, writer))];
+    const earlier = writers[firstWhere(writers, (writer) => !this.#isBefore(writer, reader)) - 1];
+    const isNews = later !== undefined && this.#order(reader, later, "overwritten");
+    return (earlier !== undefined && source !== null && this.#order(earlier, source, "older")) || isNews;
+  }
+
+  #order(first: Event, second: Event, reason: Reason): boolean {
+    if (first === second || this.#isBefore(first, second)) return false;
+    second.after.set(first, reason);
+    return true;
+  }
+
+  #isBefore(first: Event, second: Event): boolean {
+    return first !== second && this.#clocks[second.number * this.#events.chains + first.chain]! >= first.place;
+  }
+
+  /** Depth first, without recursion: a chain may be long. */
+  #setClocks(): readonly Link[] | null {
+    const { all, chains } = this.#events;
+    const clocks = this.#clocks;
+    const [isMet, isDone] = [new Uint8Array(all.length), new Uint8Array(all.length)];
+    for (const stack = all.toReversed(); stack.length > 0;) {
+      const event = stack.at(-1)!;
+      if (isMet[event.number] === 0) {
+        isMet[event.number] = 1;
+        for (const before of event.after.keys()) {
+          if (isMet[before.number] === 0) stack.push(before);
+          else if (isDone[before.number] === 0) return circleThrough(event);
+        }
+        continue;
+      }
+      stack.pop();
+      if (isDone[event.number] === 1) continue;
+      isDone[event.number] = 1;
+      const own = event.number * chains;
+      clocks[own + event.chain] = event.place;
+      for (const { number } of event.after.keys())
+        for (let chain = 0; chain < chains; chain++)
+          clocks[own + chain] = Math.max(clocks[own + chain]!, clocks[number * chains + chain]!);
+    }
+    return null;
+  }
+}
+
+/** A shortest one, without the operations that a client made between two of it. There is one. */
+const circleThrough = (start: Event): Link[] => {
+  const next = new Map<Event, Event>();
+  const queue = [start];
+  for (let at = 0; !next.has(start); at++) {
+    for (const before of queue[at]!.after.keys()) {
+      if (next.has(before)) continue;
+      next.set(before, queue[at]!);
+      queue.push(before);
+    }
+  }
+  const links: Link[] = [];
+  for (let event = start; links.length === 0 || event !== start; event = next.get(event)!)
+    links.push({ event, reason: next.get(event)!.after.get(event)! });
+  return links.filter(({ reason }, place) => reason !== "client" || links.at(place - 1)!.reason !== "client");
+};
+
+/** `holds` is false up to some place, and true from there on. */
+const firstWhere = (events: readonly Event[], holds: (event: Event) => boolean): number => {
+  let [low, high] = [0, events.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (holds(events[middle]!)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+};

@@ -1,0 +1,154 @@
+/** Tries orders that keep to `Event.after`, depth first, and remembers where there is no way on. */
+import type { Value } from "../history.ts";
+import { kv } from "../linearizability/kv.ts";
+import type { Event, Events, Fact } from "./events.ts";
+
+interface Taken {
+  readonly event: Event;
+  /** What the keys that it wrote held before. */
+  readonly before: ReadonlyMap<string, Value>;
+  /** What could have come in its place, and was not tried yet. Null: nothing else is worth a try. */
+  readonly others: Event[] | null;
+}
+
+/** Neither what the store says nor real time is a rule here, but both are good guesses. */
+const likeliestLast = ({ operation: a }: Event, { operation: b }: Event): number =>
+  (b.position ?? Infinity) - (a.position ?? Infinity) || b.returned - a.returned || 0;
+
+export class Search {
+  /** Operations that could not come next where the search got farthest. */
+  stuck: readonly Event[] = [];
+  readonly #events: Events;
+  readonly #store = new Map<string, Value>();
+  readonly #taken: Taken[] = [];
+  #deepest = -1;
+  /** All that comes before them is taken. */
+  readonly #ready = new Set<Event>();
+  /** By event: how many of those before it are not taken, and those that come after it. */
+  readonly #lacking: number[];
+  readonly #next: Event[][];
+  /** Of operations that are not taken: how many that happened need a fact, how many may need it, how many make it. */
+  readonly #left = new Map<Fact | undefined, { needs: number; uses: number; makers: number }>();
+  #open = 0;
+  readonly #deadEnds = new Set<string>();
+  /** Of them. */
+  bytes = 0;
+
+  constructor(events: Events) {
+    this.#events = events;
+    this.#lacking = events.all.map(({ after }) => after.size);
+    this.#next = events.all.map(() => []);
+    for (const event of events.all) {
+      for (const before of event.after.keys()) this.#next[before.number]!.push(event);
+      if (event.after.size === 0) this.#ready.add(event);
+      for (const fact of [...event.needs, ...event.makes])
+        if (!this.#left.has(fact)) this.#left.set(fact, { needs: 0, uses: 0, makers: 0 });
+      for (const { key } of event.steps) this.#store.set(key, null);
+      this.#count(event, 1);
+    }
+  }
+
+  /** Whether there is an order; "unknown" once `goesOn` says no. */
+  run(goesOn: () => boolean): boolean | "unknown" {
+    while (this.#open > 0) {
+      if (!goesOn()) return "unknown";
+      if (this.#takeFree()) continue;
+      const isDeadEnd = this.#deadEnds.size > 0 && this.#deadEnds.has(this.#name());
+      let choices = isDeadEnd ? [] : [...this.#ready].sort(likeliestLast);
+      while (!this.#takeOne(choices)) {
+        if (!goesOn()) return "unknown";
+        this.#giveUp();
+        while (this.#taken.at(-1)?.others === null) this.#putBack();
+        if (this.#taken.length === 0) return false;
+        choices = this.#putBack().others!;
+      }
+    }
+    return true;
+  }
+
+  /** Reads, and writes that hide nothing and show nothing: any order can be rearranged to begin with them. */
+  #takeFree(): boolean {
+    const before = this.#taken.length;
+    const isUnused = (fact: Fact | undefined): boolean => (this.#left.get(fact)?.uses ?? 0) === 0;
+    const isUnseen = (key: string): boolean =>
+      !this.#events.isAppendedTo(key) && isUnused(this.#events.find(key, this.#at(key)));
+    for (const event of Array.from(this.#ready))
+      if (event.makes.every(isUnused) && event.writes.values().every(isUnseen)) this.#take(event, null);
+    return this.#taken.length > before;
+  }
+
+  /** The last of them that can come next. */
+  #takeOne(choices: Event[]): boolean {
+    while (choices.length > 0) if (this.#take(choices.pop()!, choices)) return true;
+    return false;
+  }
+
+  #take(event: Event, others: Event[] | null): boolean {
+    if (event.needs.some(({ key, value }) => this.#at(key) !== value)) return false;
+    const before = new Map(Array.from(event.writes, (key) => [key, this.#at(key)]));
+    this.#taken.push({ event, before, others });
+    this.#count(event, -1);
+    this.#ready.delete(event);
+    for (const next of this.#next[event.number]!) if (--this.#lacking[next.number]! === 0) this.#ready.add(next);
+    if (this.#apply(event) && !before.entries().some(([key, value]) => this.#isLost(key, value))) return true;
+    this.#putBack();
+    return false;
+  }
+
+  #apply({ steps }: Event): boolean {
+    return steps.every((step) => {
+      const there = this.#at(step.key);
+      const after = step.f === "cas" && there !== step.expected ? undefined : kv.apply(there, step);
+      if (after !== undefined) this.#store.set(step.key, after as Value);
+      return after !== undefined;
+    });
+  }
+
+  /** The value is overwritten, an operation needs it, and none brings it back. */
+  #isLost(key: string, value: Value): boolean {
+    const fact = this.#events.find(key, value);
+    if (fact === undefined || fact.appended || this.#at(key) === value) return false;
+    const { needs, makers } = this.#left.get(fact)!;
+    return needs > 0 && makers === 0;
+  }
+
+  #putBack(): Taken {
+    const taken = this.#taken.pop()!;
+    for (const [key, value] of taken.before) this.#store.set(key, value);
+    this.#count(taken.event, 1);
+    for (const next of this.#next[taken.event.number]!)
+      if (this.#lacking[next.number]!++ === 0) this.#ready.delete(next);
+    this.#ready.add(taken.event);
+    return taken;
+  }
+
+  #giveUp(): void {
+    const name = this.#name();
+    if (!this.#deadEnds.has(name)) this.bytes += 2 * name.length + 64;
+    this.#deadEnds.add(name);
+    if (this.#taken.length <= this.#deepest) return;
+    this.#deepest = this.#taken.length;
+    this.stuck = [...this.#ready].filter(({ happened }) => happened);
+  }
+
+  /** What is ready tells what is taken. Of the store those values count that an operation may still see. */
+  #name(): string {
+    const ready = Array.from(this.#ready, ({ number }) => number).sort((a, b) => a - b);
+    const matters = ([key, value]: readonly [string, Value]): boolean =>
+      this.#events.isAppendedTo(key) || (this.#left.get(this.#events.find(key, value))?.uses ?? 0) > 0;
+    return JSON.stringify([ready, [...this.#store].filter(matters)]);
+  }
+
+  #count({ needs, makes, happened }: Event, by: 1 | -1): void {
+    if (happened) this.#open += by;
+    for (const fact of makes) this.#left.get(fact)!.makers += by;
+    for (const fact of needs) {
+      this.#left.get(fact)!.uses += by;
+      if (happened) this.#left.get(fact)!.needs += by;
+    }
+  }
+
+  #at(key: string): Value {
+    return this.#store.get(key)!;
+  }
+}
