@@ -123,6 +123,12 @@ export {
 export { createRandom, hashAscii, hashText, mixBits, type Random } from "./core/random.ts";
 export { zipf, type Ranks } from "./core/distribution.ts";
 
+// Reads beside the log.
+export type { ReadKind, ReadPath } from "./core/read-kind.ts";
+export { readMessages, readOptions, Reads, type ReadMessage } from "./core/reads.ts";
+export { readRecords, type ReadRecord } from "./core/lease.ts";
+export type { ReadLog } from "./core/read-log.ts";
+
 // Housekeeping that most protocols need: commands that wait for a leader, and executed ones that others may lack.
 export { WaitingQueue, WaitingRoom } from "./core/waiting.ts";
 export {

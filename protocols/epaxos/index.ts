@@ -15,6 +15,12 @@ export default defineProtocol({
   timers: ["sweep"],
   commutative: true,
   changesMembers: "every replica leads instances, and counts their quorums before they are ordered among others",
+  reads: {
+    index: "no leader knows all that is committed",
+    lease: "every replica commits, so no lease keeps others from it",
+    quorum: "a read in its log is one already: it asks a quorum what interferes, and waits for that",
+    local: "its replicas may execute writes of two keys in opposite orders, and no sequential order has both",
+  },
   options,
   needsAll: ({ fastCommit }) => fastCommit === "told",
   create: (env, effects, chosen: Options) => new EPaxosReplica(env, effects as Output, chosen),

@@ -1,4 +1,4 @@
-import { defineProtocol, flag, milliseconds, retentionOptions, UsageError, wholeNumber } from "paxbench";
+import { defineProtocol, flag, milliseconds, readOptions, retentionOptions, UsageError, wholeNumber } from "paxbench";
 import { messages, records, type Output } from "./messages.ts";
 import { MultiPaxosReplica, type Options } from "./replica.ts";
 
@@ -14,8 +14,10 @@ export default defineProtocol({
   records,
   recordsVersion: 1,
   snapshots: true,
-  timers: ["heartbeat", "election"],
+  timers: ["heartbeat", "election", "reads"],
   changesMembers: true,
+  reads: { index: true, lease: true, quorum: true, local: true },
+  drift: ({ drift }: Options) => drift,
   options: {
     heartbeat: milliseconds(100, 1, 60_000, "the leader's sign of life, ms"),
     electionTimeout: milliseconds(
@@ -39,6 +41,7 @@ export default defineProtocol({
       tries: [1, 2, 3],
     },
     ...retentionOptions,
+    ...readOptions,
   },
   // One of the two quorums is larger than a majority.
   needsAll: ({ phase2Quorum }: Options) => phase2Quorum !== 0,

@@ -106,6 +106,12 @@ export class Leader {
     return this.#chosen;
   }
 
+  /** It has executed all that it has decided, and all that phase 1 found; and these members have promised. */
+  get isCurrent(): boolean {
+    const { decided, configuration } = this.#log;
+    return decided >= Math.max(this.#chosen, this.#foundEnd) && configuration === this.#configuration;
+  }
+
   /** For a client's command. */
   get hasRoom(): boolean {
     return !this.#isClosed && this.#windowHasRoom;

@@ -108,7 +108,7 @@ export class Log implements Keeper {
   // --- The journal. ---
 
   /** `decided` executes all that older records say of the slots below. */
-  restore(record: Exclude<JournalRecord, { type: "promised" }>): void {
+  restore(record: Exclude<JournalRecord, { type: "promised" | "grantsLeases" }>): void {
     if (record.type === "accepted") return this.#enter(record.slot, { ballot: record.ballot, command: record.command });
     if (record.type === "snapshot") return this.#begin(record);
     this.#restored = record.upTo;

@@ -4,6 +4,8 @@ import {
   bytes,
   command,
   list,
+  readMessages,
+  readRecords,
   replicaSet,
   retentionMessages,
   snapshotMessages,
@@ -54,6 +56,7 @@ export const messages = union({
   succeed: { ballot },
   ...retentionMessages,
   ...snapshotMessages,
+  ...readMessages,
 });
 export type Message = Infer<typeof messages>;
 export type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;
@@ -73,9 +76,10 @@ export const records = union({
    * from there on stays.
    */
   snapshot: { upTo: slot, state: bytes, start: slot, members: replicaSet },
+  ...readRecords,
 });
 export type JournalRecord = Infer<typeof records>;
 
-export type Timer = "heartbeat" | "election";
+export type Timer = "heartbeat" | "election" | "reads";
 
 export type Output = Required<Effects<Message, JournalRecord, Timer>>;

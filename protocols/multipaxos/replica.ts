@@ -11,12 +11,14 @@ import {
   nextBallot,
   noBallot,
   proposerOf,
+  Reads,
   wantedMembers,
   WaitingQueue,
   type Ballot,
   type Command,
   type Env,
   type Micros,
+  type ReadPath,
   type Replica,
   type ReplicaId,
   type Status,
@@ -26,6 +28,7 @@ import { Election } from "./election.ts";
 import { Leader } from "./leader.ts";
 import { Log } from "./log.ts";
 import type { JournalRecord, Message, MessageOf, Output, Timer } from "./messages.ts";
+import { readLogOf } from "./reads.ts";
 
 export interface Options {
   readonly heartbeat: number;
@@ -35,6 +38,7 @@ export interface Options {
   readonly phase2Quorum: number;
   readonly trim: number;
   readonly keep: number;
+  readonly drift: number;
 }
 
 /** Of commands, in one answer to a laggard, about. */
@@ -64,6 +68,7 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
   readonly #election: Election;
   /** Commands that wait for a leader, or for the leader's window. */
   readonly #pending: WaitingQueue;
+  readonly #reads: Reads;
   /** When those that were there for an election timeout were last rejected. */
   #agedAt: Micros = 0;
 
@@ -80,17 +85,25 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
     });
     this.#election = new Election(env, effects, this.#heartbeat, this.#electionTimeout);
     this.#pending = new WaitingQueue(env, effects, 2 * this.#electionTimeout);
+    const readLog = readLogOf(this.#log, {
+      ballot: () => this.#promised,
+      leader: () => this.#election.leader,
+      isCurrent: () => this.#leader!.isCurrent,
+    });
+    this.#reads = new Reads(env, effects, readLog, this.#electionTimeout, options.drift);
   }
 
   restore(journal: Iterable<JournalRecord>): void {
     for (const record of journal) {
       if (record.type === "promised") this.#promised = record.ballot;
+      else if (record.type === "grantsLeases") this.#reads.restore(record);
       else this.#log.restore(record);
     }
     this.#log.restored();
   }
 
   *compacted(): Generator<JournalRecord> {
+    yield* this.#reads.records();
     yield { type: "promised", ballot: this.#promised };
     yield* this.#log.records();
   }
@@ -101,6 +114,10 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
     const isFirst = this.#env.self === this.#env.initialLeader && this.#isInvolved(this.#env.self);
     if (newCluster && isFirst) this.#startCampaign();
     else this.#election.setTimer();
+  }
+
+  onRead(command: Command, path: ReadPath): void {
+    this.#reads.onRead(command, path);
   }
 
   onRequest(command: Command): void {
@@ -127,6 +144,11 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
   }
 
   onMessage(from: ReplicaId, message: Message): void {
+    this.#dispatch(from, message);
+    this.#reads.afterStep();
+  }
+
+  #dispatch(from: ReplicaId, message: Message): void {
     switch (message.type) {
       case "prepare":
         return this.#onPrepare(from, message);
@@ -163,6 +185,9 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
         return this.#onPreVote(from, message);
       case "succeed":
         if (message.ballot === this.#promised && this.#leader === null) this.#startCampaign({ succeeds: true });
+        return;
+      default:
+        return this.#reads.onMessage(from, message);
     }
   }
 
@@ -172,6 +197,8 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
         return this.#onElectionTimer();
       case "heartbeat":
         return this.#onHeartbeatTimer();
+      case "reads":
+        return this.#reads.onTimer();
     }
   }
 
@@ -205,11 +232,13 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
   }
 
   /** Phase 1b. */
-  #onPrepare(from: ReplicaId, { ballot, from: fromSlot, succeeds }: MessageOf<"prepare">): void {
+  #onPrepare(from: ReplicaId, message: MessageOf<"prepare">): void {
+    const { ballot, from: fromSlot, succeeds } = message;
     if (ballot < this.#promised) return this.#effects.send(from, { type: "preempted", ballot: this.#promised });
+    const disturbs = ballot > this.#promised && (this.#checkQuorum || !this.#isInvolved(from));
+    if (disturbs && !succeeds && this.#election.hearsRivalOf(from)) return this.#tellIfRemoved(from);
+    if (this.#reads.withholdsVote(from, ballot, () => this.#onPrepare(from, message))) return;
     if (ballot > this.#promised) {
-      const disturbs = this.#checkQuorum || !this.#isInvolved(from);
-      if (disturbs && !succeeds && this.#election.hearsRivalOf(from)) return this.#tellIfRemoved(from);
       this.#promise(ballot);
       this.#election.yieldToCandidate();
     }

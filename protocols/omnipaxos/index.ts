@@ -1,4 +1,12 @@
-import { defineProtocol, milliseconds, retentionOptions, UsageError, wholeNumber, type Option } from "paxbench";
+import {
+  defineProtocol,
+  milliseconds,
+  readOptions,
+  retentionOptions,
+  UsageError,
+  wholeNumber,
+  type Option,
+} from "paxbench";
 import { messages, records, type Options, type Output } from "./messages.ts";
 import { donorsOf } from "./migration.ts";
 import { OmniPaxosReplica } from "./replica.ts";
@@ -20,8 +28,10 @@ export default defineProtocol({
   records,
   recordsVersion: 1,
   snapshots: true,
-  timers: ["round"],
+  timers: ["round", "reads"],
   changesMembers: true,
+  reads: { index: true, lease: true, quorum: true, local: true },
+  drift: ({ drift }: Options) => drift,
   options: {
     electionTimeout: milliseconds(
       1000,
@@ -30,6 +40,7 @@ export default defineProtocol({
       "one round of heartbeats, ms; must exceed the round trip to a majority",
     ),
     ...retentionOptions,
+    ...readOptions,
     promise: {
       ...wholeNumber(
         64,

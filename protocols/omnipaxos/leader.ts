@@ -96,6 +96,11 @@ export class Leader {
     return this.#state.phase;
   }
 
+  /** All of the log that it has adopted is decided. */
+  get isCurrent(): boolean {
+    return this.#state.phase === "accept" && this.#log.decided >= this.#state.adopted.length;
+  }
+
   /** Those that are sent accepts. */
   get followers(): ReplicaSet {
     return this.#state.phase === "accept" ? this.#state.followers : noReplicas;

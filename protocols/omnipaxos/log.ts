@@ -94,6 +94,10 @@ export class Log implements Keeper {
     return this.#commands.weightBetween(from, end);
   }
 
+  at(slot: number): Command | undefined {
+    return this.#commands.at(slot);
+  }
+
   slice(from: number): Command[] {
     return this.#commands.slice(from);
   }
@@ -105,7 +109,7 @@ export class Log implements Keeper {
     return first + suffix.length < this.length ? [] : suffix;
   }
 
-  restore(record: Exclude<JournalRecord, RecordOf<"elected" | "promised">>): void {
+  restore(record: Exclude<JournalRecord, RecordOf<"elected" | "promised" | "grantsLeases">>): void {
     switch (record.type) {
       case "synchronized":
         this.#replaceFrom(record.from, record.suffix);

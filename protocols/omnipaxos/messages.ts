@@ -5,6 +5,8 @@ import {
   command,
   list,
   nullable,
+  readMessages,
+  readRecords,
   replicaSet,
   retentionMessages,
   snapshotMessages,
@@ -68,6 +70,7 @@ export const messages = union({
   offer: { decided: slot, trimmed: slot, followers: replicaSet },
   /** From a newcomer: it has the slots < `decided`. */
   learned: { decided: slot },
+  ...readMessages,
 });
 export type Message = Infer<typeof messages>;
 export type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;
@@ -102,12 +105,13 @@ export const records = union({
   snapshot: { upTo: slot, state: bytes, start: slot, configuration: uint, members: replicaSet },
   /** Slots < `from` are decided, and `stopSign` behind them ended their configuration: the next one has begun. */
   stopped: { from: slot, stopSign: command },
+  ...readRecords,
 });
 export type JournalRecord = Infer<typeof records>;
 export type RecordOf<T extends JournalRecord["type"]> = Extract<JournalRecord, { type: T }>;
 
-/** The end of a round of heartbeats. */
-export type Timer = "round";
+/** `round`: the end of a round of heartbeats. */
+export type Timer = "round" | "reads";
 
 export type Output = Required<Effects<Message, JournalRecord, Timer>>;
 
@@ -115,6 +119,7 @@ export interface Options {
   readonly electionTimeout: number;
   readonly trim: number;
   readonly keep: number;
+  readonly drift: number;
   readonly promise: number;
   readonly donors: string;
 }

@@ -12,6 +12,7 @@ import {
   noReplicas,
   proposerOf,
   replicaSetOf,
+  Reads,
   wantedMembers,
   WaitingQueue,
   withReplica,
@@ -20,6 +21,7 @@ import {
   type Command,
   type Env,
   type Micros,
+  type ReadPath,
   type Replica,
   type ReplicaId,
   type ReplicaSet,
@@ -31,6 +33,7 @@ import { configurationOf, lowestBallotOf, type Configuration } from "./configura
 import { BallotLeaderElection } from "./election.ts";
 import { Log } from "./log.ts";
 import type { JournalRecord, Message, MessageOf, Options, Output, Timer } from "./messages.ts";
+import { readLogOf } from "./reads.ts";
 import { Migration } from "./migration.ts";
 import { SequencePaxos } from "./sequence-paxos.ts";
 
@@ -44,6 +47,7 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
   #linked: ReplicaSet;
   /** buffer of Figure 3, at every replica. */
   readonly #pending: WaitingQueue;
+  readonly #reads: Reads;
 
   /** The latest that this replica knows. */
   #configuration: Configuration;
@@ -71,6 +75,13 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
     this.#configuration = this.#settled = this.#log.latest;
     this.#election = this.#newElection(noBallot);
     this.#paxos = this.#newPaxos(noBallot);
+    const readLog = readLogOf(this.#log, {
+      ballot: () => this.#paxos.promised,
+      // To be elected is not enough: a majority must have promised.
+      leader: () => (this.#paxos.leader?.phase === "accept" ? env.self : this.#otherLeader()),
+      isCurrent: () => this.#paxos.leader!.isCurrent,
+    });
+    this.#reads = new Reads(env, effects, readLog, this.#round, options.drift);
   }
 
   restore(journal: Iterable<JournalRecord>): void {
@@ -78,6 +89,7 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
     for (const record of journal) {
       if (record.type === "elected") elected = record.ballot;
       else if (record.type === "promised") promised = record.ballot;
+      else if (record.type === "grantsLeases") this.#reads.restore(record);
       else this.#log.restore(record);
     }
     this.#settled = this.#log.configuration;
@@ -85,6 +97,7 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
   }
 
   *compacted(): Generator<JournalRecord> {
+    yield* this.#reads.records();
     yield { type: "elected", ballot: this.#election.leader };
     yield { type: "promised", ballot: this.#paxos.promised };
     yield* this.#log.compacted();
@@ -144,6 +157,7 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
     const configuration = configurationOf(message.ballot);
     if (configuration > this.#configuration.number) this.#early = { from, message };
     if (!this.#takesPart || configuration !== this.#configuration.number) return;
+    if (this.#reads.withholdsVote(from, message.ballot, () => this.#onPrepare(from, message))) return;
     this.#election.atLeast(message.ballot);
     this.#paxos.onPrepare(from, message);
   }
@@ -274,6 +288,7 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
   onMessage(from: ReplicaId, message: Message): void {
     this.#dispatch(from, message);
     this.#follow();
+    this.#reads.afterStep();
   }
 
   #dispatch(from: ReplicaId, message: Message): void {
@@ -319,6 +334,8 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
         return;
       case "learned":
         return this.#onLearned(from, message);
+      default:
+        return this.#reads.onMessage(from, message);
     }
   }
 
@@ -327,7 +344,8 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
     this.#migration.onState(from, this.#log.transfer.onMessage(from, message));
   }
 
-  onTimer(_timer: Timer): void {
+  onTimer(timer: Timer): void {
+    if (timer === "reads") return this.#reads.onTimer();
     if (this.#takesPart) this.#election.endRound();
     this.#log.retention.record();
     this.#log.retention.look();
@@ -356,11 +374,20 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
   #onElected(ballot: Ballot): void {
     this.#log.expect(noReplicas); // whom an earlier leader has invited
     if (proposerOf(ballot) !== this.#env.self) return this.#servePending();
-    this.#pending.rejectOld();
-    this.#paxos.onElected(ballot);
+    const election = this.#election;
+    const lead = (): void => {
+      if (election !== this.#election || election.leader !== ballot) return; // overtaken while a lease lasted
+      this.#pending.rejectOld();
+      this.#paxos.onElected(ballot);
+    };
+    if (!this.#reads.withholdsVote(this.#env.self, ballot, lead)) lead();
   }
 
   // --- Clients. ---
+
+  onRead(command: Command, path: ReadPath): void {
+    this.#reads.onRead(command, path);
+  }
 
   onRequest(command: Command): void {
     if (!this.#isMember) return this.#effects.reject(command);

@@ -89,6 +89,11 @@ export class SequencePaxos {
     return this.#leader !== null;
   }
 
+  /** Null: this replica does not lead. */
+  get leader(): Pick<Leader, "phase" | "isCurrent"> | null {
+    return this.#leader;
+  }
+
   /** Those that keep up with this replica, if it leads. */
   get followers(): ReplicaSet {
     return this.#leader?.followers ?? noReplicas;

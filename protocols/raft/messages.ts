@@ -8,6 +8,8 @@ import {
   list,
   nullable,
   replica,
+  readMessages,
+  readRecords,
   replicaSet,
   retentionMessages,
   snapshotMessages,
@@ -59,6 +61,7 @@ export const messages = union({
   removed: { index, entryTerm: term },
   /** The sender has no such entry. */
   askSnapshot: {},
+  ...readMessages,
 });
 export type Message = Infer<typeof messages>;
 export type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;
@@ -78,9 +81,10 @@ export const records = union({
    * if it has that entry, what follows it stays. `members` vote there.
    */
   snapshot: { commitIndex: index, state: bytes, base: index, baseTerm: term, members: replicaSet },
+  ...readRecords,
 });
 export type JournalRecord = Infer<typeof records>;
 
-export type Timer = "heartbeat" | "election";
+export type Timer = "heartbeat" | "election" | "reads";
 
 export type Output = Required<Effects<Message, JournalRecord, Timer>>;

@@ -8,6 +8,7 @@ import {
   invariant,
   millisecond,
   noop,
+  Reads,
   wantedMembers,
   WaitingQueue,
   withoutReplica,
@@ -15,6 +16,7 @@ import {
   type Command,
   type Env,
   type Micros,
+  type ReadPath,
   type Replica,
   type ReplicaId,
   type ReplicaSet,
@@ -26,6 +28,7 @@ import { Election, type ElectionOptions } from "./election.ts";
 import { Leader } from "./leader.ts";
 import { Log, maxEntries } from "./log.ts";
 import type { JournalRecord, Message, MessageOf, Output, Timer } from "./messages.ts";
+import { readLogOf } from "./reads.ts";
 
 export interface Options extends ElectionOptions {
   readonly heartbeat: number;
@@ -33,6 +36,7 @@ export interface Options extends ElectionOptions {
   readonly change: "single" | "joint";
   readonly trim: number;
   readonly keep: number;
+  readonly drift: number;
 }
 
 export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
@@ -51,6 +55,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
   #linked: ReplicaSet;
   /** Commands that wait for a leader, or for room at this one. */
   readonly #pending: WaitingQueue;
+  readonly #reads: Reads;
 
   constructor(env: Env, effects: Output, options: Options) {
     this.#env = env;
@@ -71,6 +76,8 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
     this.#linked = env.others;
     // An election that succeeds at the second attempt takes less.
     this.#pending = new WaitingQueue(env, effects, 2 * this.#election.longestTimeout);
+    const readLog = readLogOf(this.#log, this.#committed, this.#election);
+    this.#reads = new Reads(env, effects, readLog, this.#election.timeout, options.drift);
   }
 
   restore(journal: Iterable<JournalRecord>): void {
@@ -85,6 +92,9 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
         case "commit":
           this.#committed.restore(record);
           break;
+        case "grantsLeases":
+          this.#reads.restore(record);
+          break;
         case "snapshot":
           this.#committed.restoreSnapshot(record);
       }
@@ -93,6 +103,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
   }
 
   *compacted(): Generator<JournalRecord> {
+    yield* this.#reads.records();
     yield this.#election.asRecord();
     this.#committed.trim();
     yield this.#committed.asSnapshot();
@@ -103,6 +114,10 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
   start(): void {
     this.#committed.trim(); // not before: a compacted journal brings all that was executed
     this.#election.start();
+  }
+
+  onRead(command: Command, path: ReadPath): void {
+    this.#reads.onRead(command, path);
   }
 
   onRequest(command: Command): void {
@@ -129,9 +144,15 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
   }
 
   onMessage(from: ReplicaId, message: Message): void {
+    this.#dispatch(from, message);
+    this.#reads.afterStep();
+  }
+
+  #dispatch(from: ReplicaId, message: Message): void {
     if (!hasTerm(message)) return this.#onMessageWithoutTerm(from, message);
     if (message.type === "requestVote" || message.type === "requestPreVote") this.#tellRemoved(from);
     if (message.type === "requestVote" && this.#isDisturbedBy(from, message)) return;
+    if (message.type === "requestVote" && this.#waitsForLease(from, message)) return;
     if (message.term > this.#election.term && !isOnTrial(message)) this.#election.adoptTerm(message.term);
     switch (message.type) {
       case "requestVote":
@@ -159,6 +180,11 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
     }
   }
 
+  /** A replica that has granted a lease neither votes nor adopts a candidate's term (thesis §6.4.1). */
+  #waitsForLease(from: ReplicaId, message: MessageOf<"requestVote">): boolean {
+    return this.#reads.withholdsVote(from, message.term, () => this.#dispatch(from, message));
+  }
+
   /** A replica that was removed may not know that, and campaign for ever (thesis §4.2.3). */
   #isDisturbedBy(candidate: ReplicaId, { transfer }: MessageOf<"requestVote">): boolean {
     if (transfer || !this.#election.hearsLeader) return false;
@@ -183,7 +209,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
     if (!hasEntry) this.#effects.send(from, { type: "askSnapshot" });
   }
 
-  /** On what is committed, in whatever term. */
+  /** On what is committed, in whatever term, and on reads. */
   #onMessageWithoutTerm(from: ReplicaId, message: Exclude<Message, MessageInTerm>): void {
     if (message.type === "executed" || message.type === "askExecuted")
       return this.#committed.retention.onMessage(from, message);
@@ -192,6 +218,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
       this.#committed.transfer.look(); // only a leader does so by itself
       return this.#committed.offerSnapshot(from);
     }
+    if (!("place" in message)) return this.#reads.onMessage(from, message);
     const [, lastIncludedTerm] = message.place as readonly [number, number];
     if (lastIncludedTerm > this.#election.term) this.#election.adoptTerm(lastIncludedTerm);
     this.#committed.onSnapshotMessage(from, message);
@@ -203,6 +230,8 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
         return this.#election.campaign();
       case "heartbeat":
         return this.#onHeartbeatTimer();
+      case "reads":
+        return this.#reads.onTimer();
     }
   }
 

@@ -1,6 +1,7 @@
 /** The judges of a run. */
 export type CheckName =
   | "linearizable"
+  | "reads"
   | "ledger"
   | "converged"
   | "exactlyOnce"

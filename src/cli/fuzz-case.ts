@@ -3,6 +3,7 @@
  * other runs from a seed, but plays this one again.
  */
 import { z } from "zod";
+import { readKinds } from "../core/read-kind.ts";
 import { fault } from "../experiment/read-result.ts";
 import type { Kept, Traced } from "../fuzz/task.ts";
 import { readShaped } from "../plan/input.ts";
@@ -40,6 +41,7 @@ const shape = z
         seed: count,
         replicas: size,
         spares: place.optional(),
+        readBy: z.enum(readKinds).optional(),
         clients: count,
         commands: count.optional(),
         rttMs: z.array(z.array(count)),
@@ -57,6 +59,7 @@ const shape = z
         nth: place,
         replicas: size,
         spares: place.optional(),
+        readBy: z.enum(readKinds).optional(),
         clients: size,
         options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
         steps: z.array(step),

@@ -6,12 +6,15 @@
 import { UsageError } from "../core/errors.ts";
 import { hasReplica, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import { isOperation, type Operation, type OperationResult } from "../core/operation.ts";
+import type { Seen } from "../core/read-kind.ts";
 import type { OperationSource } from "../core/workload.ts";
 import type { Request } from "../engine/requests.ts";
+import { Session, type Reading } from "./session.ts";
 import type { Think } from "./think.ts";
 
 /** `index`: the client's own, for a host of several clients. */
 export interface ClientHost {
+  readonly reading?: Reading;
   /** False: a request to this replica would be lost for sure. */
   reachable(replica: ReplicaId): boolean;
   send(to: ReplicaId, request: Request, index: number): void;
@@ -80,7 +83,7 @@ export class Route {
 }
 
 export class Client {
-  readonly #number: number;
+  readonly #session: Session;
   readonly #route: Route;
   readonly #source: OperationSource;
   readonly #timeout: Micros;
@@ -88,7 +91,6 @@ export class Client {
   readonly #index: number;
   /** In a closed loop. */
   readonly #think: Think | null;
-  #sequence = 0;
   #answered = 0;
   #open: Request | null = null;
   /** Attempts at the open request that were not rejected. Each of them may have taken effect, or may yet. */
@@ -114,7 +116,7 @@ export class Client {
     index = 0,
     think: Think | null = null,
   ) {
-    this.#number = number;
+    this.#session = new Session(number, host.reading);
     this.#route = route;
     this.#source = source;
     this.#timeout = timeout;
@@ -128,7 +130,12 @@ export class Client {
     return this.#open !== null;
   }
 
-  /** Requests that were answered; unless one was abandoned, all those with a lower sequence number. */
+  /** See `Session.acknowledged`. */
+  get acknowledged(): number {
+    return this.#session.acknowledged;
+  }
+
+  /** Requests that were answered. */
   get answered(): number {
     return this.#answered;
   }
@@ -166,9 +173,9 @@ export class Client {
   }
 
   /** `result` null: rejected. Replies to earlier attempts are welcome, replies to earlier requests ignored. */
-  reply(sequence: number, result: OperationResult | null, now: Micros): void {
+  reply(sequence: number, result: OperationResult | null, now: Micros, seen?: Seen): void {
     const open = this.#open;
-    if (open === null || sequence !== this.#sequence - 1) return; // the latest is the open one
+    if (open === null || sequence !== open.sequence) return;
     if (result === null) {
       this.#outstanding--;
       if (this.#givenUp) return this.#failIfRejected();
@@ -178,6 +185,7 @@ export class Client {
     this.#rejected = false;
     this.#open = null;
     this.#answered++;
+    this.#session.answered(open, result, seen);
     this.#host.clearTimer(this.#index);
     this.#host.completed(open, result, now - this.#intended, this.#shared, now - this.#sent, this.#index);
     if (this.#loops) this.#goOn(now);
@@ -229,16 +237,16 @@ export class Client {
 
   #next(now: Micros, intended: Micros): void {
     if (this.#stopped) return;
-    const draw = this.#source.next(this.#sequence);
+    const draw = this.#source.next(this.#session.requests);
     if (!isOperation(draw?.operation))
       throw new UsageError(
-        `the workload's next(${this.#sequence}) returned ${JSON.stringify(draw)}; allowed is { operation, shared }, a txn with operations`,
+        `the workload's next(${this.#session.requests}) returned ${JSON.stringify(draw)}; allowed is { operation, shared }, a txn with operations`,
       );
     this.#begin(draw.operation, draw.shared, now, intended);
   }
 
   #begin(operation: Operation, shared: boolean, now: Micros, intended: Micros): void {
-    this.#open = { client: this.#number, sequence: this.#sequence++, operation };
+    this.#open = this.#session.request(operation);
     this.#outstanding = 0;
     this.#shared = shared;
     this.#intended = intended;

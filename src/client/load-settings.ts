@@ -1,4 +1,5 @@
 import type { Micros, ReplicaId } from "../core/ids.ts";
+import type { ReadKind } from "../core/read-kind.ts";
 import type { Ask } from "./client.ts";
 import type { OpenLoopSettings } from "./open-loop.ts";
 
@@ -18,6 +19,8 @@ export interface LoadSettings {
   readonly clientsPerSite: number;
   /** Which replica clients ask first. */
   readonly ask: Ask;
+  /** How they want their reads answered. Absent: `log`. */
+  readonly readBy?: ReadKind | undefined;
   /** Null: a closed loop. */
   readonly openLoop: OpenLoopSettings | null;
   /** The longest warm-up, if it ends when throughput is steady. */

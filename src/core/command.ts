@@ -10,6 +10,10 @@ export const commandIdOf = (counter: number, origin: ReplicaId): CommandId => (c
 export const originOf = (id: CommandId): ReplicaId => id % 32;
 export const counterOf = (id: CommandId): number => Math.floor(id / 32);
 
+/** Commands of reads beside the log count from here on, so that the counters of executed commands have no gaps. */
+export const readCounters = 2 ** 47;
+export const isOfReads = (id: CommandId): boolean => id >= readCounters * 32;
+
 /** As people read it: `origin.counter`. */
 export const commandName = (id: CommandId): string => (id === noop.id ? "no-op" : `${originOf(id)}.${counterOf(id)}`);
 

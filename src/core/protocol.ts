@@ -8,6 +8,7 @@ import type { Command } from "./command.ts";
 import type { Micros, ReplicaId, ReplicaSet } from "./ids.ts";
 import type { Options, OptionValue } from "./option.ts";
 import type { Random } from "./random.ts";
+import type { ReadPath } from "./read-kind.ts";
 
 /** All that a step may read besides its input and the replica's own state. */
 export interface Env {
@@ -88,6 +89,11 @@ export interface Effects<M, R, T extends string> extends Outbox<M> {
    * `restore`, too. Never to go back behind what is executed.
    */
   install?(snapshot: Uint8Array): void;
+  /**
+   * Answers a command of `onRead`, at the replica where it came, from the state of this moment. That state must have all
+   * writes of its keys that any client had an answer about when it came. Every host has it.
+   */
+  read?(command: Command): void;
   /** This replica has not proposed the command and never will: a definite no, the client goes elsewhere. */
   reject(command: Command): void;
   note(note: Note, value?: number): void;
@@ -111,6 +117,11 @@ export interface Replica<M, R, T extends string> {
   start(): void;
   /** A client's command, from here or forwarded. The same requests may come again in a command of another id. */
   onRequest(command: Command): void;
+  /**
+   * Reads of this replica's clients, which want to be answered in that way; see `Protocol.reads`. The replica answers them
+   * (`Effects.read`), rejects them, or orders them like any other command.
+   */
+  onRead?(command: Command, path: ReadPath): void;
   onMessage(from: ReplicaId, message: M): void;
   onTimer(timer: T): void;
   /** The link to `peer` broke (messages may be lost, both ways) or stands again. Links stand at the start. */
@@ -175,6 +186,13 @@ export interface Protocol<M extends Tagged = Tagged, R extends Tagged = Tagged, 
    * and goes on where "because" ends.
    */
   readonly changesMembers?: boolean | string;
+  /**
+   * Kinds of read that it has besides `log`. A text says why it does not, and goes on where "because" ends. `local` needs
+   * no `onRead`, but that all replicas execute all commands in one order.
+   */
+  readonly reads?: Readonly<Partial<Record<ReadPath | "local", true | string>>>;
+  /** The share by which each clock may go wrong while its leases hold: `fuzz` keeps to it. Absent: 0. */
+  drift?(options: O): number;
   /**
    * True: with these options a replica that never comes back may take with it what the others need to go on. `fuzz`
    * then lets all come back.

@@ -3,9 +3,9 @@ import { readText, writeText } from "../core/text.ts";
 
 /**
  * Words of a cell: its key's hash; where it begins, in steps of 8 bytes; length of its key; length of its value, or
- * `absent`.
+ * `absent`; its version.
  */
-const wordsEach = 4;
+const wordsEach = 5;
 const absent = -1;
 
 /** What so many bytes take up. */
@@ -78,28 +78,46 @@ export class Cells {
     this.#words[cell * wordsEach + 3] = absent;
   }
 
-  /** All keys that hold something, and what they hold. */
+  /** How often the key was written, modulo 2³². */
+  versionOf(cell: number): number {
+    return this.#words[cell * wordsEach + 4]! >>> 0;
+  }
+
+  written(cell: number): void {
+    this.#words[cell * wordsEach + 4]!++;
+  }
+
+  /** All keys that hold something or were written: their versions, and what they hold. */
   write(writer: Writer): void {
+    const isUsed = (cell: number): boolean => this.has(cell) || this.versionOf(cell) > 0;
     let left = 0;
-    for (let cell = 0; cell < this.#count; cell++) if (this.has(cell)) left++;
+    for (let cell = 0; cell < this.#count; cell++) if (isUsed(cell)) left++;
     writer.uint(left);
     for (let cell = 0; cell < this.#count; cell++) {
-      if (!this.has(cell)) continue;
+      if (!isUsed(cell)) continue;
       const start = this.#startOf(cell);
       const [key, value] = [this.#words[cell * wordsEach + 2]!, this.#words[cell * wordsEach + 3]!];
       writer.raw(this.#bytes, key, start); // with its length before it
-      writer.uint(value);
-      writer.raw(this.#bytes, value, start + key);
+      writer.uint(this.versionOf(cell));
+      writer.uint(value - absent);
+      if (value !== absent) writer.raw(this.#bytes, value, start + key);
     }
   }
 
-  /** What `write` wrote takes the place of all that there is. Keys keep their cells. */
-  replace(reader: Reader): void {
-    for (let cell = 0; cell < this.#count; cell++) this.delete(cell);
+  /**
+   * What `write` wrote takes the place of all that there is. Keys keep their cells. Without `versions`, as in snapshots of
+   * format 1, no key is absent.
+   */
+  replace(reader: Reader, versions = true): void {
+    for (let cell = 0; cell < this.#count; cell++) {
+      this.delete(cell);
+      this.#words[cell * wordsEach + 4] = 0;
+    }
     for (let left = reader.uint(); left > 0; left--) {
       const cell = this.read(reader);
-      const length = reader.uint();
-      this.put(cell, reader.bytes, reader.skip(length), length);
+      if (versions) this.#words[cell * wordsEach + 4] = reader.uint();
+      const length = reader.uint() + (versions ? absent : 0);
+      if (length !== absent) this.put(cell, reader.bytes, reader.skip(length), length);
     }
   }
 
@@ -140,7 +158,7 @@ export class Cells {
   #add(hash: number, bytes: Uint8Array, start: number, length: number): number {
     const at = this.#reserve(rounded(length));
     const cell = this.#count++;
-    this.#words.set([hash, at / 8, length, absent], cell * wordsEach);
+    this.#words.set([hash, at / 8, length, absent, 0], cell * wordsEach);
     copyBytes(this.#bytes, at, bytes, start, length);
     if (this.#count * wordsEach === this.#words.length) this.#widen();
     return cell;

@@ -7,6 +7,8 @@ import { InvariantError } from "../core/assert.ts";
 import { Reader, Writer } from "../core/bytes.ts";
 import {
   commandIdOf,
+  commandName,
+  isOfReads,
   keysOfChange,
   noop,
   originOf,
@@ -22,24 +24,22 @@ import { Batch, type Arrival } from "./batch.ts";
 import { Contention, type Setting } from "./contention.ts";
 import { forwardTag, isHandover, readHandover, rejectTag } from "./frames.ts";
 import { Gathering } from "./gathering.ts";
-import { MutableEnv, type EngineSettings } from "./env.ts";
+import { firstCounterOf, MutableEnv, type EngineSettings } from "./env.ts";
 import type { EngineHost, Observer } from "./host.ts";
-import { readRequest, type Request } from "./requests.ts";
+import { OpenReads } from "./open-reads.ts";
+import { decoded, encoded } from "./records.ts";
+import { replicaOf } from "./replica.ts";
+import { isWishNext, readRequest, type Request } from "./requests.ts";
 import { readerOf, StateMachine } from "./state-machine.ts";
 
 /** What a change of members does to the store. */
 const nothing: Operation = { type: "txn", operations: [] };
-
-/** Commands that one incarnation can make before it would use the next one's names. */
-const commandsPerIncarnation = 2 ** 30;
 
 /** Commands that wait for their execution before it is looked whether they need to. */
 const leastSwept = 4096;
 
 /** Own messages from one look to the next whether there is an end to them. */
 const unwatched = 10_000;
-
-const replicaMethods = ["restore", "start", "onRequest", "onMessage", "onTimer", "status"] as const;
 
 /** A command of this replica's clients. */
 interface Waiting extends Setting {
@@ -82,6 +82,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   readonly #waiting = new Map<CommandId, Waiting>();
   #sweepAt = leastSwept;
   #nextCommand: number;
+  readonly #reads: OpenReads;
 
   constructor(protocol: Protocol, options: object, settings: EngineSettings, host: EngineHost, observer: Observer) {
     this.#protocol = protocol;
@@ -92,7 +93,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#contention = protocol.commutative === true ? new Contention((key) => this.keyOf(key)) : null;
     this.#gathering = new Gathering(settings.batch, this.#contention);
     this.#machine = new StateMachine(settings.replicas, host, observer, this.#contention);
-    this.#nextCommand = settings.incarnation * commandsPerIncarnation + 1;
+    this.#nextCommand = firstCounterOf(settings);
     this.ahead = {
       send: (to, message) =>
         to === this.#env.self ? this.#loopback.push(message) : this.#transmitTo(to, this.#encode(message)),
@@ -102,13 +103,11 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
         this.#transmit(to, this.#encode(message));
       },
     };
-    this.#replica = protocol.create(this.#env, this, options);
-    const needed = protocol.snapshots === true ? ([...replicaMethods, "compacted"] as const) : replicaMethods;
-    const missing = needed.find((method) => typeof this.#replica?.[method] !== "function");
-    if (missing !== undefined) throw new TypeError(`${protocol.name}: what create returns has no method ${missing}`);
-    const later = replicaMethods.find((method) => this.#replica[method].constructor.name === "AsyncFunction");
-    if (later !== undefined)
-      throw new TypeError(`${protocol.name}: ${later} makes a promise; allowed is a method that runs to its end`);
+    this.#replica = replicaOf(protocol, this.#env, this, options);
+    this.#reads = new OpenReads(protocol, settings, this.#machine, host, observer, (command, path) => {
+      this.#replica.onRead!(command, path);
+      this.#settle();
+    });
   }
 
   // --- Inputs. `now` is µs, monotonic. ---
@@ -116,16 +115,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   /** Comes first. */
   restore(journal: Iterable<Uint8Array>, now: Micros): void {
     this.#env.now = now;
-    const { records } = this.#protocol;
-    const decode = function* (): Generator<Tagged> {
-      for (const record of journal) {
-        const reader = new Reader(record);
-        const value = records.read(reader);
-        reader.expectDone();
-        yield value;
-      }
-    };
-    this.#replica.restore(decode());
+    this.#replica.restore(decoded(this.#protocol.records, journal));
   }
 
   /**
@@ -134,16 +124,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
    */
   compacted(): Iterable<Uint8Array> | null {
     const compacted = this.#replica.compacted?.();
-    if (compacted === undefined) return null;
-    const all = [...compacted];
-    const { records } = this.#protocol;
-    return (function* () {
-      for (const record of all) {
-        const writer = new Writer();
-        records.write(writer, record);
-        yield writer.bytes.subarray(0, writer.length); // no copy: a state is long
-      }
-    })();
+    return compacted === undefined ? null : encoded(this.#protocol.records, [...compacted]);
   }
 
   start(now: Micros): void {
@@ -155,6 +136,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   /** Takes a request in; `propose`, or the request that fills a command, hands it on together with those before. */
   request(request: Request, now: Micros): void {
     this.#env.now = now;
+    if (request.read !== undefined) return this.#reads.add(request, request.read, now);
     if (this.#machine.answered(request.client, request.sequence)) return;
     const batch = this.#gathering.add(request, now);
     if (batch.full) this.#propose(batch);
@@ -164,7 +146,13 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   requestEncoded(reader: Reader, now: Micros): void {
     this.#env.now = now;
     const start = reader.position;
-    if (this.#machine.answered(reader.uint(), reader.uint())) return;
+    const client = reader.uint();
+    const sequence = reader.uint();
+    if (isWishNext(reader)) {
+      reader.position = start;
+      return this.request(readRequest(reader), now);
+    }
+    if (this.#machine.answered(client, sequence)) return;
     const batch = this.#gathering.addEncoded(reader, start, now);
     if (batch.full) this.#propose(batch);
   }
@@ -180,6 +168,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   }
 
   propose(): void {
+    this.#reads.propose();
     const { size, batches } = this.#gathering;
     for (const batch of batches) if (batch.size > 0) this.#propose(batch, size);
   }
@@ -314,16 +303,24 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   execute(command: Command): void {
     if (command.id === noop.id) return;
+    if (isOfReads(command.id)) return this.#reads.answer(command.id, this.#env.now); // the protocol has ordered it
     const waiting = this.#waitingFor(command);
     this.#endCommitLatency(waiting);
     this.#contention?.begin(command.readOnly, waiting ?? null);
     if (!this.#machine.execute(command, waiting !== undefined)) return;
     this.#contention?.end();
+    this.#reads.executed(this.#env.now);
     if (waiting === undefined) return;
     this.#waiting.delete(command.id);
     for (const { at, requests } of waiting.arrivals) this.#observer.executed(this.#env.now - at, requests);
     if (this.#contention?.commandInterferes === true)
       this.#observer.interfered(this.#contention.interfered, requestsOf(waiting));
+  }
+
+  read({ id }: Command): void {
+    if (!isOfReads(id) || originOf(id) !== this.#env.self)
+      throw new RangeError(`read of command ${commandName(id)}: allowed is one that onRead got at this replica`);
+    this.#reads.answer(id, this.#env.now);
   }
 
   snapshot(): Uint8Array {
@@ -332,6 +329,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   install(snapshot: Uint8Array): void {
     this.#machine.install(snapshot);
+    this.#reads.executed(this.#env.now);
     // Commands that other replicas executed meanwhile are not executed here any more.
     for (const [id, { command }] of this.#waiting) {
       if (!this.#machine.hasExecutedAllOf(command)) continue;
@@ -344,7 +342,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#machine.openChanges.passed(command.id);
     const origin = originOf(command.id);
     if (origin !== this.#env.self) return this.#transmitTo(origin, this.#encodeOwn(rejectTag, command));
-    if (!this.#waiting.delete(command.id)) return;
+    if (!this.#waiting.delete(command.id)) return this.#reads.reject(command.id);
     const reader = readerOf(command);
     while (!reader.done) {
       const { client, sequence } = readRequest(reader);

@@ -17,6 +17,11 @@ export interface EngineSettings {
   readonly batch: number;
 }
 
+/** Commands that one incarnation can make before it would use the next one's names. */
+const commandsPerIncarnation = 2 ** 30;
+
+export const firstCounterOf = ({ incarnation }: EngineSettings): number => incarnation * commandsPerIncarnation + 1;
+
 /** What a replica sees of it. */
 export class MutableEnv implements Env {
   now: Micros = 0;

@@ -3,6 +3,7 @@ import type { CommandId } from "../core/command.ts";
 import type { Micros, ReplicaSet } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
 import type { Attributes, Note } from "../core/protocol.ts";
+import type { Seen } from "../core/read-kind.ts";
 import type { Executed } from "../core/sequence-sets.ts";
 
 /** What an engine asks of the place it runs in. */
@@ -22,7 +23,7 @@ export interface EngineHost {
   setTimer(timer: number, delay: Micros): void;
   clearTimer(timer: number): void;
   /** `result` is null when the request was rejected: it has not taken effect here and will not by this attempt. */
-  respond(client: number, sequence: number, result: OperationResult | null): void;
+  respond(client: number, sequence: number, result: OperationResult | null, seen?: Seen): void;
 }
 
 /** The checks that an engine can find broken by itself. */
@@ -35,6 +36,8 @@ export interface Observer {
   /** So many requests that arrived here were decided, or executed, each `latency` µs after its arrival. */
   committed(latency: Micros, requests: number): void;
   executed(latency: Micros, requests: number): void;
+  /** Likewise of reads that were answered beside the log. */
+  read(latency: Micros, requests: number): void;
   /**
    * Of a command that arrived here, so many requests interfered with another replica's commands, and `together` shared
    * it with them.

@@ -1,24 +1,47 @@
-import { Writer, type Reader } from "../core/bytes.ts";
+import { DecodeError, Writer, type Reader } from "../core/bytes.ts";
 import { readOperation, writeOperation, type Operation } from "../core/operation.ts";
+import { readKinds, type ReadKind } from "../core/read-kind.ts";
+
+/** How a read is to be answered that does not go through the log. */
+export interface ReadWish {
+  readonly by: Exclude<ReadKind, "log">;
+  /** The highest position that its client has seen. */
+  readonly seen: number;
+}
 
 /** What a client sends: (client, sequence) names it for ever; a retry repeats the name. */
 export interface Request {
   readonly client: number;
+  /** 0, 1, … in the log. Reads beside it count −1, −2, …, because sessions never hear of them and must have no gaps. */
   readonly sequence: number;
   readonly operation: Operation;
+  readonly read?: ReadWish;
 }
 
-export const writeRequest = (writer: Writer, request: Request): void => {
-  writer.uint(request.client);
-  writer.uint(request.sequence);
-  writeOperation(writer, request.operation);
+/** A `ReadWish` stands before its operation, and begins with a byte from here on, as no operation does. */
+const wishTag = 128;
+
+export const isWishNext = ({ bytes, position }: Reader): boolean => bytes[position]! >= wishTag;
+
+export const writeRequest = (writer: Writer, { client, sequence, operation, read }: Request): void => {
+  writer.uint(client);
+  writer.uint(Math.abs(sequence));
+  if (read !== undefined) {
+    writer.byte(wishTag + readKinds.indexOf(read.by));
+    writer.uint(read.seen);
+  }
+  writeOperation(writer, operation);
 };
 
-export const readRequest = (reader: Reader): Request => ({
-  client: reader.uint(),
-  sequence: reader.uint(),
-  operation: readOperation(reader),
-});
+export const readRequest = (reader: Reader): Request => {
+  const client = reader.uint();
+  const sequence = reader.uint();
+  if (!isWishNext(reader)) return { client, sequence, operation: readOperation(reader) };
+  const by = readKinds[reader.byte() - wishTag];
+  if (by === undefined || by === "log") throw new DecodeError("unknown kind of read");
+  const read = { by, seen: reader.uint() };
+  return { client, sequence: -sequence, operation: readOperation(reader), read };
+};
 
 const payloadWriter = new Writer();
 

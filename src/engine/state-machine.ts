@@ -2,16 +2,26 @@ import { DecodeError, Reader, Writer } from "../core/bytes.ts";
 import { commandName, counterOf, originOf, wantedMembers, type Command } from "../core/command.ts";
 import { noReplicas, type ReplicaSet } from "../core/ids.ts";
 import { IntervalSet, readIntervals, writeIntervals } from "../core/interval-set.ts";
-import { isPutNext, isReadOnly, keysOf, readOperation } from "../core/operation.ts";
+import {
+  isGetNext,
+  isPutNext,
+  isReadOnly,
+  keysOf,
+  keysSeen,
+  readOperation,
+  type Operation,
+  type OperationResult,
+} from "../core/operation.ts";
+import { hashText } from "../core/random.ts";
 import type { Contention } from "./contention.ts";
 import type { EngineHost, Observer } from "./host.ts";
 import { OpenChanges } from "./open-changes.ts";
-import { readRequest } from "./requests.ts";
+import { readRequest, type Request } from "./requests.ts";
 import { Sessions } from "./sessions.ts";
 import { done, Store } from "./store.ts";
 
 /** The first byte of a snapshot: it is in journals, which later versions read. */
-const snapshotFormat = 1;
+const snapshotFormat = 2;
 
 /** What decided commands change: the store, and which requests of each client took effect. Answers clients. */
 export class StateMachine {
@@ -24,6 +34,10 @@ export class StateMachine {
   readonly #sessions = new Sessions();
   /** Counters of executed commands, by origin. */
   #executed: readonly IntervalSet[];
+  /** How many they are. */
+  #position = 0;
+  /** `Seen.mark`, as it was at that position. */
+  #marked = { position: 0, mark: 0 };
   readonly #reader = new Reader(new Uint8Array(0));
   /** Changes of members so far, and what the last one made of them. */
   #changes = 0;
@@ -38,7 +52,7 @@ export class StateMachine {
 
   /** Commands executed in this life, no-ops aside. */
   get executedCommands(): number {
-    return this.#executed.reduce((sum, set) => sum + set.size, 0);
+    return this.#position;
   }
 
   /** Changes of members so far. */
@@ -66,6 +80,7 @@ export class StateMachine {
       this.#observer.violated(`command ${commandName(command.id)} (${on}) executed twice`, "exactlyOnce");
       return false;
     }
+    this.#position++;
     const members = wantedMembers(command);
     if (members !== null) this.#carryOut(command, members);
     const reader = this.#reader;
@@ -76,10 +91,18 @@ export class StateMachine {
       const client = reader.uint();
       const sequence = reader.uint();
       const session = this.#sessions.of(client);
-      this.#executeNext(reader, client, sequence, session);
-      if (here) this.#answer(client, sequence, session);
+      this.#executeNext(reader, client, sequence, session, here);
     }
     return true;
+  }
+
+  /** Answers a read from the state as it is, and leaves no trace of it. */
+  read({ client, sequence, operation, read }: Request): void {
+    const key = operation.type === "get" ? this.#store.numberOf(operation.key) : null;
+    const result = key === null ? this.#store.apply(operation) : this.#store.get(key);
+    const versions = key === null ? this.#versionsOf(operation, result) : [this.#store.versionOf(key)];
+    const mark = read?.by === "local" ? this.#mark : 0;
+    this.#host.respond(client, sequence, result, { position: this.#position, mark, versions });
   }
 
   /** A retry of what took effect is answered from its session. False: it did not yet. */
@@ -106,9 +129,11 @@ export class StateMachine {
   install(snapshot: Uint8Array): void {
     const reader = new Reader(snapshot);
     const format = reader.byte();
-    if (format !== snapshotFormat) throw new DecodeError(`a snapshot of format ${format}: known is ${snapshotFormat}`);
+    if (format < 1 || format > snapshotFormat)
+      throw new DecodeError(`a snapshot of format ${format}: known are 1 to ${snapshotFormat}`);
     this.#executed = this.#executed.map(() => IntervalSet.of(readIntervals(reader)));
-    this.#store.replace(reader);
+    this.#position = this.#executed.reduce((sum, set) => sum + set.size, 0);
+    this.#store.replace(reader, format > 1);
     const changes = reader.uint();
     const members = reader.uint() as ReplicaSet;
     if (changes > 0) this.#changeMembers(members, changes);
@@ -149,22 +174,44 @@ export class StateMachine {
     this.#observer.membersChanged(members, change);
   }
 
-  #answer(client: number, sequence: number, session: number): void {
+  #answer(client: number, sequence: number, session: number, versions: readonly number[] = []): void {
     const result = this.#sessions.result(session, sequence);
-    if (result !== undefined) this.#host.respond(client, sequence, result);
+    if (result !== undefined)
+      this.#host.respond(client, sequence, result, { position: this.#position, mark: 0, versions });
+  }
+
+  #versionsOf(operation: Operation, result: OperationResult): number[] {
+    return keysSeen(operation, result).map((key) => this.#store.versionOf(this.#store.numberOf(key)));
+  }
+
+  get #mark(): number {
+    const position = this.#position;
+    if (this.#marked.position !== position)
+      this.#marked = { position, mark: hashText(this.#executed.map(({ size }) => size).join()) >>> 4 };
+    return this.#marked.mark;
   }
 
   /** The operation that `reader` stands at: it takes effect unless it has. */
-  #executeNext(reader: Reader, client: number, sequence: number, session: number): void {
+  #executeNext(reader: Reader, client: number, sequence: number, session: number, here: boolean): void {
     const isNew = !this.#sessions.executed(session, sequence);
-    if (isNew && isPutNext(reader)) {
-      const key = this.#store.applyPut(reader);
-      this.#sessions.record(session, sequence, done);
-      return this.#applied(key, false, client, sequence, false);
+    const isGet = isGetNext(reader);
+    if (isNew && (isGet || isPutNext(reader))) {
+      const key = isGet ? this.#store.skipGet(reader) : this.#store.applyPut(reader);
+      this.#sessions.record(session, sequence, isGet ? this.#store.get(key) : done);
+      this.#applied(key, isGet, client, sequence, false);
+      if (here) this.#answer(client, sequence, session, [this.#store.versionOf(key)]);
+      return;
     }
     const operation = readOperation(reader);
-    if (!isNew) return;
-    this.#sessions.record(session, sequence, this.#store.apply(operation));
+    if (isNew) {
+      const result = this.#store.apply(operation);
+      this.#sessions.record(session, sequence, result);
+      this.#tookEffect(operation, client, sequence);
+      if (here) this.#answer(client, sequence, session, this.#versionsOf(operation, result));
+    } else if (here) this.#answer(client, sequence, session);
+  }
+
+  #tookEffect(operation: Operation, client: number, sequence: number): void {
     switch (operation.type) {
       case "scan":
         return this.#observer.scanned(client, sequence);
@@ -180,6 +227,7 @@ export class StateMachine {
   }
 
   #applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void {
+    if (!readOnly) this.#store.written(key);
     this.#contention?.accessed(key, readOnly, further);
     this.#observer.applied(key, readOnly, client, sequence, further);
   }

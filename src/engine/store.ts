@@ -44,6 +44,12 @@ export class Store {
     return cell;
   }
 
+  /** Answers the number of the key of the `get` that `reader` stands at. */
+  skipGet(reader: Reader): number {
+    reader.skip(1);
+    return this.#cells.read(reader);
+  }
+
   /** Numbers are given out from 0 on, as keys are first met. */
   numberOf(key: string): number {
     return this.#cells.of(key);
@@ -53,13 +59,27 @@ export class Store {
     return this.#cells.keyOf(cell);
   }
 
+  /** How often `written` was said of the key. */
+  versionOf(cell: number): number {
+    return this.#cells.versionOf(cell);
+  }
+
+  written(cell: number): void {
+    this.#cells.written(cell);
+  }
+
+  /** A `get` of the key with this number. */
+  get(cell: number): KeyResult {
+    return { ok: true, value: this.#cells.get(cell) };
+  }
+
   write(writer: Writer): void {
     this.#cells.write(writer);
   }
 
   /** What `write` wrote takes the place of all that there is. Keys keep their numbers. */
-  replace(reader: Reader): void {
-    this.#cells.replace(reader);
+  replace(reader: Reader, versions = true): void {
+    this.#cells.replace(reader, versions);
     this.#index = null;
   }
 
@@ -68,7 +88,7 @@ export class Store {
     const cell = cells.of(operation.key);
     switch (operation.type) {
       case "get":
-        return { ok: true, value: cells.get(cell) };
+        return this.get(cell);
       case "put":
         this.#put(cell, operation.value);
         return done;

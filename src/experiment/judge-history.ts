@@ -4,7 +4,9 @@ import { kv } from "../check/linearizability/kv.ts";
 import { witnessText } from "../check/linearizability/witness-text.ts";
 import { viewOf } from "../check/linearizability/witness-view.ts";
 import { isCut, sampledFrom } from "../check/recorded-history.ts";
+import { checkSequential, sequentialText } from "../check/sequential/check.ts";
 import type { Violation } from "../check/violation.ts";
+import type { ReadKind } from "../core/read-kind.ts";
 import type { RunHistory } from "./outcome.ts";
 
 export interface JudgedHistory {
@@ -22,17 +24,35 @@ const memory = 2 ** 30;
 const sees = ({ f, returned }: HistoryOperation): boolean =>
   returned < Infinity && f !== "write" && f !== "delete" && f !== "append";
 
-/** Is what the clients of a run saw linearizable? `invoked`: operations called, also those that failed. */
+/**
+ * Is what the clients of a run saw linearizable, or with local reads sequentially consistent?
+ * `invoked`: operations called, also those that failed.
+ */
 export const judgeHistory = (
   operations: readonly HistoryOperation[],
   invoked: number,
   jsonLines: string,
+  readBy?: ReadKind,
 ): JudgedHistory => {
   const of = sampledFrom(jsonLines);
   const time = of === null ? patience : patienceForSample;
   const limits = { clock: () => performance.now(), deadline: performance.now() + time, memory };
-  const verdict = checkLinearizability(operations, kv, limits);
   const keys = new Set(operations.flatMap(kv.keysIn(operations))).size;
+  if (readBy === "local") {
+    // Of a history that is cut a read may have seen a write that is missing.
+    const found = isCut(jsonLines) ? null : checkSequential(operations, limits);
+    const undecided =
+      found === null
+        ? `there was room for ${invoked} operations`
+        : found.sequential === "unknown"
+          ? `the ${found.reason} for it did not suffice; paxbench check takes --timeout and --memory`
+          : null;
+    return {
+      history: { linearizable: "unknown", jsonLines, operations: invoked, of, keys, undecided, witness: null },
+      violations: found?.sequential === false ? [{ check: "reads", detail: sequentialText(found.witness) }] : [],
+    };
+  }
+  const verdict = checkLinearizability(operations, kv, limits);
   const undecided =
     verdict.linearizable === "unknown"
       ? `${verdict.reason === "time" ? `${time / 1000} s` : "the memory for it"} did not suffice for ${verdict.keys.length} keys; ${of === null ? "paxbench check takes --timeout and --memory" : "--history takes more time"}`

@@ -6,6 +6,7 @@
  */
 import { millisecond, second, type Micros, type ReplicaId } from "../core/ids.ts";
 import { createRandom, type Random } from "../core/random.ts";
+import type { ReadKind } from "../core/read-kind.ts";
 import { fewestMembers } from "../faults/fewest-members.ts";
 import type { Step } from "../faults/scenario.ts";
 import type { Course } from "../sim/course.ts";
@@ -21,6 +22,7 @@ export type Mode = (typeof modes)[number];
 /** What may be fixed beforehand, and what shrinking makes smaller. */
 export interface CaseLimits {
   readonly mode?: Mode | undefined;
+  readonly readBy?: ReadKind | undefined;
   readonly replicas?: number | undefined;
   /** Numbers of replicas that the protocol accepts; without it any is drawn. */
   readonly sizes?: readonly number[] | undefined;
@@ -45,6 +47,7 @@ export interface FuzzCase {
   /** At each site. */
   readonly clients: number;
   readonly commands: number | undefined;
+  readonly readBy?: ReadKind | undefined;
   /** From row to column; ms. */
   readonly rttMs: readonly (readonly number[])[];
   readonly jitter: Micros;
@@ -114,6 +117,7 @@ export const caseOf = (seed: number, limits: CaseLimits = {}): FuzzCase => {
     duration,
     clients: limits.clients ?? drawn.clients,
     commands: limits.commands,
+    readBy: limits.readBy,
     faults,
     steps,
   };

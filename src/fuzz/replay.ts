@@ -18,6 +18,7 @@ export const replayOf = (
   if (limits.faults !== undefined)
     words.push(`--faults ${limits.faults.length === 0 ? "none" : limits.faults.join(",")}`);
   if (limits.mode !== undefined) words.push(`--mode ${limits.mode}`);
+  if (limits.readBy !== undefined) words.push(`--read-by ${limits.readBy}`);
   if (workload !== "mixed") words.push(`--workload ${quoted(workload)}`);
   for (const setting of set) words.push(`--set ${quoted(setting)}`);
   return words.join(" ");

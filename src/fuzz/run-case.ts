@@ -2,12 +2,14 @@ import { RecordedHistory } from "../check/recorded-history.ts";
 import { checkLinearizability } from "../check/linearizability/check.ts";
 import { kv } from "../check/linearizability/kv.ts";
 import { witnessText } from "../check/linearizability/witness-text.ts";
+import { checkSequential, sequentialText } from "../check/sequential/check.ts";
 import { statusLines } from "../check/status-text.ts";
 import type { CheckName } from "../check/violation.ts";
 import { millisecond, second } from "../core/ids.ts";
 import type { Protocol } from "../core/protocol.ts";
+import type { ReadKind } from "../core/read-kind.ts";
 import type { Workload } from "../core/workload.ts";
-import type { FaultCounts } from "../faults/scenario.ts";
+import type { FaultCounts, Step } from "../faults/scenario.ts";
 import { simulate } from "../sim/simulation.ts";
 import type { Trace } from "../sim/trace.ts";
 import type { SimulationHooks } from "../sim/world.ts";
@@ -49,6 +51,8 @@ const shortestTurn = 20 * millisecond;
 
 /** Turns of the checker before it gives up: a count, not a time, so that a seed's verdict is the same everywhere. */
 const patience = 20_000;
+/** The same for sequential consistency. */
+const patienceForOrder = 200;
 const memory = 256 * 2 ** 20;
 
 /** Deterministic. */
@@ -57,8 +61,9 @@ export const runCase = (
   fuzzCase: FuzzCase,
   hooks: SimulationHooks = {},
 ): CaseOutcome => {
-  const { replicas, spares = 0, clients, commands, rttMs, jitter, sync, duration, seed, course } = fuzzCase;
-  const steps = protocol.needsAll?.(options) === true ? mendedIn(fuzzCase) : fuzzCase.steps;
+  const { replicas, spares = 0, clients, commands, rttMs, jitter, sync, duration, seed, course, readBy } = fuzzCase;
+  const drawn = protocol.needsAll?.(options) === true ? mendedIn(fuzzCase) : fuzzCase.steps;
+  const steps = readBy === "lease" ? drawn.map((step) => withinDrift(step, protocol.drift?.(options) ?? 0)) : drawn;
   const history = new RecordedHistory();
   const settings = {
     protocol,
@@ -71,6 +76,7 @@ export const runCase = (
     initialLeader: 0,
     clientsPerSite: clients,
     ask: "nearest" as const,
+    readBy,
     openLoop: null,
     commands,
     seed,
@@ -95,7 +101,7 @@ export const runCase = (
       ...hooks,
       history,
     });
-    const { findings, undecided } = judged(history, hooks.trace);
+    const { findings, undecided } = judged(history, hooks.trace, readBy);
     const open = failed + unknown;
     // What an operator wants may need a replica that stays down.
     const wantsMembers = spares > 0 && steps.at(-1)?.fault.type === "heal";
@@ -138,12 +144,25 @@ export const runCase = (
 const mendedIn = ({ steps }: FuzzCase): FuzzCase["steps"] =>
   steps.slice(0, 1 + steps.findLastIndex(({ fault }) => fault.type === "heal"));
 
-/** Whether clients saw a linearizable history. */
+/** A wrong clock goes as fast or as slow as a lease allows, and does not jump. */
+const withinDrift = ({ at, fault }: Step, drift: number): Step => ({
+  at,
+  fault: fault.type === "clock" ? { ...fault, rate: fault.rate < 1 ? 1 - drift : 1 + drift, jump: 0 } : fault,
+});
+
+/** Whether clients saw a linearizable history, or with local reads a sequentially consistent one. */
 export const judged = (
   history: RecordedHistory,
   trace: Trace | undefined,
+  readBy?: ReadKind,
 ): { findings: Finding[]; undecided: number } => {
   let turns = 0;
+  if (readBy === "local") {
+    const found = checkSequential(history.operations, { clock: () => turns++, deadline: patienceForOrder, memory });
+    // A second opinion: where it gives up, the verdict of the judge of reads stands.
+    if (found.sequential !== false) return { findings: [], undecided: 0 };
+    return { findings: [{ kind: "reads", detail: sequentialText(found.witness) }], undecided: 0 };
+  }
   const verdict = checkLinearizability(history.operations, kv, { clock: () => turns++, deadline: patience, memory });
   if (verdict.linearizable === true) return { findings: [], undecided: 0 };
   if (verdict.linearizable === "unknown") return { findings: [], undecided: 1 };

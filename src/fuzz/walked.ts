@@ -3,6 +3,7 @@ import { RecordedHistory } from "../check/recorded-history.ts";
 import type { OptionValue } from "../core/option.ts";
 import type { FaultKind } from "../core/protocol.ts";
 import { createRandom, type Random } from "../core/random.ts";
+import type { ReadKind } from "../core/read-kind.ts";
 import { addCounts, type FaultCounts } from "../faults/scenario.ts";
 import type { Trace } from "../sim/trace.ts";
 import { acts } from "../walk/acts.ts";
@@ -24,6 +25,7 @@ export interface WalkCase {
   /** So many of them, the last, are no members at first. */
   readonly spares?: number | undefined;
   readonly clients: number;
+  readonly readBy?: ReadKind | undefined;
   /** Values of the protocol's options that were drawn. */
   readonly options: Readonly<Record<string, OptionValue>>;
   readonly steps: readonly Step[];
@@ -91,7 +93,16 @@ const walkOnce = (subject: Subject, seed: number, nth: number, limits: CaseLimit
   const replicas = members + spares;
   const options = optionsOf(subject, replicas, random);
   const { excludes = [] } = subject.protocol;
-  const given = { seed, nth, replicas, ...(spares === 0 ? {} : { spares }), clients, options, steps: [] };
+  const given = {
+    seed,
+    nth,
+    replicas,
+    ...(spares === 0 ? {} : { spares }),
+    clients,
+    readBy: limits.readBy,
+    options,
+    steps: [],
+  };
   return go(subject, given, (walk) => kinds[nth]!(walk, random, excludes));
 };
 
@@ -106,7 +117,7 @@ function* long(walk: Walk, random: Random, excludes: readonly FaultKind[]): Gene
 /** `draw`: each step when the one before it is done. */
 const go = (subject: Subject, given: WalkCase, draw: (walk: Walk) => Iterable<Step>, trace?: Trace): CaseOutcome => {
   const { protocol, workload, workloadOptions } = subject;
-  const { seed, nth, replicas, spares, clients, options } = given;
+  const { seed, nth, replicas, spares, clients, readBy, options } = given;
   const history = new RecordedHistory();
   const walk = new Walk(
     {
@@ -117,6 +128,7 @@ const go = (subject: Subject, given: WalkCase, draw: (walk: Walk) => Iterable<St
       replicas,
       spares,
       clients,
+      readBy,
       seed: seed * seedsApart + nth,
     },
     history,
@@ -129,7 +141,7 @@ const go = (subject: Subject, given: WalkCase, draw: (walk: Walk) => Iterable<St
   }
   const { findings, undecided } =
     walk.complaint === undefined && walk.settle() && walk.complaint === undefined
-      ? judged(history, trace)
+      ? judged(history, trace, readBy)
       : { findings: [findingOf(walk)], undecided: 0 };
   return {
     findings,

@@ -20,9 +20,14 @@ export type OpenLoopKind = (typeof openLoopKinds)[number];
 
 /**
  * `overdue`: response latency of requests that were under way when the measured window ended, and were answered later.
+ * `read`: the part of both that is of reads.
  */
-export const recordedKinds = [...latencyKinds, ...openLoopKinds, "overdue"] as const;
+export const recordedKinds = [...latencyKinds, ...openLoopKinds, "overdue", "read"] as const;
 export type RecordedKind = (typeof recordedKinds)[number];
+
+/** A read is an operation that writes nothing: a get, a scan, a transaction of gets. */
+export const operationKinds = ["read", "write"] as const;
+export type OperationKind = (typeof operationKinds)[number];
 
 /** A latency distribution, in ms. `count` is the number of samples; all else is 0 when there are none. */
 export interface LatencySummary {

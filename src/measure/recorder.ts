@@ -8,6 +8,8 @@ export interface Counts {
   /** Requests answered, and how many of them were on a key that clients share. */
   completed: number;
   shared: number;
+  /** How many of them were reads. */
+  reads: number;
   /** Commands that their command leader committed on the fast and on the slow path. */
   fast: number;
   slow: number;
@@ -40,6 +42,7 @@ export class Recorder {
   readonly counts: Counts = {
     completed: 0,
     shared: 0,
+    reads: 0,
     fast: 0,
     slow: 0,
     fastRequests: 0,
@@ -68,6 +71,7 @@ export class Recorder {
     late: [],
     coordinated: [],
     overdue: [],
+    read: [],
   };
   #open = false;
   #opened: Micros = 0;
@@ -100,7 +104,15 @@ export class Recorder {
     if (this.#open) (this.#latencies.execute[site] ??= new Latencies()).add(latency, requests);
   }
 
-  completed(site: number, latency: Micros, shared: boolean, now: Micros): void {
+  /** So many reads were answered beside the log: nothing is decided for them, and both latencies end with the answer. */
+  read(site: number, latency: Micros, requests: number): void {
+    this.committed(site, latency, requests);
+    this.executed(site, latency, requests);
+  }
+
+  completed(site: number, latency: Micros, shared: boolean, now: Micros, isRead = false): void {
+    if (isRead && (this.#open || now - latency < this.#closed))
+      (this.#latencies.read[site] ??= new Latencies()).add(latency);
     if (!this.#open) {
       if (now - latency < this.#closed) (this.#latencies.overdue[site] ??= new Latencies()).add(latency);
       return;
@@ -108,6 +120,7 @@ export class Recorder {
     (this.#latencies.response[site] ??= new Latencies()).add(latency);
     this.counts.completed++;
     if (shared) this.counts.shared++;
+    if (isRead) this.counts.reads++;
     this.#answered(now, 1);
   }
 
@@ -157,12 +170,19 @@ export class Recorder {
   }
 
   /** As a result tells them, of one site or all: of every request that was under way in the window. */
-  latencies(kind: LatencyKind, site?: number): Histogram {
+  latencies(kind: LatencyKind | "read", site?: number): Histogram {
     const kinds: readonly RecordedKind[] = kind === "response" ? ["response", "overdue"] : [kind];
     const recorded = kinds.flatMap((each) =>
       site === undefined ? this.#latencies[each] : [this.#latencies[each][site]],
     );
     return merged(recorded.flatMap((latencies) => latencies?.histogram ?? []));
+  }
+
+  /** Those of responses without those of reads, so that a write is recorded once. */
+  writeLatencies(site?: number): Histogram {
+    const all = this.latencies("response", site);
+    all.subtract(this.latencies("read", site));
+    return all;
   }
 
   total(kind: RecordedKind): Histogram {

@@ -21,6 +21,7 @@ export interface RunFlags {
   /** Name or file. */
   readonly costs?: string | undefined;
   readonly durability: string;
+  readonly "read-by"?: string | undefined;
   readonly history?: boolean | undefined;
   /** A folder. */
   readonly cpuProf?: string | undefined;

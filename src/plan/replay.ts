@@ -28,7 +28,7 @@ export const replayOf = ({ typed, workload, harness }: Plan, { protocol, seed }:
     "conflict",
   ] as const)
     flag(name, typed[name]);
-  for (const name of ["duration", "warmup", "scenario", "costs"] as const) flag(name, typed[name]);
+  for (const name of ["duration", "warmup", "scenario", "costs", "read-by"] as const) flag(name, typed[name]);
   if (typed.cluster === undefined) flag("durability", typed.durability); // else the cluster's
   for (const threshold of typed.threshold ?? []) flag("threshold", threshold);
   if (typed.history === true) words.push("--history");

@@ -12,6 +12,7 @@ import "paxbench/register";
 import { didYouMean } from "../core/did-you-mean.ts";
 import { UsageError } from "../core/errors.ts";
 import { faultKinds, type Protocol } from "../core/protocol.ts";
+import { readKinds } from "../core/read-kind.ts";
 import type { Workload } from "../core/workload.ts";
 
 /** A yardstick is a protocol that others are measured by: `-p` takes it by name, and it is none of `all`. */
@@ -60,6 +61,8 @@ export const loadProtocol = async (url: string): Promise<Protocol> =>
     excludes: optional(listOf(faultKind)),
     orders: optional(truth),
     commutative: optional(truth),
+    reads: optional(kindsOfRead),
+    drift: optional(method),
     needsAll: optional(method),
     recordsVersion: optional(wholeFromOne),
     snapshots: optional(truth),
@@ -174,6 +177,14 @@ const method: Rule = { allowed: "a function", holds: (value) => typeof value ===
 const faultKind: Rule = {
   allowed: faultKinds.join(", "),
   holds: (value) => (faultKinds as readonly unknown[]).includes(value),
+};
+const kindsOfRead: Rule = {
+  allowed: `an object that says of ${readKinds.slice(1).join(", ")}: true, or in a text why not`,
+  holds: (value) =>
+    isObject(value) &&
+    Object.entries(value).every(
+      ([kind, has]) => (readKinds as readonly string[]).includes(kind) && (has === true || text.holds(has)),
+    ),
 };
 const codec: Rule = {
   allowed: "a codec, such as union({…}) makes",

@@ -80,6 +80,8 @@ const nameOf = ({
   steps,
   durationMs,
   environment,
+  external,
+  readBy = "log",
 }: RunResult): string => {
   const { name, ...parameters } = workload;
   const load = Object.entries(parameters).map(([option, value]) => `${option}=${value}`);
@@ -102,6 +104,7 @@ const nameOf = ({
       ? []
       : [`scenario ${scenario}${steps === undefined ? "" : ` (${steps})`}`]),
     `${durationMs / 1000} s`,
+    ...(readBy === "log" || (external && readBy !== "local") ? [] : [`read by ${readBy}`]),
     ...(environment.durability === "none" ? [] : [environment.durability]),
   ].join(", ");
 };

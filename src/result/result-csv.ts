@@ -1,6 +1,6 @@
 import { stringify } from "csv-stringify/sync";
-import { latencyKinds, openLoopKinds, type LatencySummary } from "../measure/latency.ts";
-import type { RunResult } from "./result.ts";
+import { latencyKinds, openLoopKinds, operationKinds, type LatencySummary } from "../measure/latency.ts";
+import { readByIn, type Latencies, type RunResult } from "./result.ts";
 
 const latencyColumns = ["count", "mean", "min", "p50", "p90", "p95", "p99", "p999", "max"] as const;
 
@@ -54,6 +54,10 @@ const columns: readonly string[] = [
   "source",
   "fastRateOfRequests",
   "requestsP50",
+  "readBy",
+  "durability",
+  "reads",
+  ...operationKinds.flatMap((kind) => ["opsPerSec", ...latencyColumns].map((column) => `${kind}.${column}`)),
 ];
 
 /** The text of `runs.csv`. `varied`: keys that a sweep varies, each a column `vary.<key>` at the end. */
@@ -78,6 +82,8 @@ const rowsOf = (run: RunResult): Row[] => {
     conflict: run.conflictRate?.nominal ?? null,
     conflictMeasured: run.conflictRate?.measured ?? null,
     clientsPerSite: run.clientsPerSite,
+    readBy: readByIn(run),
+    durability: run.environment.durability,
     seed: run.seed,
     repeat: run.repeat,
     durationMs: run.durationMs,
@@ -93,7 +99,9 @@ const rowsOf = (run: RunResult): Row[] => {
     failed: run.failed,
     unknown: run.unknown,
     throughputOpsPerSec: run.throughputOpsPerSec,
-    ...latencies(run.latencyMs),
+    ...allLatencies(run.latencyMs),
+    "read.opsPerSec": run.throughputByOperation?.read ?? null,
+    "write.opsPerSec": run.throughputByOperation?.write ?? null,
     fast: run.paths?.fast ?? null,
     slow: run.paths?.slow ?? null,
     fastRate: run.paths?.fastRate ?? null,
@@ -112,7 +120,7 @@ const rowsOf = (run: RunResult): Row[] => {
     site: site.site,
     completed: site.latencyMs.response.count,
     throughputOpsPerSec: site.throughputOpsPerSec,
-    ...latencies(site.latencyMs),
+    ...allLatencies(site.latencyMs),
   }));
   return [all, ...sites];
 };
@@ -130,6 +138,8 @@ const openLoop = (values: RunResult["openLoop"]): Row => {
   } = values;
   return { rateOpsPerSec, arrivals, outstanding, offeredOpsPerSec, dropped, ...latencies({ late, coordinated }) };
 };
+
+const allLatencies = ({ byOperation, ...kinds }: Latencies): Row => latencies({ ...kinds, ...byOperation });
 
 const latencies = (values: Readonly<Record<string, LatencySummary>>): Row =>
   Object.fromEntries(

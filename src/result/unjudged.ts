@@ -22,7 +22,7 @@ const cannot = (why: string): Reason => ({ applies: false, why });
 const missing = (why: string): Reason => ({ applies: true, why });
 
 const inside: readonly CheckName[] = ["ledger", "exactlyOnce", "durable", "agreement", "leaders", "invariants"];
-const ofOrder: readonly CheckName[] = ["linearizable", "ledger", "converged"];
+const ofOrder: readonly CheckName[] = ["linearizable", "reads", "ledger", "converged"];
 const ofSimulator: readonly CheckName[] = ["agreement", "invariants"];
 
 const reasonOf = (check: CheckName, run: RunResult): Reason => {
@@ -31,6 +31,7 @@ const reasonOf = (check: CheckName, run: RunResult): Reason => {
   if (external && inside.includes(check)) return cannot("not seen from outside");
   // The order of commands is judged in all other runs, but for what comes after a loss.
   if (!external && !lost && checks.ledger === "unknown" && ofOrder.includes(check)) return cannot("no order promised");
+  if (check === "linearizable" && run.readBy === "local") return cannot("local reads are sequentially consistent");
   if (check === "linearizable") return missing(warned(run, "history") ? "not decided" : "--history");
   if (!simulated && ofSimulator.includes(check)) return missing("simulator only");
   if (lost) return missing("acknowledged writes were lost before");

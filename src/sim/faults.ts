@@ -29,7 +29,7 @@ export class SimulatedFaults implements Actor, FaultHost {
     const { seed, protocol } = world.settings;
     this.#random = createRandom(seed, "faults");
     this.#injector = new Injector(this, protocol.excludes);
-    this.#forgotten = new Forgotten(world, world.agreement, world.leaders, world.ledger);
+    this.#forgotten = new Forgotten(world, world.agreement, world.leaders, world.ledger, world.reads);
   }
 
   /** The measured window opens then. */
@@ -77,7 +77,7 @@ export class SimulatedFaults implements Actor, FaultHost {
   blame(verdicts: Verdicts): Verdicts {
     const { load, ledger, replicas, settings } = this.#world;
     if (!this.#forgotten.any) return verdicts;
-    for (const [client, { answered }] of load.clients.entries()) ledger.acknowledged(client, answered);
+    for (const [client, { acknowledged }] of load.clients.entries()) ledger.acknowledged(client, acknowledged);
     // While requests are open, nobody knows whether a replica will not execute more.
     const judged = load.open + load.failed > 0 ? [] : [...replicas.keys()].filter((replica) => this.isUp(replica));
     return this.#forgotten.judge(verdicts, ledger, judged, settings.lostWithPower === "journal" ? "none" : "wal");

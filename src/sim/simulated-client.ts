@@ -1,7 +1,9 @@
 import { Client, type ClientHost, type Route } from "../client/client.ts";
+import type { Reading } from "../client/session.ts";
 import { thinkOf } from "../client/think.ts";
 import type { Micros, ReplicaId, ReplicaSet } from "../core/ids.ts";
-import type { Operation, OperationResult } from "../core/operation.ts";
+import { isReadOnly, type Operation, type OperationResult } from "../core/operation.ts";
+import type { Seen } from "../core/read-kind.ts";
 import type { OperationSource } from "../core/workload.ts";
 import type { Request } from "../engine/requests.ts";
 import { oneWay } from "../network/topology.ts";
@@ -10,6 +12,11 @@ import { replicaEvent } from "./simulated-replica.ts";
 import type { World } from "./world.ts";
 
 const clientEvent = { start: 0, reply: 1, timer: 2, members: 3 } as const;
+
+interface Answer {
+  readonly result: OperationResult | null;
+  readonly seen: Seen | undefined;
+}
 
 /**
  * A client, or a session of one, at a site: no delay to the replica beside it, if there is one, the topology's to
@@ -79,6 +86,10 @@ export class SimulatedClient implements Actor, ClientHost {
     return this.#client.answered;
   }
 
+  get acknowledged(): number {
+    return this.#client.acknowledged;
+  }
+
   /** Its last request was given up. */
   get hasFailed(): boolean {
     return this.#failed;
@@ -113,7 +124,7 @@ export class SimulatedClient implements Actor, ClientHost {
         return this.#client.start(now);
       case clientEvent.reply:
         hooks.trace?.replied(now, b, this.#number, a);
-        return this.#client.reply(a, payload as OperationResult | null, now);
+        return this.#client.reply(a, (payload as Answer).result, now, (payload as Answer).seen);
       case clientEvent.timer:
         if (this.#deadline > now) return; // cleared or set anew while its node was at work
         this.#deadline = Infinity;
@@ -128,7 +139,7 @@ export class SimulatedClient implements Actor, ClientHost {
   }
 
   /** A replica answers: the reply travels to this client's site. */
-  replyFrom(replica: ReplicaId, sequence: number, result: OperationResult | null): void {
+  replyFrom(replica: ReplicaId, sequence: number, result: OperationResult | null, seen?: Seen): void {
     const { queue, settings, hooks, replicas } = this.#world;
     const arrival = Math.max(
       queue.now + oneWay(settings.topology, replica, this.#site),
@@ -137,10 +148,14 @@ export class SimulatedClient implements Actor, ClientHost {
     hooks.trace?.answered(queue.now, replica, this.#number, sequence, arrival, result);
     const { members, changes } = replicas[replica]!;
     if (changes > 0) this.tell(replica, members, changes);
-    queue.push(arrival, this, clientEvent.reply, sequence, replica, result);
+    queue.push(arrival, this, clientEvent.reply, sequence, replica, { result, seen } satisfies Answer);
   }
 
   // --- ClientHost ---
+
+  get reading(): Reading {
+    return this.#world.reads;
+  }
 
   /** Nobody tells a client what is down. */
   reachable(): boolean {
@@ -179,13 +194,14 @@ export class SimulatedClient implements Actor, ClientHost {
     sinceSent: Micros,
   ): void {
     const { recorder, recovery, queue, hooks, settings, load, history } = this.#world;
-    history?.returned(this.#number, result, queue.now);
+    history?.returned(this.#number, result, queue.now, this.#world.reads.positionOf(this.#number));
     hooks.trace?.returned(queue.now, this.#number, operation, result);
+    hooks.trace?.complainedOfClient(queue.now, this.#number, this.#world.reads.violations);
     if (load.looked(this.#number)) return;
     if (load.preparing) return load.prepared(this.#number);
     if (++this.#completed === settings.commands) this.#client.stop();
     if (load.openLoop?.over(this.#number) === true) recorder.coordinated(this.#site, sinceSent, queue.now);
-    recorder.completed(this.#site, latency, shared, queue.now);
+    recorder.completed(this.#site, latency, shared, queue.now, isReadOnly(operation));
     recovery.completed(queue.now);
   }
 

@@ -15,6 +15,7 @@ import {
 } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
 import type { Attributes, Note } from "../core/protocol.ts";
+import type { Seen } from "../core/read-kind.ts";
 import type { Executed } from "../core/sequence-sets.ts";
 import { createRandom, type Random } from "../core/random.ts";
 import { thrown } from "../core/thrown.ts";
@@ -101,16 +102,8 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
 
   /** Starts the machine, or starts it again on the disk that is left: every other time on its compacted journal. */
   start(): void {
-    const {
-      protocol,
-      protocolOptions,
-      replicas,
-      spares = 0,
-      initialLeader,
-      seed,
-      batch,
-      compacts,
-    } = this.#world.settings;
+    const { protocol, protocolOptions, replicas, spares = 0, initialLeader } = this.#world.settings;
+    const { seed, batch, compacts } = this.#world.settings;
     const incarnation = this.#incarnation;
     this.#timers = this.#newTimers();
     const random = createRandom(seed, `replica ${this.#self}.${incarnation}`);
@@ -278,9 +271,9 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
     this.#timers.clear(timer);
   }
 
-  respond(client: number, sequence: number, result: OperationResult | null): void {
-    if (this.#turn === null) this.#asker(client).replyFrom(this.#self, sequence, result);
-    else this.#turn.reply(client, sequence, result);
+  respond(client: number, sequence: number, result: OperationResult | null, seen?: Seen): void {
+    if (this.#turn === null) this.#asker(client).replyFrom(this.#self, sequence, result, seen);
+    else this.#turn.reply(client, sequence, result, seen);
   }
 
   // --- Observer ---
@@ -302,6 +295,11 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
 
   executed(latency: Micros, requests: number): void {
     this.#world.recorder.executed(this.#self, latency, requests);
+  }
+
+  read(latency: Micros, requests: number): void {
+    this.#turn?.work.executed(requests);
+    this.#world.recorder.read(this.#self, latency, requests);
   }
 
   applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void {
@@ -425,7 +423,8 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
     this.#world.machine?.executed(executed);
     this.#beginSync();
     for (const { to, frame } of frames) this.#send(to, frame);
-    for (const { client, sequence, result } of replies) this.#asker(client).replyFrom(this.#self, sequence, result);
+    for (const { client, sequence, result, seen } of replies)
+      this.#asker(client).replyFrom(this.#self, sequence, result, seen);
     if (this.#doomed) this.#onceLeading!();
   }
 

@@ -7,6 +7,7 @@ import { Agreement } from "../check/agreement.ts";
 import { isCompared, judgeConvergence } from "../check/convergence.ts";
 import { Leaders } from "../check/leaders.ts";
 import { Ledger } from "../check/ledger.ts";
+import { ReadJudge } from "../check/reads.ts";
 import type { RecordedHistory } from "../check/recorded-history.ts";
 import { statusText } from "../check/status-text.ts";
 import type { CheckName, Violation } from "../check/violation.ts";
@@ -103,6 +104,7 @@ class Simulation implements World {
   readonly ledger: Ledger;
   readonly agreement: Agreement;
   readonly leaders = new Leaders();
+  readonly reads: ReadJudge;
   readonly recovery = new Recovery();
   readonly catchUps: CatchUps | null;
   readonly changes: Changes | null;
@@ -130,6 +132,7 @@ class Simulation implements World {
     this.settings = settings;
     this.hooks = hooks;
     this.history = hooks.history;
+    this.reads = new ReadJudge(settings.readBy);
     this.network = new Network(settings, createRandom(seed, "network"), hooks.course !== undefined);
     this.recorder = new Recorder(topology.sites.length);
     this.machine = settings.machine && new SharedMachine(settings.machine, replicas, this.queue);
@@ -265,6 +268,7 @@ class Simulation implements World {
         ...agreement.violations,
         ...leaders.violations,
         ...ledger.violations,
+        ...this.reads.violations,
         ...divergences,
         ...(caughtUp ? ledger.judgeDurability(digests.keys()) : []),
       ],

@@ -200,6 +200,11 @@ export class Trace {
     this.#complaints.set(violations, violations.length);
   }
 
+  /** The same of an answer that a client has just taken. */
+  complainedOfClient(at: Micros, client: number, violations: readonly Violation[]): void {
+    this.complained(at, this.#replicas + client, violations);
+  }
+
   /** A judge complains about the reply that `client` got at that time, once the run is over. */
   refuted(at: Micros, client: number, check: CheckName, detail: string): void {
     const lane = this.#replicas + client;

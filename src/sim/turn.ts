@@ -1,5 +1,6 @@
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
+import type { Seen } from "../core/read-kind.ts";
 import { WorkCounter } from "../measure/work.ts";
 import type { Slice } from "../core/slice.ts";
 import { costOf, type Costs } from "./costs.ts";
@@ -13,6 +14,7 @@ interface OutgoingReply {
   readonly client: number;
   readonly sequence: number;
   readonly result: OperationResult | null;
+  readonly seen: Seen | undefined;
 }
 
 /** The turns of a replica whose work takes time: what the one under way costs, and what is to leave when it is over. */
@@ -40,8 +42,8 @@ export class Turn {
     this.work.sent(to, frame.end - frame.start);
   }
 
-  reply(client: number, sequence: number, result: OperationResult | null): void {
-    this.#replies.push({ client, sequence, result });
+  reply(client: number, sequence: number, result: OperationResult | null, seen?: Seen): void {
+    this.#replies.push({ client, sequence, result, seen });
     this.work.replied();
   }
 

@@ -1,6 +1,7 @@
 import type { Agreement } from "../check/agreement.ts";
 import type { Leaders } from "../check/leaders.ts";
 import type { Ledger } from "../check/ledger.ts";
+import type { ReadJudge } from "../check/reads.ts";
 import type { RecordedHistory } from "../check/recorded-history.ts";
 import type { Violation } from "../check/violation.ts";
 import type { Writer } from "../core/bytes.ts";
@@ -92,6 +93,7 @@ export interface World {
   readonly ledger: Ledger;
   readonly agreement: Agreement;
   readonly leaders: Leaders;
+  readonly reads: ReadJudge;
   readonly recovery: Recovery;
   /** Null: nothing befalls the run, or nobody wants to know. */
   readonly catchUps: CatchUps | null;

@@ -9,6 +9,7 @@ import { firstReplicas, membersOf, withoutReplica, type Micros, type ReplicaId, 
 import { parseOptions } from "../core/option.ts";
 import type { Effects, Env, Note, Protocol, Replica, Tagged } from "../core/protocol.ts";
 import { createRandom } from "../core/random.ts";
+import type { ReadPath } from "../core/read-kind.ts";
 import { sliceOf } from "../core/slice.ts";
 import { copyOf } from "./codecs.ts";
 
@@ -51,6 +52,8 @@ export class ScriptedCluster<M extends Tagged, R extends Tagged, T extends strin
   readonly #members: ReplicaSet;
   #loopback: { readonly to: ReplicaId; readonly message: M }[] = [];
   #commands = 0;
+  /** By the id of a read: what its replica had executed when it answered. */
+  readonly #seen = new Map<number, string[]>();
 
   /** `members`: of the cluster as it begins; other replicas stand by. */
   constructor(
@@ -84,14 +87,25 @@ export class ScriptedCluster<M extends Tagged, R extends Tagged, T extends strin
     return this.#request(replica, keysOfChange(members), false, 0);
   }
 
-  #request(replica: ReplicaId, keys: readonly Key[], readOnly: boolean, bytes: number): Command {
+  /** A read of `key` beside the log, which arrives at `replica`; returns its command. */
+  read(replica: ReplicaId, key: number, path: ReadPath): Command {
+    return this.#request(replica, [key], true, 0, path);
+  }
+
+  /** Names of the commands whose state answered such a read; null: it has no answer. */
+  seenBy(read: Command): readonly string[] | null {
+    return this.#seen.get(read.id) ?? null;
+  }
+
+  #request(replica: ReplicaId, keys: readonly Key[], readOnly: boolean, bytes: number, path?: ReadPath): Command {
     const command = {
       id: commandIdOf(++this.#commands, replica),
       readOnly,
       keys,
       payload: sliceOf(new Uint8Array(bytes)),
     };
-    this.lives[replica]!.replica.onRequest(command);
+    if (path === undefined) this.lives[replica]!.replica.onRequest(command);
+    else this.lives[replica]!.replica.onRead!(command, path);
     this.#settle();
     return command;
   }
@@ -219,6 +233,7 @@ export class ScriptedCluster<M extends Tagged, R extends Tagged, T extends strin
       commit: (_position, command) => void life.committed.push(command),
       execute: (command) => void (command.id !== noop.id && life.executed.push(command)),
       reject: (command) => void life.rejected.push(command),
+      read: ({ id }) => void this.#seen.set(id, this.executed(self)),
       snapshot: () => written(life.executed),
       install: (snapshot) => void (life.executed = [...state.read(new Reader(snapshot))]),
       note: (note, value = 0) => void life.notes.push({ note, value }),

@@ -2,12 +2,14 @@
 import type { Reader, Writer } from "../core/bytes.ts";
 import type { ReplicaSet } from "../core/ids.ts";
 import { readResult, writeResult, type OperationResult } from "../core/operation.ts";
+import type { Seen } from "../core/read-kind.ts";
 
 export interface Reply {
   readonly client: number;
   readonly sequence: number;
   /** Null: rejected, and not taken by this replica. */
   readonly result: OperationResult | null;
+  readonly seen?: Seen | undefined;
 }
 
 /** The members of a cluster once it has carried out so many changes of them. */
@@ -16,13 +18,31 @@ export interface Members {
   readonly changes: number;
 }
 
-const kind = { rejected: 0, answered: 1, members: 2 } as const;
+/** Bits of the byte behind client and sequence. `negative`: the sequence is. */
+const kind = { answered: 1, members: 2, seen: 4, negative: 8 } as const;
 
-export const writeReply = (writer: Writer, { client, sequence, result }: Reply): void => {
+export const writeReply = (writer: Writer, { client, sequence, result, seen }: Reply): void => {
   writer.uint(client);
-  writer.uint(sequence);
-  writer.byte(result === null ? kind.rejected : kind.answered);
+  writer.uint(Math.abs(sequence));
+  writer.byte(
+    (result === null ? 0 : kind.answered) | (seen === undefined ? 0 : kind.seen) | (sequence < 0 ? kind.negative : 0),
+  );
   if (result !== null) writeResult(writer, result);
+  if (seen === undefined) return;
+  const { position, mark, versions } = seen;
+  writer.uint(position);
+  writer.uint(mark);
+  writer.uint(versions.length);
+  for (let i = 0; i < versions.length; i++) writer.uint(versions[i]!);
+};
+
+const readSeen = (reader: Reader): Seen => {
+  const position = reader.uint();
+  const mark = reader.uint();
+  const keys = reader.uint();
+  const versions = keys === 0 ? [] : [reader.uint()]; // with room for no more: most operations have one key
+  while (versions.length < keys) versions.push(reader.uint());
+  return { position, mark, versions };
 };
 
 export const writeMembers = (writer: Writer, { members, changes }: Members): void => {
@@ -36,10 +56,17 @@ export const readReply = (reader: Reader): Reply | null => {
   const start = reader.position;
   const client = reader.uint();
   const sequence = reader.uint();
-  const read = reader.byte();
-  if (read !== kind.members) return { client, sequence, result: read === kind.rejected ? null : readResult(reader) };
-  reader.position = start;
-  return null;
+  const bits = reader.byte();
+  if (bits === kind.members) {
+    reader.position = start;
+    return null;
+  }
+  return {
+    client,
+    sequence: bits & kind.negative ? -sequence : sequence,
+    result: bits & kind.answered ? readResult(reader) : null,
+    seen: bits & kind.seen ? readSeen(reader) : undefined,
+  };
 };
 
 export const readMembers = (reader: Reader): Members => {

@@ -54,7 +54,7 @@ function* act(walk: Walk, random: Random, { requests, crashes, cuts, excludes }:
     return late.get(type)!;
   };
 
-  const asked = clients.reduce((sum, { sequence, operation }) => sum + sequence + (operation === null ? 0 : 1), 0);
+  const asked = clients.reduce((sum, { session }) => sum + session.requests, 0);
   if (asked < requests && random.below(2) === 0)
     yield { type: "request", client: random.below(clients.length), replica: actor };
   if ((walk.settings.spares ?? 0) > 0 && random.below(3) === 0)

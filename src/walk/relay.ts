@@ -64,7 +64,7 @@ export class Relay {
   /** Of a client whose operation conflicts with the first one, if there is such a client. */
   *#request(replica: ReplicaId): Generator<Step> {
     const { clients } = this.#walk;
-    const idle = shuffled([...clients.keys()], this.#random).filter((client) => clients[client]!.operation === null);
+    const idle = shuffled([...clients.keys()], this.#random).filter((client) => clients[client]!.request === null);
     const isRival = (command: Command): boolean => conflicts(command, this.#contended ?? command);
     const client = idle.find((each) => isRival(this.#commandOf(each))) ?? idle[0];
     if (client === undefined) return;

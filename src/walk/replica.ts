@@ -12,6 +12,7 @@ import {
 } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
 import type { Attributes, Note } from "../core/protocol.ts";
+import type { Seen } from "../core/read-kind.ts";
 import type { Executed } from "../core/sequence-sets.ts";
 import { createRandom } from "../core/random.ts";
 import { Slice } from "../core/slice.ts";
@@ -167,8 +168,8 @@ export class WalkedReplica implements EngineHost, Observer {
     this.#deadlines[timer] = Infinity;
   }
 
-  respond(client: number, sequence: number, result: OperationResult | null): void {
-    this.#walk.respond(this.#self, client, sequence, result);
+  respond(client: number, sequence: number, result: OperationResult | null, seen?: Seen): void {
+    this.#walk.respond(this.#self, client, sequence, result, seen);
   }
 
   // --- Observer ---
@@ -224,6 +225,8 @@ export class WalkedReplica implements EngineHost, Observer {
   committed(): void {}
 
   executed(): void {}
+
+  read(): void {}
 
   interfered(): void {}
 }

@@ -2,9 +2,11 @@ import { Agreement } from "../check/agreement.ts";
 import { judgeConvergence } from "../check/convergence.ts";
 import { Leaders } from "../check/leaders.ts";
 import { Ledger } from "../check/ledger.ts";
+import { ReadJudge } from "../check/reads.ts";
 import type { RecordedHistory } from "../check/recorded-history.ts";
 import { statusLines, statusText } from "../check/status-text.ts";
 import type { CheckName, Violation } from "../check/violation.ts";
+import { Session } from "../client/session.ts";
 import { InvariantError } from "../core/assert.ts";
 import { Writer } from "../core/bytes.ts";
 import {
@@ -24,10 +26,12 @@ import {
 import type { Operation, OperationResult } from "../core/operation.ts";
 import type { Protocol } from "../core/protocol.ts";
 import { createRandom } from "../core/random.ts";
+import type { ReadKind, Seen } from "../core/read-kind.ts";
 import type { Slice } from "../core/slice.ts";
 import { thrown } from "../core/thrown.ts";
 import type { OperationSource, Workload } from "../core/workload.ts";
 import { isHandover } from "../engine/frames.ts";
+import type { Request } from "../engine/requests.ts";
 import { operatorNumber } from "../sim/operator.ts";
 import type { Trace } from "../sim/trace.ts";
 import { WalkedReplica } from "./replica.ts";
@@ -42,6 +46,7 @@ export interface WalkSettings {
   /** So many of them, the last, are no members at first. */
   readonly spares?: number | undefined;
   readonly clients: number;
+  readonly readBy?: ReadKind | undefined;
   readonly seed: number;
 }
 
@@ -55,9 +60,10 @@ export interface Flight {
 /** A client has one request open at a time, and sends it again until it is answered. */
 interface Asking {
   readonly source: OperationSource;
-  sequence: number;
+  readonly session: Session;
+  answered: number;
   /** Null: it has an answer to all that it asked. */
-  operation: Operation | null;
+  request: Request | null;
   /** What it will ask next, if that is drawn already. */
   next: Operation | null;
 }
@@ -98,6 +104,7 @@ export class Walk {
   #handsOver = false;
   /** Carried out by some replica. */
   #changes = 0;
+  readonly #reads: ReadJudge;
   readonly #history: RecordedHistory;
   readonly #violations: Violation[] = [];
   /** Broken links, each as `lower × 32 + higher`. */
@@ -110,6 +117,7 @@ export class Walk {
     this.members = firstReplicas(replicas - spares);
     this.trace = trace;
     this.#history = history;
+    this.#reads = new ReadJudge(settings.readBy);
     this.agreement = new Agreement(replicas, { restarts: true });
     this.ledger = new Ledger(replicas, { restarts: true });
     this.clients = Array.from({ length: clients }, (_, client) => {
@@ -120,7 +128,13 @@ export class Walk {
         sites: replicas,
         random: createRandom(seed, `client ${client}`),
       };
-      return { source: workload.create(env, workloadOptions), sequence: 0, operation: null, next: null };
+      return {
+        source: workload.create(env, workloadOptions),
+        session: new Session(client, this.#reads),
+        answered: 0,
+        request: null,
+        next: null,
+      };
     });
     this.replicas = Array.from({ length: replicas }, (_, self) => new WalkedReplica(this, self));
     for (const self of this.replicas.keys()) this.#start(self, false);
@@ -129,7 +143,11 @@ export class Walk {
   /** What judges have found so far; the first is what the others follow from. */
   get complaint(): Violation | undefined {
     return (
-      this.#violations[0] ?? this.agreement.violations[0] ?? this.leaders.violations[0] ?? this.ledger.violations[0]
+      this.#violations[0] ??
+      this.agreement.violations[0] ??
+      this.leaders.violations[0] ??
+      this.ledger.violations[0] ??
+      this.#reads.violations[0]
     );
   }
 
@@ -140,7 +158,7 @@ export class Walk {
   /** What a client that has no request open will ask next. */
   nextOf(client: number): Operation {
     const asking = this.clients[client]!;
-    return (asking.next ??= asking.source.next(asking.sequence).operation);
+    return (asking.next ??= asking.source.next(asking.answered).operation);
   }
 
   /** False: it cannot be done, and takes no time. */
@@ -201,17 +219,14 @@ export class Walk {
 
   #comesToRest(): boolean {
     const from = this.now;
-    const asked = this.clients.map(
-      ({ operation, sequence }, client) =>
-        sequence + (operation === null ? 0 : 1) + (client < this.replicas.length ? 1 : 0),
-    );
-    const isOpen = (client: number): boolean => this.clients[client]!.sequence < asked[client]!;
+    const asked = this.clients.map(({ session }, client) => session.requests + (client < this.replicas.length ? 1 : 0));
+    const isOpen = (client: number): boolean => this.clients[client]!.answered < asked[client]!;
     this.#sent = 0;
     for (let turn = 0, next = from; this.now < from + drainLimit && this.#sent <= mostMessages;) {
       const isDue = this.now >= next;
       const members = membersOf(this.members);
-      for (const [client, { operation }] of this.clients.entries()) {
-        if (isOpen(client) && (isDue || operation === null))
+      for (const [client, { request }] of this.clients.entries()) {
+        if (isOpen(client) && (isDue || request === null))
           this.#request(client, members[(client + turn) % members.length]!);
       }
       if (isDue && this.wish !== null) this.#change(members[turn % members.length]!, this.wish);
@@ -227,7 +242,7 @@ export class Walk {
 
   /** Why it did not settle. */
   unsettled(): { readonly kind: CheckName | "liveness"; readonly detail: string } {
-    const open = this.clients.filter(({ operation }) => operation !== null).length;
+    const open = this.clients.filter(({ request }) => request !== null).length;
     const statuses = this.replicas.map(({ engine }) => engine?.status() ?? null);
     if (open > 0 || this.wish !== null)
       return {
@@ -251,7 +266,7 @@ export class Walk {
     if (!this.isBroken(from, to)) this.flights.push({ from, to, frame });
   }
 
-  respond(from: ReplicaId, client: number, sequence: number, result: OperationResult | null): void {
+  respond(from: ReplicaId, client: number, sequence: number, result: OperationResult | null, seen?: Seen): void {
     if (client === operatorNumber) {
       if (result !== null && sequence === this.#wishes) this.wish = null;
       return;
@@ -260,11 +275,15 @@ export class Walk {
     const asking = this.clients[client]!;
     trace?.answered(now, from, client, sequence, now, result);
     trace?.replied(now, from, client, sequence);
-    if (asking.operation === null || sequence !== asking.sequence || result === null) return; // a replica that rejects it leaves it open
-    this.#history.returned(client, result, now);
-    trace?.returned(now, client, asking.operation, result);
-    asking.operation = null;
-    this.ledger.acknowledged(client, ++asking.sequence);
+    const { request, session } = asking;
+    if (request?.sequence !== sequence || result === null) return; // a replica that rejects it leaves it open
+    session.answered(request, result, seen);
+    this.#history.returned(client, result, now, this.#reads.positionOf(client));
+    trace?.returned(now, client, request.operation, result);
+    trace?.complainedOfClient(now, client, this.#reads.violations);
+    asking.request = null;
+    asking.answered++;
+    this.ledger.acknowledged(client, session.acknowledged);
   }
 
   /** `change`: of the cluster, from 1 on. */
@@ -301,13 +320,12 @@ export class Walk {
   #request(client: number, to: ReplicaId): boolean {
     const asking = this.clients[client];
     if (asking === undefined || !this.#isUp(to)) return false;
-    const { sequence } = asking;
-    if (asking.operation === null) {
-      asking.operation = this.nextOf(client);
+    if (asking.request === null) {
+      asking.request = asking.session.request(this.nextOf(client));
       asking.next = null;
-      this.#history.called(client, asking.operation, this.now);
+      this.#history.called(client, asking.request.operation, this.now);
     }
-    const request = { client, sequence, operation: asking.operation };
+    const { request } = asking;
     this.trace?.requested(this.now, to, this.now, request);
     this.trace?.received(this.now, to, request);
     return this.#guard(to, (replica) => replica.request(request));
@@ -322,7 +340,11 @@ export class Walk {
   }
 
   #fire(self: ReplicaId): boolean {
-    return (this.replicas[self]?.wait ?? Infinity) < Infinity && this.#guard(self, (replica) => replica.fire());
+    const wait = this.replicas[self]?.wait ?? Infinity;
+    if (wait === Infinity) return false;
+    // Leases rest on clocks: none jumps alone, but that time passes for all.
+    if (this.settings.readBy === "lease") this.now += wait;
+    return this.#guard(self, (replica) => replica.fire());
   }
 
   #sync(self: ReplicaId, records: number): boolean {

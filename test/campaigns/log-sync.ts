@@ -118,6 +118,7 @@ class Host implements Actor {
       ...outbox,
       ahead: outbox,
       persist: () => undefined,
+      read: () => undefined,
       setTimer: (_timer: Timer, delay) => queue.push(queue.now + delay, this, event.timer, ++this.#timer),
       clearTimer: () => undefined,
       forward: (to, command) => this.#request(to, command, trip),

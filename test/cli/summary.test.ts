@@ -17,7 +17,7 @@ test("checks that held in all runs are one line, and what was not judged has its
     run(1, { ...live, ...without("linearizable", "agreement", "invariants") }),
   );
   expect(lines.filter((line) => /^[✓✗?–]/.test(line))).toEqual([
-    "✓ ledger, converged, exactly once, durable, leaders",
+    "✓ reads, ledger, converged, exactly once, durable, leaders",
     "? not judged: linearizable (--history); agreement, invariants (simulator only)",
     "– does not apply: leaders (protocol-0: no leader)",
   ]);

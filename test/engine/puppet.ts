@@ -98,6 +98,7 @@ export class Puppet {
       records,
       timers: ["tick", "tock"] as const,
       commutative,
+      reads: { index: true, local: true },
       options: {},
       create: (env, effects: Effects<Message, JournalRecord, TimerName>) => {
         this.env = env;
@@ -142,6 +143,10 @@ export class Puppet {
         this.commands.push(command);
         this.#lines.push(`request ${commandName(command.id)}`);
         this.onRequest(command);
+      },
+      onRead: (command, path) => {
+        this.commands.push(command);
+        this.#lines.push(`${path} ${commandName(command.id)}`);
       },
       onMessage: (from, message) => {
         this.#lines.push(`message ${from}: ${textOf(message)}`);
@@ -192,6 +197,7 @@ export class Puppet {
           `applied ${readOnly ? "read" : "write"} ${this.engine.keyOf(key)} ${client}.${sequence}${further ? " too" : ""}`,
         ),
       installed: () => {},
+      read: (latency, requests) => void this.#lines.push(`read ${latency}${times(requests)}`),
       membersChanged: (members, change) => void this.#lines.push(`members ${members} by change ${change}`),
       scanned: (client, sequence) => void this.#lines.push(`scanned ${client}.${sequence}`),
       violated: (detail) => void this.#lines.push(`violated: ${detail}`),

@@ -31,6 +31,7 @@ test("nothing outside the window leaves a trace", () => {
   expect(recorder.counts).toEqual({
     completed: 2,
     shared: 1,
+    reads: 0,
     fast: 2,
     slow: 1,
     fastRequests: 3,
@@ -121,6 +122,7 @@ test.each(["the shorter", "the longer"])(
     expect(sum.counts).toEqual({
       completed: 4,
       shared: 2,
+      reads: 0,
       fast: 4,
       slow: 2,
       fastRequests: 6,

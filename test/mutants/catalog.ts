@@ -9,6 +9,7 @@ import type { Mutant } from "./mutant.ts";
 import { omnipaxos } from "./omnipaxos.ts";
 import { omnipaxosMembers } from "./omnipaxos-members.ts";
 import { raft } from "./raft.ts";
+import { mutants as reads } from "./reads.ts";
 import { snapshots } from "./snapshots.ts";
 
 export const mutants: readonly Mutant[] = [
@@ -23,4 +24,5 @@ export const mutants: readonly Mutant[] = [
   ...members,
   ...omnipaxosMembers,
   ...membersMultipaxos,
+  ...reads,
 ];

@@ -93,8 +93,9 @@ export const engine: readonly Mutant[] = [
     edits: [
       {
         file,
-        find: "    this.#replica.restore(decode());\n",
-        replace: "    this.restoring = true;\n    this.#replica.restore(decode());\n    this.restoring = false;\n",
+        find: "    this.#replica.restore(decoded(this.#protocol.records, journal));\n",
+        replace:
+          "    this.restoring = true;\n    this.#replica.restore(decoded(this.#protocol.records, journal));\n    this.restoring = false;\n",
       },
       {
         file,
@@ -109,7 +110,7 @@ export const engine: readonly Mutant[] = [
     id: "X-4",
     protocol: "raft",
     what: "a restarted replica names its commands from 1 on again",
-    edits: [{ file, find: "settings.incarnation * commandsPerIncarnation + 1", replace: "1" }],
+    edits: [{ file, find: "firstCounterOf(settings)", replace: "1" }],
     judges: ["exactlyOnce", "converged", "invariants"],
     bound: 100,
   },

@@ -65,6 +65,7 @@ const restoredFrom = async (file: string): Promise<Restored[]> => {
     const observer: Observer = {
       decided: nothing,
       committed: nothing,
+      read: nothing,
       executed: nothing,
       installed: () => {},
       membersChanged: () => {},

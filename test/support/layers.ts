@@ -32,7 +32,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "runtime",
     "sim",
   ],
-  walk: ["core", "engine", "check", "sim"],
+  walk: ["core", "engine", "client", "check", "sim"],
   fuzz: ["core", "check", "faults", "network", "plugins", "sim", "walk"],
   testing: ["core", "check", "engine", "faults", "fuzz", "network", "plugins", "sim"],
   report: ["core", "check", "faults", "measure", "sim", "result", "experiment"],

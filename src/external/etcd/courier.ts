@@ -3,7 +3,8 @@
  * asked twice may take effect twice. So a write that may have been taken is never sent again; its client gives it up.
  */
 import type { Micros, ReplicaId } from "../../core/ids.ts";
-import type { OperationResult } from "../../core/operation.ts";
+import { keysSeen, type OperationResult } from "../../core/operation.ts";
+import type { Seen } from "../../core/read-kind.ts";
 import type { Request } from "../../engine/requests.ts";
 import type { Reply } from "../../transport/replies.ts";
 import type { Channel, CallResult } from "./channel.ts";
@@ -59,7 +60,7 @@ export class Courier {
     }
     const errand: Errand = { request, to, writing: false, giveUp: () => {} };
     this.#errands.set(request.client, errand);
-    this.#call(errand, callOf(request.operation, this.#prefix));
+    this.#call(errand, callOf(request.operation, this.#prefix, request.read?.by === "local"));
   };
 
   #call(errand: Errand, call: Call): void {
@@ -71,8 +72,14 @@ export class Courier {
 
   #take(errand: Errand, call: Call, outcome: CallResult<Answer>): void {
     if (outcome.type === "answered") {
+      const { read, operation } = errand.request;
+      const position = Number(outcome.answer.header?.revision ?? 0);
+      // A member cannot be told to wait for what its client has seen.
+      if (read?.by === "local" && position < read.seen) return this.#call(errand, call);
       const next = call.read(outcome.answer);
-      return isCall(next) ? this.#call(errand, next) : this.#answer(errand, next);
+      if (isCall(next)) return this.#call(errand, next);
+      // The store's revision rises with each write, so it will do as the version of any key.
+      return this.#answer(errand, next, { position, mark: 0, versions: keysSeen(operation, next).map(() => position) });
     }
     if (outcome.type === "refused") return this.#listener.refused(errand.to, outcome.reason);
     this.#leftAloneUntil[errand.to] = this.#listener.now + pause;
@@ -81,8 +88,8 @@ export class Courier {
     this.#listener.abandoned(errand.request.client);
   }
 
-  #answer({ request: { client, sequence } }: Errand, result: OperationResult | null): void {
+  #answer({ request: { client, sequence } }: Errand, result: OperationResult | null, seen?: Seen): void {
     this.#errands.delete(client);
-    this.#listener.answered({ client, sequence, result });
+    this.#listener.answered({ client, sequence, result, seen });
   }
 }

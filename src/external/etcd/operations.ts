@@ -18,6 +18,7 @@ interface Range {
 
 /** Of all calls below, what they read of it. */
 export interface Answer extends Range {
+  readonly header?: { readonly revision?: string };
   readonly prev_kv?: KeyValue;
   readonly succeeded?: boolean;
   readonly responses?: readonly { readonly response_range?: Range }[];
@@ -40,17 +41,22 @@ const notSwapped: OperationResult = { ok: false, value: null };
 
 /**
  * `prefix`: of all keys of a run. A scan's order is that of UTF-8, which differs from the store's for keys with
- * characters beyond the Basic Multilingual Plane.
+ * characters beyond the Basic Multilingual Plane. `serializable`: the member answers a read from what it has.
  */
-export const callOf = (operation: Operation, prefix: string): Call => {
+export const callOf = (operation: Operation, prefix: string, serializable = false): Call => {
+  const how = serializable ? { serializable } : {};
   switch (operation.type) {
     case "get":
-      return reading(rangeOf(prefix + operation.key), ({ kvs }) => ({ ok: true, value: valueOf(kvs?.[0]) }));
+      return reading({ ...rangeOf(prefix + operation.key), ...how }, ({ kvs }) => ({
+        ok: true,
+        value: valueOf(kvs?.[0]),
+      }));
     case "scan": {
       const range = {
         ...rangeOf(prefix + operation.key),
         range_end: Buffer.from(endOf(prefix)),
         limit: operation.limit,
+        ...how,
       };
       const entryOf = (found: KeyValue) => ({ key: found.key.toString().slice(prefix.length), value: valueOf(found)! });
       return reading({ ...range, sort_order: "ASCEND" }, ({ kvs = [] }) => ({ ok: true, entries: kvs.map(entryOf) }));
@@ -74,7 +80,7 @@ export const callOf = (operation: Operation, prefix: string): Call => {
     case "append":
       return optimistic(operation, [operation.key], prefix);
     case "txn":
-      return optimistic(operation, [...new Set(operation.operations.map(({ key }) => key))], prefix);
+      return optimistic(operation, [...new Set(operation.operations.map(({ key }) => key))], prefix, how);
   }
 };
 
@@ -95,8 +101,8 @@ const writing = (name: "Put" | "DeleteRange" | "Txn", message: object, read: Cal
  * What etcd has no request for: reads the keys at one revision, works out what comes of them, and writes that if none
  * of them has changed meanwhile; else it begins again with what they are now, which the same answer tells.
  */
-const optimistic = (operation: Operation, keys: readonly string[], prefix: string): Call => {
-  const ranges = keys.map((key) => ({ request_range: rangeOf(prefix + key) }));
+const optimistic = (operation: Operation, keys: readonly string[], prefix: string, how = {}): Call => {
+  const ranges = keys.map((key) => ({ request_range: { ...rangeOf(prefix + key), ...how } }));
 
   const attempt = ({ responses = [] }: Answer): OperationResult | Call => {
     const found = keys.map((_, i) => responses[i]?.response_range?.kvs?.[0]);

@@ -11,7 +11,7 @@ import { saysSomething, type Section } from "./sections.ts";
 import { namer } from "../series/setting.ts";
 import { allRuns, type Source, sourceName } from "../series/source.ts";
 import { figureStyle, style } from "./style.ts";
-import { htmlOf, type Table } from "../tables/table.ts";
+import { htmlOf, withTerms, type Table } from "../tables/table.ts";
 import { catchUpTable } from "../tables/catch-ups.ts";
 import { changeTable } from "../tables/changes.ts";
 import { conditionTable, faultTable, marks, runTable, verdictTable } from "../tables/tables.ts";
@@ -75,14 +75,7 @@ ${withFiles(verdictTable(runs))}
     .map((outcome) => `${marks[outcome]} ${meanings[outcome]}`)
     .join(", ")}; a number: in how many of the runs.</p>
 ${violations(runs, timelines)}
-${tableWithTitle(kneeTable(sources))}
-${tableWithTitle(openLoopTable(runs))}
-${tableWithTitle(faultTable(runs))}
-${tableWithTitle(changeTable(runs))}
-${tableWithTitle(catchUpTable(runs))}
-${runs.length > runsShown ? "" : tableWithTitle(runTable(runs))}
-${tableWithTitle(conditionTable(runs))}
-${runs.length > runsShown ? "" : tableWithTitle(nodeTable(runs))}
+${withTerms(runs, measuredTables(sources, runs.length <= runsShown)).map(tableWithTitle)}
 <h2>Run it again</h2>
 ${again(runs)}
 ${
@@ -96,17 +89,22 @@ ${
 /** Names of its tables besides those of sections. */
 export function overallTables(sources: readonly Source[]): Table[] {
   const runs = allRuns(sources);
+  return withTerms(runs, [verdictTable(runs), ...measuredTables(sources, true)]);
+}
+
+/** `ofRuns`: also those that have rows for each run. */
+function measuredTables(sources: readonly Source[], ofRuns: boolean): (Table | null)[] {
+  const runs = allRuns(sources);
   return [
-    verdictTable(runs),
     kneeTable(sources),
     openLoopTable(runs),
     faultTable(runs),
     changeTable(runs),
     catchUpTable(runs),
-    runTable(runs),
+    ofRuns ? runTable(runs) : null,
     conditionTable(runs),
-    nodeTable(runs),
-  ].filter((table) => table !== null);
+    ofRuns ? nodeTable(runs) : null,
+  ];
 }
 
 /** What a reader must know before any number. */
@@ -192,10 +190,8 @@ ${new Html(own)}
 `;
 }
 
-function tableWithTitle(table: Table | null): Html | string {
-  return table === null
-    ? ""
-    : html`<h3>${table.title}</h3>
+function tableWithTitle(table: Table): Html {
+  return html`<h3>${table.title}</h3>
 ${withFiles(table)}
 `;
 }

@@ -40,6 +40,8 @@ export class ProcessPlace implements Place, EndpointListener {
   /** What arrived before there was a resident. */
   readonly #inputs: (() => void)[] = [];
   #inTurn = false;
+  /** What a socket brought last: its frames arrived at one time. */
+  #lastRead: Uint8Array | null = null;
   #alarm: NodeJS.Timeout | null = null;
   #alarmAt: Micros = Infinity;
   #entered: Phase = phase.boot;
@@ -152,6 +154,9 @@ export class ProcessPlace implements Place, EndpointListener {
   }
 
   received(node: number, bytes: Uint8Array, start: number, end: number): void {
+    // The process may have been stopped since its turn began, and a lease be over: no input is newer than `now`.
+    if (this.#inTurn && bytes !== this.#lastRead) this.now = this.#clock();
+    this.#lastRead = bytes;
     this.#begin();
     if (node < this.#coordinator) {
       if (this.#resident !== null) return this.#resident.receive(node, bytes, start, end);

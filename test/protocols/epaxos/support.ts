@@ -268,6 +268,7 @@ export const replicaWithSlowDisk = (
   const effects: Output = {
     ...outbox("send"),
     ahead: outbox("ahead"),
+    read: () => void caused.push("read"),
     persist: ({ type }) => void caused.push(`persist ${type}`),
     execute: ({ id }) => void (id !== noop.id && caused.push(`execute ${commandName(id)}`)),
     setTimer: nothing,

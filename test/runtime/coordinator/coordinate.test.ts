@@ -41,6 +41,7 @@ class Script implements Cluster, Machines {
     for (const replica of replicas) listener.reported(replica, { type: "replica", recording, work: null });
     listener.reported(load, {
       type: "clients",
+      violations: [],
       recording,
       measured: 1,
       failed: 0,

@@ -1,0 +1,11 @@
+name: read-cost
+summary: "what a read costs: five kinds × five sites, nothing but reads; the protocols with a leader, simulated"
+run:
+  protocol: [multipaxos, raft, omnipaxos]
+  transport: sim
+  topology: epaxos5-aws-2020
+  clients: 1
+  duration: 5s
+  set: { reads: 1 }
+vary:
+  read-by: [log, index, lease, quorum, local]

@@ -1,0 +1,12 @@
+name: ycsb-reads
+summary: "YCSB B and C × five kinds of read; the protocols with a leader, over TCP with fsync, real time"
+run:
+  protocol: [multipaxos, raft, omnipaxos]
+  workload: ycsb
+  transport: tcp
+  durability: fsync
+  clients: 30
+  duration: 3s
+vary:
+  read-by: [log, index, lease, quorum, local]
+  mix: [b, c]

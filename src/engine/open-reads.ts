@@ -1,0 +1,112 @@
+import { commandIdOf, readCounters, type Command, type CommandId } from "../core/command.ts";
+import type { Micros } from "../core/ids.ts";
+import { isReadOnly } from "../core/operation.ts";
+import type { Protocol } from "../core/protocol.ts";
+import type { ReadPath } from "../core/read-kind.ts";
+import { Batch, type Arrival } from "./batch.ts";
+import { firstCounterOf, type EngineSettings } from "./env.ts";
+import type { EngineHost, Observer } from "./host.ts";
+import type { ReadWish, Request } from "./requests.ts";
+import type { StateMachine } from "./state-machine.ts";
+
+/** A protocol may lose reads. Of more commands than this the oldest is rejected. */
+const mostOpen = 2 ** 17;
+
+/** Takes a command of reads to the protocol. */
+type HandOver = (command: Command, path: ReadPath) => void;
+
+/** Reads that do not go through the log, from their arrival to their answer. */
+export class OpenReads {
+  readonly #kinds: NonNullable<Protocol["reads"]>;
+  readonly #settings: EngineSettings;
+  readonly #machine: StateMachine;
+  readonly #host: EngineHost;
+  readonly #observer: Observer;
+  readonly #handOver: HandOver;
+  #counter: number;
+  /** Those of one kind that arrive together share a command. */
+  readonly #gathered = new Map<ReadPath, { readonly batch: Batch; readonly requests: Request[] }>();
+  readonly #open = new Map<
+    CommandId,
+    { readonly requests: readonly Request[]; readonly arrivals: readonly Arrival[] }
+  >();
+  /** By client: a local read whose client has seen more than is executed here. */
+  readonly #early = new Map<number, { readonly request: Request; readonly at: Micros }>();
+  /** None of them can be answered below this position. */
+  #awaited = Infinity;
+
+  constructor(
+    { reads = {} }: Protocol,
+    settings: EngineSettings,
+    machine: StateMachine,
+    host: EngineHost,
+    observer: Observer,
+    handOver: HandOver,
+  ) {
+    this.#kinds = reads;
+    this.#settings = settings;
+    this.#machine = machine;
+    this.#host = host;
+    this.#observer = observer;
+    this.#handOver = handOver;
+    this.#counter = readCounters + firstCounterOf(settings);
+  }
+
+  add(request: Request, { by }: ReadWish, now: Micros): void {
+    if (this.#kinds[by] !== true || !isReadOnly(request.operation))
+      return this.#host.respond(request.client, request.sequence, null);
+    if (by === "local") return this.#answerLocally(request, now, now);
+    let gathered = this.#gathered.get(by);
+    if (gathered === undefined)
+      this.#gathered.set(by, (gathered = { batch: new Batch(this.#settings.batch), requests: [] }));
+    gathered.batch.add(request, now);
+    gathered.requests.push(request);
+    if (gathered.batch.full) this.propose();
+  }
+
+  propose(): void {
+    if (this.#gathered.size === 0) return;
+    for (const [path, { batch, requests }] of this.#gathered) {
+      if (batch.size === 0) continue;
+      if (this.#open.size >= mostOpen) this.reject(this.#open.keys().next().value!);
+      const { command, arrivals } = batch.take(commandIdOf(this.#counter++, this.#settings.self));
+      this.#open.set(command.id, { requests: requests.splice(0), arrivals });
+      this.#handOver(command, path);
+    }
+  }
+
+  /** Nothing happens unless the command is open here. */
+  answer(id: CommandId, now: Micros): void {
+    const open = this.#open.get(id);
+    if (open === undefined) return;
+    this.#open.delete(id);
+    for (const request of open.requests) this.#machine.read(request);
+    for (const { at, requests } of open.arrivals) this.#observer.read(now - at, requests);
+  }
+
+  /** Likewise. */
+  reject(id: CommandId): void {
+    for (const { client, sequence } of this.#open.get(id)?.requests ?? []) this.#host.respond(client, sequence, null);
+    this.#open.delete(id);
+  }
+
+  /** More is executed. */
+  executed(now: Micros): void {
+    if (this.#machine.executedCommands < this.#awaited) return;
+    const early = [...this.#early.values()];
+    this.#early.clear();
+    this.#awaited = Infinity;
+    for (const { request, at } of early) this.#answerLocally(request, at, now);
+  }
+
+  #answerLocally(request: Request, at: Micros, now: Micros): void {
+    const { seen } = request.read!;
+    if (seen > this.#machine.executedCommands) {
+      this.#early.set(request.client, { request, at });
+      this.#awaited = Math.min(this.#awaited, seen);
+    } else {
+      this.#machine.read(request);
+      this.#observer.read(now - at, 1);
+    }
+  }
+}

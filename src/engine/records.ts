@@ -1,0 +1,20 @@
+/** A journal's records from bytes and to bytes, one at a time. */
+import { Reader, Writer } from "../core/bytes.ts";
+import type { Codec } from "../core/codec.ts";
+
+export function* decoded<R>(codec: Codec<R>, journal: Iterable<Uint8Array>): Generator<R> {
+  for (const record of journal) {
+    const reader = new Reader(record);
+    const value = codec.read(reader);
+    reader.expectDone();
+    yield value;
+  }
+}
+
+export function* encoded<R>(codec: Codec<R>, records: readonly R[]): Generator<Uint8Array> {
+  for (const record of records) {
+    const writer = new Writer();
+    codec.write(writer, record);
+    yield writer.bytes.subarray(0, writer.length); // no copy: a state is long
+  }
+}

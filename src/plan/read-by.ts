@@ -1,0 +1,21 @@
+import { UsageError } from "../core/errors.ts";
+import { readKinds, type ReadKind } from "../core/read-kind.ts";
+import { externalNamed } from "../external/index.ts";
+import { loadProtocol } from "../plugins/modules.ts";
+import type { SubjectUse } from "./subject.ts";
+
+/** The kind of read that was typed. Throws a `UsageError` unless all these have it. */
+export const readByOf = async (typed: string | undefined, protocols: readonly SubjectUse[]): Promise<ReadKind> => {
+  const kind = readKinds.find((each) => each === (typed?.toLowerCase() ?? "log"));
+  if (kind === undefined) throw new UsageError(`--read-by ${typed}: allowed: ${readKinds.join(", ")}`);
+  if (kind === "log") return kind;
+  for (const { name, url, external } of protocols) {
+    const { reads = {} } = external === null ? await loadProtocol(url) : externalNamed(name)!;
+    const has = reads[kind];
+    if (has === true) continue;
+    const why = typeof has === "string" ? `, because ${has}` : "";
+    const allowed = readKinds.filter((each) => each === "log" || reads[each] === true);
+    throw new UsageError(`--read-by ${typed}: ${name} has no such reads${why}; allowed: ${allowed.join(", ")}`);
+  }
+  return kind;
+};

@@ -1,0 +1,45 @@
+import { readKinds } from "../../core/read-kind.ts";
+import { readByIn, type RunResult } from "../../result/result.ts";
+import { distinct, median } from "../list.ts";
+import { panelOf } from "./families.ts";
+import { look } from "./look.ts";
+import type { Setting } from "./setting.ts";
+import { panelName } from "./sweep-points.ts";
+
+/** Runs of a sweep that differ in protocol and kind of read alone. */
+export interface KindsCompared {
+  /** What else is varied, in words; empty where nothing is. */
+  readonly panel: string;
+  readonly runs: readonly RunResult[];
+}
+
+/** Those with reads of several kinds; first those with the fewest writes, because a read may have to wait for one. */
+export function kindsCompared(setting: Setting): KindsCompared[] {
+  const reading = setting.series
+    .flatMap(({ runs }) => runs)
+    .filter(({ result }) => result.varied?.["read-by"] !== undefined && shareOfReads(result) > 0);
+  return [...Map.groupBy(reading, (run) => panelName(panelOf(run, "read-by", setting)))]
+    .map(([panel, runs]) => ({ panel, runs: runs.map(({ result }) => result) }))
+    .filter(({ runs }) => distinct(runs.map(readByIn)).length > 1)
+    .sort((a, b) => median(b.runs.map(shareOfReads)) - median(a.runs.map(shareOfReads)));
+}
+
+/** Where there is one protocol, its kinds of read are the series: they are what a reader compares. */
+export function kindsAsSeries(setting: Setting): Setting {
+  const [only, ...others] = setting.series;
+  if (only === undefined || others.length > 0 || kindsCompared(setting).length === 0) return setting;
+  const series = [...Map.groupBy(only.runs, ({ result }) => readByIn(result))].map(([kind, runs]) => ({
+    label: `${only.label}, ${kind}`,
+    name: only.name,
+    look: look(readKinds.indexOf(kind)),
+    runs: runs.map(({ result, curves }) => ({
+      curves,
+      result: { ...result, varied: { ...result.varied, "read-by": "" } },
+    })),
+  }));
+  return { ...setting, series, runs: series.flatMap(({ runs }) => runs.map(({ result }) => result)) };
+}
+
+function shareOfReads({ latencyMs: { byOperation, response } }: RunResult): number {
+  return (byOperation?.read.count ?? 0) / Math.max(1, response.count);
+}

@@ -1,0 +1,123 @@
+/** Mistakes with reads beside the log, most of them once made by others. */
+import type { ReadKind } from "../../src/core/read-kind.ts";
+import type { Edit, Mutant } from "./mutant.ts";
+
+const [lease, reads, index] = ["src/core/lease.ts", "src/core/reads.ts", "src/core/read-index.ts"];
+const replica = "protocols/raft/replica.ts";
+
+const of = (readBy: ReadKind, test: string | null, bound: number | null, protocol = "raft") => ({
+  protocol,
+  judges: ["reads", "linearizable"] as const,
+  bound,
+  limits: { readBy, mode: "steps" } as const,
+  ...(test !== null && { schedule: { file: "test/reads/schedules.test.ts", test: `${protocol} ${test}` } }),
+});
+const edit = (file: string, find: string, replace: string): Edit => ({ file, find, replace });
+
+const tooEarly = "a new leader answers no read before it knows what its predecessor has decided";
+
+export const mutants: readonly Mutant[] = [
+  {
+    id: "RD-1",
+    what: "a new leader answers by ReadIndex before an entry of its term is committed",
+    edits: [edit("protocols/raft/reads.ts", "log.termAt(committed.index) === election.term", "true")],
+    ...of("index", tooEarly, 1000),
+  },
+  {
+    id: "RD-1a",
+    what: "the same in MultiPaxos: before all that phase 1 found is decided",
+    edits: [edit("protocols/multipaxos/leader.ts", "Math.max(this.#chosen, this.#foundEnd)", "this.#chosen")],
+    ...of("index", tooEarly, 1000, "multipaxos"),
+  },
+  {
+    id: "RD-1b",
+    what: "the same in Omni-Paxos: before the adopted log is decided",
+    edits: [edit("protocols/omnipaxos/leader.ts", " && this.#log.decided >= this.#state.adopted.length", "")],
+    ...of("index", tooEarly, 1000, "omnipaxos"),
+  },
+  {
+    id: "RD-2",
+    what: "answers to an earlier round confirm the leader",
+    edits: [edit(index, "Math.max(this.#confirmed[from]!, round)", "this.#round")],
+    ...of("index", "answers to an earlier round confirm no later read", null),
+    why: "the answers must wait through an election and a write, and come right after the next read",
+  },
+  {
+    id: "RD-3",
+    what: "a lease counts from when the answers arrive",
+    edits: [edit(lease, "at + this.#length", "this.#env.now + this.#length")],
+    ...of("lease", "a lease counts from when it was asked for", null),
+    why: "the answers must wait through an election and a write, and come before any word of these",
+  },
+  {
+    id: "RD-4",
+    what: "a timer looks whether the lease is over, not each read",
+    edits: [
+      edit(lease, "if (now < until)", "if (until > 0)"),
+      edit(
+        lease,
+        "    if (now > this.#wantedUntil)",
+        "    this.#until.forEach((until, replica) => until <= now && (this.#until[replica] = 0));\n    if (now > this.#wantedUntil)",
+      ),
+    ],
+    ...of("lease", "a leader that stood still sees that its lease is over, before any timer fires", null),
+    why: "the leader must stand still through an election and a write, and be asked before its next timer",
+  },
+  {
+    id: "RD-5",
+    what: "a leader keeps its lease while it hands over to a successor, for which followers vote at once",
+    edits: [
+      edit(
+        replica,
+        "term: this.#election.term });\n    this.#election.becomeFollower();",
+        "term: this.#election.term });",
+      ),
+      edit(replica, "return this.#reads.withholdsVote(", "return !message.transfer && this.#reads.withholdsVote("),
+      edit(
+        "protocols/raft/reads.ts",
+        "() => configurations.involved",
+        "() => configurations.involved | (election.leads ? 1 << election.leader : 0)",
+      ),
+    ],
+    ...of("lease", "a leader that hands over gives its lease up, and its successor does not wait", null),
+    judges: ["reads", "linearizable", "liveness"],
+    why: "the successor must write before the leader hears of it, and a client must still ask the leader",
+  },
+  {
+    id: "RD-6",
+    what: "a restarted follower votes at once",
+    edits: [edit(replica, "this.#reads.restore(record);", "")],
+    ...of("lease", "a follower that has restarted gives no vote for a lease's length", null),
+    why: "a restart, an election, a write and a read must all fit into the rest of one lease",
+  },
+  {
+    id: "RD-7",
+    what: "a quorum read has no rinse: it does not wait until what a quorum has accepted is decided",
+    edits: [edit(reads, "let position = this.#log.length();", "let position = this.#log.executed();")],
+    ...of("quorum", "a quorum read waits for an accepted write of its key, and for no other", 50),
+  },
+  {
+    id: "RD-8",
+    what: "followers read under the lease, too, but a write waits for a majority and not for each of them",
+    edits: [
+      edit(
+        reads,
+        "    if (read.leader === null) return;",
+        '    if (read.leader === null) return;\n    if (read.path === "lease" && read.leader !== this.#env.self) return this.#answerOnceExecuted(read);',
+      ),
+    ],
+    ...of("lease", "a slow follower waits for a write that was decided without it", 20),
+  },
+  {
+    id: "RD-9",
+    what: "a local read does not wait for what its client has seen",
+    edits: [edit("src/engine/open-reads.ts", "if (seen > this.#machine.executedCommands)", "if (seen < 0)")],
+    ...of("local", null, 20),
+  },
+  {
+    id: "RD-10",
+    what: "EPaxos has local reads, and calls them sequentially consistent",
+    edits: [edit("protocols/epaxos/index.ts", 'local: "its', 'local: true || "its')],
+    ...of("local", null, 150, "epaxos"),
+  },
+];

@@ -1,0 +1,76 @@
+/** Reads as users ask for them: live, in sweeps, and where they are refused. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { ResultFile } from "../../src/result/result.ts";
+import { afterAll, expect, test } from "vitest";
+import { launcher, runNode } from "../support/command.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "paxbench-reads-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const paxbench = (line: string) => runNode([launcher, ...line.split(" ")], folder);
+const runOf = (stdout: string) => (JSON.parse(stdout) as ResultFile).runs[0]!;
+
+test("a leader whose process was stopped answers with no lease that ran out meanwhile", async () => {
+  writeFileSync(
+    join(folder, "stop.yaml"),
+    "name: stop\nsteps:\n  - { at: 300ms, pause: { replica: leader, for: 1500ms } }\n",
+  );
+  const { code, stdout } = await paxbench(
+    "run -p raft --transport tcp --workload mixed --read-by lease --rate 300 --scenario stop.yaml --warmup 500ms --duration 2500ms " +
+      "--set electionTimeout=300 --set requestTimeout=10000 --json",
+  );
+  const { readBy, checks, latencyMs, faults } = runOf(stdout);
+  expect([code, readBy, checks.reads, faults!.injected]).toMatchObject([0, "lease", true, { pause: 1 }]);
+  const { read, write } = latencyMs.byOperation!;
+  expect(Math.min(read.count, write.count)).toBeGreaterThan(0);
+  expect(read.count + write.count).toBe(latencyMs.response.count);
+});
+
+test("a live run without a history finds a protocol that reads its own state", async () => {
+  writeFileSync(
+    join(folder, "hasty.mjs"),
+    `import sound from "${new URL("../../protocols/raft/index.ts", import.meta.url).href}";
+const create = (env, effects, options) => Object.assign(sound.create(env, effects, options), { onRead: (read) => effects.read(read) });
+export default { ...sound, name: "hasty", create };`,
+  );
+  const { code, stdout } = await paxbench(
+    "run -p ./hasty.mjs --topology even-20ms --workload mixed --read-by index --warmup 0s --duration 1500ms --json",
+  );
+  expect([code, runOf(stdout).checks.reads]).toEqual([1, false]);
+});
+
+test("the history of local reads is sequentially consistent, and not linearizable", async () => {
+  const run =
+    "run -p raft --transport sim --topology even-20ms --workload mixed --clients 3 --read-by local --history --duration 1s";
+  const { code, stdout } = await paxbench(`${run} --out local`);
+  expect([code, stdout]).toEqual([0, expect.stringContaining("read by local · durability none")]);
+  const [sequential, linearizable] = await Promise.all(
+    ["sequential", "linearizable"].map((which) => paxbench(`check local --consistency ${which} --json`)),
+  );
+  expect([sequential!.code, JSON.parse(sequential!.stdout)]).toMatchObject([0, { sequential: true }]);
+  expect([linearizable!.code, JSON.parse(linearizable!.stdout)]).toMatchObject([1, { linearizable: false }]);
+});
+
+const text = (file: string): string => readFileSync(join(folder, "kinds", file), "utf8");
+
+test("a sweep over kinds of read says what each costs", async () => {
+  await paxbench(
+    "sweep -p raft --transport sim --topology even-20ms --clients 1 --set reads=1 --duration 1s --vary readBy=index,quorum --out kinds",
+  );
+  expect(text("findings.md")).toContain("a read at the median site takes 40 ms by index and 20 ms by quorum");
+  expect(text("plots/read-cost-by-read-by.svg")).toContain("read by index, quorum");
+  expect(text("tables/points-by-read-by.md")).toContain("read by index, quorum · durability none");
+});
+
+test.each([
+  [
+    "run -p epaxos --read-by local",
+    /^paxbench: --read-by local: epaxos has no such reads, because .* opposite orders.*; allowed: log\n$/,
+  ],
+  ["saturate -p floor --read-by lease", /^paxbench: --read-by lease: floor has no such reads; allowed: log\n$/],
+  ["fuzz -p raft --read-by leader", /^paxbench: --read-by leader: allowed: log, index, lease, quorum, local\n$/],
+])("%s is refused in one line", async (line, refusal) => {
+  expect(await paxbench(line)).toMatchObject({ code: 2, stderr: expect.stringMatching(refusal) });
+});
