@@ -79,7 +79,8 @@ export class InstanceLog {
 
   /** The highest ballot joined for an instance, known or not. */
   ballotOf(leader: ReplicaId, number: number): Ballot {
-    return this.at(leader, number)?.ballot ?? this.#joined.get(instanceKey(leader, number)) ?? ballotOf(0, leader);
+    const joined = this.#joined.size === 0 ? undefined : this.#joined.get(instanceKey(leader, number));
+    return this.at(leader, number)?.ballot ?? joined ?? ballotOf(0, leader);
   }
 
   join(leader: ReplicaId, number: number, ballot: Ballot): void {

@@ -21,6 +21,8 @@ export class Overdue {
   /** By command leader: instances that `mine` gave out since the last sweep and that are open, and where it goes on. */
   readonly #recovering: readonly Set<number>[];
   readonly #next: number[];
+  /** False: it gave none out, and no commit needs a look. */
+  #recovers = false;
 
   constructor(env: Env, log: InstanceLog, execution: Execution, catchUp: CatchUp) {
     this.#env = env;
@@ -40,6 +42,7 @@ export class Overdue {
     }
     this.#heard = [heard, ...this.#heard].slice(0, this.#env.replicas + 1);
     for (const recovering of this.#recovering) recovering.clear();
+    this.#recovers = false;
     this.#next.fill(1);
   }
 
@@ -55,8 +58,7 @@ export class Overdue {
 
   /** Answers whether `mine` had given the instance out: then there is room for the next. */
   committed(leader: ReplicaId, number: number): boolean {
-    const recovering = this.#recovering[leader]!;
-    return recovering.size > 0 && recovering.delete(number);
+    return this.#recovers && this.#recovering[leader]!.delete(number);
   }
 
   /**
@@ -72,6 +74,7 @@ export class Overdue {
       let number = Math.max(this.#next[leader]!, known + 1);
       for (; number <= last && recovering.size < atOnce; number++) {
         if (this.#log.isCommitted(leader, number)) continue;
+        this.#recovers = true;
         recovering.add(number);
         yield { leader, number };
       }

@@ -72,9 +72,8 @@ export class Peers {
 
   /** The nearest that make a quorum of `size` with this replica, those first that are in reach. */
   nearest(size: number): ReplicaSet {
-    const { reachable } = this;
-    const first = this.#take(noReplicas, reachable, size - 1);
-    return this.#take(first, this.#env.others, size - 1);
+    const first = this.#take(noReplicas, this.reachable, size - 1);
+    return sizeOf(first) === size - 1 ? first : this.#take(first, this.#env.others, size - 1);
   }
 
   /** Adds the nearest of these, until there are `size`. */

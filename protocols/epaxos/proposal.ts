@@ -1,5 +1,14 @@
-import { mebibyte, noReplicas, weightOf, type Command, type Micros, type ReplicaSet } from "paxbench";
-import { instanceKey } from "./instance.ts";
+import {
+  hasReplica,
+  mebibyte,
+  noReplicas,
+  weightOf,
+  withReplica,
+  type Command,
+  type Micros,
+  type ReplicaSet,
+} from "paxbench";
+import { cellOf, instanceKey } from "./instance.ts";
 import type { InstanceLog } from "./log.ts";
 import type { JournalRecord, MessageOf, Vote } from "./messages.ts";
 
@@ -60,6 +69,8 @@ export const owing = ({ asked, replies }: Proposal): ReplicaSet => (asked & ~rep
 export class Proposals {
   readonly #proposals = new Map<number, Proposal>();
   #bytes = 0;
+  /** Whose instances were ever among them: mostly this replica's alone, and the commits of others need no look. */
+  #leaders = noReplicas;
 
   get size(): number {
     return this.#proposals.size;
@@ -70,7 +81,7 @@ export class Proposals {
   }
 
   get(key: number): Proposal | undefined {
-    return this.#proposals.get(key);
+    return hasReplica(this.#leaders, cellOf(key).leader) ? this.#proposals.get(key) : undefined;
   }
 
   values(): Iterable<Proposal> {
@@ -84,6 +95,7 @@ export class Proposals {
     const before = this.#proposals.get(key);
     if (before !== undefined) this.#bytes -= weightOf(before.vote.command);
     this.#bytes += weightOf(command);
+    this.#leaders = withReplica(this.#leaders, leader);
     this.#proposals.set(key, proposal);
   }
 

@@ -99,6 +99,7 @@ export class State {
 
   /** Of an own instance that is committed: the command that it had had before another was voted for. */
   takeDisplaced(number: number): Command | undefined {
+    if (this.#displaced.size === 0) return undefined;
     const displaced = this.#displaced.get(number);
     this.#displaced.delete(number);
     return displaced;

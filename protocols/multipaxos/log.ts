@@ -194,7 +194,7 @@ export class Log implements Keeper {
   /** The next slot, whose command was chosen. */
   #execute(): void {
     const entry = this.#entries.at(this.#decided);
-    invariant(entry !== undefined, `slot ${this.#decided} is known before it is executed`);
+    invariant(entry !== undefined, "a slot is known before it is executed");
     const next = this.#configuration.after(entry.command);
     this.#effects.commit(this.#decided++, entry.command);
     // A change is carried out with its second slot.

@@ -240,7 +240,7 @@ export class Log implements Keeper {
 
   /** Slots below `end` are decided, and StopSigns among them by both configurations. */
   executeUpTo(end: number): void {
-    invariant(end <= this.#commands.length, `slots below ${end} are known before they are executed`);
+    invariant(end <= this.#commands.length, "slots are known before they are executed");
     while (this.#decided < end) {
       const command = this.#commands.at(this.#decided)!;
       this.#effects.commit(this.#decided++, command);

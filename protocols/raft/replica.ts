@@ -150,11 +150,11 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
 
   #dispatch(from: ReplicaId, message: Message): void {
     if (!hasTerm(message)) return this.#onMessageWithoutTerm(from, message);
-    if (message.type === "requestVote" || message.type === "requestPreVote") this.#tellRemoved(from);
-    if (message.type === "requestVote" && this.#isDisturbedBy(from, message)) return;
-    if (message.type === "requestVote" && this.#waitsForLease(from, message)) return;
+    const { type } = message; // once: messages have many shapes, and each look is slow
+    if (type === "requestVote" || type === "requestPreVote") this.#tellRemoved(from);
+    if (type === "requestVote" && (this.#isDisturbedBy(from, message) || this.#waitsForLease(from, message))) return;
     if (message.term > this.#election.term && !isOnTrial(message)) this.#election.adoptTerm(message.term);
-    switch (message.type) {
+    switch (type) {
       case "requestVote":
         return this.#election.onRequestVote(from, message);
       case "vote":

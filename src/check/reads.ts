@@ -31,7 +31,7 @@ export class ReadJudge {
   /** How clients ask for their reads. */
   readonly by: ReadKind;
   /** A load without reads pays nothing. */
-  #hasReads: boolean;
+  hasReads: boolean;
   #answers = 0;
   readonly #shown = new Map<string, Shown>();
   /** By client. */
@@ -43,26 +43,25 @@ export class ReadJudge {
 
   constructor(by: ReadKind = "log") {
     this.by = by;
-    this.#hasReads = by !== "log";
+    this.hasReads = by !== "log";
   }
 
   /** A client is about to send a read for the first time. */
   began(client: number, operation: Operation): void {
-    this.#hasReads = true;
+    this.hasReads = true;
     if (this.by === "local") return;
     this.#begun.set(client, { at: this.#answers, least: keysOf(operation)?.map((key) => this.#shown.get(key)) });
   }
 
-  /** Of any operation. */
+  /** Of any operation, once there are reads. */
   answered(client: number, operation: Operation, result: OperationResult, seen: Seen): void {
-    if (!this.#hasReads) return;
     if (this.by === "local") this.#judgeSequential(client, operation, seen);
     else this.#judgeLinearizable(client, operation, result, seen);
   }
 
   /** With local reads: how far the client has seen. */
   positionOf(client: number): number | undefined {
-    return this.#positions.get(client);
+    return this.by === "local" ? this.#positions.get(client) : undefined;
   }
 
   /** Key by key, because a protocol need not order writes of different keys, nor have a read wait for them. */

@@ -4,7 +4,7 @@
  * the session in the engine makes it take effect once. Without I/O or clock of its own, as a replica is.
  */
 import { UsageError } from "../core/errors.ts";
-import { hasReplica, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
+import { hasReplica, sizeOf, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import { isOperation, type Operation, type OperationResult } from "../core/operation.ts";
 import type { Seen } from "../core/read-kind.ts";
 import type { OperationSource } from "../core/workload.ts";
@@ -69,7 +69,10 @@ export class Route {
   /** `members`: absent: all. */
   constructor(order: readonly ReplicaId[], members?: ReplicaSet) {
     this.#order = order;
-    this.replicas = members === undefined ? order : order.filter((replica) => hasReplica(members, replica));
+    this.replicas =
+      members === undefined || sizeOf(members) === order.length
+        ? order
+        : order.filter((replica) => hasReplica(members, replica));
   }
 
   /** A replica says so with its answer. */
@@ -82,8 +85,7 @@ export class Route {
   }
 }
 
-export class Client {
-  readonly #session: Session;
+export class Client extends Session {
   readonly #route: Route;
   readonly #source: OperationSource;
   readonly #timeout: Micros;
@@ -116,7 +118,7 @@ export class Client {
     index = 0,
     think: Think | null = null,
   ) {
-    this.#session = new Session(number, host.reading);
+    super(number, host.reading);
     this.#route = route;
     this.#source = source;
     this.#timeout = timeout;
@@ -128,11 +130,6 @@ export class Client {
   /** True while a request is open: its outcome is not known. */
   get busy(): boolean {
     return this.#open !== null;
-  }
-
-  /** See `Session.acknowledged`. */
-  get acknowledged(): number {
-    return this.#session.acknowledged;
   }
 
   /** Requests that were answered. */
@@ -175,7 +172,7 @@ export class Client {
   /** `result` null: rejected. Replies to earlier attempts are welcome, replies to earlier requests ignored. */
   reply(sequence: number, result: OperationResult | null, now: Micros, seen?: Seen): void {
     const open = this.#open;
-    if (open === null || sequence !== open.sequence) return;
+    if (open === null || sequence !== this.sequence) return;
     if (result === null) {
       this.#outstanding--;
       if (this.#givenUp) return this.#failIfRejected();
@@ -185,7 +182,7 @@ export class Client {
     this.#rejected = false;
     this.#open = null;
     this.#answered++;
-    this.#session.answered(open, result, seen);
+    this.takeAnswer(open, result, seen);
     this.#host.clearTimer(this.#index);
     this.#host.completed(open, result, now - this.#intended, this.#shared, now - this.#sent, this.#index);
     if (this.#loops) this.#goOn(now);
@@ -237,16 +234,16 @@ export class Client {
 
   #next(now: Micros, intended: Micros): void {
     if (this.#stopped) return;
-    const draw = this.#source.next(this.#session.requests);
+    const draw = this.#source.next(this.requests);
     if (!isOperation(draw?.operation))
       throw new UsageError(
-        `the workload's next(${this.#session.requests}) returned ${JSON.stringify(draw)}; allowed is { operation, shared }, a txn with operations`,
+        `the workload's next(${this.requests}) returned ${JSON.stringify(draw)}; allowed is { operation, shared }, a txn with operations`,
       );
     this.#begin(draw.operation, draw.shared, now, intended);
   }
 
   #begin(operation: Operation, shared: boolean, now: Micros, intended: Micros): void {
-    this.#open = this.#session.request(operation);
+    this.#open = this.request(operation);
     this.#outstanding = 0;
     this.#shared = shared;
     this.#intended = intended;

@@ -5,6 +5,8 @@ import type { Request } from "../engine/requests.ts";
 /** How clients ask for reads, and what hears of them and of all answers. */
 export interface Reading {
   readonly by: ReadKind;
+  /** False: no answer is of interest yet. */
+  readonly hasReads: boolean;
   began(client: number, operation: Operation): void;
   answered(client: number, operation: Operation, result: OperationResult, seen: Seen): void;
 }
@@ -16,6 +18,9 @@ export class Session {
   #logged = 0;
   #reads = 0;
   #seen = 0;
+  /** Of the latest request. They stand here because no cache holds the request by the time of its answer. */
+  sequence = 0;
+  isRead = false;
   /** Requests of the log that were answered; unless one was abandoned, all those with a lower sequence number. */
   acknowledged = 0;
 
@@ -32,18 +37,23 @@ export class Session {
 
   request(operation: Operation): Request {
     const client = this.#client;
-    if (this.#reading !== undefined && isReadOnly(operation)) {
+    this.isRead = isReadOnly(operation);
+    if (this.isRead && this.#reading !== undefined) {
       const { by } = this.#reading;
       this.#reading.began(client, operation);
-      if (by !== "log") return { client, sequence: -++this.#reads, operation, read: { by, seen: this.#seen } };
+      if (by !== "log")
+        return { client, sequence: (this.sequence = -++this.#reads), operation, read: { by, seen: this.#seen } };
     }
-    return { client, sequence: this.#logged++, operation };
+    const sequence = (this.sequence = this.#logged++);
+    const isWatched = this.#reading !== undefined && this.#reading.by !== "log";
+    return isWatched ? { client, sequence, operation, watched: true } : { client, sequence, operation };
   }
 
-  answered({ sequence, operation }: Request, result: OperationResult, seen: Seen | undefined): void {
-    if (sequence >= 0) this.acknowledged++;
+  /** `request`: the latest. */
+  takeAnswer(request: Request, result: OperationResult, seen: Seen | undefined): void {
+    if (this.sequence >= 0) this.acknowledged++;
     if (seen === undefined) return;
     if (seen.position > this.#seen) this.#seen = seen.position;
-    this.#reading?.answered(this.#client, operation, result, seen);
+    if (this.#reading?.hasReads === true) this.#reading.answered(this.#client, request.operation, result, seen);
   }
 }

@@ -11,8 +11,16 @@ export class DecodeError extends Error {
  */
 export const copyBytes = (target: Uint8Array, at: number, source: Uint8Array, start: number, length: number): void => {
   const whole = length === source.length;
-  if (length <= (whole ? 12 : 40)) for (let i = 0; i < length; i++) target[at + i] = source[start + i]!;
-  else target.set(whole ? source : source.subarray(start, start + length), at);
+  if (length > (whole ? 32 : 64)) return target.set(whole ? source : source.subarray(start, start + length), at);
+  let i = 0;
+  // Four a turn: a turn's own checks cost more than a byte does.
+  for (; i + 3 < length; i += 4) {
+    target[at + i] = source[start + i]!;
+    target[at + i + 1] = source[start + i + 1]!;
+    target[at + i + 2] = source[start + i + 2]!;
+    target[at + i + 3] = source[start + i + 3]!;
+  }
+  for (; i < length; i++) target[at + i] = source[start + i]!;
 };
 
 const initialCapacity = 256;
@@ -102,11 +110,12 @@ export class Writer {
   /** Four bytes, little-endian. */
   uint32(value: number): void {
     if (this.length + 4 > this.bytes.length) this.#grow(4);
-    const bytes = this.bytes;
-    bytes[this.length++] = value;
-    bytes[this.length++] = value >>> 8;
-    bytes[this.length++] = value >>> 16;
-    bytes[this.length++] = value >>> 24;
+    const { bytes, length: at } = this;
+    bytes[at] = value;
+    bytes[at + 1] = value >>> 8;
+    bytes[at + 2] = value >>> 16;
+    bytes[at + 3] = value >>> 24;
+    this.length = at + 4;
   }
 
   /** `length` bytes of `source`, from `start` on. */
@@ -144,9 +153,10 @@ export class Writer {
 
 /** Reads what a `Writer` wrote. Throws `DecodeError` at the first byte that does not fit. */
 export class Reader {
-  bytes: Uint8Array;
-  position: number;
-  end: number;
+  // Declared, as in `Slice`.
+  declare bytes: Uint8Array;
+  declare position: number;
+  declare end: number;
 
   constructor(bytes: Uint8Array, position = 0, end = bytes.length) {
     this.bytes = bytes;

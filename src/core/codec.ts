@@ -75,6 +75,12 @@ export const replica: Codec<ReplicaId> = branded((random) => random.below(31));
 export const replicaSet: Codec<ReplicaSet> = branded((random) => (noReplicas | random.below(2 ** 31)) as ReplicaSet);
 export const ballot: Codec<Ballot> = branded((random) => (noBallot + uint.sample(random)) as Ballot);
 
+const readKeys = (reader: Reader, count: number): Key[] => {
+  const keys = reader.emptyList<Key>(count);
+  for (let i = 0; i < count; i++) keys[i] = reader.uint32();
+  return keys;
+};
+
 export const command: Codec<Command> = {
   write(writer, value) {
     writer.uint(value.id);
@@ -88,8 +94,7 @@ export const command: Codec<Command> = {
   read(reader) {
     const id = reader.uint() as CommandId;
     const head = reader.uint();
-    const keys = reader.emptyList<Key>(Math.floor(head / 2));
-    for (let i = 0; i < keys.length; i++) keys[i] = reader.uint32();
+    const keys = head === 2 ? [reader.uint32()] : readKeys(reader, Math.floor(head / 2));
     const payload = reader.slice(reader.uint());
     return { id, readOnly: head % 2 === 1, keys, payload };
   },

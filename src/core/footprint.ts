@@ -52,11 +52,12 @@ export class Footprint implements Touched {
   }
 }
 
-/** Each once. An array of numbers alone is sorted without calls back. */
-const rising = (keys: readonly Key[]): readonly Key[] => {
+/** Each once, in place. An array of numbers alone is sorted without calls back. */
+const rising = (keys: Key[]): readonly Key[] => {
   if (keys.length < 2) return keys;
   const sorted = new Uint32Array(keys).sort();
-  const each: Key[] = [];
-  for (let i = 0; i < sorted.length; i++) if (i === 0 || sorted[i] !== sorted[i - 1]) each.push(sorted[i]!);
-  return each;
+  let count = 0;
+  for (let i = 0; i < sorted.length; i++) if (i === 0 || sorted[i] !== sorted[i - 1]) keys[count++] = sorted[i]! | 0;
+  while (keys.length > count) keys.pop();
+  return keys;
 };

@@ -34,10 +34,10 @@ export const mixBits = (value: number): number => {
 
 /** xoshiro128** (Blackman, Vigna, "Scrambled linear pseudorandom number generators", 2021). */
 class Xoshiro implements Random {
-  #a: number;
-  #b: number;
-  #c: number;
-  #d: number;
+  #a = 0;
+  #b = 0;
+  #c = 0;
+  #d = 0;
 
   constructor(state: number) {
     let at = state;

@@ -3,9 +3,10 @@
  * memory.
  */
 export class Slice {
-  readonly bytes: Uint8Array;
-  readonly start: number;
-  readonly end: number;
+  // Declared: a field that is defined holds `undefined` first, and V8 then checks its type at each use.
+  declare readonly bytes: Uint8Array;
+  declare readonly start: number;
+  declare readonly end: number;
 
   constructor(bytes: Uint8Array, start: number, end: number) {
     this.bytes = bytes;

@@ -79,6 +79,7 @@ export class TrimmedArray<T> {
   /** Drops the end, from `length` on. */
   truncate(length: number): void {
     const places = length - this.#base;
+    if (places === this.#items.length) return; // to set a length is a call into the runtime
     for (let place = places; place < this.#items.length; place++) this.#weight -= this.#weights[place]!;
     this.#items.length = this.#weights.length = places;
   }

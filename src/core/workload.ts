@@ -69,7 +69,10 @@ export const writeOf = (keys: readonly string[], value: Uint8Array): Operation =
 export const uniqueValue = (client: number, sequence: number, length: number): Uint8Array => {
   const clientDigits = digitsOf(client);
   const end = clientDigits + 1 + digitsOf(sequence);
-  const value = new Uint8Array(Math.max(length, end)).fill(dot, end);
+  const value = new Uint8Array(Math.max(length, end));
+  // For a few bytes a loop beats the call into the runtime.
+  if (length > 64) value.fill(dot, end);
+  else for (let i = end; i < length; i++) value[i] = dot;
   writeDigits(value, clientDigits, client);
   value[clientDigits] = dot;
   writeDigits(value, end, sequence);
@@ -89,7 +92,7 @@ const digitsOf = (number: number): number => {
 const writeDigits = (value: Uint8Array, end: number, number: number): void => {
   let rest = number;
   do {
-    const tenth = Math.floor(rest / 10);
+    const tenth = rest < 2 ** 31 ? ((rest | 0) / 10) | 0 : Math.floor(rest / 10); // whole numbers divide faster
     value[--end] = zero + rest - tenth * 10;
     rest = tenth;
   } while (rest > 0);

@@ -8,6 +8,11 @@ import { readText, writeText } from "../core/text.ts";
 const wordsEach = 5;
 const absent = -1;
 
+const mixed = (hash: number, bits: number): number => {
+  const product = Math.imul(hash ^ bits, 0x9e3779b1);
+  return product ^ (product >>> 15);
+};
+
 /** What so many bytes take up. */
 const rounded = (length: number): number => (length + 7) & ~7;
 
@@ -69,8 +74,10 @@ export class Cells {
   put(cell: number, source: Uint8Array, start = 0, length = source.length): void {
     const words = this.#words;
     const key = words[cell * wordsEach + 2]!;
-    if (this.#roomOf(cell) !== rounded(key + length)) this.#move(cell, rounded(key + length));
-    words[cell * wordsEach + 3] = length;
+    if (words[cell * wordsEach + 3] !== length) {
+      if (this.#roomOf(cell) !== rounded(key + length)) this.#move(cell, rounded(key + length));
+      words[cell * wordsEach + 3] = length;
+    }
     copyBytes(this.#bytes, this.#startOf(cell) + key, source, start, length);
   }
 
@@ -135,8 +142,10 @@ export class Cells {
   /** The cell of the key in `bytes` from `start` to `end`, a new one if need be. */
   #find(bytes: Uint8Array, start: number, end: number): number {
     let hash = 0;
-    for (let i = start; i < end; i++) hash = Math.imul(hash ^ bytes[i]!, 0x01000193);
-    hash ^= hash >>> 15;
+    let i = start;
+    // Three bytes a turn, because each product waits for the one before.
+    for (; i + 2 < end; i += 3) hash = mixed(hash, bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16));
+    for (; i < end; i++) hash = mixed(hash, bytes[i]!);
     const places = this.#places;
     const mask = places.length - 1;
     let at = hash & mask;

@@ -64,7 +64,6 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   readonly #observer: Observer;
   readonly #env: MutableEnv;
   readonly #replica: Replica<Tagged, Tagged, string>;
-  readonly #timerNumbers: ReadonlyMap<string, number>;
   /** Null: the protocol orders all commands. */
   readonly #contention: Contention | null;
   readonly #gathering: Gathering;
@@ -89,7 +88,6 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#host = host;
     this.#observer = observer;
     this.#env = new MutableEnv(settings);
-    this.#timerNumbers = new Map(protocol.timers.map((name, number) => [name, number]));
     this.#contention = protocol.commutative === true ? new Contention((key) => this.keyOf(key)) : null;
     this.#gathering = new Gathering(settings.batch, this.#contention);
     this.#machine = new StateMachine(settings.replicas, host, observer, this.#contention);
@@ -137,6 +135,10 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   request(request: Request, now: Micros): void {
     this.#env.now = now;
     if (request.read !== undefined) return this.#reads.add(request, request.read, now);
+    if (request.watched === true) {
+      this.#machine.isWatched = true;
+      return this.request({ client: request.client, sequence: request.sequence, operation: request.operation }, now);
+    }
     if (this.#machine.answered(request.client, request.sequence)) return;
     const batch = this.#gathering.add(request, now);
     if (batch.full) this.#propose(batch);
@@ -170,6 +172,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   propose(): void {
     this.#reads.propose();
     const { size, batches } = this.#gathering;
+    if (size === 0) return;
     for (const batch of batches) if (batch.size > 0) this.#propose(batch, size);
   }
 
@@ -409,6 +412,10 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   /** Own messages are inputs like any other, each a step. */
   #settle(): void {
+    if (this.#loopback.length > 0) this.#takeOwnMessages();
+  }
+
+  #takeOwnMessages(): void {
     const messages = this.#loopback;
     let handled = 0;
     let looked = 0;
@@ -464,9 +471,9 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   }
 
   #timerNumber(timer: string): number {
-    const number = this.#timerNumbers.get(timer);
-    if (number === undefined) throw new TypeError(`${this.#protocol.name} has no timer "${timer}"`);
-    return number;
+    const { timers } = this.#protocol;
+    for (let number = 0; number < timers.length; number++) if (timers[number] === timer) return number;
+    throw new TypeError(`${this.#protocol.name} has no timer "${timer}"`);
   }
 }
 

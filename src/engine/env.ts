@@ -25,14 +25,14 @@ export const firstCounterOf = ({ incarnation }: EngineSettings): number => incar
 /** What a replica sees of it. */
 export class MutableEnv implements Env {
   now: Micros = 0;
-  readonly everyone: ReplicaSet;
-  readonly others: ReplicaSet;
-  readonly self: ReplicaId;
-  readonly replicas: number;
-  readonly members: ReplicaSet;
-  readonly nearest: readonly ReplicaId[];
-  readonly initialLeader: ReplicaId;
-  readonly random: Random;
+  declare readonly everyone: ReplicaSet;
+  declare readonly others: ReplicaSet;
+  declare readonly self: ReplicaId;
+  declare readonly replicas: number;
+  declare readonly members: ReplicaSet;
+  declare readonly nearest: readonly ReplicaId[];
+  declare readonly initialLeader: ReplicaId;
+  declare readonly random: Random;
 
   constructor(settings: EngineSettings) {
     this.self = settings.self;

@@ -34,7 +34,8 @@ export class Gathering implements Touched {
 
   /** Answers where it went. */
   add(request: Request, now: Micros): Batch {
-    if (this.#contention !== null) showTouched(request.operation, this);
+    if (request.operation.type === "put" && this.#contention?.isQuiet === true) this.#readOnly = false;
+    else if (this.#contention !== null) showTouched(request.operation, this);
     const batch = this.#choose();
     batch.add(request, now);
     return batch;

@@ -16,20 +16,22 @@ export interface Request {
   readonly sequence: number;
   readonly operation: Operation;
   readonly read?: ReadWish;
+  /** A write of a client that reads beside the log: its answer is to say what it saw (`Seen`). */
+  readonly watched?: true;
 }
 
-/** A `ReadWish` stands before its operation, and begins with a byte from here on, as no operation does. */
+/** `read` or `watched` stands before the operation, and begins with a byte from here on, as no operation does. */
 const wishTag = 128;
 
 export const isWishNext = ({ bytes, position }: Reader): boolean => bytes[position]! >= wishTag;
 
-export const writeRequest = (writer: Writer, { client, sequence, operation, read }: Request): void => {
+export const writeRequest = (writer: Writer, { client, sequence, operation, read, watched }: Request): void => {
   writer.uint(client);
   writer.uint(Math.abs(sequence));
   if (read !== undefined) {
     writer.byte(wishTag + readKinds.indexOf(read.by));
     writer.uint(read.seen);
-  }
+  } else if (watched === true) writer.byte(wishTag);
   writeOperation(writer, operation);
 };
 
@@ -38,7 +40,8 @@ export const readRequest = (reader: Reader): Request => {
   const sequence = reader.uint();
   if (!isWishNext(reader)) return { client, sequence, operation: readOperation(reader) };
   const by = readKinds[reader.byte() - wishTag];
-  if (by === undefined || by === "log") throw new DecodeError("unknown kind of read");
+  if (by === undefined) throw new DecodeError("unknown kind of read");
+  if (by === "log") return { client, sequence, operation: readOperation(reader), watched: true };
   const read = { by, seen: reader.uint() };
   return { client, sequence: -sequence, operation: readOperation(reader), read };
 };

@@ -91,6 +91,7 @@ export class Sessions {
     this.#executed.add(session, sequence);
     if (sequence < (this.#latest[session] ?? 0)) return;
     this.#latest[session] = sequence;
-    this.#results[session] = result;
+    // Writes have one result, and to store it again would be work for the collector.
+    if (this.#results[session] !== result) this.#results[session] = result;
   }
 }

@@ -23,9 +23,13 @@ import { done, Store } from "./store.ts";
 /** The first byte of a snapshot: it is in journals, which later versions read. */
 const snapshotFormat = 2;
 
+const none: readonly number[] = [];
+
 /** What decided commands change: the store, and which requests of each client took effect. Answers clients. */
 export class StateMachine {
   readonly openChanges = new OpenChanges();
+  /** Some client reads: from then on answers say what they saw. A load of writes alone pays nothing for that. */
+  isWatched = false;
   readonly #host: EngineHost;
   readonly #observer: Observer;
   /** Null: nobody wants to know. */
@@ -174,10 +178,11 @@ export class StateMachine {
     this.#observer.membersChanged(members, change);
   }
 
-  #answer(client: number, sequence: number, session: number, versions: readonly number[] = []): void {
+  #answer(client: number, sequence: number, session: number, versions = none): void {
     const result = this.#sessions.result(session, sequence);
-    if (result !== undefined)
-      this.#host.respond(client, sequence, result, { position: this.#position, mark: 0, versions });
+    if (result === undefined) return;
+    if (!this.isWatched) return this.#host.respond(client, sequence, result);
+    this.#host.respond(client, sequence, result, { position: this.#position, mark: 0, versions });
   }
 
   #versionsOf(operation: Operation, result: OperationResult): number[] {
@@ -199,7 +204,7 @@ export class StateMachine {
       const key = isGet ? this.#store.skipGet(reader) : this.#store.applyPut(reader);
       this.#sessions.record(session, sequence, isGet ? this.#store.get(key) : done);
       this.#applied(key, isGet, client, sequence, false);
-      if (here) this.#answer(client, sequence, session, [this.#store.versionOf(key)]);
+      if (here) this.#answer(client, sequence, session, this.isWatched ? [this.#store.versionOf(key)] : none);
       return;
     }
     const operation = readOperation(reader);
@@ -214,6 +219,7 @@ export class StateMachine {
   #tookEffect(operation: Operation, client: number, sequence: number): void {
     switch (operation.type) {
       case "scan":
+        this.isWatched = true;
         return this.#observer.scanned(client, sequence);
       case "txn":
         for (const [i, key] of keysOf(operation)!.entries()) {
@@ -227,7 +233,8 @@ export class StateMachine {
   }
 
   #applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void {
-    if (!readOnly) this.#store.written(key);
+    if (readOnly) this.isWatched = true;
+    else this.#store.written(key);
     this.#contention?.accessed(key, readOnly, further);
     this.#observer.applied(key, readOnly, client, sequence, further);
   }

@@ -153,10 +153,14 @@ export class Recorder {
   noted(note: Note, requests?: number): void {
     if (!this.#open) return;
     if (note === "leader") return void this.counts.leaderChanges++;
-    this.counts[note]++;
-    if (requests === undefined) return;
-    this.counts[`${note}Requests`] += requests;
-    this.#addSize(requests, 1);
+    if (note === "fast") {
+      this.counts.fast++;
+      this.counts.fastRequests += requests ?? 0;
+    } else {
+      this.counts.slow++;
+      this.counts.slowRequests += requests ?? 0;
+    }
+    if (requests !== undefined) this.#addSize(requests, 1);
   }
 
   interfered(requests: number, together: number): void {

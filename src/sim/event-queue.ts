@@ -87,11 +87,16 @@ export class EventQueue {
 
   /** `time` is whole. */
   push(time: Micros, actor: Actor, kind: number, a = 0, b = 0, payload?: unknown): void {
+    // Whole numbers of 31 bits pass with one look.
+    if (time < this.now || (time | 0) !== time || (a | 0) !== a || (b | 0) !== b) this.#check(time, a, b);
+    this.#size++;
+    this.#put(time, actor, kind, a, b, payload);
+  }
+
+  #check(time: Micros, a: number, b: number): void {
     invariant(time >= this.now, "an event lies in the future, or in this instant");
     invariant(Number.isSafeInteger(time), "an event lies at a whole µs");
     invariant((a | 0) === a && (b | 0) === b, "an event's numbers have 32 bits");
-    this.#size++;
-    this.#put(time, actor, kind, a, b, payload);
   }
 
   /** Takes the earliest event and lets it happen. False when there is none before `end`. */

@@ -2,7 +2,7 @@ import { Client, type ClientHost, type Route } from "../client/client.ts";
 import type { Reading } from "../client/session.ts";
 import { thinkOf } from "../client/think.ts";
 import type { Micros, ReplicaId, ReplicaSet } from "../core/ids.ts";
-import { isReadOnly, type Operation, type OperationResult } from "../core/operation.ts";
+import type { Operation, OperationResult } from "../core/operation.ts";
 import type { Seen } from "../core/read-kind.ts";
 import type { OperationSource } from "../core/workload.ts";
 import type { Request } from "../engine/requests.ts";
@@ -186,22 +186,16 @@ export class SimulatedClient implements Actor, ClientHost {
     this.#deadline = Infinity;
   }
 
-  completed(
-    { operation }: Request,
-    result: OperationResult,
-    latency: Micros,
-    shared: boolean,
-    sinceSent: Micros,
-  ): void {
+  completed(request: Request, result: OperationResult, latency: Micros, shared: boolean, sinceSent: Micros): void {
     const { recorder, recovery, queue, hooks, settings, load, history } = this.#world;
     history?.returned(this.#number, result, queue.now, this.#world.reads.positionOf(this.#number));
-    hooks.trace?.returned(queue.now, this.#number, operation, result);
+    hooks.trace?.returned(queue.now, this.#number, request.operation, result);
     hooks.trace?.complainedOfClient(queue.now, this.#number, this.#world.reads.violations);
     if (load.looked(this.#number)) return;
     if (load.preparing) return load.prepared(this.#number);
     if (++this.#completed === settings.commands) this.#client.stop();
     if (load.openLoop?.over(this.#number) === true) recorder.coordinated(this.#site, sinceSent, queue.now);
-    recorder.completed(this.#site, latency, shared, queue.now, isReadOnly(operation));
+    recorder.completed(this.#site, latency, shared, queue.now, this.#client.isRead);
     recovery.completed(queue.now);
   }
 

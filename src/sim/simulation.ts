@@ -286,20 +286,21 @@ class Simulation implements World {
     const { queue, hooks } = this;
     while (queue.nextTime < end) {
       const next = queue.nextTime - (queue.nextTime % second) + second;
-      this.#runBefore(Math.min(next, end));
+      this.#events = this.#runBefore(Math.min(next, end));
       if (next <= end) hooks.progress?.(next - this.#begun);
     }
   }
 
   /**
    * Up to a second at once: a loop that is entered once for a whole run is never compiled as well as one that is
-   * entered often.
+   * entered often. Answers all events so far: V8 compiles the loop before it has seen it end, and would throw that away at
+   * anything behind it.
    */
-  #runBefore(end: Micros): void {
+  #runBefore(end: Micros): number {
     const { queue } = this;
     let events = this.#events;
     while (queue.run(end)) if (++events % unwatched === 0) this.#watchForFloods(events);
-    this.#events = events;
+    return events;
   }
 
   /** A protocol may set a timer of no delay again and again, or answer each message with two. */

@@ -277,7 +277,7 @@ export class Walk {
     trace?.replied(now, from, client, sequence);
     const { request, session } = asking;
     if (request?.sequence !== sequence || result === null) return; // a replica that rejects it leaves it open
-    session.answered(request, result, seen);
+    session.takeAnswer(request, result, seen);
     this.#history.returned(client, result, now, this.#reads.positionOf(client));
     trace?.returned(now, client, request.operation, result);
     trace?.complainedOfClient(now, client, this.#reads.violations);

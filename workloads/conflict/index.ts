@@ -32,17 +32,20 @@ class Source implements OperationSource {
   readonly #settings: Settings;
   /** By slot. */
   readonly #ownKeys: string[][] = [];
+  /** The first of them, at hand: with many clients each list on the way to it misses the cache. */
+  readonly #ownKey: string;
 
   constructor({ client, random }: ClientEnv, settings: Settings) {
     this.#client = client;
     this.#random = random;
     this.#settings = settings;
+    this.#ownKey = this.#keysOf(0)[0]!;
   }
 
   next(sequence: number, slot = 0): Draw {
-    const { conflict, reads, valueBytes } = this.#settings;
+    const { conflict, reads, valueBytes, keysPerCommand } = this.#settings;
     const shared = this.#random.unit() < conflict;
-    const own = (this.#ownKeys[slot] ??= this.#keysOf(slot));
+    const own = slot === 0 && keysPerCommand === 1 ? [this.#ownKey] : (this.#ownKeys[slot] ??= this.#keysOf(slot));
     const keys = shared ? ["hot", ...own.slice(1)] : own;
     if (reads > 0 && this.#random.unit() < reads) return { operation: readOf(keys), shared };
     return { operation: writeOf(keys, uniqueValue(this.#client, sequence, valueBytes)), shared };

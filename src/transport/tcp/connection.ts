@@ -87,7 +87,10 @@ export class Connection implements ByteSink {
 
   /** A copy leaves: the queue goes on. */
   write(source: Uint8Array, from: number, to: number): number {
-    this.#socket.write(source.slice(from, to));
+    // Short ones share a buffer, and no memory is cleared first: a buffer of its own costs more than the copy.
+    const copy = Buffer.allocUnsafe(to - from);
+    copy.set(source.subarray(from, to));
+    this.#socket.write(copy);
     return to;
   }
 
