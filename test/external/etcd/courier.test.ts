@@ -115,3 +115,24 @@ describe("a request to etcd", () => {
     expect(await until(1)).toEqual(["0 done"]);
   });
 });
+
+it("a local read is serializable, and is repeated until the member has what its client has seen", () => {
+  const messages: object[] = [];
+  const channel = {
+    call(_method: string, message: object, done: (outcome: object) => void) {
+      done({ type: "answered", answer: { header: { revision: String(4 + messages.push(message)) } } });
+      return () => {};
+    },
+  };
+  const replies: object[] = [];
+  const listener = { now: 0, answered: (reply: object) => void replies.push(reply), abandoned() {}, refused() {} };
+  const request = {
+    client: 1,
+    sequence: -1,
+    operation: { type: "get", key: "k" },
+    read: { by: "local", seen: 6 },
+  } as const;
+  new Courier([channel as unknown as Channel], "", listener).carry(0, request);
+  expect(messages).toMatchObject([{ serializable: true }, { serializable: true }]);
+  expect(replies).toMatchObject([{ sequence: -1, seen: { position: 6, versions: [6] } }]);
+});

@@ -286,3 +286,18 @@ test.each<readonly [string, readonly Fault[], ReplicaSet]>([
   expect(recorder.counts.longestStall).toBeLessThanOrEqual(100 * millisecond);
   expect([...executedCommands.keys()].filter((id) => executedCommands[id] !== null)).toEqual(membersOf(members));
 });
+
+test("a leader that has learned during its campaign changes members, though nothing was decided since", () => {
+  const cluster = new ScriptedCluster(multipaxos, 4, { preVote: "false", checkQuorum: "false" });
+  cluster.deliverAll();
+  cluster.request(0, 1);
+  cluster.drop({ to: 2 });
+  for (const type of ["accept", "accepted", "decide", "learn"]) cluster.deliverAll({ type });
+  cluster.fire(2, "election");
+  cluster.deliver({ to: 0, type: "prepare" });
+  for (const type of ["promise", "learned"]) cluster.deliver({ to: 2, type });
+  cluster.deliverAll();
+  const change = cluster.change(2, firstReplicas(3));
+  cluster.deliverAll();
+  expect(cluster.lives[2]!.executed.at(-1)?.id).toBe(change.id);
+});
