@@ -120,6 +120,9 @@ export class Log implements Keeper {
         break;
       case "learned":
         this.#overwrite(record.from, record.commands);
+        // Slots behind a StopSign must not pass for accepted ones of its configuration, if the next record is lost.
+        if (record.commands.some((command) => wantedMembers(command) !== null))
+          this.restore({ type: "decided", upTo: record.from + record.commands.length, executedByAll: 0 });
         break;
       case "snapshot":
         this.#begin(record);

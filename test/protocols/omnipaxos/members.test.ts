@@ -153,6 +153,19 @@ describe("a replica that was not there", () => {
     expect(leaders(cluster)).toEqual([0]);
   });
 
+  test("and crashes right after it has learned a StopSign comes back in the next configuration", () => {
+    const cluster = clusterOf(4, 4);
+    cluster.crash(2);
+    const commands = [cluster.change(0, firstReplicas(3)), cluster.request(0, 1)];
+    settle(cluster);
+    cluster.restart(2);
+    rounds(1, cluster);
+    const { journal } = cluster.lives[2]!;
+    journal.length = journal.findIndex(({ type }) => type === "learned") + 1;
+    cluster.restart(2);
+    expect(cluster.executed(2)).toEqual(names(...commands));
+  });
+
   test("asks again when the link to its only donor breaks", () => {
     const cluster = clusterOf(3, 3);
     const change = cluster.change(0, firstReplicas(2));
