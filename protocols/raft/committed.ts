@@ -89,6 +89,8 @@ export class Committed implements Keeper {
 
   /** All records are restored: what the journal says to be committed is executed. */
   restored(): void {
+    // The journal may end with a snapshot: that is no news to be recorded, and nothing may be persisted yet.
+    if (this.#commitIndex > this.#restored) this.retention.restore(this.#commitIndex, 0);
     this.advance(this.#restored);
   }
 
