@@ -1,6 +1,6 @@
 /**
  * All mutants, from several first seeds each; those that chance does not find, by their schedules; and the protocols as
- * they are. Writes the table of test/mutants/README.md. Five minutes of two cores with 1000 seeds from 3 first ones,
+ * they are. Writes the table of test/mutants/README.md. A quarter of an hour with 300 seeds from 1 first one,
  * unchanged 0:
  *
  *     node test/mutants/campaign.ts [--seeds 2000] [--starts 5] [--unchanged 10000] [--only ID,ID]

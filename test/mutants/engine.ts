@@ -50,7 +50,7 @@ export const engine: readonly Mutant[] = [
         replace: "return this.#latest[session]! >= sequence;",
       },
     ],
-    judges: ["converged", "linearizable", "ledger", "liveness"],
+    judges: ["converged", "linearizable", "ledger", "liveness", "durable"],
     bound: 200,
   },
   {
@@ -131,7 +131,7 @@ export const engine: readonly Mutant[] = [
           '    if (request.operation.type === "get") return this.#host.respond(request.client, request.sequence, this.#machine.store.apply(request.operation));\n    const batch = this.#gathering.add(request, now);\n',
       },
     ],
-    judges: ["linearizable"],
+    judges: ["linearizable", "durable"],
     bound: 20,
   },
   {
@@ -146,7 +146,7 @@ export const engine: readonly Mutant[] = [
           '    if (request.operation.type === "put") this.#host.respond(request.client, request.sequence, { ok: true, value: null });\n    const batch = this.#gathering.add(request, now);\n',
       },
     ],
-    judges: ["linearizable"],
+    judges: ["linearizable", "durable"],
     bound: 20,
   },
   {

@@ -58,8 +58,7 @@ export const scheduleFails = (mutant: Mutant): boolean => {
     const named = testResults
       .flatMap(({ assertionResults }) => assertionResults)
       .filter(({ fullName }) => fullName.endsWith(test));
-    if (named.length !== 1)
-      throw new Error(`${mutant.id}: ${file} has ${named.length} tests whose name ends in "${test}"`);
-    return named[0]!.status === "failed";
+    if (named.length === 0) throw new Error(`${mutant.id}: ${file} has no test whose name ends in "${test}"`);
+    return named.some(({ status }) => status === "failed"); // there may be one for each protocol
   });
 };

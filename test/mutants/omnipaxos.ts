@@ -295,7 +295,7 @@ export const omnipaxos: readonly Mutant[] = [
     protocol,
     what: "a follower appends an accept that comes twice a second time",
     edits: [{ file, find: "    if (slot < this.#log.length) return; // came twice\n", replace: "" }],
-    judges: order,
+    judges: [...order, "exactlyOnce"],
     bound: 300,
   },
   {

@@ -116,7 +116,7 @@ export const raft: readonly Mutant[] = [
           "for (let i = 0; i < entries.length; i++) index + i > this.lastIndex ? this.append(entries[i]!) : this.#entries.replace(index + i, entries[i]!);",
       },
     ],
-    judges: order,
+    judges: [...order, "exactlyOnce"],
     bound: 300,
   },
   {
