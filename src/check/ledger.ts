@@ -16,35 +16,22 @@ import {
 import { hashText } from "../core/random.ts";
 import { SequenceSets, type Executed } from "../core/sequence-sets.ts";
 import type { Violation } from "./violation.ts";
+import { WriteOrders, type Write } from "./write-orders.ts";
 
 /** (client, sequence) in one number. Clients stay below 2^21. */
 const requestOf = (client: number, sequence: number): number => client * 2 ** 32 + sequence;
 const requestName = (request: number): string => `${Math.floor(request / 2 ** 32)}.${request % 2 ** 32}`;
+const writeName = ({ client, sequence }: Write): string => `${client}.${sequence}`;
 
 /** A broken replica breaks every position after the first: more would only bury it. */
 const reported = 10;
-/**
- * Positions of a key that every replica has passed are dropped in blocks of this size: small, so that caches hold what
- * is left.
- */
-const trimmed = 64;
 
-/** What was executed on one key. */
-export interface KeyHistory {
-  readonly key: string;
-  /** Of the key; signed: V8 keeps such numbers within the object. */
-  readonly low: number;
-  readonly high: number;
-  /** Keys are numbered as they are met. */
-  readonly number: number;
-  /**
-   * Requests that wrote the key, in order, and after each, for the message, who executed it first. The first stands at
-   * position `dropped`.
-   */
-  writes: number[];
-  dropped: number;
-  /** Reads: after how many writes, and at which replica that was seen first. Kept while some replica lacks the read. */
-  readonly reads: Map<number, { readonly position: number; readonly by: ReplicaId; seenBy: ReplicaSet }>;
+/** Where the first replica that executed a read did so. Kept while some replica lacks the read. */
+interface Read {
+  /** After how many writes of its key. */
+  readonly position: number;
+  readonly by: ReplicaId;
+  seenBy: ReplicaSet;
 }
 
 export interface LostRequest {
@@ -70,11 +57,16 @@ export class Ledger {
   /** Nothing is kept for them. */
   #gone = noReplicas;
   readonly #keepAll: boolean;
-  readonly #keys = new Map<string, KeyHistory>();
+  /** Keys are numbered as they are met. */
+  readonly #numbers = new Map<string, number>();
+  readonly #keys: string[] = [];
+  /** Two of each key; signed, because V8 keeps such numbers within the list. */
+  readonly #hashes: number[] = [];
+  readonly #writes: WriteOrders;
+  /** By key and request. */
+  readonly #reads = new Map<number, Map<number, Read>>();
   /** By replica. */
   readonly #written: Fingerprint[];
-  /** By replica and key's number: how many writes of the key it has executed. */
-  readonly #positions: number[][];
   /** Scans: after which writes, and at which replica that was seen first. Kept while some replica lacks the scan. */
   readonly #scans = new Map<number, Fingerprint & { readonly by: ReplicaId; seenBy: ReplicaSet }>();
   /** By number: the members since, and for the message, which replica had them first. */
@@ -91,7 +83,7 @@ export class Ledger {
     this.#everyone = firstReplicas(replicas);
     this.#keepAll = restarts;
     this.#executed = Array.from({ length: replicas }, () => new SequenceSets());
-    this.#positions = Array.from({ length: replicas }, () => []);
+    this.#writes = new WriteOrders(replicas, restarts);
     this.#written = Array.from({ length: replicas }, nothingWritten);
   }
 
@@ -101,7 +93,7 @@ export class Ledger {
     this.#executedBefore.push(this.#executed[replica]!);
     this.#executed[replica] = new SequenceSets();
     this.#written[replica] = nothingWritten();
-    this.#positions[replica]!.fill(0);
+    for (const key of this.#keys.keys()) this.#writes.place(key, replica, 0);
   }
 
   /**
@@ -111,7 +103,7 @@ export class Ledger {
   gone(replica: ReplicaId): void {
     this.#gone = withReplica(this.#gone, replica);
     if (this.#keepAll) return;
-    for (const history of this.#keys.values()) dropWhere(history.reads, ({ seenBy }) => this.#isPassed(seenBy));
+    for (const reads of this.#reads.values()) dropWhere(reads, ({ seenBy }) => this.#isPassed(seenBy));
     dropWhere(this.#scans, ({ seenBy }) => this.#isPassed(seenBy));
   }
 
@@ -131,26 +123,25 @@ export class Ledger {
     const sets = new SequenceSets();
     for (const [client, intervals] of executed) sets.set(client, intervals);
     const covers = (request: number): boolean => sets.has(Math.floor(request / 2 ** 32), request % 2 ** 32);
-    const positions = this.#positions[replica]!;
     const written = (this.#written[replica] = nothingWritten());
-    for (const { key, number, writes, dropped, reads, low, high } of this.#keys.values()) {
-      let at = 0;
-      while (2 * at < writes.length && covers(writes[2 * at]!)) at++;
-      const complain = (detail: string): void => this.#violated("ledger", `key "${key}": replica ${replica} ${detail}`);
-      for (let later = at + 1; 2 * later < writes.length; later++) {
-        if (!covers(writes[2 * later]!)) continue;
-        const [has, lacks] = [requestName(writes[2 * later]!), requestName(writes[2 * at]!)];
-        complain(`installed a state with ${has}, but without ${lacks} before it`);
-        break;
-      }
-      if (dropped + at < positions[number]!)
-        complain(`had executed ${positions[number]} writes, and installed a state with ${dropped + at}`);
-      positions[number] = dropped + at;
-      written.writes += dropped + at;
-      written.low = (written.low + Math.imul(low, dropped + at)) | 0;
-      written.high = (written.high + Math.imul(high, dropped + at)) | 0;
-      dropWhere(reads, (read, request) => covers(request) && this.#passes(replica, read));
+    for (const [key, name] of this.#keys.entries()) {
+      const complain = (detail: string): void =>
+        this.#violated("ledger", `key "${name}": replica ${replica} ${detail}`);
+      const kept = this.#writes.kept(key);
+      const lacks = kept.findIndex(({ client, sequence }) => !sets.has(client, sequence));
+      const lacking = lacks < 0 ? [] : kept.slice(lacks);
+      const has = lacking.find(({ client, sequence }) => sets.has(client, sequence));
+      if (has !== undefined)
+        complain(`installed a state with ${writeName(has)}, but without ${writeName(lacking[0]!)} before it`);
+      const [before, position] = [this.#writes.position(key, replica), this.#writes.count(key) - lacking.length];
+      if (position < before) complain(`had executed ${before} writes, and installed a state with ${position}`);
+      this.#writes.place(key, replica, position);
+      written.writes += position;
+      written.low = (written.low + Math.imul(this.#hashes[2 * key]!, position)) | 0;
+      written.high = (written.high + Math.imul(this.#hashes[2 * key + 1]!, position)) | 0;
     }
+    for (const reads of this.#reads.values())
+      dropWhere(reads, (read, request) => covers(request) && this.#passes(replica, read));
     dropWhere(this.#scans, (scan, request) => covers(request) && this.#passes(replica, scan));
     this.#executed[replica] = sets;
   }
@@ -164,45 +155,36 @@ export class Ledger {
     sequence: number,
     further = false,
   ): void {
-    this.executedOn(this.historyOf(key), replica, readOnly, client, sequence, further);
+    this.executedOn(this.numberOf(key), replica, readOnly, client, sequence, further);
   }
 
   /** For those who name a key again and again. */
-  historyOf(key: string): KeyHistory {
-    let history = this.#keys.get(key);
-    if (history === undefined) {
-      history = {
-        key,
-        low: hashText(key, 1) | 0,
-        high: hashText(key, 2) | 0,
-        number: this.#keys.size,
-        writes: [],
-        dropped: 0,
-        reads: new Map(),
-      };
-      this.#keys.set(key, history);
-      for (const positions of this.#positions) positions.push(0);
-    }
-    return history;
+  numberOf(key: string): number {
+    const known = this.#numbers.get(key);
+    if (known !== undefined) return known;
+    const number = this.#writes.addKey();
+    this.#numbers.set(key, number);
+    this.#keys.push(key);
+    this.#hashes.push(hashText(key, 1) | 0, hashText(key, 2) | 0);
+    return number;
   }
 
   executedOn(
-    history: KeyHistory,
+    key: number,
     replica: ReplicaId,
     readOnly: boolean,
     client: number,
     sequence: number,
     further: boolean,
   ): void {
-    const request = requestOf(client, sequence);
     if (!further && !this.#isFirst(replica, client, sequence)) {
       this.#violated(
         "exactlyOnce",
-        `key "${history.key}": replica ${replica} executed request ${requestName(request)} twice`,
+        `key "${this.#keys[key]}": replica ${replica} executed request ${client}.${sequence} twice`,
       );
     }
-    if (readOnly) return this.#read(replica, history, request);
-    this.#write(replica, history, request);
+    if (readOnly) this.#read(replica, key, requestOf(client, sequence));
+    else this.#write(replica, key, client, sequence);
   }
 
   /**
@@ -226,13 +208,14 @@ export class Ledger {
         violations.push({ check: "durable", detail });
         if (violations.length === reported) return violations;
       }
-      for (const [key, { number, writes, dropped }] of this.#keys) {
-        const at = this.#positions[replica]![number]! - dropped;
-        const there = writes.length / 2;
-        if (at >= there) continue;
+      for (const [key, name] of this.#keys.entries()) {
+        const count = this.#writes.count(key);
+        const lacking = count - this.#writes.position(key, replica);
+        if (lacking === 0) continue;
+        const first = this.#writes.kept(key).slice(-lacking)[0]!;
         const detail =
-          `key "${key}": replica ${replica} ended without the last ${there - at} of ${dropped + there} writes, ` +
-          `from ${requestName(writes[2 * at]!)} on, which replica ${writes[2 * at + 1]} had executed`;
+          `key "${name}": replica ${replica} ended without the last ${lacking} of ${count} writes, ` +
+          `from ${writeName(first)} on, which replica ${first.by} had executed`;
         violations.push({ check: "durable", detail });
         if (violations.length === reported) return violations;
       }
@@ -247,13 +230,12 @@ export class Ledger {
    */
   lost(replicas: readonly ReplicaId[]): LostRequest | null {
     let found: LostRequest | null = null;
-    for (const { writes } of this.#keys.values()) {
-      for (let at = 0; at < writes.length; at += 2) {
-        const [client, sequence] = [Math.floor(writes[at]! / 2 ** 32), writes[at]! % 2 ** 32];
+    for (const key of this.#keys.keys()) {
+      for (const { client, sequence } of this.#writes.kept(key)) {
         if (sequence >= (this.#acknowledged.get(client) ?? 0)) continue;
         const lacking = replicas.filter((replica) => !this.#executed[replica]!.has(client, sequence));
         if (lacking.length > (found?.lacking.length ?? 0))
-          found = { request: requestName(writes[at]!), lacking, kind: "writes" };
+          found = { request: `${client}.${sequence}`, lacking, kind: "writes" };
         if (found !== null && found.lacking.length === replicas.length) return found;
       }
     }
@@ -316,55 +298,39 @@ export class Ledger {
     return this.#executed[replica]!.add(client, sequence);
   }
 
-  #write(replica: ReplicaId, history: KeyHistory, request: number): void {
+  #write(replica: ReplicaId, key: number, client: number, sequence: number): void {
     const written = this.#written[replica]!;
     written.writes++;
-    written.low = (written.low + history.low) | 0;
-    written.high = (written.high + history.high) | 0;
-    const { writes, dropped } = history;
-    const position = this.#positions[replica]![history.number]!++;
-    const at = position - dropped;
-    if (at < 0) return; // of one that is gone: the others passed it long ago
-    if (2 * at === writes.length) {
-      writes.push(request, replica);
-    } else if (writes[2 * at] !== request) {
-      this.#violated(
-        "ledger",
-        `key "${history.key}" position ${position}: replica ${replica} executed ${requestName(request)}, ` +
-          `but replica ${writes[2 * at + 1]} executed ${requestName(writes[2 * at]!)} there before`,
-      );
-    }
-    if (at > 0 && at % trimmed === 0 && !this.#keepAll) this.#trim(history);
+    written.low = (written.low + this.#hashes[2 * key]!) | 0;
+    written.high = (written.high + this.#hashes[2 * key + 1]!) | 0;
+    const other = this.#writes.advance(key, replica, client, sequence, this.#gone);
+    if (other === null) return;
+    this.#violated(
+      "ledger",
+      `key "${this.#keys[key]}" position ${this.#writes.position(key, replica) - 1}: replica ${replica} executed ` +
+        `${client}.${sequence}, but replica ${other.by} executed ${writeName(other)} there before`,
+    );
   }
 
-  #read(replica: ReplicaId, history: KeyHistory, request: number): void {
-    const position = this.#positions[replica]![history.number]!;
-    const first = history.reads.get(request);
+  #read(replica: ReplicaId, key: number, request: number): void {
+    const position = this.#writes.position(key, replica);
+    let reads = this.#reads.get(key);
+    if (reads === undefined) this.#reads.set(key, (reads = new Map<number, Read>()));
+    const first = reads.get(request);
     if (first === undefined) {
       if (!hasReplica(this.#gone, replica))
-        history.reads.set(request, { position, by: replica, seenBy: withReplica(noReplicas, replica) });
+        reads.set(request, { position, by: replica, seenBy: withReplica(noReplicas, replica) });
     } else {
       if (first.position !== position) {
         this.#violated(
           "ledger",
-          `key "${history.key}": replica ${replica} executed read ${requestName(request)} after ${position} writes, ` +
+          `key "${this.#keys[key]}": replica ${replica} executed read ${requestName(request)} after ${position} writes, ` +
             `but replica ${first.by} after ${first.position}`,
         );
       }
       first.seenBy = withReplica(first.seenBy, replica);
-      if (this.#isPassed(first.seenBy)) history.reads.delete(request);
+      if (this.#isPassed(first.seenBy)) reads.delete(request);
     }
-  }
-
-  #trim(history: KeyHistory): void {
-    const positions = this.#positions
-      .filter((_, replica) => !hasReplica(this.#gone, replica))
-      .map((of) => of[history.number]!);
-    const there = history.writes.length / 2;
-    const passed = Math.min(...positions, history.dropped + there) - history.dropped;
-    if (passed < Math.max(trimmed, there) / 2) return; // what is kept is copied: no more of it than is dropped
-    history.writes = history.writes.slice(2 * passed);
-    history.dropped += passed;
   }
 
   #violated(check: Violation["check"], detail: string): void {

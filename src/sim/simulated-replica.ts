@@ -1,4 +1,3 @@
-import type { KeyHistory } from "../check/ledger.ts";
 import type { CheckName } from "../check/violation.ts";
 import { InvariantError } from "../core/assert.ts";
 import type { Writer } from "../core/bytes.ts";
@@ -55,7 +54,7 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
   #incarnation = 0;
   #engine: Engine | null = null;
   /** By the number that a key has in this life's store. */
-  readonly #histories: KeyHistory[] = [];
+  readonly #ledgerKeys: number[] = [];
   #timers: Timers;
   /** Null: work takes no time. */
   readonly #turn: Turn | null;
@@ -112,7 +111,7 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
     const settings = { self, replicas, members, nearest, initialLeader, random, incarnation, batch };
     this.changes = 0;
     this.#world.hooks.trace?.started(this.#world.queue.now, this.#self);
-    this.#histories.length = 0;
+    this.#ledgerKeys.length = 0;
     try {
       this.#engine = new Engine(protocol, protocolOptions, settings, this, this);
     } catch (error) {
@@ -307,9 +306,9 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
   applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void {
     const { ledger, queue, hooks } = this.#world;
     if (!further) this.#turn?.work.executed();
-    const history = (this.#histories[key] ??= ledger.historyOf(this.#engine!.keyOf(key)));
-    hooks.trace?.executed(queue.now, this.#self, history.key, readOnly, client, sequence);
-    ledger.executedOn(history, this.#self, readOnly, client, sequence, further);
+    const ledgerKey = (this.#ledgerKeys[key] ??= ledger.numberOf(this.#engine!.keyOf(key)));
+    hooks.trace?.executed(queue.now, this.#self, this.#engine!.keyOf(key), readOnly, client, sequence);
+    ledger.executedOn(ledgerKey, this.#self, readOnly, client, sequence, further);
     hooks.trace?.complained(queue.now, this.#self, ledger.violations);
   }
 

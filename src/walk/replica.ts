@@ -1,4 +1,3 @@
-import type { KeyHistory } from "../check/ledger.ts";
 import type { CommandId } from "../core/command.ts";
 import type { Writer } from "../core/bytes.ts";
 import {
@@ -37,7 +36,7 @@ export class WalkedReplica implements EngineHost, Observer {
   /** By timer, on its own clock; Infinity: not set. */
   readonly #deadlines: Micros[];
   /** By the number that a key has in this life's store. */
-  readonly #histories: KeyHistory[] = [];
+  readonly #ledgerKeys: number[] = [];
 
   constructor(walk: Walk, self: ReplicaId) {
     const { protocol, replicas } = walk.settings;
@@ -66,7 +65,7 @@ export class WalkedReplica implements EngineHost, Observer {
       batch: 1,
     };
     this.#walk.trace?.started(this.#walk.now, this.#self);
-    this.#histories.length = 0;
+    this.#ledgerKeys.length = 0;
     this.#deadlines.fill(Infinity);
     const engine = new Engine(protocol, options, settings, this, this);
     this.#engine = engine;
@@ -183,9 +182,9 @@ export class WalkedReplica implements EngineHost, Observer {
 
   applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void {
     const { ledger, trace, now } = this.#walk;
-    const history = (this.#histories[key] ??= ledger.historyOf(this.#engine!.keyOf(key)));
-    trace?.executed(now, this.#self, history.key, readOnly, client, sequence);
-    ledger.executedOn(history, this.#self, readOnly, client, sequence, further);
+    const ledgerKey = (this.#ledgerKeys[key] ??= ledger.numberOf(this.#engine!.keyOf(key)));
+    trace?.executed(now, this.#self, this.#engine!.keyOf(key), readOnly, client, sequence);
+    ledger.executedOn(ledgerKey, this.#self, readOnly, client, sequence, further);
     trace?.complained(now, this.#self, ledger.violations);
   }
 
