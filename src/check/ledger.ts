@@ -83,7 +83,7 @@ export class Ledger {
     this.#everyone = firstReplicas(replicas);
     this.#keepAll = restarts;
     this.#executed = Array.from({ length: replicas }, () => new SequenceSets());
-    this.#writes = new WriteOrders(replicas, restarts);
+    this.#writes = new WriteOrders(replicas);
     this.#written = Array.from({ length: replicas }, nothingWritten);
   }
 
@@ -127,18 +127,14 @@ export class Ledger {
     for (const [key, name] of this.#keys.entries()) {
       const complain = (detail: string): void =>
         this.#violated("ledger", `key "${name}": replica ${replica} ${detail}`);
-      const kept = this.#writes.kept(key);
-      const lacks = kept.findIndex(({ client, sequence }) => !sets.has(client, sequence));
-      const lacking = lacks < 0 ? [] : kept.slice(lacks);
-      const has = lacking.find(({ client, sequence }) => sets.has(client, sequence));
-      if (has !== undefined)
-        complain(`installed a state with ${writeName(has)}, but without ${writeName(lacking[0]!)} before it`);
-      const [before, position] = [this.#writes.position(key, replica), this.#writes.count(key) - lacking.length];
+      const lacks = this.#writes.find(key, 0, (client, sequence) => !sets.has(client, sequence));
+      const has = lacks && this.#writes.find(key, lacks.position, (client, sequence) => sets.has(client, sequence));
+      if (has !== null)
+        complain(`installed a state with ${writeName(has)}, but without ${writeName(lacks!)} before it`);
+      const [before, position] = [this.#writes.position(key, replica), lacks?.position ?? this.#writes.count(key)];
       if (position < before) complain(`had executed ${before} writes, and installed a state with ${position}`);
       this.#writes.place(key, replica, position);
-      written.writes += position;
-      written.low = (written.low + Math.imul(this.#hashes[2 * key]!, position)) | 0;
-      written.high = (written.high + Math.imul(this.#hashes[2 * key + 1]!, position)) | 0;
+      this.#count(written, key, position);
     }
     for (const reads of this.#reads.values())
       dropWhere(reads, (read, request) => covers(request) && this.#passes(replica, read));
@@ -177,14 +173,16 @@ export class Ledger {
     sequence: number,
     further: boolean,
   ): void {
-    if (!further && !this.#isFirst(replica, client, sequence)) {
-      this.#violated(
-        "exactlyOnce",
-        `key "${this.#keys[key]}": replica ${replica} executed request ${client}.${sequence} twice`,
-      );
-    }
+    if (!further) this.#enter(key, replica, client, sequence);
     if (readOnly) this.#read(replica, key, requestOf(client, sequence));
-    else this.#write(replica, key, client, sequence);
+    else this.#write(replica, key, client, sequence, 1);
+  }
+
+  /** `executedOn` of so many requests of the client in a row, from `sequence` on, each a write of this key. */
+  executedStretch(key: number, replica: ReplicaId, client: number, sequence: number, requests: number): void {
+    if (!this.#executed[replica]!.addNext(client, sequence, requests))
+      for (let i = 0; i < requests; i++) this.#enter(key, replica, client, sequence + i);
+    this.#write(replica, key, client, sequence, requests);
   }
 
   /**
@@ -212,7 +210,7 @@ export class Ledger {
         const count = this.#writes.count(key);
         const lacking = count - this.#writes.position(key, replica);
         if (lacking === 0) continue;
-        const first = this.#writes.kept(key).slice(-lacking)[0]!;
+        const first = this.#writes.find(key, count - lacking, () => true)!;
         const detail =
           `key "${name}": replica ${replica} ended without the last ${lacking} of ${count} writes, ` +
           `from ${writeName(first)} on, which replica ${first.by} had executed`;
@@ -229,16 +227,15 @@ export class Ledger {
    * was one. Knows all with `restarts`.
    */
   lost(replicas: readonly ReplicaId[]): LostRequest | null {
-    let found: LostRequest | null = null;
-    for (const key of this.#keys.keys()) {
-      for (const { client, sequence } of this.#writes.kept(key)) {
-        if (sequence >= (this.#acknowledged.get(client) ?? 0)) continue;
-        const lacking = replicas.filter((replica) => !this.#executed[replica]!.has(client, sequence));
-        if (lacking.length > (found?.lacking.length ?? 0))
-          found = { request: `${client}.${sequence}`, lacking, kind: "writes" };
-        if (found !== null && found.lacking.length === replicas.length) return found;
-      }
-    }
+    let found = null as LostRequest | null;
+    const isLackedByAll = (client: number, sequence: number): boolean => {
+      if (sequence >= (this.#acknowledged.get(client) ?? 0)) return false;
+      const lacking = replicas.filter((replica) => !this.#executed[replica]!.has(client, sequence));
+      if (lacking.length > (found?.lacking.length ?? 0))
+        found = { request: `${client}.${sequence}`, lacking, kind: "writes" };
+      return found?.lacking.length === replicas.length;
+    };
+    for (const key of this.#keys.keys()) if (this.#writes.find(key, 0, isLackedByAll) !== null) return found;
     for (const [client, requests] of this.#acknowledged) {
       const firsts = replicas.map((replica) => this.#executed[replica]!.firstMissing(client));
       const lacking = replicas.filter((_, place) => firsts[place]! < requests);
@@ -298,17 +295,33 @@ export class Ledger {
     return this.#executed[replica]!.add(client, sequence);
   }
 
-  #write(replica: ReplicaId, key: number, client: number, sequence: number): void {
-    const written = this.#written[replica]!;
-    written.writes++;
-    written.low = (written.low + this.#hashes[2 * key]!) | 0;
-    written.high = (written.high + this.#hashes[2 * key + 1]!) | 0;
-    const other = this.#writes.advance(key, replica, client, sequence, this.#gone);
+  #enter(key: number, replica: ReplicaId, client: number, sequence: number): void {
+    if (this.#isFirst(replica, client, sequence)) return;
+    this.#violated(
+      "exactlyOnce",
+      `key "${this.#keys[key]}": replica ${replica} executed request ${client}.${sequence} twice`,
+    );
+  }
+
+  #count(written: Fingerprint, key: number, writes: number): void {
+    written.writes += writes;
+    written.low = (written.low + Math.imul(this.#hashes[2 * key]!, writes)) | 0;
+    written.high = (written.high + Math.imul(this.#hashes[2 * key + 1]!, writes)) | 0;
+  }
+
+  #write(replica: ReplicaId, key: number, client: number, sequence: number, requests: number): void {
+    this.#count(this.#written[replica]!, key, requests);
+    const position = this.#writes.position(key, replica);
+    // Not at each replica's write: only where the order grows, and now and then while a replica catches up.
+    const drops = position + requests > this.#writes.count(key) || (position & 63) + requests > 63;
+    const other = this.#writes.advance(key, replica, client, sequence, requests);
+    if (drops && !this.#keepAll) this.#writes.dropPassed(key, this.#gone);
     if (other === null) return;
+    const own = sequence + other.position - position;
     this.#violated(
       "ledger",
-      `key "${this.#keys[key]}" position ${this.#writes.position(key, replica) - 1}: replica ${replica} executed ` +
-        `${client}.${sequence}, but replica ${other.by} executed ${writeName(other)} there before`,
+      `key "${this.#keys[key]}" position ${other.position}: replica ${replica} executed ${client}.${own}, ` +
+        `but replica ${other.by} executed ${writeName(other)} there before`,
     );
   }
 

@@ -5,16 +5,21 @@ export interface Write {
   readonly client: number;
   readonly sequence: number;
   readonly by: ReplicaId;
+  /** Writes of the key before it. */
+  readonly position: number;
 }
 
-/** Words of a link: client × 32 + first replica; sequence; where the link of the key's next write begins. */
-const linkWords = 3;
+/**
+ * A link is a stretch: writes of one client in a row, with consecutive sequence numbers. Its words: client × 32 + first
+ * replica; the first sequence number; how many writes; where the key's next link begins.
+ */
+const [who, first, writes, next, linkWords] = [0, 1, 2, 3, 4];
 /** No link begins here. */
 const none = 0;
 
 /**
- * Words of a key's row: its oldest link, the writes that were dropped before that one, and all its writes. Then two for
- * each replica: its position, and the link of the write that it executed last.
+ * Words of a key's row: its oldest link, the writes that were dropped before that one, and all its writes. Then three for
+ * each replica: its position, the link of the write that it executed last, and how many writes of that link it lacks.
  */
 const [oldest, dropped, count, replicaWords] = [0, 1, 2, 3];
 
@@ -29,7 +34,6 @@ const grace = 64;
 export class WriteOrders {
   readonly #replicas: number;
   readonly #rowWords: number;
-  readonly #keepAll: boolean;
   #rows = new Float64Array(0);
   #keys = 0;
   #links = new Uint32Array(16 * linkWords);
@@ -37,10 +41,9 @@ export class WriteOrders {
   /** The first of a list of links that were dropped. */
   #free = none;
 
-  constructor(replicas: number, keepAll: boolean) {
+  constructor(replicas: number) {
     this.#replicas = replicas;
-    this.#rowWords = replicaWords + 2 * replicas;
-    this.#keepAll = keepAll;
+    this.#rowWords = replicaWords + 3 * replicas;
   }
 
   /** Answers its number. */
@@ -55,7 +58,7 @@ export class WriteOrders {
 
   /** How many writes of the key the replica has executed. */
   position(key: number, replica: ReplicaId): number {
-    return this.#rows[key * this.#rowWords + replicaWords + 2 * replica]!;
+    return this.#rows[key * this.#rowWords + replicaWords + 3 * replica]!;
   }
 
   /** The writes of the key that any replica has executed. */
@@ -63,62 +66,106 @@ export class WriteOrders {
     return this.#rows[key * this.#rowWords + count]!;
   }
 
-  /** The last writes of the key, in order: at least those that a replica lacks which is not gone, and one more. */
-  kept(key: number): Write[] {
-    const writes: Write[] = [];
-    for (let link = this.#rows[key * this.#rowWords + oldest]!; link !== none; link = this.#links[link + 2]!)
-      writes.push(this.#writeAt(link));
-    return writes;
+  /**
+   * The first write from position `from` on that `matches`, of those that are kept: at least all that a replica lacks
+   * which is not gone, and one more.
+   */
+  find(key: number, from: number, matches: (client: number, sequence: number) => boolean): Write | null {
+    const links = this.#links;
+    let position = this.#rows[key * this.#rowWords + dropped]!;
+    for (let link = this.#rows[key * this.#rowWords + oldest]!; link !== none; link = links[link + next]!) {
+      for (let i = Math.max(0, from - position); i < links[link + writes]!; i++)
+        if (matches(links[link + who]! >>> 5, links[link + first]! + i)) return this.#writeAt(link, i, position + i);
+      position += links[link + writes]!;
+    }
+    return null;
   }
 
   /** The replica has the first so many writes of the key. */
   place(key: number, replica: ReplicaId, position: number): void {
-    const rows = this.#rows;
+    const [rows, links] = [this.#rows, this.#links];
     const row = key * this.#rowWords;
     let link = rows[row + oldest]!;
-    for (let passed = rows[row + dropped]! + 1; passed < position; passed++) link = this.#links[link + 2]!;
-    rows[row + replicaWords + 2 * replica] = position;
-    rows[row + replicaWords + 2 * replica + 1] = link;
+    let end = rows[row + dropped]! + links[link + writes]!;
+    for (; end < position; end += links[link + writes]!) link = links[link + next]!;
+    rows.set([position, link, end - position], row + replicaWords + 3 * replica);
   }
 
-  /** The replica executes this request as its next write of the key. Answers another one if that stands there. */
-  advance(key: number, replica: ReplicaId, client: number, sequence: number, gone: ReplicaSet): Write | null {
+  /**
+   * The replica executes so many requests of the client, from `sequence` on, as its next writes of the key. Answers the
+   * first other write that stands in the place of one of them.
+   */
+  advance(key: number, replica: ReplicaId, client: number, sequence: number, requests: number): Write | null {
     const rows = this.#rows;
     const row = key * this.#rowWords;
-    const own = row + replicaWords + 2 * replica;
-    const ahead = rows[own]!++ - rows[row + dropped]!;
-    if (ahead < 0) return null; // of one that is gone: the others passed it long ago
-    const before = rows[own + 1]! | 0;
-    let link = ahead === 0 ? rows[row + oldest]! | 0 : this.#links[before + 2]!;
+    const own = row + replicaWords + 3 * replica;
+    const position = rows[own]!;
+    const ahead = position - rows[row + dropped]!;
+    rows[own] = position + requests;
+    let link = ahead > 0 ? rows[own + 1]! | 0 : none;
+    let lacking = ahead > 0 ? rows[own + 2]! | 0 : 0;
     let other: Write | null = null;
-    if (link === none) {
-      link = this.#newLink(client * 32 + replica, sequence);
-      rows[row + count]!++;
-      if (ahead === 0) rows[row + oldest] = link;
-      else this.#links[before + 2] = link;
-    } else if (this.#links[link]! >>> 5 !== client || this.#links[link + 1] !== sequence) other = this.#writeAt(link);
+    // Of one that is gone, the others may have passed some long ago.
+    for (let done = ahead < 0 ? -ahead : 0; done < requests;) {
+      if (lacking === 0) {
+        const following = link === none ? rows[row + oldest]! | 0 : this.#links[link + next]!;
+        link = following || this.#append(row, link, client * 32 + replica, sequence + done, requests - done);
+        lacking = this.#links[link + writes]!;
+      }
+      const links = this.#links;
+      const passed = links[link + writes]! - lacking;
+      if (links[link + who]! >>> 5 !== client || links[link + first]! + passed !== sequence + done)
+        other ??= this.#writeAt(link, passed, position + done);
+      const taken = Math.min(lacking, requests - done);
+      lacking -= taken;
+      done += taken;
+    }
     rows[own + 1] = link;
-    if (!this.#keepAll) this.#drop(row, gone);
+    rows[own + 2] = lacking;
     return other;
   }
 
-  #writeAt(link: number): Write {
+  /** The links before that of the last write which every replica has executed. */
+  dropPassed(key: number, gone: ReplicaSet): void {
+    const rows = this.#rows;
     const links = this.#links;
-    return { client: links[link]! >>> 5, sequence: links[link + 1]!, by: links[link]! & 31 };
+    const row = key * this.#rowWords;
+    let passed = rows[row + count]!;
+    for (let replica = 0; replica < this.#replicas; replica++) {
+      const position = rows[row + replicaWords + 3 * replica]!;
+      const counted = hasReplica(gone, replica) ? Math.max(position, rows[row + count]! - grace) : position;
+      if (counted < passed) passed = counted;
+    }
+    for (let link = rows[row + oldest]! | 0; rows[row + dropped]! + links[link + writes]! < passed;) {
+      const following = links[link + next]!;
+      rows[row + dropped]! += links[link + writes]!;
+      links[link + next] = this.#free;
+      this.#free = link;
+      rows[row + oldest] = link = following;
+    }
   }
 
-  #newLink(first: number, sequence: number): number {
+  #writeAt(link: number, offset: number, position: number): Write {
+    const word = this.#links[link + who]!;
+    return { client: word >>> 5, sequence: this.#links[link + first]! + offset, by: word & 31, position };
+  }
+
+  #append(row: number, last: number, word: number, sequence: number, requests: number): number {
     let link = this.#free;
-    if (link !== none) this.#free = this.#links[link + 2]!;
+    if (link !== none) this.#free = this.#links[link + next]!;
     else {
       if (this.#used === this.#links.length) this.#widen();
       link = this.#used;
       this.#used += linkWords;
     }
     const links = this.#links;
-    links[link] = first;
-    links[link + 1] = sequence;
-    links[link + 2] = none;
+    links[link + who] = word;
+    links[link + first] = sequence;
+    links[link + writes] = requests;
+    links[link + next] = none;
+    if (last === none) this.#rows[row + oldest] = link;
+    else links[last + next] = link;
+    this.#rows[row + count]! += requests;
     return link;
   }
 
@@ -126,23 +173,5 @@ export class WriteOrders {
     const links = new Uint32Array(2 * this.#links.length);
     links.set(this.#links);
     this.#links = links;
-  }
-
-  /** All before the last write that every replica has executed. */
-  #drop(row: number, gone: ReplicaSet): void {
-    const rows = this.#rows;
-    let passed = rows[row + count]!;
-    for (let replica = 0; replica < this.#replicas; replica++) {
-      const position = rows[row + replicaWords + 2 * replica]!;
-      const counted = hasReplica(gone, replica) ? Math.max(position, rows[row + count]! - grace) : position;
-      if (counted < passed) passed = counted;
-    }
-    while (rows[row + dropped]! + 1 < passed) {
-      const link = rows[row + oldest]! | 0;
-      rows[row + oldest] = this.#links[link + 2]!;
-      rows[row + dropped]!++;
-      this.#links[link + 2] = this.#free;
-      this.#free = link;
-    }
   }
 }

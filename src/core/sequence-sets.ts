@@ -35,6 +35,13 @@ export class SequenceSets {
     return early.add(sequence);
   }
 
+  /** So many from `sequence` on, if that is the first that is missing and none came early. False: nothing is added. */
+  addNext(client: number, sequence: number, count: number): boolean {
+    if (sequence !== this.firstMissing(client) || (this.#early.size > 0 && this.#early.has(client))) return false;
+    this.#missing[client] = sequence + count;
+    return true;
+  }
+
   /** Of a client, as `IntervalSet` has them. */
   intervalsOf(client: number): readonly number[] {
     const missing = this.firstMissing(client);
