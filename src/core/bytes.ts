@@ -23,6 +23,15 @@ export const copyBytes = (target: Uint8Array, at: number, source: Uint8Array, st
   for (; i < length; i++) target[at + i] = source[start + i]!;
 };
 
+/** Of the `uint` that begins in the lowest of these four bytes: its length, or 5 if it goes on beyond them. */
+export const lengthOfUint = (word: number): number =>
+  (word & 0x80) === 0 ? 1 : (word & 0x8000) === 0 ? 2 : (word & 0x80_0000) === 0 ? 3 : word >= 0 ? 4 : 5;
+
+/** Its value, if it has up to four bytes. */
+export const uintIn = (word: number, length: number): number =>
+  ((word & 0x7f) | ((word >> 1) & 0x3f80) | ((word >> 2) & 0x1f_c000) | ((word >> 3) & 0xfe0_0000)) &
+  ((1 << (7 * length)) - 1);
+
 const initialCapacity = 256;
 /** Of a buffer that many pieces share. */
 const sharedCapacity = 2 ** 16;
@@ -123,6 +132,13 @@ export class Writer {
     if (this.length + length > this.bytes.length) this.#grow(length);
     copyBytes(this.bytes, this.length, source, start, length);
     this.length += length;
+  }
+
+  /** Appends so many bytes, which the caller writes through the view before anything else is appended. */
+  view(length: number): DataView {
+    if (this.length + length > this.bytes.length) this.#grow(length);
+    this.length += length;
+    return new DataView(this.bytes.buffer, this.bytes.byteOffset + this.length - length, length);
   }
 
   /** A byte a character. False, and nothing is appended, if any of them is not ASCII. */

@@ -78,7 +78,25 @@ export const replica: Codec<ReplicaId> = branded((random) => random.below(31));
 export const replicaSet: Codec<ReplicaSet> = branded((random) => (noReplicas | random.below(2 ** 31)) as ReplicaSet);
 export const ballot: Codec<Ballot> = branded((random) => (noBallot + uint.sample(random)) as Ballot);
 
+/** From here on a view of the bytes is worth making. */
+const manyKeys = 32;
+
+const readManyKeys = (reader: Reader, count: number): Key[] => {
+  const { buffer, byteOffset } = reader.bytes;
+  const view = new DataView(buffer, byteOffset + reader.skip(4 * count), 4 * count);
+  // oxlint-disable-next-line unicorn/no-new-array -- of the right size
+  const keys = new Array<Key>(count);
+  for (let i = 0; i < count; i++) keys[i] = view.getUint32(4 * i, true);
+  return keys;
+};
+
+const writeManyKeys = (writer: Writer, keys: readonly Key[]): void => {
+  const view = writer.view(4 * keys.length);
+  for (let i = 0; i < keys.length; i++) view.setUint32(4 * i, keys[i]!, true);
+};
+
 const readKeys = (reader: Reader, count: number): Key[] => {
+  if (count >= manyKeys) return readManyKeys(reader, count);
   const keys = reader.emptyList<Key>(count);
   for (let i = 0; i < count; i++) keys[i] = reader.uint32();
   return keys;
@@ -89,7 +107,8 @@ export const command: Codec<Command> = {
     writer.uint(value.id);
     const keys = value.keys;
     writer.uint(keys.length * 2 + (value.readOnly ? 1 : 0));
-    for (let i = 0; i < keys.length; i++) writer.uint32(keys[i]!);
+    if (keys.length >= manyKeys) writeManyKeys(writer, keys);
+    else for (let i = 0; i < keys.length; i++) writer.uint32(keys[i]!);
     const { bytes, start, end } = value.payload;
     writer.uint(end - start);
     writer.raw(bytes, end - start, start);

@@ -52,12 +52,39 @@ export class Footprint implements Touched {
   }
 }
 
+const manyKeys = 64;
+/** Of `sortedByBuckets`, kept from call to call. */
+let [bucketEnds, byBucket] = [new Int32Array(0), new Uint32Array(0)];
+
+/**
+ * At the beginning of what it answers. Keys are hashes, so their highest bits put each nearly in its place, in a third
+ * of the time that comparing takes. Equal keys cost nothing; other keys that crowd a bucket make it sort as usual.
+ */
+const sortedByBuckets = (keys: readonly Key[]): Uint32Array => {
+  const shift = Math.clz32(keys.length) - 2;
+  const buckets = 2 ** (31 - shift);
+  if (bucketEnds.length < buckets) [bucketEnds, byBucket] = [new Int32Array(buckets), new Uint32Array(buckets)];
+  const ends = bucketEnds.fill(0, 0, buckets);
+  const sorted = byBucket;
+  for (let i = 0; i < keys.length; i++) ends[keys[i]! >>> shift]!++;
+  for (let bucket = 1; bucket < buckets; bucket++) ends[bucket]! += ends[bucket - 1]!;
+  for (let i = 0; i < keys.length; i++) sorted[--ends[keys[i]! >>> shift]!] = keys[i]!;
+  for (let i = 1, moves = 0; i < keys.length; i++) {
+    const key = sorted[i]!;
+    let at = i;
+    for (; at > 0 && sorted[at - 1]! > key; at--) sorted[at] = sorted[at - 1]!;
+    sorted[at] = key;
+    if ((moves += i - at) > 4 * keys.length) return sorted.subarray(0, keys.length).sort();
+  }
+  return sorted;
+};
+
 /** Each once, in place. An array of numbers alone is sorted without calls back. */
 const rising = (keys: Key[]): readonly Key[] => {
   if (keys.length < 2) return keys;
-  const sorted = new Uint32Array(keys).sort();
+  const sorted = keys.length < manyKeys ? new Uint32Array(keys).sort() : sortedByBuckets(keys);
   let count = 0;
-  for (let i = 0; i < sorted.length; i++) if (i === 0 || sorted[i] !== sorted[i - 1]) keys[count++] = sorted[i]! | 0;
+  for (let i = 0; i < keys.length; i++) if (i === 0 || sorted[i] !== sorted[i - 1]) keys[count++] = sorted[i]! | 0;
   while (keys.length > count) keys.pop();
   return keys;
 };

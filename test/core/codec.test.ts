@@ -145,3 +145,11 @@ describe("command", () => {
     expect(payload).toEqual(write.payload);
   });
 });
+
+test.each([31, 32, 700])("a command of %i keys has four bytes for each, the lowest first", (count) => {
+  const keys = Array.from({ length: count }, (_, i) => 2 ** 31 - 0x0102 * (count - i));
+  const bytes = encode(command, { ...noop, keys });
+  expect([...bytes.subarray(-5)]).toEqual([0xfe, 0xfe, 0xff, 0x7f, 0]);
+  expect(decode(command, bytes).keys).toEqual(keys);
+  expect(() => decode(command, bytes.subarray(0, -2))).toThrow(DecodeError);
+});

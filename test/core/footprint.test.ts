@@ -1,4 +1,4 @@
-import { everyKey, isReadOnly, keyOf, keysOf, writeOperation, type Operation } from "paxbench";
+import { createRandom, everyKey, isReadOnly, keyOf, keysOf, writeOperation, type Operation } from "paxbench";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Reader, Writer } from "../../src/core/bytes.ts";
@@ -37,4 +37,18 @@ test("operations and their bytes touch the same keys, and nothing is left over",
       examples: [[[{ type: "get", key: "\u00e9".repeat(20) }]], [[{ type: "get", key: "k".repeat(33) }]], [[]]],
     },
   );
+});
+
+test.each([
+  ["spread as hashes are", 2 ** 31],
+  ["often the same", 5],
+  ["crowded into one bucket", 10_000],
+])("many keys that are %s come out rising, each once", (_, below) => {
+  const random = createRandom(1, "keys");
+  const footprint = new Footprint();
+  for (const count of [1024, 63, 64, 127, 128, 300, 5000]) {
+    const keys = [2 ** 31 - 1, ...Array.from({ length: count - 1 }, () => random.below(below))];
+    for (const key of keys) footprint.touch(key, false);
+    expect(footprint.take().keys).toEqual([...new Set(keys)].toSorted((a, b) => a - b));
+  }
 });
