@@ -34,6 +34,12 @@ export interface OperationSource {
    * numbers. What is returned must not be changed afterwards.
    */
   next(sequence: number, slot?: number): Draw;
+  /**
+   * Optional, for speed in a closed loop. Answers 0 unless the latest draw, of this `sequence`, is a `put` of
+   * `uniqueValue(client, sequence, length)`; else how many of the next `most` in a row are the same but for their own
+   * sequence. The client may make any number of them itself, without a call of `next`.
+   */
+  repeats?(sequence: number, most: number): number;
 }
 
 /** Operations that are carried out before the load begins, in any order, and are no part of what is measured. */

@@ -4,6 +4,7 @@ import {
   isReadOnly,
   keysOf,
   parseOptions,
+  uniqueValue,
   type ClientEnv,
   type Draw,
   type Operation,
@@ -199,4 +200,41 @@ it("one-key spaces its writes evenly among the reads", () => {
   const all = drawsOf(oneKey, 0, 8, { writes: 0.25 });
   expect(all.map(({ operation }) => operation.type).join(" ")).toBe("get get get put get get get put");
   expect(new Set(all.flatMap(keyed)).size).toBe(1);
+});
+
+describe("`repeats`", () => {
+  it.each([
+    [conflict, { conflict: 0.1 }, true],
+    [conflict, { conflict: 0 }, true],
+    [conflict, { conflict: 1 }, true],
+    [conflict, { reads: 0.1 }, false],
+    [conflict, { keysPerCommand: 2 }, false],
+    [oneKey, { writes: 1 }, true],
+    [oneKey, { writes: 0.9 }, false],
+  ] as [Workload, object, boolean][])(
+    "foretells draws and changes none, however many are skipped: %#",
+    (workload, given, foretells) => {
+      const plain = drawsOf(workload, 3, 600, given);
+      const source = workload.create(clientEnv(3), {
+        ...parseOptions(workload.name, workload.options, new Map()),
+        ...given,
+      });
+      const random = createRandom(seed, "skips");
+      let foretold = 0;
+      for (let sequence = 0; sequence < 500; sequence++) {
+        const draw = source.next(sequence);
+        expect(draw).toEqual(plain[sequence]);
+        const most = random.below(30);
+        const repeats = source.repeats!(sequence, most);
+        expect(repeats).toBeLessThanOrEqual(most);
+        for (let i = 1; i <= repeats; i++) {
+          const operation = { ...draw.operation, value: uniqueValue(3, sequence + i, 16) };
+          expect(plain[sequence + i]).toEqual({ ...draw, operation });
+        }
+        foretold += repeats;
+        sequence += random.below(repeats + 1);
+      }
+      expect(foretold > 0).toBe(foretells);
+    },
+  );
 });
