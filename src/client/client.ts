@@ -7,7 +7,7 @@ import { UsageError } from "../core/errors.ts";
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import { isOperation, type Operation, type OperationResult } from "../core/operation.ts";
 import type { Seen } from "../core/read-kind.ts";
-import type { DrawKind, OperationSource } from "../core/workload.ts";
+import { uniqueValue, type DrawKind, type OperationSource } from "../core/workload.ts";
 import type { Request } from "../engine/requests.ts";
 import type { Route } from "./route.ts";
 import { Session, type Reading } from "./session.ts";
@@ -35,6 +35,14 @@ export interface ClientHost {
   repeated?(index: number): void;
   /** The open request was given up, and took no effect: a definite no. */
   failed(index: number): void;
+}
+
+/** An open request, and how many follow it that differ only in their sequence numbers. */
+export interface Streak {
+  readonly request: Request;
+  readonly to: ReplicaId;
+  readonly shared: boolean;
+  readonly repeats: number;
 }
 
 /** After a definite no: the replica said that it cannot take the request now. */
@@ -145,10 +153,32 @@ export class Client extends Session {
     this.#rejected = false;
     this.#open = null;
     this.#answered++;
-    this.takeAnswer(open, result, seen);
+    this.takeAnswer(seen === undefined ? open : this.#renumbered(open), result, seen);
     this.#host.clearTimer(this.#index);
     this.#host.completed(open, result, now - this.#intended, this.#shared, now - this.#sent, this.#index);
     if (this.#loops) this.#goOn(now);
+  }
+
+  /**
+   * Of the request that a closed loop has just sent, at most `most` long. Null: its workload knows of none, or the
+   * request has not gone where the next ones would.
+   */
+  streak(most: number, now: Micros): Streak | null {
+    const request = this.#open;
+    const route = this.#route;
+    if (request === null || !this.#loops || this.#stopped || this.#outstanding > 1 || this.kind !== undefined)
+      return null;
+    if (route.preferred !== 0 || now < route.doubtedUntil) return null;
+    if (this.#asked !== route.replicas[Math.max(0, route.directed(request, now))]) return null;
+    const repeats = Math.min(most, this.#source.repeats?.(request.sequence, most) ?? 0);
+    return repeats > 0 ? { request, to: this.#asked, shared: this.#shared, repeats } : null;
+  }
+
+  /** Its host has made so many requests of the streak. The last one was sent then, and is open. */
+  streaked(made: number, sent: Micros): void {
+    this.skip(made);
+    this.#answered += made;
+    this.#intended = this.#sent = sent;
   }
 
   /** Nobody will ever tell what became of the open request. */
@@ -242,6 +272,15 @@ export class Client extends Session {
     this.#asked = replicas[at]!;
     if (this.#outstanding++ > 0 && !this.isRead) this.#host.repeated?.(this.#index);
     this.#host.setTimer(this.#timeout, this.#index);
-    this.#host.send(replicas[at]!, request, this.#index);
+    this.#host.send(replicas[at]!, this.#renumbered(request), this.#index);
+  }
+
+  /** During a streak `#open` stays its first request, because most are answered without anybody looking at them. */
+  #renumbered(request: Request): Request {
+    const { sequence } = this;
+    if (request.sequence === sequence) return request;
+    const { client, operation } = request as Request & { operation: { type: "put" } };
+    const value = uniqueValue(client, sequence, operation.value.length);
+    return { client, sequence, operation: { ...operation, value } };
   }
 }

@@ -19,6 +19,8 @@ export const writeText = (writer: Writer, text: string): void => {
   writer.raw(bytes);
 };
 
+export const decodeText = (bytes: Uint8Array): string => decoder.decode(bytes);
+
 export const readText = (reader: Reader): string => {
   const length = reader.uint();
   if (length > shortText) return decoder.decode(reader.raw(length));

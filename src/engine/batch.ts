@@ -2,6 +2,7 @@ import { Writer, type Reader } from "../core/bytes.ts";
 import type { Command, CommandId } from "../core/command.ts";
 import { Footprint } from "../core/footprint.ts";
 import type { Micros } from "../core/ids.ts";
+import type { Puts } from "./puts.ts";
 import { writeRequest, type Request } from "./requests.ts";
 
 /** Requests of one command that arrived at the same time: most do, and are measured as one. */
@@ -44,14 +45,25 @@ export class Batch {
   }
 
   /**
-   * A request as it travels, from `start` on and up to the end of `reader`, which stands at its operation: its bytes go
-   * on as they are. Throws a `DecodeError`, and has not taken it.
+   * A request as it travels, from `start` on; `reader` stands at its operation. Its bytes go on as they are.
+   * Throws a `DecodeError`, and has not taken it.
    */
   addEncoded(reader: Reader, start: number, now: Micros): void {
     this.#footprint.addEncoded(reader);
-    reader.expectDone();
     this.#payload.raw(reader.bytes, reader.position - start, start);
     this.#arrived(now);
+  }
+
+  /** Those from `first` to before `end`, until it is full. Answers where it stopped. */
+  addPuts(puts: Puts, first: number, end: number, now: Micros): number {
+    const start = puts.startOf(first);
+    const full = start + mostBytes - (this.#payload.length - this.#payload.start);
+    const most = Math.min(end, first + this.#most - this.#requests);
+    let next = first;
+    while (next < most && puts.startOf(next) < full) this.#footprint.touch(puts.keyOf(next++), false);
+    this.#payload.raw(puts.bytes, puts.startOf(next) - start, start);
+    this.#arrived(now, next - first);
+    return next;
   }
 
   /** What there is, as a command of this name; nothing is left. */
@@ -64,11 +76,11 @@ export class Batch {
     return { command, arrivals };
   }
 
-  #arrived(now: Micros): void {
-    this.#requests++;
+  #arrived(now: Micros, requests = 1): void {
+    this.#requests += requests;
     const last = this.#arrivals.at(-1);
-    if (last?.at === now) last.requests++;
-    else if (last === undefined) this.#arrivals = [{ at: now, requests: 1 }];
-    else this.#arrivals.push({ at: now, requests: 1 });
+    if (last?.at === now) last.requests += requests;
+    else if (last === undefined) this.#arrivals = [{ at: now, requests }];
+    else this.#arrivals.push({ at: now, requests });
   }
 }

@@ -1,5 +1,6 @@
 import { copyBytes, Reader, Writer } from "../core/bytes.ts";
 import { readText, writeText } from "../core/text.ts";
+import { putRow, type Puts } from "./puts.ts";
 
 /**
  * Words of a cell: its key's hash; where it begins, in steps of 8 bytes; length of its key; length of its value, or
@@ -7,11 +8,55 @@ import { readText, writeText } from "../core/text.ts";
  */
 const wordsEach = 5;
 const absent = -1;
+const row = putRow;
 
 const mixed = (hash: number, bits: number): number => {
   const product = Math.imul(hash ^ bits, 0x9e3779b1);
   return product ^ (product >>> 15);
 };
+
+/** Four bytes a turn, because each product waits for the one before. The last four may overlap those before. */
+const hashOf = (bytes: Uint8Array, start: number, end: number): number => {
+  let hash = 0;
+  if (end - start < 4) for (let i = start; i < end; i++) hash = mixed(hash, bytes[i]!);
+  else {
+    for (let i = start; i < end - 4; i += 4) hash = mixed(hash, wordAt(bytes, i));
+    hash = mixed(hash, wordAt(bytes, end - 4));
+  }
+  return hash;
+};
+
+const wordAt = (bytes: Uint8Array, at: number): number =>
+  bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+
+/** `hashOf` of four bytes or more. */
+const hashOfWords = (view: DataView, start: number, length: number): number => {
+  let hash = 0;
+  for (let i = 0; i < length - 4; i += 4) hash = mixed(hash, view.getInt32(start + i, true));
+  return mixed(hash, view.getInt32(start + length - 4, true));
+};
+
+/** Of a key of four bytes or more. */
+const hasKey = (
+  words: Int32Array,
+  own: DataView,
+  cell: number,
+  view: DataView,
+  key: number,
+  length: number,
+): boolean => {
+  if (words[cell * wordsEach + 2] !== length) return false;
+  const start = words[cell * wordsEach + 1]! * 8;
+  let differs = own.getInt32(start + length - 4, true) ^ view.getInt32(key + length - 4, true);
+  for (let i = 0; i < length - 4; i += 4) differs |= own.getInt32(start + i, true) ^ view.getInt32(key + i, true);
+  return differs === 0;
+};
+
+/** Clients whose last keys are told apart. A power of two. */
+const followedClients = 4096;
+
+/** Values up to here are copied word by word: a call into the runtime costs more. */
+const shortValue = 128;
 
 /** What so many bytes take up. */
 const rounded = (length: number): number => (length + 7) & ~7;
@@ -28,6 +73,12 @@ export class Cells {
   #words = new Int32Array(16 * wordsEach);
   #count = 0;
   #bytes = new Uint8Array(1024);
+  /** Of `#bytes`, made when it is needed. */
+  #view: DataView | null = null;
+  /** By client: the cell of its last `put` in a table, which is tried before the hash table. */
+  #lastCells: Int32Array | null = null;
+  /** Of no use, but that the compiler keeps the reads of `#fetch`. */
+  fetched = 0;
   #used = 0;
   readonly #key = new Writer();
 
@@ -79,6 +130,18 @@ export class Cells {
       words[cell * wordsEach + 3] = length;
     }
     copyBytes(this.#bytes, this.#startOf(cell) + key, source, start, length);
+  }
+
+  /** Carries them out, each as a further version of its key, and enters their cells. */
+  putAll(puts: Puts): void {
+    const { rows, bytes, count } = puts;
+    this.#fetch(puts);
+    for (let index = this.#overwrite(puts, 0); index < count; index = this.#overwrite(puts, index + 1)) {
+      const at = index * row.words;
+      const cell = (rows[at + row.cell] = this.#find(bytes, rows[at + row.key]!, rows[at + row.keyEnd]!));
+      this.put(cell, bytes, rows[at + row.value], puts.startOf(index + 1) - rows[at + row.value]!);
+      this.written(cell);
+    }
   }
 
   delete(cell: number): void {
@@ -139,13 +202,60 @@ export class Cells {
     return rounded(this.#words[cell * wordsEach + 2]! + (value === absent ? 0 : value));
   }
 
+  /** Brings the likely cells into the cache. Misses overlap in a loop this short, and in the long one they do not. */
+  #fetch({ rows, count }: Puts): void {
+    const words = this.#words;
+    const bytes = this.#bytes;
+    const lastCells = (this.#lastCells ??= new Int32Array(followedClients));
+    let sum = 0;
+    for (let at = 0; at < count * row.words; at += row.words)
+      sum ^= bytes[words[lastCells[rows[at + row.client]! & (followedClients - 1)]! * wordsEach + 1]! * 8]!;
+    this.fetched = sum;
+  }
+
+  /**
+   * `putAll` from `first` on, as long as a key holds a short value of the same length. Answers where that ends. It
+   * calls nothing, so V8 checks each array once.
+   */
+  #overwrite({ rows, view, count }: Puts, first: number): number {
+    const places = this.#places;
+    const words = this.#words;
+    const own = (this.#view ??= new DataView(this.#bytes.buffer));
+    const lastCells = this.#lastCells!;
+    const mask = places.length - 1;
+    for (let index = first; index < count; index++) {
+      const at = index * row.words;
+      const key = rows[at + row.key]!;
+      const keyBytes = rows[at + row.keyEnd]! - key;
+      const value = rows[at + row.value]!;
+      const valueBytes = rows[at + row.words + row.start]! - value;
+      if (keyBytes < 4 || valueBytes < 4 || valueBytes > shortValue) return index;
+
+      const client = rows[at + row.client]! & (followedClients - 1);
+      let cell = lastCells[client]!;
+      if (!hasKey(words, own, cell, view, key, keyBytes)) {
+        const hash = hashOfWords(view, key, keyBytes);
+        let place = hash & mask;
+        cell = places[place]! - 1;
+        while (cell >= 0 && words[cell * wordsEach] !== hash) cell = places[(place = (place + 1) & mask)]! - 1;
+        if (cell < 0 || !hasKey(words, own, cell, view, key, keyBytes)) return index;
+        lastCells[client] = cell;
+      }
+      const word = cell * wordsEach;
+      if (words[word + 3] !== valueBytes) return index;
+
+      const target = words[word + 1]! * 8 + keyBytes;
+      for (let i = 0; i < valueBytes - 4; i += 4) own.setInt32(target + i, view.getInt32(value + i, true), true);
+      own.setInt32(target + valueBytes - 4, view.getInt32(value + valueBytes - 4, true), true);
+      words[word + 4]!++;
+      rows[at + row.cell] = cell;
+    }
+    return count;
+  }
+
   /** The cell of the key in `bytes` from `start` to `end`, a new one if need be. */
   #find(bytes: Uint8Array, start: number, end: number): number {
-    let hash = 0;
-    let i = start;
-    // Three bytes a turn, because each product waits for the one before.
-    for (; i + 2 < end; i += 3) hash = mixed(hash, bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16));
-    for (; i < end; i++) hash = mixed(hash, bytes[i]!);
+    const hash = hashOf(bytes, start, end);
     const places = this.#places;
     const mask = places.length - 1;
     let at = hash & mask;
@@ -197,6 +307,7 @@ export class Cells {
     let live = 0;
     for (let cell = 0; cell < this.#count; cell++) live += this.#roomOf(cell);
     const old = this.#bytes;
+    this.#view = null;
     const dense = 2 * live > this.#used;
     this.#bytes = new Uint8Array(2 * ((dense ? this.#used : live) + room));
     if (dense) return this.#bytes.set(old.subarray(0, this.#used));

@@ -1,4 +1,5 @@
 import { keyOf, type Key } from "../core/command.ts";
+import type { Puts } from "./puts.ts";
 
 /** Keys that are followed: few, so that they stay in a cache. A power of two. */
 const places = 4096;
@@ -112,6 +113,10 @@ export class Contention {
     this.#reads = true;
     // Of reads that have a command of their own: they would, had they shared it with a write.
     this.#readsMeet ||= touched && !interferes && (!fast || this.#readOnly);
+  }
+
+  writtenAll(puts: Puts): void {
+    for (let i = 0; i < puts.count; i++) this.accessed(puts.cellOf(i), false, false);
   }
 
   /** All that the command accesses was told. */

@@ -36,11 +36,12 @@ import { forwardTag, isHandover, readHandover, rejectTag } from "./frames.ts";
 import { Gathering } from "./gathering.ts";
 import { firstCounterOf, MutableEnv, type EngineSettings } from "./env.ts";
 import type { EngineHost, Observer } from "./host.ts";
+import { Intake } from "./intake.ts";
 import { OpenReads } from "./open-reads.ts";
 import { OwnMessages } from "./own-messages.ts";
 import { decoded, encoded } from "./records.ts";
 import { replicaOf } from "./replica.ts";
-import { isWishNext, readRequest, type Request } from "./requests.ts";
+import { readRequest, type Request } from "./requests.ts";
 import type { ServiceState } from "./service/state.ts";
 import { readerOf, StateMachine } from "./state-machine.ts";
 
@@ -76,6 +77,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   /** Null: the protocol orders all commands. */
   readonly #contention: Contention | null;
   readonly #gathering: Gathering;
+  readonly #intake: Intake;
   readonly #record = new Writer();
   readonly #reader = new Reader(new Uint8Array(0));
 
@@ -100,6 +102,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#contention = protocol.commutative === true ? new Contention((key) => this.keyOf(key)) : null;
     this.#gathering = new Gathering(settings.batch, this.#contention);
     this.#machine = new StateMachine(settings.replicas, host, observer, this.#contention);
+    this.#intake = new Intake(this.#machine, this.#gathering, this, (batch) => this.#propose(batch));
     this.#own = new OwnMessages(protocol.name, settings.self, () => this.executedCommands);
     this.#loopback = this.#own.waiting;
     this.#isWitness = hasReplica(witnessesOf(protocol, settings.replicas, options), settings.self);
@@ -156,19 +159,10 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     if (batch.full) this.#propose(batch);
   }
 
-  /** The same of a request as it travels, which `reader` holds. Throws a `DecodeError`. */
-  requestEncoded(reader: Reader, now: Micros): void {
+  /** The same of all requests that `reader` holds as they travel. Answers how many. Throws a `DecodeError`. */
+  requestEncoded(reader: Reader, now: Micros): number {
     this.#env.now = now;
-    const start = reader.position;
-    const client = reader.uint();
-    const sequence = reader.uint();
-    if (isWishNext(reader)) {
-      reader.position = start;
-      return this.request(readRequest(reader), now);
-    }
-    if (this.#machine.answered(client, sequence)) return;
-    const batch = this.#gathering.addEncoded(reader, start, now);
-    if (batch.full) this.#propose(batch);
+    return this.#intake.take(reader, now);
   }
 
   /** The operator wants these members: a request like others, in a command of its own. */

@@ -5,6 +5,7 @@ import type { Micros } from "../core/ids.ts";
 import { isPutNext, skipOperation, type Touched } from "../core/operation.ts";
 import { Batch } from "./batch.ts";
 import type { Contention } from "./contention.ts";
+import type { Puts } from "./puts.ts";
 import type { Request } from "./requests.ts";
 
 /**
@@ -45,7 +46,8 @@ export class Gathering implements Touched {
 
   /** The same of a request as it travels; see `Batch.addEncoded`. */
   addEncoded(reader: Reader, start: number, now: Micros): Batch {
-    if (this.#contention !== null && !(this.#contention.isQuiet && isPutNext(reader))) {
+    if (this.#contention?.isQuiet === true && isPutNext(reader)) this.#readOnly = false;
+    else if (this.#contention !== null) {
       const { position } = reader;
       skipOperation(reader, this);
       reader.position = position;
@@ -53,6 +55,21 @@ export class Gathering implements Touched {
     const batch = this.#choose();
     batch.addEncoded(reader, start, now);
     return batch;
+  }
+
+  /** All of them. `propose` gets each batch that they fill. */
+  addPuts(puts: Puts, now: Micros, propose: (batch: Batch) => void): void {
+    const contention = this.#contention?.isQuiet === false ? this.#contention : null;
+    for (let first = 0; first < puts.count;) {
+      const isContended = contention?.isContended(puts.keyOf(first)) === true;
+      let end = contention === null ? puts.count : first + 1;
+      while (end < puts.count && contention!.isContended(puts.keyOf(end)) === isContended) end++;
+      const batch = this.batches[isContended ? 2 : 0]!;
+      while (first < end) {
+        first = batch.addPuts(puts, first, end, now);
+        if (batch.full) propose(batch);
+      }
+    }
   }
 
   touch(key: Key, readOnly: boolean): void {

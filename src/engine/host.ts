@@ -5,6 +5,7 @@ import type { OperationResult } from "../core/operation.ts";
 import type { Attributes, Direction, Note } from "../core/protocol.ts";
 import type { Seen } from "../core/read-kind.ts";
 import type { Executed } from "../core/sequence-sets.ts";
+import type { Puts } from "./puts.ts";
 
 /** What an engine asks of the place it runs in. */
 export interface EngineHost {
@@ -24,6 +25,8 @@ export interface EngineHost {
   clearTimer(timer: number): void;
   /** `result` is null when the request was rejected: it has not taken effect here and will not by this attempt. */
   respond(client: number, sequence: number, result: OperationResult | null, seen?: Seen): void;
+  /** That each of them is done, if the host has a faster way than `respond`. False: it has none now. */
+  respondAll?(puts: Puts): boolean;
   /** To all clients. Absent: they take no advice. */
   direct?(direction: Direction): void;
 }
@@ -50,6 +53,8 @@ export interface Observer {
    * was told of another key just before.
    */
   applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void;
+  /** `applied` of each, for an observer that has a faster way. */
+  appliedAll?(puts: Puts): void;
   /** A request read what this replica's store holds, whatever the keys. */
   scanned(client: number, sequence: number): void;
   /** The store is now as another replica had it when these requests had taken effect there, or this one in a life before. */

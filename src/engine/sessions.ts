@@ -2,6 +2,9 @@ import type { Reader, Writer } from "../core/bytes.ts";
 import { readIntervals, writeIntervals } from "../core/interval-set.ts";
 import { readResult, writeResult, type OperationResult } from "../core/operation.ts";
 import { SequenceSets, type Executed } from "../core/sequence-sets.ts";
+import { putRow, type Puts } from "./puts.ts";
+
+const row = putRow;
 
 /** More clients than a run has. */
 const near = 2 ** 21;
@@ -87,8 +90,32 @@ export class Sessions {
     return executed;
   }
 
+  /** Those at the beginning that have not taken effect before do so now, with this result. Answers how many. */
+  recordAll({ rows, count }: Puts, result: OperationResult): number {
+    for (let i = 0; i < count; i++) {
+      const session = this.of(rows[i * row.words + row.client]!);
+      const sequence = rows[i * row.words + row.sequence]!;
+      if (!this.#executed.add(session, sequence)) return i;
+      this.#keep(session, sequence, result);
+    }
+    return count;
+  }
+
+  /** How many at the beginning have not taken effect. */
+  unexecuted({ rows, count }: Puts): number {
+    for (let i = 0; i < count; i++) {
+      const session = this.find(rows[i * row.words + row.client]!);
+      if (session !== undefined && this.executed(session, rows[i * row.words + row.sequence]!)) return i;
+    }
+    return count;
+  }
+
   record(session: number, sequence: number, result: OperationResult): void {
     this.#executed.add(session, sequence);
+    this.#keep(session, sequence, result);
+  }
+
+  #keep(session: number, sequence: number, result: OperationResult): void {
     if (sequence < (this.#latest[session] ?? 0)) return;
     this.#latest[session] = sequence;
     // Writes have one result, and to store it again would be work for the collector.

@@ -17,6 +17,7 @@ import { hashText } from "../core/random.ts";
 import type { Contention } from "./contention.ts";
 import type { EngineHost, Observer } from "./host.ts";
 import { OpenChanges } from "./open-changes.ts";
+import { Puts } from "./puts.ts";
 import { readRequest, type Request } from "./requests.ts";
 import { encode, serviceKey } from "./service/calls.ts";
 import { ServiceState } from "./service/state.ts";
@@ -47,6 +48,7 @@ export class StateMachine {
   /** `Seen.mark`, as it was at that position. */
   #marked = { position: 0, mark: 0 };
   readonly #reader = new Reader(new Uint8Array(0));
+  readonly #puts = new Puts();
   /** Changes of members so far, and what the last one made of them. */
   #changes = 0;
   #members = noReplicas;
@@ -91,6 +93,7 @@ export class StateMachine {
     reader.bytes = command.payload.bytes;
     reader.position = command.payload.start;
     reader.end = command.payload.end;
+    while (this.#executePuts(reader, here));
     while (!reader.done) {
       const client = reader.uint();
       const sequence = reader.uint();
@@ -115,6 +118,11 @@ export class StateMachine {
     if (session === undefined || !this.#sessions.executed(session, sequence)) return false;
     this.#answer(client, sequence, session);
     return true;
+  }
+
+  /** How many at the beginning have not taken effect. */
+  unexecuted(puts: Puts): number {
+    return this.#sessions.unexecuted(puts);
   }
 
   /** All that the commands executed so far have made, as bytes for `install`. */
@@ -205,6 +213,30 @@ export class StateMachine {
     if (this.#marked.position !== position)
       this.#marked = { position, mark: hashText(this.#executed.map(({ size }) => size).join()) >>> 4 };
     return this.#marked.mark;
+  }
+
+  /** The `put`s that `reader` stands at, up to one that took effect before. False: there are none, or too few. */
+  #executePuts(reader: Reader, here: boolean): boolean {
+    const puts = this.#puts;
+    // An answer that says what it saw needs the version of its key before the next `put`.
+    if ((here && this.isWatched) || this.#store.isOrdered || !puts.read(reader)) return false;
+    const count = (puts.count = this.#sessions.recordAll(puts, done));
+    reader.position = puts.startOf(count);
+    this.#store.putAll(puts);
+    this.#contention?.writtenAll(puts);
+    const observer = this.#observer;
+    if (observer.appliedAll !== undefined) observer.appliedAll(puts);
+    else
+      for (let i = 0; i < count; i++)
+        observer.applied(puts.cellOf(i), false, puts.clientOf(i), puts.sequenceOf(i), false);
+    if (here) this.#answerAll(puts);
+    return count > 0;
+  }
+
+  #answerAll(puts: Puts): void {
+    const host = this.#host;
+    if (host.respondAll?.(puts) === true) return;
+    for (let i = 0; i < puts.count; i++) host.respond(puts.clientOf(i), puts.sequenceOf(i), done);
   }
 
   /** The operation that `reader` stands at: it takes effect unless it has. */

@@ -3,6 +3,7 @@ import type { KeyOperation, KeyResult, Operation, OperationResult, ScanResult, T
 import { hashText } from "../core/random.ts";
 import { Cells } from "./cells.ts";
 import { KeyIndex } from "./key-index.ts";
+import type { Puts } from "./puts.ts";
 
 /** Of an operation that only writes. */
 export const done: KeyResult = { ok: true, value: null };
@@ -42,6 +43,16 @@ export class Store {
     const start = reader.skip(length);
     this.#put(cell, reader.bytes, start, length);
     return cell;
+  }
+
+  /** Carries them out, says `written` of each, and enters the numbers of their keys. Not once there was a scan. */
+  putAll(puts: Puts): void {
+    this.#cells.putAll(puts);
+  }
+
+  /** There was a scan, so the order of keys is kept. */
+  get isOrdered(): boolean {
+    return this.#index !== null;
   }
 
   /** Answers the number of the key of the `get` that `reader` stands at. */

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Micros, ReplicaId } from "../core/ids.ts";
-import { ClientsHost, type Carry } from "../runtime/node/clients-host.ts";
+import type { Carry } from "../runtime/node/carry.ts";
+import { ClientsHost } from "../runtime/node/clients-host.ts";
 import type { Cluster, ClusterListener, Machines } from "../runtime/coordinator/cluster.ts";
 import { loadWorkload } from "../plugins/modules.ts";
 import { phase, type Phase } from "../runtime/node/phase.ts";

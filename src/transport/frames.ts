@@ -4,6 +4,9 @@ import { DecodeError, Reader, Writer } from "../core/bytes.ts";
 /** Bytes of a frame before its content. */
 export const headerBytes = 4;
 
+/** Bytes from which a shared frame takes no more: a receiver begins with a frame only when all of it is there. */
+const mostJoined = 2 ** 15;
+
 /** Takes bytes of `source` from `from` to `to`, as many as it can now; returns where it stopped. */
 export interface ByteSink {
   write(source: Uint8Array, from: number, to: number): number;
@@ -17,6 +20,8 @@ export interface ByteSink {
 export class FrameQueue {
   readonly #writer = new Writer();
   #frame = 0;
+  /** The last frame takes more, and its header is not written yet. */
+  #isJoined = false;
   #taken = 0;
 
   get empty(): boolean {
@@ -30,21 +35,32 @@ export class FrameQueue {
 
   /** Nobody will take what waits. */
   clear(): void {
+    this.#isJoined = false;
     this.#taken = 0;
     this.#writer.reset();
   }
 
   /** `length` bytes, from `start` on. */
   push(bytes: Uint8Array, length: number, start = 0): void {
+    this.#seal();
     this.#writer.uint32(length);
     this.#writer.raw(bytes, length, start);
   }
 
   /** Opens a frame: what the caller writes up to `end` is its content. */
   begin(): Writer {
+    this.#seal();
     this.#frame = this.#writer.length;
     this.#writer.uint32(0);
     return this.#writer;
+  }
+
+  /** Opens a frame that needs no `end`, or goes on with it: all who join one after the other share a frame. */
+  join(): Writer {
+    if (this.#isJoined && this.#writer.length - this.#frame < mostJoined) return this.#writer;
+    const writer = this.begin();
+    this.#isJoined = true;
+    return writer;
   }
 
   end(): void {
@@ -57,11 +73,13 @@ export class FrameQueue {
 
   /** Whole frames, headers and all. */
   append(frames: Uint8Array): void {
+    this.#seal();
     this.#writer.raw(frames);
   }
 
   /** What waits, as a copy; nothing waits any more. */
   takeAll(): Uint8Array {
+    this.#seal();
     const frames = this.#writer.bytes.slice(this.#taken, this.#writer.length);
     this.clear();
     return frames;
@@ -69,6 +87,7 @@ export class FrameQueue {
 
   /** Hands the sink what waits; true if it took anything. */
   drain(sink: ByteSink): boolean {
+    this.#seal();
     const writer = this.#writer;
     const before = this.#taken;
     this.#taken = sink.write(writer.bytes, before, writer.length);
@@ -83,6 +102,12 @@ export class FrameQueue {
       this.#taken = 0;
     }
     return took;
+  }
+
+  #seal(): void {
+    if (!this.#isJoined) return;
+    this.#isJoined = false;
+    this.end();
   }
 }
 

@@ -1,6 +1,7 @@
 import { commandIdOf } from "paxbench";
 import { describe, expect, test } from "vitest";
-import type { Request } from "../../src/engine/requests.ts";
+import { Reader, Writer } from "../../src/core/bytes.ts";
+import { writeRequest, type Request } from "../../src/engine/requests.ts";
 import { commandOf, get, Puppet, put } from "./puppet.ts";
 
 /** Clients' requests, each the next of a client of its own. */
@@ -64,12 +65,22 @@ const competed = (
   return puppet;
 };
 
-const next = (puppet: Puppet, requests: Parameters<typeof numbered>[0]): string[][] => {
-  puppet.requests(1000, ...numbered(requests));
-  return keysIn(puppet);
+/** As a replica gets them in the simulator, and from a load. */
+const ways = {
+  decoded: (puppet: Puppet, requests: readonly Request[]) => puppet.requests(1000, ...requests),
+  encoded: (puppet: Puppet, requests: readonly Request[]) => {
+    const writer = new Writer();
+    for (const request of requests) writeRequest(writer, request);
+    puppet.engine.requestEncoded(new Reader(writer.copy()), 1000);
+    puppet.engine.propose();
+  },
 };
 
-describe("requests that arrive together", () => {
+describe.each(["decoded", "encoded"] as const)("requests that arrive together, %s", (way) => {
+  const next = (puppet: Puppet, requests: Parameters<typeof numbered>[0]): string[][] => {
+    ways[way](puppet, numbered(requests));
+    return keysIn(puppet);
+  };
   const own = [write("hot"), write("cold1"), write("cold2")];
   const others = [put(1, 1, "hot", 1), put(2, 1, "other", 1)];
 
@@ -82,6 +93,17 @@ describe("requests that arrive together", () => {
     expect(next(competed(50, own, others), [...own, write("hot")])).toEqual([
       ["cold1", "cold2"],
       ["hot", "hot"],
+    ]);
+  });
+
+  test("so do they of many, in commands of at most `batch`", () => {
+    const commands = next(competed(50, own, others), Array.from({ length: 20 }, () => own).flat());
+    expect(commands.map((keys) => `${keys.length} ${[...new Set(keys)].join()}`)).toEqual([
+      "16 cold1,cold2",
+      "16 hot",
+      "16 cold1,cold2",
+      "8 cold1,cold2",
+      "4 hot",
     ]);
   });
 

@@ -79,3 +79,23 @@ test("a queue that nobody will take is emptied", () => {
   queue.clear();
   expect([queue.length, queue.empty]).toEqual([0, true]);
 });
+
+test("those who join share a frame, until another frame comes, it is taken, or it is long", () => {
+  const queue = new FrameQueue();
+  const taken = (): number[][] => {
+    const frames: number[][] = [];
+    new FrameSplitter().push(queue.takeAll(), (bytes, start, end) => frames.push([...bytes.subarray(start, end)]));
+    return frames;
+  };
+  for (const byte of [1, 2]) queue.join().byte(byte);
+  queue.push(Uint8Array.of(3), 1);
+  queue.join().byte(4);
+  queue.begin().byte(5);
+  queue.end();
+  queue.join().byte(6);
+  expect(taken()).toEqual([[1, 2], [3], [4], [5], [6]]);
+  queue.join().byte(7);
+  queue.clear();
+  for (let i = 0; i < 3; i++) queue.join().raw(new Uint8Array(20_000));
+  expect(taken().map((frame) => frame.length)).toEqual([40_000, 20_000]);
+});

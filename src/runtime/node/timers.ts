@@ -44,3 +44,17 @@ export class Timers implements Due {
     this.#next = deadlines.reduce((first, deadline) => Math.min(first, deadline), Infinity);
   }
 }
+
+/** In the place of a timer's number: requests of an open loop are due. */
+export const arrival = -1;
+
+/** Arrivals first: they are due often, and timeouts seldom. */
+export const withArrivals = (timeouts: Timers, arrivals: Pick<Due, "next">): Due => ({
+  get next() {
+    return Math.min(timeouts.next, arrivals.next);
+  },
+  fire(now, fired) {
+    if (arrivals.next <= now) fired(arrival);
+    timeouts.fire(now, fired);
+  },
+});

@@ -1,0 +1,55 @@
+import type { Reader } from "../core/bytes.ts";
+import type { Micros } from "../core/ids.ts";
+import { readOperation } from "../core/operation.ts";
+import type { Batch } from "./batch.ts";
+import type { Gathering } from "./gathering.ts";
+import { Puts } from "./puts.ts";
+import { isWishNext, readRequest, type Request } from "./requests.ts";
+import type { StateMachine } from "./state-machine.ts";
+
+interface Decoded {
+  request(request: Request, now: Micros): void;
+}
+
+/** Takes requests in as they travel. Most become part of a command without being decoded. */
+export class Intake {
+  readonly #machine: StateMachine;
+  readonly #gathering: Gathering;
+  readonly #decoded: Decoded;
+  readonly #propose: (batch: Batch) => void;
+  readonly #puts = new Puts();
+
+  /** `decoded` takes reads beside the log and watched writes; `propose` takes a batch that is full. */
+  constructor(machine: StateMachine, gathering: Gathering, decoded: Decoded, propose: (batch: Batch) => void) {
+    this.#machine = machine;
+    this.#gathering = gathering;
+    this.#decoded = decoded;
+    this.#propose = propose;
+  }
+
+  /** All that `reader` holds. Answers how many. Throws a `DecodeError`. */
+  take(reader: Reader, now: Micros): number {
+    const puts = this.#puts;
+    let requests = 0;
+    while (puts.read(reader) && (puts.count = this.#machine.unexecuted(puts)) > 0) {
+      requests += puts.count;
+      reader.position = puts.startOf(puts.count);
+      this.#gathering.addPuts(puts, now, this.#propose);
+    }
+    for (; !reader.done; requests++) this.#takeNext(reader, now);
+    return requests;
+  }
+
+  #takeNext(reader: Reader, now: Micros): void {
+    const start = reader.position;
+    const client = reader.uint();
+    const sequence = reader.uint();
+    if (isWishNext(reader)) {
+      reader.position = start;
+      return this.#decoded.request(readRequest(reader), now);
+    }
+    if (this.#machine.answered(client, sequence)) return void readOperation(reader);
+    const batch = this.#gathering.addEncoded(reader, start, now);
+    if (batch.full) this.#propose(batch);
+  }
+}
