@@ -32,6 +32,7 @@ async function answer([name = "--help", ...rest]: string[]): Promise<void> {
   const names = Object.keys(summaries);
   if (!names.includes(name))
     throw new UsageError(`no command ${name}${didYouMean(name, names)}: there are ${names.join(", ")}`);
+  if (name === "run") await (await import("./head-start.ts")).giveHeadStart(rest);
   const { runCommand } = await import("./oclif.ts"); // takes longer than all the rest
   await runCommand([name, ...rest]);
 }

@@ -1,6 +1,7 @@
-import { build, type Histogram } from "hdr-histogram-js";
+import type { Histogram } from "hdr-histogram-js";
 import type { Micros } from "../core/ids.ts";
 import { drawKinds } from "../core/workload.ts";
+import { histograms } from "./histograms.ts";
 
 /**
  * The three latencies of a command.
@@ -48,7 +49,7 @@ const ceiling: Micros = 3_600_000_000;
 
 /** Of whole µs, three significant digits. 64-bit buckets: narrower ones overflow in silence. */
 export const createHistogram = (): Histogram =>
-  build({
+  histograms().build({
     bitBucketSize: 64,
     autoResize: false,
     lowestDiscernibleValue: 1,

@@ -1,10 +1,11 @@
-import { decodeFromCompressedBase64, encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
+import type { Histogram } from "hdr-histogram-js";
+import { histograms as library } from "./histograms.ts";
 import { recordedKinds, type RecordedKind } from "./latency.ts";
 import { Recorder, type Counts } from "./recorder.ts";
 
 /** A histogram as it crosses threads: every bucket's count. */
-export const encodedHistogram = (histogram: Histogram): string => encodeIntoCompressedBase64(histogram);
-export const decodedHistogram = (encoded: string): Histogram => decodeFromCompressedBase64(encoded, 64);
+export const encodedHistogram = (histogram: Histogram): string => library().encodeIntoCompressedBase64(histogram);
+export const decodedHistogram = (encoded: string): Histogram => library().decodeFromCompressedBase64(encoded, 64);
 
 /** A recorder as it crosses threads: histograms are objects with methods and cannot be cloned. */
 export interface Recording {

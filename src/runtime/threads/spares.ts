@@ -1,0 +1,51 @@
+/** Threads of runs. They may start before their run is planned, because they take as long to load as the plan does. */
+import { availableParallelism } from "node:os";
+import { getHeapStatistics } from "node:v8";
+import { Worker } from "node:worker_threads";
+
+/** By name. */
+const spares = new Map<string, Worker>();
+
+/** By node, the number of its thread. Without `apart` there are no more threads than cores. */
+export const threadsOf = (replicas: number, apart: boolean): number[] => {
+  const count = apart ? Infinity : availableParallelism();
+  return Array.from({ length: replicas + 1 }, (_, node) => node % count);
+};
+
+export const nodeNameIn = (node: number, replicas: number): string => (node < replicas ? `replica ${node}` : "clients");
+
+const namesIn = (thread: number, threads: readonly number[]): string[] =>
+  threads.flatMap((its, node) => (its === thread ? [nodeNameIn(node, threads.length - 1)] : []));
+
+const start = (names: readonly string[]): Worker =>
+  new Worker(new URL("./thread.ts", import.meta.url), {
+    name: names.join(", "),
+    // Each node as much as if it were alone.
+    resourceLimits: { maxOldGenerationSizeMb: (names.length * getHeapStatistics().heap_size_limit) / 2 ** 20 },
+  });
+
+/** For a run that is likely to come. They do not keep the process alive. */
+export const startSpares = (replicas: number): void => {
+  const threads = threadsOf(replicas, false);
+  for (const thread of new Set(threads)) {
+    const names = namesIn(thread, threads);
+    const forget = (): boolean => spares.delete(names.join());
+    const worker = start(names).on("error", forget).on("exit", forget);
+    worker.unref();
+    spares.set(names.join(), worker);
+  }
+};
+
+/** By thread; each waits for a message with its `ThreadData`. Spares that do not fit are ended. */
+export const workersFor = (threads: readonly number[]): Worker[] => {
+  const workers = [...new Set(threads)].map((thread) => {
+    const names = namesIn(thread, threads);
+    const worker = spares.get(names.join()) ?? start(names);
+    spares.delete(names.join());
+    worker.ref();
+    return worker;
+  });
+  for (const spare of spares.values()) void spare.terminate();
+  spares.clear();
+  return workers;
+};
