@@ -4,7 +4,6 @@ import type { Micros } from "../../core/ids.ts";
 import type { FrameQueue } from "../../transport/frames.ts";
 import { Endpoint, isAbsence, type Address, type EndpointListener } from "../../transport/tcp/endpoint.ts";
 import { decodeMessage, type FromGateway } from "../node/desk.ts";
-import { inlineMore } from "../node/inlining.ts";
 import { threadCpu } from "../node/meter.ts";
 import { UsageMeter } from "../node/usage-meter.ts";
 import type { Wish } from "../node/members.ts";
@@ -16,6 +15,7 @@ import type { ReplicaSettings, RunSettings } from "../node/settings.ts";
 import { Shaping } from "../node/shaping.ts";
 import type { LinkCondition } from "../../network/condition.ts";
 import { Alarm } from "../node/alarm.ts";
+import { beginWork, endWork } from "./compiler.ts";
 import { addressesOf, coordinatorNode, operatorNode, type ClusterConfig } from "./config.ts";
 import { decodeOrder, encodeReport, type NodeReport, type Order } from "./control.ts";
 import { Silence, silenceLimit } from "./silence.ts";
@@ -249,7 +249,8 @@ export class ProcessPlace implements Place, EndpointListener {
     }
     while (this.#entered < entered) {
       this.#entered = (this.#entered + 1) as Phase;
-      inlineMore(this.#entered > phase.boot && this.#entered < phase.stop);
+      if (this.#entered === phase.start) beginWork(this.#settings!);
+      if (this.#entered === phase.stop) endWork();
       this.#meter.enter(this.#entered);
       this.#profile?.enter(this.#entered);
       if (this.#entered === phase.stop) this.report(this.#meter.report());

@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { machineMeter } from "../coordinator/machine.ts";
 
@@ -31,4 +32,14 @@ export const workAsBatch = (): (() => void) | null => {
   chrt("--all-tasks", "--batch", "--pid", "0");
   if (schedulingNow() !== "batch") return null;
   return () => void chrt("--all-tasks", "--other", "--pid", "0");
+};
+
+/**
+ * V8's helper threads get only the time that nobody else wants, for good. Otherwise a node that wakes up behind one of
+ * them waits for the kernel's next tick. Linux only; Node names these threads from version 24 on.
+ */
+export const compileWhenIdle = (): void => {
+  for (const thread of readdirSync("/proc/self/task"))
+    if (readFileSync(`/proc/self/task/${thread}/comm`, "utf8").trim() === "V8Worker")
+      spawnSync("chrt", ["--idle", "--pid", "0", thread]);
 };

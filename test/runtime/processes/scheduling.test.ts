@@ -25,6 +25,19 @@ test.runIf(canBeSet)("leaves a policy that somebody chose", () => {
   expect(stdout).toContain("SCHED_IDLE");
 });
 
+test.runIf(canBeSet)("V8's helpers alone become idle work", () => {
+  const module = new URL("../../../src/runtime/processes/scheduling.ts", import.meta.url).href;
+  const code = `import { spawnSync } from "node:child_process"; import { compileWhenIdle } from "${module}";
+    compileWhenIdle(); spawnSync("chrt", ["--all-tasks", "--pid", String(process.pid)], { stdio: "inherit" });`;
+  const { stdout } = spawnSync(process.execPath, ["--v8-pool-size=3", "--input-type=module", "-e", code], {
+    encoding: "utf8",
+  });
+  const policies = stdout.match(/SCHED_\w+/g)!;
+  const areNamed = Number.parseInt(process.versions.node) >= 24;
+  expect(policies[0]).toBe("SCHED_OTHER");
+  expect(policies.filter((one) => one === "SCHED_IDLE")).toHaveLength(areNamed ? 3 : 0);
+});
+
 test("without the program that sets it nothing happens", () => {
   const path = process.env["PATH"];
   try {
