@@ -172,7 +172,7 @@ export class Log implements Keeper {
 
   /** Enters a round with its leader's log: from `from` on that is `suffix`. */
   enter(ballot: Ballot, from: number, suffix: readonly Command[]): void {
-    invariant(from >= this.#decided, `slots below ${this.#decided} are decided: not to be replaced from ${from}`);
+    invariant(from >= this.#decided, "decided slots are not replaced");
     this.#replaceFrom(from, suffix);
     this.#acceptedRound = ballot;
     this.#effects.persist({ type: "synchronized", ballot, from, suffix });
@@ -216,7 +216,7 @@ export class Log implements Keeper {
   }
 
   #replaceFrom(from: number, suffix: readonly Command[]): void {
-    invariant(from <= this.#commands.length, `no gap between ${this.#commands.length} and ${from}`);
+    invariant(from <= this.#commands.length, "the log has no gap");
     this.#commands.truncate(from);
     for (const command of suffix) this.#commands.push(command);
   }

@@ -96,7 +96,7 @@ export class Committed implements Keeper {
 
   /** Entries up to `index` are committed: executed in the order of the log, each once (§5.3). */
   advance(index: number): void {
-    invariant(index <= this.#log.lastIndex, `committed entry ${index} is in the log`);
+    invariant(index <= this.#log.lastIndex, "a committed entry is in the log");
     while (this.#commitIndex < index) {
       const { command } = this.#log.entryAt(++this.#commitIndex);
       this.#effects.commit(this.#commitIndex, command);

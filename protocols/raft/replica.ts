@@ -310,10 +310,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
     // 3., 4.
     const firstNew = this.#log.merge(prevLogIndex, entries);
     if (firstNew !== null) {
-      invariant(
-        firstNew > this.#committed.index,
-        `entry ${firstNew} is committed: no leader of a later term lacks it (§5.4.3)`,
-      );
+      invariant(firstNew > this.#committed.index, "no leader of a later term lacks a committed entry (§5.4.3)");
       this.#effects.persist({ type: "entries", index: firstNew, entries: entries.slice(firstNew - prevLogIndex - 1) });
     }
     // 5. No further than this message shows the logs to be the same: behind its last entry this log may differ.
@@ -343,7 +340,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
   }
 
   #follow(leader: ReplicaId): void {
-    invariant(this.#leadership === null, `term ${this.#election.term} has one leader (Election Safety)`);
+    invariant(this.#leadership === null, "a term has one leader (Election Safety)");
     if (this.#election.heard(leader)) this.#leaderFound();
   }
 

@@ -3,7 +3,7 @@ export class InvariantError extends Error {
   override readonly name = "InvariantError";
 }
 
-/** Throws when `condition` does not hold. The message says what must hold. */
+/** Throws when `condition` does not hold. The message says what must hold; it is made even if that holds. */
 export function invariant(condition: boolean, message: string): asserts condition {
   if (!condition) throw new InvariantError(message);
 }
