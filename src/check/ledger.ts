@@ -344,6 +344,7 @@ export class Ledger {
       first.seenBy = withReplica(first.seenBy, replica);
       if (this.#isPassed(first.seenBy)) reads.delete(request);
     }
+    if (reads.size === 0) this.#reads.delete(key);
   }
 
   #violated(check: Violation["check"], detail: string): void {

@@ -59,6 +59,7 @@ export class Streaks {
 
   /** `request` has just been sent. One that is too long begins no streak. */
   begin({ request, to, shared, repeats }: Streak, site: number): void {
+    if (!("value" in request.operation) || request.operation.value.length > longestRequest) return;
     const writer = this.#writer.reset();
     writer.uint(request.client);
     const lowest = writer.length;
