@@ -54,6 +54,12 @@ const stay = 10;
 /** Clients start within this time, so that they do not march in step. */
 export const startSpread: Micros = 100_000;
 
+const putsUniqueValue = ({ client, sequence, operation }: Request): boolean => {
+  if (operation.type !== "put") return false;
+  const { value } = operation;
+  return uniqueValue(client, sequence, value.length).every((byte, i) => byte === value[i]);
+};
+
 export class Client extends Session {
   readonly #route: Route;
   readonly #source: OperationSource;
@@ -170,8 +176,13 @@ export class Client extends Session {
       return null;
     if (route.preferred !== 0 || now < route.doubtedUntil) return null;
     if (this.#asked !== route.replicas[Math.max(0, route.directed(request, now))]) return null;
-    const repeats = Math.min(most, this.#source.repeats?.(request.sequence, most) ?? 0);
-    return repeats > 0 ? { request, to: this.#asked, shared: this.#shared, repeats } : null;
+    const repeats = Math.min(most, this.#source.repeatedWrites?.(request.sequence, most) ?? 0);
+    if (!(repeats > 0)) return null;
+    if (!putsUniqueValue(request))
+      throw new UsageError(
+        `the workload's repeatedWrites(${request.sequence}) returned more than 0; allowed after a put of uniqueValue(client, sequence, length)`,
+      );
+    return { request, to: this.#asked, shared: this.#shared, repeats };
   }
 
   /** Its host has made so many requests of the streak. The last one was sent then, and is open. */

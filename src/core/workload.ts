@@ -39,7 +39,7 @@ export interface OperationSource {
    * `uniqueValue(client, sequence, length)`; else how many of the next `most` in a row are the same but for their own
    * sequence. The client may make any number of them itself, without a call of `next`.
    */
-  repeats?(sequence: number, most: number): number;
+  repeatedWrites?(sequence: number, most: number): number;
 }
 
 /** Operations that are carried out before the load begins, in any order, and are no part of what is measured. */

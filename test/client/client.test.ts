@@ -261,3 +261,25 @@ describe("a client that gives up", () => {
     expect(client.answered).toBe(1);
   });
 });
+
+const streakOf = (operation: object, more: object) => {
+  const host = { reachable: () => true, setTimer: () => {}, send: () => {} };
+  const source = { next: () => ({ operation, shared: false }), ...more };
+  const client = new Client(7, new Route([0]), source as never, timeout, host as never);
+  client.start(0);
+  return client.streak(5, 0);
+};
+
+test("a streak is as long as its workload says, and a field `repeats` is the workload's own", () => {
+  const put = { type: "put", key: "a", value: new TextEncoder().encode("7.0.....") };
+  expect(streakOf(put, { repeatedWrites: () => 9 })?.repeats).toBe(5);
+  expect(streakOf(put, { repeats: 3 })).toBeNull();
+});
+
+test.each([
+  { type: "get", key: "a" },
+  { type: "put", key: "a", value: new Uint8Array(8) },
+  { type: "put", key: "a", value: new TextEncoder().encode("7.") },
+])("a workload that repeats what is no put of a unique value is refused: %#", (operation) => {
+  expect(() => streakOf(operation, { repeatedWrites: () => 1 })).toThrow("repeatedWrites(0) returned more than 0");
+});

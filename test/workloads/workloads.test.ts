@@ -202,7 +202,7 @@ it("one-key spaces its writes evenly among the reads", () => {
   expect(new Set(all.flatMap(keyed)).size).toBe(1);
 });
 
-describe("`repeats`", () => {
+describe("`repeatedWrites`", () => {
   it.each([
     [conflict, { conflict: 0.1 }, true],
     [conflict, { conflict: 0 }, true],
@@ -225,7 +225,7 @@ describe("`repeats`", () => {
         const draw = source.next(sequence);
         expect(draw).toEqual(plain[sequence]);
         const most = random.below(30);
-        const repeats = source.repeats!(sequence, most);
+        const repeats = source.repeatedWrites!(sequence, most);
         expect(repeats).toBeLessThanOrEqual(most);
         for (let i = 1; i <= repeats; i++) {
           const operation = { ...draw.operation, value: uniqueValue(3, sequence + i, 16) };

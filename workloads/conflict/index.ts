@@ -34,7 +34,7 @@ class Source implements OperationSource {
   readonly #ownKeys: string[][] = [];
   /** The first of them, at hand: with many clients each list on the way to it misses the cache. */
   readonly #ownKey: string;
-  /** `repeats` has drawn ahead: before this sequence all go to the client's own key, but for `#sharedAt`. */
+  /** `repeatedWrites` has drawn ahead: before this sequence all go to the client's own key, but for `#sharedAt`. */
   #drawn = 0;
   #sharedAt = -1;
   /** Of the latest draw. */
@@ -57,7 +57,7 @@ class Source implements OperationSource {
     return { operation: writeOf(keys, uniqueValue(this.#client, sequence, valueBytes)), shared };
   }
 
-  repeats(sequence: number, most: number): number {
+  repeatedWrites(sequence: number, most: number): number {
     const { conflict, reads, keysPerCommand } = this.#settings;
     if (reads > 0 || keysPerCommand > 1) return 0;
     if (this.#isShared) return conflict === 1 ? most : 0;

@@ -29,7 +29,7 @@ export default defineWorkload<Settings>({
           shared: true,
         };
       },
-      repeats: (_, most) => (writes === 1 ? most : 0),
+      repeatedWrites: (_, most) => (writes === 1 ? most : 0),
     };
   },
 });

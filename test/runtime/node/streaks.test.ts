@@ -25,7 +25,7 @@ const served = (seed: number, streaks: boolean, share: number, valueBytes: numbe
       const source = (conflict as Workload).create(env, options);
       return {
         next: (sequence) => (draws++, source.next(sequence)),
-        ...(streaks && { repeats: source.repeats!.bind(source) }),
+        ...(streaks && { repeatedWrites: source.repeatedWrites!.bind(source) }),
       };
     },
   };
