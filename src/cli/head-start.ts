@@ -22,5 +22,5 @@ export const giveHeadStart = async (args: string[]): Promise<void> => {
   } = parseArgs({ args, options, strict: false }).values;
   if (transport !== "inproc" || (cluster ?? topology ?? help) !== undefined || !/^[1-9]$/.test(String(replicas)))
     return;
-  (await import("../runtime/threads/spares.ts")).startSpares(Number(replicas));
+  (await import("../runtime/threads/workers.ts")).startEarly(Number(replicas));
 };

@@ -3,8 +3,8 @@ import { availableParallelism } from "node:os";
 import { getHeapStatistics } from "node:v8";
 import { Worker } from "node:worker_threads";
 
-/** By name. */
-const spares = new Map<string, Worker>();
+/** Started before their run, by name. */
+const early = new Map<string, Worker>();
 
 /** By node, the number of its thread. Without `apart` there are no more threads than cores. */
 export const threadsOf = (replicas: number, apart: boolean): number[] => {
@@ -25,27 +25,27 @@ const start = (names: readonly string[]): Worker =>
   });
 
 /** For a run that is likely to come. They do not keep the process alive. */
-export const startSpares = (replicas: number): void => {
+export const startEarly = (replicas: number): void => {
   const threads = threadsOf(replicas, false);
   for (const thread of new Set(threads)) {
     const names = namesIn(thread, threads);
-    const forget = (): boolean => spares.delete(names.join());
+    const forget = (): boolean => early.delete(names.join());
     const worker = start(names).on("error", forget).on("exit", forget);
     worker.unref();
-    spares.set(names.join(), worker);
+    early.set(names.join(), worker);
   }
 };
 
-/** By thread; each waits for a message with its `ThreadData`. Spares that do not fit are ended. */
+/** By thread; each waits for a message with its `ThreadData`. Early ones that do not fit are ended. */
 export const workersFor = (threads: readonly number[]): Worker[] => {
   const workers = [...new Set(threads)].map((thread) => {
     const names = namesIn(thread, threads);
-    const worker = spares.get(names.join()) ?? start(names);
-    spares.delete(names.join());
+    const worker = early.get(names.join()) ?? start(names);
+    early.delete(names.join());
     worker.ref();
     return worker;
   });
-  for (const spare of spares.values()) void spare.terminate();
-  spares.clear();
+  for (const worker of early.values()) void worker.terminate();
+  early.clear();
   return workers;
 };
