@@ -19,8 +19,6 @@ export const writeText = (writer: Writer, text: string): void => {
   writer.raw(bytes);
 };
 
-export const decodeText = (bytes: Uint8Array): string => decoder.decode(bytes);
-
 export const readText = (reader: Reader): string => {
   const length = reader.uint();
   if (length > shortText) return decoder.decode(reader.raw(length));
@@ -43,9 +41,12 @@ export const readText = (reader: Reader): string => {
 export const skipText = (reader: Reader): number => {
   const length = reader.uint();
   const start = reader.skip(length);
-  const end = start + length;
-  return hashAscii(reader.bytes, start, end) ?? hashText(decoder.decode(reader.bytes.subarray(start, end)));
+  return hashEncoded(reader.bytes, start, start + length);
 };
+
+/** `hashText` of the text that these bytes spell. */
+export const hashEncoded = (bytes: Uint8Array, start: number, end: number): number =>
+  hashAscii(bytes, start, end) ?? hashText(decoder.decode(bytes.subarray(start, end)));
 
 /**
  * Short ASCII texts read lately, each at a place that its bytes determine. Keys come again and again, at every replica,

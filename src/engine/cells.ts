@@ -214,8 +214,7 @@ export class Cells {
   }
 
   /**
-   * `putAll` from `first` on, as long as a key holds a short value of the same length. Answers where that ends. It
-   * calls nothing, so V8 checks each array once.
+   * `putAll` from `first` on, as long as a key holds a short value of the same length. Answers where that ends.
    */
   #overwrite({ rows, view, count }: Puts, first: number): number {
     const places = this.#places;

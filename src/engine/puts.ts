@@ -1,8 +1,7 @@
 import { lengthOfUint, uintIn, type Reader } from "../core/bytes.ts";
-import { keyOf, type Key } from "../core/command.ts";
+import type { Key } from "../core/command.ts";
 import { putTag } from "../core/operation.ts";
-import { hashAscii } from "../core/random.ts";
-import { decodeText } from "../core/text.ts";
+import { hashEncoded } from "../core/text.ts";
 
 /**
  * Words of a row. `start`, `key` (its length first), `keyEnd` and `value` are places in the bytes; a value ends where
@@ -22,7 +21,7 @@ const longestHead = 14;
 
 /**
  * Requests in a row that each `put` one key, read into a table. Sessions, store and judge then each go through all of
- * them in one short loop, in which V8 checks an array once and not at each access. Any other request ends the table,
+ * them in one short loop, which spares V8 most of its calls and checks. Any other request ends the table,
  * and goes the ordinary way.
  */
 export class Puts {
@@ -62,8 +61,7 @@ export class Puts {
   keyOf(index: number): Key {
     const start = this.rows[index * row.words + row.key]! + 1;
     const end = this.rows[index * row.words + row.keyEnd]!;
-    const hash = hashAscii(this.bytes, start, end);
-    return hash === null ? keyOf(decodeText(this.bytes.subarray(start, end))) : hash >>> 1;
+    return hashEncoded(this.bytes, start, end) >>> 1;
   }
 }
 

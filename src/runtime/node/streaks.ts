@@ -12,8 +12,8 @@ export interface StreakHost {
 }
 
 /**
- * A client's row: when its open request was sent, as 8 bytes; then words of 4: the request's sequence number; requests
- * made here; requests still to be made; its way (replica × 64 + site × 2, plus 1 for a shared key); its length; where
+ * A client's row: when its open request was sent, as 8 bytes; then, in 4 bytes each, the request's sequence number; requests
+ * made here; requests still to be made; its way (replica × 64 + site × 2, plus 1 for a shared key); in 2 bytes each, its length, where
  * the lowest byte of the sequence number stands in it, and the last digit of the value. The request follows.
  */
 const field = { sent: 0, sequence: 8, made: 12, left: 16, way: 20, length: 24, lowest: 26, digit: 28, request: 30 };
@@ -32,7 +32,7 @@ export const roomAfter = (sequence: number): number => {
 
 /**
  * Closed-loop clients in a streak: their next requests differ from the open one only in the sequence number, and go to
- * the same replica. An answer then costs one row of flat memory, where a client's objects would cost a dozen misses of
+ * the same replica. An answer then costs one row of flat memory, where a client's objects would each miss
  * the cache. Anything but the answer "done" ends a streak, and the client goes on from there.
  */
 export class Streaks {
@@ -103,7 +103,7 @@ export class Streaks {
 
   /**
    * Takes the answers that `reader` stands at, as long as each continues a streak and has the latency and the way of the
-   * first, and sends the next requests. False: there is none. Its loop calls nothing, so V8 checks each view once.
+   * first, and sends the next requests. False: there is none.
    */
   take(from: ReplicaId, reader: Reader): boolean {
     const { bytes } = reader;
