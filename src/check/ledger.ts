@@ -3,6 +3,7 @@
  * writes of a key in one order everywhere, a read between the same two writes everywhere, a scan after the same writes
  * of all keys everywhere, changes of members in one order everywhere, no request twice.
  */
+import type { Reader } from "../core/bytes.ts";
 import {
   firstReplicas,
   hasReplica,
@@ -13,8 +14,10 @@ import {
   type ReplicaId,
   type ReplicaSet,
 } from "../core/ids.ts";
-import { hashText } from "../core/random.ts";
+import { mixBits } from "../core/random.ts";
 import { SequenceSets, type Executed } from "../core/sequence-sets.ts";
+import { KeyNumbers } from "./key-numbers.ts";
+import { ReadPlaces } from "./read-places.ts";
 import type { Violation } from "./violation.ts";
 import { WriteOrders, type Write } from "./write-orders.ts";
 
@@ -25,14 +28,6 @@ const writeName = ({ client, sequence }: Write): string => `${client}.${sequence
 
 /** A broken replica breaks every position after the first: more would only bury it. */
 const reported = 10;
-
-/** Where the first replica that executed a read did so. Kept while some replica lacks the read. */
-interface Read {
-  /** After how many writes of its key. */
-  readonly position: number;
-  readonly by: ReplicaId;
-  seenBy: ReplicaSet;
-}
 
 export interface LostRequest {
   readonly request: string;
@@ -57,14 +52,9 @@ export class Ledger {
   /** Nothing is kept for them. */
   #gone = noReplicas;
   readonly #keepAll: boolean;
-  /** Keys are numbered as they are met. */
-  readonly #numbers = new Map<string, number>();
-  readonly #keys: string[] = [];
-  /** Two of each key; signed, because V8 keeps such numbers within the list. */
-  readonly #hashes: number[] = [];
+  readonly #keys = new KeyNumbers();
   readonly #writes: WriteOrders;
-  /** By key and request. */
-  readonly #reads = new Map<number, Map<number, Read>>();
+  readonly #reads = new ReadPlaces();
   /** By replica. */
   readonly #written: Fingerprint[];
   /** Scans: after which writes, and at which replica that was seen first. Kept while some replica lacks the scan. */
@@ -93,7 +83,7 @@ export class Ledger {
     this.#executedBefore.push(this.#executed[replica]!);
     this.#executed[replica] = new SequenceSets();
     this.#written[replica] = nothingWritten();
-    for (const key of this.#keys.keys()) this.#writes.place(key, replica, 0);
+    for (let key = 0; key < this.#keys.count; key++) this.#writes.place(key, replica, 0);
   }
 
   /**
@@ -103,7 +93,7 @@ export class Ledger {
   gone(replica: ReplicaId): void {
     this.#gone = withReplica(this.#gone, replica);
     if (this.#keepAll) return;
-    for (const reads of this.#reads.values()) dropWhere(reads, ({ seenBy }) => this.#isPassed(seenBy));
+    this.#reads.revise((seenBy) => this.#unlessPassed(seenBy));
     dropWhere(this.#scans, ({ seenBy }) => this.#isPassed(seenBy));
   }
 
@@ -124,9 +114,9 @@ export class Ledger {
     for (const [client, intervals] of executed) sets.set(client, intervals);
     const covers = (request: number): boolean => sets.has(Math.floor(request / 2 ** 32), request % 2 ** 32);
     const written = (this.#written[replica] = nothingWritten());
-    for (const [key, name] of this.#keys.entries()) {
+    for (let key = 0; key < this.#keys.count; key++) {
       const complain = (detail: string): void =>
-        this.#violated("ledger", `key "${name}": replica ${replica} ${detail}`);
+        this.#violated("ledger", `key "${this.#keys.keyOf(key)}": replica ${replica} ${detail}`);
       const lacks = this.#writes.find(key, 0, (client, sequence) => !sets.has(client, sequence));
       const has = lacks && this.#writes.find(key, lacks.position, (client, sequence) => sets.has(client, sequence));
       if (has !== null)
@@ -136,9 +126,13 @@ export class Ledger {
       this.#writes.place(key, replica, position);
       this.#count(written, key, position);
     }
-    for (const reads of this.#reads.values())
-      dropWhere(reads, (read, request) => covers(request) && this.#passes(replica, read));
-    dropWhere(this.#scans, (scan, request) => covers(request) && this.#passes(replica, scan));
+    this.#reads.revise((seenBy, client, sequence) =>
+      sets.has(client, sequence) ? this.#unlessPassed(withReplica(seenBy, replica)) : seenBy,
+    );
+    dropWhere(
+      this.#scans,
+      (scan, request) => covers(request) && this.#isPassed((scan.seenBy = withReplica(scan.seenBy, replica))),
+    );
     this.#executed[replica] = sets;
   }
 
@@ -154,15 +148,14 @@ export class Ledger {
     this.executedOn(this.numberOf(key), replica, readOnly, client, sequence, further);
   }
 
-  /** For those who name a key again and again. */
+  /** For those who name a key again and again. Keys are numbered as they are met. */
   numberOf(key: string): number {
-    const known = this.#numbers.get(key);
-    if (known !== undefined) return known;
-    const number = this.#writes.addKey();
-    this.#numbers.set(key, number);
-    this.#keys.push(key);
-    this.#hashes.push(hashText(key, 1) | 0, hashText(key, 2) | 0);
-    return number;
+    return this.#withOrder(this.#keys.of(key));
+  }
+
+  /** `numberOf` the key that `reader` stands at. */
+  readKey(reader: Reader): number {
+    return this.#withOrder(this.#keys.read(reader));
   }
 
   executedOn(
@@ -174,7 +167,7 @@ export class Ledger {
     further: boolean,
   ): void {
     if (!further) this.#enter(key, replica, client, sequence);
-    if (readOnly) this.#read(replica, key, requestOf(client, sequence));
+    if (readOnly) this.#read(replica, key, client, sequence);
     else this.#write(replica, key, client, sequence, 1);
   }
 
@@ -206,13 +199,13 @@ export class Ledger {
         violations.push({ check: "durable", detail });
         if (violations.length === reported) return violations;
       }
-      for (const [key, name] of this.#keys.entries()) {
+      for (let key = 0; key < this.#keys.count; key++) {
         const count = this.#writes.count(key);
         const lacking = count - this.#writes.position(key, replica);
         if (lacking === 0) continue;
         const first = this.#writes.find(key, count - lacking, () => true)!;
         const detail =
-          `key "${name}": replica ${replica} ended without the last ${lacking} of ${count} writes, ` +
+          `key "${this.#keys.keyOf(key)}": replica ${replica} ended without the last ${lacking} of ${count} writes, ` +
           `from ${writeName(first)} on, which replica ${first.by} had executed`;
         violations.push({ check: "durable", detail });
         if (violations.length === reported) return violations;
@@ -235,7 +228,8 @@ export class Ledger {
         found = { request: `${client}.${sequence}`, lacking, kind: "writes" };
       return found?.lacking.length === replicas.length;
     };
-    for (const key of this.#keys.keys()) if (this.#writes.find(key, 0, isLackedByAll) !== null) return found;
+    for (let key = 0; key < this.#keys.count; key++)
+      if (this.#writes.find(key, 0, isLackedByAll) !== null) return found;
     for (const [client, requests] of this.#acknowledged) {
       const firsts = replicas.map((replica) => this.#executed[replica]!.firstMissing(client));
       const lacking = replicas.filter((_, place) => firsts[place]! < requests);
@@ -280,10 +274,14 @@ export class Ledger {
     );
   }
 
-  /** `replica` will not execute it. True: nobody is expected to. */
-  #passes(replica: ReplicaId, read: { seenBy: ReplicaSet }): boolean {
-    read.seenBy = withReplica(read.seenBy, replica);
-    return this.#isPassed(read.seenBy);
+  #withOrder(key: number): number {
+    if (key === this.#writes.keys) this.#writes.addKey();
+    return key;
+  }
+
+  /** Null: nobody is expected to execute it any more. */
+  #unlessPassed(seenBy: ReplicaSet): ReplicaSet | null {
+    return this.#isPassed(seenBy) ? null : seenBy;
   }
 
   /** Nobody is expected to execute it any more. */
@@ -299,14 +297,14 @@ export class Ledger {
     if (this.#isFirst(replica, client, sequence)) return;
     this.#violated(
       "exactlyOnce",
-      `key "${this.#keys[key]}": replica ${replica} executed request ${client}.${sequence} twice`,
+      `key "${this.#keys.keyOf(key)}": replica ${replica} executed request ${client}.${sequence} twice`,
     );
   }
 
   #count(written: Fingerprint, key: number, writes: number): void {
     written.writes += writes;
-    written.low = (written.low + Math.imul(this.#hashes[2 * key]!, writes)) | 0;
-    written.high = (written.high + Math.imul(this.#hashes[2 * key + 1]!, writes)) | 0;
+    written.low = (written.low + Math.imul(mixBits(2 * key + 1), writes)) | 0;
+    written.high = (written.high + Math.imul(mixBits(2 * key + 2), writes)) | 0;
   }
 
   #write(replica: ReplicaId, key: number, client: number, sequence: number, requests: number): void {
@@ -320,31 +318,27 @@ export class Ledger {
     const own = sequence + other.position - position;
     this.#violated(
       "ledger",
-      `key "${this.#keys[key]}" position ${other.position}: replica ${replica} executed ${client}.${own}, ` +
+      `key "${this.#keys.keyOf(key)}" position ${other.position}: replica ${replica} executed ${client}.${own}, ` +
         `but replica ${other.by} executed ${writeName(other)} there before`,
     );
   }
 
-  #read(replica: ReplicaId, key: number, request: number): void {
+  #read(replica: ReplicaId, key: number, client: number, sequence: number): void {
+    const reads = this.#reads;
     const position = this.#writes.position(key, replica);
-    let reads = this.#reads.get(key);
-    if (reads === undefined) this.#reads.set(key, (reads = new Map<number, Read>()));
-    const first = reads.get(request);
-    if (first === undefined) {
-      if (!hasReplica(this.#gone, replica))
-        reads.set(request, { position, by: replica, seenBy: withReplica(noReplicas, replica) });
-    } else {
-      if (first.position !== position) {
-        this.#violated(
-          "ledger",
-          `key "${this.#keys[key]}": replica ${replica} executed read ${requestName(request)} after ${position} writes, ` +
-            `but replica ${first.by} after ${first.position}`,
-        );
-      }
-      first.seenBy = withReplica(first.seenBy, replica);
-      if (this.#isPassed(first.seenBy)) reads.delete(request);
+    const row = reads.find(key, client, sequence);
+    if (reads.isFree(row)) {
+      if (!hasReplica(this.#gone, replica)) reads.add(row, key, client, sequence, position, replica);
+      return;
     }
-    if (reads.size === 0) this.#reads.delete(key);
+    if (reads.position(row) !== position >>> 0) {
+      this.#violated(
+        "ledger",
+        `key "${this.#keys.keyOf(key)}": replica ${replica} executed read ${client}.${sequence} after ${position} writes, ` +
+          `but replica ${reads.by(row)} after ${reads.position(row)}`,
+      );
+    }
+    if (this.#isPassed(reads.seenBy(row, replica))) reads.delete(row);
   }
 
   #violated(check: Violation["check"], detail: string): void {

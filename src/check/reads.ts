@@ -4,6 +4,7 @@
  */
 import { isReadOnly, keysOf, keysSeen, type Operation, type OperationResult } from "../core/operation.ts";
 import type { ReadKind, Seen } from "../core/read-kind.ts";
+import { KeyNumbers } from "./key-numbers.ts";
 import type { Violation } from "./violation.ts";
 
 /** A stale replica answers many reads: more would only bury the first. */
@@ -11,19 +12,20 @@ const reported = 10;
 /** Positions whose states are remembered. */
 const remembered = 4096;
 
-/** The highest version of a key that an answer has shown. */
-interface Shown {
-  readonly version: number;
-  readonly client: number;
-  /** Answers before that one. */
-  readonly at: number;
-}
+/**
+ * Words of what was shown of a key: the highest version in an answer; that answer's client; 1 more than the answers before
+ * it, 0: there was none.
+ */
+const [versionAt, clientAt, answerAt, shownWords] = [0, 1, 2, 3];
 
 /** A linearizable read that has no answer yet. */
 interface Begun {
-  readonly at: number;
-  /** By its keys. Undefined: a scan, whose keys its answer will tell. */
-  readonly least: readonly (Shown | undefined)[] | undefined;
+  /** Answers before it. */
+  answers: number;
+  /** The numbers of its keys. None: a scan, whose keys its answer will tell. */
+  readonly keys: number[];
+  /** What was shown of each. */
+  readonly least: number[];
 }
 
 export class ReadJudge {
@@ -33,7 +35,9 @@ export class ReadJudge {
   /** A load without reads pays nothing. */
   hasReads: boolean;
   #answers = 0;
-  readonly #shown = new Map<string, Shown>();
+  readonly #keys = new KeyNumbers();
+  /** By key. */
+  #shown = new Float64Array(0);
   /** By client. */
   readonly #begun = new Map<number, Begun>();
   /** By client: the highest position that it was shown. */
@@ -50,7 +54,16 @@ export class ReadJudge {
   began(client: number, operation: Operation): void {
     this.hasReads = true;
     if (this.by === "local") return;
-    this.#begun.set(client, { at: this.#answers, least: keysOf(operation)?.map((key) => this.#shown.get(key)) });
+    let begun = this.#begun.get(client);
+    if (begun === undefined) this.#begun.set(client, (begun = { answers: 0, keys: [], least: [] }));
+    begun.answers = this.#answers;
+    const keys = keysOf(operation) ?? [];
+    if (begun.keys.length !== keys.length) begun.keys.length = keys.length;
+    for (let place = 0; place < keys.length; place++) {
+      const key = (begun.keys[place] = this.#numberOf(keys[place]!));
+      for (let word = 0; word < shownWords; word++)
+        begun.least[place * shownWords + word] = this.#shown[key * shownWords + word]!;
+    }
   }
 
   /** Of any operation, once there are reads. */
@@ -68,20 +81,36 @@ export class ReadJudge {
   #judgeLinearizable(client: number, operation: Operation, result: OperationResult, { versions }: Seen): void {
     const begun = isReadOnly(operation) ? this.#begun.get(client) : undefined;
     const keys = keysSeen(operation, result);
-    for (const [place, version] of versions.entries()) {
-      const key = keys[place]!;
-      const shown = this.#shown.get(key);
-      if (shown === undefined || isBelow(shown.version, version))
-        this.#shown.set(key, { version, client, at: this.#answers });
-      if (begun === undefined) continue;
-      const least = begun.least === undefined ? shown : begun.least[place];
-      if (least === undefined || least.at >= begun.at || !isBelow(version, least.version)) continue;
-      this.#violated(
-        `key "${key}": client ${client} read version ${version}, but client ${least.client} had an answer with ` +
-          `version ${least.version} before that read began`,
-      );
+    for (let place = 0; place < versions.length; place++) {
+      const version = versions[place]!;
+      const known = begun?.keys[place];
+      const row = (known ?? this.#numberOf(keys[place]!)) * shownWords;
+      const shown = this.#shown;
+      const least = known === undefined ? shown : begun!.least;
+      const at = known === undefined ? row : place * shownWords;
+      const answer = least[at + answerAt]!;
+      if (answer > 0 && answer <= (begun?.answers ?? 0) && isBelow(version, least[at + versionAt]!)) {
+        this.#violated(
+          `key "${keys[place]}": client ${client} read version ${version}, but client ${least[at + clientAt]} had an ` +
+            `answer with version ${least[at + versionAt]} before that read began`,
+        );
+      }
+      if (shown[row + answerAt] !== 0 && !isBelow(shown[row + versionAt]!, version)) continue;
+      shown[row + versionAt] = version;
+      shown[row + clientAt] = client;
+      shown[row + answerAt] = this.#answers + 1;
     }
     this.#answers++;
+  }
+
+  #numberOf(key: string): number {
+    const number = this.#keys.of(key);
+    if (number * shownWords === this.#shown.length) {
+      const shown = new Float64Array(2 * (number + 4) * shownWords);
+      shown.set(this.#shown);
+      this.#shown = shown;
+    }
+    return number;
   }
 
   /** No client goes back, and all see states of one order. */

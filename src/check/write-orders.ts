@@ -46,14 +46,17 @@ export class WriteOrders {
     this.#rowWords = replicaWords + 3 * replicas;
   }
 
-  /** Answers its number. */
-  addKey(): number {
+  get keys(): number {
+    return this.#keys;
+  }
+
+  addKey(): void {
     if (this.#keys * this.#rowWords === this.#rows.length) {
       const rows = new Float64Array(2 * (this.#keys + 4) * this.#rowWords);
       rows.set(this.#rows);
       this.#rows = rows;
     }
-    return this.#keys++;
+    this.#keys++;
   }
 
   /** How many writes of the key the replica has executed. */

@@ -109,6 +109,11 @@ export class Cells {
     return readText(new Reader(this.#bytes, start, start + this.#words[cell * wordsEach + 2]!));
   }
 
+  /** As it travels. */
+  writeKey(writer: Writer, cell: number): void {
+    writer.raw(this.#bytes, this.#words[cell * wordsEach + 2], this.#startOf(cell));
+  }
+
   has(cell: number): boolean {
     return this.#words[cell * wordsEach + 3] !== absent;
   }
@@ -276,7 +281,11 @@ export class Cells {
   #add(hash: number, bytes: Uint8Array, start: number, length: number): number {
     const at = this.#reserve(rounded(length));
     const cell = this.#count++;
-    this.#words.set([hash, at / 8, length, absent, 0], cell * wordsEach);
+    const words = this.#words;
+    words[cell * wordsEach] = hash;
+    words[cell * wordsEach + 1] = at / 8;
+    words[cell * wordsEach + 2] = length;
+    words[cell * wordsEach + 3] = absent;
     copyBytes(this.#bytes, at, bytes, start, length);
     if (this.#count * wordsEach === this.#words.length) this.#widen();
     return cell;

@@ -238,6 +238,10 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     return this.#machine.keyOf(key);
   }
 
+  writeKey(writer: Writer, key: number): void {
+    this.#machine.writeKey(writer, key);
+  }
+
   get service(): Pick<ServiceState, "revision" | "find"> {
     return this.#machine.service;
   }

@@ -80,6 +80,10 @@ export class StateMachine {
     return this.#store.keyOf(key);
   }
 
+  writeKey(writer: Writer, key: number): void {
+    this.#store.writeKey(writer, key);
+  }
+
   /** `here`: its clients wait for their answers here. False: it was executed before, and nothing has changed. */
   execute(command: Command, here: boolean): boolean {
     if (!this.#executed[originOf(command.id)]!.add(counterOf(command.id))) {

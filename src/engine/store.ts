@@ -70,6 +70,10 @@ export class Store {
     return this.#cells.keyOf(cell);
   }
 
+  writeKey(writer: Writer, cell: number): void {
+    this.#cells.writeKey(writer, cell);
+  }
+
   /** How often `written` was said of the key. */
   versionOf(cell: number): number {
     return this.#cells.versionOf(cell);
