@@ -5,8 +5,8 @@ import { UsageError } from "../core/errors.ts";
 
 /**
  * What every command extends. It throws a UsageError for a mistake of the user, returns what `--json` prints, and sets
- * `process.exitCode` for any other outcome. Heavy modules are imported inside `run`: whoever runs one command loads
- * them all.
+ * `process.exitCode` for any other outcome. Heavy modules are imported inside `run`, because help and completion load
+ * all commands.
  */
 export abstract class Command extends OclifCommand {
   /** What its arguments are, where it cannot do without: "two results". */

@@ -34,7 +34,7 @@ async function answer([name = "--help", ...rest]: string[]): Promise<void> {
     throw new UsageError(`no command ${name}${didYouMean(name, names)}: there are ${names.join(", ")}`);
   if (name === "run") await (await import("./head-start.ts")).giveHeadStart(rest);
   const { runCommand } = await import("./oclif.ts"); // takes longer than all the rest
-  await runCommand([name, ...rest]);
+  await runCommand(name, rest);
 }
 
 /** Thrown where nobody waits for it. From a plug-in's own timer or promise none of our functions is on the stack. */
