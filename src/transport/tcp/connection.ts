@@ -2,6 +2,7 @@ import type { Socket } from "node:net";
 import { DecodeError, type Writer } from "../../core/bytes.ts";
 import { FrameQueue, FrameSplitter, type ByteSink, type FrameHandler } from "../frames.ts";
 import { helloLimit } from "./hello.ts";
+import { PlainSocket } from "./plain-socket.ts";
 
 /**
  * Longest frame between nodes that know each other, bytes: hundreds of long commands, for a replica that catches up.
@@ -31,7 +32,9 @@ export class Connection implements ByteSink {
     socket.setNoDelay(true);
     socket.setKeepAlive(true, 5000);
     // Plain bytes, as everywhere: a Buffer's slice is a view, and two classes would slow down all who read.
-    socket.on("data", ({ buffer, byteOffset, length }) => this.#take(new Uint8Array(buffer, byteOffset, length)));
+    socket.on("data", (chunk: Uint8Array) =>
+      this.#take(Buffer.isBuffer(chunk) ? new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length) : chunk),
+    );
     socket.on("drain", () => this.flush());
     socket.on("error", (error: NodeJS.ErrnoException) => this.close(error.code ?? error.message));
     socket.on("end", () => this.close(this.#splitter.incomplete ? "cut off within a frame" : null));
@@ -85,22 +88,25 @@ export class Connection implements ByteSink {
     this.#socket.destroy();
   }
 
-  /** A copy leaves: the queue goes on. */
+  /** What cannot leave at once leaves as a copy: the queue goes on. */
   write(source: Uint8Array, from: number, to: number): number {
+    const rest = this.#socket instanceof PlainSocket ? this.#socket.writeNow(source, from, to) : from;
+    if (rest === to) return to;
     // Short ones share a buffer, and no memory is cleared first: a buffer of its own costs more than the copy.
-    const copy = Buffer.allocUnsafe(to - from);
-    copy.set(source.subarray(from, to));
+    const copy = Buffer.allocUnsafe(to - rest);
+    copy.set(source.subarray(rest, to));
     this.#socket.write(copy);
     return to;
   }
 
+  /** The listener may change with any frame. */
+  readonly #handle: FrameHandler = (bytes, start, end) => {
+    if (!this.#closed) this.#listener.received(bytes, start, end);
+  };
+
   #take(chunk: Uint8Array): void {
-    // The listener may change with any frame.
-    const handle: FrameHandler = (bytes, start, end) => {
-      if (!this.#closed) this.#listener.received(bytes, start, end);
-    };
     try {
-      this.#splitter.push(chunk, handle);
+      this.#splitter.push(chunk, this.#handle);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       this.close(error.message);

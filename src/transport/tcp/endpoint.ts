@@ -8,6 +8,7 @@ import { DecodeError, Reader } from "../../core/bytes.ts";
 import { FrameQueue } from "../frames.ts";
 import { Connection, type ConnectionListener } from "./connection.ts";
 import { readAnswer, readHello, writeAnswer, writeHello } from "./hello.ts";
+import { PlainSocket } from "./plain-socket.ts";
 
 export interface Address {
   readonly host: string;
@@ -79,7 +80,10 @@ export class Endpoint {
   /** Resolves when others can connect. Rejects if the address is taken or not ours. */
   listen(): Promise<void> {
     const { self, addresses, secure } = this.#settings;
-    const server = net.createServer(secure === null ? (socket) => this.#accept(socket) : this.#withTls(secure));
+    const server =
+      secure === null
+        ? net.createServer({ pauseOnConnect: true }, (socket) => this.#accept(PlainSocket.replacing(socket)))
+        : net.createServer(this.#withTls(secure));
     this.#server = server;
     const { host, port } = addresses[self]!;
     return new Promise((resolve, reject) => {
@@ -209,7 +213,7 @@ export class Endpoint {
     const { host, port } = addresses[node]!;
     // Node gives all addresses of a name but the last 250 ms, less than a round trip between continents.
     const peer = { host, port, autoSelectFamilyAttemptTimeout: 2000 };
-    const socket = secure === null ? net.connect(peer) : tls.connect({ ...peer, ...secure });
+    const socket = secure === null ? new PlainSocket().connect(peer) : tls.connect({ ...peer, ...secure });
     const again = (wait: number): void => {
       if (!this.#closed) setTimeout(() => this.#dial(node, Math.min(2 * wait, lastRedial)), wait);
     };
