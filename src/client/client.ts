@@ -45,6 +45,9 @@ export interface Streak {
   readonly repeats: number;
 }
 
+/** Bytes of a request in a streak, at most: the copy of a longer one costs more than what a streak saves. */
+export const longestInStreak = 192;
+
 /** After a definite no: the replica said that it cannot take the request now. */
 const rejectedPause: Micros = 10_000;
 
@@ -57,7 +60,9 @@ export const startSpread: Micros = 100_000;
 const putsUniqueValue = ({ client, sequence, operation }: Request): boolean => {
   if (operation.type !== "put") return false;
   const { value } = operation;
-  return uniqueValue(client, sequence, value.length).every((byte, i) => byte === value[i]);
+  const expected = uniqueValue(client, sequence, value.length);
+  for (let i = 0; i < expected.length; i++) if (expected[i] !== value[i]) return false;
+  return true;
 };
 
 export class Client extends Session {
@@ -166,8 +171,8 @@ export class Client extends Session {
   }
 
   /**
-   * Of the request that a closed loop has just sent, at most `most` long. Null: its workload knows of none, or the
-   * request has not gone where the next ones would.
+   * Of the request that a closed loop has just sent, at most `most` long. Null: its workload knows of none, its value is
+   * long, or it has not gone where the next ones would.
    */
   streak(most: number, now: Micros): Streak | null {
     const request = this.#open;
@@ -175,6 +180,7 @@ export class Client extends Session {
     if (request === null || !this.#loops || this.#stopped || this.#outstanding > 1 || this.kind !== undefined)
       return null;
     if (route.preferred !== 0 || now < route.doubtedUntil) return null;
+    if ("value" in request.operation && request.operation.value.length > longestInStreak) return null;
     if (this.#asked !== route.replicas[Math.max(0, route.directed(request, now))]) return null;
     const repeats = Math.min(most, this.#source.repeatedWrites?.(request.sequence, most) ?? 0);
     if (!(repeats > 0)) return null;

@@ -1,4 +1,4 @@
-import type { Streak } from "../../client/client.ts";
+import { longestInStreak, type Streak } from "../../client/client.ts";
 import { lengthOfUint, uintIn, Writer, type Reader } from "../../core/bytes.ts";
 import type { Micros, ReplicaId } from "../../core/ids.ts";
 import { writeRequest } from "../../engine/requests.ts";
@@ -17,7 +17,6 @@ export interface StreakHost {
  * the lowest byte of the sequence number stands in it, and the last digit of the value. The request follows.
  */
 const field = { sent: 0, sequence: 8, made: 12, left: 16, way: 20, length: 24, lowest: 26, digit: 28, request: 30 };
-const longestRequest = 192;
 /** The longest answer that a streak takes, and a byte that is read with it. */
 const longestAnswer = 12;
 const outboxBytes = 2 ** 14;
@@ -44,7 +43,7 @@ export class Streaks {
   #rows = new DataView(new ArrayBuffer(0));
   /** By the first request, so that the rows are dense. */
   #rowBytes = 0;
-  readonly #outbox = new Uint8Array(outboxBytes + longestRequest + 4);
+  readonly #outbox = new Uint8Array(outboxBytes + longestInStreak + 4);
   readonly #outboxView = new DataView(this.#outbox.buffer);
   #answers: Uint8Array = this.#outbox;
   #answersView: DataView = this.#outboxView;
@@ -59,13 +58,12 @@ export class Streaks {
 
   /** `request` has just been sent. One that is too long begins no streak. */
   begin({ request, to, shared, repeats }: Streak, site: number): void {
-    if (!("value" in request.operation) || request.operation.value.length > longestRequest) return;
     const writer = this.#writer.reset();
     writer.uint(request.client);
     const lowest = writer.length;
     writeRequest(writer.reset(), request);
     const { bytes, length } = writer;
-    if (length > longestRequest) return;
+    if (length > longestInStreak) return;
     if (this.#rowBytes === 0) {
       this.#rowBytes = 16 * Math.ceil((field.request + length + 16) / 16); // keys and numbers differ in length
       this.#rows = new DataView(new ArrayBuffer(this.#clients * this.#rowBytes));
