@@ -90,8 +90,16 @@ export class Execution {
     }
     instance.ready = true;
     const behind = this.#release(instance.key);
-    if (behind === null && this.#interference.isAlone(instance)) this.#executeOne(instance);
+    if (behind === null && (this.#areExecuted(deps) || this.#interference.isAlone(instance)))
+      this.#executeOne(instance);
     else this.#advance(instance, behind);
+  }
+
+  /** With all before them. That spares a look at each key of a command. */
+  #areExecuted(deps: readonly number[]): boolean {
+    const { executed } = this.#log;
+    for (let q = 0; q < deps.length; q++) if (deps[q]! > executed[q]!) return false;
+    return true;
   }
 
   #postpone(key: number, instance: Instance): void {

@@ -1,8 +1,8 @@
 import type { Instance } from "./instance.ts";
 
 /**
- * Some instances of one leader, rising in number. They mostly come at the end and go from the front: however many there
- * are, that moves none of the others.
+ * Some instances of one leader, rising in number. They mostly come at the end and go from the front. At a replica that
+ * catches up they also come near the front, before thousands of newer ones. None of that moves the rest.
  */
 export class OpenList {
   #instances: Instance[] = [];
@@ -23,6 +23,7 @@ export class OpenList {
     const place = this.lastAtOrBelow(instance.number);
     if (this.at(place) === instance) return false;
     if (place === this.length - 1) this.#instances.push(instance);
+    else if (2 * place < this.length) this.#insertNearFront(place + 1, instance);
     else this.#instances.splice(this.#first + place + 1, 0, instance);
     return true;
   }
@@ -33,7 +34,7 @@ export class OpenList {
     const place = first === instance ? 0 : this.lastAtOrBelow(instance.number);
     if (this.at(place) !== instance) return false;
     if (place === this.length - 1) this.#instances.pop();
-    else if (place === 0) this.#dropFirst();
+    else if (2 * place < this.length) this.#dropNearFront(place);
     else this.#instances.splice(this.#first + place, 1);
     return true;
   }
@@ -44,6 +45,11 @@ export class OpenList {
     let low = this.#first;
     let high = instances.length;
     if (high > low && instances[high - 1]!.number <= number) return high - 1 - low; // the newest, most of the time
+    // From the front in growing steps, because each look at an instance may miss the cache.
+    for (let step = 1; low + step <= high; step *= 2) {
+      if (instances[low + step - 1]!.number > number) high = low + step - 1;
+      else low += step;
+    }
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (instances[middle]!.number <= number) low = middle + 1;
@@ -52,8 +58,21 @@ export class OpenList {
     return low - this.#first - 1;
   }
 
-  #dropFirst(): void {
-    this.#first++;
+  #insertNearFront(place: number, instance: Instance): void {
+    if (this.#first === 0) {
+      this.#first = Math.ceil(this.#instances.length / 4);
+      this.#instances = this.#instances.slice(0, this.#first).concat(this.#instances);
+    }
+    const instances = this.#instances;
+    const first = --this.#first;
+    for (let at = first; at < first + place; at++) instances[at] = instances[at + 1]!;
+    instances[first + place] = instance;
+  }
+
+  #dropNearFront(place: number): void {
+    const instances = this.#instances;
+    const first = this.#first++;
+    for (let at = first + place; at > first; at--) instances[at] = instances[at - 1]!;
     if (2 * this.#first < this.#instances.length) return;
     this.#instances = this.#instances.slice(this.#first);
     this.#first = 0;

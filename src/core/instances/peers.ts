@@ -21,6 +21,10 @@ export class Peers {
   #silent: ReplicaSet = noReplicas;
   /** Asked at the last sweep, and no answer since. */
   #owing: ReplicaSet = noReplicas;
+  /** Back from an absence, and busy with their journals or with what they missed: they would answer late. */
+  #behind: ReplicaSet = noReplicas;
+  /** By peer: what was committed here when it came back, by command leader. */
+  readonly #missed: (readonly number[])[] = [];
 
   constructor(env: Env) {
     this.#env = env;
@@ -41,9 +45,21 @@ export class Peers {
     return sizeOf(this.reachable) + 1 >= majorityOf(this.#env.replicas);
   }
 
-  link(peer: ReplicaId, up: boolean): void {
+  /** `committed`: here, by command leader. */
+  link(peer: ReplicaId, up: boolean, committed: readonly number[]): void {
+    if (!up) this.#behind = withoutReplica(this.#behind, peer);
+    else if (!hasReplica(this.#linked, peer)) {
+      this.#behind = withReplica(this.#behind, peer);
+      this.#missed[peer] = [...committed];
+    }
     this.#linked = up ? withReplica(this.#linked, peer) : withoutReplica(this.#linked, peer);
     this.answered(peer);
+  }
+
+  /** The peer knows so many instances of each command leader as committed. */
+  hasCommitted(peer: ReplicaId, committed: readonly number[]): void {
+    if (this.#missed[peer]?.every((last, leader) => last <= committed[leader]!) === true)
+      this.#behind = withoutReplica(this.#behind, peer);
   }
 
   /** Whether an answer of this one would change anything. */
@@ -65,15 +81,16 @@ export class Peers {
     this.keptSilent(this.#owing);
   }
 
-  /** Whom this sweep asks: `all`, or those who are silent. */
+  /** Whom this sweep asks: `all`, or those who are silent or behind. */
   ask(all: boolean): ReplicaSet {
-    return (this.#owing = all ? this.#env.others : this.silent);
+    return (this.#owing = all ? this.#env.others : ((this.silent | this.#behind) as ReplicaSet));
   }
 
-  /** The nearest that make a quorum of `size` with this replica, those first that are in reach. */
+  /** The nearest that make a quorum of `size` with this replica, those first that are in reach and not behind. */
   nearest(size: number): ReplicaSet {
-    const first = this.#take(noReplicas, this.reachable, size - 1);
-    return sizeOf(first) === size - 1 ? first : this.#take(first, this.#env.others, size - 1);
+    const first = this.#take(noReplicas, (this.reachable & ~this.#behind) as ReplicaSet, size - 1);
+    if (sizeOf(first) === size - 1) return first;
+    return this.#take(this.#take(first, this.reachable, size - 1), this.#env.others, size - 1);
   }
 
   /** Adds the nearest of these, until there are `size`. */

@@ -154,6 +154,7 @@ export class InstanceSpace<P extends Proposal> {
         return this.#catchUp.onLearn(from, message);
       case "learned":
         this.#learn(message.commits);
+        this.peers.hasCommitted(from, message.committed);
         return this.#catchUp.answered(from, message);
       case "executed":
         this.log.heard(message.counts);
@@ -187,7 +188,7 @@ export class InstanceSpace<P extends Proposal> {
   }
 
   onLink(peer: ReplicaId, up: boolean): void {
-    this.peers.link(peer, up);
+    this.peers.link(peer, up, this.log.committed);
     this.#catchUp.link(peer, up);
     this.#snapshots.onLink(peer, up);
     for (const proposal of this.proposals.values()) {

@@ -134,6 +134,30 @@ describe("restart", () => {
     inject(cluster, 0, 1, { type: "preAccept", ...vote });
     expect(cluster.inFlight).toEqual([]);
   });
+
+  test("a replica that is back joins fast quorums once it has what it missed, or if no other is in reach", () => {
+    const cluster = newCluster(3);
+    const asked = (): readonly number[] => {
+      cluster.request(0, key);
+      const peers = receivers(cluster, "preAccept");
+      cluster.deliverAll();
+      return peers;
+    };
+    expect(asked()).toEqual([1]);
+    cluster.crash(1);
+    cluster.link(0, 1, false);
+    expect(asked()).toEqual([2]);
+    cluster.restart(1);
+    cluster.link(0, 1, true);
+    expect(asked()).toEqual([2]); // it has not answered
+    expect(asked()).toEqual([2]); // its answer lacked a commit
+    cluster.link(0, 2, false);
+    expect(asked()).toEqual([1]);
+    cluster.link(0, 2, true);
+    sweep(cluster, 0);
+    cluster.deliverAll();
+    expect(asked()).toEqual([1]);
+  });
 });
 
 /** A replica knows these instances of replica 2 as committed. */

@@ -343,9 +343,13 @@ describe("a fast quorum that does not answer", () => {
     expect(asked()).toEqual([2, 3]);
     cluster.link(0, 2, false);
     expect(asked()).toEqual([3, 4]);
-    cluster.link(0, 1, true);
+    const returns = (peer: number): void => {
+      cluster.link(0, peer, true);
+      cluster.deliverAll();
+    };
+    returns(1);
     expect(asked()).toEqual([1, 3]);
-    cluster.link(0, 2, true);
+    returns(2);
     expect(asked()).toEqual([1, 2]);
   });
 

@@ -45,7 +45,9 @@ describe("a replica that is left behind", () => {
   test("stays as it is until the other one has executed all that it has", () => {
     const cluster = leftBehind();
     // Known to replicas 1 and 2 alone.
+    cluster.link(1, 0, false);
     const own = cluster.request(1, otherKey);
+    cluster.link(1, 0, true);
     cluster.deliverAll({ from: 1, to: 2 });
     cluster.deliverAll({ from: 2, to: 1 });
     cluster.deliverAll({ from: 1, to: 2 });
