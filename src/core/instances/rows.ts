@@ -33,8 +33,11 @@ export class Rows {
   #words: Words;
   /** Words in use. */
   #used = 0;
-  /** A hash table with linear probing, at most half full. Of each row 1 more than how many are before it; 0: free. */
-  #places = new Int32Array(64);
+  /**
+   * A hash table with linear probing, at most half full. Two words a place: a key, so that a search looks at no row, and
+   * 1 more than how many rows are before the key's; 0: free.
+   */
+  #places = new Int32Array(128);
   /** By command leader, of rows that once had more than one open instance: most keys are one client's. */
   readonly #lists: (readonly OpenList[])[] = [];
 
@@ -42,7 +45,7 @@ export class Rows {
     this.#log = log;
     this.#replicas = log.known.length;
     this.#wordsEach = latestAt + 4 * this.#replicas;
-    this.#words = new Int32Array((this.#places.length / 2) * this.#wordsEach);
+    this.#words = new Int32Array((this.#places.length / 4) * this.#wordsEach);
   }
 
   /** The row of a key, a new one if need be. */
@@ -50,16 +53,13 @@ export class Rows {
     const places = this.#places;
     const mask = places.length - 1;
     const word = key | 0; // of `everyKey` and those above it negative
-    let at = key & mask; // keys are hashes
-    for (let place = places[at]!; place !== 0; place = places[at]!) {
-      const row = ((place - 1) * this.#wordsEach) as Row;
-      if (this.#words[row + keyAt] === word) return row;
-      at = (at + 1) & mask;
-    }
+    let at = (word << 1) & mask; // keys are hashes
+    for (; places[at + 1] !== 0; at = (at + 2) & mask)
+      if (places[at] === word) return ((places[at + 1]! - 1) * this.#wordsEach) as Row;
     const row = this.#used as Row;
     this.#used += this.#wordsEach;
-    places[at] = this.#used / this.#wordsEach;
-    this.#words[row + keyAt] = word;
+    places[at] = this.#words[row + keyAt] = word;
+    places[at + 1] = this.#used / this.#wordsEach;
     if (this.#used === this.#words.length) this.#widen();
     return row;
   }
@@ -230,9 +230,11 @@ export class Rows {
     const places = (this.#places = new Int32Array(2 * this.#places.length));
     const mask = places.length - 1;
     for (let place = 1; place * this.#wordsEach <= this.#used; place++) {
-      let at = words[(place - 1) * this.#wordsEach + keyAt]! & mask;
-      while (places[at] !== 0) at = (at + 1) & mask;
-      places[at] = place;
+      const key = words[(place - 1) * this.#wordsEach + keyAt]!;
+      let at = (key << 1) & mask;
+      while (places[at + 1] !== 0) at = (at + 2) & mask;
+      places[at] = key;
+      places[at + 1] = place;
     }
   }
 }
