@@ -275,8 +275,7 @@ export class Ledger {
   }
 
   #withOrder(key: number): number {
-    if (key === this.#writes.keys) this.#writes.addKey();
-    return key;
+    return key < this.#writes.keys ? key : this.#writes.addKey();
   }
 
   /** Null: nobody is expected to execute it any more. */

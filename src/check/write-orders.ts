@@ -50,13 +50,14 @@ export class WriteOrders {
     return this.#keys;
   }
 
-  addKey(): void {
+  /** Answers its number. */
+  addKey(): number {
     if (this.#keys * this.#rowWords === this.#rows.length) {
       const rows = new Float64Array(2 * (this.#keys + 4) * this.#rowWords);
       rows.set(this.#rows);
       this.#rows = rows;
     }
-    this.#keys++;
+    return this.#keys++;
   }
 
   /** How many writes of the key the replica has executed. */
