@@ -8,6 +8,7 @@ import raft from "../../protocols/raft/index.ts";
 import { parseOptions } from "../../src/core/option.ts";
 import type { Fault } from "../../src/faults/scenario.ts";
 import { readCluster, type ClusterFile } from "../../src/plan/cluster-file.ts";
+import type { Report } from "../../src/runtime/node/reports.ts";
 import { coordinate, type ClusterFactory } from "../../src/runtime/coordinator/coordinate.ts";
 import type { RunOutcome } from "../../src/runtime/coordinator/outcome.ts";
 import { freePorts } from "../../src/runtime/processes/ports.ts";
@@ -65,6 +66,20 @@ const run = async (
 
 const inThreads = (): Promise<ClusterFactory> => Promise.resolve(threads);
 
+/** What replicas 0 to 2 executed reaches the judge only after 3 and 4 have told their last states. */
+const withLateLeavers = async (): Promise<ClusterFactory> => (settings, listener) => {
+  const reported = listener.reported.bind(listener);
+  const late: [number, Report][] = [];
+  const settled = new Set<number>();
+  listener.reported = (node, report) => {
+    if (node < 3 && settled.size < 2 && ["executed", "settled"].includes(report.type)) late.push([node, report]);
+    else reported(node, report);
+    if (node < 3 || report.type !== "settled" || settled.add(node).size < 2) return;
+    for (const each of late.splice(0)) reported(...each);
+  };
+  return threads(settings, listener);
+};
+
 const allReplaced: readonly Fault[] = [
   { type: "replace", old: 0, new: 3 },
   { type: "replace", old: 1, new: 4 },
@@ -75,6 +90,7 @@ test.each<readonly [string, typeof inProcesses, readonly Fault[], readonly numbe
   ["one is added, in threads", inThreads, [{ type: "add", replica: 3 }], [0, 1, 2, 3]],
   ["the leader is replaced, in threads", inThreads, [{ type: "replace", old: "leader", new: 4 }], [1, 2, 4]],
   ["all leave, one after the other, in threads", inThreads, allReplaced, [3, 4]],
+  ["all leave, and tell late what is in the snapshots of the new members", withLateLeavers, allReplaced, [3, 4]],
   ["all leave, one after the other, in processes", inProcesses, allReplaced, [3, 4]],
 ])("%s", async (_, placed, faults, expected) => {
   const outcome = await run(placed, faults);
