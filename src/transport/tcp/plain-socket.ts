@@ -2,8 +2,10 @@ import { writeSync } from "node:fs";
 import { Socket, type OnReadOpts, type SocketConstructorOpts } from "node:net";
 
 /** Not documented, but Node's own modules hand sockets on by it. `fd` is -1 on Windows. */
+const handleName = "_handle";
+type Handle = { readonly fd?: number } | null;
 interface WithHandle {
-  _handle?: { readonly fd?: number } | null;
+  [handleName]?: Handle;
 }
 
 /** Bytes of one read at most, and of a buffer that many reads share. */
@@ -38,21 +40,21 @@ const onread: OnReadOpts = {
  * for each write: a quarter of a node's time when its turns are short.
  */
 export class PlainSocket extends Socket {
-  constructor(handle?: WithHandle["_handle"]) {
+  constructor(handle?: Handle) {
     super({ handle, onread } as SocketConstructorOpts);
   }
 
   /** Takes the place of one that a server has accepted with `pauseOnConnect`, because a server has no option `onread`. */
   static replacing(accepted: Socket): PlainSocket {
-    const { _handle: handle } = accepted as WithHandle;
-    (accepted as WithHandle)._handle = null;
+    const handle = (accepted as WithHandle)[handleName];
+    (accepted as WithHandle)[handleName] = null;
     accepted.destroy();
     return new PlainSocket(handle);
   }
 
   /** Writes what the system takes at once, unless something waits. Answers where it stopped. */
   writeNow(source: Uint8Array, from: number, to: number): number {
-    const fd = (this as WithHandle)._handle?.fd ?? -1;
+    const fd = (this as WithHandle)[handleName]?.fd ?? -1;
     if (fd < 0 || this.connecting || this.writableLength > 0) return from;
     try {
       return from + writeSync(fd, source, from, to - from);
