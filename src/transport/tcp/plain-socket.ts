@@ -13,34 +13,20 @@ const [mostRead, sharedBytes] = [2 ** 18, 2 ** 18];
 
 /** The system reads into this for all sockets. */
 const arrived = new Uint8Array(mostRead);
-let shared = new Uint8Array(0);
-let used = 0;
 
 const uncleared = (length: number): Uint8Array<ArrayBuffer> => new Uint8Array(Buffer.allocUnsafeSlow(length).buffer);
-
-/** Room that nobody writes over. A buffer lives as long as anybody refers to one of its parts. */
-const roomFor = (length: number): Uint8Array => {
-  if (length > sharedBytes / 4) return uncleared(length);
-  if (used + length > shared.length) [shared, used] = [uncleared(sharedBytes), 0];
-  return shared.subarray(used, (used += length));
-};
-
-const onread: OnReadOpts = {
-  buffer: arrived,
-  callback(this: Socket, length: number): boolean {
-    const chunk = roomFor(length);
-    chunk.set(arrived.subarray(0, length));
-    this.emit("data", chunk);
-    return true;
-  },
-};
 
 /**
  * A socket without TLS whose bytes bypass Node's streams. Those make two buffers for each read, and a request and a tick
  * for each write: a quarter of a node's time when its turns are short.
  */
 export class PlainSocket extends Socket {
+  /** Of this socket alone: commands that are kept would otherwise keep what clients sent between them. */
+  #shared = new Uint8Array(0);
+  #used = 0;
+
   constructor(handle?: Handle) {
+    const onread: OnReadOpts = { buffer: arrived, callback: (length) => this.#take(length) };
     super({ handle, onread } as SocketConstructorOpts);
   }
 
@@ -63,5 +49,19 @@ export class PlainSocket extends Socket {
       this.destroy(error as Error);
       return to;
     }
+  }
+
+  #take(length: number): true {
+    const chunk = this.#roomFor(length);
+    chunk.set(arrived.subarray(0, length));
+    this.emit("data", chunk);
+    return true;
+  }
+
+  /** Nobody writes over it. A buffer lives as long as anybody refers to one of its parts. */
+  #roomFor(length: number): Uint8Array {
+    if (length > sharedBytes / 4) return uncleared(length);
+    if (this.#used + length > this.#shared.length) [this.#shared, this.#used] = [uncleared(sharedBytes), 0];
+    return this.#shared.subarray(this.#used, (this.#used += length));
   }
 }
