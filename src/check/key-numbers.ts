@@ -5,8 +5,8 @@ import { readText, skipText, writeText } from "../core/text.ts";
 const placeWords = 2;
 
 /**
- * Numbers keys from 0 on, as they are met. A `Map` of a million strings costs a judge more than all else: each look-up
- * follows several pointers, and the collector visits every key. This shares no code with the store, which is judged.
+ * Numbers keys from 0 on, as they are met. In a `Map` of many strings each look-up follows several pointers, and the
+ * collector visits every key. The store has a table of its own, because a fault in a shared one would hide from judges.
  */
 export class KeyNumbers {
   /** A hash table with linear probing, at most half full. */

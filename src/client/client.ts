@@ -45,7 +45,7 @@ export interface Streak {
   readonly repeats: number;
 }
 
-/** Bytes of a request in a streak, at most: the copy of a longer one costs more than what a streak saves. */
+/** Bytes of a request in a streak, at most: each client has a row of that length. */
 export const longestInStreak = 192;
 
 /** After a definite no: the replica said that it cannot take the request now. */

@@ -95,7 +95,7 @@ export class Execution {
     else this.#advance(instance, behind);
   }
 
-  /** With all before them. That spares a look at each key of a command. */
+  /** Whether each dependency and all instances before it are executed: then no key of the command needs a look. */
   #areExecuted(deps: readonly number[]): boolean {
     const { executed } = this.#log;
     for (let q = 0; q < deps.length; q++) if (deps[q]! > executed[q]!) return false;

@@ -81,7 +81,7 @@ export class Peers {
     this.keptSilent(this.#owing);
   }
 
-  /** Whom this sweep asks: `all`, or those who are silent or behind. */
+  /** The peers that this sweep asks: `all`, or the ones that are silent or behind. */
   ask(all: boolean): ReplicaSet {
     return (this.#owing = all ? this.#env.others : ((this.silent | this.#behind) as ReplicaSet));
   }

@@ -18,7 +18,7 @@ const uncleared = (length: number): Uint8Array<ArrayBuffer> => new Uint8Array(Bu
 
 /**
  * A socket without TLS whose bytes bypass Node's streams. Those make two buffers for each read, and a request and a tick
- * for each write: a quarter of a node's time when its turns are short.
+ * for each write: about a fifth of a run's CPU time when turns are short.
  */
 export class PlainSocket extends Socket {
   /** Of this socket alone: commands that are kept would otherwise keep what clients sent between them. */
