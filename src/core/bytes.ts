@@ -116,6 +116,12 @@ export class Writer {
     return rest;
   }
 
+  /** Answers `bytes` with room for so many more, for a caller that writes them and moves `length` itself. */
+  reserve(length: number): Uint8Array {
+    if (this.length + length > this.bytes.length) this.#grow(length);
+    return this.bytes;
+  }
+
   /** Four bytes, little-endian. */
   uint32(value: number): void {
     if (this.length + 4 > this.bytes.length) this.#grow(4);
@@ -244,6 +250,12 @@ export class Reader {
     if (at + length > this.end) throw new DecodeError("cut off");
     this.position = at + length;
     return at;
+  }
+
+  /** Behind what the caller has read from `bytes` itself. */
+  moveTo(position: number): void {
+    if (position > this.end) throw new DecodeError("cut off");
+    this.position = position;
   }
 
   /**

@@ -11,6 +11,7 @@
  */
 import { noBallot, type Ballot } from "./ballot.ts";
 import { DecodeError, type Reader, type Writer } from "./bytes.ts";
+import { listSource, structSource } from "./codec-source.ts";
 import { everyKey, noop, type Command, type CommandId, type Key } from "./command.ts";
 import { invariant } from "./assert.ts";
 import type { Random } from "./random.ts";
@@ -24,7 +25,7 @@ export interface Codec<T> {
   read(reader: Reader): T;
   /** A random value, for tests of anything that carries it. */
   sample(random: Random): T;
-  /** The method of `Writer` and `Reader` that is all there is to it: what is generated calls that. */
+  /** The method of `Writer` and `Reader` that is all there is to it: what is generated does its work. */
   readonly method?: "uint";
 }
 
@@ -140,31 +141,21 @@ const generated = <T>(
   write: string,
   read: string,
 ): Pick<Codec<T>, "write" | "read"> =>
-  // oxlint-disable-next-line no-implied-eval -- of names that are checked in `fieldsOf`, and of the text in this file
+  // oxlint-disable-next-line no-implied-eval -- of names that are checked in `fieldsOf`, and of our own text
   new Function(...Object.keys(scope), `return { write(writer, value) { ${write} }, read(reader) { ${read} } };`)(
     ...Object.values(scope),
   ) as Pick<Codec<T>, "write" | "read">;
 
-/** Source text that writes `value`, and that reads one, by the codec that is called `name` there. */
-const writing = ({ method }: Codec<unknown>, name: string, value: string): string =>
-  method === undefined ? `${name}.write(writer, ${value});` : `writer.${method}(${value});`;
-const reading = ({ method }: Codec<unknown>, name: string): string =>
-  method === undefined ? `${name}.read(reader)` : `reader.${method}()`;
-
 export const list = <T>(element: Codec<T>): Codec<readonly T[]> => ({
-  ...generated<readonly T[]>(
-    { element },
-    `writer.uint(value.length); for (let i = 0; i < value.length; i++) ${writing(element, "element", "value[i]")}`,
-    `const values = reader.emptyList(reader.uint()); for (let i = 0; i < values.length; i++) values[i] = ${reading(element, "element")}; return values;`,
-  ),
+  ...generated<readonly T[]>({ element }, ...listSource(element.method === "uint")),
   sample: (random) => Array.from({ length: random.below(5) }, () => element.sample(random)),
 });
 
 export const nullable = <T>(given: Codec<T>): Codec<T | null> => ({
   ...generated<T | null>(
     { bool, given },
-    `writer.byte(value === null ? 0 : 1); if (value !== null) ${writing(given, "given", "value")}`,
-    `return bool.read(reader) ? ${reading(given, "given")} : null;`,
+    "writer.byte(value === null ? 0 : 1); if (value !== null) given.write(writer, value);",
+    "return bool.read(reader) ? given.read(reader) : null;",
   ),
   sample: (random) => (random.below(3) === 0 ? null : given.sample(random)),
 });
@@ -198,18 +189,12 @@ export const union = <const T extends Readonly<Record<string, Fields>>>(rows: T)
 const fieldsOf = (fields: Fields, type: string | null): Codec<object> => {
   const names = Object.keys(fields);
   for (const name of names) invariant(/^[a-zA-Z]\w*$/.test(name), `a field name is an identifier, not "${name}"`);
-  const writes = names.map((name) => writing(fields[name]!, `$${name}`, `value.${name}`));
-  // All are read before the object is made: a collector that comes between would have to be told of each that is put
-  // into it later.
-  const reads = names.map((name, i) => `const value${i} = ${reading(fields[name]!, `$${name}`)};`);
-  const properties = names.map((name, i) => `${name}: value${i}`);
-  if (type !== null) properties.unshift(`type: ${JSON.stringify(type)}`);
+  const source = structSource(
+    names.map((name) => ({ name, isUint: fields[name]!.method === "uint" })),
+    type,
+  );
   return {
-    ...generated<object>(
-      Object.fromEntries(names.map((name) => [`$${name}`, fields[name]!])),
-      writes.join(" "),
-      `${reads.join(" ")} return { ${properties.join(", ")} };`,
-    ),
+    ...generated<object>(Object.fromEntries(names.map((name) => [`$${name}`, fields[name]!])), ...source),
     sample: (random) => ({
       ...(type === null ? {} : { type }),
       ...Object.fromEntries(names.map((name) => [name, fields[name]!.sample(random)])),

@@ -153,3 +153,48 @@ test.each([31, 32, 700])("a command of %i keys has four bytes for each, the lowe
   expect(decode(command, bytes).keys).toEqual(keys);
   expect(() => decode(command, bytes.subarray(0, -2))).toThrow(DecodeError);
 });
+
+describe("numbers in a row", () => {
+  const row = struct({ a: uint, b: replica, flag: bool, c: uint, rest: list(uint) });
+  const aroundPowers = fc
+    .tuple(fc.nat({ max: 53 }), fc.constantFrom(-1, 0, 1))
+    .map(([bits, beside]) => Math.min(2 ** bits + beside, Number.MAX_SAFE_INTEGER));
+  const rows = fc.record(
+    { a: aroundPowers, b: aroundPowers, flag: fc.boolean(), c: aroundPowers, rest: fc.array(aroundPowers) },
+    { noNullPrototype: true },
+  );
+
+  test("have the bytes that a writer gives each, wherever its buffer has to grow, and come back", () => {
+    fc.assert(
+      fc.property(rows, fc.nat({ max: 400 }), (value, before) => {
+        const expected = new Writer();
+        for (const number of [value.a, value.b, Number(value.flag), value.c, value.rest.length, ...value.rest])
+          expected.uint(number);
+        const writer = new Writer();
+        writer.raw(new Uint8Array(before));
+        row.write(writer, value);
+        expect(writer.copy().subarray(before)).toEqual(expected.copy());
+        expect(decode(row, expected.copy())).toEqual(value);
+      }),
+      { numRuns: 500 },
+    );
+  });
+
+  test("are refused wherever they are cut off, whatever follows in the buffer", () => {
+    fc.assert(
+      fc.property(rows, (value) => {
+        const whole = encode(row, value);
+        for (let end = 0; end < whole.length; end++)
+          for (const reader of [new Reader(whole, 0, end), new Reader(whole.slice(0, end))])
+            expect(() => row.read(reader)).toThrow(new DecodeError("cut off"));
+      }),
+      { numRuns: 30 },
+    );
+  });
+
+  test.each([-1, 0.5, 2 ** 53, NaN, undefined, "1"])("do not take %o", (wrong) => {
+    const value = { a: 1, b: 1, flag: true, c: 1, rest: [] };
+    expect(() => encode(row, { ...value, b: wrong as number })).toThrow(RangeError);
+    expect(() => encode(row, { ...value, rest: [1, wrong as number] })).toThrow(RangeError);
+  });
+});
