@@ -55,8 +55,8 @@ export class Ledger {
   readonly #keys = new KeyNumbers();
   readonly #writes: WriteOrders;
   readonly #reads = new ReadPlaces();
-  /** By replica. */
-  readonly #written: Fingerprint[];
+  /** By replica, from its first scan on: who never scans does not pay for them. */
+  readonly #written: (Fingerprint | null)[];
   /** Scans: after which writes, and at which replica that was seen first. Kept while some replica lacks the scan. */
   readonly #scans = new Map<number, Fingerprint & { readonly by: ReplicaId; seenBy: ReplicaSet }>();
   /** By number: the members since, and for the message, which replica had them first. */
@@ -74,7 +74,7 @@ export class Ledger {
     this.#keepAll = restarts;
     this.#executed = Array.from({ length: replicas }, () => new SequenceSets());
     this.#writes = new WriteOrders(replicas);
-    this.#written = Array.from({ length: replicas }, nothingWritten);
+    this.#written = Array.from({ length: replicas }, () => null);
   }
 
   /** `replica` begins a new life with an empty store. */
@@ -82,7 +82,7 @@ export class Ledger {
     this.#gone = withoutReplica(this.#gone, replica);
     this.#executedBefore.push(this.#executed[replica]!);
     this.#executed[replica] = new SequenceSets();
-    this.#written[replica] = nothingWritten();
+    this.#written[replica] = null;
     for (let key = 0; key < this.#keys.count; key++) this.#writes.place(key, replica, 0);
   }
 
@@ -113,7 +113,7 @@ export class Ledger {
     const sets = new SequenceSets();
     for (const [client, intervals] of executed) sets.set(client, intervals);
     const covers = (request: number): boolean => sets.has(Math.floor(request / 2 ** 32), request % 2 ** 32);
-    const written = (this.#written[replica] = nothingWritten());
+    this.#written[replica] = null;
     for (let key = 0; key < this.#keys.count; key++) {
       const complain = (detail: string): void =>
         this.#violated("ledger", `key "${this.#keys.keyOf(key)}": replica ${replica} ${detail}`);
@@ -124,7 +124,6 @@ export class Ledger {
       const [before, position] = [this.#writes.position(key, replica), lacks?.position ?? this.#writes.count(key)];
       if (position < before) complain(`had executed ${before} writes, and installed a state with ${position}`);
       this.#writes.place(key, replica, position);
-      this.#count(written, key, position);
     }
     this.#reads.revise((seenBy, client, sequence) =>
       sets.has(client, sequence) ? this.#unlessPassed(withReplica(seenBy, replica)) : seenBy,
@@ -245,7 +244,7 @@ export class Ledger {
     if (!this.#isFirst(replica, client, sequence)) {
       this.#violated("exactlyOnce", `replica ${replica} executed scan ${requestName(request)} twice`);
     }
-    const written = this.#written[replica]!;
+    const written = (this.#written[replica] ??= this.#fingerprintOf(replica));
     const first = this.#scans.get(request);
     if (first === undefined) {
       if (!hasReplica(this.#gone, replica))
@@ -300,14 +299,20 @@ export class Ledger {
     );
   }
 
-  #count(written: Fingerprint, key: number, writes: number): void {
-    written.writes += writes;
-    written.low = (written.low + Math.imul(mixBits(2 * key + 1), writes)) | 0;
-    written.high = (written.high + Math.imul(mixBits(2 * key + 2), writes)) | 0;
+  #fingerprintOf(replica: ReplicaId): Fingerprint {
+    const written = { writes: 0, low: 0, high: 0 };
+    for (let key = 0; key < this.#keys.count; key++) addWrites(written, key, this.#writes.position(key, replica));
+    return written;
   }
 
   #write(replica: ReplicaId, key: number, client: number, sequence: number, requests: number): void {
-    this.#count(this.#written[replica]!, key, requests);
+    const written = this.#written[replica] as Fingerprint | null;
+    if (written !== null) addWrites(written, key, requests);
+    if (requests > 1 || !this.#writes.follow(key, replica, client, sequence))
+      this.#advance(replica, key, client, sequence, requests);
+  }
+
+  #advance(replica: ReplicaId, key: number, client: number, sequence: number, requests: number): void {
     const position = this.#writes.position(key, replica);
     // Not at each replica's write: only where the order grows, and now and then while a replica catches up.
     const drops = position + requests > this.#writes.count(key) || (position & 63) + requests > 63;
@@ -350,4 +355,8 @@ const dropWhere = <T>(map: Map<number, T>, dropped: (value: T, key: number) => b
   for (const [key, value] of map) if (dropped(value, key)) map.delete(key);
 };
 
-const nothingWritten = (): Fingerprint => ({ writes: 0, low: 0, high: 0 });
+const addWrites = (written: Fingerprint, key: number, writes: number): void => {
+  written.writes += writes;
+  written.low = (written.low + Math.imul(mixBits(2 * key + 1), writes)) | 0;
+  written.high = (written.high + Math.imul(mixBits(2 * key + 2), writes)) | 0;
+};

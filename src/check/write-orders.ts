@@ -129,6 +129,25 @@ export class WriteOrders {
     return other;
   }
 
+  /**
+   * `advance` by one write, if that begins the next link, as it mostly does for all replicas but the first. False:
+   * nothing has changed. Every 64th write is left to `advance`, because the ledger drops links only there.
+   */
+  follow(key: number, replica: ReplicaId, client: number, sequence: number): boolean {
+    const rows = this.#rows;
+    const links = this.#links;
+    const row = key * this.#rowWords;
+    const own = row + replicaWords + 3 * replica;
+    const position = rows[own]!;
+    if (rows[own + 2] !== 0 || position <= rows[row + dropped]! || (position & 63) === 63) return false;
+    const link = links[(rows[own + 1]! | 0) + next]!;
+    if (link === none || links[link + who]! >>> 5 !== client || links[link + first] !== sequence) return false;
+    rows[own] = position + 1;
+    rows[own + 1] = link;
+    rows[own + 2] = links[link + writes]! - 1;
+    return true;
+  }
+
   /** The links before that of the last write which every replica has executed. */
   dropPassed(key: number, gone: ReplicaSet): void {
     const rows = this.#rows;

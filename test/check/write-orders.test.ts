@@ -14,7 +14,7 @@ test.each(Array.from({ length: 20 }, (_, seed) => seed))(
       writes: [] as { client: number; sequence: number; by: number; position: number }[],
       positions: [0, 0, 0],
     }));
-    let differences = 0;
+    let [differences, followed] = [0, 0];
     for (let step = 0; step < 1000; step++) {
       const { key, writes, positions } = keys[random.below(2)]!;
       const replica = random.below(3);
@@ -36,14 +36,17 @@ test.each(Array.from({ length: 20 }, (_, seed) => seed))(
         .find((write, i) => write.client !== client || write.sequence !== sequence + i);
       if (other !== undefined) differences++;
       positions[replica] = position + requests;
-      expect(orders.advance(key, replica, client, sequence, requests)).toEqual(other ?? null);
+      const wrong = random.below(2);
+      expect(orders.follow(key, replica, client + wrong, sequence + 1 - wrong)).toBe(false);
+      if (requests === 1 && orders.follow(key, replica, client, sequence)) followed++;
+      else expect(orders.advance(key, replica, client, sequence, requests)).toEqual(other ?? null);
       orders.dropPassed(key, noReplicas);
       expect([orders.count(key), orders.position(key, replica)]).toEqual([writes.length, position + requests]);
       const last = Math.max(0, Math.min(...positions) - 1);
       expect(orders.find(key, last, any)).toEqual(writes[last]);
       expect(orders.find(key, 0, any)!.position).toBeGreaterThan(last - 10);
     }
-    expect(differences).toBeGreaterThan(10);
+    expect(Math.min(differences, followed)).toBeGreaterThan(10);
   },
 );
 
