@@ -53,9 +53,10 @@ const writing = (count: string | number, numbers: string): string =>
 const reading = (numbers: string): string =>
   `bytes = reader.bytes; at = reader.position; ${numbers} reader.moveTo(at);`;
 
+const each = (list: string, body: string): string => `for (let i = 0; i < ${list}.length; i++) { ${body} }`;
+
 /** Of a list of what the codec `element` carries. */
 export const listSource = (ofUints: boolean): Source => {
-  const each = (list: string, body: string): string => `for (let i = 0; i < ${list}.length; i++) { ${body} }`;
   const write = ofUints
     ? writing("value.length", each("value", writeUint("value[i]")))
     : each("value", "element.write(writer, value[i]);");

@@ -38,8 +38,9 @@ test.each(Array.from({ length: 20 }, (_, seed) => seed))(
       positions[replica] = position + requests;
       const wrong = random.below(2);
       expect(orders.follow(key, replica, client + wrong, sequence + 1 - wrong)).toBe(false);
-      if (requests === 1 && orders.follow(key, replica, client, sequence)) followed++;
-      else expect(orders.advance(key, replica, client, sequence, requests)).toEqual(other ?? null);
+      const follows = requests === 1 && orders.follow(key, replica, client, sequence);
+      if (follows) followed++;
+      expect(follows ? null : orders.advance(key, replica, client, sequence, requests)).toEqual(other ?? null);
       orders.dropPassed(key, noReplicas);
       expect([orders.count(key), orders.position(key, replica)]).toEqual([writes.length, position + requests]);
       const last = Math.max(0, Math.min(...positions) - 1);
