@@ -57,9 +57,9 @@ export class KvMachine implements Machine {
     const guards = operations.map(guardOf);
     const states = new KvStates(new Set(guards.filter((guard) => guard !== undefined)), this.#appends);
     this.#states = states;
-    this.#guards = Int32Array.from(guards, (guard) => (guard === undefined ? any : states.of(guard)));
+    this.#guards = new Int32Array(guards.map((guard) => (guard === undefined ? any : states.of(guard))));
     this.#effects = this.#effectsOf(operations);
-    this.#certain = Uint8Array.from(operations, ({ returned }) => (returned < Infinity ? 1 : 0));
+    this.#certain = new Uint8Array(operations.map(({ returned }) => (returned < Infinity ? 1 : 0)));
     if (this.#appends) this.#settle(operations);
     this.#wanted = new Int32Array(states.count);
     this.#required = new Int32Array(states.count);
@@ -180,7 +180,7 @@ export class KvMachine implements Machine {
 
   #effectsOf(operations: readonly KeyOperation[]): Int32Array {
     const numbers = new Map<string, number>();
-    return Int32Array.from(operations, ({ f, value }) => {
+    const effects = operations.map(({ f, value }) => {
       if (f === "read") return none;
       invariant(
         !this.#appends || value === null || typeof value === "string",
@@ -192,6 +192,7 @@ export class KvMachine implements Machine {
       if (number === undefined) numbers.set(text, (number = this.#texts.push(text) - 1));
       return -2 - number;
     });
+    return new Int32Array(effects);
   }
 }
 

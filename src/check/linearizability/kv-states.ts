@@ -24,7 +24,9 @@ export class KvStates {
   constructor(observed: ReadonlySet<Value>, appends: boolean) {
     this.#appends = appends;
     this.#sorted = appends ? [...observed].filter((value) => typeof value === "string").sort() : [];
-    this.#shared = Int32Array.from(this.#sorted, (text, i) => (i === 0 ? 0 : sharedLength(this.#sorted[i - 1]!, text)));
+    this.#shared = new Int32Array(
+      this.#sorted.map((text, i) => (i === 0 ? 0 : sharedLength(this.#sorted[i - 1]!, text))),
+    );
     // Absent is where a string may begin to grow, observed or not.
     if (appends) this.#exact.set(null, this.#count++);
     for (const value of observed) {

@@ -72,10 +72,11 @@ export class Search<Op extends Interval> {
     this.#machine = machine;
     this.#starts = anywhere ? [...(machine.starts ?? [])] : [machine.initial].filter((state) => state !== refused);
     this.#twin = twinsOf(machine, count);
-    this.#unknown = Int32Array.from({ length: count - returned }, (_, i) => returned + i).filter(
-      (i) => !machine.pointless(i),
-    );
-    this.#conditional = this.#unknown.filter((operation) => !machine.overwrites(operation));
+    const unknown: number[] = [];
+    for (let operation = returned; operation < count; operation++)
+      if (!machine.pointless(operation)) unknown.push(operation);
+    this.#unknown = new Int32Array(unknown);
+    this.#conditional = new Int32Array(unknown.filter((operation) => !machine.overwrites(operation)));
     this.#frontier = new Frontier(timeline, this.#unknown);
     this.#memo = new Memo(this.#frontier.words.length, this.#frontier.used.length);
   }
@@ -241,10 +242,11 @@ export class Search<Op extends Interval> {
 
 const twinsOf = (machine: Machine, count: number): Int32Array => {
   const last = new Map<number, number>();
-  return Int32Array.from({ length: count }, (_, operation) => {
+  const twins = new Int32Array(count);
+  for (let operation = 0; operation < count; operation++) {
     const kind = machine.kind(operation);
-    const twin = last.get(kind) ?? -1;
+    twins[operation] = last.get(kind) ?? -1;
     last.set(kind, operation);
-    return twin;
-  });
+  }
+  return twins;
 };

@@ -29,7 +29,7 @@ export const timelineOf = <Op extends Interval>(operations: readonly Op[]): Time
     .sort((a, b) => a.returned - b.returned);
   const unknown = operations.filter((operation) => operation.returned === Infinity).sort((a, b) => a.called - b.called);
   const returned = closed.length;
-  const byCall = Int32Array.from(closed.keys()).sort((a, b) => closed[a]!.called - closed[b]!.called);
+  const byCall = new Int32Array(closed.map((_, i) => i).sort((a, b) => closed[a]!.called - closed[b]!.called));
   const callsBefore = new Int32Array(returned);
   const unknownBefore = new Int32Array(returned);
   const slot = new Int32Array(returned);
