@@ -32,8 +32,11 @@ export const uintIn = (word: number, length: number): number =>
   ((word & 0x7f) | ((word >> 1) & 0x3f80) | ((word >> 2) & 0x1f_c000) | ((word >> 3) & 0xfe0_0000)) &
   ((1 << (7 * length)) - 1);
 
-const initialCapacity = 256;
-/** Of a buffer that many pieces share. */
+/** V8 keeps an array of up to so many bytes in its heap, where it costs a tenth: many writers never need more. */
+const initialCapacity = 64;
+/** Room that a piece has when it begins. */
+const shortPiece = 256;
+/** Of a buffer that many pieces share. The first ones are smaller, because a fuzzed replica hardly fills one. */
 const sharedCapacity = 2 ** 16;
 const longPiece = sharedCapacity / 16;
 
@@ -55,8 +58,8 @@ export class Writer {
    */
   begin(): this {
     // Nor go on in the buffer of a long one: whoever kept a short piece would keep that.
-    if (this.length + initialCapacity > this.bytes.length || this.bytes.length > sharedCapacity) {
-      this.bytes = new Uint8Array(sharedCapacity);
+    if (this.length + shortPiece > this.bytes.length || this.bytes.length > sharedCapacity) {
+      this.bytes = new Uint8Array(this.#nextShared);
       this.length = 0;
     }
     this.start = this.length;
@@ -161,11 +164,15 @@ export class Writer {
     return true;
   }
 
+  get #nextShared(): number {
+    return Math.min(sharedCapacity, 16 * this.bytes.length);
+  }
+
   /** The piece that is being written moves; those before it stay in the old buffer. */
   #grow(need: number): void {
     const written = this.length - this.start;
-    const least = written + need + initialCapacity; // a short field behind a long one does not double it
-    const larger = new Uint8Array(Math.max(this.start === 0 ? this.bytes.length * 2 : sharedCapacity, least));
+    const least = written + need + shortPiece; // a short field behind a long one does not double it
+    const larger = new Uint8Array(Math.max(this.start === 0 ? this.bytes.length * 2 : this.#nextShared, least));
     larger.set(this.bytes.subarray(this.start, this.length));
     this.bytes = larger;
     this.start = 0;

@@ -28,7 +28,8 @@ export interface Setting {
  */
 export class Contention {
   readonly #nameOf: (key: number) => string;
-  readonly #words = new Int32Array(places * wordsEach).fill(free);
+  /** Grows with the keys, whose numbers begin at 0. */
+  #words = new Int32Array(4 * wordsEach).fill(free);
   readonly #contended = new Set<Key>();
   /** Of commands with a read that interferes, or would, only because it shares the command with a write. */
   #heatOfReads = 0;
@@ -85,8 +86,9 @@ export class Contention {
 
   /** `further`: by the same request as before. */
   accessed(key: number, readOnly: boolean, further: boolean): void {
-    const words = this.#words;
     const at = (key & (places - 1)) * wordsEach;
+    while (at >= this.#words.length) this.#widen();
+    const words = this.#words;
     const setting = this.#setting;
     if (words[at] !== key) {
       if (setting !== null) return;
@@ -124,6 +126,12 @@ export class Contention {
     if (this.#setting === null || !this.#reads) return;
     const { company } = this.#setting;
     this.#heatOfReads = heated(this.#heatOfReads, this.#readsMeet ? company : -1, 4 * company);
+  }
+
+  #widen(): void {
+    const words = new Int32Array(4 * this.#words.length).fill(free);
+    words.set(this.#words);
+    this.#words = words;
   }
 
   #heat(at: number, change: number, hottest: number): void {

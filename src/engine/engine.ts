@@ -35,6 +35,7 @@ import { Contention, type Setting } from "./contention.ts";
 import { forwardTag, isHandover, readHandover, rejectTag } from "./frames.ts";
 import { Gathering } from "./gathering.ts";
 import { firstCounterOf, MutableEnv, type EngineSettings } from "./env.ts";
+import { HeldMessages } from "./held-messages.ts";
 import type { EngineHost, Observer } from "./host.ts";
 import { Intake } from "./intake.ts";
 import { OpenReads } from "./open-reads.ts";
@@ -59,14 +60,6 @@ interface Waiting extends Setting {
   fast: boolean;
 }
 
-/** A message that waits for the first `barrier` records to be durable. To self it stays an object. */
-interface Held {
-  readonly barrier: number;
-  readonly to: ReplicaId;
-  readonly frame: Uint8Array | null;
-  readonly message: Tagged | null;
-}
-
 export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   readonly ahead: Outbox<Tagged>;
   readonly #protocol: Protocol;
@@ -83,7 +76,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   #persisted = 0;
   #durable = 0;
-  #held: Held[] = [];
+  readonly #held: HeldMessages;
   readonly #own: OwnMessages;
   readonly #loopback: Tagged[];
 
@@ -105,6 +98,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#intake = new Intake(this.#machine, this.#gathering, this, (batch) => this.#propose(batch));
     this.#own = new OwnMessages(protocol.name, settings.self, () => this.executedCommands);
     this.#loopback = this.#own.waiting;
+    this.#held = new HeldMessages(settings.self, protocol.messages, host, this.#loopback);
     this.#isWitness = hasReplica(witnessesOf(protocol, settings.replicas, options), settings.self);
     this.#nextCommand = firstCounterOf(settings);
     this.ahead = {
@@ -219,13 +213,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   durable(records: number, now: Micros): void {
     this.#env.now = now;
     this.#durable = Math.max(this.#durable, records);
-    let released = 0;
-    while (released < this.#held.length && this.#held[released]!.barrier <= this.#durable) {
-      const { to, frame, message } = this.#held[released++]!;
-      if (message !== null) this.#loopback.push(message);
-      else this.#host.transmit(withReplica(noReplicas, to), frame!, 0, frame!.length);
-    }
-    if (released > 0) this.#held = this.#held.slice(released);
+    this.#held.release(this.#durable);
     this.#settle();
   }
 
@@ -263,24 +251,15 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   // --- Effects. ---
 
   send(to: ReplicaId, message: Tagged): void {
-    const local = to === this.#env.self;
-    if (this.#persisted === this.#durable) {
-      if (local) this.#loopback.push(message);
-      else this.#transmitTo(to, this.#encode(message));
-    } else {
-      this.#hold(to, local ? null : this.#encode(message).copy(), local ? message : null);
-    }
+    if (this.#persisted !== this.#durable) this.#held.add(this.#persisted, this.#only(to), message);
+    else if (to === this.#env.self) this.#loopback.push(message);
+    else this.#transmitTo(to, this.#encode(message));
   }
 
   broadcast(to: ReplicaSet, message: Tagged): void {
     if (to === noReplicas) return;
-    if (this.#persisted === this.#durable) return this.ahead.broadcast(to, message);
-    const frame = this.#encode(message).copy();
-    for (let replica = 0; replica < this.#env.replicas; replica++) {
-      if (!hasReplica(to, replica)) continue;
-      const local = replica === this.#env.self;
-      this.#hold(replica, local ? null : frame, local ? message : null);
-    }
+    if (this.#persisted === this.#durable) this.ahead.broadcast(to, message);
+    else this.#held.add(this.#persisted, (to & this.#env.everyone) as ReplicaSet, message);
   }
 
   persist(record: Tagged): void {
@@ -469,20 +448,20 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     return writer;
   }
 
-  #transmitTo(to: ReplicaId, frame: Writer): void {
+  #only(to: ReplicaId): ReplicaSet {
     if (!(to >= 0 && to < this.#env.replicas))
       throw new RangeError(`no replica ${to}: there are 0 to ${this.#env.replicas - 1}`);
-    this.#transmit(withReplica(noReplicas, to), frame);
+    return withReplica(noReplicas, to);
+  }
+
+  #transmitTo(to: ReplicaId, frame: Writer): void {
+    this.#transmit(this.#only(to), frame);
   }
 
   /** Not to itself, and to nobody beyond those there are. */
   #transmit(to: ReplicaSet, frame: Writer): void {
     if (typeof to !== "number") throw new TypeError(`no set of replicas: ${String(to)}; replicaSetOf makes one`);
     this.#host.transmit((to & this.#env.others) as ReplicaSet, frame.bytes, frame.start, frame.length);
-  }
-
-  #hold(to: ReplicaId, frame: Uint8Array | null, message: Tagged | null): void {
-    this.#held.push({ barrier: this.#persisted, to, frame, message });
   }
 
   #timerNumber(timer: string): number {

@@ -162,7 +162,9 @@ export class Store {
   }
 
   #present(): number[] {
-    return Array.from({ length: this.#cells.count }, (_, cell) => cell).filter((cell) => this.#cells.has(cell));
+    const cells: number[] = [];
+    for (let cell = 0; cell < this.#cells.count; cell++) if (this.#cells.has(cell)) cells.push(cell);
+    return cells;
   }
 
   /** Number of keys and a 64-bit hash of keys and values: equal for equal states, whatever the order of writes. */
