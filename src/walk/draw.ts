@@ -1,4 +1,4 @@
-import { hasReplica, type ReplicaId } from "../core/ids.ts";
+import { hasReplica, noReplicas, withReplica, type ReplicaId } from "../core/ids.ts";
 import type { FaultKind } from "../core/protocol.ts";
 import type { Random } from "../core/random.ts";
 import { nextWish } from "./other-members.ts";
@@ -15,6 +15,7 @@ export class Draw {
   readonly #walk: Walk;
   readonly #random: Random;
   readonly #excludes: readonly FaultKind[];
+  readonly #all: readonly ReplicaId[];
   /** Steps of a phase, on average. */
   readonly #length: number;
   /** Shares of all steps. */
@@ -35,8 +36,6 @@ export class Draw {
   readonly #most: number;
 
   #steps = 0;
-  /** Messages that wait, until that step. */
-  readonly #aside = new Map<Flight, number>();
 
   // The present phase.
   #left = 0;
@@ -53,6 +52,7 @@ export class Draw {
     this.#walk = walk;
     this.#random = random;
     this.#excludes = excludes;
+    this.#all = [...walk.replicas.keys()];
     this.#length = of(20, 100, 2000);
     this.#crashes = of(0, 0.002, 0.01);
     this.#links = of(0, 0.005);
@@ -70,7 +70,6 @@ export class Draw {
   next(): Step | null {
     this.#steps++;
     if (this.#left-- <= 0) this.#begin();
-    const { flights } = this.#walk;
     const dropped = this.#dropped.pop();
     if (dropped !== undefined) return this.#message(dropped, "loss");
     let draw = this.#random.unit();
@@ -90,7 +89,7 @@ export class Draw {
       return { type: "change", replica: this.#member(), members: nextWish(this.#walk, this.#random) };
     if (this.#random.unit() < this.#syncs)
       return { type: "sync", replica: this.#replica(), records: 1 + this.#random.below(4) };
-    const free = flights.filter((flight) => this.#isFree(flight));
+    const free = this.#free();
     if (free.length === 0) {
       this.#left = 0;
       return null;
@@ -100,14 +99,14 @@ export class Draw {
     const drawn = free[any ? this.#random.below(free.length) : 0]!;
     if (isLost || this.#random.unit() >= this.#late) return this.#message(drawn, isLost ? "loss" : "message");
     // As often for a few steps as for most of the walk.
-    this.#aside.set(drawn, this.#steps + Math.round(longest ** this.#random.unit()));
+    drawn.waitsUntil = this.#steps + Math.round(longest ** this.#random.unit());
     return null;
   }
 
   #begin(): void {
-    const { replicas, flights } = this.#walk;
+    const { flights } = this.#walk;
     const random = this.#random;
-    const all = [...replicas.keys()];
+    const all = this.#all;
     if (this.#lost > 0 && random.below(4) === 0) this.#dropped = flights.filter(() => random.below(8) > 0);
     this.#left = random.below(2 * this.#length);
     const share = random.below(3) === 0 ? 1 : random.unit();
@@ -118,14 +117,17 @@ export class Draw {
     this.#requests = [0, 0.06][random.below(2)]!;
   }
 
-  /** What is sent to a replica that is down waits for it: on arrival it would be lost. */
-  #isFree(flight: Flight): boolean {
-    const isUp = this.#walk.replicas[flight.to]!.engine !== null;
-    return (
-      isUp &&
-      this.#awake.includes(flight.from) &&
-      this.#awake.includes(flight.to) &&
-      (this.#aside.get(flight) ?? 0) <= this.#steps
+  /** Messages that may arrive now. What is sent to a replica that is down waits for it: on arrival it would be lost. */
+  #free(): Flight[] {
+    const { replicas, flights } = this.#walk;
+    let senders = noReplicas;
+    let receivers = noReplicas;
+    for (const replica of this.#awake) {
+      senders = withReplica(senders, replica);
+      if (replicas[replica]!.engine !== null) receivers = withReplica(receivers, replica);
+    }
+    return flights.filter(
+      ({ from, to, waitsUntil }) => hasReplica(senders, from) && hasReplica(receivers, to) && waitsUntil <= this.#steps,
     );
   }
 
@@ -167,7 +169,7 @@ export class Draw {
     }
     if (type === "loss") return { type, from, to, place };
     const again = this.#again > 0 && this.#random.unit() < this.#again;
-    return { type, from, to, place, ...(again ? { again } : {}) };
+    return again ? { type, from, to, place, again } : { type, from, to, place };
   }
 }
 

@@ -1,6 +1,10 @@
+import { Writer } from "../core/bytes.ts";
+import { sliceOf, type Slice } from "../core/slice.ts";
+
 /** A replica's records, as a disk has them that makes them durable one by one. */
 export class Journal {
-  #records: Uint8Array[] = [];
+  readonly #written = new Writer();
+  #records: Slice[] = [];
   #durable = 0;
   /** How many durable ones are not of this life. Below 0: so many of this life's are gone. */
   #older = 0;
@@ -9,7 +13,7 @@ export class Journal {
 
   /** The durable ones. */
   get records(): readonly Uint8Array[] {
-    return this.#records.slice(0, this.#durable);
+    return this.#records.slice(0, this.#durable).map(({ bytes, start, end }) => bytes.subarray(start, end));
   }
 
   /** How many are of this life, those included that others have taken the place of. */
@@ -21,8 +25,10 @@ export class Journal {
     return this.#records.length - this.#durable;
   }
 
-  append(record: Uint8Array): void {
-    this.#records.push(record);
+  /** A copy of the first `length` bytes. */
+  append(bytes: Uint8Array, length: number): void {
+    this.#written.raw(bytes, length);
+    this.#records.push(this.#written.take());
   }
 
   sync(records: number): void {
@@ -52,14 +58,14 @@ export class Journal {
     if (this.#successor === null || this.#durable < this.#successor.of) return;
     const { records, of } = this.#successor;
     this.#successor = null;
-    const instead = [...records];
+    const instead = [...records].map(sliceOf);
     this.#records.splice(0, of, ...instead);
     this.#durable += instead.length - of;
     this.#older += instead.length - of;
   }
 
   replace(records: Uint8Array[]): void {
-    this.#records = records;
+    this.#records = records.map(sliceOf);
     this.#durable = records.length;
   }
 }

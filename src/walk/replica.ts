@@ -123,17 +123,24 @@ export class WalkedReplica implements EngineHost, Observer {
 
   /** How long until its next timer is due; 0: it is; Infinity: none is set. */
   get wait(): Micros {
-    return Math.max(0, Math.min(...this.#deadlines) - this.#now);
+    return Math.max(0, this.#deadline - this.#now);
   }
 
   /** Its next timer fires, though it may not be due yet. */
   fire(): void {
     this.#ahead += this.wait;
-    const timer = this.#deadlines.indexOf(Math.min(...this.#deadlines));
+    const timer = this.#deadlines.indexOf(this.#deadline);
     this.#deadlines[timer] = Infinity;
     this.#walk.trace?.timer(this.#walk.now, this.#self, timer);
     this.#engine!.timer(timer, this.#now);
     this.#engine!.assertInvariants();
+  }
+
+  /** The earliest. */
+  get #deadline(): Micros {
+    let earliest = Infinity;
+    for (const deadline of this.#deadlines) if (deadline < earliest) earliest = deadline;
+    return earliest;
   }
 
   get #now(): Micros {
@@ -155,7 +162,7 @@ export class WalkedReplica implements EngineHost, Observer {
 
   append(bytes: Uint8Array, length: number): boolean {
     this.#walk.trace?.persisted(this.#walk.now, this.#self, bytes.subarray(0, length));
-    this.journal.append(bytes.slice(0, length));
+    this.journal.append(bytes, length);
     return false;
   }
 

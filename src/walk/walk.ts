@@ -55,6 +55,8 @@ export interface Flight {
   readonly from: ReplicaId;
   readonly to: ReplicaId;
   readonly frame: Slice;
+  /** A note of whoever draws the steps: the message is put aside until that step. */
+  waitsUntil: number;
 }
 
 /** A client has one request open at a time, and sends it again until it is answered. */
@@ -225,8 +227,8 @@ export class Walk {
     for (let turn = 0, next = from; this.now < from + drainLimit && this.#sent <= mostMessages;) {
       const isDue = this.now >= next;
       const members = membersOf(this.members);
-      for (const [client, { request }] of this.clients.entries()) {
-        if (isOpen(client) && (isDue || request === null))
+      for (let client = 0; client < this.clients.length; client++) {
+        if (isOpen(client) && (isDue || this.clients[client]!.request === null))
           this.#request(client, members[(client + turn) % members.length]!);
       }
       if (isDue && this.wish !== null) this.#change(members[turn % members.length]!, this.wish);
@@ -263,7 +265,7 @@ export class Walk {
   send(from: ReplicaId, to: ReplicaId, frame: Slice): void {
     this.#sent++;
     this.trace?.sent(this.now, from, to, this.now + trip, frame);
-    if (!this.isBroken(from, to)) this.flights.push({ from, to, frame });
+    if (!this.isBroken(from, to)) this.flights.push({ from, to, frame, waitsUntil: 0 });
   }
 
   respond(from: ReplicaId, client: number, sequence: number, result: OperationResult | null, seen?: Seen): void {
@@ -299,13 +301,14 @@ export class Walk {
 
   // --- Steps. ---
 
-  #flight({ type, from, to, place, ...rest }: Extract<Step, { type: "message" | "loss" }>): boolean {
+  #flight(step: Extract<Step, { type: "message" | "loss" }>): boolean {
+    const { type, from, to, place } = step;
     let left = place;
     const at = this.flights.findIndex((flight) => flight.from === from && flight.to === to && left-- === 0);
     if (at < 0) return false;
     const { frame } = this.flights[at]!;
     // A command that changes hands does so once: no protocol is asked to know it again.
-    const stays = "again" in rest && rest.again === true && !isHandover(frame.bytes[frame.start]);
+    const stays = step.type === "message" && step.again === true && !isHandover(frame.bytes[frame.start]);
     if (!stays) this.flights.splice(at, 1);
     if (type === "message") this.#deliver(from, to, frame);
     return true;
@@ -448,11 +451,16 @@ export class Walk {
    */
   #letTimePass(end: Micros): void {
     const arrived = this.flights.splice(0);
-    const waits = this.replicas.map(({ wait }) => wait);
     const isIdle = arrived.length === 0 && this.replicas.every(({ journal }) => journal.unsynced === 0);
-    this.now += isIdle ? Math.max(trip, Math.min(end - this.now, ...waits)) : trip;
+    this.now += isIdle
+      ? Math.max(
+          trip,
+          this.replicas.reduce((least, { wait }) => Math.min(least, wait), end - this.now),
+        )
+      : trip;
     for (const { from, to, frame } of arrived) this.#deliver(from, to, frame);
-    for (const [self, replica] of this.replicas.entries()) {
+    for (let self = 0; self < this.replicas.length; self++) {
+      const replica = this.replicas[self]!;
       if (replica.journal.unsynced > 0) this.#guard(self, () => replica.sync(Infinity));
       if (replica.wait === 0) this.#guard(self, () => replica.fire());
     }
