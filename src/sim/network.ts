@@ -8,29 +8,31 @@ import type { SimulationSettings } from "./world.ts";
 
 type NetworkSettings = Pick<SimulationSettings, "topology" | "replicas" | "jitter" | "course">;
 
-/**
- * Directed links between replicas. A cut link swallows what is sent and what is on the way: `session` tells a message
- * of a broken connection from one of the connection that replaced it.
- */
+/** One direction between two replicas. */
+export interface Link {
+  readonly path: Path;
+  /** Tells a message of a broken connection from one of the connection that replaced it. */
+  session: number;
+}
+
+/** Directed links between replicas. A cut link swallows what is sent and what is on the way. */
 export class Network {
   readonly #replicas: number;
-  readonly #paths: readonly Path[];
+  readonly #links: readonly Link[];
   /** By link; none if nothing is taken down. */
   readonly #recorded: readonly RecordedPath[] = [];
-  readonly #sessions: number[];
 
   constructor({ topology, replicas, jitter, course }: NetworkSettings, random: Random, recorded: boolean) {
-    const links = Array.from({ length: replicas * replicas }, (_, link) => link);
-    const pathOf = (from: ReplicaId, to: ReplicaId): Path => {
+    const paths = Array.from({ length: replicas * replicas }, (_, link): Path => {
+      const [from, to] = [Math.floor(link / replicas), link % replicas];
       const trip = oneWay(topology, from, to);
       const times = course?.[linkName(from, to)];
       if (times !== undefined) return new PlayedPath(trip, random, times);
       return new Path(trip, random, jitter, microsPerByte(topology, from, to));
-    };
+    });
     this.#replicas = replicas;
-    this.#paths = links.map((link) => pathOf(Math.floor(link / replicas), link % replicas));
-    if (recorded) this.#paths = this.#recorded = this.#paths.map((path) => new RecordedPath(path, random));
-    this.#sessions = links.map(() => 0);
+    if (recorded) this.#recorded = paths.map((path) => new RecordedPath(path, random));
+    this.#links = (recorded ? this.#recorded : paths).map((path) => ({ path, session: 0 }));
   }
 
   /** Of all that was sent, if it was taken down. */
@@ -45,12 +47,12 @@ export class Network {
     );
   }
 
-  path(from: ReplicaId, to: ReplicaId): Path {
-    return this.#paths[this.#link(from, to)]!;
+  link(from: ReplicaId, to: ReplicaId): Link {
+    return this.#links[from * this.#replicas + to]!;
   }
 
-  session(from: ReplicaId, to: ReplicaId): number {
-    return this.#sessions[this.#link(from, to)]!;
+  path(from: ReplicaId, to: ReplicaId): Path {
+    return this.link(from, to).path;
   }
 
   isCut(from: ReplicaId, to: ReplicaId): boolean {
@@ -59,7 +61,7 @@ export class Network {
 
   /** Nothing is wrong with any link. */
   get isSound(): boolean {
-    return this.#paths.every(({ condition }) => condition === sound);
+    return this.#links.every(({ path }) => path.condition === sound);
   }
 
   /** Makes `change` the link's condition in what it names. */
@@ -75,11 +77,7 @@ export class Network {
 
   /** What is on the way is lost. */
   breakSession(from: ReplicaId, to: ReplicaId): void {
-    this.#sessions[this.#link(from, to)]!++;
+    this.link(from, to).session++;
     this.path(from, to).clear();
-  }
-
-  #link(from: ReplicaId, to: ReplicaId): number {
-    return from * this.#replicas + to;
   }
 }

@@ -19,7 +19,6 @@ import type { Executed } from "../core/sequence-sets.ts";
 import { createRandom, type Random } from "../core/random.ts";
 import { thrown } from "../core/thrown.ts";
 import { Engine } from "../engine/engine.ts";
-import { isHandover } from "../engine/frames.ts";
 import type { Breach, EngineHost, Observer } from "../engine/host.ts";
 import type { Request } from "../engine/requests.ts";
 import type { WorkDone } from "../measure/work.ts";
@@ -31,6 +30,7 @@ import { Disk } from "./disk.ts";
 import type { Actor } from "./event-queue.ts";
 import { Inbox } from "./inbox.ts";
 import { operatorNumber, type SimulatedOperator } from "./operator.ts";
+import { Sender } from "./sender.ts";
 import type { SimulatedClient } from "./simulated-client.ts";
 import { Timers } from "./timers.ts";
 import { Turn } from "./turn.ts";
@@ -51,6 +51,7 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
   readonly journals: boolean;
   readonly #clock = new Clock();
   readonly #inbox: Inbox;
+  readonly #sender: Sender;
   #incarnation = 0;
   #engine: Engine | null = null;
   /** By the number that a key has in this life's store. */
@@ -86,6 +87,7 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
       end: () => this.#endTurn(),
     };
     this.#inbox = new Inbox(world.queue, (kind, a, b, payload) => this.#take(kind, a, b, payload), turns);
+    this.#sender = new Sender(world, self, replicaEvent.frame);
     this.#turn = costs && new Turn(costs, replicas);
     this.#timers = this.#newTimers();
   }
@@ -224,7 +226,7 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
     if (!this.up) return;
     switch (kind) {
       case replicaEvent.frame:
-        if (this.#world.network.session(a, this.#self) !== b) return;
+        if (this.#world.network.link(a, this.#self).session !== b) return;
         break;
       case replicaEvent.timer:
         if (b !== this.#incarnation || !this.#timers.came(a)) return;
@@ -251,7 +253,7 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
     for (let rest = to; rest !== noReplicas; rest = withoutReplica(rest, lowestOf(rest))) {
       const replica = lowestOf(rest);
       const frame = hooks.trace === undefined ? shared : new Slice(bytes, start, end); // by which a trace knows a message
-      if (this.#turn === null) this.#send(replica, frame);
+      if (this.#turn === null) this.#sender.send(replica, frame);
       else this.#turn.send(replica, frame);
     }
   }
@@ -420,26 +422,10 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
     const { frames, replies, executed } = this.#turn!.takeOutgoing();
     this.#world.machine?.executed(executed);
     this.#beginSync();
-    for (const { to, frame } of frames) this.#send(to, frame);
+    for (const { to, frame } of frames) this.#sender.send(to, frame);
     for (const { client, sequence, result, seen } of replies)
       this.#asker(client).replyFrom(this.#self, sequence, result, seen);
     if (this.#doomed) this.#onceLeading!();
-  }
-
-  #send(to: ReplicaId, frame: Slice): void {
-    const { queue, network, recorder, hooks, replicas } = this.#world;
-    const { bytes, start, end } = frame;
-    recorder.sent(end - start);
-    this.#world.catchUps?.sent(this.#self, to, end - start, queue.now);
-    hooks.sent?.(queue.now, this.#self, to, bytes.subarray(start, end));
-    const path = network.path(this.#self, to);
-    hooks.trace?.sent(queue.now, this.#self, to, queue.now + path.trip, frame);
-    let copies: number = path.copies();
-    if (copies > 1 && isHandover(bytes[start])) copies = 1; // at most once: no protocol is asked to know a command again by its name
-    for (; copies > 0; copies--) {
-      const arrival = path.arrival(queue.now, end - start);
-      queue.push(arrival, replicas[to]!, replicaEvent.frame, this.#self, network.session(this.#self, to), frame);
-    }
   }
 
   #asker(client: number): SimulatedClient | SimulatedOperator {

@@ -99,11 +99,11 @@ describe("a link", () => {
 
   test("that broke is told from the one that replaced it", () => {
     const network = networkOf(evenTopology(2, 20));
-    const before = [network.session(0, 1), network.session(1, 0)] as const;
+    const before = [network.link(0, 1).session, network.link(1, 0).session] as const;
     network.impair(0, 1, { cut: true });
     network.heal(0, 1);
-    expect(network.session(0, 1)).not.toBe(before[0]);
-    expect(network.session(1, 0)).toBe(before[1]);
+    expect(network.link(0, 1).session).not.toBe(before[0]);
+    expect(network.link(1, 0).session).toBe(before[1]);
   });
 });
 
