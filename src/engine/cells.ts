@@ -75,7 +75,7 @@ export class Cells {
   #bytes = new Uint8Array(1024);
   /** Of `#bytes`, made when it is needed. */
   #view: DataView | null = null;
-  /** By client: the cell of its last `put` in a table, which is tried before the hash table. */
+  /** By client: the cell of its last `put`, which is tried before the hash table. */
   #lastCells: Int32Array | null = null;
   /** Of no use, but that the compiler keeps the reads of `#fetch`. */
   fetched = 0;
@@ -102,6 +102,16 @@ export class Cells {
     const start = reader.position;
     reader.skip(reader.uint());
     return this.#find(reader.bytes, start, reader.position);
+  }
+
+  /** `read` of a key that this client names: many name one again and again. */
+  readOf(client: number, reader: Reader): number {
+    const start = reader.position;
+    reader.skip(reader.uint());
+    const lastCells = (this.#lastCells ??= new Int32Array(followedClients));
+    const last = lastCells[client & (followedClients - 1)]!;
+    if (this.#holds(last, reader.bytes, start, reader.position)) return last;
+    return (lastCells[client & (followedClients - 1)] = this.#find(reader.bytes, start, reader.position));
   }
 
   keyOf(cell: number): string {

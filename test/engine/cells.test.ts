@@ -19,28 +19,36 @@ const values = fc.oneof(fc.uint8Array({ maxLength: 24 }), fc.uint8Array({ minLen
 
 test("holds what a map of keys to values holds, whatever was put and deleted before", () => {
   fc.assert(
-    fc.property(fc.array(fc.tuple(keys, fc.option(values), fc.boolean()), { maxLength: 300 }), (steps) => {
-      const cells = new Cells();
-      const model = new Map<string, Uint8Array>();
-      const numbers = new Map<string, number>();
-      for (const [key, value, travels] of steps) {
-        const cell = travels ? cells.read(readerAt(key)) : cells.of(key);
-        if (!numbers.has(key)) numbers.set(key, numbers.size);
-        expect(cell).toBe(numbers.get(key));
-        if (value === null) {
-          cells.delete(cell);
-          model.delete(key);
-        } else {
-          cells.put(cell, value);
-          model.set(key, value);
+    fc.property(
+      fc.array(fc.tuple(keys, fc.option(values), fc.constantFrom("text", "bytes", 0, 1, 4096)), { maxLength: 300 }),
+      (steps) => {
+        const cells = new Cells();
+        const model = new Map<string, Uint8Array>();
+        const numbers = new Map<string, number>();
+        for (const [key, value, by] of steps) {
+          const cell =
+            by === "text"
+              ? cells.of(key)
+              : by === "bytes"
+                ? cells.read(readerAt(key))
+                : cells.readOf(by, readerAt(key));
+          if (!numbers.has(key)) numbers.set(key, numbers.size);
+          expect(cell).toBe(numbers.get(key));
+          if (value === null) {
+            cells.delete(cell);
+            model.delete(key);
+          } else {
+            cells.put(cell, value);
+            model.set(key, value);
+          }
         }
-      }
-      expect(cells.count).toBe(numbers.size);
-      for (const [key, cell] of numbers) {
-        const value = model.get(key) ?? null;
-        expect([cells.keyOf(cell), cells.has(cell), cells.get(cell)]).toEqual([key, value !== null, value]);
-      }
-    }),
+        expect(cells.count).toBe(numbers.size);
+        for (const [key, cell] of numbers) {
+          const value = model.get(key) ?? null;
+          expect([cells.keyOf(cell), cells.has(cell), cells.get(cell)]).toEqual([key, value !== null, value]);
+        }
+      },
+    ),
   );
 });
 
