@@ -20,22 +20,34 @@ const epoch = 1 << (digits * digitBits);
 /** The bucket of all that happens in later epochs. */
 const later = digits * radix;
 
-/** Events lie in blocks of eight. */
-const blockBits = 3;
-const block = 2 ** blockBits;
-/** No place, and no block: block 0 is not used. */
-const none = 0;
+class Event {
+  // Declared, so that V8 knows their types: a field that is defined holds `undefined` first.
+  declare readonly time: Micros;
+  declare readonly actor: Actor;
+  declare readonly kind: number;
+  declare readonly a: number;
+  declare readonly b: number;
+  declare readonly payload: unknown;
+  /** Those of a bucket make a ring, in which the first follows the last. */
+  declare next: Event;
+
+  constructor(time: Micros, actor: Actor, kind: number, a: number, b: number, payload: unknown) {
+    this.time = time;
+    this.actor = actor;
+    this.kind = kind;
+    this.a = a;
+    this.b = b;
+    this.payload = payload;
+    this.next = this;
+  }
+}
 
 /**
  * Pending events in the order of (time, insertion): a hierarchical timing wheel (G. Varghese, T. Lauck, "Hashed and
  * hierarchical timing wheels", SOSP 1987). An event lies in the bucket of the highest digit in which its time differs
  * from `now`, and of that digit's value. As time comes to a bucket, its events move to those of lower digits; the
- * lowest have one instant each. Where a millisecond has no more than a block of them, they stay where they are, and are
- * put in order: most have not. Whatever is pending, an event moves twice at most, and once each 18 minutes before its
+ * lowest have one instant each. Whatever is pending, an event moves twice at most, and once each 18 minutes before its
  * epoch.
- *
- * Nothing is allocated for an event. Those of a bucket lie side by side, eight to a block: where millions are pending
- * no cache holds them, but one that is looked at brings its neighbours.
  */
 export class EventQueue {
   /** Of the event that `run` took last: the virtual time. */
@@ -44,32 +56,11 @@ export class EventQueue {
   #size = 0;
   /** Where the later epochs begin. */
   #epochEnd: Micros = epoch;
-  /** By bucket: places of its first and its last event. */
-  readonly #first = zeros(later + 1);
-  readonly #last = zeros(later + 1);
+  /** By bucket: its last event. */
+  readonly #lasts = filledWith<Event | null>(later + 1, null);
   /** Which buckets of an epoch have something, a bit each; and by digit, which of those words are not 0. */
-  readonly #filled = zeros(later / 32);
-  readonly #filledWords = zeros(digits);
-
-  /** By block: the one behind it, in a bucket or among those that are free. */
-  readonly #next = zeros(1);
-  #free = none;
-  /**
-   * By place. No typed array, and an array of their own: for half an hour times have 31 bits, and what comes out of a
-   * plain array of such numbers V8 keeps as whole numbers, and makes no object of where it is handed on.
-   */
-  readonly #times = zeros(block);
-  /** By place: kind, a and b. */
-  readonly #numbers = zeros(3 * block);
-  /** By place: actor and payload. */
-  readonly #references: unknown[] = Array.from({ length: 2 * block }, () => undefined);
-
-  /**
-   * Places of a block whose millisecond has come, by time, `none` behind them; and who is next. What is scheduled since
-   * comes after its equals.
-   */
-  readonly #due = zeros(block + 1);
-  #dueAt = 0;
+  readonly #filled = filledWith(later / 32, 0);
+  readonly #filledWords = filledWith(digits, 0);
 
   get size(): number {
     return this.#size;
@@ -77,20 +68,17 @@ export class EventQueue {
 
   /** Time of the earliest event; Infinity when there is none. */
   get nextTime(): Micros {
-    if (this.#size === 0) return Infinity;
-    const due = this.#due[this.#dueAt]!;
-    const bucket = this.#lowest();
-    if (due === none) return this.#leastOf(bucket);
-    const time = this.#times[due]!;
-    return bucket < radix ? Math.min(time, this.#leastOf(bucket)) : time;
+    return this.#size === 0 ? Infinity : leastOf(this.#lasts[this.#lowest()]!);
   }
 
   /** `time` is whole. */
   push(time: Micros, actor: Actor, kind: number, a = 0, b = 0, payload?: unknown): void {
+    const low = time | 0;
     // Whole numbers of 31 bits pass with one look.
-    if (time < this.now || (time | 0) !== time || (a | 0) !== a || (b | 0) !== b) this.#check(time, a, b);
+    if (time < this.now || low !== time || (a | 0) !== a || (b | 0) !== b) this.#check(time, a, b);
     this.#size++;
-    this.#put(time, actor, kind, a, b, payload);
+    // Of a number that was kept beside Infinity, V8 would make all times fractions.
+    this.#put(new Event(low === time ? low : time, actor, kind, a, b, payload));
   }
 
   #check(time: Micros, a: number, b: number): void {
@@ -102,50 +90,24 @@ export class EventQueue {
   /** Takes the earliest event and lets it happen. False when there is none before `end`. */
   run(end: Micros = Infinity): boolean {
     if (this.#size === 0) return false;
-    const due = this.#due[this.#dueAt]!;
     let bucket = this.#lowest();
-    let place = this.#first[bucket]!;
-    if (due !== none) {
-      const time = this.#times[due]!;
-      if (bucket >= radix || time <= this.#times[place]!) {
-        if (time >= end) return false;
-        this.now = time;
-        return this.#happen(this.#nextDue());
-      }
+    let last = this.#lasts[bucket]!;
+    // One that is alone in a bucket of this epoch happens from where it is.
+    while (bucket >= radix && (last.next !== last || bucket === later)) {
+      if (!this.#spread(bucket, last, end)) return false;
+      bucket = this.#lowest();
+      last = this.#lasts[bucket]!;
     }
-    // One that is alone happens from where it is.
-    const alone = place === this.#last[bucket];
-    const time = bucket < radix || alone ? this.#times[place]! : this.#leastOf(bucket);
-    if (time >= end) return false;
-    this.now = time;
-    if (bucket === later) this.#epochEnd = (Math.floor(time / epoch) + 1) * epoch;
-    if (bucket >= radix && !alone) {
-      if (bucket < 2 * radix && place >> blockBits === this.#last[bucket]! >> blockBits) {
-        this.#order(bucket);
-        return this.#happen(this.#nextDue());
-      }
-      this.#spread(bucket);
-      bucket = this.#bucketOf(time);
-      place = this.#first[bucket]!;
-    }
-    this.#remove(bucket, place);
-    return this.#happen(place);
-  }
-
-  /** What lies there has been taken out. */
-  #happen(place: number): true {
-    const kind = this.#numbers[3 * place]!;
-    const a = this.#numbers[3 * place + 1]!;
-    const b = this.#numbers[3 * place + 2]!;
-    const actor = this.#references[2 * place] as Actor;
-    const payload = this.#references[2 * place + 1];
-    this.#references[2 * place + 1] = undefined; // what has happened is let go
+    const event = last.next;
+    if (event.time >= end) return false;
+    this.now = event.time;
+    if (event === last) this.#empty(bucket);
+    else last.next = event.next;
+    event.next = event; // an old object that is dead would keep the young ones behind it alive
     this.#size--;
-    actor.handle(kind, a, b, payload);
+    event.actor.handle(event.kind, event.a, event.b, event.payload);
     return true;
   }
-
-  // --- Buckets. ---
 
   #bucketOf(time: Micros): number {
     if (time >= this.#epochEnd) return later;
@@ -157,147 +119,65 @@ export class EventQueue {
 
   /** Of those that have something, the one with the earliest event. */
   #lowest(): number {
-    for (let digit = 0; digit < digits; digit++) {
-      const filledWords = this.#filledWords[digit]!;
-      if (filledWords === 0) continue;
-      const word = 32 * digit + lowestBit(filledWords);
-      return 32 * word + lowestBit(this.#filled[word]!);
-    }
-    return later;
-  }
-
-  #leastOf(bucket: number): Micros {
-    const last = this.#last[bucket]!;
-    let place = this.#first[bucket]!;
-    let least = this.#times[place]!;
-    while (place !== last) {
-      place = this.#behind(place);
-      least = Math.min(least, this.#times[place]!);
-    }
-    return least;
-  }
-
-  /** Time has come to a bucket of one block, of the middle digit: it is empty now, and its events are due. */
-  #order(bucket: number): void {
-    const due = this.#due;
-    const times = this.#times;
-    const first = this.#first[bucket]!;
-    const count = this.#last[bucket]! - first + 1;
-    for (let i = 0; i < count; i++) {
-      const time = times[first + i]!;
-      let at = i;
-      for (; at > 0 && times[due[at - 1]!]! > time; at--) due[at] = due[at - 1]!;
-      due[at] = first + i;
-    }
-    due[count] = none;
-    this.#dueAt = 0;
-    this.#empty(bucket);
+    const filledWords = this.#filledWords;
+    const digit = filledWords[0] !== 0 ? 0 : filledWords[1] !== 0 ? 1 : 2;
+    if (filledWords[digit] === 0) return later;
+    const word = (digit << 5) | lowestBit(filledWords[digit]!);
+    return (word << 5) | lowestBit(this.#filled[word]!);
   }
 
   /**
-   * Time has come to a bucket: each of its events moves to one of a lower digit, in order. One of a later epoch yet
-   * comes back, behind them.
+   * Time comes to a bucket: each of its events moves to one of a lower digit, in order. One of a later epoch yet comes
+   * back. False: all of them are at `end` or behind it, and nothing has changed.
    */
-  #spread(bucket: number): void {
-    const last = this.#last[bucket]!;
-    let place = this.#first[bucket]!;
-    let moved: number;
-    do {
-      const at = 3 * place;
-      const actor = this.#references[2 * place] as Actor;
-      const payload = this.#references[2 * place + 1];
-      this.#put(
-        this.#times[place]!,
-        actor,
-        this.#numbers[at]!,
-        this.#numbers[at + 1]!,
-        this.#numbers[at + 2]!,
-        payload,
-      );
-      this.#references[2 * place + 1] = undefined;
-      moved = place;
-      place = this.#remove(bucket, place);
-    } while (moved !== last);
-  }
-
-  // --- Places. ---
-
-  #put(time: Micros, actor: Actor, kind: number, a: number, b: number, payload: unknown): void {
-    const bucket = this.#bucketOf(time);
-    const last = this.#last[bucket]!;
-    let place = last + 1;
-    if (last === none) {
-      place = this.#newBlock() << blockBits;
-      this.#first[bucket] = place;
-      if (bucket < later) {
-        this.#filled[bucket >> 5]! |= 1 << bucket;
-        this.#filledWords[bucket >> digitBits]! |= 1 << (bucket >> 5);
-      }
-    } else if ((place & (block - 1)) === 0) {
-      const fresh = this.#newBlock();
-      this.#next[last >> blockBits] = fresh;
-      place = fresh << blockBits;
+  #spread(bucket: number, last: Event, end: Micros): boolean {
+    // Where one of them happens for sure, the beginning of the bucket will do for now, and nobody looks for the least.
+    const inBucket = (1 << (digitBits * (bucket >> digitBits))) - 1;
+    const time = bucket < later && last.time < end ? last.time - (last.time & inBucket) : leastOf(last);
+    if (time >= end) return false;
+    this.now = time;
+    if (bucket === later) this.#epochEnd = (Math.floor(time / epoch) + 1) * epoch;
+    this.#empty(bucket);
+    let event = last.next;
+    for (let moved = null; moved !== last;) {
+      moved = event;
+      event = event.next;
+      this.#put(moved);
     }
-    this.#last[bucket] = place;
-    const low = time | 0; // of a number that was kept beside fractions, or Infinity, V8 would make the whole array one of fractions
-    this.#times[place] = low === time ? low : time;
-    this.#numbers[3 * place] = kind;
-    this.#numbers[3 * place + 1] = a;
-    this.#numbers[3 * place + 2] = b;
-    this.#references[2 * place] = actor;
-    this.#references[2 * place + 1] = payload;
+    return true;
   }
 
-  /** The first of a bucket. Answers who is first then. */
-  #remove(bucket: number, place: number): number {
-    const isLast = place === this.#last[bucket];
-    const behind = isLast ? none : this.#behind(place);
-    if (isLast) this.#empty(bucket);
-    this.#first[bucket] = behind;
-    if (behind >> blockBits !== place >> blockBits) this.#release(place >> blockBits);
-    return behind;
-  }
-
-  #nextDue(): number {
-    const place = this.#due[this.#dueAt++]!;
-    if (this.#due[this.#dueAt] === none) this.#release(place >> blockBits);
-    return place;
+  #put(event: Event): void {
+    const bucket = this.#bucketOf(event.time);
+    const last = this.#lasts[bucket] as Event | null;
+    this.#lasts[bucket] = event;
+    if (last !== null) {
+      event.next = last.next;
+      last.next = event;
+      return;
+    }
+    event.next = event;
+    if (bucket === later) return;
+    this.#filled[bucket >> 5]! |= 1 << bucket;
+    this.#filledWords[bucket >> digitBits]! |= 1 << (bucket >> 5);
   }
 
   #empty(bucket: number): void {
-    this.#last[bucket] = none;
+    this.#lasts[bucket] = null;
     const word = bucket >> 5;
     if (bucket < later && (this.#filled[word]! &= ~(1 << bucket)) === 0)
       this.#filledWords[bucket >> digitBits]! &= ~(1 << word);
   }
-
-  #behind(place: number): number {
-    return ((place + 1) & (block - 1)) === 0 ? this.#next[place >> blockBits]! << blockBits : place + 1;
-  }
-
-  #release(block: number): void {
-    this.#next[block] = this.#free;
-    this.#free = block;
-  }
-
-  #newBlock(): number {
-    if (this.#free === none) return this.#addBlock();
-    const fresh = this.#free;
-    this.#free = this.#next[fresh]!;
-    return fresh;
-  }
-
-  #addBlock(): number {
-    this.#next.push(none);
-    for (let i = 0; i < block; i++) {
-      this.#times.push(0);
-      this.#numbers.push(0, 0, 0);
-      this.#references.push(undefined, undefined);
-    }
-    return this.#next.length - 1;
-  }
 }
 
-const zeros = (length: number): number[] => Array.from({ length }, () => 0);
+/** The earliest time in a ring. */
+const leastOf = (last: Event): Micros => {
+  let least = last.time;
+  for (let event = last.next; event !== last; event = event.next) if (event.time < least) least = event.time;
+  return least;
+};
 
-const lowestBit = (word: number): number => 31 - Math.clz32(word & -word);
+// oxlint-disable-next-line unicorn/no-new-array -- `Array.from` calls back for each, and many runs are short
+const filledWith = <T>(length: number, value: T): T[] => new Array<T>(length).fill(value);
+
+const lowestBit = (word: number): number => 31 - Math.clz32(word & ~(word - 1));
