@@ -30,7 +30,7 @@ const nobody: Actor = { handle() {} };
 
 test("events happen by time, those of one instant in the order of scheduling, whatever an event schedules meanwhile", () => {
   fc.assert(
-    fc.property(plans, (planned) => {
+    fc.property(plans, fc.constantFrom(1, 700, 2_000_000, Infinity), (planned, ahead) => {
       const queue = new EventQueue();
       const happened: [time: number, number: number][] = [];
       // The model: a sorted array, from which the first is taken and into which new ones are put behind their equals.
@@ -53,7 +53,7 @@ test("events happen by time, those of one instant in the order of scheduling, wh
       while (model.length > 0) {
         expect([queue.size, queue.nextTime]).toEqual([model.length, model[0]![0]]);
         const next = model.shift()!;
-        expect([queue.run(next[0]), queue.run(next[0] + 1)]).toEqual([false, true]);
+        expect([queue.run(next[0]), queue.run(next[0] + ahead)]).toEqual([false, true]);
         expect(happened.at(-1)).toEqual(next);
       }
       expect([queue.size, queue.nextTime, queue.run()]).toEqual([0, Infinity, false]);
