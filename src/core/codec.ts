@@ -93,7 +93,7 @@ const readManyKeys = (reader: Reader, count: number): Key[] => {
 
 const writeManyKeys = (writer: Writer, keys: readonly Key[]): void => {
   const view = writer.view(4 * keys.length);
-  for (let i = 0; i < keys.length; i++) view.setUint32(4 * i, keys[i]!, true);
+  for (let i = 0; i < keys.length; i++) view.setInt32(4 * i, keys[i]!, true);
 };
 
 const readKeys = (reader: Reader, count: number): Key[] => {
