@@ -43,8 +43,12 @@ export class Streaks {
   #rows = new DataView(new ArrayBuffer(0));
   /** By the first request, so that the rows are dense. */
   #rowBytes = 0;
-  readonly #outbox = new Uint8Array(outboxBytes + longestInStreak + 4);
+  readonly #outbox = new Uint8Array(outboxBytes + 32 * longestInStreak + 4);
   readonly #outboxView = new DataView(this.#outbox.buffer);
+  /** By way without its lowest bit: the clients whose next requests wait for `send`, a bit each. */
+  readonly #due: (Int32Array | undefined)[] = [];
+  /** Those ways that have any. */
+  readonly #dueWays: number[] = [];
   #answers: Uint8Array = this.#outbox;
   #answersView: DataView = this.#outboxView;
 
@@ -101,7 +105,7 @@ export class Streaks {
 
   /**
    * Takes the answers that `reader` stands at, as long as each continues a streak and has the latency and the way of the
-   * first, and sends the next requests. False: there is none.
+   * first, and makes the next requests. False: there is none.
    */
   take(from: ReplicaId, reader: Reader): boolean {
     const { bytes } = reader;
@@ -111,14 +115,13 @@ export class Streaks {
     const { now } = this.#place;
     const answers = this.#answersView;
     const rows = this.#rows;
-    const outbox = this.#outboxView;
     const last = reader.end - longestAnswer;
     let at = reader.position;
     let taken = 0;
-    let filled = 0;
+    let due: Int32Array | null = null;
     let way = 0;
     let sent = 0;
-    for (; at <= last && filled < outboxBytes; taken++) {
+    for (; at <= last; taken++) {
       const first = answers.getInt32(at, true);
       const clientBytes = lengthOfUint(first);
       const client = uintIn(first, clientBytes);
@@ -148,22 +151,52 @@ export class Streaks {
       let digit = row + rows.getUint16(row + field.digit, true);
       while (rows.getUint8(digit) === nine) rows.setUint8(digit--, zero);
       rows.setUint8(digit, rows.getUint8(digit) + 1);
-
-      const length = rows.getUint16(row + field.length, true);
-      for (let i = 0; i < length; i += 4)
-        outbox.setInt32(filled + i, rows.getInt32(row + field.request + i, true), true);
-      filled += length;
+      (due ??= this.#dueOn(way >> 1))[client >> 5]! |= 1 << client;
     }
     reader.position = at;
     if (taken === 0) return false;
-    const site = (way >> 1) & 31;
-    this.#host.completedAlike(site, now - sent, (way & 1) === 1, taken);
-    this.#place
-      .frames(way >> 6, site)
-      .join()
-      .raw(this.#outbox, filled);
+    this.#host.completedAlike((way >> 1) & 31, now - sent, (way & 1) === 1, taken);
     this.#work.received(from, 0, taken);
-    this.#work.sent(way >> 6, filled, taken);
     return true;
+  }
+
+  /**
+   * At the end of a turn: the requests that `take` has made, in the order of their clients. Replicas keep what they know
+   * of clients in that order, and answers come in any once some requests have taken longer than others.
+   */
+  send(): void {
+    while (this.#dueWays.length > 0) this.#sendOn(this.#dueWays.pop()!);
+  }
+
+  #dueOn(way: number): Int32Array {
+    if (!this.#dueWays.includes(way)) this.#dueWays.push(way);
+    return (this.#due[way] ??= new Int32Array((this.#clients >> 5) + 1));
+  }
+
+  /** An outbox at a time, which ends with a word of clients. */
+  #sendOn(way: number): void {
+    const due = this.#due[way]!;
+    const rows = this.#rows;
+    const outbox = this.#outboxView;
+    for (let word = 0; word < due.length;) {
+      let filled = 0;
+      let requests = 0;
+      for (; word < due.length && filled < outboxBytes; word++) {
+        for (let bits = due[word]!; bits !== 0; bits &= bits - 1, requests++) {
+          const row = (32 * word + 31 - Math.clz32(bits & ~(bits - 1))) * this.#rowBytes;
+          const length = rows.getUint16(row + field.length, true);
+          for (let i = 0; i < length; i += 4)
+            outbox.setInt32(filled + i, rows.getInt32(row + field.request + i, true), true);
+          filled += length;
+        }
+        due[word] = 0;
+      }
+      if (requests === 0) return;
+      this.#place
+        .frames(way >> 5, way & 31)
+        .join()
+        .raw(this.#outbox, filled);
+      this.#work.sent(way >> 5, filled, requests);
+    }
   }
 }

@@ -1,20 +1,29 @@
 /** Streaks are a faster way to the same requests: clients with them are held against clients without. */
-import { createRandom, type Workload } from "paxbench";
+import { createRandom, uniqueValue, type Workload } from "paxbench";
 import { expect, test } from "vitest";
 import { Reader, Writer } from "../../../src/core/bytes.ts";
 import { readRequest, type Request } from "../../../src/engine/requests.ts";
 import { done } from "../../../src/engine/store.ts";
+import { WorkCounter } from "../../../src/measure/work.ts";
 import { inFrames } from "../../../src/runtime/node/carry.ts";
 import { ClientsHost } from "../../../src/runtime/node/clients-host.ts";
 import { phase } from "../../../src/runtime/node/phase.ts";
 import type { Report } from "../../../src/runtime/node/reports.ts";
-import { roomAfter } from "../../../src/runtime/node/streaks.ts";
+import { roomAfter, Streaks } from "../../../src/runtime/node/streaks.ts";
 import { FrameQueue, FrameSplitter } from "../../../src/transport/frames.ts";
 import { writeDirection, writeReply } from "../../../src/transport/replies.ts";
 import conflict from "../../../workloads/conflict/index.ts";
 import { settingsWith } from "../fixtures/settings.ts";
 
 const replicas = [0, 1, 2];
+
+const requestsIn = (frames: Uint8Array): Request[] => {
+  const requests: Request[] = [];
+  new FrameSplitter().push(frames, (bytes, start, end) => {
+    for (const reader = new Reader(bytes, start, end); !reader.done;) requests.push(readRequest(reader));
+  });
+  return requests;
+};
 
 /** Replicas that answer each round, but for a request in `troubles` that they drop, reject or answer twice. */
 const served = (seed: number, streaks: boolean, share: number, valueBytes: number, troubles: number) => {
@@ -58,10 +67,8 @@ const served = (seed: number, streaks: boolean, share: number, valueBytes: numbe
     place.now += 1000;
     const arrived = queues.map((queue) => queue.takeAll());
     for (const replica of replicas) {
-      const requests: Request[] = [];
-      new FrameSplitter().push(arrived[replica]!, (bytes, start, end) => {
-        for (const reader = new Reader(bytes, start, end); !reader.done;) requests.push(readRequest(reader));
-      });
+      const requests = requestsIn(arrived[replica]!);
+      requests.sort((a, b) => a.client - b.client || a.sequence - b.sequence); // streaks send in an order of their own
       const writer = new Writer();
       for (const { client, sequence, operation } of requests) {
         const { key, value } = operation as { key: string; value: Uint8Array };
@@ -120,6 +127,32 @@ test.each([
     expect(draws).toBeLessThan(0.9 * allDraws);
   },
 );
+
+const requestOf = (client: number, sequence: number): Request => ({
+  client,
+  sequence,
+  operation: { type: "put", key: "key", value: uniqueValue(client, sequence, 16) },
+});
+
+test("the requests of a turn leave in the order of their clients, whatever the order of the answers", () => {
+  const clients = Array.from({ length: 1500 }, (_, client) => client);
+  const queues = [new FrameQueue(), new FrameQueue()];
+  const place = { now: 0, frames: (to: number) => queues[to]! };
+  const streaks = new Streaks(clients.length, place, new WorkCounter(2), { completedAlike() {} });
+  const writer = new Writer();
+  for (const client of clients.toReversed()) {
+    streaks.begin({ request: requestOf(client, 0), to: client % 2, shared: false, repeats: 1 }, 0);
+    writeReply(writer, { client, sequence: 0, result: done });
+  }
+  writer.raw(new Uint8Array(12)); // a streak leaves the last bytes of a frame to the ordinary way
+  for (const reader = new Reader(writer.copy()); streaks.take(0, reader););
+  streaks.send();
+  streaks.send();
+  for (const [to, queue] of queues.entries())
+    expect(requestsIn(queue.takeAll())).toEqual(
+      clients.filter((client) => client % 2 === to).map((client) => requestOf(client, 1)),
+    );
+});
 
 test("a request too long for a row goes the ordinary way", () => {
   const [fast, plain] = [served(0, true, 0, 300, 0), served(0, false, 0, 300, 0)];
