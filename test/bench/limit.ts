@@ -15,7 +15,8 @@ import type { RunResult } from "../../src/result/result.ts";
 import { movePackedFrames } from "../support/packed-frames.ts";
 
 const outstanding = 2040;
-const [warmup, duration] = [2000, 3000];
+/** ms. Five replicas of EPaxos on two cores take five seconds until V8 has compiled their code. */
+const [warmup, duration] = [6000, 3000];
 
 const { values: flags } = parseArgs({
   options: {
