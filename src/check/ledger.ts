@@ -55,7 +55,7 @@ export class Ledger {
   readonly #keys = new KeyNumbers();
   readonly #writes: WriteOrders;
   readonly #reads = new ReadPlaces();
-  /** By replica, from its first scan on: who never scans does not pay for them. */
+  /** By replica, from its first scan on, so that a run without scans does not pay for them. */
   readonly #written: (Fingerprint | null)[];
   /** Scans: after which writes, and at which replica that was seen first. Kept while some replica lacks the scan. */
   readonly #scans = new Map<number, Fingerprint & { readonly by: ReplicaId; seenBy: ReplicaSet }>();

@@ -32,7 +32,7 @@ export const uintIn = (word: number, length: number): number =>
   ((word & 0x7f) | ((word >> 1) & 0x3f80) | ((word >> 2) & 0x1f_c000) | ((word >> 3) & 0xfe0_0000)) &
   ((1 << (7 * length)) - 1);
 
-/** V8 keeps an array of up to so many bytes in its heap, where it costs a tenth: many writers never need more. */
+/** V8 keeps an array of up to so many bytes in its heap, which spares a `malloc`. Many writers never need more. */
 const initialCapacity = 64;
 /** Room that a piece has when it begins. */
 const shortPiece = 256;

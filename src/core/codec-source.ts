@@ -1,7 +1,7 @@
 /**
  * The source text of generated codecs. Numbers that follow one another are written and read through the local variables
  * `bytes` and `at`, with one look at the end of the buffer for all: a call of `Writer.uint` or `Reader.uint` for each
- * takes several times as many instructions. Very large numbers, and what is no number, are left to those.
+ * takes more instructions. Very large numbers, and what is no number, are left to those.
  */
 
 /** The bodies of `write(writer, value)` and `read(reader)`. */
