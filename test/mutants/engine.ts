@@ -58,8 +58,8 @@ export const engine: readonly Mutant[] = [
     protocol: "multipaxos",
     what: "no message waits for the journal",
     edits: [
-      { file, find: "    if (this.#persisted === this.#durable) {\n", replace: "    if (true) {\n" },
-      { file, find: "if (this.#persisted === this.#durable) return this.ahead", replace: "return this.ahead" },
+      { file, find: "if (this.#persisted !== this.#durable) this.#held", replace: "if (false) this.#held" },
+      { file, find: "if (this.#persisted === this.#durable) this.ahead", replace: "if (true) this.ahead" },
     ],
     judges: order,
     bound: 1000,
@@ -72,13 +72,7 @@ export const engine: readonly Mutant[] = [
     id: "X-2",
     protocol: "raft",
     what: "a message leaves when all records but the last before it are durable",
-    edits: [
-      {
-        file,
-        find: "this.#held[released]!.barrier <= this.#durable",
-        replace: "this.#held[released]!.barrier <= this.#durable + 1",
-      },
-    ],
+    edits: [{ file, find: "this.#held.release(this.#durable);", replace: "this.#held.release(this.#durable + 1);" }],
     judges: order,
     bound: null,
     schedule: {
