@@ -12,13 +12,11 @@ export class Clock {
 
   /** What it shows at the time `now`. */
   read(now: Micros): Micros {
-    if (this.isSound) return this.#setTo + now - this.#setAt;
     return this.#setTo + Math.floor((now - this.#setAt) * this.#rate);
   }
 
   /** The first whole µs at which it shows `reading`. */
   timeOf(reading: Micros): Micros {
-    if (this.isSound) return this.#setAt + reading - this.#setTo;
     return this.#setAt + Math.ceil((reading - this.#setTo) / this.#rate);
   }
 
