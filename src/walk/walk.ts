@@ -55,7 +55,7 @@ export interface Flight {
   readonly from: ReplicaId;
   readonly to: ReplicaId;
   readonly frame: Slice;
-  /** A note of whoever draws the steps: the message is put aside until that step. */
+  /** `Draw` has put the message aside until that step. */
   waitsUntil: number;
 }
 

@@ -15,7 +15,7 @@ import type { RunResult } from "../../src/result/result.ts";
 import { movePackedFrames } from "../support/packed-frames.ts";
 
 const outstanding = 2040;
-/** ms. Five replicas of EPaxos on two cores take five seconds until V8 has compiled their code. */
+/** ms. Five replicas of EPaxos on two cores take up to five seconds until V8 has compiled their code. */
 const [warmup, duration] = [6000, 3000];
 
 const { values: flags } = parseArgs({

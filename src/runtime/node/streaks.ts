@@ -47,7 +47,7 @@ export class Streaks {
   readonly #outboxView = new DataView(this.#outbox.buffer);
   /** By way without its lowest bit: the clients whose next requests wait for `send`, a bit each. */
   readonly #due: (Int32Array | undefined)[] = [];
-  /** Those ways that have any. */
+  /** The ways on which requests wait. */
   readonly #dueWays: number[] = [];
   #answers: Uint8Array = this.#outbox;
   #answersView: DataView = this.#outboxView;
@@ -162,7 +162,7 @@ export class Streaks {
 
   /**
    * At the end of a turn: the requests that `take` has made, in the order of their clients. Replicas keep what they know
-   * of clients in that order, and answers come in any once some requests have taken longer than others.
+   * of clients in that order. The order of the answers is shuffled once some requests have taken longer than others.
    */
   send(): void {
     while (this.#dueWays.length > 0) this.#sendOn(this.#dueWays.pop()!);
@@ -173,7 +173,7 @@ export class Streaks {
     return (this.#due[way] ??= new Int32Array((this.#clients >> 5) + 1));
   }
 
-  /** An outbox at a time, which ends with a word of clients. */
+  /** An outbox at a time. It has room for the 32 clients of a word beyond `outboxBytes`. */
   #sendOn(way: number): void {
     const due = this.#due[way]!;
     const rows = this.#rows;
