@@ -10,35 +10,26 @@ export type Executed = ReadonlyMap<number, readonly number[]>;
  * `IntervalSet`.
  */
 export class SequenceSets {
-  /** By client: the lowest that is missing. */
-  readonly #missing: number[] = [];
+  /** By client: the lowest that is missing; while something came early, −1 − that. */
+  readonly #next: number[] = [];
   /** Of clients of whom something came early and something before it is missing. */
   readonly #early = new Map<number, IntervalSet>();
 
   has(client: number, sequence: number): boolean {
-    return (
-      sequence < this.firstMissing(client) || (this.#early.size > 0 && this.#early.get(client)?.has(sequence) === true)
-    );
+    const next = this.#nextOf(client);
+    return next >= 0 ? sequence < next : sequence < -1 - next || this.#early.get(client)!.has(sequence);
   }
 
   /** False if it was there. */
   add(client: number, sequence: number): boolean {
-    const missing = this.firstMissing(client);
-    if (sequence < missing) return false;
-    if (sequence === missing) {
-      this.#missing[client] = missing + 1;
-      if (this.#early.size > 0) this.#join(client);
-      return true;
-    }
-    let early = this.#early.get(client);
-    if (early === undefined) this.#early.set(client, (early = new IntervalSet()));
-    return early.add(sequence);
+    return this.addNext(client, sequence, 1) || this.#addAny(client, sequence);
   }
 
-  /** So many from `sequence` on, if that is the first that is missing and none came early. False: nothing is added. */
+  /** The short way to add so many from `sequence` on, if they follow the client's highest. False: nothing is added. */
   addNext(client: number, sequence: number, count: number): boolean {
-    if (sequence !== this.firstMissing(client) || (this.#early.size > 0 && this.#early.has(client))) return false;
-    this.#missing[client] = sequence + count;
+    const next = this.#next;
+    if (client >= next.length || (next[client] ?? 0) !== sequence) return false;
+    next[client] = sequence + count;
     return true;
   }
 
@@ -52,23 +43,40 @@ export class SequenceSets {
   set(client: number, intervals: readonly number[]): void {
     const [first, last] = intervals;
     const begins = first === 0;
-    this.#missing[client] = begins ? last! + 1 : 0;
     const early = begins ? intervals.slice(2) : intervals;
-    if (early.length === 0) this.#early.delete(client);
-    else this.#early.set(client, IntervalSet.of(early));
+    this.#keep(client, begins ? last! + 1 : 0, IntervalSet.of(early));
   }
 
   /** From 0 on. */
   firstMissing(client: number): number {
-    return this.#missing[client] ?? 0;
+    const next = this.#nextOf(client);
+    return next >= 0 ? next : -1 - next;
   }
 
-  #join(client: number): void {
-    const early = this.#early.get(client);
-    if (early === undefined) return;
+  /** -1: there is none. */
+  highest(client: number): number {
+    const next = this.#nextOf(client);
+    return next >= 0 ? next - 1 : this.#early.get(client)!.highest;
+  }
+
+  #nextOf(client: number): number {
+    return this.#next[client] ?? 0;
+  }
+
+  #addAny(client: number, sequence: number): boolean {
     let missing = this.firstMissing(client);
-    while (early.has(missing)) missing++;
-    this.#missing[client] = missing;
-    if (missing > early.highest) this.#early.delete(client);
+    const early = this.#early.get(client) ?? new IntervalSet();
+    if (sequence < missing || early.has(sequence)) return false;
+    if (sequence > missing) early.add(sequence);
+    else for (missing++; early.has(missing);) missing++;
+    this.#keep(client, missing, early);
+    return true;
+  }
+
+  #keep(client: number, missing: number, early: IntervalSet): void {
+    const isEarly = early.highest > missing;
+    this.#next[client] = isEarly ? -1 - missing : missing;
+    if (isEarly) this.#early.set(client, early);
+    else this.#early.delete(client);
   }
 }

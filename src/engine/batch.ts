@@ -56,12 +56,12 @@ export class Batch {
 
   /** Those from `first` to before `end`, until it is full. Answers where it stopped. */
   addPuts(puts: Puts, first: number, end: number, now: Micros): number {
-    const start = puts.startOf(first);
+    const start = puts.starts[first]!;
     const full = start + mostBytes - (this.#payload.length - this.#payload.start);
     const most = Math.min(end, first + this.#most - this.#requests);
     let next = first;
-    while (next < most && puts.startOf(next) < full) this.#footprint.touch(puts.keyOf(next++), false);
-    this.#payload.raw(puts.bytes, puts.startOf(next) - start, start);
+    while (next < most && puts.starts[next]! < full) this.#footprint.touch(puts.keyOf(next++), false);
+    this.#payload.raw(puts.bytes, puts.starts[next]! - start, start);
     this.#arrived(now, next - first);
     return next;
   }

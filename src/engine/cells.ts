@@ -1,6 +1,6 @@
 import { copyBytes, Reader, Writer } from "../core/bytes.ts";
 import { readText, writeText } from "../core/text.ts";
-import { putRow, type Puts } from "./puts.ts";
+import type { Puts } from "./puts.ts";
 
 /**
  * Words of a cell: its key's hash; where it begins, in steps of 8 bytes; length of its key; length of its value, or
@@ -8,7 +8,6 @@ import { putRow, type Puts } from "./puts.ts";
  */
 const wordsEach = 5;
 const absent = -1;
-const row = putRow;
 
 const mixed = (hash: number, bits: number): number => {
   const product = Math.imul(hash ^ bits, 0x9e3779b1);
@@ -149,12 +148,11 @@ export class Cells {
 
   /** Carries them out, each as a further version of its key, and enters their cells. */
   putAll(puts: Puts): void {
-    const { rows, bytes, count } = puts;
+    const { bytes, starts, keyStarts, keyEnds, valueStarts, cells, count } = puts;
     this.#fetch(puts);
-    for (let index = this.#overwrite(puts, 0); index < count; index = this.#overwrite(puts, index + 1)) {
-      const at = index * row.words;
-      const cell = (rows[at + row.cell] = this.#find(bytes, rows[at + row.key]!, rows[at + row.keyEnd]!));
-      this.put(cell, bytes, rows[at + row.value], puts.startOf(index + 1) - rows[at + row.value]!);
+    for (let row = 0; (row = this.#overwrite(puts, row)) < count; row++) {
+      const cell = (cells[row] = this.#find(bytes, keyStarts[row]!, keyEnds[row]!));
+      this.put(cell, bytes, valueStarts[row], starts[row + 1]! - valueStarts[row]!);
       this.written(cell);
     }
   }
@@ -218,51 +216,51 @@ export class Cells {
   }
 
   /** Brings the likely cells into the cache. Misses overlap in a loop this short, and in the long one they do not. */
-  #fetch({ rows, count }: Puts): void {
+  #fetch({ clients, count }: Puts): void {
     const words = this.#words;
     const bytes = this.#bytes;
     const lastCells = (this.#lastCells ??= new Int32Array(followedClients));
     let sum = 0;
-    for (let at = 0; at < count * row.words; at += row.words)
-      sum ^= bytes[words[lastCells[rows[at + row.client]! & (followedClients - 1)]! * wordsEach + 1]! * 8]!;
+    for (let row = 0; row < count; row++)
+      sum ^= bytes[words[lastCells[clients[row]! & (followedClients - 1)]! * wordsEach + 1]! * 8]!;
     this.fetched = sum;
   }
 
   /**
    * `putAll` from `first` on, as long as a key holds a short value of the same length. Answers where that ends.
    */
-  #overwrite({ rows, view, count }: Puts, first: number): number {
+  #overwrite(puts: Puts, first: number): number {
+    const { view, clients, starts, keyStarts, keyEnds, valueStarts, cells, count } = puts;
     const places = this.#places;
     const words = this.#words;
     const own = (this.#view ??= new DataView(this.#bytes.buffer));
     const lastCells = this.#lastCells!;
     const mask = places.length - 1;
-    for (let index = first; index < count; index++) {
-      const at = index * row.words;
-      const key = rows[at + row.key]!;
-      const keyBytes = rows[at + row.keyEnd]! - key;
-      const value = rows[at + row.value]!;
-      const valueBytes = rows[at + row.words + row.start]! - value;
-      if (keyBytes < 4 || valueBytes < 4 || valueBytes > shortValue) return index;
+    for (let row = first; row < count; row++) {
+      const key = keyStarts[row]!;
+      const keyBytes = keyEnds[row]! - key;
+      const value = valueStarts[row]!;
+      const valueBytes = starts[row + 1]! - value;
+      if (keyBytes < 4 || valueBytes < 4 || valueBytes > shortValue) return row;
 
-      const client = rows[at + row.client]! & (followedClients - 1);
+      const client = clients[row]! & (followedClients - 1);
       let cell = lastCells[client]!;
       if (!hasKey(words, own, cell, view, key, keyBytes)) {
         const hash = hashOfWords(view, key, keyBytes);
         let place = hash & mask;
         cell = places[place]! - 1;
         while (cell >= 0 && words[cell * wordsEach] !== hash) cell = places[(place = (place + 1) & mask)]! - 1;
-        if (cell < 0 || !hasKey(words, own, cell, view, key, keyBytes)) return index;
+        if (cell < 0 || !hasKey(words, own, cell, view, key, keyBytes)) return row;
         lastCells[client] = cell;
       }
       const word = cell * wordsEach;
-      if (words[word + 3] !== valueBytes) return index;
+      if (words[word + 3] !== valueBytes) return row;
 
       const target = words[word + 1]! * 8 + keyBytes;
       for (let i = 0; i < valueBytes - 4; i += 4) own.setInt32(target + i, view.getInt32(value + i, true), true);
       own.setInt32(target + valueBytes - 4, view.getInt32(value + valueBytes - 4, true), true);
       words[word + 4]!++;
-      rows[at + row.cell] = cell;
+      cells[row] = cell;
     }
     return count;
   }

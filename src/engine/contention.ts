@@ -118,7 +118,7 @@ export class Contention {
   }
 
   writtenAll(puts: Puts): void {
-    for (let i = 0; i < puts.count; i++) this.accessed(puts.cellOf(i), false, false);
+    for (let i = 0; i < puts.count; i++) this.accessed(puts.cells[i]!, false, false);
   }
 
   /** All that the command accesses was told. */

@@ -11,13 +11,15 @@ interface Decoded {
   request(request: Request, now: Micros): void;
 }
 
+/** Of all replicas in this thread, because each is done with it before another one takes a step. */
+const puts = new Puts();
+
 /** Takes requests in as they travel. Most become part of a command without being decoded. */
 export class Intake {
   readonly #machine: StateMachine;
   readonly #gathering: Gathering;
   readonly #decoded: Decoded;
   readonly #propose: (batch: Batch) => void;
-  readonly #puts = new Puts();
 
   /** `decoded` takes reads beside the log and watched writes; `propose` takes a batch that is full. */
   constructor(machine: StateMachine, gathering: Gathering, decoded: Decoded, propose: (batch: Batch) => void) {
@@ -29,11 +31,10 @@ export class Intake {
 
   /** All that `reader` holds. Answers how many. Throws a `DecodeError`. */
   take(reader: Reader, now: Micros): number {
-    const puts = this.#puts;
     let requests = 0;
     while (puts.read(reader) && (puts.count = this.#machine.unexecuted(puts)) > 0) {
       requests += puts.count;
-      reader.position = puts.startOf(puts.count);
+      reader.position = puts.end;
       this.#gathering.addPuts(puts, now, this.#propose);
     }
     for (; !reader.done; requests++) this.#takeNext(reader, now);

@@ -2,9 +2,7 @@ import type { Reader, Writer } from "../core/bytes.ts";
 import { readIntervals, writeIntervals } from "../core/interval-set.ts";
 import { readResult, writeResult, type OperationResult } from "../core/operation.ts";
 import { SequenceSets, type Executed } from "../core/sequence-sets.ts";
-import { putRow, type Puts } from "./puts.ts";
-
-const row = putRow;
+import type { Puts } from "./puts.ts";
 
 /** More clients than a run has. */
 const near = 2 ** 21;
@@ -24,7 +22,7 @@ export class Sessions {
   readonly #farPlaces = new Map<number, number>();
   #count = 0;
   readonly #executed = new SequenceSets();
-  readonly #latest: number[] = [];
+  /** Of the highest sequence number. */
   readonly #results: OperationResult[] = [];
 
   /** The client's session, as a number. */
@@ -53,7 +51,7 @@ export class Sessions {
 
   /** Undefined when the request has not been executed, or a later one has: then its client is not waiting for it. */
   result(session: number, sequence: number): OperationResult | undefined {
-    return sequence === this.#latest[session] ? this.#results[session] : undefined;
+    return sequence === this.#executed.highest(session) ? this.#results[session] : undefined;
   }
 
   /** Clients of which something was executed, and their sessions. */
@@ -67,7 +65,7 @@ export class Sessions {
     for (const [client, session] of this.#all()) {
       writer.uint(client);
       writeIntervals(writer, this.#executed.intervalsOf(session));
-      writer.uint(this.#latest[session]!);
+      writer.uint(this.#executed.highest(session));
       writeResult(writer, this.#results[session]!);
     }
   }
@@ -83,7 +81,7 @@ export class Sessions {
       const session = this.of(client);
       const intervals = readIntervals(reader);
       this.#executed.set(session, intervals);
-      this.#latest[session] = reader.uint();
+      reader.uint(); // the highest of them
       this.#results[session] = readResult(reader);
       executed.set(client, intervals);
     }
@@ -91,34 +89,46 @@ export class Sessions {
   }
 
   /** Those at the beginning that have not taken effect before do so now, with this result. Answers how many. */
-  recordAll({ rows, count }: Puts, result: OperationResult): number {
-    for (let i = 0; i < count; i++) {
-      const session = this.of(rows[i * row.words + row.client]!);
-      const sequence = rows[i * row.words + row.sequence]!;
-      if (!this.#executed.add(session, sequence)) return i;
-      this.#keep(session, sequence, result);
+  recordAll(puts: Puts, result: OperationResult): number {
+    const { clients, sequences, count } = puts;
+    for (let row = 0; (row = this.#recordNext(puts, row, result)) < count; row++) {
+      const session = this.of(clients[row]!);
+      if (!this.record(session, sequences[row]!, result)) return row;
     }
     return count;
   }
 
   /** How many at the beginning have not taken effect. */
-  unexecuted({ rows, count }: Puts): number {
-    for (let i = 0; i < count; i++) {
-      const session = this.find(rows[i * row.words + row.client]!);
-      if (session !== undefined && this.executed(session, rows[i * row.words + row.sequence]!)) return i;
+  unexecuted({ clients, sequences, count }: Puts): number {
+    for (let row = 0; row < count; row++) {
+      const session = this.find(clients[row]!);
+      if (session !== undefined && this.executed(session, sequences[row]!)) return row;
     }
     return count;
   }
 
-  record(session: number, sequence: number, result: OperationResult): void {
-    this.#executed.add(session, sequence);
-    this.#keep(session, sequence, result);
+  /** False: it took effect before, and nothing has changed. */
+  record(session: number, sequence: number, result: OperationResult): boolean {
+    if (!this.#executed.add(session, sequence)) return false;
+    // Writes have one result, and to store it again would be work for the collector.
+    if (this.#results[session] !== result && sequence === this.#executed.highest(session))
+      this.#results[session] = result;
+    return true;
   }
 
-  #keep(session: number, sequence: number, result: OperationResult): void {
-    if (sequence < (this.#latest[session] ?? 0)) return;
-    this.#latest[session] = sequence;
-    // Writes have one result, and to store it again would be work for the collector.
-    if (this.#results[session] !== result) this.#results[session] = result;
+  /**
+   * `recordAll` from `first` on, as long as a request follows one of its client that had the same result. Answers where
+   * that ends. In a loop without calls V8 checks each array once.
+   */
+  #recordNext({ clients, sequences, count }: Puts, first: number, result: OperationResult): number {
+    const places = this.#places;
+    const results = this.#results;
+    const executed = this.#executed;
+    for (let row = first; row < count; row++) {
+      const client = clients[row]!;
+      const session = client < places.length ? places[client]! - 1 : -1;
+      if (session < 0 || results[session] !== result || !executed.addNext(session, sequences[row]!, 1)) return row;
+    }
+    return count;
   }
 }

@@ -29,6 +29,9 @@ const snapshotFormat = 3;
 
 const none: readonly number[] = [];
 
+/** Of all replicas in this thread, because each is done with it before another one takes a step. */
+const table = new Puts();
+
 /** What decided commands change: the store, and which requests of each client took effect. Answers clients. */
 export class StateMachine {
   readonly openChanges = new OpenChanges();
@@ -48,7 +51,6 @@ export class StateMachine {
   /** `Seen.mark`, as it was at that position. */
   #marked = { position: 0, mark: 0 };
   readonly #reader = new Reader(new Uint8Array(0));
-  readonly #puts = new Puts();
   /** Changes of members so far, and what the last one made of them. */
   #changes = 0;
   #members = noReplicas;
@@ -97,7 +99,7 @@ export class StateMachine {
     reader.bytes = command.payload.bytes;
     reader.position = command.payload.start;
     reader.end = command.payload.end;
-    while (this.#executePuts(reader, here));
+    while (this.#executePuts(table, reader, here));
     while (!reader.done) {
       const client = reader.uint();
       const sequence = reader.uint();
@@ -220,19 +222,18 @@ export class StateMachine {
   }
 
   /** The `put`s that `reader` stands at, up to one that took effect before. False: there are none, or too few. */
-  #executePuts(reader: Reader, here: boolean): boolean {
-    const puts = this.#puts;
+  #executePuts(puts: Puts, reader: Reader, here: boolean): boolean {
     // An answer that says what it saw needs the version of its key before the next `put`.
     if ((here && this.isWatched) || this.#store.isOrdered || !puts.read(reader)) return false;
     const count = (puts.count = this.#sessions.recordAll(puts, done));
-    reader.position = puts.startOf(count);
+    reader.position = puts.end;
     this.#store.putAll(puts);
     this.#contention?.writtenAll(puts);
     const observer = this.#observer;
     if (observer.appliedAll !== undefined) observer.appliedAll(puts);
     else
       for (let i = 0; i < count; i++)
-        observer.applied(puts.cellOf(i), false, puts.clientOf(i), puts.sequenceOf(i), false);
+        observer.applied(puts.cells[i]!, false, puts.clients[i]!, puts.sequences[i]!, false);
     if (here) this.#answerAll(puts);
     return count > 0;
   }
@@ -240,7 +241,7 @@ export class StateMachine {
   #answerAll(puts: Puts): void {
     const host = this.#host;
     if (host.respondAll?.(puts) === true) return;
-    for (let i = 0; i < puts.count; i++) host.respond(puts.clientOf(i), puts.sequenceOf(i), done);
+    for (let i = 0; i < puts.count; i++) host.respond(puts.clients[i]!, puts.sequences[i]!, done);
   }
 
   /** The operation that `reader` stands at: it takes effect unless it has. */

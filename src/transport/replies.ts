@@ -4,7 +4,7 @@ import type { ReplicaSet } from "../core/ids.ts";
 import { readResult, writeResult, type OperationResult } from "../core/operation.ts";
 import type { Direction } from "../core/protocol.ts";
 import type { Seen } from "../core/read-kind.ts";
-import { putRow, type Puts } from "../engine/puts.ts";
+import type { Puts } from "../engine/puts.ts";
 
 export interface Reply {
   readonly client: number;
@@ -38,21 +38,19 @@ export const writeReply = (writer: Writer, { client, sequence, result, seen }: R
   for (let i = 0; i < versions.length; i++) writer.uint(versions[i]!);
 };
 
-const row = putRow;
-
 /** The three bytes behind client and sequence that say "done", little-endian: answered, ok, no value. */
 export const doneBytes = kind.answered | (1 << 8);
 
 /** `writeReply` of each, with the result of a `put`. */
-export const writeDone = (writer: Writer, { rows, count, view: requests }: Puts): void => {
+export const writeDone = (writer: Writer, { starts, keyStarts, count, view: requests }: Puts): void => {
   const view = writer.view(count * 11 + 1);
   let length = 0;
-  for (let at = 0; at < count * row.words; at += row.words) {
+  for (let row = 0; row < count; row++) {
     // A request begins as its reply does, with client and sequence in at most eight bytes.
-    const start = rows[at + row.start]!;
+    const start = starts[row]!;
     view.setInt32(length, requests.getInt32(start, true), true);
     view.setInt32(length + 4, requests.getInt32(start + 4, true), true);
-    length += rows[at + row.key]! - 1 - start;
+    length += keyStarts[row]! - 1 - start;
     view.setInt32(length, doneBytes, true);
     length += 3;
   }

@@ -20,6 +20,13 @@ test("holds what was added, in any order, of each client its own", () => {
           all.filter((sequence) => expected.has(sequence)),
         );
         expect(sets.firstMissing(client)).toBe(all.find((sequence) => !expected.has(sequence)));
+        expect(sets.highest(client)).toBe(Math.max(-1, ...expected));
+        const copy = new SequenceSets();
+        copy.set(client, sets.intervalsOf(client));
+        expect(all.map((sequence) => copy.add(client, sequence))).toEqual(
+          all.map((sequence) => !expected.has(sequence)),
+        );
+        expect(copy.intervalsOf(client)).toEqual([0, 31]);
       }
     }),
   );

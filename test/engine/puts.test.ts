@@ -48,8 +48,8 @@ test("takes puts up to the first other request, and says where that begins", () 
   const reader = encoded([...writes, get(0, 1, "a"), ...writes]);
   const puts = new Puts();
   expect(puts.read(reader)).toBe(true);
-  expect([puts.count, puts.clientOf(39), puts.sequenceOf(39)]).toEqual([40, 3900, 39_000]);
-  expect(puts.startOf(40)).toBe(encoded(writes).end);
+  expect([puts.count, puts.clients[39], puts.sequences[39]]).toEqual([40, 3900, 39_000]);
+  expect(puts.end).toBe(encoded(writes).end);
 });
 
 test.each(seeds)("leaves the state, answers and reports that single requests do: seed %i", (seed) => {

@@ -47,7 +47,7 @@ export const engine: readonly Mutant[] = [
       {
         file: "src/engine/sessions.ts",
         find: "return this.#executed.has(session, sequence);",
-        replace: "return this.#latest[session]! >= sequence;",
+        replace: "return this.#executed.highest(session) >= sequence;",
       },
     ],
     judges: ["converged", "linearizable", "ledger", "liveness", "durable"],
