@@ -12,15 +12,9 @@ export class DecodeError extends Error {
 export const copyBytes = (target: Uint8Array, at: number, source: Uint8Array, start: number, length: number): void => {
   const whole = length === source.length;
   if (length > (whole ? 32 : 64)) return target.set(whole ? source : source.subarray(start, start + length), at);
-  let i = 0;
-  // Four a turn: a turn's own checks cost more than a byte does.
-  for (; i + 3 < length; i += 4) {
-    target[at + i] = source[start + i]!;
-    target[at + i + 1] = source[start + i + 1]!;
-    target[at + i + 2] = source[start + i + 2]!;
-    target[at + i + 3] = source[start + i + 3]!;
-  }
-  for (; i < length; i++) target[at + i] = source[start + i]!;
+  // V8 checks the arrays of so small a loop once, and leaves out the check of a sum that is cut to 32 bits.
+  for (let from = start, to = at, end = start + length; from < end; from++, to = (to + 1) | 0)
+    target[to] = source[from]!;
 };
 
 /** Of the `uint` that begins in the lowest of these four bytes: its length, or 5 if it goes on beyond them. */
