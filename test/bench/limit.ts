@@ -10,9 +10,10 @@ import { parseArgs } from "node:util";
 import { jobsOf, runExperiment } from "../../src/experiment/experiment.ts";
 import { runDefaults } from "../../src/plan/flags.ts";
 import { planOf } from "../../src/plan/plan.ts";
-import { spread, spreadName } from "../../src/report/series/spread.ts";
+import { spreadName } from "../../src/report/series/spread.ts";
 import type { RunResult } from "../../src/result/result.ts";
 import { movePackedFrames } from "../support/packed-frames.ts";
+import { roundsOf, spreadText } from "../support/rounds.ts";
 
 const outstanding = 2040;
 /** ms. Five replicas of EPaxos on two cores take up to five seconds until V8 has compiled their code. */
@@ -55,15 +56,12 @@ const saturated = async (replicas: number): Promise<RunResult[]> => {
 };
 
 const rounds: { limit: number; three: RunResult[]; five: RunResult[] }[] = [];
-while (rounds.length < Number(flags.rounds)) {
+while (rounds.length < roundsOf(flags.rounds)) {
   const limit = await movePackedFrames(outstanding, warmup, duration);
   rounds.push({ limit, three: await saturated(3), five: await saturated(5) });
 }
 
-const over = (digits: number, of: (round: (typeof rounds)[number]) => number): string => {
-  const { median, low, high } = spread(rounds.map(of));
-  return `${median.toFixed(digits)} [${low.toFixed(digits)}, ${high.toFixed(digits)}]`;
-};
+const over = (digits: number, of: (round: (typeof rounds)[number]) => number): string => spreadText(rounds, digits, of);
 
 console.log(`the limit: ${over(0, ({ limit }) => limit)} requests/s; ${spreadName(rounds.length)}`);
 console.table(

@@ -1,0 +1,15 @@
+/** What benchmarks that go round after round have in common. */
+import { UsageError } from "../../src/core/errors.ts";
+import { spread } from "../../src/report/series/spread.ts";
+
+/** Throws a `UsageError`. */
+export const roundsOf = (flag: string): number => {
+  if (!/^[1-9]\d*$/.test(flag)) throw new UsageError(`--rounds "${flag}": allowed is a whole number from 1 on`);
+  return Number(flag);
+};
+
+/** The median of a figure of each round, and its bounds. */
+export const spreadText = <T>(rounds: readonly T[], digits: number, figure: (round: T) => number): string => {
+  const { median, low, high } = spread(rounds.map(figure));
+  return `${median.toFixed(digits)} [${low.toFixed(digits)}, ${high.toFixed(digits)}]`;
+};
