@@ -1,5 +1,6 @@
 /** What V8's optimizing compiler may cost a node: each process compiles all code anew, seconds of CPU time in all. */
 import { setFlagsFromString } from "node:v8";
+import { millisecond, second } from "../../core/ids.ts";
 import { inlineMore } from "../node/inlining.ts";
 import type { RunSettings } from "../node/settings.ts";
 import { startedByRun } from "./config.ts";
@@ -8,9 +9,11 @@ import { compileWhenIdle, schedulingNow } from "./scheduling.ts";
 /** Clients a site from which a command has hundreds of requests. */
 const many = 256;
 /** Calls of a function after which V8 optimizes it fully; a loop's turns count too. */
-const [usually, late] = [3000, 30_000];
+const [early, usually, late] = [700, 3000, 30_000];
+/** Of a warm-up, the compiler gets so much at most, and none of its end. */
+const [longestHeadStart, end] = [2 * second, 100 * millisecond];
 
-type Load = Pick<RunSettings, "clientsPerSite" | "openLoop">;
+type Load = Pick<RunSettings, "clientsPerSite" | "openLoop" | "warmup">;
 
 /**
  * `latency`: the kernel does most of the work, and p99 is the time that a node waits behind a compiler. `batches`: a few
@@ -22,13 +25,23 @@ const boundOf = ({ clientsPerSite, openLoop }: Load): "latency" | "batches" | "m
 export const beginWork = (load: Load): void => {
   const bound = boundOf(load);
   if (bound === "messages") inlineMore(true);
-  else if (bound === "batches") setFlagsFromString(`--invocation-count-for-turbofan=${late}`);
+  else if (bound === "batches") optimizeAfter(late);
   // There is no way back, and only a quiet machine has idle time: batch work says that it is quiet.
-  else if (startedByRun in process.env && schedulingNow() === "batch") compileWhenIdle();
+  else if (startedByRun in process.env && schedulingNow() === "batch") compileInWarmUp(load);
 };
+
+/** And later only in idle time. Even then Linux gives the compiler a tick now and then, as long as it has work left. */
+const compileInWarmUp = ({ warmup }: Load): void => {
+  const headStart = Math.min(warmup, longestHeadStart) - end;
+  if (headStart <= 0) return compileWhenIdle();
+  optimizeAfter(early);
+  setTimeout(compileWhenIdle, headStart / millisecond).unref();
+};
+
+const optimizeAfter = (calls: number): void => setFlagsFromString(`--invocation-count-for-turbofan=${calls}`);
 
 /** Node's compile cache is good only for the options with which it was filled. */
 export const endWork = (): void => {
   inlineMore(false);
-  setFlagsFromString(`--invocation-count-for-turbofan=${usually}`);
+  optimizeAfter(usually);
 };

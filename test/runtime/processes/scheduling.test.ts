@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
+import { startedByRun } from "../../../src/runtime/processes/config.ts";
 import { gainsAsBatch, workAsBatch } from "../../../src/runtime/processes/scheduling.ts";
 
 /** Of a process that is started now, which has it from this one. */
@@ -36,6 +37,24 @@ test.runIf(canBeSet)("V8's helpers alone become idle work", () => {
   const areNamed = Number.parseInt(process.versions.node) >= 24;
   expect(policies[0]).toBe("SCHED_OTHER");
   expect(policies.filter((one) => one === "SCHED_IDLE")).toHaveLength(areNamed ? 3 : 0);
+});
+
+test.runIf(canBeSet && Number.parseInt(process.versions.node) >= 24).each([
+  ["before the warm-up ends", 1, 200_000, [false, true]],
+  ["at once without a warm-up", 1, 0, [true, true]],
+  ["never with more clients", 2, 0, [false, false]],
+])("a node's compiler becomes idle work %s", (_, clientsPerSite, warmup, expected) => {
+  const module = new URL("../../../src/runtime/processes/compiler.ts", import.meta.url).href;
+  const code = `import { execFileSync } from "node:child_process"; import { beginWork } from "${module}";
+    const isIdle = () => execFileSync("chrt", ["--all-tasks", "--pid", String(process.pid)]).includes("SCHED_IDLE");
+    beginWork(${JSON.stringify({ clientsPerSite, openLoop: null, warmup })});
+    const atFirst = isIdle();
+    setTimeout(() => console.log(JSON.stringify([atFirst, isIdle()])), ${warmup / 1000});`;
+  const { stdout } = spawnSync("chrt", ["--batch", "0", process.execPath, "--input-type=module", "-e", code], {
+    encoding: "utf8",
+    env: { ...process.env, [startedByRun]: "1" },
+  });
+  expect(JSON.parse(stdout)).toEqual(expected);
 });
 
 test("without the program that sets it nothing happens", () => {
