@@ -10,8 +10,8 @@ import { compileWhenIdle, schedulingNow } from "./scheduling.ts";
 const many = 256;
 /** Calls of a function after which V8 optimizes it fully; a loop's turns count too. */
 const [early, usually, late] = [700, 3000, 30_000];
-/** Of a warm-up, the compiler gets so much at most, and none of its end. */
-const [longestHeadStart, end] = [2 * second, 100 * millisecond];
+/** The compiler gets so much of a warm-up at most, and stops short of its end, because `chrt` holds the node up. */
+const [longestHeadStart, margin] = [2 * second, 100 * millisecond];
 
 type Load = Pick<RunSettings, "clientsPerSite" | "openLoop" | "warmup">;
 
@@ -30,9 +30,12 @@ export const beginWork = (load: Load): void => {
   else if (startedByRun in process.env && schedulingNow() === "batch") compileInWarmUp(load);
 };
 
-/** And later only in idle time. Even then Linux gives the compiler a tick now and then, as long as it has work left. */
+/**
+ * Afterwards the compiler gets only idle time. It should have little left by then, because Linux gives even idle work a
+ * whole tick now and then.
+ */
 const compileInWarmUp = ({ warmup }: Load): void => {
-  const headStart = Math.min(warmup, longestHeadStart) - end;
+  const headStart = Math.min(warmup, longestHeadStart) - margin;
   if (headStart <= 0) return compileWhenIdle();
   optimizeAfter(early);
   setTimeout(compileWhenIdle, headStart / millisecond).unref();
