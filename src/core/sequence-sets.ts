@@ -25,7 +25,10 @@ export class SequenceSets {
     return this.addNext(client, sequence, 1) || this.#addAny(client, sequence);
   }
 
-  /** The short way to add so many from `sequence` on, if they follow the client's highest. False: nothing is added. */
+  /**
+   * The short way to add so many from `sequence` on, if they follow the client's highest and none is missing. False:
+   * nothing is added, as may happen with a client's first.
+   */
   addNext(client: number, sequence: number, count: number): boolean {
     const next = this.#next;
     if (client >= next.length || (next[client] ?? 0) !== sequence) return false;

@@ -118,7 +118,7 @@ export class Sessions {
 
   /**
    * `recordAll` from `first` on, as long as a request follows one of its client that had the same result. Answers where
-   * that ends. In a loop without calls V8 checks each array once.
+   * that ends. In a small loop without calls V8 checks each array once.
    */
   #recordNext({ clients, sequences, count }: Puts, first: number, result: OperationResult): number {
     const places = this.#places;

@@ -30,7 +30,7 @@ const snapshotFormat = 3;
 const none: readonly number[] = [];
 
 /** Of all replicas in this thread, because each is done with it before another one takes a step. */
-const table = new Puts();
+const puts = new Puts();
 
 /** What decided commands change: the store, and which requests of each client took effect. Answers clients. */
 export class StateMachine {
@@ -99,7 +99,7 @@ export class StateMachine {
     reader.bytes = command.payload.bytes;
     reader.position = command.payload.start;
     reader.end = command.payload.end;
-    while (this.#executePuts(table, reader, here));
+    while (this.#executePuts(reader, here));
     while (!reader.done) {
       const client = reader.uint();
       const sequence = reader.uint();
@@ -127,8 +127,8 @@ export class StateMachine {
   }
 
   /** How many at the beginning have not taken effect. */
-  unexecuted(puts: Puts): number {
-    return this.#sessions.unexecuted(puts);
+  unexecuted(asked: Puts): number {
+    return this.#sessions.unexecuted(asked);
   }
 
   /** All that the commands executed so far have made, as bytes for `install`. */
@@ -222,7 +222,7 @@ export class StateMachine {
   }
 
   /** The `put`s that `reader` stands at, up to one that took effect before. False: there are none, or too few. */
-  #executePuts(puts: Puts, reader: Reader, here: boolean): boolean {
+  #executePuts(reader: Reader, here: boolean): boolean {
     // An answer that says what it saw needs the version of its key before the next `put`.
     if ((here && this.isWatched) || this.#store.isOrdered || !puts.read(reader)) return false;
     const count = (puts.count = this.#sessions.recordAll(puts, done));
@@ -234,11 +234,11 @@ export class StateMachine {
     else
       for (let i = 0; i < count; i++)
         observer.applied(puts.cells[i]!, false, puts.clients[i]!, puts.sequences[i]!, false);
-    if (here) this.#answerAll(puts);
+    if (here) this.#answerAll();
     return count > 0;
   }
 
-  #answerAll(puts: Puts): void {
+  #answerAll(): void {
     const host = this.#host;
     if (host.respondAll?.(puts) === true) return;
     for (let i = 0; i < puts.count; i++) host.respond(puts.clients[i]!, puts.sequences[i]!, done);

@@ -1,5 +1,5 @@
 /**
- * A process that simulates one minute again and again, and tells what each run took: see `minutesOf`. It imports only
+ * A process that simulates one minute again and again, and tells what each run took: see `ratesOf`. It imports only
  * what every release has, and `--import` decides which paxbench that is.
  */
 import { once } from "node:events";
