@@ -7,7 +7,10 @@ const semibold = resolve("@expo-google-fonts/inter/600SemiBold/Inter_600SemiBold
 
 export const fontFiles = [regular, semibold];
 
-/** The width of a text in px, as the font itself has it. */
+/**
+ * The width of a text in px, as the sum of its glyphs'. Kerning makes it a few per cent narrower at most, and to read the
+ * font's tables of that takes as long as to draw two figures.
+ */
 type Advance = (text: string, size: number) => number;
 
 export const advance: Advance = advanceOf(regular);
@@ -20,7 +23,10 @@ function advanceOf(file: string): Advance {
   const known = new Map<string, number>();
   return (text, size) => {
     let width = known.get(text);
-    if (width === undefined) known.set(text, (width = font.layout(text).advanceWidth / font.unitsPerEm));
+    if (width === undefined) {
+      width = font.glyphsForString(text).reduce((sum, glyph) => sum + glyph.advanceWidth, 0) / font.unitsPerEm;
+      known.set(text, width);
+    }
     return width * size;
   };
 }
