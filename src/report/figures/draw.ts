@@ -1,5 +1,5 @@
 import { renderAsync } from "@resvg/resvg-js";
-import { parse, renderModule, resetSVGDefIds, textMetrics, View } from "vega";
+import { parse, renderModule, resetSVGDefIds, textMetrics, View, type DrawnMark } from "vega";
 import { compile, type TopLevelSpec } from "vega-lite";
 import { advance, boldAdvance, fontFiles } from "./font.ts";
 import { Told } from "./told.ts";
@@ -15,27 +15,43 @@ declare module "vega" {
   }
 }
 
+interface Scene {
+  readonly root: { readonly items: readonly [{ items: readonly DrawnMark[] }] };
+}
+
 // Without a canvas vega guesses how wide a text is, and legends and margins come out wrong.
 textMetrics.width = ({ fontSize = 11, fontWeight = 400 }, text) =>
   (fontWeight === "bold" || Number(fontWeight) >= 600 ? boldAdvance : advance)(text, fontSize);
 
 renderModule("svg", { ...renderModule("svg"), headless: Told });
 
+export interface Drawn {
+  readonly whole: string;
+  /** For a page, which says title and conditions itself. */
+  readonly bare: string;
+}
+
 /** One at a time: vega numbers the parts of all drawings with one counter, which starts anew for each. */
-export async function toSvg(spec: TopLevelSpec): Promise<string> {
+async function inView<T>(spec: TopLevelSpec, draw: (view: View) => Promise<T>): Promise<T> {
   resetSVGDefIds();
   const view = new View(parse(compile(spec).spec), { renderer: "none" });
   try {
-    return await view.toSVG();
+    return await draw(view);
   } finally {
     view.finalize();
   }
 }
 
-/** For a page, which says title and conditions itself. */
-export function toBareSvg({ title: _title, ...spec }: TopLevelSpec): Promise<string> {
-  return toSvg({ ...spec, padding: 4 });
-}
+export const toSvg = (spec: TopLevelSpec): Promise<string> => inView(spec, (view) => view.toSVG());
+
+/** Both from one view, because compiling and evaluating a figure takes far longer than laying it out again. */
+export const toSvgs = (spec: TopLevelSpec): Promise<Drawn> =>
+  inView(spec, async (view) => {
+    const whole = await view.toSVG();
+    const [frame] = (view.scenegraph() as unknown as Scene).root.items;
+    frame.items = frame.items.filter(({ role }) => role !== "title");
+    return { whole, bare: await view.padding(4).resize().toSVG() };
+  });
 
 /** At twice the drawing's size, for sharp print; with our fonts only, so that every machine makes the same picture. */
 export async function toPng(svg: string): Promise<Uint8Array> {
