@@ -1,7 +1,7 @@
 import type { Histogram } from "hdr-histogram-js";
 import type { Micros } from "../core/ids.ts";
 import { drawKinds } from "../core/workload.ts";
-import { histograms } from "./histograms.ts";
+import { ceiling, createHistogram } from "./histograms.ts";
 
 /**
  * The three latencies of a command.
@@ -43,20 +43,6 @@ export interface LatencySummary {
   readonly p999: number;
   readonly max: number;
 }
-
-/** Longest latency that a histogram tells from longer ones: an hour. */
-const ceiling: Micros = 3_600_000_000;
-
-/** Of whole µs, three significant digits. 64-bit buckets: narrower ones overflow in silence. */
-export const createHistogram = (): Histogram =>
-  histograms().build({
-    bitBucketSize: 64,
-    autoResize: false,
-    lowestDiscernibleValue: 1,
-    highestTrackableValue: ceiling,
-    numberOfSignificantValueDigits: 3,
-    useWebAssembly: false,
-  });
 
 /** `count` times. */
 export const record = (histogram: Histogram, latency: Micros, count = 1): void =>

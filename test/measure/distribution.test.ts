@@ -1,7 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { curveOf, distributionOf } from "../../src/measure/distribution.ts";
-import { createHistogram, record, summarize } from "../../src/measure/latency.ts";
+import { createHistogram } from "../../src/measure/histograms.ts";
+import { record, summarize } from "../../src/measure/latency.ts";
 
 const histogramOf = (latencies: readonly number[]) => {
   const histogram = createHistogram();

@@ -1,7 +1,9 @@
 import { second } from "paxbench";
 import * as fc from "fast-check";
+import { build, encodeIntoCompressedBase64 } from "hdr-histogram-js";
 import { describe, expect, test } from "vitest";
-import { createHistogram, merged, record, summarize } from "../../src/measure/latency.ts";
+import { ceiling, createHistogram } from "../../src/measure/histograms.ts";
+import { merged, record, summarize } from "../../src/measure/latency.ts";
 
 const histogramOf = (latencies: readonly number[]) => {
   const histogram = createHistogram();
@@ -42,6 +44,23 @@ test("every percentile is within three significant digits of the nearest rank, u
       expectNear(summary.mean, all.reduce((a, b) => a + b) / all.length, "mean");
     }),
     { numRuns: 300 },
+  );
+});
+
+/** Where a bucket begins or ends. */
+const edges = Array.from({ length: 32 }, (_, bits) => [2 ** bits - 1, 2 ** bits, 2 ** bits + 1]).flat();
+
+test("our histograms have the buckets of the library's own, and print as those do", () => {
+  fc.assert(
+    fc.property(latencies, (all) => {
+      const ours = histogramOf(all);
+      const theirs = build({ bitBucketSize: 64, autoResize: false, highestTrackableValue: ceiling });
+      for (const each of all) record(theirs, each);
+      expect(encodeIntoCompressedBase64(ours)).toBe(encodeIntoCompressedBase64(theirs));
+      expect(ours.outputPercentileDistribution()).toBe(theirs.outputPercentileDistribution());
+      expect(summarize(ours)).toEqual(summarize(theirs));
+    }),
+    { numRuns: 20, examples: [[edges], [[0, ceiling, 2 * ceiling]]] },
   );
 });
 

@@ -1,6 +1,7 @@
 import { second, type Micros, type ReplicaSet } from "../../core/ids.ts";
 import type { Status } from "../../core/protocol.ts";
-import { createHistogram, record } from "../../measure/latency.ts";
+import { createHistogram } from "../../measure/histograms.ts";
+import { record } from "../../measure/latency.ts";
 import { encodedHistogram } from "../../measure/recording.ts";
 import type { Members } from "../../transport/replies.ts";
 
