@@ -20,6 +20,7 @@ export const giveHeadStart = async (args: string[]): Promise<void> => {
     topology,
     help,
   } = parseArgs({ args, options, strict: false }).values;
+  if (transport === "sim" && help === undefined) return (await import("../experiment/simulators.ts")).startEarly();
   if (transport !== "inproc" || (cluster ?? topology ?? help) !== undefined || !/^[1-9]$/.test(String(replicas)))
     return;
   (await import("../runtime/threads/workers.ts")).startEarly(Number(replicas));
