@@ -1,4 +1,5 @@
 /** JSON, with comments and last commas too, or YAML: what a text says, and where. Mistakes are told in our words. */
+import { createRequire } from "node:module";
 import {
   findNodeAtLocation,
   getNodeValue,
@@ -7,7 +8,7 @@ import {
   visit as visitJson,
   type ParseError,
 } from "jsonc-parser";
-import { parseDocument, visit, type ErrorCode } from "yaml";
+import type * as Yaml from "yaml";
 import { UsageError } from "../core/errors.ts";
 import { inputLimits } from "../core/limits.ts";
 import { excerpt } from "../core/spelling.ts";
@@ -103,7 +104,7 @@ const parsedJson = (text: string): Parsed | Mistake => {
 };
 
 const indented = "allowed is to indent all fields of a mapping alike";
-const yamlMistakes: Partial<Record<ErrorCode, string>> = {
+const yamlMistakes: Partial<Record<Yaml.ErrorCode, string>> = {
   TAB_AS_INDENT: "a tab indents this line; allowed are spaces",
   BAD_INDENT: `the line is out of line, or a bracket before it is not closed; ${indented}`,
   BLOCK_AS_IMPLICIT_KEY: `a second colon, or the next line is indented too far; allowed is a text in quotes`,
@@ -117,6 +118,8 @@ const yamlMistakes: Partial<Record<ErrorCode, string>> = {
 const parsedYaml = (text: string): Parsed | Mistake => {
   if (text.split(/[,[\n]/, inputLimits.yaml + 1).length > inputLimits.yaml)
     return { offset: 0, what: `too many values and lines for YAML; allowed are ${inputLimits.yaml}, or more as JSON` };
+  // Loaded only here: that is an eighth of a node's start, and a run gives its nodes JSON.
+  const { parseDocument, visit } = createRequire(import.meta.url)("yaml") as typeof Yaml;
   // The parser would compare each key with all before it.
   const options = { uniqueKeys: false, prettyErrors: false, merge: true, logLevel: "error" } as const;
   const document = parseDocument(text.replaceAll(/^\/\//gm, "##").replace(/^---\s*$(?![^])/m, ""), options);
