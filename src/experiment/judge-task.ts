@@ -1,10 +1,16 @@
-/** The judge of a live run's history as a task of the pool: it takes its time, and the program goes on. */
+/** The judge of a live run's history, as a task of a pool or called directly. */
 import { HistoryReader } from "../check/history-reader.ts";
 import { linesIn } from "../core/history/records.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import { judgeHistory, type JudgedHistory } from "./judge-history.ts";
 
-export default ({ jsonLines, readBy }: { readonly jsonLines: string; readonly readBy?: ReadKind }): JudgedHistory => {
+export default ({
+  jsonLines,
+  readBy,
+}: {
+  readonly jsonLines: string;
+  readonly readBy: ReadKind | undefined;
+}): JudgedHistory => {
   const reader = new HistoryReader();
   reader.read("history.jsonl", linesIn(jsonLines));
   if (jsonLines !== "") reader.end("lines");
