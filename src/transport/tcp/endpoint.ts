@@ -50,6 +50,8 @@ export interface EndpointListener {
 const helloTimeout = 5000;
 const firstRedial = 10;
 const lastRedial = 500;
+/** From one wait to the next: so a node that comes is reached within a sixteenth of the time that it was away. */
+const redialGrowth = 17 / 16;
 
 /**
  * A peer that is behind by more than this gets a new connection, and asks for what it lacks as after any loss. Not one
@@ -215,7 +217,7 @@ export class Endpoint {
     const peer = { host, port, autoSelectFamilyAttemptTimeout: 2000 };
     const socket = secure === null ? new PlainSocket().connect(peer) : tls.connect({ ...peer, ...secure });
     const again = (wait: number): void => {
-      if (!this.#closed) setTimeout(() => this.#dial(node, Math.min(2 * wait, lastRedial)), wait);
+      if (!this.#closed) setTimeout(() => this.#dial(node, Math.min(redialGrowth * wait, lastRedial)), wait);
     };
     const connection = new Connection(socket, {
       received: (bytes, start, end) => {
