@@ -1,6 +1,6 @@
 /**
- * This version beside another one: `npm run bench -- release CLONE`, where CLONE has had its `npm ci`. Over TCP both
- * take turns, and in the simulator they run at once. Ratios are of runs of the same round.
+ * This version beside another one: `npm run bench -- release CLONE`, where CLONE has had its `npm ci`. Over TCP and
+ * with whole commands both take turns, and in the simulator they run at once. Ratios are of runs of the same round.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
@@ -36,18 +36,30 @@ const loads = [
   "-p epaxos --clients 10",
 ];
 
-/** A run whose checks fail ends the benchmark. */
-const overTcp = (root: string, load: string): RunResult => {
+const wan = "--transport sim --topology epaxos5-aws-2020";
+const commands = [
+  `run -p epaxos ${wan} --clients 10 --duration 60s`,
+  `run -p multipaxos ${wan} --clients 10 --duration 60s`,
+  `sweep -p raft,multipaxos,epaxos ${wan} --vary conflict=0,0.02,0.1,0.3,1`,
+  "run -p raft --warmup 0ms --duration 500ms",
+  "run -p raft --transport tcp --warmup 0ms --duration 500ms",
+];
+
+/** What the command printed, and the seconds that it took. A run whose checks fail ends the benchmark. */
+const carryOut = (root: string, command: string): { readonly printed: string; readonly seconds: number } => {
   const scratch = mkdtempSync(join(tmpdir(), "paxbench-bench-"));
-  const args = ["run", ...load.split(" "), "--transport", "tcp", "--duration", "2500ms", "--json", "--out", "result"];
+  const args = [join(root, "bin/run.js"), ...command.split(" "), "--json", "--out", "result"];
+  const began = performance.now();
   try {
-    const options = { cwd: scratch, encoding: "utf8", stdio: "pipe" } as const;
-    return (JSON.parse(execFileSync(process.execPath, [join(root, "bin/run.js"), ...args], options)) as ResultFile)
-      .runs[0]!;
+    const printed = execFileSync(process.execPath, args, { cwd: scratch, encoding: "utf8", stdio: "pipe" });
+    return { printed, seconds: (performance.now() - began) / 1000 };
   } finally {
     rmSync(scratch, { recursive: true });
   }
 };
+
+const overTcp = (root: string, load: string): RunResult =>
+  (JSON.parse(carryOut(root, `run ${load} --transport tcp --duration 2500ms`).printed) as ResultFile).runs[0]!;
 
 const live = loads.map((): { own: RunResult; other: RunResult }[] => []);
 for (let round = 0; round < rounds; round++)
@@ -86,3 +98,14 @@ for (const name of ["multipaxos", "omnipaxos", "raft", "epaxos"]) {
 }
 console.log("simulated events a second of CPU, over the other");
 console.table(simulated);
+
+const whole = commands.map((command) => {
+  const pairs = Array.from({ length: rounds }, () => ({
+    theirs: carryOut(other, command).seconds,
+    ours: carryOut(own, command).seconds,
+  }));
+  const speed = spreadText(pairs, 2, ({ ours, theirs }) => theirs / ours);
+  return [command, { seconds: spreadText(pairs, 1, ({ ours }) => ours), "speed over the other": speed }] as const;
+});
+console.log("whole commands, with their figures and pages");
+console.table(Object.fromEntries(whole));
