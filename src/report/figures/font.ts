@@ -8,8 +8,8 @@ const semibold = resolve("@expo-google-fonts/inter/600SemiBold/Inter_600SemiBold
 export const fontFiles = [regular, semibold];
 
 /**
- * The width of a text in px, as the sum of its glyphs'. Kerning makes it a few per cent narrower at most, and to read the
- * font's tables of that takes as long as to draw two figures.
+ * The width of a text in px, as the sum of its glyphs' widths. Kerning is left out, because it changes a width by a few
+ * per cent, and its tables take as long to read as two figures take to draw.
  */
 type Advance = (text: string, size: number) => number;
 
