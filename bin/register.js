@@ -7,14 +7,16 @@ import { registerHooks, stripTypeScriptTypes } from "node:module";
 import { fileURLToPath } from "node:url";
 
 const home = new URL("../", import.meta.url).href;
+const sources = `${home}src/`;
 const installed = home.includes("/node_modules/");
 
 registerHooks({
-  // Two copies of paxbench would not know each other's errors.
-  resolve: (specifier, context, next) =>
-    /^paxbench(\/|$)/.test(specifier)
-      ? next(specifier, { ...context, parentURL: import.meta.url })
-      : next(specifier, context),
+  resolve(specifier, context, next) {
+    // Two copies of paxbench would not know each other's errors.
+    if (/^paxbench(\/|$)/.test(specifier)) return next(specifier, { ...context, parentURL: import.meta.url });
+    const own = ownSource(specifier, context.parentURL);
+    return own === null ? next(specifier, context) : { url: own, format: "module-typescript", shortCircuit: true };
+  },
   load(url, context, next) {
     // Below node_modules Node strips no types.
     if (installed && url.startsWith(home) && url.endsWith(".ts"))
@@ -22,6 +24,16 @@ registerHooks({
     return next(url, isMistakenForCommonJs(url, context.format) ? { ...context, format: formatOf(url) } : context);
   },
 });
+
+/**
+ * The URL of a module of `src` that another one imports; else null. Node would look for links and for a package.json at
+ * each of these imports, which takes a quarter of a run's start.
+ */
+function ownSource(specifier, parentURL) {
+  if (!parentURL?.startsWith(sources) || !/^\.\.?\/.*\.ts$/.test(specifier)) return null;
+  const { href } = new URL(specifier, parentURL);
+  return href.startsWith(sources) ? href : null;
+}
 
 /** `npm init` writes "type": "commonjs"; without a type Node guesses, and warns. */
 function isMistakenForCommonJs(url, format) {

@@ -7,6 +7,7 @@ import { parseArgs } from "node:util";
 export const giveHeadStart = async (args: string[]): Promise<void> => {
   const text = { type: "string" } as const;
   const options = {
+    protocol: { ...text, short: "p" },
     transport: text,
     replicas: text,
     cluster: text,
@@ -14,6 +15,7 @@ export const giveHeadStart = async (args: string[]): Promise<void> => {
     help: { type: "boolean", short: "h" },
   } as const;
   const {
+    protocol = "",
     transport = "inproc",
     replicas = "3",
     cluster,
@@ -23,5 +25,5 @@ export const giveHeadStart = async (args: string[]): Promise<void> => {
   if (transport === "sim" && help === undefined) return (await import("../experiment/simulators.ts")).startEarly();
   if (transport !== "inproc" || (cluster ?? topology ?? help) !== undefined || !/^[1-9]$/.test(String(replicas)))
     return;
-  (await import("../runtime/threads/workers.ts")).startEarly(Number(replicas));
+  (await import("../runtime/threads/workers.ts")).startEarly(Number(replicas), String(protocol).split(",")[0]!);
 };

@@ -2,14 +2,15 @@ import { createRequire } from "node:module";
 import type * as Library from "hdr-histogram-js";
 import type { Micros } from "../core/ids.ts";
 
-let library: typeof Library | undefined;
+const require = createRequire(import.meta.url);
 
-/**
- * The library, loaded at the first call: that takes a tenth of a run's start, and the main thread needs it only at the
- * end. A node in real time calls this before it starts.
- */
-export const histograms = (): typeof Library =>
-  (library ??= createRequire(import.meta.url)("hdr-histogram-js") as typeof Library);
+/** The class alone, because all of the library, with WebAssembly and a compressor, takes a tenth of a run's start. */
+const { default: Float64Histogram } = require("hdr-histogram-js/dist/Float64Histogram.js") as {
+  readonly default: typeof Library.Float64Histogram;
+};
+
+/** All of the library, which loads at the first call: histograms are encoded when a run ends, or is watched. */
+export const histograms = (): typeof Library => require("hdr-histogram-js") as typeof Library;
 
 /** Longest latency that a histogram tells from longer ones: an hour, which is below 2³² µs. */
 export const ceiling: Micros = 3_600_000_000;
@@ -20,30 +21,27 @@ const powersOfTwo = Array.from({ length: 33 }, (_, exponent) => 2 ** exponent);
  * The library's buckets, found without its calls of `Math.pow` and `Math.log2`. It makes several for each bucket that it
  * passes, empty or not, and a summary takes four times as long with them.
  */
-const histogramClass = (): new () => Library.Histogram =>
-  class extends histograms().Float64Histogram {
-    constructor() {
-      super(1, ceiling, 3);
-    }
+class Histogram extends Float64Histogram {
+  constructor() {
+    super(1, ceiling, 3);
+  }
 
-    override getBucketIndex(value: number): number {
-      return Math.max(31 - Math.clz32(value) - this.subBucketHalfCountMagnitude, 0);
-    }
+  override getBucketIndex(value: number): number {
+    return Math.max(31 - Math.clz32(value) - this.subBucketHalfCountMagnitude, 0);
+  }
 
-    override getSubBucketIndex(value: number, bucket: number): number {
-      return value >>> bucket;
-    }
+  override getSubBucketIndex(value: number, bucket: number): number {
+    return value >>> bucket;
+  }
 
-    override valueFromIndexes(bucket: number, subBucket: number): number {
-      return subBucket * powersOfTwo[bucket]!;
-    }
+  override valueFromIndexes(bucket: number, subBucket: number): number {
+    return subBucket * powersOfTwo[bucket]!;
+  }
 
-    override sizeOfEquivalentValueRange(value: number): number {
-      return powersOfTwo[this.getBucketIndex(value)]!;
-    }
-  };
-
-let Made: (new () => Library.Histogram) | undefined;
+  override sizeOfEquivalentValueRange(value: number): number {
+    return powersOfTwo[this.getBucketIndex(value)]!;
+  }
+}
 
 /** Of whole µs, three significant digits. 64-bit buckets: narrower ones overflow in silence. */
-export const createHistogram = (): Library.Histogram => new (Made ??= histogramClass())();
+export const createHistogram = (): Library.Histogram => new Histogram();

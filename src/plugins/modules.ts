@@ -2,7 +2,6 @@
  * Finds and loads protocols and workloads: by the name of a folder of this project, by path, or as a package. Built-in
  * or not, all come in through the same door.
  */
-import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { isAbsolute, join, resolve } from "node:path";
@@ -266,6 +265,7 @@ const reasonOf = (error: unknown, file?: string): string => {
 
 /** `file:line`; undefined if the mistake is not in this file but in one that it imports. */
 const placeOfMistake = (file: string): string | undefined => {
+  const { spawnSync } = process.getBuiltinModule("node:child_process"); // late: each thread of a run would load it
   // Not by its name: Node would take it for what the project around it says that it is.
   const options = { input: readFileSync(file), encoding: "utf8" } as const;
   const { stderr } = spawnSync(process.execPath, ["--check", "--input-type=module", "-"], options);

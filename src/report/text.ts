@@ -2,19 +2,25 @@ import { onOneLine } from "../core/spelling.ts";
 
 /** Numbers as people read them. The locale is fixed: the same result gives the same bytes everywhere. */
 
-const short = new Intl.NumberFormat("en", { maximumSignificantDigits: 3 });
-const rough = new Intl.NumberFormat("en", { maximumSignificantDigits: 2 });
-const precise = new Intl.NumberFormat("en", { minimumSignificantDigits: 3, maximumSignificantDigits: 3 });
-const whole = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
+/** Made at its first use, because the first format of a process takes a twentieth of a run's start. */
+const format = (options: Intl.NumberFormatOptions): ((value: number) => string) => {
+  let made: Intl.NumberFormat | undefined;
+  return (value) => (made ??= new Intl.NumberFormat("en", options)).format(value);
+};
+
+const short = format({ maximumSignificantDigits: 3 });
+const rough = format({ maximumSignificantDigits: 2 });
+const precise = format({ minimumSignificantDigits: 3, maximumSignificantDigits: 3 });
+const whole = format({ maximumFractionDigits: 0 });
 
 /** Three significant digits; above a thousand, to the unit. */
 export function number(value: number): string {
-  return (Math.abs(value) < 1000 ? short : whole).format(value);
+  return (Math.abs(value) < 1000 ? short : whole)(value);
 }
 
 /** As `number`, but with the zeros of what was measured: 13.0 beside 13.1. A count has none. */
 export function measured(value: number): string {
-  return (Number.isInteger(value) || Math.abs(value) >= 1000 ? whole : precise).format(value);
+  return (Number.isInteger(value) || Math.abs(value) >= 1000 ? whole : precise)(value);
 }
 
 export function duration(ms: number): string {
@@ -28,7 +34,7 @@ export function size(bytes: number): string {
 
 /** Two significant digits, as a person says it. */
 export function spoken(value: number): string {
-  return rough.format(value);
+  return rough(value);
 }
 
 export function spokenDuration(ms: number): string {

@@ -1,11 +1,11 @@
 import { nodeName } from "../../core/nodes.ts";
 import { writeFileSync } from "node:fs";
-import { Session, type Profiler } from "node:inspector";
+import type { Profiler } from "node:inspector";
 import { phase, type Phase } from "./phase.ts";
 
 /** A CPU profile of the thread that makes it: V8's samples, a millisecond apart. */
 export class Profile {
-  readonly #session = new Session();
+  readonly #session = new (process.getBuiltinModule("node:inspector").Session)(); // late: few runs need it
 
   start(): void {
     this.#session.connect();

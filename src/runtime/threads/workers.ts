@@ -17,20 +17,21 @@ export const nodeNameIn = (node: number, replicas: number): string => (node < re
 const namesIn = (thread: number, threads: readonly number[]): string[] =>
   threads.flatMap((its, node) => (its === thread ? [nodeNameIn(node, threads.length - 1)] : []));
 
-const start = (names: readonly string[]): Worker =>
-  new Worker(new URL("./thread.ts", import.meta.url), {
+const start = (names: readonly string[], likely = ""): Worker =>
+  new Worker(new URL("./entry.ts", import.meta.url), {
     name: names.join(", "),
+    workerData: likely,
     // Each node as much as if it were alone.
     resourceLimits: { maxOldGenerationSizeMb: (names.length * getHeapStatistics().heap_size_limit) / 2 ** 20 },
   });
 
-/** For a run that is likely to come. They do not keep the process alive. */
-export const startEarly = (replicas: number): void => {
+/** For a run of `protocol`, as it was typed, that is likely to come. They do not keep the process alive. */
+export const startEarly = (replicas: number, protocol: string): void => {
   const threads = threadsOf(replicas, false);
   for (const thread of new Set(threads)) {
     const names = namesIn(thread, threads);
     const forget = (): boolean => early.delete(names.join());
-    const worker = start(names).on("error", forget).on("exit", forget);
+    const worker = start(names, protocol).on("error", forget).on("exit", forget);
     worker.unref();
     early.set(names.join(), worker);
   }
