@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -48,6 +48,9 @@ const files: Readonly<Record<string, string>> = {
   "commonjs/plain.js": `import old from "./old.js";\n${workload("commonjs-plain")}`,
   "commonjs/old.js": "module.exports = require('node:path').sep;",
   "commonjs/bad-syntax.js": "export default 1;\nlet x = ;\n",
+  "linking.ts": 'export { default } from "./link.ts";',
+  "linked/target.ts": `import "./beside.ts";\n${typed("linked")}`,
+  "linked/beside.ts": "export {};",
   "bad-syntax.ts": "export default 1;\nlet x = ;\n",
   "bad-syntax.js": "export default 1;\nlet x = ;\n",
   "throws.js": "throw new TypeError('first line\\nsecond line');",
@@ -63,6 +66,7 @@ for (const [path, text] of Object.entries(files)) {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text);
 }
+symlinkSync("linked/target.ts", join(outside, "link.ts"));
 
 const urlOf = (path: string): string => pathToFileURL(join(outside, path)).href;
 const builtIn = (path: string): string => new URL(`../../${path}`, import.meta.url).href;
@@ -163,4 +167,8 @@ test("an outsider's workload runs in worker threads", async () => {
   expect(violations).toEqual([]);
   expect(recorder.counts.completed).toBeGreaterThan(0);
   expect(recorder.counts.shared).toBe(recorder.counts.completed);
+});
+
+test("a plug-in's own imports follow links, though those among our sources skip that", async () => {
+  expect((await loadWorkload(urlOf("linking.ts"))).name).toBe("linked");
 });
