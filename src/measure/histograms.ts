@@ -2,15 +2,10 @@ import { createRequire } from "node:module";
 import type * as Library from "hdr-histogram-js";
 import type { Micros } from "../core/ids.ts";
 
-const require = createRequire(import.meta.url);
-
 /** The class alone, because all of the library, with WebAssembly and a compressor, takes a tenth of a run's start. */
-const { default: Float64Histogram } = require("hdr-histogram-js/dist/Float64Histogram.js") as {
+const { default: Float64Histogram } = createRequire(import.meta.url)("hdr-histogram-js/dist/Float64Histogram.js") as {
   readonly default: typeof Library.Float64Histogram;
 };
-
-/** All of the library, which loads at the first call: histograms are encoded when a run ends, or is watched. */
-export const histograms = (): typeof Library => require("hdr-histogram-js") as typeof Library;
 
 /** Longest latency that a histogram tells from longer ones: an hour, which is below 2³² µs. */
 export const ceiling: Micros = 3_600_000_000;
@@ -45,3 +40,23 @@ class Histogram extends Float64Histogram {
 
 /** Of whole µs, three significant digits. 64-bit buckets: narrower ones overflow in silence. */
 export const createHistogram = (): Library.Histogram => new Histogram();
+
+/** A histogram as it crosses threads: of each bucket that is not empty its highest value, then its count. */
+export type Buckets = readonly number[];
+
+/** Of one that `createHistogram` made. */
+export const bucketsOf = (made: Library.Histogram): Buckets => {
+  const histogram = made as Histogram;
+  const buckets: number[] = [];
+  for (let index = 0, left = histogram.totalCount; left > 0; index++) {
+    const count = histogram.getCountAtIndex(index);
+    if (count > 0) buckets.push(histogram.highestEquivalentValue(histogram.valueFromIndex(index)), count);
+    left -= count;
+  }
+  return buckets;
+};
+
+export const addBuckets = (histogram: Library.Histogram, buckets: Buckets): Library.Histogram => {
+  for (let i = 0; i < buckets.length; i += 2) histogram.recordValueWithCount(buckets[i]!, buckets[i + 1]!);
+  return histogram;
+};

@@ -1,11 +1,6 @@
-import type { Histogram } from "hdr-histogram-js";
-import { histograms as library } from "./histograms.ts";
+import { addBuckets, bucketsOf, type Buckets } from "./histograms.ts";
 import { recordedKinds, type RecordedKind } from "./latency.ts";
 import { Recorder, type Counts } from "./recorder.ts";
-
-/** A histogram as it crosses threads: every bucket's count. */
-export const encodedHistogram = (histogram: Histogram): string => library().encodeIntoCompressedBase64(histogram);
-export const decodedHistogram = (encoded: string): Histogram => library().decodeFromCompressedBase64(encoded, 64);
 
 /** A recorder as it crosses threads: histograms are objects with methods and cannot be cloned. */
 export interface Recording {
@@ -13,7 +8,7 @@ export interface Recording {
   readonly timeline: readonly number[];
   readonly stalls: readonly number[];
   readonly commandSizes: ReadonlyMap<number, number>;
-  readonly histograms: readonly { readonly kind: RecordedKind; readonly site: number; readonly encoded: string }[];
+  readonly histograms: readonly { readonly kind: RecordedKind; readonly site: number; readonly buckets: Buckets }[];
 }
 
 export const recordingOf = (recorder: Recorder, sites: number): Recording => ({
@@ -24,11 +19,11 @@ export const recordingOf = (recorder: Recorder, sites: number): Recording => ({
   histograms: recordedKinds.flatMap((kind) =>
     Array.from({ length: sites }, (_, site) => site)
       .filter((site) => recorder.has(kind, site) && recorder.histogram(kind, site).totalCount > 0)
-      .map((site) => ({ kind, site, encoded: encodedHistogram(recorder.histogram(kind, site)) })),
+      .map((site) => ({ kind, site, buckets: bucketsOf(recorder.histogram(kind, site)) })),
   ),
 });
 
-/** The encoding holds every bucket's count: whatever is read from buckets, percentiles above all, is as it was. */
+/** Whatever is read from buckets, percentiles above all, is as it was. */
 export const recorderOf = (
   { counts, timeline, stalls, commandSizes, histograms }: Recording,
   sites: number,
@@ -38,8 +33,6 @@ export const recorderOf = (
   recorder.timeline.push(...timeline);
   recorder.stalls.push(...stalls);
   for (const [requests, commands] of commandSizes) recorder.commandSizes.set(requests, commands);
-  for (const { kind, site, encoded } of histograms) {
-    recorder.histogram(kind, site).add(decodedHistogram(encoded));
-  }
+  for (const { kind, site, buckets } of histograms) addBuckets(recorder.histogram(kind, site), buckets);
   return recorder;
 };

@@ -1,7 +1,7 @@
 import { hasReplica, membersOf, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { Status } from "../core/protocol.ts";
-import { merged, summarize } from "../measure/latency.ts";
-import { decodedHistogram } from "../measure/recording.ts";
+import { addBuckets, createHistogram } from "../measure/histograms.ts";
+import { summarize } from "../measure/latency.ts";
 import type { ReplicaState } from "../runtime/node/pulse.ts";
 import type { Members } from "../transport/replies.ts";
 import { silentAfter } from "./gateway/links.ts";
@@ -104,8 +104,8 @@ export class Monitor {
 
   #sample(): void {
     const states = this.#latest.flatMap((_, replica) => this.#current(replica) ?? []);
-    const latencies = states.flatMap(({ latency }) => (latency === null ? [] : [decodedHistogram(latency)]));
-    const summary = latencies.length === 0 ? null : summarize(merged(latencies));
+    const buckets = states.flatMap(({ latency }) => latency ?? []);
+    const summary = buckets.length === 0 ? null : summarize(addBuckets(createHistogram(), buckets));
     this.#samples.push({
       time: Date.now() / 1000,
       opsPerSec: Math.round(states.reduce((sum, { rate }) => sum + rate, 0)),

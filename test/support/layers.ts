@@ -159,7 +159,7 @@ const layerImports = (file: string, folder: string, code: string): string[] => {
 const platformImports = (file: string, code: string): string[] =>
   importsOf(code)
     .filter((specifier) => specifier.startsWith("node:"))
-    .filter((specifier) => !(file === "src/measure/histograms.ts" && specifier === "node:module")) // an import, but late
+    .filter((specifier) => !(file === "src/measure/histograms.ts" && specifier === "node:module")) // an import of one file of a package
     .map((specifier) => `${file} imports ${specifier}: no I/O in ${pure.join(", ")}`);
 
 const plugInImports = (file: string, code: string): string[] => {

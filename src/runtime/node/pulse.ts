@@ -1,8 +1,7 @@
 import { second, type Micros, type ReplicaSet } from "../../core/ids.ts";
 import type { Status } from "../../core/protocol.ts";
-import { createHistogram } from "../../measure/histograms.ts";
+import { bucketsOf, createHistogram, type Buckets } from "../../measure/histograms.ts";
 import { record } from "../../measure/latency.ts";
-import { encodedHistogram } from "../../measure/recording.ts";
 import type { Members } from "../../transport/replies.ts";
 
 /** What a replica says of itself to whoever watches it. */
@@ -17,7 +16,7 @@ export interface ReplicaState extends Members {
   readonly handled: number;
   /** Of them in the last whole second: how many a second, and their time from arrival to answer. */
   readonly rate: number;
-  readonly latency: string | null;
+  readonly latency: Buckets | null;
 }
 
 /** Counts a replica's requests while somebody watches. */
@@ -39,7 +38,7 @@ export class Pulse {
   take(now: Micros): Pick<ReplicaState, "handled" | "rate" | "latency"> {
     if (now - this.#since >= second) {
       const count = this.#latency.totalCount;
-      const latency = count === 0 ? null : encodedHistogram(this.#latency);
+      const latency = count === 0 ? null : bucketsOf(this.#latency);
       this.#last = { rate: (count * second) / (now - this.#since), latency };
       this.#latency.reset();
       this.#since = now;
