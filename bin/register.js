@@ -27,7 +27,7 @@ registerHooks({
 
 /**
  * The URL of a module of `src` that another one imports; else null. Node would look for links and for a package.json at
- * each of these imports, which takes a quarter of a run's start.
+ * each of these imports, and a run has hundreds of them.
  */
 function ownSource(specifier, parentURL) {
   if (!parentURL?.startsWith(sources) || !/^\.\.?\/.*\.ts$/.test(specifier)) return null;

@@ -16,7 +16,7 @@ export const runCommand = async (name: string, args: string[]): Promise<void> =>
   // oclif would load all commands, in the main thread and in each process of a run.
   const pjson = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8")) as PJSON;
   const config = await Config.load({ ...options, pjson: { ...pjson, oclif: { bin: pjson.name } } });
-  await import(import.meta.resolve("paxbench/register")); // our modules load faster with it, and oclif's more slowly
+  await import(import.meta.resolve("paxbench/register")); // our modules load faster with its hooks
   const loaded = (await import(`./commands/${name}.ts`)) as { default: typeof Command & (new () => Command) };
   await loaded.default.run(args, config);
 };

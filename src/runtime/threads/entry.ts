@@ -1,4 +1,4 @@
-/** Where a thread of a run begins. Its modules load faster once the hooks are there, so it asks for them after. */
+/** Where a thread of a run begins. It registers the hooks first, because its modules load faster with them. */
 // oxlint-disable-next-line import/no-unassigned-import -- it registers the hooks
 import "paxbench/register";
 
