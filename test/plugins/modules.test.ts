@@ -169,6 +169,6 @@ test("an outsider's workload runs in worker threads", async () => {
   expect(recorder.counts.shared).toBe(recorder.counts.completed);
 });
 
-test("a plug-in's own imports follow links, though those among our sources skip that", async () => {
+test("a plug-in's own imports follow links", async () => {
   expect((await loadWorkload(urlOf("linking.ts"))).name).toBe("linked");
 });

@@ -17,10 +17,10 @@ export const nodeNameIn = (node: number, replicas: number): string => (node < re
 const namesIn = (thread: number, threads: readonly number[]): string[] =>
   threads.flatMap((its, node) => (its === thread ? [nodeNameIn(node, threads.length - 1)] : []));
 
-const start = (names: readonly string[], likely = ""): Worker =>
+const start = (names: readonly string[], likelyProtocol = ""): Worker =>
   new Worker(new URL("./entry.ts", import.meta.url), {
     name: names.join(", "),
-    workerData: likely,
+    workerData: likelyProtocol,
     // Each node as much as if it were alone.
     resourceLimits: { maxOldGenerationSizeMb: (names.length * getHeapStatistics().heap_size_limit) / 2 ** 20 },
   });
