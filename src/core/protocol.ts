@@ -28,6 +28,11 @@ export interface Env {
   /** Monotonic; stands still within a step. */
   readonly now: Micros;
   readonly random: Random;
+  /**
+   * Tells `paxbench fuzz` that the replica has reached one of the rare states in `Protocol.probes`. It has no effect on
+   * the run. Other hosts leave it undefined, so call it as `env.probe?.("lease expired")`.
+   */
+  readonly probe?: (state: string) => void;
 }
 
 /**
@@ -187,6 +192,8 @@ export interface Protocol<M extends Tagged = Tagged, R extends Tagged = Tagged, 
   readonly snapshots?: boolean;
   readonly timers: readonly T[];
   readonly options: Options<O>;
+  /** The rare states that replicas report with `Env.probe`. `paxbench fuzz` says how often it reached each one. */
+  readonly probes?: readonly string[];
   /** All faults that this protocol is not made for: a simulation leaves them out. Absent: `wipe` alone. */
   readonly excludes?: readonly FaultKind[];
   /**
