@@ -1,9 +1,24 @@
+import { globSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
+import { slowestFiles } from "./support/slowest-files.ts";
+
+/** Returns the test files of a mode; support/tiers.ts explains the tiers. Without a mode, both run in full. */
+const filesOf = (mode: string): string[] => {
+  if (mode === "programs") return ["test/programs/*.test.ts"];
+  const all = ["test/**/*.test.ts", "!test/programs/**"];
+  if (mode === "quick") return [...all, "!**/*.long.test.ts"];
+  if (mode !== "long") return all;
+  return globSync("test/**/*.test.ts").filter(
+    (file) => file.endsWith(".long.test.ts") || readFileSync(file, "utf8").includes('/support/tiers.ts"'),
+  );
+};
 
 export default defineConfig(({ mode }) => ({
   test: {
-    include: mode === "programs" ? ["test/programs/*.test.ts"] : ["test/**/*.test.ts", "!test/programs/**"],
+    include: filesOf(mode),
+    env: { PAXBENCH_TEST_TIER: mode === "quick" ? "quick" : "long" },
+    reporters: ["default", slowestFiles],
     setupFiles: ["test/equality.ts"],
     // Only against what hangs: a busy machine may take its time.
     testTimeout: 120_000,

@@ -6,6 +6,7 @@
 import { createRandom, majorityOf, sizeOf, type Random, type ReplicaId } from "paxbench";
 import { expect, test } from "vitest";
 import type { Options } from "../../../protocols/epaxos/options.ts";
+import { seeds } from "../../support/tiers.ts";
 import { fastQuorumOf, readOf, recordsOf, writeOf } from "./support.ts";
 import { Stage, type Name, type Phase, type Reach } from "./stage.ts";
 
@@ -105,5 +106,5 @@ test.each([
   [5, "durable"],
   [7, "durable"],
 ] as const)("%i replicas, fast-path commits %s", (replicas, fastCommit) => {
-  for (let seed = 1; seed <= 200; seed++) expect(failureOf(seed, replicas, fastCommit)).toBe(null);
+  for (const seed of seeds(20, 200)) expect(failureOf(seed, replicas, fastCommit)).toBe(null);
 });
