@@ -1,15 +1,16 @@
-import { millisecond, type Micros } from "../core/ids.ts";
+import { membersOf, millisecond, type Micros } from "../core/ids.ts";
 import type { CatchUp } from "../faults/catch-ups.ts";
+import type { OpenChange } from "../faults/liveness.ts";
 import type { RunOutcome } from "../runtime/coordinator/outcome.ts";
 import { changesOf } from "./changes.ts";
-import type { CatchUpResult, Faults, RunResult } from "./result.ts";
+import type { CatchUpResult, Faults, OpenChangeResult, RunResult } from "./result.ts";
 import { throughputBefore, throughputDuring } from "./throughput.ts";
 
 export type FaultsOutcome = NonNullable<RunOutcome["faults"]>;
 
 /** `stalls`: see `Recorder`. `external`: nobody knows what its replicas execute. */
 export const faultsOf = (
-  { faults, excluded, faultEvents, recoveredAfter, catchUps, changes }: FaultsOutcome,
+  { faults, excluded, faultEvents, recoveredAfter, catchUps, changes, openChanges }: FaultsOutcome,
   timeline: RunResult["timeline"],
   stalls: readonly Micros[],
   external: boolean,
@@ -26,8 +27,17 @@ export const faultsOf = (
     ...result,
     catchUps: catchUps.map((each) => catchUpOf(each, events, timeline)),
     changes: changesOf(changes, events, timeline, stalls),
+    ...(openChanges && { openChanges: openChanges.map(openChangeOf) }),
   };
 };
+
+const openChangeOf = ({ before, after, since, stuck, reason }: OpenChange): OpenChangeResult => ({
+  before: membersOf(before),
+  after: membersOf(after),
+  sinceMs: since / millisecond,
+  stuck,
+  reason,
+});
 
 const catchUpOf = (
   { replica, from, to, done, sent, leader }: CatchUp,

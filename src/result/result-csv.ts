@@ -58,6 +58,7 @@ const columns: readonly string[] = [
   "durability",
   "reads",
   ...operationKinds.flatMap((kind) => ["opsPerSec", ...latencyColumns].map((column) => `${kind}.${column}`)),
+  "liveness",
 ];
 
 /** The text of `runs.csv`. `varied`: keys that a sweep varies, each a column `vary.<key>` at the end. */

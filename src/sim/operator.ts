@@ -1,6 +1,9 @@
 import { Operator, type OperatorHost } from "../client/operator.ts";
-import { firstReplicas, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
+import { firstReplicas, replicaSetOf, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
+import type { FaultEvent } from "../faults/bands.ts";
+import { lastFaultOf, Liveness, type OpenChange } from "../faults/liveness.ts";
+import { quorumsOf } from "../faults/quorums.ts";
 import { nearestFirst, oneWay } from "../network/topology.ts";
 import type { Actor } from "./event-queue.ts";
 import { replicaEvent } from "./simulated-replica.ts";
@@ -15,12 +18,16 @@ export const operatorNumber = 2 ** 21;
 export class SimulatedOperator implements Actor, OperatorHost {
   readonly #world: World;
   readonly #operator: Operator;
+  readonly #liveness: Liveness;
   #deadline: Micros = Infinity;
+  /** When the latest change completed. */
+  completedAt: Micros = 0;
 
   constructor(world: World) {
-    const { topology, replicas, spares = 0, requestTimeout } = world.settings;
+    const { topology, replicas, spares = 0, requestTimeout, protocol, protocolOptions } = world.settings;
     const members = firstReplicas(replicas - spares);
     this.#world = world;
+    this.#liveness = new Liveness(quorumsOf(protocol, replicas, protocolOptions));
     this.#operator = new Operator(operatorNumber, nearestFirst(topology, replicas, 0), members, requestTimeout, this);
   }
 
@@ -34,7 +41,24 @@ export class SimulatedOperator implements Actor, OperatorHost {
   }
 
   want(members: ReplicaSet): void {
+    this.#liveness.requested({ before: this.wanted, after: members, since: this.now, down: this.#down });
     this.#operator.want(members);
+  }
+
+  /** See `Liveness.check`. Times count from `opens`. */
+  openChanges(unanswered: boolean, opens: Micros, events: readonly FaultEvent[]): OpenChange[] | null {
+    const open = this.#liveness.check({
+      loadEnd: opens + this.#world.settings.duration,
+      lastFault: opens + lastFaultOf(events),
+      down: this.#down,
+      unanswered,
+      interrupted: false,
+    });
+    return open && open.map((change) => ({ ...change, since: change.since - opens }));
+  }
+
+  get #down(): ReplicaSet {
+    return replicaSetOf(this.#world.replicas.flatMap(({ up }, replica) => (up ? [] : [replica])));
   }
 
   /** See `SimulatedClient.tell`. */
@@ -88,6 +112,8 @@ export class SimulatedOperator implements Actor, OperatorHost {
   }
 
   carriedOut(): void {
+    this.completedAt = this.now;
+    this.#liveness.completed(this.now);
     this.#world.recovery.completed(this.now);
     this.#world.changes?.carriedOut(this.now);
   }

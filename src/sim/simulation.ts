@@ -28,6 +28,7 @@ import { createRandom } from "../core/random.ts";
 import type { FaultEvent } from "../faults/bands.ts";
 import { CatchUps, type CatchUp } from "../faults/catch-ups.ts";
 import { Changes, type Change } from "../faults/changes.ts";
+import { changeLimit, type OpenChange } from "../faults/liveness.ts";
 import { Recovery } from "../faults/recovery.ts";
 import type { FaultCounts } from "../faults/scenario.ts";
 import { Recorder } from "../measure/recorder.ts";
@@ -75,6 +76,8 @@ export interface SimulationOutcome {
   readonly catchUps: readonly CatchUp[];
   /** Of members; likewise. */
   readonly changes: readonly Change[];
+  /** Changes that did not complete in time, the drain included. Null if the scenario requested none. */
+  readonly openChanges: readonly OpenChange[] | null;
   /**
    * µs from the end of the load, when everything is mended, until no request was open and all replicas had the same
    * state, looked at each tenth of a second. Null: not in half a minute.
@@ -167,6 +170,7 @@ class Simulation implements World {
     const after = this.#work();
     const settledAfter = this.#drain(closes);
     const { failed, open: unknown } = this.load;
+    const { told } = this.#faults;
     this.hooks.course?.(this.network.course);
     return {
       recorder: this.recorder,
@@ -181,7 +185,8 @@ class Simulation implements World {
         failed + unknown === 0 && settledAfter !== null
           ? []
           : this.replicas.map(({ engine }) => engine?.status() ?? null),
-      ...this.#faults.told,
+      ...told,
+      openChanges: this.operator.openChanges(failed + unknown > 0, opens, told.faultEvents),
       recoveredAfter: this.recovery.after,
       settledAfter,
       work: before && after && after.map((later, replica) => workSince(before[replica]!, later)),
@@ -334,14 +339,16 @@ class Simulation implements World {
   #drain(from: Micros): Micros | null {
     this.load.stop();
     this.#faults.end();
-    for (let end = from + drainStep; end <= from + drainLimit; end += drainStep) {
+    // Each change of members that completes gives the next one, and the new members, their own time.
+    const limit = (): Micros => Math.max(from + drainLimit, this.operator.completedAt + changeLimit);
+    for (let end = from + drainStep; end <= limit(); end += drainStep) {
       this.#runUntil(end);
       const isOpen = this.load.open > 0 || this.operator.busy;
       if (!isOpen && !this.load.looksOnceMore() && this.#settled()) return end - from;
     }
     this.load.giveUp();
     // Long enough for what is said of the last attempts.
-    this.#runUntil(from + drainLimit + this.settings.requestTimeout);
+    this.#runUntil(limit() + this.settings.requestTimeout);
     return null;
   }
 

@@ -1,6 +1,7 @@
 import type { Histogram } from "hdr-histogram-js";
 import type { CheckName, Violation } from "../../check/violation.ts";
 import type { Micros, ReplicaId } from "../../core/ids.ts";
+import type { OpenChange } from "../../faults/liveness.ts";
 import type { Recorder } from "../../measure/recorder.ts";
 import type { WarmedUp } from "../../measure/steady.ts";
 import type { MachineUsage, Usage } from "../../measure/usage.ts";
@@ -74,7 +75,13 @@ export interface RunOutcome {
    */
   readonly lagging: boolean;
   /** Null where nothing was to befall the run. */
-  readonly faults: (LiveFaultsOutcome & { readonly recoveredAfter: Micros | null }) | null;
+  readonly faults:
+    | (LiveFaultsOutcome & {
+        readonly recoveredAfter: Micros | null;
+        /** Null if no change of members was requested. */
+        readonly openChanges: readonly OpenChange[] | null;
+      })
+    | null;
   /** Of an external system, in words: what the run has left there, and errors of its adapter. */
   readonly outside?: Readonly<Record<"remains" | "errors", string | null>>;
   /** The member that led at first, of an external system that cannot be told. */

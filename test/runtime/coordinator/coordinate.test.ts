@@ -4,6 +4,7 @@ import { Recorder } from "../../../src/measure/recorder.ts";
 import type { Cluster, ClusterListener, Machines } from "../../../src/runtime/coordinator/cluster.ts";
 import { coordinate } from "../../../src/runtime/coordinator/coordinate.ts";
 import type { RunOutcome } from "../../../src/runtime/coordinator/outcome.ts";
+import type { Wish } from "../../../src/runtime/node/members.ts";
 import { phase, type Phase } from "../../../src/runtime/node/phase.ts";
 import type { RunSettings } from "../../../src/runtime/node/settings.ts";
 import { settingsWith } from "../fixtures/settings.ts";
@@ -121,4 +122,41 @@ test("requests have their time once restarted replicas are up, however long thos
     { steps },
   );
   expect({ unknown, gone }).toEqual({ unknown: 0, gone: [] });
+});
+
+/** Answers each request for a change of members `delay` ms after its first attempt. */
+const answeringChangesAfter = (delay: number) =>
+  class extends Script {
+    readonly #seen = new Set<number>();
+
+    ask(replica: number, { client, sequence }: Wish): void {
+      if (this.#seen.has(sequence)) return;
+      this.#seen.add(sequence);
+      const result = { ok: true, results: [] };
+      setTimeout(() => this.listener.reported(replica, { type: "answered", client, sequence, result }), delay);
+    }
+
+    override entered(entered: Phase): void {
+      if (entered === phase.drain) this.answered();
+      if (entered === phase.settle) for (const replica of replicas) this.settled(replica, 1);
+      super.entered(entered);
+    }
+  };
+
+const twoChanges = [
+  { at: second / 2, fault: { type: "remove", replica: 1 } },
+  { at: second / 2, fault: { type: "add", replica: 1 } },
+] as const;
+
+test("slow changes of members complete after the load, one after the other", async () => {
+  const { faults } = await outcomeOf(answeringChangesAfter(25_000), { steps: twoChanges });
+  expect(faults!.openChanges).toEqual([]);
+});
+
+test("a change of members that gets no answer is stuck, with the one queued behind it", async () => {
+  const { faults } = await outcomeOf(answeringChangesAfter(1_000_000), { steps: twoChanges });
+  expect(faults!.openChanges).toMatchObject([
+    { since: second / 2, stuck: true },
+    { since: second / 2, stuck: true },
+  ]);
 });
