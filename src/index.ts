@@ -83,6 +83,7 @@ export {
   phase1QuorumOf,
   phase2QuorumOf,
   quorumOptions,
+  quorumSizeOf,
   validateQuorums,
 } from "./core/flexible-quorums.ts";
 
@@ -163,8 +164,10 @@ export {
 export {
   SnapshotTransfer,
   snapshotMessages,
+  snapshotOptions,
   type PlacedState,
   type SnapshotMessage,
+  type SnapshotOptions,
 } from "./core/snapshot-transfer.ts";
 export { SendWindow } from "./core/send-window.ts";
 export { Watermark } from "./core/watermark.ts";

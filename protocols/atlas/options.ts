@@ -1,4 +1,12 @@
-import { majorityOf, milliseconds, retentionOptions, wholeNumber, type RetentionOptions } from "paxbench";
+import {
+  majorityOf,
+  milliseconds,
+  retentionOptions,
+  snapshotOptions,
+  wholeNumber,
+  type RetentionOptions,
+  type SnapshotOptions,
+} from "paxbench";
 
 export const options = {
   f: {
@@ -7,9 +15,10 @@ export const options = {
   },
   retry: milliseconds(1000, 1, 600_000, "silence after which a coordinator gives up its fast quorum, ms"),
   ...retentionOptions,
+  ...snapshotOptions,
 };
 
-export interface Options extends RetentionOptions {
+export interface Options extends RetentionOptions, SnapshotOptions {
   readonly f: number;
   readonly retry: number;
 }

@@ -10,6 +10,7 @@ import {
   type Micros,
   type ReplicaId,
   type ReplicaSet,
+  type SnapshotOptions,
 } from "paxbench";
 import type { History } from "./history.ts";
 import type { MessageOf, Output } from "./messages.ts";
@@ -41,7 +42,14 @@ export class CatchUp {
   /** The predecessor's length, as the last look knew it. */
   #expected = 0;
 
-  constructor(env: Env, effects: Output, parts: Parts, servers: ReplicaSet, patience: Micros) {
+  constructor(
+    env: Env,
+    effects: Output,
+    parts: Parts,
+    servers: ReplicaSet,
+    patience: Micros,
+    options: SnapshotOptions,
+  ) {
     const { place, history } = parts;
     this.#env = env;
     this.#effects = effects;
@@ -57,6 +65,7 @@ export class CatchUp {
         history.install(upTo!, state);
         this.#askAgain();
       },
+      options,
     );
   }
 

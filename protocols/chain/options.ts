@@ -4,11 +4,13 @@ import {
   milliseconds,
   readOptions,
   retentionOptions,
+  snapshotOptions,
   UsageError,
   wholeNumber,
   type Option,
   type ReplicaId,
   type ReplicaSet,
+  type SnapshotOptions,
 } from "paxbench";
 
 const order: Option<string> = {
@@ -23,6 +25,7 @@ export const options = {
   heartbeat: milliseconds(100, 1, 60_000, "each replica's sign of life, ms"),
   suspect: milliseconds(1000, 4, 600_000, "silence after which the master takes a replica out of the chain, ms"),
   keep: retentionOptions.keep,
+  ...snapshotOptions,
   ...readOptions,
   witnesses: {
     ...wholeNumber(0, 0, 15, "the last so many replicas vote in the master, and keep no data"),
@@ -30,7 +33,7 @@ export const options = {
   },
 };
 
-export interface Options {
+export interface Options extends SnapshotOptions {
   readonly order: string;
   readonly heartbeat: number;
   readonly suspect: number;

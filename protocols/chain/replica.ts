@@ -78,7 +78,7 @@ export class ChainReplica implements Replica<Message, JournalRecord, Timer> {
       isFirst: () => peers.isFirst,
       next: () => nextAfter(place.configuration, servers, shortestOf(env.replicas, options), peers),
     });
-    this.#catchUp = new CatchUp(env, effects, { place, history, updates, peers }, servers, suspect / 2);
+    this.#catchUp = new CatchUp(env, effects, { place, history, updates, peers }, servers, suspect / 2, options);
     this.#queries = new Queries(env, effects, { place, history, updates, lease, dirty }, suspect);
     this.#pending = new WaitingQueue(env, effects, 2 * suspect);
   }

@@ -1,4 +1,4 @@
-import { milliseconds, oneOf, retentionOptions } from "paxbench";
+import { milliseconds, oneOf, retentionOptions, snapshotOptions, type SnapshotOptions } from "paxbench";
 
 export const options = {
   retry: milliseconds(
@@ -8,6 +8,7 @@ export const options = {
     "silence after which a command leader asks again, and beyond the fast quorum, ms",
   ),
   ...retentionOptions,
+  ...snapshotOptions,
   fastCommit: {
     ...oneOf(
       "durable",
@@ -18,7 +19,7 @@ export const options = {
   },
 };
 
-export interface Options {
+export interface Options extends SnapshotOptions {
   readonly retry: number;
   readonly trim: number;
   readonly keep: number;

@@ -7,6 +7,7 @@ import {
   type PlacedState,
   type ReplicaId,
   type RetentionOptions,
+  type SnapshotOptions,
 } from "paxbench";
 import type { Acceptor } from "./acceptor.ts";
 import type { Execution } from "./execution.ts";
@@ -34,7 +35,7 @@ export class CatchUp {
   /** When the open question counts as lost. */
   #askedUntil = 0;
 
-  constructor(env: Env, effects: Output, parts: Parts, options: RetentionOptions, patience: Micros) {
+  constructor(env: Env, effects: Output, parts: Parts, options: RetentionOptions & SnapshotOptions, patience: Micros) {
     const { log, execution } = parts;
     this.#env = env;
     this.#effects = effects;
@@ -53,7 +54,7 @@ export class CatchUp {
       this.retention.snapshotLeaves(to, [execution.executed]);
       return execution.snapshot();
     };
-    this.transfer = new SnapshotTransfer(env, effects, take, (snapshot) => this.#install(snapshot));
+    this.transfer = new SnapshotTransfer(env, effects, take, (snapshot) => this.#install(snapshot), options);
   }
 
   /** One question at a time. */

@@ -1,4 +1,11 @@
-import { flag, milliseconds, retentionOptions, type RetentionOptions } from "paxbench";
+import {
+  flag,
+  milliseconds,
+  retentionOptions,
+  snapshotOptions,
+  type RetentionOptions,
+  type SnapshotOptions,
+} from "paxbench";
 
 export const options = {
   outOfOrder: {
@@ -8,9 +15,10 @@ export const options = {
   suspect: milliseconds(1000, 10, 600_000, "silence after which a replica's slots are revoked, ms"),
   skipDelay: milliseconds(5, 1, 600_000, "how long skips wait for a message to ride on, ms"),
   ...retentionOptions,
+  ...snapshotOptions,
 };
 
-export interface Options extends RetentionOptions {
+export interface Options extends RetentionOptions, SnapshotOptions {
   readonly outOfOrder: boolean;
   readonly suspect: number;
   readonly skipDelay: number;

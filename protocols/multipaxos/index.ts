@@ -1,4 +1,11 @@
-import { closedFormWithLeader, defineProtocol, phase2QuorumOf, UsageError, validateQuorums } from "paxbench";
+import {
+  closedFormWithLeader,
+  defineProtocol,
+  phase2QuorumOf,
+  quorumSizeOf,
+  UsageError,
+  validateQuorums,
+} from "paxbench";
 import { messages, records, type Output } from "./messages.ts";
 import { options, type Options } from "./options.ts";
 import { MultiPaxosReplica } from "./replica.ts";
@@ -23,6 +30,7 @@ export default defineProtocol({
   options,
   // One of the two quorums is larger than a majority.
   needsAll: ({ phase2Quorum }: Options) => phase2Quorum !== 0,
+  quorumSize: (members, chosen: Options) => quorumSizeOf(members, chosen),
   validate(replicas, { heartbeat, electionTimeout, phase2Quorum }: Options) {
     validateQuorums("multipaxos", replicas, phase2Quorum);
     if (electionTimeout > heartbeat) return;

@@ -12,6 +12,7 @@ import {
   type ReplicaId,
   type ReplicaSet,
   type RetentionOptions,
+  type SnapshotOptions,
 } from "paxbench";
 import { Configuration } from "./configuration.ts";
 import type { AcceptedSlot, JournalRecord, Output } from "./messages.ts";
@@ -52,7 +53,7 @@ export class Log implements Keeper {
   constructor(
     env: Env,
     effects: Output,
-    options: RetentionOptions & { readonly phase2Quorum: number },
+    options: RetentionOptions & SnapshotOptions & { readonly phase2Quorum: number },
     events: LogEvents,
   ) {
     this.#effects = effects;
@@ -64,7 +65,7 @@ export class Log implements Keeper {
       this.retention.snapshotLeaves(to, [settled]);
       return { place: [settled, this.#configuration.before], state: effects.snapshot() };
     };
-    this.transfer = new SnapshotTransfer(env, effects, take, (state) => this.#install(state));
+    this.transfer = new SnapshotTransfer(env, effects, take, (state) => this.#install(state), options);
   }
 
   get decided(): number {

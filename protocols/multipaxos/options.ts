@@ -5,7 +5,9 @@ import {
   quorumOptions,
   readOptions,
   retentionOptions,
+  snapshotOptions,
   type HandoverOptions,
+  type SnapshotOptions,
 } from "paxbench";
 
 export const options = {
@@ -27,11 +29,12 @@ export const options = {
     tries: [true],
   },
   ...retentionOptions,
+  ...snapshotOptions,
   ...readOptions,
   ...handoverOptions,
 };
 
-export interface Options extends HandoverOptions {
+export interface Options extends HandoverOptions, SnapshotOptions {
   readonly heartbeat: number;
   readonly electionTimeout: number;
   readonly preVote: boolean;

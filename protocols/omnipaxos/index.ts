@@ -4,8 +4,10 @@ import {
   handoverOptions,
   milliseconds,
   quorumOptions,
+  quorumSizeOf,
   readOptions,
   retentionOptions,
+  snapshotOptions,
   UsageError,
   validateQuorums,
   wholeNumber,
@@ -44,6 +46,7 @@ export default defineProtocol({
       "one round of heartbeats, ms; must exceed the round trip to a majority",
     ),
     ...retentionOptions,
+    ...snapshotOptions,
     ...readOptions,
     promise: {
       ...wholeNumber(
@@ -61,6 +64,7 @@ export default defineProtocol({
   // Links are sessions (PrepareReq mends a broken one): what a session that stands would lose is not made up for.
   excludes: ["loss", "wipe"],
   needsAll: (options: Options) => donorsOf(options) !== null || options.phase2Quorum !== 0,
+  quorumSize: (members, options: Options) => quorumSizeOf(members, options),
   closedForm: (distances, options: Options) => closedFormWithLeader(distances, options),
   validate(replicas, options: Options) {
     validateQuorums("omnipaxos", replicas, options.phase2Quorum);

@@ -13,6 +13,7 @@ import {
   type Keeper,
   type PlacedState,
   type RetentionOptions,
+  type SnapshotOptions,
   type ReplicaId,
   type ReplicaSet,
 } from "paxbench";
@@ -38,7 +39,7 @@ export class Log implements Keeper {
   /** It has begun, though the StopSign before it is not executed yet: that stands in slot `#decided`. */
   #next: Configuration | null = null;
 
-  constructor(env: Env, effects: Output, options: RetentionOptions) {
+  constructor(env: Env, effects: Output, options: RetentionOptions & SnapshotOptions) {
     this.#effects = effects;
     this.#configuration = { number: 0, members: env.members ?? env.everyone, start: 0 };
     this.retention = new Retention(env, effects, this, options);
@@ -47,7 +48,7 @@ export class Log implements Keeper {
       this.retention.snapshotLeaves(to, [this.#decided]);
       return { place: [this.#decided, number, members], state: effects.snapshot() };
     };
-    this.transfer = new SnapshotTransfer(env, effects, take, (state) => this.#install(state));
+    this.transfer = new SnapshotTransfer(env, effects, take, (state) => this.#install(state), options);
   }
 
   /** acceptedRnd: of the whole log. Logs of one round are prefixes of each other, but for what was learned. */

@@ -16,6 +16,7 @@ import {
   type Effects,
   type HandoverOptions,
   type Infer,
+  type SnapshotOptions,
 } from "paxbench";
 
 /** Position in the log, from 0. As a length or an end: that many entries. */
@@ -120,7 +121,7 @@ export type Timer = "round" | "reads";
 
 export type Output = Required<Effects<Message, JournalRecord, Timer>>;
 
-export interface Options extends HandoverOptions {
+export interface Options extends HandoverOptions, SnapshotOptions {
   readonly electionTimeout: number;
   readonly trim: number;
   readonly keep: number;

@@ -8,6 +8,7 @@ import {
   type ReplicaId,
   type ReplicaSet,
   type RetentionOptions,
+  type SnapshotOptions,
   type SnapshotMessage,
 } from "paxbench";
 import type { Log } from "./log.ts";
@@ -30,7 +31,7 @@ export class Committed implements Keeper {
   #restored = 0;
 
   /** `trimming`: called before entries are dropped. */
-  constructor(env: Env, effects: Output, log: Log, options: RetentionOptions, trimming: () => void) {
+  constructor(env: Env, effects: Output, log: Log, options: RetentionOptions & SnapshotOptions, trimming: () => void) {
     this.#effects = effects;
     this.#log = log;
     this.#trimming = trimming;
@@ -40,7 +41,7 @@ export class Committed implements Keeper {
       this.retention.snapshotLeaves(to, [index]);
       return { place: [index, log.termAt(index), log.configurations.at(index).members], state: effects.snapshot() };
     };
-    this.transfer = new SnapshotTransfer(env, effects, take, (state) => this.#install(state));
+    this.transfer = new SnapshotTransfer(env, effects, take, (state) => this.#install(state), options);
   }
 
   /** commitIndex of Figure 2. */

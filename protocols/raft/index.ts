@@ -7,8 +7,10 @@ import {
   number,
   oneOf,
   quorumOptions,
+  quorumSizeOf,
   readOptions,
   retentionOptions,
+  snapshotOptions,
   UsageError,
   validateQuorums,
 } from "paxbench";
@@ -55,10 +57,12 @@ export default defineProtocol({
     },
     ...quorumOptions,
     ...retentionOptions,
+    ...snapshotOptions,
     ...readOptions,
     ...handoverOptions,
   },
   needsAll: ({ phase2Quorum }: Options) => phase2Quorum !== 0,
+  quorumSize: (members, options: Options) => quorumSizeOf(members, options),
   closedForm: (distances, options: Options) => closedFormWithLeader(distances, options),
   validate(replicas, { heartbeat, electionTimeout, phase2Quorum }: Options) {
     validateQuorums("raft", replicas, phase2Quorum);

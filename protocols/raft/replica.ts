@@ -22,6 +22,7 @@ import {
   type Replica,
   type ReplicaId,
   type ReplicaSet,
+  type SnapshotOptions,
   type Status,
 } from "paxbench";
 import { Committed } from "./committed.ts";
@@ -32,7 +33,7 @@ import { Log, maxEntries } from "./log.ts";
 import type { JournalRecord, Message, MessageOf, Output, Timer } from "./messages.ts";
 import { readLogOf } from "./reads.ts";
 
-export interface Options extends ElectionOptions, HandoverOptions {
+export interface Options extends ElectionOptions, HandoverOptions, SnapshotOptions {
   readonly heartbeat: number;
   readonly checkQuorum: boolean;
   readonly change: "single" | "joint";

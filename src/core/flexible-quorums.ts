@@ -28,6 +28,10 @@ export const phase2QuorumOf = (members: number, option: number): number =>
 export const phase1QuorumOf = (members: number, option: number): number =>
   option === 0 ? majorityOf(members) : members + 1 - phase2QuorumOf(members, option);
 
+/** Returns the larger of the two quorums, for `Protocol.quorumSize`. */
+export const quorumSizeOf = (members: number, { phase2Quorum }: { readonly phase2Quorum: number }): number =>
+  Math.max(phase1QuorumOf(members, phase2Quorum), phase2QuorumOf(members, phase2Quorum));
+
 /** For `Protocol.validate`. */
 export const validateQuorums = (protocol: string, replicas: number, option: number): void => {
   if (option > replicas)

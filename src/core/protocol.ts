@@ -192,7 +192,10 @@ export interface Protocol<M extends Tagged = Tagged, R extends Tagged = Tagged, 
   readonly snapshots?: boolean;
   readonly timers: readonly T[];
   readonly options: Options<O>;
-  /** The rare states that replicas report with `Env.probe`. `paxbench fuzz` says how often it reached each one. */
+  /**
+   * The rare states that `paxbench fuzz` should reach: it names those that no replica reported with `Env.probe`. Other
+   * states are counted too, and are no error, because helpers such as `SnapshotTransfer` report theirs in any protocol.
+   */
   readonly probes?: readonly string[];
   /** All faults that this protocol is not made for: a simulation leaves them out. Absent: `wipe` alone. */
   readonly excludes?: readonly FaultKind[];
@@ -235,6 +238,8 @@ export interface Protocol<M extends Tagged = Tagged, R extends Tagged = Tagged, 
    * then lets all come back.
    */
   needsAll?(options: O, replicas?: number): boolean;
+  /** How many of so many members must be up and linked to elect a leader and to decide. The default is a majority. */
+  quorumSize?(members: number, options: O): number;
   /**
    * Throws a `UsageError` that names option, value and bound: quorums that do not meet, too few replicas, a kind of read
    * that these options rule out.

@@ -8,7 +8,7 @@ import {
   type Micros,
   type ReplicaId,
 } from "./ids.ts";
-import { mebibyte } from "./option.ts";
+import { mebibyte, wholeNumber } from "./option.ts";
 import type { Env, Outbox } from "./protocol.ts";
 import { SendWindow } from "./send-window.ts";
 
@@ -35,7 +35,17 @@ export interface PlacedState {
   readonly state: Uint8Array;
 }
 
-const partBytes = mebibyte / 16;
+/** The options of `SnapshotTransfer`, to be spread into a protocol's own. */
+export const snapshotOptions = {
+  snapshotPart: {
+    ...wholeNumber(65_536, 16, 16 * mebibyte, "bytes of a snapshot that travel in one message"),
+    tries: [64, 256],
+  },
+};
+export interface SnapshotOptions {
+  readonly snapshotPart: number;
+}
+
 /** Without an answer for so long, parts are sent again, and after some times no more: it will ask if it comes back. */
 const silence = 1000 * millisecond;
 const mostSilences = 10;
@@ -68,6 +78,7 @@ export class SnapshotTransfer {
   readonly #effects: Outbox<SnapshotMessage>;
   readonly #take: (to: ReplicaId) => PlacedState;
   readonly #install: (state: PlacedState) => void;
+  readonly #partBytes: number;
   readonly #outgoing = new Map<ReplicaId, Outgoing>();
   /** When a replica last said that it has one whole. */
   readonly #delivered = new Map<ReplicaId, Micros>();
@@ -80,7 +91,9 @@ export class SnapshotTransfer {
     effects: Outbox<SnapshotMessage>,
     take: (to: ReplicaId) => PlacedState,
     install: (state: PlacedState) => void,
+    { snapshotPart = snapshotOptions.snapshotPart.default }: Partial<SnapshotOptions> = {},
   ) {
+    this.#partBytes = snapshotPart;
     this.#env = env;
     this.#effects = effects;
     this.#take = take;
@@ -99,7 +112,7 @@ export class SnapshotTransfer {
       ...this.#take(to),
       received: 0,
       sent: 0,
-      window: new SendWindow(),
+      window: new SendWindow(this.#partBytes),
       left: [],
       heard: now,
       silences: 0,
@@ -181,7 +194,7 @@ export class SnapshotTransfer {
     if (length === 0) return this.offer(from);
     if (length <= outgoing.received || length === outgoing.state.length) return;
     const { now } = this.#env;
-    const parts = Math.ceil((length - outgoing.received) / partBytes);
+    const parts = Math.ceil((length - outgoing.received) / this.#partBytes);
     const took = now - (outgoing.left.splice(0, parts)[0] ?? now);
     outgoing.window.answered(took, length - outgoing.received);
     outgoing.received = length;
@@ -195,7 +208,7 @@ export class SnapshotTransfer {
     outgoing.sent = Math.max(outgoing.sent, received);
     while (outgoing.sent < state.length && outgoing.sent - received < window.bytes) {
       const at = outgoing.sent;
-      const part = state.subarray(at, at + partBytes);
+      const part = state.subarray(at, at + this.#partBytes);
       outgoing.sent += part.length;
       outgoing.left.push(this.#env.now);
       this.#effects.send(to, { type: "snapshotPart", place, length: state.length, at, part });

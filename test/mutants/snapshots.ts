@@ -104,8 +104,8 @@ export const snapshots: readonly Mutant[] = [
     edits: [
       {
         file: "src/core/snapshot-transfer.ts",
-        find: "const partBytes = mebibyte / 16;",
-        replace: "const partBytes = 64 * mebibyte;",
+        find: "this.#partBytes = snapshotPart;",
+        replace: "this.#partBytes = 64 * mebibyte;",
       },
     ],
     judges: ["liveness"],

@@ -1,7 +1,7 @@
 import { Reader, Writer } from "../bytes.ts";
 import type { ReplicaId } from "../ids.ts";
 import type { Env } from "../protocol.ts";
-import { SnapshotTransfer, type PlacedState } from "../snapshot-transfer.ts";
+import { SnapshotTransfer, type PlacedState, type SnapshotOptions } from "../snapshot-transfer.ts";
 import type { CatchUp } from "./catch-up.ts";
 import type { Execution } from "./execution.ts";
 import type { InstanceLog } from "./log.ts";
@@ -39,6 +39,7 @@ export class Snapshots {
     execution: Execution,
     state: State,
     catchUp: CatchUp,
+    options: Partial<SnapshotOptions>,
     learner: Learner,
   ) {
     this.#env = env;
@@ -53,6 +54,7 @@ export class Snapshots {
       effects,
       () => this.#take(),
       (placed) => this.#receive(placed),
+      options,
     );
   }
 

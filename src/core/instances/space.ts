@@ -9,6 +9,7 @@ import { noop, type Command } from "../command.ts";
 import { hasReplica, millisecond, replicaSetOf, type Micros, type ReplicaId, type ReplicaSet } from "../ids.ts";
 import type { Attributes, Env, Outbox, Status } from "../protocol.ts";
 import type { RetentionOptions } from "../retention.ts";
+import type { SnapshotOptions } from "../snapshot-transfer.ts";
 import { CatchUp } from "./catch-up.ts";
 import { forget } from "./commands.ts";
 import { Execution } from "./execution.ts";
@@ -65,7 +66,7 @@ export class InstanceSpace<P extends Proposal> {
   constructor(
     env: Env,
     effects: Output,
-    options: RetentionOptions & { readonly retry: number },
+    options: RetentionOptions & Partial<SnapshotOptions> & { readonly retry: number },
     proposer: Proposer<P>,
   ) {
     this.#env = env;
@@ -90,7 +91,7 @@ export class InstanceSpace<P extends Proposal> {
     this.leadership = new Leadership(effects, this.log, this.proposals);
     this.#catchUp = new CatchUp(env, effects, this.log, this.#retry);
     this.#overdue = new Overdue(env, this.log, this.#execution, this.#catchUp);
-    this.#snapshots = new Snapshots(env, effects, this.log, this.#execution, this.state, this.#catchUp, {
+    this.#snapshots = new Snapshots(env, effects, this.log, this.#execution, this.state, this.#catchUp, options, {
       learn: (commits) => this.#learn(commits),
       beginAgain: () => this.#beginAgain(),
     });
