@@ -3,6 +3,7 @@
  * other runs from a seed, but plays this one again.
  */
 import { z } from "zod";
+import { mebibyte } from "../core/option.ts";
 import { readKinds } from "../core/read-kind.ts";
 import { fault } from "../experiment/read-result.ts";
 import type { Kept, Traced } from "../fuzz/task.ts";
@@ -13,19 +14,37 @@ const schema = "paxbench.fuzz-case/1";
 const count = z.number().min(0);
 const place = count.int();
 const size = z.number().int().min(1).max(32);
+const maxClients = 2 ** 16;
 
 const step = z.discriminatedUnion("type", [
   z.object({ type: z.literal("message"), from: place, to: place, place, again: z.boolean().optional() }),
   z.object({ type: z.literal("loss"), from: place, to: place, place }),
-  z.object({ type: z.literal("request"), client: place, replica: place }),
+  z.object({
+    type: z.literal("request"),
+    client: place,
+    replica: place,
+    others: z.array(place).optional(),
+    held: z.boolean().optional(),
+  }),
+  z.object({ type: z.literal("wait"), time: count }),
   z.object({ type: z.literal("change"), replica: place, members: z.array(place).min(1) }),
   z.object({ type: z.literal("timer"), replica: place }),
   z.object({ type: z.literal("sync"), replica: place, records: place }),
-  z.object({ type: z.literal("crash"), replica: place, records: place }),
+  z.object({ type: z.literal("crash"), replica: place, records: place, forGood: z.boolean().optional() }),
   z.object({ type: z.literal("compact"), replica: place }),
   z.object({ type: z.literal("restart"), replica: place, compacts: z.boolean() }),
   z.object({ type: z.literal("link"), between: z.tuple([place, place]), up: z.boolean() }),
 ]);
+
+const options = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
+const span = z.tuple([count, count]);
+
+/** Cases of earlier versions have none of these but `readBy`. */
+const conditions = {
+  readBy: z.enum(readKinds).optional(),
+  batch: place.min(1).optional(),
+  mix: z.object({ bytes: place.max(mebibyte), keyLifetime: place, puts: count.max(1), readsOnly: span }).optional(),
+};
 
 const shape = z
   .object({
@@ -41,7 +60,14 @@ const shape = z
         seed: count,
         replicas: size,
         spares: place.optional(),
-        readBy: z.enum(readKinds).optional(),
+        ...conditions,
+        options: options.optional(),
+        gather: place.optional(),
+        pauses: z.array(span).optional(),
+        shift: place.optional(),
+        interruption: z
+          .object({ from: count, until: count, nth: place, victim: z.enum(["sender", "receiver"]), down: place })
+          .optional(),
         clients: count,
         commands: count.optional(),
         rttMs: z.array(z.array(count)),
@@ -59,9 +85,9 @@ const shape = z
         nth: place,
         replicas: size,
         spares: place.optional(),
-        readBy: z.enum(readKinds).optional(),
-        clients: size,
-        options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
+        ...conditions,
+        clients: place.min(1).max(maxClients),
+        options,
         steps: z.array(step),
       })
       .optional(),

@@ -54,6 +54,8 @@ const shape = z.object({
       undecided: count,
       faults: counts,
       excluded: counts,
+      // Shards of earlier versions have no coverage.
+      coverage: z.record(line, z.object({ times: count, seeds: count })).default({}),
       failure: violation.nullable(),
       fatal: z.boolean(),
     }),

@@ -1,6 +1,7 @@
 /** What a campaign of `fuzz` came to: as JSON, in the terminal, and as an exit code. */
 import type { Tally } from "../fuzz/stretch.ts";
 import type { Command } from "./command.ts";
+import { table } from "./table.ts";
 import { failure, prose } from "./terminal.ts";
 
 const violationFound = 1;
@@ -10,6 +11,8 @@ const interrupted = 130;
 export interface FuzzResult extends Tally {
   readonly schema: "paxbench.fuzz/1";
   readonly protocol: string;
+  /** The states in `coverage` that no seed reached. */
+  readonly neverReached: readonly string[];
   readonly violations: readonly FuzzViolation[];
 }
 
@@ -32,6 +35,8 @@ export const fuzzResult = (protocol: string, tally: Tally, violations: readonly 
   undecided: tally.undecided,
   faults: tally.faults,
   excluded: tally.excluded,
+  coverage: tally.coverage,
+  neverReached: Object.keys(tally.coverage).filter((state) => tally.coverage[state]!.times === 0),
   violations,
 });
 
@@ -55,6 +60,7 @@ export const showFuzz = (
       `${protocol}: ${seeds} seeds, ${commands} operations; faults: ${listed(faults)}; outside the protocol's model, left out: ${listed(excluded)}`,
     ),
   );
+  if (seeds > 1) showCoverage(command, result);
   for (const { seed, kind, detail, replay } of violations)
     command.log(`\n${failure(`seed ${seed}, ${kind}\n${indented(detail)}\n  replay: ${replay}`)}`);
   if (violations.length > 0 && unrepeatable) {
@@ -70,6 +76,15 @@ export const showFuzz = (
   if (result.undecided > 0) command.log(`? linearizability of ${result.undecided} histories was not decided`);
   process.exitCode =
     violations.length > 0 ? violationFound : underWay !== null ? interrupted : result.undecided > 0 ? undecided : 0;
+};
+
+const showCoverage = (command: Command, { coverage, neverReached }: FuzzResult): void => {
+  const reached = Object.entries(coverage).filter(([, { times }]) => times > 0);
+  if (reached.length > 0) {
+    const rows = reached.map(([state, { times, seeds }]) => [state, String(times), String(seeds)]);
+    command.log(`\n${table(["rare state", "times", "seeds"], rows)}\n`);
+  }
+  if (neverReached.length > 0) command.log(prose(`never reached: ${neverReached.join("; ")}`));
 };
 
 const listed = (counts: Tally["faults"]): string =>

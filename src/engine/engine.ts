@@ -86,6 +86,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   #nextCommand: number;
   readonly #reads: OpenReads;
   readonly #isWitness: boolean;
+  #hasStarted = false;
 
   constructor(protocol: Protocol, options: object, settings: EngineSettings, host: EngineHost, observer: Observer) {
     this.#protocol = protocol;
@@ -95,12 +96,13 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#contention = protocol.commutative === true ? new Contention((key) => this.keyOf(key)) : null;
     this.#gathering = new Gathering(settings.batch, this.#contention);
     this.#machine = new StateMachine(settings.replicas, host, observer, this.#contention);
-    this.#intake = new Intake(this.#machine, this.#gathering, this, (batch) => this.#propose(batch));
+    this.#intake = new Intake(this.#machine, this.#gathering, this, observer, (batch) => this.#propose(batch));
     this.#own = new OwnMessages(protocol.name, settings.self, () => this.executedCommands);
     this.#loopback = this.#own.waiting;
     this.#held = new HeldMessages(settings.self, protocol.messages, host, this.#loopback);
     this.#isWitness = hasReplica(witnessesOf(protocol, settings.replicas, options), settings.self);
     this.#nextCommand = firstCounterOf(settings);
+    if (settings.incarnation > 0) observer.reached?.("restart");
     this.ahead = {
       send: (to, message) =>
         to === this.#env.self ? this.#loopback.push(message) : this.#transmitTo(to, this.#encode(message)),
@@ -131,11 +133,13 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
    */
   compacted(): Iterable<Uint8Array> | null {
     const compacted = this.#replica.compacted?.();
+    if (compacted !== undefined) this.#observer.reached?.("journal compacted");
     return compacted === undefined ? null : encoded(this.#protocol.records, [...compacted]);
   }
 
   start(now: Micros): void {
     this.#env.now = now;
+    this.#hasStarted = true;
     this.#replica.start();
     this.#settle();
   }
@@ -342,6 +346,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   install(snapshot: Uint8Array): void {
     this.#machine.install(snapshot);
+    if (this.#hasStarted) this.#observer.reached?.("snapshot installed");
     this.#reads.executed(this.#env.now);
     // Commands that other replicas executed meanwhile are not executed here any more.
     for (const [id, { command }] of this.#waiting) {
@@ -369,6 +374,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   // --- Inside. ---
 
   #propose(batch: Batch, company = this.#gathering.size): void {
+    if (batch.size > 1) this.#observer.reached?.("batch of several requests");
     const { command, arrivals } = batch.take(this.#nextId());
     this.#handOver(command, arrivals, company);
   }

@@ -15,6 +15,8 @@ export interface EngineSettings {
   readonly incarnation: number;
   /** Requests that arrive together share a command, up to this many. */
   readonly batch: number;
+  /** See `Env.probe`. */
+  readonly probe?: ((state: string) => void) | undefined;
 }
 
 /** Commands that one incarnation can make before it would use the next one's names. */
@@ -33,6 +35,7 @@ export class MutableEnv implements Env {
   declare readonly nearest: readonly ReplicaId[];
   declare readonly initialLeader: ReplicaId;
   declare readonly random: Random;
+  declare readonly probe?: (state: string) => void;
 
   constructor(settings: EngineSettings) {
     this.self = settings.self;
@@ -43,5 +46,6 @@ export class MutableEnv implements Env {
     this.nearest = settings.nearest;
     this.initialLeader = settings.initialLeader;
     this.random = settings.random;
+    if (settings.probe !== undefined) this.probe = settings.probe;
   }
 }

@@ -34,6 +34,16 @@ export interface EngineHost {
 /** The checks that an engine can find broken by itself. */
 export type Breach = "exactlyOnce" | "ledger";
 
+/** The rare states that an engine reports for the fuzzer's coverage. */
+export type EngineState =
+  | "batch of several requests"
+  | "table of puts taken in"
+  | "table of puts executed"
+  | "retry answered from its session"
+  | "snapshot installed"
+  | "journal compacted"
+  | "restart";
+
 /** What measures and judges see of an engine. */
 export interface Observer {
   /** The protocol's `commit`, of any command or no-op. */
@@ -68,4 +78,6 @@ export interface Observer {
    * protocol does not say.
    */
   noted(note: Note, value: number | undefined): void;
+  /** Only hosts that the fuzzer uses have this. */
+  reached?(state: EngineState): void;
 }

@@ -3,6 +3,7 @@ import type { Micros } from "../core/ids.ts";
 import { readOperation } from "../core/operation.ts";
 import type { Batch } from "./batch.ts";
 import type { Gathering } from "./gathering.ts";
+import type { Observer } from "./host.ts";
 import { Puts } from "./puts.ts";
 import { isWishNext, readRequest, type Request } from "./requests.ts";
 import type { StateMachine } from "./state-machine.ts";
@@ -19,13 +20,21 @@ export class Intake {
   readonly #machine: StateMachine;
   readonly #gathering: Gathering;
   readonly #decoded: Decoded;
+  readonly #observer: Observer;
   readonly #propose: (batch: Batch) => void;
 
   /** `decoded` takes reads beside the log and watched writes; `propose` takes a batch that is full. */
-  constructor(machine: StateMachine, gathering: Gathering, decoded: Decoded, propose: (batch: Batch) => void) {
+  constructor(
+    machine: StateMachine,
+    gathering: Gathering,
+    decoded: Decoded,
+    observer: Observer,
+    propose: (batch: Batch) => void,
+  ) {
     this.#machine = machine;
     this.#gathering = gathering;
     this.#decoded = decoded;
+    this.#observer = observer;
     this.#propose = propose;
   }
 
@@ -33,6 +42,7 @@ export class Intake {
   take(reader: Reader, now: Micros): number {
     let requests = 0;
     while (puts.read(reader) && (puts.count = this.#machine.unexecuted(puts)) > 0) {
+      this.#observer.reached?.("table of puts taken in");
       requests += puts.count;
       reader.position = puts.end;
       this.#gathering.addPuts(puts, now, this.#propose);

@@ -123,6 +123,7 @@ export class StateMachine {
     const session = this.#sessions.find(client);
     if (session === undefined || !this.#sessions.executed(session, sequence)) return false;
     this.#answer(client, sequence, session);
+    this.#observer.reached?.("retry answered from its session");
     return true;
   }
 
@@ -230,6 +231,7 @@ export class StateMachine {
     this.#store.putAll(puts);
     this.#contention?.writtenAll(puts);
     const observer = this.#observer;
+    observer.reached?.("table of puts executed");
     if (observer.appliedAll !== undefined) observer.appliedAll(puts);
     else
       for (let i = 0; i < count; i++)

@@ -10,7 +10,9 @@ import type { ReadKind } from "../core/read-kind.ts";
 import { fewestMembers } from "../faults/fewest-members.ts";
 import type { Step } from "../faults/scenario.ts";
 import type { Course } from "../sim/course.ts";
+import type { SimulationSettings } from "../sim/world.ts";
 import { changesOf, type Changes } from "./changes.ts";
+import type { Conditions } from "./conditions.ts";
 import { Dice, plotAt, troubleAt } from "./troubles.ts";
 
 /**
@@ -22,6 +24,7 @@ export type Mode = (typeof modes)[number];
 /** What may be fixed beforehand, and what shrinking makes smaller. */
 export interface CaseLimits {
   readonly mode?: Mode | undefined;
+  /** Without it the kind of read is drawn. */
   readonly readBy?: ReadKind | undefined;
   readonly replicas?: number | undefined;
   /** Numbers of replicas that the protocol accepts; without it any is drawn. */
@@ -37,7 +40,7 @@ export interface CaseLimits {
   readonly faults?: readonly number[] | undefined;
 }
 
-export interface FuzzCase {
+export interface FuzzCase extends Conditions, Pick<SimulationSettings, "gather" | "pauses" | "interruption"> {
   readonly seed: number;
   /** Of an earlier run, to be played again. */
   readonly course?: Course | undefined;
@@ -47,7 +50,8 @@ export interface FuzzCase {
   /** At each site. */
   readonly clients: number;
   readonly commands: number | undefined;
-  readonly readBy?: ReadKind | undefined;
+  /** The sites take turns of this length, so that one replica is the busiest. */
+  readonly shift?: Micros | undefined;
   /** From row to column; ms. */
   readonly rttMs: readonly (readonly number[])[];
   readonly jitter: Micros;
@@ -124,7 +128,7 @@ export const caseOf = (seed: number, limits: CaseLimits = {}): FuzzCase => {
 };
 
 /** Members at any time, at least. */
-const fewestOf = (steps: readonly Step[], members: number): number =>
+export const fewestOf = (steps: readonly Step[], members: number): number =>
   Math.min(members, ...fewestMembers(steps, members));
 
 /** All alike, or each link and direction on its own: then who is near differs from replica to replica. */

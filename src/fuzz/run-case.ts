@@ -5,15 +5,18 @@ import { witnessText } from "../check/linearizability/witness-text.ts";
 import { checkSequential, sequentialText } from "../check/sequential/check.ts";
 import { statusLines } from "../check/status-text.ts";
 import type { CheckName } from "../check/violation.ts";
-import { millisecond, second } from "../core/ids.ts";
+import { firstReplicas, millisecond, second } from "../core/ids.ts";
 import type { Protocol } from "../core/protocol.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import type { Workload } from "../core/workload.ts";
 import type { FaultCounts, Step } from "../faults/scenario.ts";
+import { Coverage } from "../sim/coverage.ts";
 import { simulate } from "../sim/simulation.ts";
 import type { Trace } from "../sim/trace.ts";
 import type { SimulationHooks } from "../sim/world.ts";
-import type { FuzzCase } from "./case.ts";
+import { outlastsLoss, quorumOf } from "../walk/tolerance.ts";
+import { fewestOf, type FuzzCase } from "./case.ts";
+import { mixed } from "./mix.ts";
 import type { WalkCase } from "./walked.ts";
 
 /**
@@ -33,6 +36,8 @@ export interface CaseOutcome {
   readonly excluded: FaultCounts;
   /** Histories that the checker gave up on: neither right nor wrong. */
   readonly undecided: number;
+  /** How often the run reached each rare state. */
+  readonly reached: ReadonlyMap<string, number>;
   /** Where chance picked the steps. */
   readonly walk?: WalkCase;
 }
@@ -40,7 +45,7 @@ export interface CaseOutcome {
 export interface Subject {
   readonly protocol: Protocol;
   readonly options: object;
-  /** Names of those that were typed: a walk draws others. */
+  /** Names of those that were typed: values are drawn for the others. */
   readonly typed?: readonly string[] | undefined;
   readonly workload: Workload;
   readonly workloadOptions: object;
@@ -56,19 +61,19 @@ const patienceForOrder = 200;
 const memory = 256 * 2 ** 20;
 
 /** Deterministic. */
-export const runCase = (
-  { protocol, options, workload, workloadOptions }: Subject,
-  fuzzCase: FuzzCase,
-  hooks: SimulationHooks = {},
-): CaseOutcome => {
+export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationHooks = {}): CaseOutcome => {
   const { replicas, spares = 0, clients, commands, rttMs, jitter, sync, duration, seed, course, readBy } = fuzzCase;
-  const drawn = protocol.needsAll?.(options, fuzzCase.replicas) === true ? mendedIn(fuzzCase) : fuzzCase.steps;
+  const { batch = 1, gather, pauses, shift = 0, interruption, mix } = fuzzCase;
+  const { protocol, workloadOptions } = subject;
+  const options = { ...subject.options, ...fuzzCase.options };
+  const coverage = new Coverage(firstReplicas(replicas - spares));
+  const drawn = toleratedIn(fuzzCase, protocol, options);
   const steps = readBy === "lease" ? drawn.map((step) => withinDrift(step, protocol.drift?.(options) ?? 0)) : drawn;
   const history = new RecordedHistory();
   const settings = {
     protocol,
     protocolOptions: options,
-    workload,
+    workload: mixed(subject.workload, mix, coverage),
     workloadOptions,
     topology: { name: "fuzz", sites: rttMs.map((_, site) => `S${site}`), rttMs },
     replicas,
@@ -90,7 +95,11 @@ export const runCase = (
     course,
     sync,
     compacts: true as const,
-    batch: 16,
+    batch,
+    gather,
+    pauses,
+    shift,
+    interruption,
     scenario: { name: "fuzz", steps },
     measured: false,
     costs: null,
@@ -100,7 +109,9 @@ export const runCase = (
     const { violations, failed, unknown, settledAfter, faults, excluded, statuses } = simulate(settings, {
       ...hooks,
       history,
+      coverage,
     });
+    countAbsentReads(history, coverage);
     const { findings, undecided } = judged(history, hooks.trace, readBy);
     const open = failed + unknown;
     // What an operator wants may need a replica that stays down.
@@ -127,6 +138,7 @@ export const runCase = (
       faults,
       excluded,
       undecided,
+      reached: coverage.counts,
     };
   } catch (error) {
     const detail = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
@@ -136,13 +148,24 @@ export const runCase = (
       faults: {},
       excluded: {},
       undecided: 0,
+      reached: coverage.counts,
     };
   }
 };
 
-/** Without those who crash for good once all is mended. */
-const mendedIn = ({ steps }: FuzzCase): FuzzCase["steps"] =>
-  steps.slice(0, 1 + steps.findLastIndex(({ fault }) => fault.type === "heal"));
+/** Leaves out the crash for good after everything is healed, unless each number of members can do without a replica. */
+const toleratedIn = (fuzzCase: FuzzCase, protocol: Protocol, options: object): FuzzCase["steps"] => {
+  const { steps, replicas, spares = 0 } = fuzzCase;
+  let hasSpare = outlastsLoss(protocol, fuzzCase.options ?? {});
+  for (let members = Math.max(1, fewestOf(steps, replicas - spares)); members <= replicas; members++)
+    hasSpare &&= quorumOf(protocol, options, members) < members;
+  return hasSpare ? steps : steps.slice(0, 1 + steps.findLastIndex(({ fault }) => fault.type === "heal"));
+};
+
+export const countAbsentReads = ({ operations }: RecordedHistory, coverage: Coverage): void => {
+  for (const { f, result, returned } of operations)
+    if (f === "read" && result === null && returned < Infinity) coverage.reached("read of an absent key");
+};
 
 /** A wrong clock goes as fast or as slow as a lease allows, and does not jump. */
 const withinDrift = ({ at, fault }: Step, drift: number): Step => ({

@@ -1,7 +1,8 @@
-import { caseOf, type CaseLimits } from "./case.ts";
+import type { CaseLimits } from "./case.ts";
 import { runCase, type CaseOutcome, type Subject } from "./run-case.ts";
+import { timedCaseOf } from "./timed.ts";
 import { walkSeed } from "./walked.ts";
 
 /** What a seed makes under these limits, in either mode. */
 export const runSeed = (subject: Subject, seed: number, limits: CaseLimits): CaseOutcome =>
-  limits.mode === "steps" ? walkSeed(subject, seed, limits) : runCase(subject, caseOf(seed, limits));
+  limits.mode === "steps" ? walkSeed(subject, seed, limits) : runCase(subject, timedCaseOf(subject, seed, limits));

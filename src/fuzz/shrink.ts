@@ -1,6 +1,7 @@
 import { second, type Micros } from "../core/ids.ts";
-import { caseOf, type CaseLimits, type FuzzCase } from "./case.ts";
+import type { CaseLimits, FuzzCase } from "./case.ts";
 import type { Finding } from "./run-case.ts";
+import { faultCountOf } from "./timed.ts";
 
 export interface Shrunk {
   readonly limits: CaseLimits;
@@ -8,28 +9,33 @@ export interface Shrunk {
   readonly finding: Finding;
 }
 
+type Draw = (limits: CaseLimits) => FuzzCase;
+
 /** Of one judge; another judge's complaint would be another bug. */
 type Attempt = (fuzzCase: FuzzCase) => Finding | undefined;
 
 /**
  * Makes a failing case smaller for as long as the same judge complains: fewer faults, clients, replicas and commands, a
- * shorter load.
+ * shorter load. `draw` makes the seed's case within the limits that it is given.
  */
-export const shrink = (seed: number, given: CaseLimits, finding: Finding, attempt: Attempt): Shrunk => {
-  const whole = caseOf(seed, given);
+export const shrink = (draw: Draw, given: CaseLimits, finding: Finding, attempt: Attempt): Shrunk => {
+  const whole = draw(given);
   let best: Shrunk = {
-    limits: { ...given, faults: given.faults ?? whole.faults.map((_, place) => place) },
+    limits: {
+      ...given,
+      faults: given.faults ?? Array.from({ length: faultCountOf(whole.seed, given) }, (_, place) => place),
+    },
     fuzzCase: whole,
     finding,
   };
-  for (let next = firstThatFails(best, seed, attempt); next !== undefined; next = firstThatFails(best, seed, attempt))
+  for (let next = firstThatFails(best, draw, attempt); next !== undefined; next = firstThatFails(best, draw, attempt))
     best = next;
   return best;
 };
 
-const firstThatFails = (current: Shrunk, seed: number, attempt: Attempt): Shrunk | undefined => {
+const firstThatFails = (current: Shrunk, draw: Draw, attempt: Attempt): Shrunk | undefined => {
   for (const limits of candidates(current)) {
-    const fuzzCase = caseOf(seed, limits);
+    const fuzzCase = draw(limits);
     const finding = attempt(fuzzCase);
     if (finding !== undefined) return { limits, fuzzCase, finding };
   }

@@ -2,6 +2,13 @@
  * What seeds came to, in a form that adds up to the same bytes however threads and machines have shared the seeds out.
  */
 import { addCounts, type FaultCounts } from "../faults/scenario.ts";
+import type { CaseOutcome } from "./run-case.ts";
+
+/** How often a rare state was reached, and in how many seeds. */
+export interface Reached {
+  readonly times: number;
+  readonly seeds: number;
+}
 
 export interface Tally {
   /** Seeds run. */
@@ -11,6 +18,8 @@ export interface Tally {
   readonly faults: FaultCounts;
   /** Drawn, and left out because the protocol's model has no such fault. */
   readonly excluded: FaultCounts;
+  /** By rare state, including those that were never reached. */
+  readonly coverage: Readonly<Record<string, Reached>>;
 }
 
 /** Seeds in a row, of which only the last may have failed. */
@@ -26,18 +35,35 @@ export const enough = 10;
 
 export const sumOf = (tallies: readonly Tally[]): Tally => {
   const sum = { seeds: 0, commands: 0, undecided: 0, faults: {}, excluded: {} };
-  for (const { seeds, commands, undecided, faults, excluded } of tallies) {
+  const reached = new Map<string, Reached>();
+  for (const { seeds, commands, undecided, faults, excluded, coverage } of tallies) {
+    for (const [state, more] of Object.entries(coverage)) {
+      const before = reached.get(state) ?? { times: 0, seeds: 0 };
+      reached.set(state, { times: before.times + more.times, seeds: before.seeds + more.seeds });
+    }
     sum.seeds += seeds;
     sum.commands += commands;
     sum.undecided += undecided;
     addCounts(sum.faults, faults);
     addCounts(sum.excluded, excluded);
   }
-  return { ...sum, faults: byName(sum.faults), excluded: byName(sum.excluded) };
+  const [faults, excluded] = [byName(Object.entries<number>(sum.faults)), byName(Object.entries<number>(sum.excluded))];
+  return { ...sum, faults, excluded, coverage: byName([...reached]) };
 };
 
-const byName = (counts: FaultCounts): FaultCounts =>
-  Object.fromEntries(Object.entries(counts).sort(([a], [b]) => (a < b ? -1 : 1)));
+/** Adds up the runs of one seed. The coverage names `states` even if no run reached them. */
+export const tallyOf = (outcomes: readonly CaseOutcome[], states: readonly string[]): Tally => {
+  const all = new Set([...states, ...outcomes.flatMap(({ reached }) => [...reached.keys()])]);
+  const coverage = Array.from(all, (state): [string, Reached] => {
+    const times = outcomes.reduce((sum, { reached }) => sum + (reached.get(state) ?? 0), 0);
+    return [state, { times, seeds: Math.min(times, 1) }];
+  });
+  const sum = sumOf(outcomes.map((outcome) => ({ ...outcome, seeds: 0, coverage: {} })));
+  return { ...sum, seeds: 1, coverage: byName(coverage) };
+};
+
+const byName = <T>(entries: readonly (readonly [string, T])[]): Record<string, T> =>
+  Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1)));
 
 /** As few as can be, by rising seed, and only as far as one thread would have gone. */
 export const inOrder = <F>(stretches: readonly Stretch<F>[]): Stretch<F>[] => {

@@ -1,23 +1,28 @@
 /** A seed's runs in the mode `steps`: walks, whose steps chance picks one by one. */
 import { RecordedHistory } from "../check/recorded-history.ts";
+import { firstReplicas } from "../core/ids.ts";
 import type { OptionValue } from "../core/option.ts";
 import type { FaultKind } from "../core/protocol.ts";
 import { createRandom, type Random } from "../core/random.ts";
-import type { ReadKind } from "../core/read-kind.ts";
 import { addCounts, type FaultCounts } from "../faults/scenario.ts";
-import { accepts } from "../plugins/modules.ts";
+import { Coverage } from "../sim/coverage.ts";
 import type { Trace } from "../sim/trace.ts";
 import { acts } from "../walk/acts.ts";
 import { Draw } from "../walk/draw.ts";
+import { Episodes } from "../walk/episodes.ts";
 import { Relay } from "../walk/relay.ts";
 import type { Step } from "../walk/step.ts";
+import { outlastsLoss } from "../walk/tolerance.ts";
+import { unsettled } from "../walk/verdict.ts";
 import { Walk } from "../walk/walk.ts";
 import { sizeOf, type CaseLimits } from "./case.ts";
 import { sparesOf } from "./changes.ts";
-import { judged, type CaseOutcome, type Finding, type Subject } from "./run-case.ts";
+import { conditionsOf, type Conditions, type Variety } from "./conditions.ts";
+import { mixed } from "./mix.ts";
+import { countAbsentReads, judged, type CaseOutcome, type Finding, type Subject } from "./run-case.ts";
 
 /** One walk, to be gone again. */
-export interface WalkCase {
+export interface WalkCase extends Conditions {
   readonly seed: number;
   /** Which of the seed's walks, from 0: see `kinds`. */
   readonly nth: number;
@@ -25,7 +30,6 @@ export interface WalkCase {
   /** So many of them, the last, are no members at first. */
   readonly spares?: number | undefined;
   readonly clients: number;
-  readonly readBy?: ReadKind | undefined;
   /** Values of the protocol's options that were drawn. */
   readonly options: Readonly<Record<string, OptionValue>>;
   readonly steps: readonly Step[];
@@ -35,11 +39,29 @@ const stepsOfWalk = 1000;
 /** From a case's seed to that of its replicas and clients. It stays as it is, because kept files rest on it. */
 const seedsApart = 4;
 
-const relay = (walk: Walk, random: Random, excludes: readonly FaultKind[]): Generator<Step> =>
-  new Relay(walk, random, excludes).steps();
+/** Draws each step of a walk when the one before it is done. */
+type Steps = (walk: Walk, random: Random, given: WalkCase) => Iterable<Step>;
+
+interface Kind {
+  readonly steps: Steps;
+  readonly variety: Variety;
+}
+
+const excludesOf = ({ settings }: Walk): readonly FaultKind[] => settings.protocol.excludes ?? [];
+
+const long: Kind = { steps: anySteps, variety: { options: 1, tries: 0, mix: 0.3 } };
+// The short walks need their few commands to conflict, so they mostly keep the workload's keys.
+const short = { options: 1, tries: 0, mix: 0.1 };
+const inActs: Kind = { steps: (walk, random) => acts(walk, random, excludesOf(walk)), variety: short };
+const relay: Kind = { steps: (walk, random) => new Relay(walk, random, excludesOf(walk)).steps(), variety: short };
+const inEpisodes: Kind = {
+  steps: (walk, random, { options }) =>
+    new Episodes(walk, random, excludesOf(walk), outlastsLoss(walk.settings.protocol, options)).steps(),
+  variety: { options: 1, tries: 0.3, mix: 0.9 },
+};
 
 /** What draws each of a seed's walks. They are made from the last to the first, because the short ones are soon done. */
-const kinds = [long, acts, relay].flatMap((kind) => [kind, kind, kind, kind]);
+const kinds = [long, inActs, relay, inEpisodes].flatMap((kind) => [kind, kind, kind, kind]);
 
 /** Until a judge complains. */
 export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits): CaseOutcome => {
@@ -47,9 +69,13 @@ export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits): Ca
   for (let nth = kinds.length - 1; nth >= 0 && (outcomes.at(-1)?.findings.length ?? 0) === 0; nth--)
     outcomes.push(walkOnce(subject, seed, nth, limits));
   const faults: FaultCounts = {};
-  for (const outcome of outcomes) addCounts(faults, outcome.faults);
+  const reached = new Map<string, number>();
+  for (const outcome of outcomes) {
+    addCounts(faults, outcome.faults);
+    for (const [state, times] of outcome.reached) reached.set(state, (reached.get(state) ?? 0) + times);
+  }
   const [commands, undecided] = [sumOf(outcomes, "commands"), sumOf(outcomes, "undecided")];
-  return { ...outcomes.at(-1)!, commands, undecided, faults };
+  return { ...outcomes.at(-1)!, commands, undecided, faults, reached };
 };
 
 /** Goes a walk again. */
@@ -84,30 +110,22 @@ const mostAttempts = 2000;
 const sumOf = (outcomes: readonly CaseOutcome[], name: "commands" | "undecided"): number =>
   outcomes.reduce((sum, outcome) => sum + outcome[name], 0);
 
-const walkOnce = (subject: Subject, seed: number, nth: number, limits: CaseLimits): CaseOutcome => {
+export const walkOnce = (subject: Subject, seed: number, nth: number, limits: CaseLimits): CaseOutcome => {
   const random = createRandom(seed, `walk ${nth}`);
+  const { steps, variety } = kinds[nth]!;
   const drawn = sizeOf(random, limits.sizes);
   const members = limits.replicas ?? drawn;
-  const clients = members * (limits.clients ?? 1 + random.below(3));
   const spares = limits.changesMembers === true ? sparesOf(createRandom(seed, `walk ${nth} members`)) : 0;
   const replicas = members + spares;
-  const options = optionsOf(subject, replicas, random, limits.readBy);
-  const { excludes = [] } = subject.protocol;
-  const given = {
-    seed,
-    nth,
-    replicas,
-    ...(spares === 0 ? {} : { spares }),
-    clients,
-    readBy: limits.readBy,
-    options,
-    steps: [],
-  };
-  return go(subject, given, (walk) => kinds[nth]!(walk, random, excludes));
+  const conditions = conditionsOf(subject, replicas, limits.readBy, random, variety);
+  const isCrowded = (conditions.mix?.puts ?? 0) > 0;
+  const clients = members * (limits.clients ?? (isCrowded ? 3 : 1 + random.below(3)));
+  const given = { seed, nth, replicas, ...(spares === 0 ? {} : { spares }), clients, ...conditions, steps: [] };
+  return go(subject, given, (walk) => steps(walk, random, given));
 };
 
-function* long(walk: Walk, random: Random, excludes: readonly FaultKind[]): Generator<Step> {
-  const draw = new Draw(walk, random, excludes);
+function* anySteps(walk: Walk, random: Random): Generator<Step> {
+  const draw = new Draw(walk, random, excludesOf(walk));
   for (let left = stepsOfWalk; left > 0; left--) {
     const step = draw.next();
     if (step !== null) yield step;
@@ -117,18 +135,21 @@ function* long(walk: Walk, random: Random, excludes: readonly FaultKind[]): Gene
 /** `draw`: each step when the one before it is done. */
 const go = (subject: Subject, given: WalkCase, draw: (walk: Walk) => Iterable<Step>, trace?: Trace): CaseOutcome => {
   const { protocol, workload, workloadOptions } = subject;
-  const { seed, nth, replicas, spares, clients, readBy, options } = given;
+  const { seed, nth, replicas, spares, clients, readBy, options, batch, mix } = given;
+  const coverage = new Coverage(firstReplicas(replicas - (spares ?? 0)));
   const history = new RecordedHistory();
   const walk = new Walk(
     {
       protocol,
       options: { ...subject.options, ...options },
-      workload,
+      workload: mixed(workload, mix, coverage),
       workloadOptions,
       replicas,
       spares,
       clients,
       readBy,
+      batch,
+      coverage,
       seed: seed * seedsApart + nth,
     },
     history,
@@ -143,8 +164,10 @@ const go = (subject: Subject, given: WalkCase, draw: (walk: Walk) => Iterable<St
     walk.complaint === undefined && walk.settle() && walk.complaint === undefined
       ? judged(history, trace, readBy)
       : { findings: [findingOf(walk)], undecided: 0 };
+  countAbsentReads(history, coverage);
   return {
     findings,
+    reached: coverage.counts,
     commands: history.invoked,
     faults: countsOf(steps),
     excluded: {},
@@ -155,22 +178,7 @@ const go = (subject: Subject, given: WalkCase, draw: (walk: Walk) => Iterable<St
 
 const findingOf = (walk: Walk): Finding => {
   const { complaint } = walk;
-  return complaint === undefined ? walk.unsettled() : { kind: complaint.check, detail: complaint.detail };
-};
-
-/** Of each option one of the values that its author would have tried, unless it was typed. */
-const optionsOf = (
-  { protocol, options, typed = [] }: Subject,
-  replicas: number,
-  random: Random,
-  readBy: ReadKind | undefined,
-): WalkCase["options"] => {
-  const drawn: Record<string, OptionValue> = {};
-  for (const [name, { tries = [], default: usual }] of Object.entries(protocol.options)) {
-    const value = [usual, ...tries][random.below(1 + tries.length)]!;
-    if (!typed.includes(name) && value !== usual) drawn[name] = value;
-  }
-  return accepts(protocol, { ...options, ...drawn }, replicas, readBy) ? drawn : {};
+  return complaint === undefined ? unsettled(walk) : { kind: complaint.check, detail: complaint.detail };
 };
 
 const countsOf = (steps: readonly Step[]): CaseOutcome["faults"] => {
@@ -186,7 +194,14 @@ const countsOf = (steps: readonly Step[]): CaseOutcome["faults"] => {
           : step.type === "change"
             ? "members"
             : step.type;
-    if (kind !== "message" && kind !== "request" && kind !== "timer" && kind !== "sync" && kind !== "compact")
+    if (
+      kind !== "message" &&
+      kind !== "request" &&
+      kind !== "timer" &&
+      kind !== "sync" &&
+      kind !== "compact" &&
+      kind !== "wait"
+    )
       counts[kind] = (counts[kind] ?? 0) + 1;
   }
   return counts;

@@ -100,6 +100,8 @@ export const loadProtocol = async (url: string): Promise<Protocol> =>
     reads: optional(kindsOfRead),
     drift: optional(method),
     needsAll: optional(method),
+    probes: optional(listOf(text)),
+    quorumSize: optional(method),
     closedForm: optional(method),
     recordsVersion: optional(wholeFromOne),
     snapshots: optional(truth),

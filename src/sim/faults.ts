@@ -6,6 +6,7 @@ import { Injector, type FaultHost } from "../faults/injector.ts";
 import type { Fault, MachineFault, Unsynced } from "../faults/scenario.ts";
 import type { Condition } from "../network/condition.ts";
 import type { Actor } from "./event-queue.ts";
+import { RareMessages, type Interruption } from "./interruption.ts";
 import { replicaEvent, type SimulatedReplica } from "./simulated-replica.ts";
 import type { SimulationOutcome } from "./simulation.ts";
 import type { World } from "./world.ts";
@@ -37,6 +38,7 @@ export class SimulatedFaults implements Actor, FaultHost {
     const { queue, settings } = this.#world;
     this.#opens = opens;
     for (const { at, fault } of settings.scenario?.steps ?? []) queue.push(opens + at, this, 0, 0, 0, fault);
+    if (settings.interruption !== undefined) this.#interruptRareMessages(settings.interruption);
   }
 
   /** What was carried out, and when: µs from the start of the measured window. */
@@ -226,6 +228,23 @@ export class SimulatedFaults implements Actor, FaultHost {
   }
 
   // --- Inside. ---
+
+  #interruptRareMessages(interruption: Interruption): void {
+    const { queue, network, replicas, hooks } = this.#world;
+    const rare = new RareMessages(interruption);
+    for (const [receiver, machine] of replicas.entries()) {
+      machine.interrupts = (sender, type) => {
+        const replica = interruption.victim === "sender" ? sender : receiver;
+        if (!this.isUp(replica) || !rare.isDue(queue.now - this.#opens, sender, receiver, type)) return false;
+        hooks.coverage?.reached("crash between messages of a rare type");
+        // What a crashed sender still had in its socket is lost with it.
+        network.breakSession(sender, receiver);
+        this.#injector.inject({ type: "crash", replica });
+        queue.push(queue.now + interruption.down, this, 0, 0, 0, { type: "restart", replica } satisfies Fault);
+        return true;
+      };
+    }
+  }
 
   #tellLink(replica: ReplicaId, peer: ReplicaId, up: boolean): void {
     const { queue, network, replicas } = this.#world;

@@ -32,6 +32,7 @@ export class Sender {
     if (this.#isWatched) this.#tell(to, frame);
     let copies: number = path.copies();
     if (copies > 1 && isHandover(frame.bytes[frame.start])) copies = 1; // at most once: no protocol is asked to know a command again by its name
+    if (copies > 1) this.#world.hooks.coverage?.reached("message duplicated");
     for (; copies > 0; copies--)
       queue.push(path.arrival(queue.now, bytes), replicas[to]!, this.#kind, this.#self, session, frame);
   }

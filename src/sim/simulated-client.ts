@@ -1,7 +1,7 @@
 import { Client, type ClientHost } from "../client/client.ts";
 import { type Route } from "../client/route.ts";
 import type { Reading } from "../client/session.ts";
-import { thinkOf } from "../client/think.ts";
+import { thinkOf, type Think } from "../client/think.ts";
 import type { Micros, ReplicaId, ReplicaSet } from "../core/ids.ts";
 import type { Operation, OperationResult } from "../core/operation.ts";
 import type { Seen } from "../core/read-kind.ts";
@@ -18,6 +18,17 @@ interface Answer {
   readonly result: OperationResult | null;
   readonly seen: Seen | undefined;
 }
+
+/** Lets a client wait for the end of a pause in which its next request would fall. */
+const withPauses = ({ settings: { pauses }, hooks }: World, think: Think | null): Think | null => {
+  if (pauses === undefined) return think;
+  return (now) => {
+    const next = now + (think?.(now) ?? 0);
+    const pause = pauses.find(([from, to]) => from <= next && next < to);
+    if (pause !== undefined) hooks.coverage?.reached("pause in the writes");
+    return (pause?.[1] ?? next) - now;
+  };
+};
 
 /**
  * A client, or a session of one, at a site: no delay to the replica beside it, if there is one, the topology's to
@@ -51,7 +62,7 @@ export class SimulatedClient implements Actor, ClientHost {
       requestTimeout,
       this,
       0,
-      thinkOf(world.settings, number, { place: sites.indexOf(site), places: sites.length }),
+      withPauses(world, thinkOf(world.settings, number, { place: sites.indexOf(site), places: sites.length })),
     );
   }
 

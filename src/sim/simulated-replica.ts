@@ -1,10 +1,7 @@
-import type { CheckName } from "../check/violation.ts";
 import { InvariantError } from "../core/assert.ts";
 import type { Writer } from "../core/bytes.ts";
-import type { CommandId } from "../core/command.ts";
 import {
   firstReplicas,
-  hasReplica,
   lowestOf,
   noReplicas,
   withoutReplica,
@@ -13,13 +10,12 @@ import {
   type ReplicaSet,
 } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
-import type { Attributes, Direction, Note } from "../core/protocol.ts";
+import type { Direction } from "../core/protocol.ts";
 import type { Seen } from "../core/read-kind.ts";
-import type { Executed } from "../core/sequence-sets.ts";
 import { createRandom, type Random } from "../core/random.ts";
 import { thrown } from "../core/thrown.ts";
 import { Engine } from "../engine/engine.ts";
-import type { Breach, EngineHost, Observer } from "../engine/host.ts";
+import type { EngineHost } from "../engine/host.ts";
 import type { Request } from "../engine/requests.ts";
 import type { WorkDone } from "../measure/work.ts";
 import { nearestFirst, nearestSpread } from "../network/topology.ts";
@@ -30,6 +26,8 @@ import { Disk } from "./disk.ts";
 import type { Actor } from "./event-queue.ts";
 import { Inbox } from "./inbox.ts";
 import { operatorNumber, type SimulatedOperator } from "./operator.ts";
+import { ReplicaObserver } from "./replica-observer.ts";
+import { RequestFrames } from "./request-frames.ts";
 import { Sender } from "./sender.ts";
 import type { SimulatedClient } from "./simulated-client.ts";
 import { Timers } from "./timers.ts";
@@ -38,12 +36,11 @@ import type { World } from "./world.ts";
 
 /** Events of a replica: `a` is the sender, incarnation, timer or peer; see `handle`. */
 export const replicaEvent = { frame: 0, request: 1, timer: 2, synced: 3, link: 4, started: 5, change: 6 } as const;
-
-/** A protocol that breaks its contract breaks it all the time: more would only bury the first. */
-const reported = 10;
+/** With `gather`: the collected requests are taken in, and a moment later proposed. */
+const [gathered, proposed] = [7, 8];
 
 /** One replica and its machine: engine, disk, clock and timers; what a crash takes and what it leaves. */
-export class SimulatedReplica implements Actor, EngineHost, Observer {
+export class SimulatedReplica implements Actor, EngineHost {
   readonly #world: World;
   readonly #self: ReplicaId;
   readonly #nearest: readonly ReplicaId[];
@@ -54,8 +51,7 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
   readonly #sender: Sender;
   #incarnation = 0;
   #engine: Engine | null = null;
-  /** By the number that a key has in this life's store. */
-  readonly #ledgerKeys: number[] = [];
+  readonly #observer: ReplicaObserver;
   #timers: Timers;
   /** Null: work takes no time. */
   readonly #turn: Turn | null;
@@ -64,11 +60,13 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
   /** Changes of members that it has carried out in this life, and what they are since. */
   changes = 0;
   members = noReplicas;
-  #violations = 0;
   /** Called after the step in which it says that it leads. */
   #onceLeading: (() => void) | null = null;
   /** It said so in the step or turn under way, and is not to survive it. */
   #doomed = false;
+  readonly #requests = new RequestFrames();
+  /** Is asked before each message. If it returns true, a crash came first and the message is lost. */
+  interrupts: ((sender: ReplicaId, type: number) => boolean) | null = null;
 
   constructor(world: World, self: ReplicaId) {
     const { topology, replicas, scenario, sync, lostWithPower, costs } = world.settings;
@@ -90,6 +88,7 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
     this.#sender = new Sender(world, self, replicaEvent.frame);
     this.#turn = costs && new Turn(costs, replicas);
     this.#timers = this.#newTimers();
+    this.#observer = new ReplicaObserver(world, self, this.#turn, () => (this.#doomed = this.#onceLeading !== null));
   }
 
   get up(): boolean {
@@ -104,18 +103,19 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
   /** Starts the machine, or starts it again on the disk that is left: every other time on its compacted journal. */
   start(): void {
     const { protocol, protocolOptions, replicas, spares = 0, initialLeader } = this.#world.settings;
-    const { seed, compacts } = this.#world.settings;
-    const batch = this.#turn === null ? 1 : this.#world.settings.batch; // requests meet only where work takes time
+    const { seed, compacts, gather } = this.#world.settings;
+    const batch = this.#turn === null && gather === undefined ? 1 : this.#world.settings.batch;
+    const probe = this.#world.hooks.coverage?.probe;
     const incarnation = this.#incarnation;
     this.#timers = this.#newTimers();
     const random = createRandom(seed, `replica ${this.#self}.${incarnation}`);
     const [self, nearest, members] = [this.#self, this.#nearest, firstReplicas(replicas - spares)];
-    const settings = { self, replicas, members, nearest, initialLeader, random, incarnation, batch };
+    const settings = { self, replicas, members, nearest, initialLeader, random, incarnation, batch, probe };
     this.changes = 0;
     this.#world.hooks.trace?.started(this.#world.queue.now, this.#self);
-    this.#ledgerKeys.length = 0;
+    this.#observer.started(incarnation);
     try {
-      this.#engine = new Engine(protocol, protocolOptions, settings, this, this);
+      this.#engine = new Engine(protocol, protocolOptions, settings, this, this.#observer);
     } catch (error) {
       return this.#fail(error);
     }
@@ -142,6 +142,7 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
     this.#incarnation++;
     this.#disk.crash(lost);
     this.#inbox.clear();
+    this.#requests.clear();
     this.#turn?.abort();
   }
 
@@ -227,6 +228,7 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
     switch (kind) {
       case replicaEvent.frame:
         if (this.#world.network.link(a, this.#self).session !== b) return;
+        if (this.interrupts?.(a, (payload as Slice).bytes[(payload as Slice).start]!) === true) return;
         break;
       case replicaEvent.timer:
         if (b !== this.#incarnation || !this.#timers.came(a)) return;
@@ -282,86 +284,6 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
     this.#world.load.direct(this.#self, direction);
   }
 
-  // --- Observer ---
-
-  decided(position: number, command: CommandId, attributes: Attributes | null): void {
-    const { agreement, hooks } = this.#world;
-    const { now } = this.#world.queue;
-    hooks.trace?.decided(now, this.#self, position, command, attributes);
-    agreement.decided(this.#self, position, command, attributes);
-    hooks.trace?.complained(now, this.#self, agreement.violations);
-  }
-
-  committed(latency: Micros, requests: number): void {
-    this.#world.recorder.committed(this.#self, latency, requests);
-  }
-
-  executed(latency: Micros, requests: number): void {
-    this.#world.recorder.executed(this.#self, latency, requests);
-  }
-
-  read(latency: Micros, requests: number): void {
-    this.#turn?.work.executed(requests);
-    this.#world.recorder.read(this.#self, latency, requests);
-  }
-
-  applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void {
-    const { ledger, queue, hooks } = this.#world;
-    if (!further) this.#turn?.work.executed();
-    const ledgerKey = (this.#ledgerKeys[key] ??= ledger.numberOf(this.#engine!.keyOf(key)));
-    hooks.trace?.executed(queue.now, this.#self, this.#engine!.keyOf(key), readOnly, client, sequence);
-    ledger.executedOn(ledgerKey, this.#self, readOnly, client, sequence, further);
-    hooks.trace?.complained(queue.now, this.#self, ledger.violations);
-  }
-
-  scanned(client: number, sequence: number): void {
-    const { ledger, queue, hooks } = this.#world;
-    this.#turn?.work.executed();
-    hooks.trace?.executed(queue.now, this.#self, null, true, client, sequence);
-    ledger.scanned(this.#self, client, sequence);
-    hooks.trace?.complained(queue.now, this.#self, ledger.violations);
-  }
-
-  installed(executed: Executed): void {
-    const { ledger, queue, hooks } = this.#world;
-    hooks.trace?.installed(queue.now, this.#self);
-    ledger.installed(this.#self, new Map([...executed].filter(([client]) => client !== operatorNumber)));
-    hooks.trace?.complained(queue.now, this.#self, ledger.violations);
-  }
-
-  membersChanged(members: ReplicaSet, change: number): void {
-    [this.members, this.changes] = [members, change];
-    this.#world.ledger.changed(this.#self, members, change);
-    this.#world.hooks.changed?.(this.#world.queue.now, this.#self);
-    // Nobody tells it any more what becomes of its clients' requests.
-    if (hasReplica(members, this.#self)) return;
-    this.#world.load.tell(this.#self, members, change);
-    this.#world.operator.tell(this.#self, members, change);
-  }
-
-  violated(detail: string, check: Breach): void {
-    if (++this.#violations > reported) return;
-    this.#report(check, `replica ${this.#self}: ${detail}`);
-  }
-
-  interfered(requests: number, together: number): void {
-    this.#world.recorder.interfered(requests, together);
-  }
-
-  noted(note: Note, value: number | undefined): void {
-    const { hooks, leaders } = this.#world;
-    const { now } = this.#world.queue;
-    hooks.trace?.noted(now, this.#self, note, value ?? null);
-    if (note === "leader") {
-      this.#world.leader = this.#self;
-      this.#doomed = this.#onceLeading !== null;
-      hooks.led?.(now, this.#self);
-      if (value !== undefined) leaders.led(this.#self, this.#incarnation, value);
-      hooks.trace?.complained(now, this.#self, leaders.violations);
-    }
-    this.#world.recorder.noted(note, value);
-  }
-
   // --- Inside. ---
 
   /** An input is a step. Written out, without a function for each kind of input: the busiest lines of a simulation. */
@@ -383,11 +305,14 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
           break;
         }
         case replicaEvent.request:
-          this.#world.asked = this.#self;
-          trace?.received(queue.now, this.#self, payload as Request);
-          this.#turn?.requested(payload as Request);
-          engine.request(payload as Request, now);
-          if (this.#turn === null) engine.propose();
+          this.#request(engine, payload as Request, now);
+          break;
+        case gathered:
+          this.#requests.deliver(engine, now);
+          queue.push(queue.now + (this.#world.settings.gather! >> 3), this, proposed);
+          break;
+        case proposed:
+          engine.propose();
           break;
         case replicaEvent.change:
           engine.change(operatorNumber, a, b as ReplicaSet, now);
@@ -409,6 +334,19 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
     } catch (error) {
       this.#fail(error);
     }
+  }
+
+  #request(engine: Engine, request: Request, now: Micros): void {
+    const { queue, hooks, settings } = this.#world;
+    this.#world.asked = this.#self;
+    hooks.trace?.received(queue.now, this.#self, request);
+    this.#turn?.requested(request);
+    if (settings.gather !== undefined) {
+      if (this.#requests.isEmpty) queue.push(queue.now + settings.gather, this, gathered);
+      return this.#requests.add(request);
+    }
+    engine.request(request, now);
+    if (this.#turn === null) engine.propose();
   }
 
   /** What was taken is handed on, requests together; what it took in all. */
@@ -472,12 +410,7 @@ export class SimulatedReplica implements Actor, EngineHost, Observer {
   /** A replica that broke its own rules, or threw, must not go on: it stops here, and the run has failed. */
   #fail(error: unknown): void {
     const what = error instanceof InvariantError ? error.message : thrown(error);
-    this.#report("invariants", `replica ${this.#self} at ${this.#world.queue.now} µs: ${what}`);
+    this.#observer.report("invariants", `replica ${this.#self} at ${this.#world.queue.now} µs: ${what}`);
     this.crash();
-  }
-
-  #report(check: CheckName, detail: string): void {
-    this.#world.violations.push({ check, detail });
-    this.#world.hooks.trace?.violated(this.#world.queue.now, this.#self, check, detail);
   }
 }

@@ -17,8 +17,10 @@ import type { Recorder } from "../measure/recorder.ts";
 import type { Topology } from "../network/topology.ts";
 import type { Costs } from "./costs.ts";
 import type { Course } from "./course.ts";
+import type { Coverage } from "./coverage.ts";
 import type { LostWithPower } from "./disk.ts";
 import type { EventQueue } from "./event-queue.ts";
+import type { Interruption } from "./interruption.ts";
 import type { MachineSettings, SharedMachine } from "./shared-machine.ts";
 import type { Network } from "./network.ts";
 import type { SimulatedOperator } from "./operator.ts";
@@ -50,6 +52,14 @@ export interface SimulationSettings extends LoadSettings {
    * so long.
    */
   readonly compacts?: true;
+  /**
+   * A replica collects requests for this long and takes them in as one encoded frame, as in a live run. Without it each
+   * request is handed over decoded, and requests share a command only where work takes time.
+   */
+  readonly gather?: Micros | undefined;
+  /** In these spans of time the clients of a closed loop begin no request. */
+  readonly pauses?: readonly (readonly [from: Micros, to: Micros])[] | undefined;
+  readonly interruption?: Interruption | undefined;
   readonly scenario: Scenario | null;
   /** What a replica's work takes; null: no time. */
   readonly costs: Costs | null;
@@ -67,6 +77,8 @@ export interface SimulationHooks {
   readonly lastLook?: RecordedHistory;
   /** Takes down all that happens. */
   readonly trace?: Trace;
+  /** Counts the rare states that the run reaches. */
+  readonly coverage?: Coverage;
   /** A replica says that it leads. */
   led?(now: Micros, replica: ReplicaId): void;
   /** A replica has carried out a change of members. */

@@ -2,7 +2,7 @@ import { firstReplicas, membersOf, type ReplicaId, type ReplicaSet } from "../co
 import type { FaultKind } from "../core/protocol.ts";
 import type { Random } from "../core/random.ts";
 import { nextWish } from "./other-members.ts";
-import { deliver, shuffled, typeOf } from "./rounds.ts";
+import { deliver, requestOf, shuffled, typeOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
 import type { Flight, Walk } from "./walk.ts";
 
@@ -55,8 +55,7 @@ function* act(walk: Walk, random: Random, { requests, crashes, cuts, excludes }:
   };
 
   const asked = clients.reduce((sum, { session }) => sum + session.requests, 0);
-  if (asked < requests && random.below(2) === 0)
-    yield { type: "request", client: random.below(clients.length), replica: actor };
+  if (asked < requests && random.below(2) === 0) yield requestOf(walk, random, random.below(clients.length), actor);
   if ((walk.settings.spares ?? 0) > 0 && random.below(3) === 0)
     yield { type: "change", replica: actor, members: nextWish(walk, random) };
   const executed = (): number => reach.reduce((sum, each) => sum + (replicas[each]!.engine?.executedCommands ?? 0), 0);

@@ -2,6 +2,7 @@ import { hasReplica, noReplicas, withReplica, type ReplicaId } from "../core/ids
 import type { FaultKind } from "../core/protocol.ts";
 import type { Random } from "../core/random.ts";
 import { nextWish } from "./other-members.ts";
+import { placeOf, requestOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
 import type { Flight, Walk } from "./walk.ts";
 
@@ -83,7 +84,7 @@ export class Draw {
     if ((draw -= restarts) < 0) return this.#restart();
     if ((draw -= this.#compactions) < 0) return { type: "compact", replica: this.#replica() };
     if ((draw -= this.#requests) < 0)
-      return { type: "request", client: this.#random.below(this.#walk.clients.length), replica: this.#member() };
+      return requestOf(this.#walk, this.#random, this.#random.below(this.#walk.clients.length), this.#member());
     if ((draw -= this.#links) < 0) return this.#link();
     if ((draw -= this.#changes) < 0)
       return { type: "change", replica: this.#member(), members: nextWish(this.#walk, this.#random) };
@@ -159,14 +160,9 @@ export class Draw {
 
   /** Where none may overtake another, the oldest of its link comes. */
   #message(drawn: Flight, type: "message" | "loss"): Step | null {
-    const { flights } = this.#walk;
     const { from, to } = drawn;
-    let place = 0;
-    if (!this.#excludes.includes("reorder")) {
-      const at = flights.indexOf(drawn);
-      if (at < 0) return null;
-      for (let i = 0; i < at; i++) if (flights[i]!.from === from && flights[i]!.to === to) place++;
-    }
+    const place = this.#excludes.includes("reorder") ? 0 : placeOf(this.#walk, drawn);
+    if (place < 0) return null;
     if (type === "loss") return { type, from, to, place };
     const again = this.#again > 0 && this.#random.unit() < this.#again;
     return again ? { type, from, to, place, again } : { type, from, to, place };

@@ -74,7 +74,7 @@ export class Relay {
 
   #commandOf(client: number): Command {
     const footprint = new Footprint();
-    footprint.add(this.#walk.nextOf(client));
+    footprint.add(this.#walk.clients[client]!.next);
     return { ...noop, ...footprint.take() };
   }
 

@@ -16,9 +16,10 @@ import type { Executed } from "../core/sequence-sets.ts";
 import { createRandom } from "../core/random.ts";
 import { Slice } from "../core/slice.ts";
 import { Engine } from "../engine/engine.ts";
-import type { Breach, EngineHost, Observer } from "../engine/host.ts";
+import type { Breach, EngineHost, EngineState, Observer } from "../engine/host.ts";
 import type { Request } from "../engine/requests.ts";
 import { operatorNumber } from "../sim/operator.ts";
+import { RequestFrames } from "../sim/request-frames.ts";
 import { Journal } from "./journal.ts";
 import type { Walk } from "./walk.ts";
 
@@ -37,6 +38,7 @@ export class WalkedReplica implements EngineHost, Observer {
   readonly #deadlines: Micros[];
   /** By the number that a key has in this life's store. */
   readonly #ledgerKeys: number[] = [];
+  readonly #requests = new RequestFrames();
 
   constructor(walk: Walk, self: ReplicaId) {
     const { protocol, replicas } = walk.settings;
@@ -52,7 +54,7 @@ export class WalkedReplica implements EngineHost, Observer {
   }
 
   start(compacts: boolean): void {
-    const { protocol, options, replicas, spares = 0, seed } = this.#walk.settings;
+    const { protocol, options, replicas, spares = 0, seed, batch = 1, coverage } = this.#walk.settings;
     const random = createRandom(seed, `replica ${this.#self}.${this.#life}`);
     const settings = {
       self: this.#self,
@@ -62,7 +64,8 @@ export class WalkedReplica implements EngineHost, Observer {
       initialLeader: 0,
       random,
       incarnation: this.#life,
-      batch: 1,
+      batch,
+      probe: coverage?.probe,
     };
     this.#walk.trace?.started(this.#walk.now, this.#self);
     this.#ledgerKeys.length = 0;
@@ -89,25 +92,30 @@ export class WalkedReplica implements EngineHost, Observer {
 
   receive(from: ReplicaId, { bytes, start, end }: Slice): void {
     this.#engine!.receive(from, bytes, start, end, this.#now);
-    this.#engine!.assertInvariants();
+    this.#endInput();
   }
 
-  request(request: Request): void {
-    this.#engine!.request(request, this.#now);
-    this.#engine!.propose();
-    this.#engine!.assertInvariants();
+  /** With `held` the requests are proposed after the next input. */
+  request(requests: readonly Request[], held: boolean): void {
+    const isEncoded = this.#walk.settings.batch !== undefined;
+    for (const request of requests) {
+      if (isEncoded) this.#requests.add(request);
+      else this.#engine!.request(request, this.#now);
+    }
+    if (isEncoded) this.#requests.deliver(this.#engine!, this.#now);
+    if (!held) this.#endInput();
   }
 
   change(sequence: number, members: ReplicaSet): void {
     this.#engine!.change(operatorNumber, sequence, members, this.#now);
-    this.#engine!.assertInvariants();
+    this.#endInput();
   }
 
   sync(records: number): void {
     this.journal.sync(records);
     this.#walk.trace?.synced(this.#walk.now, this.#self);
     this.#engine!.durable(this.journal.durableOfLife, this.#now);
-    this.#engine!.assertInvariants();
+    this.#endInput();
   }
 
   compact(): void {
@@ -118,7 +126,7 @@ export class WalkedReplica implements EngineHost, Observer {
   link(peer: ReplicaId, up: boolean): void {
     this.#walk.trace?.link(this.#walk.now, this.#self, peer, up);
     this.#engine!.link(peer, up, this.#now);
-    this.#engine!.assertInvariants();
+    this.#endInput();
   }
 
   /** How long until its next timer is due; 0: it is; Infinity: none is set. */
@@ -133,6 +141,11 @@ export class WalkedReplica implements EngineHost, Observer {
     this.#deadlines[timer] = Infinity;
     this.#walk.trace?.timer(this.#walk.now, this.#self, timer);
     this.#engine!.timer(timer, this.#now);
+    this.#endInput();
+  }
+
+  #endInput(): void {
+    this.#engine!.propose();
     this.#engine!.assertInvariants();
   }
 
@@ -223,9 +236,14 @@ export class WalkedReplica implements EngineHost, Observer {
   noted(note: Note, value: number | undefined): void {
     const { leaders, trace, now } = this.#walk;
     trace?.noted(now, this.#self, note, value ?? null);
+    if (note === "leader") this.#walk.elected.push(this.#self);
     if (note !== "leader" || value === undefined) return;
     leaders.led(this.#self, this.#life, value);
     trace?.complained(now, this.#self, leaders.violations);
+  }
+
+  reached(state: EngineState): void {
+    this.#walk.settings.coverage?.reached(state);
   }
 
   committed(): void {}

@@ -13,22 +13,33 @@ export const shuffled = <T>(items: readonly T[], random: Random): T[] => {
   return order;
 };
 
+/** Draws a request of `client`. Where requests share commands, other clients often send theirs in the same frame. */
+export const requestOf = ({ settings, clients }: Walk, random: Random, client: number, replica: ReplicaId): Step => {
+  if (settings.batch === undefined) return { type: "request", client, replica };
+  const count = random.below(2) * random.below(Math.min(clients.length, 2 * settings.batch));
+  const others = Array.from({ length: count }, (_, i) => (client + 1 + i) % clients.length);
+  return { type: "request", client, replica, others, held: random.below(4) === 0 };
+};
+
+/** Returns the place of a message among those under way on its link, or -1 if it is gone. */
+export const placeOf = ({ flights }: Walk, flight: Flight): number => {
+  let place = 0;
+  for (const other of flights) {
+    if (other === flight) return place;
+    if (other.from === flight.from && other.to === flight.to) place++;
+  }
+  return -1;
+};
+
 /** The first byte of a message: its tag. */
 export const typeOf = ({ frame }: Flight): number => frame.bytes[frame.start]!;
 
 /** To one of the `receivers` after the other, each in the order of `arriving`. */
-export function* deliver(
-  { flights }: Walk,
-  arriving: readonly Flight[],
-  receivers: readonly ReplicaId[],
-): Generator<Step> {
+export function* deliver(walk: Walk, arriving: readonly Flight[], receivers: readonly ReplicaId[]): Generator<Step> {
   const turn = ({ to }: Flight): number => receivers.indexOf(to);
   for (const flight of arriving.toSorted((a, b) => turn(a) - turn(b))) {
-    const at = flights.indexOf(flight);
-    if (at < 0) continue; // its link broke, or its receiver
-    const { from, to } = flight;
-    let place = 0;
-    for (let i = 0; i < at; i++) if (flights[i]!.from === from && flights[i]!.to === to) place++;
-    yield { type: "message", from, to, place };
+    const place = placeOf(walk, flight);
+    // Its link may have broken meanwhile, or its receiver crashed.
+    if (place >= 0) yield { type: "message", from: flight.from, to: flight.to, place };
   }
 }

@@ -1,4 +1,4 @@
-import type { ReplicaId } from "../core/ids.ts";
+import type { Micros, ReplicaId } from "../core/ids.ts";
 
 /**
  * One step of a walk, as plain data: what the file of a failure keeps. A step that cannot be done, because others
@@ -17,8 +17,19 @@ export type Step =
       readonly again?: boolean | undefined;
     }
   | { readonly type: "loss"; readonly from: ReplicaId; readonly to: ReplicaId; readonly place: number }
-  /** A client sends a replica its next request, or the one that it has no answer to. */
-  | { readonly type: "request"; readonly client: number; readonly replica: ReplicaId }
+  /**
+   * A client sends a replica its next request, or the one that it has no answer to. The requests of `others` arrive in
+   * the same frame. With `held` the replica proposes them only after its next input, as a live one does in a busy turn.
+   */
+  | {
+      readonly type: "request";
+      readonly client: number;
+      readonly replica: ReplicaId;
+      readonly others?: readonly number[] | undefined;
+      readonly held?: boolean | undefined;
+    }
+  /** This much time passes on all clocks. */
+  | { readonly type: "wait"; readonly time: Micros }
   /**
    * The operator asks a replica for these members: again, if it has no answer and asked for the same last. Else this is a
    * further wish, though the one before may still be carried out.
@@ -28,8 +39,16 @@ export type Step =
   | { readonly type: "timer"; readonly replica: ReplicaId }
   /** So many more records of its journal are durable. */
   | { readonly type: "sync"; readonly replica: ReplicaId; readonly records: number }
-  /** The disk has `records` of those that were not durable. */
-  | { readonly type: "crash"; readonly replica: ReplicaId; readonly records: number }
+  /**
+   * The disk has `records` of those that were not durable. With `forGood` the replica never restarts; that step is
+   * skipped unless the protocol can do without it.
+   */
+  | {
+      readonly type: "crash";
+      readonly replica: ReplicaId;
+      readonly records: number;
+      readonly forGood?: boolean | undefined;
+    }
   /** Its host compacts its journal: what takes the place of all records does so once they are durable. */
   | { readonly type: "compact"; readonly replica: ReplicaId }
   /** On its journal, or on the compacted one, which takes its place. */

@@ -1,41 +1,40 @@
 import { Agreement } from "../check/agreement.ts";
-import { judgeConvergence } from "../check/convergence.ts";
 import { Leaders } from "../check/leaders.ts";
 import { Ledger } from "../check/ledger.ts";
 import { ReadJudge } from "../check/reads.ts";
 import type { RecordedHistory } from "../check/recorded-history.ts";
-import { statusLines, statusText } from "../check/status-text.ts";
 import type { CheckName, Violation } from "../check/violation.ts";
-import { Session } from "../client/session.ts";
 import { InvariantError } from "../core/assert.ts";
 import { Writer } from "../core/bytes.ts";
 import {
   firstReplicas,
   hasReplica,
-  lowestOf,
-  majorityOf,
   membersOf,
   millisecond,
   noReplicas,
   replicaSetOf,
   second,
+  sizeOf,
+  withReplica,
   type Micros,
   type ReplicaId,
   type ReplicaSet,
 } from "../core/ids.ts";
-import type { Operation, OperationResult } from "../core/operation.ts";
-import { witnessesOf, type Protocol } from "../core/protocol.ts";
-import { createRandom } from "../core/random.ts";
+import type { OperationResult } from "../core/operation.ts";
+import type { Protocol } from "../core/protocol.ts";
 import type { ReadKind, Seen } from "../core/read-kind.ts";
 import type { Slice } from "../core/slice.ts";
 import { thrown } from "../core/thrown.ts";
-import type { OperationSource, Workload } from "../core/workload.ts";
+import type { Workload } from "../core/workload.ts";
 import { isHandover } from "../engine/frames.ts";
-import type { Request } from "../engine/requests.ts";
+import type { Coverage } from "../sim/coverage.ts";
 import { operatorNumber } from "../sim/operator.ts";
 import type { Trace } from "../sim/trace.ts";
+import { WalkedClient } from "./client.ts";
 import { WalkedReplica } from "./replica.ts";
 import type { Step } from "./step.ts";
+import { quorumOf } from "./tolerance.ts";
+import { drainLimit, isSettled } from "./verdict.ts";
 
 export interface WalkSettings {
   readonly protocol: Protocol;
@@ -47,7 +46,10 @@ export interface WalkSettings {
   readonly spares?: number | undefined;
   readonly clients: number;
   readonly readBy?: ReadKind | undefined;
+  /** Requests reach the engine encoded, and up to this many share a command. Without it they are decoded, one a command. */
+  readonly batch?: number | undefined;
   readonly seed: number;
+  readonly coverage?: Coverage | undefined;
 }
 
 /** A message that is under way. */
@@ -59,24 +61,12 @@ export interface Flight {
   waitsUntil: number;
 }
 
-/** A client has one request open at a time, and sends it again until it is answered. */
-interface Asking {
-  readonly source: OperationSource;
-  readonly session: Session;
-  answered: number;
-  /** Null: it has an answer to all that it asked. */
-  request: Request | null;
-  /** What it will ask next, if that is drawn already. */
-  next: Operation | null;
-}
-
 /** What every clock goes on by with each step. */
 const pace: Micros = 5 * millisecond;
 
-/** Once all is mended: what a message takes, after how long a client asks again, and how long there is to settle. */
+/** Once all is mended: what a message takes, and after how long a client asks again. */
 const trip = millisecond;
 const patience = 2 * second;
-const drainLimit = 30 * second;
 /** Messages in that time, after which nothing will settle: sound protocols send a hundredth of it. */
 const mostMessages = 300_000;
 
@@ -91,7 +81,7 @@ export class Walk {
   readonly leaders = new Leaders();
   readonly ledger: Ledger;
   readonly replicas: readonly WalkedReplica[];
-  readonly clients: readonly Asking[];
+  readonly clients: readonly WalkedClient[];
   readonly frames = new Writer();
   /** Oldest first. */
   readonly flights: Flight[] = [];
@@ -100,44 +90,36 @@ export class Walk {
   members: ReplicaSet;
   /** The operator has asked for these members last, and has no answer. */
   wish: ReplicaSet | null = null;
+  /** The replicas that have said that they lead, in that order. */
+  readonly elected: ReplicaId[] = [];
+  /** The replicas that have crashed for good. */
+  lost = noReplicas;
+  /** The first members, and all that the operator has asked for: any of them may still have to form a quorum. */
+  readonly #configurations = new Set<ReplicaSet>();
   /** Of what the operator asks. */
   #wishes = 0;
   /** The wish that is open is the last. */
   #handsOver = false;
   /** Carried out by some replica. */
   #changes = 0;
-  readonly #reads: ReadJudge;
-  readonly #history: RecordedHistory;
+  readonly reads: ReadJudge;
+  readonly history: RecordedHistory;
   readonly #violations: Violation[] = [];
   /** Broken links, each as `lower × 32 + higher`. */
   readonly #broken = new Set<number>();
   #sent = 0;
 
   constructor(settings: WalkSettings, history: RecordedHistory, trace?: Trace) {
-    const { replicas, spares = 0, clients, seed, workload, workloadOptions } = settings;
+    const { replicas, spares = 0, clients } = settings;
     this.settings = settings;
     this.members = firstReplicas(replicas - spares);
+    this.#configurations.add(this.members);
     this.trace = trace;
-    this.#history = history;
-    this.#reads = new ReadJudge(settings.readBy);
+    this.history = history;
+    this.reads = new ReadJudge(settings.readBy);
     this.agreement = new Agreement(replicas, { restarts: true });
     this.ledger = new Ledger(replicas, { restarts: true });
-    this.clients = Array.from({ length: clients }, (_, client) => {
-      const env = {
-        client,
-        clients,
-        site: client % replicas,
-        sites: replicas,
-        random: createRandom(seed, `client ${client}`),
-      };
-      return {
-        source: workload.create(env, workloadOptions),
-        session: new Session(client, this.#reads),
-        answered: 0,
-        request: null,
-        next: null,
-      };
-    });
+    this.clients = Array.from({ length: clients }, (_, client) => new WalkedClient(this, client));
     this.replicas = Array.from({ length: replicas }, (_, self) => new WalkedReplica(this, self));
     for (const self of this.replicas.keys()) this.#start(self, false);
   }
@@ -149,18 +131,12 @@ export class Walk {
       this.agreement.violations[0] ??
       this.leaders.violations[0] ??
       this.ledger.violations[0] ??
-      this.#reads.violations[0]
+      this.reads.violations[0]
     );
   }
 
   isBroken(a: ReplicaId, b: ReplicaId): boolean {
     return this.#broken.has(Math.min(a, b) * 32 + Math.max(a, b));
-  }
-
-  /** What a client that has no request open will ask next. */
-  nextOf(client: number): Operation {
-    const asking = this.clients[client]!;
-    return (asking.next ??= asking.source.next(asking.answered).operation);
   }
 
   /** False: it cannot be done, and takes no time. */
@@ -177,7 +153,10 @@ export class Walk {
       case "loss":
         return this.#flight(step);
       case "request":
-        return this.#request(step.client, step.replica);
+        return this.#request([step.client, ...(step.others ?? [])], step.replica, step.held);
+      case "wait":
+        this.now += step.time;
+        return true;
       case "change":
         return (
           step.members.every((member) => member in this.replicas) &&
@@ -188,7 +167,9 @@ export class Walk {
       case "sync":
         return this.#sync(step.replica, step.records);
       case "crash":
-        return this.#crash(step.replica, step.records);
+        return step.forGood === true
+          ? this.#crashForGood(step.replica, step.records)
+          : this.#crash(step.replica, step.records);
       case "compact":
         return this.#compact(step.replica);
       case "restart":
@@ -205,18 +186,24 @@ export class Walk {
   settle(): boolean {
     for (const [a] of this.replicas.entries()) for (let b = 0; b < a; b++) this.#link(a, b, true);
     for (const [self, replica] of this.replicas.entries()) if (replica.engine === null) this.#restart(self, false);
+    // A protocol need not carry out a change to members of which one is dead.
+    if (((this.wish ?? 0) & this.lost) !== 0) this.wish = null;
     if (!this.#comesToRest()) return false;
     if (this.settings.spares === undefined || this.complaint !== undefined) return true;
     // Others take the place of all members. Where there are no others, half of the members stay.
-    const [all, others] = [[...this.replicas.keys()], this.#others];
+    const [all, others] = [this.#alive(firstReplicas(this.replicas.length)), this.#others];
     this.#handsOver = true;
-    this.#change(lowestOf(this.members), replicaSetOf(others.length > 0 ? others : all.slice(all.length >> 1)));
+    this.#change(this.#alive(this.members)[0]!, replicaSetOf(others.length > 0 ? others : all.slice(all.length >> 1)));
     return this.#comesToRest();
   }
 
   /** Those that are no members. */
   get #others(): ReplicaId[] {
-    return [...this.replicas.keys()].filter((replica) => !hasReplica(this.members, replica));
+    return this.#alive((firstReplicas(this.replicas.length) & ~this.members) as ReplicaSet);
+  }
+
+  #alive(replicas: ReplicaSet): ReplicaId[] {
+    return membersOf((replicas & ~this.lost) as ReplicaSet);
   }
 
   #comesToRest(): boolean {
@@ -226,10 +213,10 @@ export class Walk {
     this.#sent = 0;
     for (let turn = 0, next = from; this.now < from + drainLimit && this.#sent <= mostMessages;) {
       const isDue = this.now >= next;
-      const members = membersOf(this.members);
+      const members = this.#alive(this.members);
       for (let client = 0; client < this.clients.length; client++) {
         if (isOpen(client) && (isDue || this.clients[client]!.request === null))
-          this.#request(client, members[(client + turn) % members.length]!);
+          this.#request([client], members[(client + turn) % members.length]!);
       }
       if (isDue && this.wish !== null) this.#change(members[turn % members.length]!, this.wish);
       if (isDue) [turn, next] = [turn + 1, next + patience];
@@ -237,27 +224,9 @@ export class Walk {
       if (this.#handsOver && this.wish === null) this.#leaveMajority();
       if (this.complaint !== undefined) return true;
       const isAnswered = this.wish === null && !this.clients.some((_, client) => isOpen(client));
-      if (this.flights.length === 0 && isAnswered && this.#isSettled()) return true;
+      if (this.flights.length === 0 && isAnswered && isSettled(this)) return true;
     }
     return false;
-  }
-
-  /** Why it did not settle. */
-  unsettled(): { readonly kind: CheckName | "liveness"; readonly detail: string } {
-    const open = this.clients.filter(({ request }) => request !== null).length;
-    const statuses = this.replicas.map(({ engine }) => engine?.status() ?? null);
-    if (open > 0 || this.wish !== null)
-      return {
-        kind: "liveness",
-        detail: [
-          `${open > 0 ? `${open} requests` : "a change of members"} open ${drainLimit / second} s after everything was mended`,
-          ...statusLines(statuses),
-        ].join("\n"),
-      };
-    const digests = this.#digests();
-    const [diverged] = judgeConvergence(digests, (replica) => statusText(statuses[replica]!));
-    const { check, detail } = diverged ?? this.ledger.judgeDurability(digests.keys())[0]!;
-    return { kind: check, detail };
   }
 
   // --- For replicas. ---
@@ -274,23 +243,15 @@ export class Walk {
       return;
     }
     const { now, trace } = this;
-    const asking = this.clients[client]!;
     trace?.answered(now, from, client, sequence, now, result);
     trace?.replied(now, from, client, sequence);
-    const { request, session } = asking;
-    if (request?.sequence !== sequence || result === null) return; // a replica that rejects it leaves it open
-    session.takeAnswer(request, result, seen);
-    this.#history.returned(client, result, now, this.#reads.positionOf(client));
-    trace?.returned(now, client, request.operation, result);
-    trace?.complainedOfClient(now, client, this.#reads.violations);
-    asking.request = null;
-    asking.answered++;
-    if (this.settings.protocol.registers !== true) this.ledger.acknowledged(client, session.acknowledged);
+    this.clients[client]!.reply(sequence, result, seen);
   }
 
   /** `change`: of the cluster, from 1 on. */
   membersChanged(members: ReplicaSet, change: number): void {
     if (change <= this.#changes) return;
+    this.settings.coverage?.membersChanged(members, change);
     this.#changes = change;
     this.members = members;
   }
@@ -309,7 +270,8 @@ export class Walk {
     const { frame } = this.flights[at]!;
     // A command that changes hands does so once: no protocol is asked to know it again.
     const stays = step.type === "message" && step.again === true && !isHandover(frame.bytes[frame.start]);
-    if (!stays) this.flights.splice(at, 1);
+    if (stays) this.settings.coverage?.reached("message duplicated");
+    else this.flights.splice(at, 1);
     if (type === "message") this.#deliver(from, to, frame);
     return true;
   }
@@ -320,23 +282,21 @@ export class Walk {
     this.#guard(to, (replica) => replica.receive(from, frame));
   }
 
-  #request(client: number, to: ReplicaId): boolean {
-    const asking = this.clients[client];
-    if (asking === undefined || !this.#isUp(to)) return false;
-    if (asking.request === null) {
-      asking.request = asking.session.request(this.nextOf(client));
-      asking.next = null;
-      this.#history.called(client, asking.request.operation, this.now);
-    } else if (this.settings.protocol.registers === true && !asking.session.isRead)
-      this.#history.repeated(client, this.now);
-    const { request } = asking;
-    this.trace?.requested(this.now, to, this.now, request);
-    this.trace?.received(this.now, to, request);
-    return this.#guard(to, (replica) => replica.request(request));
+  #request(clients: readonly number[], to: ReplicaId, held = false): boolean {
+    if (!clients.every((client) => client in this.clients) || !this.#isUp(to)) return false;
+    const requests = clients.map((client) => {
+      const request = this.clients[client]!.send();
+      this.trace?.requested(this.now, to, this.now, request);
+      this.trace?.received(this.now, to, request);
+      return request;
+    });
+    return this.#guard(to, (replica) => replica.request(requests, held));
   }
 
   #change(to: ReplicaId, members: ReplicaSet): boolean {
     if (!this.#isUp(to) || members === noReplicas) return false;
+    if (members !== this.wish && (members & this.lost) !== 0) return false;
+    this.#configurations.add(members);
     if (members !== this.wish) this.#wishes++;
     this.wish = members;
     this.trace?.injected(this.now, { type: "members", members: membersOf(members) });
@@ -365,6 +325,16 @@ export class Walk {
     return true;
   }
 
+  #crashForGood(self: ReplicaId, records: number): boolean {
+    const { protocol, options } = this.settings;
+    const lost = withReplica(this.lost, self);
+    const hasQuorum = (members: ReplicaSet): boolean =>
+      sizeOf((members & ~lost) as ReplicaSet) >= quorumOf(protocol, options, sizeOf(members));
+    if (![...this.#configurations].every(hasQuorum) || !this.#crash(self, records)) return false;
+    this.lost = lost;
+    return true;
+  }
+
   /**
    * As soon as the operator hears that these are the members, no other replica is needed, and no more than a majority of
    * them. The rest is unplugged: what it has just sent is lost, too.
@@ -372,9 +342,8 @@ export class Walk {
   #leaveMajority(): void {
     this.#handsOver = false;
     const { protocol, options } = this.settings;
-    const members = membersOf(this.members);
-    const needed = protocol.needsAll?.(options, members.length) === true ? members.length : majorityOf(members.length);
-    const rest = [...this.#others, ...members.slice(needed)];
+    const needed = quorumOf(protocol, options, sizeOf(this.members));
+    const rest = [...this.#others, ...this.#alive(this.members).slice(needed)];
     for (const replica of rest)
       for (const peer of this.replicas.keys()) if (peer !== replica) this.#link(replica, peer, false);
     for (const replica of rest) this.#crash(replica, 0);
@@ -385,11 +354,12 @@ export class Walk {
   }
 
   #restart(self: ReplicaId, compacts: boolean): boolean {
-    if (this.replicas[self] === undefined || this.#isUp(self)) return false;
+    if (this.replicas[self] === undefined || this.#isUp(self) || hasReplica(this.lost, self)) return false;
     this.ledger.restart(self);
     this.#start(self, compacts);
     for (const peer of this.replicas.keys())
-      if (peer !== self && this.isBroken(self, peer)) this.#guard(self, (replica) => replica.link(peer, false));
+      if (peer !== self && (this.isBroken(self, peer) || hasReplica(this.lost, peer)))
+        this.#guard(self, (replica) => replica.link(peer, false));
     this.#tellPeers(self, true);
     return true;
   }
@@ -464,20 +434,5 @@ export class Walk {
       if (replica.journal.unsynced > 0) this.#guard(self, () => replica.sync(Infinity));
       if (replica.wait === 0) this.#guard(self, () => replica.fire());
     }
-  }
-
-  #isSettled(): boolean {
-    const digests = this.#digests();
-    return judgeConvergence(digests).length === 0 && this.ledger.judgeDurability(digests.keys()).length === 0;
-  }
-
-  /** Of members that are up, and keep the state. */
-  #digests(): Map<ReplicaId, string> {
-    const { protocol, replicas, options } = this.settings;
-    const keepers = (this.members & ~witnessesOf(protocol, replicas, options)) as ReplicaSet;
-    const digests = new Map<ReplicaId, string>();
-    for (const [self, { engine }] of this.replicas.entries())
-      if (engine !== null && hasReplica(keepers, self)) digests.set(self, engine.digest());
-    return digests;
   }
 }

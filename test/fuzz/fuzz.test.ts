@@ -237,7 +237,7 @@ describe("shrinking", () => {
     const whole = caseOf(11, { replicas: 5, clients: 4 });
     const needed = whole.faults.length - 1;
     const { limits, fuzzCase, finding } = shrink(
-      11,
+      (within) => caseOf(11, within),
       { replicas: 5, clients: 4 },
       { kind: "ledger", detail: "whole" },
       (candidate) =>
@@ -251,17 +251,21 @@ describe("shrinking", () => {
   });
 
   it("leaves each client as few commands and the load as little time as the failure needs", () => {
-    const { fuzzCase } = shrink(11, { replicas: 7, faults: [] }, { kind: "ledger", detail: "whole" }, (candidate) =>
-      candidate.replicas >= 5 && (candidate.commands ?? Infinity) >= 7 && candidate.duration >= 3 * second
-        ? { kind: "ledger", detail: "" }
-        : undefined,
+    const { fuzzCase } = shrink(
+      (within) => caseOf(11, within),
+      { replicas: 7, faults: [] },
+      { kind: "ledger", detail: "whole" },
+      (candidate) =>
+        candidate.replicas >= 5 && (candidate.commands ?? Infinity) >= 7 && candidate.duration >= 3 * second
+          ? { kind: "ledger", detail: "" }
+          : undefined,
     );
     expect(fuzzCase).toMatchObject({ replicas: 5, commands: 7, duration: 3 * second, clients: 1 });
   });
 
   it("never keeps a case that passes", () => {
     const { limits } = shrink(
-      11,
+      (within) => caseOf(11, within),
       { duration: 8 * second },
       { kind: "ledger", detail: "only as it is" },
       () => undefined,

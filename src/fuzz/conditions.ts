@@ -1,0 +1,78 @@
+/** The draws that both modes share: the protocol's options, the kind of read, batches, and the mix of operations. */
+import type { OptionValue } from "../core/option.ts";
+import type { Random } from "../core/random.ts";
+import { readKinds, type ReadKind } from "../core/read-kind.ts";
+import { accepts } from "../plugins/modules.ts";
+import { mixOf, type Mix } from "./mix.ts";
+import type { Subject } from "./run-case.ts";
+
+/** All of them are optional, because cases that earlier versions stored have none. */
+export interface Conditions {
+  /** The values that were drawn for the protocol's options. */
+  readonly options?: Readonly<Record<string, OptionValue>> | undefined;
+  readonly readBy?: ReadKind | undefined;
+  /**
+   * Requests reach the engine encoded, as in a live run, and up to this many share a command. Without it each request
+   * is handed over decoded, as the service does, and is a command of its own.
+   */
+  readonly batch?: number | undefined;
+  readonly mix?: Mix | undefined;
+}
+
+/** How far a kind of run departs from the defaults. Each number is a probability. */
+export interface Variety {
+  /** An option is drawn at all. */
+  readonly options: number;
+  /** A drawn option keeps away from its default. */
+  readonly tries: number;
+  /** The workload's operations are varied. */
+  readonly mix: number;
+}
+
+/** `readBy` is the kind of read that the user asked for, if any. */
+export const conditionsOf = (
+  subject: Subject,
+  replicas: number,
+  readBy: ReadKind | undefined,
+  random: Random,
+  variety: Variety,
+): Conditions & { readonly options: NonNullable<Conditions["options"]> } => {
+  const mix = mixOf(random, variety.mix);
+  const hasTables = (mix?.puts ?? 0) > 0;
+  const batches = hasTables ? [6, 16, 256] : [undefined, undefined, undefined, 2, 4, 16];
+  const batch = batches[random.below(batches.length)];
+  // The engine builds no table from the writes of clients that read beside the log.
+  const drawnRead = readKindOf(subject, replicas, random, hasTables ? 0.75 : 0);
+  const kind = readBy ?? drawnRead;
+  return { options: optionsOf(subject, replicas, kind, random, variety), readBy: kind, batch, mix };
+};
+
+/** Draws the protocol's usual kind in a third of the runs, and otherwise any kind that it has. */
+const readKindOf = ({ protocol, options }: Subject, replicas: number, random: Random, inLog: number): ReadKind => {
+  if (random.unit() < inLog) return "log";
+  if (random.below(3) === 0) return protocol.readsBy ?? "log";
+  const kinds = readKinds.filter(
+    (kind) => kind === "log" || (protocol.reads?.[kind] === true && accepts(protocol, options, replicas, kind)),
+  );
+  return kinds[random.below(kinds.length)]!;
+};
+
+/** Draws from each option's `tries`, unless the user has set it. A value that the protocol refuses is left out. */
+const optionsOf = (
+  { protocol, options, typed = [] }: Subject,
+  replicas: number,
+  readBy: ReadKind,
+  random: Random,
+  variety: Variety,
+): Record<string, OptionValue> => {
+  const drawn: Record<string, OptionValue> = {};
+  if (random.unit() >= variety.options) return drawn;
+  for (const [name, { tries = [], default: usual }] of Object.entries(protocol.options)) {
+    if (tries.length === 0) continue;
+    const values = random.unit() < variety.tries ? tries : [usual, ...tries];
+    const value = values[random.below(values.length)]!;
+    if (typed.includes(name) || value === usual) continue;
+    if (accepts(protocol, { ...options, ...drawn, [name]: value }, replicas, readBy)) drawn[name] = value;
+  }
+  return drawn;
+};

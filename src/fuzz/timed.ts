@@ -1,0 +1,59 @@
+/** A seed's run in the mode `time`: the cluster and faults of `caseOf`, under conditions that suit the protocol. */
+import { millisecond, second, type Micros } from "../core/ids.ts";
+import { createRandom, type Random } from "../core/random.ts";
+import type { Interruption } from "../sim/interruption.ts";
+import { caseOf, type CaseLimits, type FuzzCase } from "./case.ts";
+import { conditionsOf } from "./conditions.ts";
+import type { Subject } from "./run-case.ts";
+
+const variety = { options: 2 / 3, tries: 0.2, mix: 0.5 };
+
+export const timedCaseOf = (subject: Subject, seed: number, limits: CaseLimits): FuzzCase => {
+  const drawn = caseOf(seed, limits);
+  const conditions = conditionsOf(subject, drawn.replicas, limits.readBy, createRandom(seed, "conditions"), variety);
+  const random = createRandom(seed, "fuzz load");
+  const isCrowded = (conditions.mix?.puts ?? 0) > 0;
+  const crowd = 4 + random.below(2);
+  const gather = (isCrowded ? 250 + random.below(250) : random.below(60)) * millisecond;
+  const pauses = pausesOf(random);
+  const shift = random.below(8) === 0 ? 2 * second + random.below(2 * second) : undefined;
+  const whole = caseOf(seed, { ...limits, faults: undefined });
+  // The interruption has the place after the drawn faults, so that `--faults` and shrinking can leave it out.
+  const isLeftOut = limits.faults?.includes(whole.faults.length) === false;
+  return {
+    ...drawn,
+    ...conditions,
+    clients: limits.clients ?? (isCrowded ? crowd : drawn.clients),
+    gather: conditions.batch === undefined ? undefined : gather,
+    pauses,
+    shift,
+    interruption: isLeftOut ? undefined : interruptionOf(whole),
+  };
+};
+
+/** Returns how many faults a seed draws: `CaseLimits.faults` names them by their places. */
+export const faultCountOf = (seed: number, limits: CaseLimits): number => {
+  const whole = caseOf(seed, { ...limits, faults: undefined });
+  return whole.faults.length + (interruptionOf(whole) === undefined ? 0 : 1);
+};
+
+const pausesOf = (random: Random): FuzzCase["pauses"] => {
+  const from: Micros = second + random.below(4 * second);
+  const to = from + second + random.below(4 * second);
+  return random.below(4) === 0 ? [[from, to]] : undefined;
+};
+
+const interruptionOf = ({ seed, duration, steps }: FuzzCase): Interruption | undefined => {
+  const random = createRandom(seed, "fuzz interruption");
+  const interruption: Interruption = {
+    from: (500 + random.below(1000)) * millisecond,
+    // The victim is back before everything is healed, which is a second before the end.
+    until: duration - 2 * second,
+    nth: 2 + random.below(3),
+    victim: random.below(2) === 0 ? "sender" : "receiver",
+    down: (5 + random.below(300)) * millisecond,
+  };
+  // A replica that has lost its disk may need all the others.
+  const losesDisks = steps.some(({ fault }) => fault.type === "wipe");
+  return random.below(2) === 0 && !losesDisks ? interruption : undefined;
+};
