@@ -143,13 +143,13 @@ export { zipf, type Ranks } from "./core/distribution.ts";
 
 // Reads beside the log.
 export type { ReadKind, ReadPath } from "./core/read-kind.ts";
-export { readMessages, readOptions, Reads, type ReadMessage } from "./core/reads.ts";
+export { readMessages, readOptions, readProbes, Reads, type ReadMessage } from "./core/reads.ts";
 export { readRecords, type ReadRecord } from "./core/lease.ts";
 export { quorumReadMessages, QuorumReads, type WriteLog } from "./core/quorum-reads.ts";
 export type { ReadLog } from "./core/read-log.ts";
 
 // Leadership that goes where the requests are.
-export { Handover, handoverMessages, handoverOptions, type HandoverOptions } from "./core/handover.ts";
+export { Handover, handoverMessages, handoverOptions, handoverProbes, type HandoverOptions } from "./core/handover.ts";
 
 // Housekeeping that most protocols need: commands that wait for a leader, and executed ones that others may lack.
 export { WaitingQueue, WaitingRoom } from "./core/waiting.ts";
@@ -157,14 +157,18 @@ export {
   Retention,
   retentionMessages,
   retentionOptions,
+  retentionProbes,
+  retentionRecords,
   type Keeper,
   type RetentionMessage,
   type RetentionOptions,
+  type RetentionRecord,
 } from "./core/retention.ts";
 export {
   SnapshotTransfer,
   snapshotMessages,
   snapshotOptions,
+  snapshotProbes,
   type PlacedState,
   type SnapshotMessage,
   type SnapshotOptions,

@@ -12,7 +12,7 @@ import {
 import type { Acceptor } from "./acceptor.ts";
 import type { Execution } from "./execution.ts";
 import { hasCommand, type Log } from "./log.ts";
-import type { MessageOf, Output } from "./messages.ts";
+import type { JournalRecord, MessageOf, Output } from "./messages.ts";
 import type { Owner } from "./owner.ts";
 
 interface Parts {
@@ -45,7 +45,7 @@ export class CatchUp {
       get weight() {
         return log.weight;
       },
-      recordExecuted: () => effects.persist({ type: "executedByAll", count: this.retention.executedByAll() }),
+      recordExecuted: () => this.records().forEach((record) => effects.persist(record)),
       trim: () => log.trim(Math.min(this.retention.forgettable(), execution.executed)),
       sendsSnapshots: true,
     };
@@ -55,6 +55,11 @@ export class CatchUp {
       return execution.snapshot();
     };
     this.transfer = new SnapshotTransfer(env, effects, take, (snapshot) => this.#install(snapshot), options);
+  }
+
+  /** Returns the records that say which slots no replica needs any more. */
+  records(): JournalRecord[] {
+    return [{ type: "executedByAll", count: this.retention.executedByAll() }, ...this.retention.records()];
   }
 
   /** One question at a time. */
@@ -99,8 +104,8 @@ export class CatchUp {
     const { execution, owner } = this.#parts;
     if (!execution.isBehind(snapshot)) return;
     const record = { type: "snapshot", ...snapshot, start: snapshot.place[0]! } as const;
-    this.#effects.persist(record);
     execution.install(record);
+    this.#effects.persist(record);
     owner.onSnapshot();
   }
 }

@@ -8,6 +8,7 @@ import {
   replica,
   replicaSet,
   retentionMessages,
+  retentionRecords,
   snapshotMessages,
   struct,
   uint,
@@ -58,7 +59,7 @@ export const messages = union({
 export type Message = Infer<typeof messages>;
 export type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;
 
-/** Each but the last two is what the message of its name has changed. */
+/** Each up to `chosen` is what the message of its name has changed. */
 export const records = union({
   suggest: { slot: uint, command },
   learn: { slot: uint },
@@ -68,6 +69,7 @@ export const records = union({
   executedByAll: { count: uint },
   /** The log goes on with slot `start`. */
   snapshot: { place: list(uint), state: bytes, start: uint },
+  ...retentionRecords,
 });
 export type JournalRecord = Infer<typeof records>;
 export type RecordOf<T extends JournalRecord["type"]> = Extract<JournalRecord, { type: T }>;

@@ -61,23 +61,24 @@ export class MenciusReplica implements Replica<Message, JournalRecord, Timer> {
   }
 
   restore(journal: Iterable<JournalRecord>): void {
-    let byAll = 0;
+    const { retention } = this.#catchUp;
     for (const record of journal) {
       if (record.type === "snapshot") this.#execution.install(record);
-      else if (record.type === "executedByAll") byAll = record.count;
+      else if (record.type === "executedByAll") retention.restore(0, record.count);
+      else if (record.type === "leftBehind") retention.restoreLeftBehind(record);
       else this.#log.apply(record);
     }
     this.#owner.restore();
     this.#execution.run();
-    this.#catchUp.retention.restore(this.#execution.executed, byAll);
-    this.#log.trim(Math.min(byAll, this.#execution.executed));
+    retention.restore(this.#execution.executed, 0);
+    this.#log.trim(Math.min(retention.forgettable(), this.#execution.executed));
   }
 
   *compacted(): Generator<JournalRecord> {
     yield { type: "snapshot", ...this.#execution.snapshot(), start: this.#log.start };
     yield* this.#log.records();
     yield* this.#owner.records();
-    yield { type: "executedByAll", count: this.#catchUp.retention.executedByAll() };
+    yield* this.#catchUp.records();
   }
 
   start(): void {

@@ -1,11 +1,13 @@
 import {
   invariant,
+  membersOf,
   phase1QuorumOf,
   phase2QuorumOf,
   sizeOf,
   wantedMembers,
   type Command,
   type ReplicaSet,
+  type Status,
 } from "paxbench";
 
 /**
@@ -42,6 +44,13 @@ export class Configuration {
 
   isPhase2Quorum(replicas: ReplicaSet): boolean {
     return sizeOf((replicas & this.members) as ReplicaSet) >= this.phase2Quorum;
+  }
+
+  /** Describes the members for `Replica.status`, unless they are still the `first` ones. */
+  statusBeside(first: ReplicaSet): Status {
+    const { members, before, change } = this;
+    if (members === first && change === null) return {};
+    return { members: membersOf(members).join(" "), ...(change !== null && { before: membersOf(before).join(" ") }) };
   }
 
   /** The same rules for other members. */

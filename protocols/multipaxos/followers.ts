@@ -34,6 +34,8 @@ export class Followers {
   /** Whom the leader sends to, itself included. */
   #audience = noReplicas;
   #keepingUp = noReplicas;
+  /** Replicas whose link broke, and is not back yet. */
+  #unlinked = noReplicas;
   #lookAt = 0;
   /** Proposed since the last look. */
   #bytes = 0;
@@ -105,8 +107,18 @@ export class Followers {
 
   /** A new link stands: nothing is on its way there. */
   linked(replica: ReplicaId, slot: number): void {
+    this.#unlinked = withoutReplica(this.#unlinked, replica);
     this.#taken[replica] = slot;
     this.look(slot);
+  }
+
+  unlinked(replica: ReplicaId): void {
+    this.#unlinked = withReplica(this.#unlinked, replica);
+  }
+
+  /** Returns the replicas that answered within that time and whose link has not broken since, the leader included. */
+  reachable(time: Micros): ReplicaSet {
+    return (this.answering(time) & ~this.#unlinked) as ReplicaSet;
   }
 
   /** Replicas that answered within that time, the leader included. */

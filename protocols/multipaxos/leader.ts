@@ -63,6 +63,8 @@ export class Leader {
   #change: Change | null = null;
   /** A change is the last that these members decide: no client's command is proposed behind it. */
   #isClosed = false;
+  /** Phase 1 found a change in the slot before `#foundEnd`, and ignored what was accepted behind it. */
+  #hasFoundChange = false;
 
   constructor(
     env: Env,
@@ -94,8 +96,10 @@ export class Leader {
     for (const { slot, command } of accepted.values()) {
       if (slot < first || slot >= end || wantedMembers(command) === null) continue;
       end = slot + 1;
-      this.#isClosed = true;
+      this.#isClosed = this.#hasFoundChange = true;
+      env.probe?.("change found in phase 1");
     }
+    if (log.decided < decided) env.probe?.("leader learns while it leads");
     this.#found = accepted;
     this.#foundEnd = end;
     this.#followers = new Followers(env, log, decided);
@@ -112,7 +116,9 @@ export class Leader {
 
   /** Only to a replica that was sent all proposals: its own promise then brings them into the next ballot. */
   handOver(successor: ReplicaId): boolean {
-    const isReady = this.#change === null && hasReplica(this.#followers.keepingUp(this.#nextSlot), successor);
+    const canElect = this.#configuration.isPhase1Quorum(this.#followers.reachable(this.#electionTimeout));
+    const isReady =
+      this.#change === null && canElect && hasReplica(this.#followers.keepingUp(this.#nextSlot), successor);
     if (isReady) this.#effects.send(successor, { type: "succeed", ballot: this.#ballot });
     return isReady;
   }
@@ -136,6 +142,9 @@ export class Leader {
   fillWindow(): void {
     while (this.#nextSlot < this.#foundEnd && this.#windowHasRoom) {
       // P2c (§2.2): the command of the highest-numbered accepted proposal, or, with none, any: a no-op.
+      this.#env.probe?.(
+        this.#found.has(this.#nextSlot) ? "accepted command proposed again" : "gap filled with a no-op",
+      );
       this.propose(this.#found.get(this.#nextSlot)?.command ?? noop);
     }
     if (this.#found.size > 0 && this.#nextSlot >= this.#foundEnd) this.#found.clear(); // with the messages that brought it
@@ -236,7 +245,8 @@ export class Leader {
     this.#followers.heard(from, upTo);
   }
 
-  linked(peer: ReplicaId): void {
+  onLink(peer: ReplicaId, up: boolean): void {
+    if (!up) return this.#followers.unlinked(peer);
     this.#followers.linked(peer, this.#nextSlot);
     this.#acceptAgain(withReplica(noReplicas, peer));
   }
@@ -303,7 +313,8 @@ export class Leader {
   /** The log has come to the first or the second slot of a change. */
   #reconfigure(configuration: Configuration): void {
     const { change, members } = configuration;
-    // Of a change that was found, a lower ballot may have gone on behind it.
+    // A lower ballot may have gone on behind a change that phase 1 found, even if the members are the same again.
+    if (this.#hasFoundChange && this.#log.decided >= this.#foundEnd) return this.#events.unpromised();
     const arePromised =
       change === null ? members === this.#configuration.members : change.id === this.#change?.command.id;
     if (!arePromised) return this.#events.unpromised();
@@ -314,13 +325,17 @@ export class Leader {
     }
     this.#address();
     if (change !== null) this.propose(change);
-    else if (!hasReplica(members, this.#env.self)) return this.#events.removed(this.#followers.foremost(members));
+    else if (!hasReplica(members, this.#env.self)) {
+      this.#env.probe?.("leader removed");
+      return this.#events.removed(this.#followers.foremost(members));
+    }
     this.fillWindow();
   }
 
   #giveUpChange(): void {
     const change = this.#change;
     if (change === null || change.proposed) return;
+    this.#env.probe?.("change abandoned");
     this.#change = null;
     this.#isClosed = false;
     this.#effects.reject(change.command);

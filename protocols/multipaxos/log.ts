@@ -24,8 +24,10 @@ interface Entry {
 }
 
 interface LogEvents {
-  /** Slots < `upTo` are about to be decided by a snapshot, without a look at each. */
-  readonly jumping: (upTo: number) => void;
+  /** Returns the promised ballot. No slot that is decided here was chosen in a higher one. */
+  readonly promised: () => Ballot;
+  /** A snapshot is about to decide the slots < `upTo`, which were chosen in ballots up to `ballot`. */
+  readonly jumping: (upTo: number, ballot: Ballot) => void;
   /** Others decide the next slot, or fewer replicas are involved. */
   readonly reconfigured: () => void;
 }
@@ -63,7 +65,7 @@ export class Log implements Keeper {
     const take = (to: ReplicaId): PlacedState => {
       const { settled } = this;
       this.retention.snapshotLeaves(to, [settled]);
-      return { place: [settled, this.#configuration.before], state: effects.snapshot() };
+      return { place: [settled, this.#configuration.before, events.promised()], state: effects.snapshot() };
     };
     this.transfer = new SnapshotTransfer(env, effects, take, (state) => this.#install(state), options);
   }
@@ -111,7 +113,11 @@ export class Log implements Keeper {
   /** `decided` executes all that older records say of the slots below. */
   restore(record: Exclude<JournalRecord, { type: "promised" | "grantsLeases" }>): void {
     if (record.type === "accepted") return this.#enter(record.slot, { ballot: record.ballot, command: record.command });
-    if (record.type === "snapshot") return this.#begin(record);
+    if (record.type === "leftBehind") return this.retention.restoreLeftBehind(record);
+    if (record.type === "snapshot") {
+      this.#effects.install(record.state);
+      return this.#begin(record);
+    }
     this.#restored = record.upTo;
     this.retention.restore(record.upTo, record.executedByAll);
   }
@@ -127,7 +133,7 @@ export class Log implements Keeper {
     const { before } = this.#configuration;
     yield { type: "snapshot", upTo: this.settled, state: this.#effects.snapshot(), start, members: before };
     for (const accepted of this.acceptedFrom(start)) yield { type: "accepted", ...accepted };
-    yield this.#executedRecord();
+    yield* this.#executedRecords();
   }
 
   // --- What was accepted. ---
@@ -175,19 +181,19 @@ export class Log implements Keeper {
 
   /** A snapshot has come: it may be older than what is executed here. */
   #install({ place, state }: PlacedState): void {
-    const [upTo, members] = place as readonly [number, ReplicaSet];
+    const [upTo, members, ballot] = place as readonly [number, ReplicaSet, Ballot];
     if (upTo <= this.#decided) return;
-    this.#events.jumping(upTo);
+    this.#effects.install(state);
+    this.#events.jumping(upTo, ballot);
     const record = { type: "snapshot", upTo, state, start: upTo, members } as const;
     this.#effects.persist(record);
     this.#begin(record);
     this.retention.executed(upTo);
   }
 
-  #begin({ upTo, state, start, members }: Extract<JournalRecord, { type: "snapshot" }>): void {
+  #begin({ upTo, start, members }: Extract<JournalRecord, { type: "snapshot" }>): void {
     if (start <= this.#entries.length) this.#entries.trim(start);
     else this.#entries.restart(start);
-    this.#effects.install(state);
     this.#decided = upTo;
     this.#reconfigure(this.#configuration.of(members));
   }
@@ -219,12 +225,17 @@ export class Log implements Keeper {
 
   // --- What is kept. ---
 
-  recordExecuted(): void {
-    this.#effects.persist(this.#executedRecord());
+  canDecide(replicas: ReplicaSet): boolean {
+    return this.#configuration.isPhase2Quorum(replicas);
   }
 
-  #executedRecord(): JournalRecord {
-    return { type: "decided", upTo: this.#decided, executedByAll: this.retention.executedByAll() };
+  recordExecuted(): void {
+    for (const record of this.#executedRecords()) this.#effects.persist(record);
+  }
+
+  #executedRecords(): JournalRecord[] {
+    const executedByAll = this.retention.executedByAll();
+    return [{ type: "decided", upTo: this.#decided, executedByAll }, ...this.retention.records()];
   }
 
   trim(): void {

@@ -9,6 +9,7 @@ import {
   readRecords,
   replicaSet,
   retentionMessages,
+  retentionRecords,
   snapshotMessages,
   struct,
   uint,
@@ -79,6 +80,7 @@ export const records = union({
    */
   snapshot: { upTo: slot, state: bytes, start: slot, members: replicaSet },
   ...readRecords,
+  ...retentionRecords,
 });
 export type JournalRecord = Infer<typeof records>;
 

@@ -7,7 +7,6 @@ import {
   hasReplica,
   invariant,
   mebibyte,
-  membersOf,
   millisecond,
   nextBallot,
   noBallot,
@@ -76,7 +75,8 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
     this.#preVote = options.preVote;
     this.#checkQuorum = options.checkQuorum;
     this.#log = new Log(env, effects, options, {
-      jumping: (upTo) => this.#leader?.skipTo(upTo),
+      promised: () => this.#promised,
+      jumping: (upTo, ballot) => this.#onSnapshot(upTo, ballot),
       reconfigured: () => this.#reconfigured(),
     });
     this.#tally = options.tellAll ? new Tally(this.#log) : null;
@@ -209,8 +209,8 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
 
   onLink(peer: ReplicaId, up: boolean): void {
     this.#log.transfer.onLink(peer, up);
-    if (!up) return this.#election.linkBroke(peer);
-    this.#leader?.linked(peer);
+    if (!up) this.#election.linkBroke(peer);
+    this.#leader?.onLink(peer, up);
   }
 
   // --- Phase 1 (§2.2; for infinitely many instances at once, §3). ---
@@ -390,6 +390,14 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
     if (more) this.#askToLearn(from);
   }
 
+  /** A leader of a lower ballot must step down: its heartbeats would announce its own lost proposals as chosen. */
+  #onSnapshot(upTo: number, ballot: Ballot): void {
+    if (this.#leader !== null)
+      this.#env.probe?.(ballot > this.#promised ? "snapshot deposed a leader" : "snapshot arrived at a leader");
+    if (ballot > this.#promised) this.#promise(ballot);
+    this.#leader?.skipTo(upTo);
+  }
+
   #learned(): void {
     if (this.#owesVote === this.#log.decided) this.#voteForChange(this.#owesVote);
     this.#leader?.learned();
@@ -400,6 +408,7 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
   /** With pre-votes, a replica that was cut off comes back without a higher ballot, and costs no election. */
   #onElectionTimer(): void {
     this.#rejectAged();
+    this.#log.transfer.look();
     if (!this.#isInvolved(this.#env.self)) this.#election.setTimer();
     else if (this.#preVote) this.#election.requestPreVotes(this.#log.configuration);
     else this.#startCampaign();
@@ -480,13 +489,7 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
       decided: this.#log.decided,
       log: this.#log.length,
       trimmed: this.#log.start,
-      ...this.#members,
+      ...this.#log.configuration.statusBeside(this.#env.members ?? this.#env.everyone),
     };
-  }
-  /** Nothing if they are those that began. */
-  get #members(): Status {
-    const { members, before, change } = this.#log.configuration;
-    if (members === (this.#env.members ?? this.#env.everyone) && change === null) return {};
-    return { members: membersOf(members).join(" "), ...(change !== null && { before: membersOf(before).join(" ") }) };
   }
 }

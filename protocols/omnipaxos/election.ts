@@ -47,6 +47,8 @@ export class BallotLeaderElection {
   /** ballots, of this round: who answered, and the highest ballot among the quorum-connected. */
   #answered: ReplicaSet = noReplicas;
   #highestCandidate: Ballot;
+  /** Who answered in the previous round. Before the first round ends, every member counts. */
+  #answeredBefore: ReplicaSet;
 
   /**
    * `leader`: l of an earlier life, or nobody's ballot. `elected` is ⟨Leader⟩: this ballot's owner leads, as far as this
@@ -72,10 +74,16 @@ export class BallotLeaderElection {
     this.#highestCandidate = this.#nobody;
     this.#ballot = ballotOf(roundOf(this.#nobody), env.self);
     this.#leader = leader;
+    this.#answeredBefore = configuration.members;
   }
 
   get leader(): Ballot {
     return this.#leader;
+  }
+
+  /** The members that answered in this round or the previous one, this replica included. */
+  get heard(): ReplicaSet {
+    return (this.#answered | this.#answeredBefore) as ReplicaSet;
   }
 
   /** False before the first election. */
@@ -93,7 +101,9 @@ export class BallotLeaderElection {
 
   /** The leader of `ballot` wants this replica to follow it: no round has to find that out. */
   succeed(ballot: Ballot): void {
-    if (ballot !== this.#leader || !this.#quorumConnected) return;
+    // Figure 4 leaves qc false after a restart for as long as the leader stays, so qc cannot tell here.
+    if (ballot !== this.#leader || sizeOf(this.heard) < this.#quorum()) return;
+    this.#quorumConnected = true;
     if (this.#ballot <= this.#leader) this.#ballot = nextBallot(this.#leader, this.#env.self);
     this.#elect(this.#ballot);
   }
@@ -168,6 +178,7 @@ export class BallotLeaderElection {
   /** Timeout of startTimer. */
   endRound(): void {
     this.#insert(this.#env.self, this.#ballot, this.#quorumConnected);
+    this.#answeredBefore = this.#answered;
     if (sizeOf(this.#answered) >= this.#quorum()) this.#checkLeader();
     else this.#quorumConnected = false;
     this.#beginRound();

@@ -145,9 +145,10 @@ export class Leader {
       "a new leader counts its own promise, so that it adopts no log below its own",
     );
     const highest = [...promises.values()].reduce((a, b) => (isHigher(b, a) ? b : a));
+    this.#log.decidesUpTo(this.#ballot);
     const end = highest.length - highest.suffix.length;
     const fetched = this.#fetch.upTo(end, highest.acceptedRound, promises);
-    if (fetched === null) return;
+    if (fetched === null) return this.#env.probe?.("new leader fetches the log");
     const { agreed } = this.#fetch;
     this.#log.enter(this.#ballot, agreed, [...fetched, ...highest.suffix.slice(Math.max(0, agreed - end))]);
     this.#lead(promises, highest);

@@ -116,6 +116,7 @@ export class LogFetch {
     // What all of them have trimmed comes with the state of one.
     if (able.every((donor) => offers.get(donor)!.trimmed > agreed) && !this.#parts.some(({ from }) => from <= agreed)) {
       const donor = able.find((each) => each === this.stateDonor) ?? able[0]!;
+      this.#env.probe?.("snapshot requested");
       this.#send(donor, agreed, offers.get(donor)!.decided);
     }
     // In turn, the nearest first, until none has room or nothing is left to be asked for.
@@ -173,7 +174,8 @@ export class LogFetch {
     const weight = taken.reduce((sum, command) => sum + weightOf(command), 0);
     this.#slots = Math.max(1, Math.floor((this.#partBytes * taken.length) / weight));
     const known = this.#donors.get(donor)!;
-    known.heard = this.#env.now;
+    // Later parts must not keep a donor from timing out when it will never send an earlier one.
+    if (this.#underWay(donor).every((part) => part.asked >= asked)) known.heard = this.#env.now;
     known.window.answered(this.#env.now - asked, this.#partBytes);
   }
 
@@ -190,6 +192,11 @@ export class LogFetch {
     return [...this.#donors].flatMap(([donor, { heard }]) =>
       now - heard >= time && this.#underWay(donor).length > 0 ? [donor] : [],
     );
+  }
+
+  /** Gives up the parts that are under way, so that they are asked for again if they are needed. */
+  cancel(): void {
+    this.#parts = [];
   }
 
   /** Nothing more will come from there of what was asked for so far. */

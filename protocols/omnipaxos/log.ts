@@ -2,7 +2,9 @@ import {
   invariant,
   membersOf,
   noBallot,
+  phase2QuorumOf,
   Retention,
+  sizeOf,
   SnapshotTransfer,
   TrimmedArray,
   wantedMembers,
@@ -12,16 +14,16 @@ import {
   type Env,
   type Keeper,
   type PlacedState,
-  type RetentionOptions,
-  type SnapshotOptions,
   type ReplicaId,
   type ReplicaSet,
 } from "paxbench";
 import { lowestBallotOf, type Configuration } from "./configuration.ts";
-import type { JournalRecord, MessageOf, Output, RecordOf } from "./messages.ts";
+import type { JournalRecord, MessageOf, Options, Output, RecordOf } from "./messages.ts";
 
 /** In one record of a compacted journal. */
 const recordLength = 4096;
+
+export type SnapshotPlace = readonly [upTo: number, configuration: number, members: ReplicaSet, decidedRound: Ballot];
 
 /** The log of Figure 3, in which round it was accepted, and how far it is decided. All of this is persistent. */
 export class Log implements Keeper {
@@ -34,19 +36,22 @@ export class Log implements Keeper {
   readonly #commands = new TrimmedArray<Command>(weightOf);
   #acceptedRound: Ballot = noBallot;
   #decided = 0;
+  #decidedRound: Ballot = noBallot;
+  readonly #phase2Quorum: number;
   /** That of slot `#decided`. */
   #configuration: Configuration;
   /** It has begun, though the StopSign before it is not executed yet: that stands in slot `#decided`. */
   #next: Configuration | null = null;
 
-  constructor(env: Env, effects: Output, options: RetentionOptions & SnapshotOptions) {
+  constructor(env: Env, effects: Output, options: Options) {
     this.#effects = effects;
+    this.#phase2Quorum = options.phase2Quorum;
     this.#configuration = { number: 0, members: env.members ?? env.everyone, start: 0 };
     this.retention = new Retention(env, effects, this, options);
     const take = (to: ReplicaId): PlacedState => {
       const { number, members } = this.#configuration;
       this.retention.snapshotLeaves(to, [this.#decided]);
-      return { place: [this.#decided, number, members], state: effects.snapshot() };
+      return { place: [this.#decided, number, members, this.#decidedRound], state: effects.snapshot() };
     };
     this.transfer = new SnapshotTransfer(env, effects, take, (state) => this.#install(state), options);
   }
@@ -59,6 +64,21 @@ export class Log implements Keeper {
   /** decidedIdx: slots below are decided and executed. */
   get decided(): number {
     return this.#decided;
+  }
+
+  /**
+   * No decided slot was chosen in a later round, and a quorum has promised this one. A replica must not work with a leader
+   * of an earlier round, which would take the decided index for a fact about its own log.
+   */
+  get decidedRound(): Ballot {
+    return this.#decidedRound;
+  }
+
+  /** Called before this replica learns of slots that were chosen in rounds up to `ballot`. */
+  decidesUpTo(ballot: Ballot): void {
+    if (ballot <= this.#decidedRound) return;
+    this.#decidedRound = ballot;
+    this.#effects.persist({ type: "decidedRound", ballot });
   }
 
   /** The last one whose members decided all that was executed. */
@@ -126,7 +146,14 @@ export class Log implements Keeper {
           this.restore({ type: "decided", upTo: record.from + record.commands.length, executedByAll: 0 });
         break;
       case "snapshot":
+        this.#effects.install(record.state);
         this.#begin(record);
+        break;
+      case "leftBehind":
+        this.retention.restoreLeftBehind(record);
+        break;
+      case "decidedRound":
+        this.#decidedRound = record.ballot;
         break;
       case "stopped":
         this.retention.restore(record.from, 0);
@@ -151,7 +178,8 @@ export class Log implements Keeper {
       yield { type: "stopped", from: this.#decided, stopSign };
       yield* this.#parts(this.#decided + 1, this.length);
     }
-    yield this.#executedRecord();
+    yield { type: "decidedRound", ballot: this.#decidedRound };
+    yield* this.#executedRecords();
   }
 
   /** Several, unlike in `enter`: a journal is replaced as a whole. */
@@ -174,6 +202,7 @@ export class Log implements Keeper {
   /** Enters a round with its leader's log: from `from` on that is `suffix`. */
   enter(ballot: Ballot, from: number, suffix: readonly Command[]): void {
     invariant(from >= this.#decided, "decided slots are not replaced");
+    this.decidesUpTo(ballot);
     this.#replaceFrom(from, suffix);
     this.#acceptedRound = ballot;
     this.#effects.persist({ type: "synchronized", ballot, from, suffix });
@@ -184,7 +213,7 @@ export class Log implements Keeper {
     if (from < this.start) return this.transfer.offer(to);
     // Its length was guessed: what is a little longer stays whole.
     const commands = this.#commands.part(from, end - from, 2 * bytes);
-    this.#effects.send(to, { type: "part", ballot, from, commands });
+    this.#effects.send(to, { type: "part", ballot, from, commands, decidedRound: this.#decidedRound });
   }
 
   /** Takes in slots that are decided. */
@@ -200,18 +229,19 @@ export class Log implements Keeper {
 
   /** A snapshot has come: it may be older than what is executed here. What follows it stays accepted. */
   #install({ place, state }: PlacedState): void {
-    const [upTo, configuration, members] = place as readonly [number, number, ReplicaSet];
+    const [upTo, configuration, members, decidedRound] = place as SnapshotPlace;
     if (upTo <= this.#decided) return;
+    this.#effects.install(state);
+    this.decidesUpTo(decidedRound);
     const record = { type: "snapshot", upTo, state, start: upTo, configuration, members } as const;
     this.#effects.persist(record);
     this.#begin(record);
     this.retention.executed(upTo);
   }
 
-  #begin({ upTo, state, start, configuration: number, members }: RecordOf<"snapshot">): void {
+  #begin({ upTo, start, configuration: number, members }: RecordOf<"snapshot">): void {
     if (start <= this.length) this.#commands.trim(start);
     else this.#commands.restart(start);
-    this.#effects.install(state);
     this.#decided = upTo;
     if (number > this.#configuration.number) this.#enterConfiguration({ number, members, start: upTo }, upTo);
   }
@@ -303,12 +333,18 @@ export class Log implements Keeper {
 
   // --- What is kept. ---
 
-  recordExecuted(): void {
-    this.#effects.persist(this.#executedRecord());
+  canDecide(replicas: ReplicaSet): boolean {
+    const { members } = this.latest;
+    return sizeOf((replicas & members) as ReplicaSet) >= phase2QuorumOf(sizeOf(members), this.#phase2Quorum);
   }
 
-  #executedRecord(): RecordOf<"decided"> {
-    return { type: "decided", upTo: this.#decided, executedByAll: this.retention.executedByAll() };
+  recordExecuted(): void {
+    for (const record of this.#executedRecords()) this.#effects.persist(record);
+  }
+
+  #executedRecords(): JournalRecord[] {
+    const executedByAll = this.retention.executedByAll();
+    return [{ type: "decided", upTo: this.#decided, executedByAll }, ...this.retention.records()];
   }
 
   trim(): void {

@@ -10,6 +10,7 @@ import {
   readRecords,
   replicaSet,
   retentionMessages,
+  retentionRecords,
   snapshotMessages,
   uint,
   union,
@@ -57,20 +58,20 @@ export const messages = union({
   behind: { ballot, decided: slot, trimmed: slot },
   /** Send the slots from `from` up to and without `end` of the log that was promised. */
   fetch: { ballot, from: slot, end: slot },
-  /** The first of them, or all. */
-  part: { ballot, from: slot, commands: list(command) },
+  /** The first of them, or all. Those that are decided were chosen in rounds up to `decidedRound`. */
+  part: { ballot, from: slot, commands: list(command), decidedRound: ballot },
 
   // Reconfiguration (§6).
 
   /**
-   * The sender is in configuration `number`, and gives the log to those that lack it: slots < `decided`, of which it still
+   * The sender is in configuration `number` of these `members`, and gives the log to those that lack it: slots < `decided`, of which it still
    * has those ≥ `trimmed`. In the next one stands `stopSign`, which ended the configuration before; null: it is decided.
    */
-  configured: { number: uint, decided: slot, trimmed: slot, stopSign: nullable(command) },
+  configured: { number: uint, members: replicaSet, decided: slot, trimmed: slot, stopSign: nullable(command) },
   /** The sender leads, and is to propose a configuration with these `newcomers`: offer them the log. */
   invite: { newcomers: replicaSet, followers: replicaSet },
-  /** To a newcomer: slots < `decided`, of which the sender still has those ≥ `trimmed`. `followers` offer them, too. */
-  offer: { decided: slot, trimmed: slot, followers: replicaSet },
+  /** From one of `members` to a newcomer: slots < `decided`, of which the sender still has those ≥ `trimmed`. `followers` offer them, too. */
+  offer: { members: replicaSet, decided: slot, trimmed: slot, followers: replicaSet },
   /** From a newcomer: it has the slots < `decided`. */
   learned: { decided: slot },
   ...readMessages,
@@ -112,6 +113,9 @@ export const records = union({
   /** Slots < `from` are decided, and `stopSign` behind them ended their configuration: the next one has begun. */
   stopped: { from: slot, stopSign: command },
   ...readRecords,
+  ...retentionRecords,
+  /** No slot that is decided here was chosen in a later round than `ballot`. */
+  decidedRound: { ballot },
 });
 export type JournalRecord = Infer<typeof records>;
 export type RecordOf<T extends JournalRecord["type"]> = Extract<JournalRecord, { type: T }>;

@@ -7,6 +7,7 @@ import {
   type Env,
   type Micros,
   type ReplicaId,
+  type ReplicaSet,
 } from "paxbench";
 import { lowestBallotOf } from "./configuration.ts";
 import { LogFetch, type Offer } from "./log-fetch.ts";
@@ -25,8 +26,8 @@ export class Migration {
   readonly #log: Log;
   readonly #fetch: LogFetch;
   readonly #silence: Micros;
-  /** Whom newcomers may ask. */
-  readonly #mayGive: (donor: ReplicaId) => boolean;
+  /** The option `donors`; null stands for all. */
+  readonly #named: readonly ReplicaId[] | null;
   /** What each donor has said last; nobody: nothing is lacking. */
   readonly #donors = new Map<ReplicaId, Configured>();
   /** A newcomer that was invited tells so many slots, and tells these replicas. */
@@ -40,8 +41,13 @@ export class Migration {
     this.#log = log;
     this.#fetch = new LogFetch(env, effects, log, options.promise * 1024);
     this.#silence = options.electionTimeout * millisecond;
-    const named = donorsOf(options);
-    this.#mayGive = (donor) => named === null || named.includes(donor);
+    this.#named = donorsOf(options);
+  }
+
+  /** Whether a new member may ask this donor. Once all named donors have left, any member gives the log. */
+  #mayGive(donor: ReplicaId, members: ReplicaSet): boolean {
+    const named = this.#named;
+    return named === null || named.includes(donor) || !named.some((each) => hasReplica(members, each));
   }
 
   /** This replica lacks something that is offered. */
@@ -52,21 +58,22 @@ export class Migration {
   /** A replica is in a later configuration than this one. */
   onConfigured(from: ReplicaId, message: Configured): void {
     const isNewcomer = !hasReplica(this.#log.latest.members, this.#env.self);
-    if (isNewcomer && !this.#mayGive(from)) return;
+    if (isNewcomer && !this.#mayGive(from, message.members)) return;
     this.#isHeard = true;
     this.#donors.set(from, message);
     this.#resume();
   }
 
   /** This replica is to be a member. It answers as long as it has the log, or somebody who gives it. */
-  onOffer(from: ReplicaId, { decided, trimmed, followers }: MessageOf<"offer">): void {
+  onOffer(from: ReplicaId, { members, decided, trimmed, followers }: MessageOf<"offer">): void {
     const { number } = this.#log.latest;
-    if (this.#mayGive(from)) {
-      if (!this.isOpen) this.#invited = { decided, by: noReplicas };
+    if (this.#mayGive(from, members)) {
+      // The leader may have offered the log before any donor did, and must still hear the result.
+      if (!this.isOpen) this.#invited.decided = decided;
       this.#isHeard = true;
-      this.#donors.set(from, { type: "configured", number, decided, trimmed, stopSign: null });
+      this.#donors.set(from, { type: "configured", number, members, decided, trimmed, stopSign: null });
       // The state comes from a follower, to spare the leader, and each newcomer takes another one.
-      const able = membersOf(followers).filter(this.#mayGive);
+      const able = membersOf(followers).filter((follower) => this.#mayGive(follower, members));
       const chosen = (this.#fetch.stateDonor = able[this.#env.self % able.length]);
       if (chosen === undefined || this.#donors.has(chosen) || trimmed <= this.#log.decided) this.#resume();
     }
@@ -77,6 +84,7 @@ export class Migration {
 
   onPart(from: ReplicaId, message: MessageOf<"part">): void {
     this.#isHeard = true;
+    this.#log.decidesUpTo(message.decidedRound);
     this.#fetch.onPart(from, message);
     this.#resume();
   }
@@ -90,7 +98,7 @@ export class Migration {
 
   /** Once a round of heartbeats: others take the place of a donor that has fallen silent. */
   look(): void {
-    if (!this.#isHeard) this.#donors.clear();
+    if (!this.#isHeard) this.#close();
     this.#isHeard = false;
     for (const donor of this.#fetch.silent(this.#silence)) this.lost(donor);
   }
@@ -98,6 +106,12 @@ export class Migration {
   lost(donor: ReplicaId): void {
     this.#fetch.forget(donor);
     if (this.#donors.delete(donor)) this.#resume();
+  }
+
+  /** Parts that arrive while no migration is open are dropped, so the next migration must not wait for them. */
+  #close(): void {
+    this.#donors.clear();
+    this.#fetch.cancel();
   }
 
   #resume(): void {
@@ -114,7 +128,7 @@ export class Migration {
     // All that was decided before the StopSign.
     if (isHere && last.stopSign !== null && log.latest.number === last.number - 1) log.stop(last.stopSign);
     if (log.latest.number < last.number || log.decided < this.#invited.decided) return;
-    this.#donors.clear();
+    this.#close();
     this.#effects.broadcast(this.#invited.by, { type: "learned", decided: log.decided });
     this.#invited = { decided: 0, by: noReplicas };
   }

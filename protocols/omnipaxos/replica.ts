@@ -12,8 +12,10 @@ import {
   noBallot,
   noReplicas,
   proposerOf,
+  quorumSizeOf,
   replicaSetOf,
   Reads,
+  sizeOf,
   wantedMembers,
   WaitingQueue,
   withReplica,
@@ -87,7 +89,8 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
     this.#handover = Handover.of(env, effects.ahead, options, this.#round, {
       ...readLog,
       reads: this.#reads,
-      ask: (successor) => this.#change === null && this.#paxos.handOver(successor),
+      ask: (successor) =>
+        this.#change === null && this.#couldServe(this.#configuration.members) && this.#paxos.handOver(successor),
     });
   }
 
@@ -167,7 +170,9 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
     const configuration = configurationOf(message.ballot);
     if (configuration > this.#configuration.number) this.#early = { from, message };
     if (!this.#takesPart || configuration !== this.#configuration.number) return;
+    if (message.ballot < this.#log.decidedRound) return;
     if (this.#reads.withholdsVote(from, message.ballot, () => this.#onPrepare(from, message))) return;
+    if (message.ballot > this.#election.leader) this.#log.expect(noReplicas); // See `#onElected`.
     this.#election.atLeast(message.ballot);
     if (this.#handover !== null) this.#election.countsAsHeard(from, message.ballot);
     this.#paxos.onPrepare(from, message);
@@ -217,9 +222,10 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
   /** Where this replica is, and what it has of the log. */
   #tell(to: ReplicaSet): void {
     const { latest, decided, start: trimmed, stopSign } = this.#log;
+    const { number, members } = latest;
     // Behind the journal, like a promise: what is offered must be there after a restart.
     const others = withoutReplica(to, this.#env.self);
-    this.#effects.broadcast(others, { type: "configured", number: latest.number, decided, trimmed, stopSign });
+    this.#effects.broadcast(others, { type: "configured", number, members, decided, trimmed, stopSign });
   }
 
   #onConfigured(from: ReplicaId, message: MessageOf<"configured">): void {
@@ -237,6 +243,7 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
     const wasOpen = this.#migration.isOpen;
     take();
     if (wasOpen || !this.#migration.isOpen) return;
+    this.#env.probe?.("log migration");
     // Until it has the log this replica is to the others as if it had crashed: what it learns belongs to no round.
     this.#enter(this.#election.leader, this.#paxos.promised);
     this.#standBy();
@@ -253,10 +260,17 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
   #wantMembers(command: Command, members: ReplicaSet): void {
     const newcomers = (members & ~this.#configuration.members) as ReplicaSet;
     const isOpen = this.#change !== null || this.#log.stopSign !== null;
-    if (isOpen || members === noReplicas) return this.#effects.reject(command);
+    // If no quorum of the next configuration responds, nothing is decided again, not even a change back.
+    if (isOpen || !this.#couldServe(members, newcomers)) return this.#effects.reject(command);
     if (newcomers === noReplicas) return this.#order(command);
     this.#change = new Change(this.#env, this.#log, this.#round, command, newcomers);
     this.#invite(newcomers, (this.#paxos.followers & this.#linked) as ReplicaSet);
+  }
+
+  /** Whether enough of these members respond to elect a leader and to decide. `newcomers` are taken to respond. */
+  #couldServe(members: ReplicaSet, newcomers = noReplicas): boolean {
+    const reachable = withReplica((this.#election.heard & this.#linked) as ReplicaSet, this.#env.self) | newcomers;
+    return sizeOf((reachable & members) as ReplicaSet) >= quorumSizeOf(sizeOf(members), this.#options);
   }
 
   /** All members offer them the log, and keep it for them. `followers` are named once, because they may fail. */
@@ -267,7 +281,13 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
   #onInvite({ newcomers, followers }: MessageOf<"invite">): void {
     const { decided, start: trimmed } = this.#log;
     this.#log.expect(newcomers);
-    this.#effects.broadcast(newcomers, { type: "offer", decided, trimmed, followers });
+    this.#effects.broadcast(newcomers, {
+      type: "offer",
+      members: this.#configuration.members,
+      decided,
+      trimmed,
+      followers,
+    });
   }
 
   #onLearned(from: ReplicaId, { decided }: MessageOf<"learned">): void {
@@ -277,7 +297,9 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
 
   #proposeChange(): void {
     const change = this.#change;
-    if (change !== null && change.isReady && this.#paxos.propose(change.command)) this.#change = null;
+    if (change === null || !change.isReady) return;
+    if (!this.#couldServe(wantedMembers(change.command)!, change.newcomers)) this.#endChange();
+    else if (this.#paxos.propose(change.command)) this.#change = null;
   }
 
   /** Once a round of heartbeats. */
@@ -289,6 +311,7 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
 
   #endChange(): void {
     if (this.#change === null) return;
+    this.#env.probe?.("change abandoned");
     this.#effects.reject(this.#change.command);
     this.#change = null;
     this.#invite(noReplicas);
@@ -389,7 +412,7 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
   }
 
   #onElected(ballot: Ballot): void {
-    this.#log.expect(noReplicas); // whom an earlier leader has invited
+    this.#log.expect(noReplicas); // The replicas that an earlier leader has invited are not waited for.
     if (proposerOf(ballot) !== this.#env.self) return this.#servePending();
     const election = this.#election;
     const lead = (): void => {

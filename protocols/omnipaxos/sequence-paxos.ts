@@ -20,7 +20,7 @@ import {
 } from "paxbench";
 import { lowestBallotOf, quorumsOf, type Configuration, type Quorums } from "./configuration.ts";
 import { Leader } from "./leader.ts";
-import type { Log } from "./log.ts";
+import type { Log, SnapshotPlace } from "./log.ts";
 import { LogFetch, type Offer } from "./log-fetch.ts";
 import type { MessageOf, Options, Output } from "./messages.ts";
 
@@ -270,6 +270,8 @@ export class SequencePaxos {
   /** In place of an AcceptSync: this log lacks much of what is decided. */
   onBehind({ ballot, decided, trimmed }: MessageOf<"behind">): void {
     if (ballot !== this.#promised || this.#phase === "recover") return;
+    this.#env.probe?.("follower fetches the log");
+    this.#log.decidesUpTo(ballot);
     this.#offer = { acceptedRound: ballot, length: decided, decided, trimmed };
     this.#resume();
   }
@@ -283,15 +285,19 @@ export class SequencePaxos {
   }
 
   onPart(from: ReplicaId, message: MessageOf<"part">): void {
-    if (message.ballot !== this.#promised) return;
+    if (message.ballot !== this.#promised || message.decidedRound > this.#promised) return;
     this.#fetch.onPart(from, message);
     this.#resume();
   }
 
   /** A part of a state, which brings what is trimmed, or the answer to one. */
   onSnapshot(from: ReplicaId, message: SnapshotMessage): void {
-    if (message.type === "snapshotPart" && this.#leader?.phase === "accept")
-      return this.#log.transfer.decline(from, message);
+    if (message.type === "snapshotPart") {
+      // What a later round has chosen may differ from the log of this round, which its leader would announce as decided.
+      const isOfLaterRound = (message.place as SnapshotPlace)[3] > this.#promised;
+      if (isOfLaterRound) this.#env.probe?.("snapshot of a later round declined");
+      if (isOfLaterRound || this.#leader?.phase === "accept") return this.#log.transfer.decline(from, message);
+    }
     const whole = this.#log.transfer.onMessage(from, message);
     this.#fetch.onState(from, whole);
     if (whole) this.#resume();

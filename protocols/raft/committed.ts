@@ -1,7 +1,9 @@
 import {
   invariant,
+  Reader,
   Retention,
   SnapshotTransfer,
+  Writer,
   type Env,
   type Keeper,
   type PlacedState,
@@ -9,10 +11,16 @@ import {
   type ReplicaSet,
   type RetentionOptions,
   type SnapshotOptions,
-  type SnapshotMessage,
 } from "paxbench";
 import type { Log } from "./log.ts";
-import type { JournalRecord, Output } from "./messages.ts";
+import { records, type JournalRecord, type Output, type RecordOf } from "./messages.ts";
+
+interface Owner {
+  /** Returns currentTerm. */
+  readonly term: () => number;
+  /** Called before entries are dropped. */
+  readonly trimming: () => void;
+}
 
 /**
  * The committed part of the log: executed as it grows, recorded in the journal, and dropped once every replica has
@@ -20,9 +28,10 @@ import type { JournalRecord, Output } from "./messages.ts";
  */
 export class Committed implements Keeper {
   readonly retention: Retention;
+  readonly #env: Env;
   readonly #effects: Output;
   readonly #log: Log;
-  readonly #trimming: () => void;
+  readonly #owner: Owner;
   readonly sendsSnapshots = true;
   /** Brings the state to replicas that lack what is dropped (§7). */
   readonly transfer: SnapshotTransfer;
@@ -30,18 +39,19 @@ export class Committed implements Keeper {
   /** What the journal says to be committed. */
   #restored = 0;
 
-  /** `trimming`: called before entries are dropped. */
-  constructor(env: Env, effects: Output, log: Log, options: RetentionOptions & SnapshotOptions, trimming: () => void) {
+  constructor(env: Env, effects: Output, log: Log, options: RetentionOptions & SnapshotOptions, owner: Owner) {
+    this.#env = env;
     this.#effects = effects;
     this.#log = log;
-    this.#trimming = trimming;
+    this.#owner = owner;
     this.retention = new Retention(env, effects, this, options);
-    const take = (to: ReplicaId): PlacedState => {
-      const index = this.#commitIndex;
-      this.retention.snapshotLeaves(to, [index]);
-      return { place: [index, log.termAt(index), log.configurations.at(index).members], state: effects.snapshot() };
-    };
-    this.transfer = new SnapshotTransfer(env, effects, take, (state) => this.#install(state), options);
+    this.transfer = new SnapshotTransfer(
+      env,
+      effects,
+      (to) => this.#take(to),
+      (snapshot) => this.#install(snapshot),
+      options,
+    );
   }
 
   /** commitIndex of Figure 2. */
@@ -49,43 +59,44 @@ export class Committed implements Keeper {
     return this.#commitIndex;
   }
 
-  restore({ commitIndex, executedByAll }: Extract<JournalRecord, { type: "commit" }>): void {
-    this.#restored = commitIndex;
-    this.retention.restore(commitIndex, executedByAll);
+  restore(record: RecordOf<"commit" | "leftBehind" | "snapshot" | "installed">): void {
+    if (record.type === "leftBehind") return this.retention.restoreLeftBehind(record);
+    if (record.type === "commit") {
+      this.#restored = record.commitIndex;
+      return this.retention.restore(record.commitIndex, record.executedByAll);
+    }
+    this.#effects.install(record.state);
+    this.#begin(record);
   }
 
-  restoreSnapshot(record: Extract<JournalRecord, { type: "snapshot" }>): void {
-    const { commitIndex, state, base, baseTerm, members } = record;
-    this.#log.beginAt(base, baseTerm, members);
-    this.#effects.install(state);
-    this.#commitIndex = commitIndex;
-    this.#log.configurations.committed(commitIndex);
-  }
-
-  /** To a replica that lacks what is dropped (§7). */
-  offerSnapshot(to: ReplicaId): void {
-    if (this.#isPlace) this.transfer.offer(to);
-  }
-
-  onSnapshotMessage(from: ReplicaId, message: SnapshotMessage): void {
-    // The receiver has lost the beginning, and would get a state of now. It will say so again.
-    const asksAgain = message.type === "snapshotReceived" && message.length === 0;
-    if (!asksAgain || this.#isPlace) this.transfer.onMessage(from, message);
-  }
-
-  /** False under a joint configuration: to end its change takes its entry, which a state does not have. */
-  get #isPlace(): boolean {
-    return this.#log.configurations.at(this.#commitIndex).old === null;
+  /** Returns a snapshot for a replica that lacks what is dropped (§7). */
+  #take(to: ReplicaId): PlacedState {
+    const commitIndex = this.#commitIndex;
+    const base = this.#log.configurations.trimmable(commitIndex);
+    const entries = Array.from({ length: commitIndex - base }, (_, offset) => this.#log.entryAt(base + 1 + offset));
+    const writer = new Writer();
+    records.write(writer, { ...this.#snapshotFrom(base), type: "installed", entries });
+    this.retention.snapshotLeaves(to, [base]);
+    return { place: [commitIndex, this.#owner.term()], state: writer.bytes.subarray(0, writer.length) };
   }
 
   /** InstallSnapshot, receiver implementation 5 … 8 (Figure 13), once all parts are here. */
-  #install({ place, state }: PlacedState): void {
-    const [commitIndex, term, members] = place as readonly [number, number, ReplicaSet];
-    if (commitIndex <= this.#commitIndex) return;
-    const record = { type: "snapshot", commitIndex, state, base: commitIndex, baseTerm: term, members } as const;
+  #install({ state }: PlacedState): void {
+    const record = records.read(new Reader(state)) as RecordOf<"installed">;
+    if (record.commitIndex <= this.#commitIndex) return;
+    if (record.entries.length > 0) this.#env.probe?.("snapshot of a joint configuration");
+    this.#effects.install(record.state);
     this.#effects.persist(record);
-    this.restoreSnapshot(record);
-    this.retention.executed(commitIndex);
+    this.#begin(record);
+    this.retention.executed(record.commitIndex);
+  }
+
+  #begin(record: RecordOf<"snapshot" | "installed">): void {
+    const { commitIndex, base, baseTerm, members } = record;
+    this.#log.beginAt(base, baseTerm, members);
+    if (record.type === "installed") this.#log.merge(base, record.entries);
+    this.#commitIndex = commitIndex;
+    this.#log.configurations.committed(commitIndex);
   }
 
   /** All records are restored: what the journal says to be committed is executed. */
@@ -114,25 +125,33 @@ export class Committed implements Keeper {
     return this.#log.weight;
   }
 
-  asRecord(): JournalRecord {
-    return { type: "commit", commitIndex: this.#commitIndex, executedByAll: this.retention.executedByAll() };
+  canDecide(replicas: ReplicaSet): boolean {
+    return this.#log.configurations.canCommit(replicas);
+  }
+
+  asRecords(): JournalRecord[] {
+    const executedByAll = this.retention.executedByAll();
+    return [{ type: "commit", commitIndex: this.#commitIndex, executedByAll }, ...this.retention.records()];
   }
 
   asSnapshot(): JournalRecord {
-    const { base } = this.#log;
+    return this.#snapshotFrom(this.#log.base);
+  }
+
+  #snapshotFrom(base: number): RecordOf<"snapshot"> {
     const state = this.#effects.snapshot();
     const { members } = this.#log.configurations.at(base);
     return { type: "snapshot", commitIndex: this.#commitIndex, state, base, baseTerm: this.#log.termAt(base), members };
   }
 
   recordExecuted(): void {
-    this.#effects.persist(this.asRecord());
+    for (const record of this.asRecords()) this.#effects.persist(record);
   }
 
   trim(): void {
     const base = this.retention.forgettable();
     if (base <= this.#log.base) return;
-    this.#trimming();
+    this.#owner.trimming();
     this.#log.trim(base);
   }
 }

@@ -5,6 +5,7 @@ import {
   membersOf,
   phase1QuorumOf,
   phase2QuorumOf,
+  quorumSizeOf,
   sizeOf,
   wantedMembers,
   type Command,
@@ -101,6 +102,12 @@ export class Configurations {
   /** A majority in any case, because candidates share terms, and a term has one leader (§5.2). */
   canElect(replicas: ReplicaSet): boolean {
     return this.meetsCommits(replicas) && this.#isQuorum(replicas, majorityOf);
+  }
+
+  /** Whether these replicas could elect a leader and commit, if `members` were the configuration. */
+  couldServe(members: ReplicaSet, replicas: ReplicaSet): boolean {
+    const needed = quorumSizeOf(sizeOf(members), { phase2Quorum: this.#phase2Quorum });
+    return sizeOf((replicas & members) as ReplicaSet) >= needed;
   }
 
   #isQuorum(replicas: ReplicaSet, quorumOf: (members: number, option: number) => number): boolean {

@@ -3,6 +3,7 @@ import {
   invariant,
   membersOf,
   noReplicas,
+  wantedMembers,
   weightOf,
   withoutReplica,
   withReplica,
@@ -49,6 +50,8 @@ export class Leader {
   readonly #followers: Followers;
   /** By replica: when it last answered an AppendEntries of this term, if only with `heard`. */
   readonly #answered: Micros[];
+  /** Followers that have answered in this term, and whose link has not broken since. */
+  #linked = noReplicas;
   /** Of uncommitted entries, about. */
   #uncommittedBytes: number;
 
@@ -119,7 +122,7 @@ export class Leader {
     const { base } = this.#log;
     const lacksMore = this.#followers.nextIndex(to) <= base;
     // Heartbeats go on meanwhile; their check fails until the snapshot is there.
-    if (lacksMore) this.#committed.offerSnapshot(to);
+    if (lacksMore) this.#committed.transfer.offer(to);
     if (lacksMore && limit > 0) return;
     const prevLogIndex = lacksMore ? base : this.#followers.nextIndex(to) - 1;
     const next = prevLogIndex + 1;
@@ -139,10 +142,10 @@ export class Leader {
   onAppended(from: ReplicaId, { term, matchIndex }: MessageOf<"appended">): void {
     if (term !== this.#term || !this.#counts(from)) return;
     const followers = this.#followers;
-    this.#answered[from] = this.#env.now;
+    this.#heardFrom(from);
     followers.matched(from, matchIndex);
     if (matchIndex > this.#committed.index) this.#advanceCommitIndex();
-    if (this.#change?.endsCatchingUp() === true) this.#appendChange(this.#change.command);
+    if (this.#change?.endsCatchingUp() === true) this.#appendChange(this.#change);
     if (from === this.#env.self) return;
     // Two for one: what is on the way to a laggard doubles with each round trip, and no step sends all that fits.
     for (let i = 0; i < 2 && followers.nextIndex(from) <= this.#log.lastIndex && followers.takesMore(from); i++) {
@@ -153,14 +156,19 @@ export class Leader {
   /** Back to where the logs may match, a whole term at a time (end of §5.3). */
   onMismatch(from: ReplicaId, { term, prevLogIndex, conflictTerm, conflictIndex }: MessageOf<"mismatch">): void {
     if (term !== this.#term || !this.#counts(from)) return;
-    this.#answered[from] = this.#env.now;
+    this.#heardFrom(from);
     const lastOfTerm = conflictTerm === 0 ? null : this.#log.lastIndexOf(conflictTerm);
     const hint = lastOfTerm === null ? conflictIndex : lastOfTerm + 1;
     if (this.#followers.mismatched(from, prevLogIndex, hint)) this.#sendAppendEntries(from);
   }
 
   onHeard(from: ReplicaId, { term }: MessageOf<"heard">): void {
-    if (term === this.#term) this.#answered[from] = this.#env.now;
+    if (term === this.#term) this.#heardFrom(from);
+  }
+
+  #heardFrom(follower: ReplicaId): void {
+    this.#answered[follower] = this.#env.now;
+    this.#linked = withReplica(this.#linked, follower);
   }
 
   /** §5.3, §5.4.2: an N > commitIndex, a majority of matchIndex[i] ≥ N, log[N].term = currentTerm. */
@@ -191,6 +199,9 @@ export class Leader {
     const isFree = this.#change === null && configurations.areSettled && this.#hasCommitted;
     if (!isFree) return this.#effects.reject(command);
     const newcomers = (wanted & ~configurations.latest.members) as ReplicaSet;
+    // The new members count at once. If no quorum of them responds, nothing commits again, not even a change back.
+    if (!configurations.couldServe(wanted, (this.#reachable | newcomers) as ReplicaSet))
+      return this.#effects.reject(command);
     if (newcomers === noReplicas) return this.append(command);
     for (const newcomer of membersOf(newcomers)) this.#answered[newcomer] = this.#env.now;
     this.#change = new Change(this.#env, this.#log, this.#followers, this.#timeout, command, newcomers);
@@ -198,9 +209,19 @@ export class Leader {
     for (const newcomer of membersOf(newcomers)) this.#sendAppendEntries(newcomer);
   }
 
-  #appendChange(command: Command): void {
+  #appendChange({ command }: Change): void {
+    if (!this.#log.configurations.couldServe(wantedMembers(command)!, this.#reachable)) return this.#abandonChange();
     this.#change = null;
     this.append(command);
+  }
+
+  #abandonChange(): void {
+    const change = this.#change;
+    if (change === null) return;
+    this.#env.probe?.("change abandoned");
+    this.#change = null;
+    this.reconfigured();
+    this.#effects.reject(change.command);
   }
 
   /** An entry of its own term, and with it all before. */
@@ -212,6 +233,7 @@ export class Leader {
   #continueChange(): void {
     const { latest, areSettled } = this.#log.configurations;
     if (latest.index > this.#committed.index) return;
+    if (!areSettled) this.#env.probe?.("joint configuration");
     if (!areSettled) return this.append(this.#log.entryAt(latest.index).command);
     if (hasReplica(latest.members, this.#env.self)) return;
     const [successor] = membersOf(latest.members).sort(
@@ -232,38 +254,45 @@ export class Leader {
 
   /** Thesis §3.10, without waiting for the last entries to be acknowledged: the link keeps their order. */
   handOver(successor: ReplicaId): boolean {
-    const isReady = this.#change === null && hasReplica(this.#followers.sentTo(this.#log.lastIndex), successor);
+    const hasLog = hasReplica(this.#followers.sentTo(this.#log.lastIndex), successor);
+    const isReady = this.#change === null && hasLog && this.#log.configurations.canElect(this.#reachable);
     if (isReady) this.#effects.send(successor, { type: "timeoutNow", term: this.#term });
     return isReady;
   }
 
   /** This replica does not lead any more. */
   end(): void {
-    if (this.#change !== null) this.#effects.reject(this.#change.command);
+    this.#abandonChange();
   }
 
   /** Its consistency check at nextIndex - 1 also shows what was lost on the way to a follower. */
   heartbeat(): void {
-    const change = this.#change;
-    if (change?.isVain(this.#answered, this.#env.now - 10 * this.#timeout) === true) {
-      this.#change = null;
-      this.reconfigured();
-      this.#effects.reject(change.command);
-    }
+    if (this.#change?.isVain(this.#answered, this.#env.now - 10 * this.#timeout) === true) this.#abandonChange();
     this.sendToAll(0);
   }
 
-  /** CheckQuorum (thesis §6.2): whether a quorum, itself included, has answered within that time. */
-  hearsQuorum(within: Micros): boolean {
+  /** CheckQuorum (thesis §6.2): whether a quorum has answered within an election timeout. */
+  get hearsQuorum(): boolean {
+    return this.#log.configurations.canCommit(this.#heard);
+  }
+
+  /** This replica, and the followers that are known to respond. */
+  get #reachable(): ReplicaSet {
+    return withReplica((this.#heard & this.#linked) as ReplicaSet, this.#env.self);
+  }
+
+  /** This replica, and the followers that have not been silent for an election timeout. */
+  get #heard(): ReplicaSet {
     let heard = withReplica(noReplicas, this.#env.self);
     this.#forEachFollower((follower) => {
-      if (this.#env.now - this.#answered[follower]! < within) heard = withReplica(heard, follower);
+      if (this.#env.now - this.#answered[follower]! < this.#timeout) heard = withReplica(heard, follower);
     });
-    return this.#log.configurations.canCommit(heard);
+    return heard;
   }
 
   onLink(peer: ReplicaId, up: boolean): void {
     this.#followers.lost(peer);
+    if (!up) this.#linked = withoutReplica(this.#linked, peer);
     if (up && hasReplica(this.#audience, peer)) this.#sendAppendEntries(peer);
   }
 
@@ -295,7 +324,7 @@ export class Leader {
     );
     invariant(
       lastIndex > this.#committed.index || this.#uncommittedBytes === 0,
-      "no uncommitted entries weigh nothing",
+      "uncommittedBytes is 0 when all entries are committed",
     );
   }
 }

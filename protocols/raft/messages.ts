@@ -13,6 +13,7 @@ import {
   readRecords,
   replicaSet,
   retentionMessages,
+  retentionRecords,
   snapshotMessages,
   bytes,
   struct,
@@ -52,14 +53,14 @@ export const messages = union({
   /** Granted: `term` is the request's; denied: the receiver's own. */
   preVote: { term, voteGranted: bool },
   ...retentionMessages,
-  /** InstallSnapshot (§7), in parts. A state is committed, so it belongs to no term. */
+  /** InstallSnapshot (§7), in parts. The place is the last included index and the sender's term. */
   ...snapshotMessages,
   /** A heartbeat arrived (CheckQuorum). Says nothing about the log, and so need not wait for the sender's disk. */
   heard: { term },
   /** The leader leaves, and the receiver is to campaign at once (thesis §3.10). */
   timeoutNow: { term },
   /** The entry of `entryTerm` at `index` is committed, and the receiver, which campaigns, is no member there. */
-  removed: { index, entryTerm: term },
+  removed: { index, entryTerm: term, senderTerm: term },
   /** The sender has no such entry. */
   askSnapshot: {},
   ...readMessages,
@@ -84,8 +85,22 @@ export const records = union({
    */
   snapshot: { commitIndex: index, state: bytes, base: index, baseTerm: term, members: replicaSet },
   ...readRecords,
+  ...retentionRecords,
+  /**
+   * A snapshot from another replica, as it was sent. Under a joint configuration `base` is the index before that
+   * configuration's entry, and `entries` reach from there to `commitIndex`: ending the change needs that entry.
+   */
+  installed: {
+    commitIndex: index,
+    state: bytes,
+    base: index,
+    baseTerm: term,
+    members: replicaSet,
+    entries: list(entry),
+  },
 });
 export type JournalRecord = Infer<typeof records>;
+export type RecordOf<T extends JournalRecord["type"]> = Extract<JournalRecord, { type: T }>;
 
 export type Timer = "heartbeat" | "election" | "reads";
 

@@ -69,8 +69,9 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
     this.#checkQuorum = options.checkQuorum;
     const configurations = new Configurations(env.members ?? env.everyone, options, () => this.#reconfigured());
     this.#log = new Log(configurations);
-    this.#committed = new Committed(env, effects, this.#log, options, () => {
-      this.#leadership?.trimming(); // while the log still has what it weighs
+    this.#committed = new Committed(env, effects, this.#log, options, {
+      term: () => this.#election.term,
+      trimming: () => this.#leadership?.trimming(), // while the log still has what it weighs
     });
     this.#election = new Election(env, effects, options, this.#log, {
       elected: () => this.#lead(),
@@ -97,14 +98,11 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
         case "entries":
           this.#log.replaceFrom(record.index, record.entries);
           break;
-        case "commit":
-          this.#committed.restore(record);
-          break;
         case "grantsLeases":
           this.#reads.restore(record);
           break;
-        case "snapshot":
-          this.#committed.restoreSnapshot(record);
+        default:
+          this.#committed.restore(record);
       }
     }
     this.#committed.restored();
@@ -116,7 +114,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
     this.#committed.trim();
     yield this.#committed.asSnapshot();
     for (const { index, entries } of this.#log.parts(maxEntries)) yield { type: "entries", index, entries };
-    yield this.#committed.asRecord();
+    yield* this.#committed.asRecords();
   }
 
   start(): void {
@@ -207,11 +205,14 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
     if (!areSettled || hasReplica(latest.members, candidate)) return;
     const index = Math.max(latest.index, this.#log.base);
     // Ahead of the journal: a majority has made it durable.
-    this.#effects.ahead.send(candidate, { type: "removed", index, entryTerm: this.#log.termAt(index) });
+    const entryTerm = this.#log.termAt(index);
+    this.#effects.ahead.send(candidate, { type: "removed", index, entryTerm, senderTerm: this.#election.term });
   }
 
-  #onRemoved(from: ReplicaId, { index, entryTerm }: MessageOf<"removed">): void {
+  #onRemoved(from: ReplicaId, { index, entryTerm, senderTerm }: MessageOf<"removed">): void {
     if (!this.#election.campaigns || index <= this.#committed.index) return;
+    if (senderTerm > this.#election.term) this.#election.adoptTerm(senderTerm); // See `#onSnapshotPart`.
+    this.#env.probe?.("removed replica campaigns");
     const hasEntry = this.#log.matches(index, entryTerm);
     if (hasEntry) this.#committed.advance(index);
     if (hasEntry && this.#log.configurations.involves(this.#env.self)) return; // it was added again since
@@ -221,23 +222,41 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
 
   /** On what is committed, in whatever term, on reads, and on who is busy. */
   #onMessageWithoutTerm(from: ReplicaId, message: Exclude<Message, MessageInTerm>): void {
-    if (message.type === "executed" || message.type === "askExecuted")
-      return this.#committed.retention.onMessage(from, message);
-    if (message.type === "handled") return this.#handover?.onHandled(from, message);
-    if (message.type === "removed") return this.#onRemoved(from, message);
-    if (message.type === "askSnapshot") {
-      this.#committed.transfer.look(); // only a leader does so by itself
-      return this.#committed.offerSnapshot(from);
+    const { retention, transfer } = this.#committed;
+    switch (message.type) {
+      case "executed":
+      case "askExecuted":
+        return retention.onMessage(from, message);
+      case "handled":
+        return this.#handover?.onHandled(from, message);
+      case "removed":
+        return this.#onRemoved(from, message);
+      case "askSnapshot":
+        return transfer.offer(from);
+      case "snapshotPart":
+        return this.#onSnapshotPart(from, message);
+      case "snapshotReceived":
+        return void transfer.onMessage(from, message);
+      default:
+        return this.#reads.onMessage(from, message);
     }
-    if (!("place" in message)) return this.#reads.onMessage(from, message);
-    const [, lastIncludedTerm] = message.place as readonly [number, number];
-    if (lastIncludedTerm > this.#election.term) this.#election.adoptTerm(lastIncludedTerm);
-    this.#committed.onSnapshotMessage(from, message);
+  }
+
+  /** InstallSnapshot (Figure 13). */
+  #onSnapshotPart(from: ReplicaId, message: MessageOf<"snapshotPart">): void {
+    // A replica must not know of a commit from a later term than its own: it would follow a leader that lacks the entry.
+    const [, term] = message.place as readonly [number, number];
+    if (term > this.#election.term) this.#election.adoptTerm(term);
+    if (this.#leadership === null) return void this.#committed.transfer.onMessage(from, message);
+    // The leader has every entry that was committed up to its term (§5.4.3), and commits them itself.
+    this.#env.probe?.("snapshot arrived at a leader");
+    this.#committed.transfer.decline(from, message);
   }
 
   onTimer(timer: Timer): void {
     switch (timer) {
       case "election":
+        this.#committed.transfer.look();
         return this.#election.campaign();
       case "heartbeat":
         return this.#onHeartbeatTimer();
@@ -272,6 +291,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
 
   /** No member any more: nobody has to wait until an election timeout finds that (thesis §3.10). */
   #leave(successor: ReplicaId): void {
+    this.#env.probe?.("leader removed");
     this.#effects.send(successor, { type: "timeoutNow", term: this.#election.term });
     this.#election.becomeFollower();
   }
@@ -286,7 +306,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
   #onHeartbeatTimer(): void {
     const leadership = this.#leadership!;
     // CheckQuorum (thesis §6.2): a leader that a quorum has not answered for an election timeout steps down.
-    if (this.#checkQuorum && !leadership.hearsQuorum(this.#election.timeout)) return this.#election.becomeFollower();
+    if (this.#checkQuorum && !leadership.hearsQuorum) return this.#election.becomeFollower();
     this.#committed.retention.record();
     this.#committed.retention.look();
     this.#committed.transfer.look();
@@ -309,16 +329,20 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer> {
     // 2.
     if (!this.#log.matches(prevLogIndex, prevLogTerm)) return this.#answerMismatch(from, prevLogIndex);
     // 3., 4.
+    const { lastIndex } = this.#log;
     const firstNew = this.#log.merge(prevLogIndex, entries);
     if (firstNew !== null) {
       invariant(firstNew > this.#committed.index, "no leader of a later term lacks a committed entry (§5.4.3)");
+      if (firstNew <= lastIndex) this.#env.probe?.("conflicting entries overwritten");
       this.#effects.persist({ type: "entries", index: firstNew, entries: entries.slice(firstNew - prevLogIndex - 1) });
     }
     // 5. No further than this message shows the logs to be the same: behind its last entry this log may differ.
     const matchIndex = prevLogIndex + entries.length;
     this.#committed.advance(Math.min(leaderCommit, matchIndex));
     this.#effects.send(from, { type: "appended", term, matchIndex });
-    if (entries.length === 0) this.#committed.retention.record();
+    if (entries.length > 0) return;
+    this.#committed.retention.record();
+    this.#committed.transfer.look();
   }
 
   #answerMismatch(to: ReplicaId, prevLogIndex: number): void {

@@ -36,9 +36,15 @@ export interface HandoverOptions {
   readonly leadRatio: number;
 }
 
+/** The rare states that `Handover` reports, to be spread into a protocol's `probes`. */
+export const handoverProbes = ["leadership transfer"] as const;
+
 export interface Succession extends Pick<ReadLog, "ballot" | "leader" | "involved" | "configuration"> {
   readonly reads: Pick<Reads, "giveUpLease">;
-  /** Asks the replica to succeed this one, which leads. False: not now, as when it was not sent the whole log. */
+  /**
+   * Asks the replica to succeed this one, which leads. Returns false if the successor was not sent the whole log, or if too
+   * few replicas respond to elect it: with flexible quorums a leader can decide with fewer than an election needs.
+   */
   ask(successor: ReplicaId): boolean;
 }
 
@@ -115,6 +121,7 @@ export class Handover {
     const isBusiest = this.#env.nearest.every((replica) => this.#recent(replica) <= requests);
     if (!isBusiest || requests < fewest || requests <= this.#ratio * this.#recent(self)) return;
     if (!succession.ask(from)) return;
+    this.#env.probe?.("leadership transfer");
     this.#asked = { ballot: succession.ballot(), at: now };
     succession.reads.giveUpLease();
   }

@@ -70,7 +70,9 @@ export class Lease {
     // Counted for each read: time has passed, and members may have changed.
     let grantors = withReplica(noReplicas, self);
     for (const [replica, until] of this.#until.entries()) if (now < until) grantors = withReplica(grantors, replica);
-    return this.#log.canDecide(grantors);
+    const holds = this.#log.canDecide(grantors);
+    if (!holds && this.#until.some((until) => until > 0 && until <= now)) this.#env.probe?.("lease expired");
+    return holds;
   }
 
   renew(): void {
@@ -117,6 +119,8 @@ export class Grant {
   /** The longest lease that the journal knows of; 0: none. */
   #journaled: Micros = 0;
   #until: Micros = 0;
+  /** When a lease ends that was granted before the restart. No message can shorten it, because its ballot is not known. */
+  #inheritedUntil: Micros = 0;
   /** Null: an earlier life has granted it. */
   #holder: { readonly replica: ReplicaId; readonly ballot: number; readonly at: Micros } | null = null;
   /** By candidate: its highest ballot, and what handles its request. */
@@ -131,7 +135,7 @@ export class Grant {
 
   restore({ length }: ReadRecord): void {
     this.#journaled = length;
-    this.#until = this.#env.now + length;
+    this.#until = this.#inheritedUntil = this.#env.now + length;
   }
 
   *records(): Generator<ReadRecord> {
@@ -156,13 +160,16 @@ export class Grant {
 
   /** Not if the holder has asked again since. */
   onReturned({ ballot, at }: MessageOf<"leaseReturned">): void {
-    if (ballot === this.#holder?.ballot && at >= this.#holder.at) this.#until = 0;
+    if (ballot !== this.#holder?.ballot || at < this.#holder.at) return;
+    this.#env.probe?.("lease returned");
+    this.#until = this.#inheritedUntil;
   }
 
   /** A holder that campaigns has given its lease up. */
   withholds(candidate: ReplicaId, ballot: number, vote: () => void): boolean {
     if (this.#env.now >= this.#until || candidate === this.#holder?.replica || ballot < this.#log.ballot())
       return false;
+    this.#env.probe?.("vote delayed by a lease");
     if (ballot >= (this.#withheld.get(candidate)?.ballot ?? 0)) this.#withheld.set(candidate, { ballot, vote });
     return true;
   }

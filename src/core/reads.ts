@@ -36,6 +36,14 @@ export const readOptions = {
   drift: number(0.001, 0, 0.5, "share by which each clock may go fast or slow while a lease still holds"),
 };
 
+/** The rare states that `Reads` reports, to be spread into a protocol's `probes`. */
+export const readProbes = [
+  "lease expired",
+  "lease returned",
+  "vote delayed by a lease",
+  "quorum read handed to the leader",
+] as const;
+
 type Output = Required<Effects<ReadMessage, ReadRecord, "reads">>;
 
 /** How often in a timeout a lease is renewed, and open reads are looked after. */
@@ -183,7 +191,10 @@ export class Reads {
 
   #askLeader(read: Read): void {
     this.#behind.delete(read);
-    if (read.path === "quorum") read.path = "index";
+    if (read.path === "quorum") {
+      this.#env.probe?.("quorum read handed to the leader");
+      read.path = "index";
+    }
     read.askedAt = this.#env.now;
     read.leader = this.#log.leader();
     if (read.leader === null) return;

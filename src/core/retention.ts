@@ -1,9 +1,10 @@
-import { list, uint } from "./codec.ts";
+import { list, replicaSet, uint } from "./codec.ts";
 import {
   hasReplica,
   majorityOf,
   membersOf,
   noReplicas,
+  replicaSetOf,
   second,
   sizeOf,
   withoutReplica,
@@ -33,16 +34,32 @@ export type RetentionMessage =
   | { readonly type: "executed"; readonly counts: readonly number[] }
   | { readonly type: "askExecuted" };
 
+/** The records of `Retention` for a protocol with one log, to be spread into its own, at their end. */
+export const retentionRecords = {
+  /** The first `count` positions are dropped. The replicas in `executedBy` have them; the others are left behind. */
+  leftBehind: { count: uint, executedBy: replicaSet },
+};
+export interface RetentionRecord {
+  readonly type: "leftBehind";
+  readonly count: number;
+  readonly executedBy: ReplicaSet;
+}
+
+/** The rare states that `Retention` reports, to be spread into a protocol's `probes`. */
+export const retentionProbes = ["replica left behind"] as const;
+
 /** What `Retention` asks of the protocol that keeps the commands. */
 export interface Keeper {
   /** Bytes of memory that the commands take which are kept, about. */
   readonly weight: number;
-  /** Journals how far this replica has executed, and `Retention.executedByAll`. */
+  /** Journals how far this replica has executed, `Retention.executedByAll` and `Retention.records`. */
   recordExecuted(): void;
   /** Drops what every replica has executed, or `Retention.forgettable`. */
   trim(): void;
   /** A replica that lacks what is dropped gets a snapshot, so nothing is kept for long. */
   readonly sendsSnapshots?: boolean;
+  /** Whether these replicas can decide without the others. The default is a majority of the members. */
+  canDecide?(replicas: ReplicaSet): boolean;
 }
 
 /** Options of a protocol that keeps commands for replicas that lag behind, to be spread into its own. */
@@ -165,6 +182,23 @@ export class Retention {
   restore(executed: number, byAll: number, log = 0): void {
     this.#executed[log] = executed;
     for (const replica of membersOf(this.#members)) this.#byAll[log]!.report(replica, byAll);
+    // The replicas that an earlier record left behind have caught up since.
+    const forgotten = this.#forgotten[log]!;
+    if (forgotten > 0 && byAll >= forgotten) this.#leftBehind = (this.#leftBehind & ~this.#members) as ReplicaSet;
+  }
+
+  /** Without this record a restarted replica would keep all that a dead replica lacks, and could not compact its journal. */
+  records(): RetentionRecord[] {
+    const count = this.#forgotten[0]!;
+    if (this.#leftBehind === noReplicas || count <= this.executedByAll()) return [];
+    const executedBy = replicaSetOf(this.#env.nearest.filter((replica) => this.#byAll[0]!.reached(replica) >= count));
+    return [{ type: "leftBehind", count, executedBy }];
+  }
+
+  restoreLeftBehind({ count, executedBy }: RetentionRecord): void {
+    this.#forgotten[0] = count;
+    this.#leftBehind = (this.#env.others & ~executedBy) as ReplicaSet;
+    for (const replica of membersOf(executedBy)) this.#byAll[0]!.report(replica, count);
   }
 
   /** So many of a log's first positions are executed now. */
@@ -195,8 +229,8 @@ export class Retention {
   }
 
   /**
-   * As many as it takes, those first that lack most. Never so many that the others are no majority: what is new must
-   * reach one. What a replica lacks that is catching up may take all the room there is, a dead one's half of it.
+   * Stops keeping commands for the replicas that lack most, until there is room. The others must still be able to decide.
+   * A replica that is catching up may use all of `keep`, and a dead one half of it.
    */
   #leaveBehind(): void {
     if (this.#keeper.sendsSnapshots !== true || this.#keeper.weight < this.#keep / 2) return;
@@ -206,14 +240,23 @@ export class Retention {
     const lacking = membersOf((others & this.#members) as ReplicaSet).sort(
       (a, b) => this.#reached(a) - this.#reached(b),
     );
-    const members = sizeOf(this.#members);
-    for (const replica of lacking.slice(0, members - majorityOf(members))) {
-      if (this.#keeper.weight < this.#keep / 2) return;
+    let remaining = this.#members;
+    for (const replica of lacking) {
+      remaining = withoutReplica(remaining, replica);
+      if (this.#keeper.weight < this.#keep / 2 || !this.#canDecide(remaining)) return;
       if (this.#keeper.weight < this.#keep && catchesUp(replica)) continue;
+      if (!hasReplica(this.#leftBehind, replica)) {
+        this.#env.probe?.("replica left behind");
+        this.#isRecorded = false;
+      }
       this.#leftBehind = withReplica(this.#leftBehind, replica);
       this.#sending.delete(replica);
       this.#keeper.trim();
     }
+  }
+
+  #canDecide(replicas: ReplicaSet): boolean {
+    return this.#keeper.canDecide?.(replicas) ?? sizeOf(replicas) >= majorityOf(sizeOf(this.#members));
   }
 
   /** Nothing is kept for them. This replica keeps what it has not executed itself. */

@@ -1,3 +1,4 @@
+import { checksumOf } from "./checksum.ts";
 import { bytes, list, uint } from "./codec.ts";
 import {
   hasReplica,
@@ -14,20 +15,28 @@ import { SendWindow } from "./send-window.ts";
 
 /** The messages of `SnapshotTransfer`, to be spread into a protocol's own. */
 export const snapshotMessages = {
-  /** A part of the state at `place`, from byte `at` on; it has `length` bytes in all. */
-  snapshotPart: { place: list(uint), length: uint, at: uint, part: bytes },
-  /** The first `length` bytes of the state at `place` are here. */
-  snapshotReceived: { place: list(uint), length: uint },
+  /** A part of the snapshot at `place`, from byte `at` on. `length` and `checksum` describe the whole snapshot. */
+  snapshotPart: { place: list(uint), checksum: uint, length: uint, at: uint, part: bytes },
+  /** The sender has the first `length` bytes of that snapshot. */
+  snapshotReceived: { place: list(uint), checksum: uint, length: uint },
 };
-export type SnapshotMessage =
-  | {
-      readonly type: "snapshotPart";
-      readonly place: readonly number[];
-      readonly length: number;
-      readonly at: number;
-      readonly part: Uint8Array;
-    }
-  | { readonly type: "snapshotReceived"; readonly place: readonly number[]; readonly length: number };
+
+/**
+ * Identifies a snapshot. The place alone does not: two snapshots of one log position can differ in their bytes, for
+ * example in the order of their keys after the sender has restarted.
+ */
+interface Identity {
+  readonly place: readonly number[];
+  readonly checksum: number;
+}
+type Part = Identity & {
+  readonly type: "snapshotPart";
+  readonly length: number;
+  readonly at: number;
+  readonly part: Uint8Array;
+};
+type Received = Identity & { readonly type: "snapshotReceived"; readonly length: number };
+export type SnapshotMessage = Part | Received;
 
 /** A replica's state, and where it stands: what that is belongs to the protocol, such as a log index and its term. */
 export interface PlacedState {
@@ -46,32 +55,41 @@ export interface SnapshotOptions {
   readonly snapshotPart: number;
 }
 
-/** Without an answer for so long, parts are sent again, and after some times no more: it will ask if it comes back. */
-const silence = 1000 * millisecond;
-const mostSilences = 10;
+/** The rare states that `SnapshotTransfer` reports, to be spread into a protocol's `probes`. */
+export const snapshotProbes = [
+  "snapshot of several parts received",
+  "snapshot resumed",
+  "snapshot begun again",
+  "partial snapshot discarded",
+] as const;
 
-/** A state on its way to one replica. */
-interface Outgoing extends PlacedState {
+/** Parts that are not acknowledged within this time are sent again. */
+const timeout = 1000 * millisecond;
+/** Both sides abandon a transfer after this many timeouts. The receiver asks again if it still needs a snapshot. */
+const maxTimeouts = 10;
+
+/** A snapshot on its way to one replica. */
+interface Outgoing extends PlacedState, Identity {
   received: number;
   sent: number;
   readonly window: SendWindow;
-  /** When the parts that are under way left, the oldest first. */
-  readonly left: Micros[];
+  /** When each unacknowledged part was sent, oldest first. */
+  readonly sentAt: Micros[];
   heard: Micros;
-  silences: number;
+  timeouts: number;
 }
 
-interface Incoming {
-  readonly place: readonly number[];
-  /** Empty once it is installed. */
+interface Incoming extends Identity {
+  readonly length: number;
+  /** The buffer is released once the snapshot is complete. */
   bytes: Uint8Array;
   received: number;
+  heard: Micros;
 }
 
 /**
- * Brings a replica's state to one that lacks commands which others have forgotten. It goes in parts, and no more of them
- * are under way than the link takes in a moment: a state sent whole would hold up heartbeats for as long as it takes,
- * and cost the leader its place.
+ * Sends a snapshot to a replica that lacks commands which the others have dropped. The snapshot travels in parts under
+ * flow control, because one large message would delay heartbeats and could cost the leader its position.
  */
 export class SnapshotTransfer {
   readonly #env: Env;
@@ -80,12 +98,16 @@ export class SnapshotTransfer {
   readonly #install: (state: PlacedState) => void;
   readonly #partBytes: number;
   readonly #outgoing = new Map<ReplicaId, Outgoing>();
-  /** When a replica last said that it has one whole. */
+  /** When each replica last acknowledged a complete snapshot. */
   readonly #delivered = new Map<ReplicaId, Micros>();
   readonly #incoming = new Map<ReplicaId, Incoming>();
   #unlinked = noReplicas;
 
-  /** `take`: the state of this moment, for that replica. `install`: a whole one has come, which may be older than what is here. */
+  /**
+   * `take` returns the current state for that replica. `install` gets a complete snapshot whose checksum is right; it may
+   * be older than the receiver's own state. It must call `Effects.install` before it persists the snapshot, so that a
+   * snapshot that cannot be decoded never reaches the journal.
+   */
   constructor(
     env: Env,
     effects: Outbox<SnapshotMessage>,
@@ -93,130 +115,170 @@ export class SnapshotTransfer {
     install: (state: PlacedState) => void,
     { snapshotPart = snapshotOptions.snapshotPart.default }: Partial<SnapshotOptions> = {},
   ) {
-    this.#partBytes = snapshotPart;
     this.#env = env;
     this.#effects = effects;
     this.#take = take;
     this.#install = install;
+    this.#partBytes = snapshotPart;
   }
 
   /**
-   * `to` lacks what this replica has forgotten. Nothing happens if a state is on its way there, or cannot be. Nor if it
-   * has just got one: it may have said before that what it lacked.
+   * Begins to send a snapshot, unless one is on its way or the link is down. A replica that has just received one gets no
+   * second, because its request may be older than that.
    */
   offer(to: ReplicaId): void {
     const { now } = this.#env;
-    const hasOne = now - (this.#delivered.get(to) ?? -Infinity) < silence;
+    const hasOne = now - (this.#delivered.get(to) ?? -Infinity) < timeout;
     if (hasOne || this.#outgoing.has(to) || hasReplica(this.#unlinked, to)) return;
+    const { place, state } = this.#take(to);
     const outgoing: Outgoing = {
-      ...this.#take(to),
+      place,
+      state,
+      checksum: checksumOf(state),
       received: 0,
       sent: 0,
       window: new SendWindow(this.#partBytes),
-      left: [],
+      sentAt: [],
       heard: now,
-      silences: 0,
+      timeouts: 0,
     };
     this.#outgoing.set(to, outgoing);
     this.#send(to, outgoing);
   }
 
-  /** Sends again what was lost. To be called at times, as with each heartbeat. */
+  /** Sends lost parts again and abandons stalled transfers. Senders and receivers call it regularly. */
   look(): void {
+    const { now } = this.#env;
+    for (const [from, { heard }] of this.#incoming) if (now - heard > maxTimeouts * timeout) this.#discard(from);
     for (const [to, outgoing] of this.#outgoing) {
-      if (this.#env.now - outgoing.heard < silence) continue;
-      if (++outgoing.silences > mostSilences) {
+      if (now - outgoing.heard < timeout) continue;
+      if (++outgoing.timeouts > maxTimeouts) {
         this.#outgoing.delete(to);
         continue;
       }
-      outgoing.heard = this.#env.now;
+      if (outgoing.received > 0) this.#env.probe?.("snapshot resumed");
+      outgoing.heard = now;
       outgoing.sent = outgoing.received;
       outgoing.window.lost();
-      outgoing.left.length = 0;
+      outgoing.sentAt.length = 0;
       this.#send(to, outgoing);
     }
   }
 
-  /** None is taken for a replica that is down: with a large store that would cost much, again and again. */
+  /** A broken link ends the transfers with that peer. No snapshot is taken for it until the link is back. */
   onLink(peer: ReplicaId, up: boolean): void {
     this.#unlinked = up ? withoutReplica(this.#unlinked, peer) : withReplica(this.#unlinked, peer);
     this.#delivered.delete(peer);
-    if (!up) this.#outgoing.delete(peer);
+    if (up) return;
+    this.#outgoing.delete(peer);
+    this.#discard(peer);
   }
 
-  /** This replica brings nobody up to date any more. */
+  /** Abandons all snapshots that this replica sends. */
   stop(): void {
     this.#outgoing.clear();
   }
 
-  /** True: the last part of a state has come. */
+  /** Returns true if the message completed a snapshot. */
   onMessage(from: ReplicaId, message: SnapshotMessage): boolean {
     if (message.type === "snapshotPart") return this.#onPart(from, message);
     this.#onReceived(from, message);
     return false;
   }
 
-  /** This replica needs no state any more: the sender stops. */
-  decline(from: ReplicaId, { place, length }: SnapshotMessage & { type: "snapshotPart" }): void {
-    this.#incoming.set(from, { place, bytes: nothing, received: length });
-    this.#effects.send(from, { type: "snapshotReceived", place, length });
+  /** Tells the sender to stop, because this replica does not want the snapshot. */
+  decline(from: ReplicaId, { place, checksum, length }: Part): void {
+    this.#discard(from);
+    this.#effects.send(from, { type: "snapshotReceived", place, checksum, length });
   }
 
-  #onPart(from: ReplicaId, { place, length, at, part }: SnapshotMessage & { type: "snapshotPart" }): boolean {
-    let incoming = this.#incoming.get(from);
-    // A whole one that begins again is sent again: its sender was asked once more.
-    const begins = at === 0 && incoming?.received === length;
-    if (incoming === undefined || begins || !isSame(incoming.place, place)) {
-      incoming = { place, bytes: new Uint8Array(at === 0 ? length : 0), received: 0 };
-      if (at === 0) this.#incoming.set(from, incoming);
-    }
-    const isNext = at === incoming.received && at < length;
-    if (isNext) {
+  #onPart(from: ReplicaId, message: Part): boolean {
+    const { place, checksum, length, at, part } = message;
+    const incoming = this.#incomingFor(from, message);
+    let isComplete = false;
+    if (incoming !== undefined && at === incoming.received && at < length) {
       incoming.bytes.set(part, at);
       incoming.received += part.length;
+      incoming.heard = this.#env.now;
+      isComplete = incoming.received === length && this.#complete(from, incoming);
+      if (isComplete && at > 0) this.#env.probe?.("snapshot of several parts received");
     }
-    const isWhole = isNext && incoming.received === length;
-    if (isWhole) {
-      const state = incoming.bytes;
-      incoming.bytes = nothing;
-      this.#install({ place, state });
-    }
-    // Nothing, if this replica was restarted meanwhile.
-    this.#effects.send(from, { type: "snapshotReceived", place, length: incoming.received });
-    return isWhole;
+    // A length of 0 makes the sender begin again.
+    this.#effects.send(from, { type: "snapshotReceived", place, checksum, length: incoming?.received ?? 0 });
+    return isComplete;
   }
 
-  #onReceived(from: ReplicaId, { place, length }: SnapshotMessage & { type: "snapshotReceived" }): void {
+  /** Returns the snapshot that the part belongs to, or undefined if this replica lacks its beginning. */
+  #incomingFor(from: ReplicaId, message: Part): Incoming | undefined {
+    const { place, checksum, length, at } = message;
+    const known = this.#incoming.get(from);
+    const isKnown = known !== undefined && known.length === length && isSame(known, message);
+    if (at > 0) return isKnown ? known : undefined;
+    // A complete snapshot that begins again was asked for again.
+    if (isKnown && known.received < length) return known;
+    this.#discard(from);
+    const incoming = { place, checksum, length, bytes: new Uint8Array(length), received: 0, heard: this.#env.now };
+    this.#incoming.set(from, incoming);
+    return incoming;
+  }
+
+  /** Installs the snapshot and returns true, unless it is damaged. */
+  #complete(from: ReplicaId, incoming: Incoming): boolean {
+    const { place, checksum, bytes: state } = incoming;
+    incoming.bytes = nothing;
+    if (checksumOf(state) !== checksum) {
+      this.#incoming.delete(from);
+      incoming.received = 0;
+      return false;
+    }
+    this.#install({ place, state });
+    return true;
+  }
+
+  #discard(from: ReplicaId): void {
+    const incoming = this.#incoming.get(from);
+    if (incoming !== undefined && incoming.received < incoming.length) this.#env.probe?.("partial snapshot discarded");
+    this.#incoming.delete(from);
+  }
+
+  #onReceived(from: ReplicaId, message: Received): void {
     const outgoing = this.#outgoing.get(from);
-    if (outgoing === undefined || !isSame(outgoing.place, place)) return;
-    if (length === 0 || length === outgoing.state.length) this.#outgoing.delete(from);
-    if (length === outgoing.state.length) this.#delivered.set(from, this.#env.now);
-    if (length === 0) return this.offer(from);
-    if (length <= outgoing.received || length === outgoing.state.length) return;
+    if (outgoing === undefined || !isSame(outgoing, message)) return;
     const { now } = this.#env;
-    const parts = Math.ceil((length - outgoing.received) / this.#partBytes);
-    const took = now - (outgoing.left.splice(0, parts)[0] ?? now);
-    outgoing.window.answered(took, length - outgoing.received);
-    outgoing.received = length;
-    outgoing.heard = now;
-    outgoing.silences = 0;
-    this.#send(from, outgoing);
+    const { length } = message;
+    if (length === outgoing.state.length) {
+      this.#outgoing.delete(from);
+      this.#delivered.set(from, now);
+    } else if (length > outgoing.received) {
+      const parts = Math.ceil((length - outgoing.received) / this.#partBytes);
+      const took = now - (outgoing.sentAt.splice(0, parts)[0] ?? now);
+      outgoing.window.answered(took, length - outgoing.received);
+      outgoing.received = length;
+      outgoing.heard = now;
+      outgoing.timeouts = 0;
+      this.#send(from, outgoing);
+    } else if (length === 0 && outgoing.received > 0) {
+      // Each part that was on its way gets this reply, and only the first reply may cost a new snapshot.
+      this.#env.probe?.("snapshot begun again");
+      this.#outgoing.delete(from);
+      this.offer(from);
+    }
   }
 
   #send(to: ReplicaId, outgoing: Outgoing): void {
-    const { place, state, received, window } = outgoing;
+    const { place, checksum, state, received, window } = outgoing;
     outgoing.sent = Math.max(outgoing.sent, received);
     while (outgoing.sent < state.length && outgoing.sent - received < window.bytes) {
       const at = outgoing.sent;
       const part = state.subarray(at, at + this.#partBytes);
       outgoing.sent += part.length;
-      outgoing.left.push(this.#env.now);
-      this.#effects.send(to, { type: "snapshotPart", place, length: state.length, at, part });
+      outgoing.sentAt.push(this.#env.now);
+      this.#effects.send(to, { type: "snapshotPart", place, checksum, length: state.length, at, part });
     }
   }
 }
 
 const nothing = new Uint8Array(0);
 
-const isSame = (a: readonly number[], b: readonly number[]): boolean =>
-  a.length === b.length && a.every((value, i) => value === b[i]);
+const isSame = (a: Identity, b: Identity): boolean =>
+  a.checksum === b.checksum && a.place.length === b.place.length && a.place.every((value, i) => value === b.place[i]);

@@ -15,6 +15,7 @@ import { omnipaxosMembers } from "./omnipaxos-members.ts";
 import { quorums } from "./quorums.ts";
 import { raft } from "./raft.ts";
 import { mutants as reads } from "./reads.ts";
+import { regressions } from "./regressions.ts";
 import { snapshots } from "./snapshots.ts";
 
 export const mutants: readonly Mutant[] = [
@@ -29,6 +30,7 @@ export const mutants: readonly Mutant[] = [
   ...members,
   ...omnipaxosMembers,
   ...membersMultipaxos,
+  ...regressions,
   ...reads,
   ...quorums,
   ...atlas,

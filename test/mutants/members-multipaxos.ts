@@ -26,7 +26,8 @@ export const membersMultipaxos: readonly Mutant[] = [
     protocol,
     what: "a change is proposed while slots before it are open",
     edits: [
-      { file: leader, find: "this.#change === null || this.#votes.size > 0 ||", replace: "this.#change === null ||" },
+      // Without the test of `proposed` the leader would also propose the change twice, which is another mistake.
+      { file: leader, find: "|| this.#votes.size > 0 ||", replace: "|| this.#change.proposed ||" },
     ],
     judges: ["liveness"],
     bound: null,

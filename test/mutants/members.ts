@@ -21,12 +21,21 @@ const leader = "protocols/raft/leader.ts";
 const configurations = "protocols/raft/configurations.ts";
 const committed = "protocols/raft/committed.ts";
 
-/** A configuration counts once it is committed, not from the moment it is in the log. */
-const countsLate: Edit = {
-  file: configurations,
-  find: "    return this.#placed.at(-1)!;",
-  replace: "    return this.at(this.#commitIndex);",
-};
+/** Quorums are those of the committed configuration, not of the latest one in the log. Nothing else changes. */
+const countsLate: readonly Edit[] = [
+  {
+    file: configurations,
+    find: "const { members, old } = this.latest;\n    return isOneOf",
+    replace: "const { members, old } = this.at(this.#commitIndex);\n    return isOneOf",
+  },
+  {
+    file: leader,
+    find: "const { members, old } = this.#log.configurations.latest;",
+    replace: "const { members, old } = this.#log.configurations.at(this.#committed.index);",
+  },
+];
+/** A change that is executed twice would show a side effect of an edit, not quorums that miss each other. */
+const quorumsMiss = judges.filter((judge) => judge !== "exactlyOnce");
 
 export const members: readonly Mutant[] = [
   {
@@ -43,29 +52,35 @@ export const members: readonly Mutant[] = [
     id: "RM-2",
     protocol,
     what: "the new configuration is appended before the joint one is committed",
-    edits: [{ file: leader, find: "    if (latest.index > this.#committed.index) return;\n", replace: "" }],
-    judges,
-    bound: 100,
+    edits: [
+      {
+        file: leader,
+        find: "if (latest.index > this.#committed.index) return;",
+        replace: "if (latest.old === null && latest.index > this.#committed.index) return;",
+      },
+    ],
+    judges: quorumsMiss,
+    bound: null,
     schedule: schedule("the new configuration follows the joint one when that is committed, not before"),
   },
   {
     id: "RM-3",
     protocol,
     what: "a configuration counts once it is committed: two leaders, each with a majority that the other does not know",
-    edits: [countsLate],
-    judges,
-    bound: 100,
+    edits: countsLate,
+    judges: quorumsMiss,
+    bound: null,
     schedule: schedule("changes count for all that have them, though the leader alone knows that they are committed"),
   },
   {
     id: "RM-4",
     protocol,
     what: "the same: no leader, because the one that knew of the commit is gone",
-    edits: [countsLate],
-    judges,
+    edits: countsLate,
+    judges: quorumsMiss,
     bound: null,
     schedule: schedule("the others go on when a leader dies that alone knew of a commit"),
-    why: "chance finds RM-3 first",
+    why: "the edits of RM-3, with a schedule for their other consequence",
   },
   {
     id: "RM-5",
@@ -152,7 +167,11 @@ export const members: readonly Mutant[] = [
     protocol,
     what: "a snapshot brings the members that began the cluster",
     edits: [
-      { file: committed, find: "log.configurations.at(index).members]", replace: "env.members ?? env.everyone]" },
+      {
+        file: committed,
+        find: 'type: "installed", entries }',
+        replace: 'type: "installed", entries, members: this.#env.members! }',
+      },
     ],
     judges,
     bound: 400,

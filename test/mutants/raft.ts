@@ -301,8 +301,8 @@ export const raft: readonly Mutant[] = [
     edits: [
       {
         file: "protocols/raft/committed.ts",
-        find: "    this.#trimming();\n    this.#log.trim(base);",
-        replace: "    this.#log.trim(base);\n    this.#trimming();",
+        find: "    this.#owner.trimming();\n    this.#log.trim(base);",
+        replace: "    this.#log.trim(base);\n    this.#owner.trimming();",
       },
     ],
     set: { trim: "1" },

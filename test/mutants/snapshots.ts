@@ -32,7 +32,7 @@ export const snapshots: readonly Mutant[] = [
     edits: [
       {
         file: "protocols/raft/committed.ts",
-        find: "    if (commitIndex <= this.#commitIndex) return;\n",
+        find: "    if (record.commitIndex <= this.#commitIndex) return;\n",
         replace: "",
       },
       { file: "protocols/raft/log.ts", find: "    if (base < this.base) return;\n", replace: "" },

@@ -15,8 +15,8 @@ test.each(["raft", "multipaxos", "omnipaxos"])(
     cluster.request(0, 2);
     cluster.deliverAll();
     const { journal } = cluster.lives[3]!;
-    journal.length = journal.findIndex(({ type }) => type === "snapshot") + 1;
+    journal.length = journal.findIndex((record) => "state" in record) + 1;
     cluster.restart(3); // which goes on with a compacted journal, and leaves this one as `restore` did
-    expect(journal.at(-1)?.type).toBe("snapshot");
+    expect(journal.at(-1)).toHaveProperty("state");
   },
 );

@@ -1,11 +1,13 @@
 /** A scripted cluster of any protocol, with messages that are held back, timers that fire when due, and slow disks. */
 import {
   commandName,
+  firstReplicas,
   membersOf,
   millisecond,
   type Command,
   type Protocol,
   type ReplicaId,
+  type Status,
   type Tagged,
 } from "paxbench";
 import { ScriptedCluster, type InFlight } from "paxbench/testing";
@@ -23,6 +25,12 @@ export const around =
   ({ from, to }) =>
     replicas.includes(from) || replicas.includes(to);
 
+/** Matches every message but those among these replicas. */
+export const outside =
+  (...replicas: readonly ReplicaId[]): Held =>
+  ({ from, to }) =>
+    !replicas.includes(from) || !replicas.includes(to);
+
 export const namesOf = (...commands: readonly Command[]): string[] => commands.map(({ id }) => commandName(id));
 
 /** By replica whose disk stands still: its records, and the messages that wait for them. */
@@ -31,7 +39,12 @@ type Backlogs<M, R> = Map<ReplicaId, { readonly records: R[]; readonly flights: 
 export class Stage<M extends Tagged, R extends Tagged, T extends string, O> extends ScriptedCluster<M, R, T, O> {
   readonly #backlogs: Backlogs<M, R>;
 
-  constructor(protocol: Protocol<M, R, T, O>, replicas: number, options: Readonly<Record<string, string>> = {}) {
+  constructor(
+    protocol: Protocol<M, R, T, O>,
+    replicas: number,
+    options: Readonly<Record<string, string>> = {},
+    members = replicas,
+  ) {
     const backlogs: Backlogs<M, R> = new Map();
     const create: typeof protocol.create = (env, effects, chosen) => {
       const persist = (record: R): void => {
@@ -47,7 +60,7 @@ export class Stage<M extends Tagged, R extends Tagged, T extends string, O> exte
       const broadcast: typeof effects.broadcast = (to, message) => membersOf(to).forEach((one) => send(one, message));
       return protocol.create(env, { ...effects, persist, send, broadcast }, chosen);
     };
-    super({ ...protocol, create }, replicas, options);
+    super({ ...protocol, create }, replicas, options, firstReplicas(members));
     this.#backlogs = backlogs;
     this.settle();
   }
@@ -106,6 +119,25 @@ export class Stage<M extends Tagged, R extends Tagged, T extends string, O> exte
   /** Messages of a type that are in flight. */
   sent<K extends M["type"]>(type: K): InFlight<Extract<M, { type: K }>>[] {
     return this.inFlight.filter(types(type)) as InFlight<Extract<M, { type: K }>>[];
+  }
+
+  /** Removes the messages that match from the network and returns them, for a test to deliver late. */
+  takeOut(matches: Held): InFlight<M>[] {
+    const taken = this.inFlight.filter(matches);
+    this.inFlight = this.inFlight.filter((flight) => !matches(flight));
+    return taken;
+  }
+
+  /** Writes one command after the other. Messages that match `lost` never arrive. */
+  write(replica: ReplicaId, count: number, ...lost: readonly Held[]): void {
+    for (let i = 0; i < count; i++) {
+      this.request(replica, 1, { bytes: 200 });
+      this.run(25, ...lost);
+    }
+  }
+
+  statusOf(replica: ReplicaId): Status {
+    return this.lives[replica]!.replica.status();
   }
 
   notesOf(replica: ReplicaId): string[] {

@@ -49,8 +49,10 @@ export class State {
       if (record.type === "joined") this.#log.join(record.leader, record.number, record.ballot);
       else if (record.type === "executedByAll")
         record.upTo.forEach((byAll, leader) => retention.restore(0, byAll, leader));
-      else if (record.type === "snapshot") this.#begin(record);
-      else if (record.type === "preAccepted") this.#record(record, record.type, record.quorum);
+      else if (record.type === "snapshot") {
+        this.#effects.install(record.state);
+        this.#begin(record);
+      } else if (record.type === "preAccepted") this.#record(record, record.type, record.quorum);
       else
         this.#record(
           { ...record, command: record.command ?? this.#log.at(record.leader, record.number)!.command },
@@ -171,6 +173,7 @@ export class State {
 
   /** Takes over another replica's, which is behind all that is executed here, and whose commits are known. */
   install(snapshot: RecordOf<"snapshot">): void {
+    this.#effects.install(snapshot.state);
     this.#effects.persist(snapshot);
     // The clients of those that were executed have their answers now; the others' became no-ops.
     for (const command of this.#begin(snapshot)) this.#effects.reject(command);
@@ -193,7 +196,7 @@ export class State {
   }
 
   /** Answers commands of own clients whose instances are forgotten by that, and were open here. */
-  #begin({ forgotten, executed, decided, beforeAll, byKey, state }: RecordOf<"snapshot">): Command[] {
+  #begin({ forgotten, executed, decided, beforeAll, byKey }: RecordOf<"snapshot">): Command[] {
     const open = [...this.#log.all()].filter(
       ({ status, leader, number }) => status !== "executed" && number <= forgotten[leader]!,
     );
@@ -213,7 +216,6 @@ export class State {
       for (let number = first; number <= last; number++)
         if (this.#log.at(leader, number)?.status !== "executed") this.#covered.add(instanceKey(leader, number));
     }
-    this.#effects.install(state);
     return commands;
   }
 }

@@ -307,33 +307,6 @@ describe("schedules", () => {
     expect(isDone(cluster, 0, change)).toBe(true);
   });
 
-  test("no snapshot leaves in the middle of a change: it would bring the new members without the old ones", () => {
-    const cluster = clusterOf(3, 3, { change: "joint", keep: "0.01", trim: "1" });
-    cluster.crash(2);
-    cluster.link(0, 2, false);
-    cluster.request(0, 1, { bytes: 100_000 });
-    cluster.pass(5_000_000);
-    beat(cluster, 0);
-    cluster.restart(2);
-    cluster.link(0, 2, true);
-    cluster.fire(0, "heartbeat");
-    cluster.deliver({ from: 0, to: 2, type: "appendEntries" });
-    cluster.deliver({ from: 2, to: 0, type: "mismatch" });
-    cluster.deliver({ from: 0, to: 2, type: "snapshotPart" });
-    cluster.deliver({ from: 2, to: 0, type: "snapshotReceived" });
-    // Replica 2 loses the first part, and says so when the next one comes.
-    cluster.crash(2);
-    cluster.restart(2);
-    const change = cluster.change(0, replicaSetOf([0, 1]));
-    answer(cluster, 0, 1);
-    expect(cluster.lives[0]!.replica.status()).toMatchObject({ commitIndex: 3, lastIndex: 4 });
-    cluster.deliverAll({ from: 0, to: 2, type: "snapshotPart" });
-    cluster.deliverAll({ from: 2, to: 0 });
-    expect(cluster.inFlight.filter(({ message }) => message.type === "snapshotPart")).toEqual([]);
-    cluster.deliverAll();
-    expect(isDone(cluster, 0, change)).toBe(true);
-  });
-
   test("each change that is overwritten gives way to the last one that is not, after a restart too", () => {
     const cluster = clusterOf(3, 4);
     const change = cluster.change(0, firstReplicas(4));

@@ -1,0 +1,145 @@
+/** Mistakes that paxbench itself has made where snapshots, changes of members, leases and leadership transfer meet. */
+import type { Edit, Mutant, Schedule } from "./mutant.ts";
+
+const wrongData = ["agreement", "ledger", "reads", "converged", "durable", "linearizable", "invariants"] as const;
+const transfer = "src/core/snapshot-transfer.ts";
+const quorums = (test: string): Schedule => ({ file: "test/protocols/configured-quorums.test.ts", test });
+const lateLearning = (test: string): Schedule => ({ file: "test/protocols/multipaxos/late-learning.test.ts", test });
+const laterRounds = (test: string): Schedule => ({ file: "test/protocols/omnipaxos/later-rounds.test.ts", test });
+const raftSnapshots = (test: string): Schedule => ({ file: "test/protocols/raft/snapshot.test.ts", test });
+
+/** The log position alone identifies a snapshot, nothing verifies it, and its parts outlast a broken link. */
+const splices: readonly Edit[] = [
+  {
+    file: transfer,
+    find: "a.checksum === b.checksum && a.place.length === b.place.length && a.place.every((value, i) => value === b.place[i])",
+    replace: "a.place[0] === b.place[0]",
+  },
+  { file: transfer, find: "if (checksumOf(state) !== checksum) {", replace: "if (checksum < 0) {" },
+  { file: transfer, find: "    this.#discard(peer);\n", replace: "" },
+];
+
+export const regressions: readonly Mutant[] = [
+  ...["omnipaxos", "multipaxos"].map((protocol, index): Mutant => ({
+    id: ["SF-1", "SF-1a"][index]!,
+    protocol,
+    what: `parts of two snapshots of one log position are joined (${protocol})`,
+    edits: splices,
+    judges: wrongData,
+    bound: 2000,
+    schedule: {
+      file: "test/core/snapshot-identity.test.ts",
+      test: "parts of two snapshots of one place and length are never joined",
+    },
+  })),
+  {
+    id: "SF-2",
+    protocol: "multipaxos",
+    what: "a leader installs a snapshot from a higher ballot and goes on leading",
+    edits: [
+      {
+        file: "protocols/multipaxos/replica.ts",
+        find: "    if (ballot > this.#promised) this.#promise(ballot);\n    this.#leader?.skipTo(upTo);",
+        replace: "    this.#leader?.skipTo(upTo);",
+      },
+    ],
+    judges: wrongData,
+    bound: 2000,
+    schedule: lateLearning("a snapshot from a higher ballot deposes the leader"),
+  },
+  {
+    id: "SF-2a",
+    protocol: "omnipaxos",
+    what: "a preparing leader installs a snapshot from a later round",
+    edits: [{ file: "protocols/omnipaxos/sequence-paxos.ts", find: "if (isOfLaterRound || this", replace: "if (this" }],
+    judges: wrongData,
+    bound: null,
+    schedule: laterRounds("a preparing leader declines a snapshot of a later round"),
+  },
+  {
+    id: "SF-2b",
+    protocol: "omnipaxos",
+    what: "a replica that has migrated tells the leader of an earlier round how much is decided",
+    edits: [
+      {
+        file: "protocols/omnipaxos/replica.ts",
+        find: "    if (message.ballot < this.#log.decidedRound) return;\n",
+        replace: "",
+      },
+    ],
+    judges: wrongData,
+    bound: null,
+    schedule: laterRounds("promises no earlier round after a restart"),
+  },
+  {
+    id: "SF-3",
+    protocol: "multipaxos",
+    what: "a leader that learns a whole change to the same members goes on without another phase 1",
+    edits: [{ file: "protocols/multipaxos/leader.ts", find: " = this.#hasFoundChange = true;", replace: " = true;" }],
+    judges: ["reads", "linearizable", "liveness"],
+    bound: 2000,
+    schedule: lateLearning("a leader that learns both slots of a change to the same members runs phase 1 again"),
+  },
+  {
+    id: "SF-5",
+    protocol: "raft",
+    what: "no snapshot is sent while the committed configuration is joint",
+    edits: [
+      {
+        file: "protocols/raft/leader.ts",
+        find: "if (lacksMore) this.#committed",
+        replace: "if (lacksMore && this.#log.configurations.at(this.#committed.index).old === null) this.#committed",
+      },
+    ],
+    judges: ["liveness"],
+    bound: 2000,
+    schedule: raftSnapshots("a joint configuration ends though a replica that it needs lacks a snapshot"),
+  },
+  {
+    id: "SF-7",
+    protocol: "raft",
+    what: "a leader hands over although too few replicas respond to elect its successor",
+    edits: [
+      { file: "protocols/raft/leader.ts", find: " && this.#log.configurations.canElect(this.#reachable)", replace: "" },
+    ],
+    judges: ["liveness"],
+    bound: null,
+    schedule: quorums("too few are left to elect a successor"),
+    why: "drawn runs end with enough replicas to elect a leader",
+  },
+  {
+    id: "SF-8",
+    protocol: "raft",
+    what: "commands are kept for a majority, although fewer replicas can decide",
+    edits: [{ file: "src/core/retention.ts", find: "this.#keeper.canDecide?.(replicas) ?? ", replace: "" }],
+    judges: ["liveness"],
+    bound: null,
+    schedule: quorums("two of four that can decide go on beyond keep"),
+    why: "drawn runs end with a majority",
+  },
+  {
+    id: "SF-13",
+    protocol: "raft",
+    what: "the return of an earlier lease ends one that was granted before a restart",
+    edits: [{ file: "src/core/lease.ts", find: "this.#until = this.#inheritedUntil;", replace: "this.#until = 0;" }],
+    judges: ["reads", "linearizable"],
+    bound: null,
+    schedule: quorums("late messages about an earlier lease do not end one that was granted before a restart"),
+    why: "two messages must be late by more than a lease, and outlast a restart",
+  },
+  {
+    id: "SF-15",
+    protocol: "raft",
+    what: "a leader installs a late snapshot",
+    edits: [
+      {
+        file: "protocols/raft/replica.ts",
+        find: "if (this.#leadership === null) return void",
+        replace: "if (term > 0) return void",
+      },
+    ],
+    judges: ["invariants"],
+    bound: null,
+    schedule: raftSnapshots("a leader declines a late snapshot"),
+  },
+];

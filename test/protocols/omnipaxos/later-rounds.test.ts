@@ -1,0 +1,63 @@
+/** What a later round has chosen must not reach the leader of an earlier one, which would take it for its own log. */
+import { firstReplicas } from "paxbench";
+import { expect, test } from "vitest";
+import omnipaxos from "../../../protocols/omnipaxos/index.ts";
+import { around, namesOf, outside, Stage, types } from "../stage.ts";
+
+/** Makes `replica` the successor of the leader that it has promised. */
+const elect = (cluster, replica) => {
+  const { promised: ballot } = cluster.statusOf(replica);
+  cluster.lives[replica].replica.onMessage(0, { type: "succeed", ballot });
+};
+
+/** `leader` is elected by `quorum` alone, and has a command chosen. */
+const chooseIn = (cluster, leader, quorum) => {
+  elect(cluster, leader);
+  cluster.settleLosing(outside(...quorum));
+  const chosen = cluster.request(leader, 1);
+  cluster.settleLosing(outside(...quorum));
+  return namesOf(chosen)[0];
+};
+
+test("a preparing leader declines a snapshot of a later round", () => {
+  const cluster = new Stage(omnipaxos, 5, { keep: "0.01", trim: "1", promise: "1" });
+  for (let i = 0; i < 10; i++) {
+    cluster.request(0, 1, { bytes: 2000 });
+    cluster.settleLosing(around(3));
+  }
+  const lost = cluster.request(0, 1);
+  cluster.drop();
+
+  elect(cluster, 3);
+  cluster.settle(outside(0, 3, 4), types("fetch"));
+  const questions = cluster.takeOut(types("fetch"));
+  cluster.drop();
+  const chosen = chooseIn(cluster, 4, [1, 2, 4]);
+
+  cluster.inFlight.push(...questions);
+  cluster.settle(types("snapshotPart"));
+  expect(cluster.sent("snapshotPart")).toMatchObject([{ from: 4, to: 3 }]);
+  cluster.settleLosing(outside(0, 3, 4));
+  expect(cluster.executed(0)).not.toContain(namesOf(lost)[0]);
+  cluster.run(8000);
+  expect(cluster.orders.map((order) => order.at(-1))).toEqual([chosen]);
+});
+
+test("a replica that has migrated promises no earlier round after a restart", () => {
+  const cluster = new Stage(omnipaxos, 5, {}, 4);
+  const change = cluster.change(0, firstReplicas(5));
+  while (cluster.sent("accept").length === 0) cluster.deliver();
+  cluster.settleLosing(around(4));
+  cluster.request(0, 1);
+  cluster.drop();
+  const chosen = chooseIn(cluster, 1, [1, 2, 3]);
+
+  cluster.fire(1, "round");
+  cluster.settle(outside(1, 4), types("prepareRequest"));
+  expect(cluster.executed(4)).toEqual([...namesOf(change), chosen]);
+  cluster.reboot(4);
+  cluster.settleLosing(outside(0, 4));
+  expect(cluster.executed(0)).toEqual(namesOf(change));
+  cluster.run(8000);
+  expect(cluster.orders).toEqual([[...namesOf(change), chosen]]);
+});
