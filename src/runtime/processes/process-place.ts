@@ -47,6 +47,9 @@ export class ProcessPlace implements Place, EndpointListener {
   #alarm: NodeJS.Timeout | null = null;
   #alarmAt: Micros = Infinity;
   #entered: Phase = phase.boot;
+  /** The latest phase that the attached run has ordered. The node enters it once it has a resident for that run. */
+  #ordered: Phase = phase.boot;
+  #hasResidentForRun = false;
   /** Executions from before a coordinator attached: it must see a replica's whole life. */
   #early: Uint8Array[] = [];
   #attached = false;
@@ -138,6 +141,13 @@ export class ProcessPlace implements Place, EndpointListener {
     this.#resident = resident;
     start();
     for (const input of this.#inputs.splice(0)) input();
+    this.#hasResidentForRun = true;
+    this.#advance();
+  }
+
+  /** The resident belongs to an earlier run, so the phases of the attached run wait for the next `open`. */
+  awaitResident(): void {
+    this.#hasResidentForRun = false;
   }
 
   /** Within a turn, of its own if there is none. */
@@ -180,6 +190,8 @@ export class ProcessPlace implements Place, EndpointListener {
     this.#silence?.heard(node);
     if (order.type === "alive") return this.#tell(order);
     if (order.type === "attach") this.#attach(order.settings);
+    // Without an attach on this connection the node has no settings, or those of an earlier run.
+    if (!this.#attached) return;
     if (order.type === "enter") this.#enter(order.phase);
     else if (order.type === "conditions") this.#impose(order.links);
     else if (order.type === "sound") this.#resident?.toldSound?.(order.sound);
@@ -208,7 +220,7 @@ export class ProcessPlace implements Place, EndpointListener {
       this.#shaping = null;
     }
     if (settings.topology !== null) this.#shape(settings);
-    this.#entered = phase.boot;
+    this.#entered = this.#ordered = phase.boot;
     if (settings.shared !== null) {
       this.#early = [];
       this.#listen();
@@ -243,11 +255,13 @@ export class ProcessPlace implements Place, EndpointListener {
   }
 
   #enter(entered: Phase): void {
-    if (this.#resident === null) {
-      this.#inputs.push(() => this.#enter(entered));
-      return;
-    }
-    while (this.#entered < entered) {
+    if (entered > this.#ordered) this.#ordered = entered;
+    this.#advance();
+  }
+
+  #advance(): void {
+    if (!this.#attached || !this.#hasResidentForRun) return;
+    while (this.#entered < this.#ordered) {
       this.#entered = (this.#entered + 1) as Phase;
       if (this.#entered === phase.start) beginWork(this.#settings!);
       if (this.#entered === phase.stop) endWork();
@@ -256,7 +270,7 @@ export class ProcessPlace implements Place, EndpointListener {
       if (this.#entered === phase.stop) this.report(this.#meter.report());
       this.#shaping?.enter(this.#entered);
       if (this.#entered === phase.stop && this.#shaping !== null) this.report(this.#shaping.report());
-      this.#resident.enter(this.#entered);
+      this.#resident!.enter(this.#entered);
     }
   }
 

@@ -1,0 +1,112 @@
+/** A node and a coordinator on loopback, with orders that come when the other side does not expect them. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { sound } from "../../../src/network/condition.ts";
+import { readCluster } from "../../../src/plan/cluster-file.ts";
+import type { ClusterListener } from "../../../src/runtime/coordinator/cluster.ts";
+import { phase, type Phase } from "../../../src/runtime/node/phase.ts";
+import type { Resident } from "../../../src/runtime/node/place.ts";
+import { Timers } from "../../../src/runtime/node/timers.ts";
+import { coordinatorNode } from "../../../src/runtime/processes/config.ts";
+import { decodeOrder, encodeOrder, type Order } from "../../../src/runtime/processes/control.ts";
+import { ProcessPlace } from "../../../src/runtime/processes/process-place.ts";
+import { RemoteCluster } from "../../../src/runtime/processes/remote-cluster.ts";
+import { clusterOf, until, written } from "../../support/cluster.ts";
+import { settingsWith } from "../fixtures/settings.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "paxbench-orders-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const config = await readCluster(written(folder, "cluster.yaml", await clusterOf(1, 1)));
+const settings = settingsWith({ replicas: 1, clientsPerSite: 1 });
+const attach: Order = { type: "attach", settings };
+const enter = (entered: Phase): Order => ({ type: "enter", phase: entered });
+
+/** Returns a node that does not listen, the phases that its resident enters, and ways to drive it. */
+const node = () => {
+  const place = new ProcessPlace(config, 0, () => {});
+  const entered: Phase[] = [];
+  const resident: Resident = {
+    timers: new Timers(1),
+    enter: (each) => void entered.push(each),
+    receive: () => {},
+    timer: () => {},
+    endTurn: () => {},
+  };
+  const send = (...orders: Order[]): void => {
+    for (const bytes of orders.map(encodeOrder)) place.received(coordinatorNode(config), bytes, 0, bytes.length);
+  };
+  const disconnect = (): void => place.linked(coordinatorNode(config), false);
+  return { place, entered, send, disconnect, open: () => place.open(resident) };
+};
+
+test("a node ignores orders until a run has attached", () => {
+  const { entered, send, open } = node();
+  open();
+  send(enter(phase.drain), { type: "conditions", links: [{ to: 1, condition: sound }] }, { type: "look" });
+  expect(entered).toEqual([]);
+  send(attach, enter(phase.prepare), enter(phase.start));
+  expect(entered).toEqual([phase.start, phase.prepare]);
+});
+
+test("a new connection does not continue the run of an earlier one", () => {
+  const { entered, send, open, disconnect } = node();
+  open();
+  send(attach, enter(phase.start));
+  disconnect();
+  send(enter(phase.measure));
+  expect(entered).toEqual([phase.start]);
+});
+
+test("a node that starts late enters the phases of the attached run only", () => {
+  const { entered, send, open, disconnect } = node();
+  send(attach, enter(phase.measure));
+  disconnect();
+  send(attach, enter(phase.start));
+  open();
+  expect(entered).toEqual([phase.start]);
+});
+
+test("the clients of an earlier run do not enter the phases of the next one", () => {
+  const { place, entered, send, open } = node();
+  open();
+  send(attach);
+  place.awaitResident();
+  send(enter(phase.start));
+  expect(entered).toEqual([]);
+  open();
+  expect(entered).toEqual([phase.start]);
+});
+
+test("a coordinator sends no orders to a replica that it has given up", async () => {
+  const places = [0, 1].map((self) => new ProcessPlace(config, self, () => {}));
+  const orders = places.map((place) => {
+    const types: string[] = [];
+    place.received = (_, bytes, start, end) => void types.push(decodeOrder(bytes.subarray(start, end)).type);
+    return types;
+  });
+  await Promise.all(places.map(({ endpoint }) => endpoint.listen()));
+  const killed = vi.fn<ClusterListener["killed"]>();
+  const cluster = new RemoteCluster(settings, config, { killed } as unknown as ClusterListener);
+  cluster.logged = () => {};
+  const linked = vi.spyOn(cluster, "linked");
+  onTestFinished(async () => {
+    await cluster.terminate();
+    for (const { endpoint } of places) endpoint.close();
+  });
+  await until(() => orders.every((types) => types.includes("attach")));
+  cluster.enter(phase.start);
+  await until(() => orders[0]!.includes("enter"));
+
+  linked.mockClear();
+  places[0]!.endpoint.lose(coordinatorNode(config), null);
+  await until(() => linked.mock.calls.some(([, up]) => up));
+  cluster.enter(phase.prepare);
+  cluster.look();
+  await cluster.terminate();
+  await until(() => !places[0]!.reaches(coordinatorNode(config)));
+  expect(killed).toHaveBeenCalledWith(0);
+  expect(orders[0]).toEqual(["attach", "enter"]);
+});
