@@ -18,6 +18,7 @@ export class Membership {
   /** The ledger has kept nothing for them for some time, and cannot tell any more what they lack. */
   readonly #unfollowed = new Set<ReplicaId>();
   #hasBegun = false;
+  #isFinal = false;
 
   /** `keepsAll`: the ledger does, so that it can follow a new member, too. */
   constructor(settings: RunSettings, ledger: Ledger, keepsAll: boolean) {
@@ -43,7 +44,7 @@ export class Membership {
 
   /** A replica says who they are. */
   told(members: Members): void {
-    if (members.changes <= this.latest.changes) return;
+    if (this.#isFinal || members.changes <= this.latest.changes) return;
     this.latest = members;
     if (!this.#hasBegun) return;
     this.changedTo.push(this.all);
@@ -54,6 +55,14 @@ export class Membership {
   begin(): void {
     this.#hasBegun = true;
     this.#leaveOthers();
+  }
+
+  /**
+   * Fixes the members that the run is checked by. A later change must not count, because its new members can no longer
+   * report the state that they receive.
+   */
+  freeze(): void {
+    this.#isFinal = true;
   }
 
   #leaveOthers(): void {

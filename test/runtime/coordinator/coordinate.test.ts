@@ -1,3 +1,4 @@
+import { firstReplicas } from "paxbench";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { recordingOf } from "../../../src/measure/recording.ts";
 import { Recorder } from "../../../src/measure/recorder.ts";
@@ -159,4 +160,34 @@ test("a change of members that gets no answer is stuck, with the one queued behi
     { since: second / 2, stuck: true },
     { since: second / 2, stuck: true },
   ]);
+});
+
+/** Replica 0 is the only member, until `news` says that the spare has joined. The spare's last state is an old one. */
+const withLateChange = (news: Phase) =>
+  class extends Script {
+    override entered(entered: Phase): void {
+      const { listener } = this;
+      if (entered === phase.start) listener.reported(0, { type: "members", members: firstReplicas(1), changes: 1 });
+      if (entered === phase.drain) this.answered();
+      if (entered === phase.settle) {
+        listener.reported(1, { type: "settled", digest: "empty", executedCommands: 0 });
+        this.settled(0, 5);
+      }
+      if (entered === news) listener.reported(0, { type: "members", members: firstReplicas(2), changes: 2 });
+      super.entered(entered);
+    }
+  };
+
+test.each(["settle", "stop"] as const)(
+  "a change of members after the states agreed is not checked: %s",
+  async (news) => {
+    const { violations, undecided } = await outcomeOf(withLateChange(phase[news]));
+    expect(violations).toEqual([]);
+    expect(undecided).not.toContain("converged");
+  },
+);
+
+test("a member that joins before the states agree must converge", async () => {
+  const { violations } = await outcomeOf(withLateChange(phase.drain));
+  expect(violations).toMatchObject([{ check: "converged" }]);
 });
