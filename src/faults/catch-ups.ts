@@ -1,11 +1,11 @@
-import { second, type Micros, type ReplicaId } from "../core/ids.ts";
+import { hasReplica, second, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 
 /** A replica that was away makes up for what it missed. */
 export interface CatchUp {
   readonly replica: ReplicaId;
   /** When it was back. µs, from wherever its recorder counts. */
   readonly from: Micros;
-  /** When it had caught up, was away again, or the load ended. */
+  /** When it had caught up, was away again, was removed, or the load ended. */
   readonly to: Micros;
   /** It had caught up by then. */
   readonly done: boolean;
@@ -34,7 +34,9 @@ export class CatchUps {
   readonly #executed: (number | null)[];
   /** The most that any replica had executed, each from then on; no more of them than are needed. */
   readonly #most: { readonly since: Micros; readonly commands: number }[] = [];
-  readonly #all: Mutable[] = [];
+  #all: Mutable[] = [];
+  /** Members and the replicas that are joining. Null until the first change says who they are. */
+  #members: ReplicaSet | null = null;
   /** Of each replica. One that is not over ends at Infinity. */
   readonly #latest = new Map<ReplicaId, Mutable>();
   #over = false;
@@ -78,8 +80,16 @@ export class CatchUps {
     this.back(replica, now);
   }
 
+  /** Only these replicas are expected to catch up from now on. The first call also applies to the time before it. */
+  membersAre(members: ReplicaSet, now: Micros): void {
+    if (this.#members === null) this.#all = this.#all.filter(({ replica }) => hasReplica(members, replica));
+    this.#members = members;
+    for (const replica of this.#latest.keys()) if (!hasReplica(members, replica)) this.#end(replica, now, false);
+  }
+
   /** Nothing keeps the replica from its work any more. */
   back(replica: ReplicaId, now: Micros): void {
+    if (this.#members !== null && !hasReplica(this.#members, replica)) return;
     const commands = this.#executed[replica]!;
     const isBehind = commands !== null && commands < this.#mostAt(now - tolerated);
     if (this.#over || !isBehind || this.#latest.get(replica)?.to === Infinity) return;

@@ -41,10 +41,13 @@ export class Changes {
     if (this.#over) return;
     const { sentBy, leader } = this.#catchUps;
     this.#open = { before, after, from: now, sent: [...sentBy], leader };
+    this.#catchUps.membersAre(before, now);
+    this.#catchUps.membersAre((before | after) as ReplicaSet, now);
     for (const newcomer of membersOf((after & ~before) as ReplicaSet)) this.#catchUps.back(newcomer, now);
   }
 
   carriedOut(now: Micros): void {
+    if (this.#open !== null) this.#catchUps.membersAre(this.#open.after, now);
     this.#end(now, true);
   }
 

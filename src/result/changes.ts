@@ -44,11 +44,29 @@ export const changesOf = (
       sent: change.sent.flatMap((bytes, replica) =>
         bytes === 0 ? [] : [{ replica, bytes, leads: replica === change.leader }],
       ),
-      longestStallMs: Math.max(0, ...stalls.slice(first, end)) / millisecond,
+      longestStallMs: longestStall(stalls, timeline, first, end) / millisecond,
       reducedMs: reduced && (isReduced ? reduced.windows * windowMs : 0),
       throughputOpsPerSec: { before, reduced: isReduced ? reduced.opsPerSec : null },
     };
   });
+};
+
+/**
+ * Returns the longest stall in the windows `first` … `end - 1`. A stall that outlasts them is recorded in a later window,
+ * and counts without the windows after `end`. One that lasts to the end of the load is recorded behind the timeline.
+ */
+const longestStall = (
+  stalls: readonly Micros[],
+  { windowMs, completed }: Timeline,
+  first: number,
+  end: number,
+): Micros => {
+  const excess = (window: number): Micros =>
+    end === completed.length ? 0 : Math.max(0, window + 1 - end) * windowMs * millisecond;
+  return stalls.reduce(
+    (longest, stall, window) => (window < first ? longest : Math.max(longest, stall - excess(window))),
+    0,
+  );
 };
 
 /**

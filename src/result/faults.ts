@@ -8,12 +8,13 @@ import { throughputBefore, throughputDuring } from "./throughput.ts";
 
 export type FaultsOutcome = NonNullable<RunOutcome["faults"]>;
 
-/** `stalls`: see `Recorder`. `external`: nobody knows what its replicas execute. */
+/** `stalls`: see `Recorder`. `external`: nobody knows what its replicas execute. `members`: how many there are at first. */
 export const faultsOf = (
   { faults, excluded, faultEvents, recoveredAfter, catchUps, changes, openChanges }: FaultsOutcome,
   timeline: RunResult["timeline"],
   stalls: readonly Micros[],
   external: boolean,
+  members = Infinity,
 ): Faults => {
   const events = faultEvents.map(({ at, fault }) => ({ atMs: at / millisecond, fault }));
   const result = {
@@ -25,7 +26,10 @@ export const faultsOf = (
   if (external) return result;
   return {
     ...result,
-    catchUps: catchUps.map((each) => catchUpOf(each, events, timeline)),
+    // `CatchUps` learns from the first change which replicas are spares.
+    catchUps: catchUps
+      .filter(({ replica }) => changes.length > 0 || replica < members)
+      .map((each) => catchUpOf(each, events, timeline)),
     changes: changesOf(changes, events, timeline, stalls),
     ...(openChanges && { openChanges: openChanges.map(openChangeOf) }),
   };

@@ -73,3 +73,18 @@ test("without a window before the first fault nobody knows what is regular", () 
     { reducedMs: null, throughputOpsPerSec: { before: null, reduced: null } },
   ]);
 });
+
+test("a stall that lasts to the end of the load is the longest one", () => {
+  const open = { ...change, to: 1500 * ms, done: false };
+  const stalls = [...none.slice(0, 15), 480 * ms];
+  const healed = [...events, { atMs: 1500, fault: { type: "heal" } } as never];
+  for (const faults of [events, healed])
+    expect(changesOf([open], faults, course(1, 0, 0, 0, 0), stalls)).toMatchObject([{ longestStallMs: 480 }]);
+});
+
+test("a stall that a later step ends counts up to that step", () => {
+  const stalls = none.with(20, 1050 * ms);
+  const restart = { atMs: 1800, fault: { type: "restart", replica: 1 } } as never;
+  const timeline = course(1, ...none.slice(0, 9), 10, 10);
+  expect(changesOf([change], [...events, restart], timeline, stalls)).toMatchObject([{ longestStallMs: 750 }]);
+});
