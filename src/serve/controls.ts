@@ -1,5 +1,7 @@
-import { hasReplica, membersOf, second, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import { hasReplica, membersOf, replicaSetOf, second, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { Protocol } from "../core/protocol.ts";
+import { missingQuorum, quorumsOf, type Quorums } from "../faults/quorums.ts";
 import { changesMembers, type Fault } from "../faults/scenario.ts";
 import { sound, type LinkCondition } from "../network/condition.ts";
 import { LiveFaults } from "../runtime/coordinator/live-faults.ts";
@@ -18,6 +20,18 @@ const ofMembers = ["members", "add", "remove", "replace"] as const;
 /** ms after which a replica that a signal has ended starts again. */
 const restartDelay = 1000;
 
+/** Replicas report their links a few times a second, so a change right after a heal is checked again, after these ms. */
+const quorumRetries = [200, 200, 200, 400];
+
+/** A refusal that `force` overrides. The page offers to do so. */
+class Forceable extends Refusal {
+  constructor(reason: string, allowed: string) {
+    super("conflict", `${reason}; ${allowed}, or ?force=true`, { forceable: true });
+  }
+}
+
+class NoQuorum extends Forceable {}
+
 /** Mends also links that it knows as sound: another gateway may have broken them, or an earlier life of this one. */
 class SharedFaults extends LiveFaults {
   override mend(from: ReplicaId, to: ReplicaId): void {
@@ -34,7 +48,10 @@ export class Controls {
   readonly #links: Links;
   readonly #nodes: LocalNodes;
   readonly #monitor: Monitor;
-  readonly #operator: LiveOperator;
+  readonly #quorums: Quorums;
+  #operator: LiveOperator;
+  /** Whether the step that is being injected is forced. */
+  #force = false;
   readonly #faults: LiveFaults;
   /** Of each replica's links, by the replica at their end: one that was restarted must be told. */
   readonly #conditions: readonly Map<ReplicaId, LinkCondition>[];
@@ -53,12 +70,8 @@ export class Controls {
     this.#nodes = nodes;
     this.#monitor = monitor;
     this.#conditions = replicas.map(() => new Map());
-    const members = membersAtFirst({ replicas: replicas.length, spares: config.spares });
-    this.#operator = new LiveOperator(replicas, members, 2 * second, {
-      reachable: (replica) => links.answers(replica),
-      ask: (replica, wish) => links.send(replica, { type: "wish", wish }),
-      carriedOut: () => {},
-    });
+    this.#quorums = quorumsOf(protocol, replicas.length, config.protocolOptions);
+    this.#operator = this.#newOperator(membersAtFirst({ replicas: replicas.length, spares: config.spares }).members);
     const cluster = { impose: this.#impose, tellSound: () => {}, machines: nodes };
     this.#faults = new SharedFaults({ steps: [], excludes }, replicas.length, config.initialLeader, cluster, {
       get wanted(): ReplicaSet {
@@ -74,8 +87,27 @@ export class Controls {
     return this.#operator.busy;
   }
 
-  /** Throws a `Refusal`, and has done nothing. */
-  carryOut(fault: Fault): void {
+  /** Rejects with a `Refusal`, and has done nothing then. `force` applies to changes of members. */
+  async carryOut(fault: Fault, force: boolean): Promise<void> {
+    for (const delay of quorumRetries) {
+      try {
+        return this.#inject(fault, force);
+      } catch (error) {
+        if (!(error instanceof NoQuorum)) throw error;
+      }
+      await sleep(delay);
+    }
+    this.#inject(fault, force);
+  }
+
+  /** Mends links and pauses: replicas that others run would keep them. */
+  stop(): void {
+    this.#faults.end();
+    this.#faults.stop();
+    this.#operator.stop();
+  }
+
+  #inject(fault: Fault, force: boolean): void {
     if (!this.allowed.includes(fault.type))
       throw new Refusal("conflict", `${fault.type}: ${this.#whyNot(fault)}; allowed: ${this.allowed.join(", ")}`);
     if (fault.type === "crash" && fault.unsynced !== undefined)
@@ -84,14 +116,17 @@ export class Controls {
     if (leader !== null) this.#faults.led(leader);
     if (fault.type === "crash" || fault.type === "restart" || fault.type === "pause")
       this.#requireLocal(fault.replica === "leader" ? this.#faults.leader : fault.replica);
+    this.#force = force;
     this.#faults.inject(fault);
   }
 
-  /** Mends links and pauses: replicas that others run would keep them. */
-  stop(): void {
-    this.#faults.end();
-    this.#faults.stop();
-    this.#operator.stop();
+  #newOperator(members: ReplicaSet): LiveOperator {
+    const links = this.#links;
+    return new LiveOperator(links.replicas, { members, changes: 0 }, 2 * second, {
+      reachable: (replica) => links.answers(replica),
+      ask: (replica, wish) => links.send(replica, { type: "wish", wish }),
+      carriedOut: () => {},
+    });
   }
 
   #listen(): void {
@@ -115,12 +150,32 @@ export class Controls {
   }
 
   #change(wanted: ReplicaSet): void {
-    if (this.isChanging) throw new Refusal("conflict", "another change of members is under way; wait for its end");
     const { members } = this.#monitor;
+    if (wanted === members && !this.isChanging) return;
+    if (!this.#force) this.#refuseUnsafe(members, wanted);
+    if (this.isChanging) {
+      // The open change may never complete, and must not block the one that corrects it.
+      this.#operator.stop();
+      this.#operator = this.#newOperator(members);
+    }
+    this.#operator.want(wanted);
+  }
+
+  #refuseUnsafe(members: ReplicaSet, wanted: ReplicaSet): void {
+    if (this.isChanging) throw new Forceable("another change of members is under way", "wait for its end");
     const absent = membersOf(wanted).find((each) => !hasReplica(members, each) && !this.#links.answers(each));
     if (absent !== undefined)
-      throw new Refusal("conflict", `replica ${absent} does not answer; allowed are new members that run`);
-    if (wanted !== members) this.#operator.want(wanted);
+      throw new Forceable(`replica ${absent} does not answer`, "allowed are new members that run");
+    const missing = missingQuorum(this.#quorums, members, wanted, this.#reaches());
+    if (missing !== null) throw new NoQuorum(missing, "allowed is a change with both quorums reachable");
+  }
+
+  /** Returns the links that replicas report, less the faults of this service that their reports may not show yet. */
+  #reaches(): (ReplicaSet | null)[] {
+    return this.#monitor.view.replicas.map(({ replica, reachable, reaches }) => {
+      if (!reachable || !this.#faults.isUp(replica) || this.#nodes.processOf(replica)?.paused === true) return null;
+      return replicaSetOf(reaches.filter((to) => this.#conditions[replica]!.get(to)?.condition.cut !== true));
+    });
   }
 
   /** Another word than "leader" may come to mean any replica. */

@@ -69,6 +69,13 @@ test("its buttons crash, pause, cut, heal and change members", async () => {
   await shows(1, "stands by");
 
   expect((await service.ask("GET", "/v1/kv/k?replica=3")).json.value).toBe("v");
+  await press("crash replica 2");
+  await shows(2, "down");
+  await press("remove replica 3");
+  await page.getByRole("alert").getByText("the new members 0,2 have no quorum").waitFor();
+  await press("force the change");
+  await press("restart replica 2");
+  await shows(3, "stands by");
   expect(await page.locator("canvas").count()).toBe(2);
   await service.stop();
   await page.getByRole("alert").getByText("does not answer").waitFor();

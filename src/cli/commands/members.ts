@@ -22,6 +22,9 @@ export default class Members extends Command {
   };
   static override flags = {
     cluster: Flags.string({ required: true, helpValue: "FILE", description: "the cluster, as its nodes have it" }),
+    force: Flags.boolean({
+      description: "ask for the change even without a reachable quorum; this may stop the cluster",
+    }),
   };
 
   async run(): Promise<{ readonly replicas: readonly RunningReplica[] }> {
@@ -37,7 +40,12 @@ export default class Members extends Command {
       let replicas = await running.look();
       if (change !== null) {
         const wanted = change(replicas.filter(({ member }) => member).map(({ replica }) => replica));
-        refuseAbsent(words.join(" "), wanted, replicas);
+        const typed = `members ${words.join(" ")}`;
+        if (!flags.force) refuseAbsent(typed, wanted, replicas);
+        const missing = await running.missingQuorum(replicaSetOf(wanted));
+        if (missing !== null && !flags.force)
+          throw new UsageError(`${typed}: ${missing}; allowed is a change with both quorums reachable, or --force`);
+        if (missing !== null) this.logToStderr(`paxbench: ${typed}: forced, although ${missing}`);
         await waiting(running.change(replicaSetOf(wanted)), wanted.join(","));
         replicas = await running.look();
       }
@@ -62,7 +70,7 @@ const refuseAbsent = (typed: string, wanted: readonly number[], replicas: readon
   if (absent === undefined) return;
   const { replica, address, missed } = absent;
   throw new UsageError(
-    `members ${typed}: replica ${replica} at ${address} is not reached: ${missed}; allowed are new members that run`,
+    `${typed}: replica ${replica} at ${address} is not reached: ${missed}; allowed are new members that run`,
   );
 };
 

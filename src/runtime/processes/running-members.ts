@@ -1,5 +1,14 @@
 import { UsageError } from "../../core/errors.ts";
-import { hasReplica, millisecond, type Micros, type ReplicaId, type ReplicaSet } from "../../core/ids.ts";
+import {
+  firstReplicas,
+  hasReplica,
+  millisecond,
+  type Micros,
+  type ReplicaId,
+  type ReplicaSet,
+} from "../../core/ids.ts";
+import { missingQuorum, quorumsOf } from "../../faults/quorums.ts";
+import { loadProtocol } from "../../plugins/modules.ts";
 import { Endpoint, type Address, type EndpointListener } from "../../transport/tcp/endpoint.ts";
 import type { Members } from "../../transport/replies.ts";
 import { LiveOperator } from "../coordinator/operator.ts";
@@ -28,8 +37,8 @@ export class RunningMembers implements EndpointListener {
   readonly #endpoint: Endpoint;
   readonly #watch = new Watch();
   readonly #missed = new Map<ReplicaId, string>();
-  /** Replicas that have said who the members are. */
-  readonly #heard = new Set<ReplicaId>();
+  /** Replicas that have said who the members are, each with the peers that it reaches. */
+  readonly #heard = new Map<ReplicaId, ReplicaSet>();
   /** By the replica that knows of most changes. */
   #members: Members | null = null;
   #operator: LiveOperator | null = null;
@@ -60,6 +69,14 @@ export class RunningMembers implements EndpointListener {
     throw new UsageError(`cluster ${name}: no replica is reached: ${list.join("; ")}`);
   }
 
+  /** Returns why a change to these members has no reachable quorum, or null if it has one. Call `look` first. */
+  async missingQuorum(members: ReplicaSet): Promise<string | null> {
+    const { protocol, protocolOptions, replicas } = this.#config;
+    const quorums = quorumsOf(await loadProtocol(protocol), replicas.length, protocolOptions);
+    const reaches = replicas.map((_, replica) => this.#heard.get(replica) ?? null);
+    return missingQuorum(quorums, this.#members!.members, members, reaches);
+  }
+
   /** Resolves once these are the members. After a `look`. */
   async change(members: ReplicaSet): Promise<void> {
     const everyone = this.#config.replicas.map((_, replica) => replica);
@@ -81,7 +98,10 @@ export class RunningMembers implements EndpointListener {
   // --- EndpointListener ---
 
   linked(replica: number, up: boolean): void {
-    if (up) return this.#order(replica, null);
+    if (up) {
+      this.#missed.delete(replica); // It may have been starting, and its answer is worth waiting for.
+      return this.#order(replica, null);
+    }
     this.#heard.delete(replica);
     this.#operator?.lost(replica);
   }
@@ -90,7 +110,8 @@ export class RunningMembers implements EndpointListener {
     const report = decodeReport(bytes.subarray(start, end));
     if (report.type === "answered") this.#operator?.replied(report);
     if (report.type !== "members") return;
-    this.#heard.add(replica);
+    // Replicas of earlier releases do not report their links.
+    this.#heard.set(replica, report.reaches ?? this.#heard.get(replica) ?? firstReplicas(this.#config.replicas.length));
     if (report.changes >= (this.#members?.changes ?? 0)) this.#members = report;
     this.#operator?.told(report.members, report.changes);
     this.#watch.look();

@@ -22,14 +22,20 @@ export const addOperation = ({ api }: HttpServer, gateway: Gateway, controls: Co
       path: "/v1/cluster/steps",
       summary: 'A step of a scenario without its time, such as { "crash": "leader" } or { "add": 3 }',
       role: "admin",
+      query: {
+        force: z
+          .boolean()
+          .default(false)
+          .describe("change the members even without a reachable quorum, or while another change is open"),
+      },
       body: z.looseObject({}),
       answer: z.object({ step: z.string() }),
       status: 202,
       refusals: ["conflict", "too-large"],
     },
-    (c, { body }) => {
+    async (c, { query, body }) => {
       const step = checked("body", body, fault);
-      controls.carryOut(step);
+      await controls.carryOut(step, query.force);
       return c.json({ step: step.type }, 202);
     },
   );

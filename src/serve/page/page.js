@@ -7,8 +7,8 @@ const html = htm.bind(h);
 const count = new Intl.NumberFormat("en-US");
 const short = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 });
 
-/** `trouble`: of the last look; `refusal`: of the last step. */
-const state = { cluster: null, trouble: "", refusal: "", needsToken: false };
+/** `trouble`: of the last look; `refusal`: of the last step; `forceable`: that step, if it can be forced. */
+const state = { cluster: null, trouble: "", refusal: "", forceable: null, needsToken: false };
 
 const ask = async (path, body) => {
   const token = sessionStorage.getItem("token");
@@ -18,7 +18,7 @@ const ask = async (path, body) => {
   });
   state.needsToken = response.status === 401;
   const answer = await response.json();
-  if (!response.ok) throw new Error(answer.message);
+  if (!response.ok) throw new Error(answer.message, { cause: answer });
   return answer;
 };
 
@@ -34,10 +34,10 @@ const look = async () => {
   render(html`<${Page} ...${state} />`, document.querySelector("main"));
 };
 
-const step = async (body) => {
-  state.refusal = await ask("v1/cluster/steps", body).then(
-    () => "",
-    (error) => error.message,
+const step = async (body, force = false) => {
+  [state.refusal, state.forceable] = await ask(`v1/cluster/steps${force ? "?force=true" : ""}`, body).then(
+    () => ["", null],
+    (error) => [error.message, error.cause?.forceable ? body : null],
   );
   await look();
 };
@@ -59,7 +59,7 @@ const roleOf = ({ replica, member }) => {
 
 const Replica = ({ shown }) => {
   const { replica, member, reachable, reaches, executed, handled, handledPerSec, status, process } = shown;
-  const { replicas, changing } = state.cluster;
+  const { replicas } = state.cluster;
   const condition = conditionOf(shown);
   const of = `replica ${replica}`;
   const isCutOff = reachable && reaches.length === 0 && replicas.length > 1;
@@ -80,7 +80,7 @@ const Replica = ({ shown }) => {
         <${Step} label="pause 5 s" body=${{ pause: { replica, for: "5s" } }} of=${of} disabled=${condition !== "up"} />`
       }
       <${Step} label="cut off" body=${{ isolate: replica }} of=${of} disabled=${isCutOff} />
-      <${Step} label=${member ? "remove" : "add"} body=${member ? { remove: replica } : { add: replica }} of=${of} disabled=${changing} />
+      <${Step} label=${member ? "remove" : "add"} body=${member ? { remove: replica } : { add: replica }} of=${of} />
     </p>
   </article>`;
 };
@@ -138,13 +138,14 @@ const signIn = (event) => {
   void look();
 };
 
-const Page = ({ cluster, trouble, refusal, needsToken }) => html`
+const Page = ({ cluster, trouble, refusal, forceable, needsToken }) => html`
   <header>
     <h1>${cluster?.title ?? "paxbench"}</h1>
     <p>${cluster?.subtitle}${cluster?.changing && " · the members change"}</p>
     <nav><a href="openapi.json">OpenAPI</a> <a href="metrics">metrics</a></nav>
   </header>
   <p role="alert">${trouble || refusal}</p>
+  ${!trouble && forceable !== null && html`<p class="buttons"><button onClick=${() => step(forceable, true)}>force the change</button></p>`}
   ${needsToken && html`<form onSubmit=${signIn}><label>Token <input name="token" type="password" /></label> <button>sign in</button></form>`}
   ${
     cluster !== null &&

@@ -1,0 +1,64 @@
+/** Changes of members that would leave no quorum, on real processes. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";
+import { launcher, runNode } from "../support/command.ts";
+import { Service } from "../support/service.ts";
+
+const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-quorum-")));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const noQuorum = "the new members 0,2 have no quorum (1 reachable, 2 needed): replica 2";
+
+test("the command refuses to remove a live member while another is dead, unless it is forced", async () => {
+  const file = written(folder, "cluster.yaml", await clusterOf(3, 1, { durability: "wal", data: "data" }));
+  const start = async (id: number): Promise<void> => {
+    const node = new NodeProcess("replica", id, file);
+    onTestFinished(async () => void (await node.end("SIGKILL")));
+    await node.listening();
+  };
+  const members = (...words: string[]) => runNode([launcher, "members", "--cluster", file, ...words], folder);
+  await Promise.all([start(0), start(1)]);
+
+  expect(await members("remove", "1")).toEqual({
+    code: 2,
+    stdout: "",
+    stderr: `paxbench: members remove 1: ${noQuorum} does not answer; allowed is a change with both quorums reachable, or --force\n`,
+  });
+  const forced = spawn(process.execPath, [launcher, "members", "--cluster", file, "remove", "1", "--force"]);
+  onTestFinished(() => void forced.kill());
+  const ended = once(forced, "close");
+  expect(String(await once(forced.stderr, "data"))).toContain(`forced, although ${noQuorum}`);
+  await start(2);
+  expect(await ended).toEqual([0, null]);
+  expect((await members("list")).stdout).toMatch(/^1 +stands by/m);
+}, 120_000);
+
+test("the service refuses it too, and a forced change can take the place of one that hangs", async () => {
+  const service = await Service.start(["-p", "multipaxos", "--replicas", "3", "--spares", "1"], folder);
+  onTestFinished(() => service.stop());
+  const post = (step: object, query = "") => service.ask("POST", `/v1/cluster/steps${query}`, step);
+  await until(async () => (await service.cluster()).replicas.every(({ reaches }) => reaches.length === 3));
+
+  await service.step({ isolate: 2 });
+  expect(await post({ remove: 1 })).toMatchObject({
+    status: 409,
+    json: { error: "conflict", message: expect.stringContaining(`${noQuorum} is cut off`), forceable: true },
+  });
+  await service.step({ heal: "all" });
+  await service.step({ crash: 2 });
+  expect((await post({ remove: 1 })).json.message).toContain(`${noQuorum} does not answer`);
+  expect((await post({ remove: 1 }, "?force=perhaps")).status).toBe(400);
+  expect((await service.cluster()).changing).toBe(false);
+
+  expect((await post({ remove: 1 }, "?force=true")).status).toBe(202);
+  expect((await post({ members: [0, 1, 3] })).json.message).toContain("another change of members is under way");
+  expect((await post({ members: [0, 1, 3] }, "?force=true")).status).toBe(202);
+  await until(async () => !(await service.cluster()).changing);
+  await until(async () => (await service.cluster()).replicas[3].member);
+  expect((await service.ask("PUT", "/v1/kv/k", "v")).status).toBe(200);
+}, 120_000);
