@@ -18,11 +18,7 @@ export interface Quorums {
   readonly needsAll: boolean;
 }
 
-export const quorumsOf = (
-  protocol: Protocol & { quorumSize?(members: number, options: object): number },
-  replicas: number,
-  options: object,
-): Quorums => ({
+export const quorumsOf = (protocol: Protocol, replicas: number, options: object): Quorums => ({
   sizes: Array.from({ length: replicas + 1 }, (_, size) => protocol.quorumSize?.(size, options) ?? majorityOf(size)),
   needsAll: protocol.needsAll?.(options, replicas) ?? false,
 });
