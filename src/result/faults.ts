@@ -1,4 +1,4 @@
-import { membersOf, millisecond, type Micros } from "../core/ids.ts";
+import { hasReplica, membersOf, millisecond, noReplicas, type Micros } from "../core/ids.ts";
 import type { CatchUp } from "../faults/catch-ups.ts";
 import type { OpenChange } from "../faults/liveness.ts";
 import type { RunOutcome } from "../runtime/coordinator/outcome.ts";
@@ -15,6 +15,7 @@ export const faultsOf = (
   stalls: readonly Micros[],
   external: boolean,
   members = Infinity,
+  witnesses = noReplicas,
 ): Faults => {
   const events = faultEvents.map(({ at, fault }) => ({ atMs: at / millisecond, fault }));
   const result = {
@@ -26,9 +27,9 @@ export const faultsOf = (
   if (external) return result;
   return {
     ...result,
-    // `CatchUps` learns from the first change which replicas are spares.
+    // `CatchUps` learns from the first change which replicas are spares. Witnesses execute nothing.
     catchUps: catchUps
-      .filter(({ replica }) => changes.length > 0 || replica < members)
+      .filter(({ replica }) => (changes.length > 0 || replica < members) && !hasReplica(witnesses, replica))
       .map((each) => catchUpOf(each, events, timeline)),
     changes: changesOf(changes, events, timeline, stalls),
     ...(openChanges && { openChanges: openChanges.map(openChangeOf) }),

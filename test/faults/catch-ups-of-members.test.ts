@@ -1,4 +1,4 @@
-import { millisecond, second } from "paxbench";
+import { millisecond, replicaSetOf, second } from "paxbench";
 import { evenTopology, simulateProtocol, type Fault } from "paxbench/testing";
 import { expect, test } from "vitest";
 import raft from "../../protocols/raft/index.ts";
@@ -37,4 +37,11 @@ test("a new member catches up from when it is added, not from an earlier heal", 
     [2, 2000, true],
     [4, 2500, true],
   ]);
+});
+
+test("a witness has no row", () => {
+  const row = { from: 0, to: second, done: false, sent: [], leader: null };
+  const outcome = { faultEvents: [], changes: [], catchUps: [1, 2].map((replica) => ({ ...row, replica })) };
+  const { catchUps } = faultsOf(outcome as never, { windowMs: 100, completed: [] }, [], false, 3, replicaSetOf([2]));
+  expect(catchUps).toMatchObject([{ replica: 1 }]);
 });
