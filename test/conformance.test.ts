@@ -2,11 +2,12 @@
 import { describe, expect, it } from "vitest";
 import { protocolSuite } from "paxbench/testing";
 import { listPlugins, resolvePlugin } from "../src/plugins/modules.ts";
+import { byTier } from "./support/tiers.ts";
 
 const suites = await Promise.all(
   listPlugins("protocol").map(async (name) => ({
     name,
-    cases: await protocolSuite(resolvePlugin("protocol", name, ".")),
+    cases: await protocolSuite(resolvePlugin("protocol", name, "."), { seeds: byTier(5, 50) }),
   })),
 );
 

@@ -7,10 +7,10 @@ import { evenTopology, simulateProtocol } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
 import type { Fault, Unsynced } from "../src/faults/scenario.ts";
 import { subjects, T } from "./scenarios/measure.ts";
+import { byTier, seeds } from "./support/tiers.ts";
 
 /** T; above the worst that six seeds of each pattern have shown. */
 const bounds = { omnipaxos: 5, raft: 4, multipaxos: 3, epaxos: 7, atlas: 7, mencius: 7, chain: 4 } as const;
-const seeds = [1, 2];
 
 /** Times in T after the start of the measured window. */
 interface Pattern {
@@ -110,14 +110,14 @@ const patterns: readonly Pattern[] = [
 ];
 
 const cases = (Object.keys(bounds) as (keyof typeof bounds)[]).flatMap((name) =>
-  [3, 5].map((replicas) => ({ name, replicas, subject: subjects[name], bound: bounds[name] })),
+  byTier([3], [3, 5]).map((replicas) => ({ name, replicas, subject: subjects[name], bound: bounds[name] })),
 );
 
 describe.each(cases)("$name, $replicas replicas, within $bound T", ({ subject, replicas, bound }) => {
   test.each(patterns)(
     "$title",
     ({ title, steps, load, clientsPerSite = 1, conflict = 0.3, commands = 0, outage = false }) => {
-      for (const seed of seeds) {
+      for (const seed of seeds(1, 2)) {
         const drawn = steps(createRandom(seed, title), replicas).map(([at, fault]) => ({
           at: Math.round(at * T),
           fault,

@@ -15,6 +15,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { codeBlocks } from "../support/code-blocks.ts";
 import { runNode } from "../support/command.ts";
+import { byTier, isLong } from "../support/tiers.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-installed-")));
@@ -44,20 +45,21 @@ beforeAll(() => {
 });
 
 describe("an installed paxbench", () => {
-  it.each([
+  const commands = [
     ["list", /^ {2}raft /m],
     ["fuzz -p raft --seeds 2", /nothing found/],
     ["test -p raft --only codec", /all 2 cases passed/],
     ["run -p raft,./synod.ts --duration 100ms --warmup 0s --clients 1", /^synod +\d/m],
     ["run -p ./synod.ts --transport tcp --replicas 1 --duration 100ms --warmup 0s --clients 1", /^synod +\d/m],
     ["run -p ./synod.ts --transport sim --duration 100ms --clients 1", /^synod +\d/m],
-  ])("%s", async (words, output) => {
+  ] as const;
+  it.each(byTier(commands.slice(-1), [...commands]))("%s", async (words, output) => {
     const { code, stdout, stderr } = await runNode([join(installed, "bin/run.js"), ...words.split(" ")], folder);
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toMatch(output);
   });
 
-  it.each([
+  it.runIf(isLong).each([
     ["by name, installed", "paxbench/register", ""],
     ["by path, from a clone", join(root, "bin/register.js"), "elsewhere"],
   ])("lends its suite to somebody's test runner: %s", async (_, register, place) => {

@@ -8,6 +8,7 @@ import { planSweep, sweepJobs } from "../../src/experiment/sweep/plan.ts";
 import { runDefaults } from "../../src/plan/flags.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { hearsay } from "../support/hearsay.ts";
+import { isLong } from "../support/tiers.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-shards-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -38,11 +39,11 @@ describe("--shard", () => {
   });
 });
 
-describe("shards of a sweep", () => {
+describe.runIf(isLong)("shards of a sweep", () => {
   const sweep = "sweep -p raft,epaxos --transport sim --duration 200ms --warmup 0s --history --vary conflict=0,0.5";
 
   beforeAll(async () => {
-    for (const flags of ["--out whole", ...[0, 1, 2].map((part) => `--shard ${part}/3 --out s${part}`)]) {
+    for (const flags of ["--out whole", ...[0, 1, 2].map((part) => `--shard ${part}/3 --out s${part} --no-report`)]) {
       const { code, stderr } = await paxbench(`${sweep} ${flags}`);
       if (code !== 0) throw new Error(stderr);
     }
@@ -84,7 +85,7 @@ describe("shards of a sweep", () => {
 describe("shards of fuzz", () => {
   beforeAll(() => writeFileSync(join(folder, "hearsay.mjs"), hearsay));
 
-  it.each([
+  it.runIf(isLong).each([
     ["finds nothing", "raft", "-p raft --seed 5 --seeds 7", 0, 0],
     ["stops at its tenth failure", "hearsay", "-p ./hearsay.mjs --seeds 20 --mode steps", 1, 10],
   ])("merge into the bytes of one campaign that %s", async (_, name, flags, code, violations) => {

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
+import type { CheckName } from "../../src/check/violation.ts";
 import { mutants } from "./catalog.ts";
 import { hunt, huntUnchanged, judgesOf, scheduleFails } from "./hunt.ts";
 import { mutated, withCopy, type Mutant } from "./mutant.ts";
@@ -10,6 +11,7 @@ import * as epaxos from "./epaxos.ts";
 import * as multipaxos from "./multipaxos.ts";
 import { small, smallSync, smallWindow } from "./omnipaxos.ts";
 import * as raft from "./raft.ts";
+import { byTier, isLong } from "../support/tiers.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const byId = (id: string): Mutant => mutants.find((mutant) => mutant.id === id)!;
@@ -56,8 +58,25 @@ describe("the catalog", () => {
   );
 });
 
+/** The quick tier hunts one mutant for each checker. */
+const quickMutants: Readonly<Record<CheckName | "liveness", string>> = {
+  agreement: "MP-1",
+  leaders: "MP-4",
+  invariants: "R-5",
+  ledger: "E-10",
+  converged: "ME-6",
+  exactlyOnce: "R-18",
+  durable: "R-20",
+  linearizable: "X-5",
+  reads: "RD-9",
+  liveness: "O-3",
+};
+
 describe("a judge complains, and the right one", () => {
-  const hunted = mutants.filter(({ bound }) => bound !== null);
+  const hunted = byTier(
+    Object.values(quickMutants).map(byId),
+    mutants.filter(({ bound }) => bound !== null),
+  );
   test.concurrent.each(hunted)(
     "$id: $what",
     async (mutant) => {
@@ -73,7 +92,8 @@ describe("a judge complains, and the right one", () => {
   );
 });
 
-describe("nobody complains without a mistake", () => {
+// In the quick tier, conformance.test.ts fuzzes the correct protocols.
+describe.runIf(isLong)("nobody complains without a mistake", () => {
   test.concurrent.each(["multipaxos", "raft", "omnipaxos", "epaxos", "atlas", "mencius"])(
     "%s",
     async (protocol) => {
@@ -110,7 +130,7 @@ describe("nobody complains without a mistake", () => {
 });
 
 describe("what chance does not find, a schedule does", () => {
-  test.each(["R-1", "E-9c"].map(byId))(
+  test.each(byTier(["R-1"], ["R-1", "E-9c"]).map(byId))(
     "$id: $what: $schedule.test",
     (mutant) => {
       expect(scheduleFails(mutant)).toBe(true);

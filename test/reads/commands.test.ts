@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { ResultFile } from "../../src/result/result.ts";
 import { afterAll, expect, test } from "vitest";
 import { launcher, runNode } from "../support/command.ts";
+import { isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-reads-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -12,14 +13,14 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const paxbench = (line: string) => runNode([launcher, ...line.split(" ")], folder);
 const runOf = (stdout: string) => (JSON.parse(stdout) as ResultFile).runs[0]!;
 
-test("a leader whose process was stopped answers with no lease that ran out meanwhile", async () => {
+test.runIf(isLong)("a leader whose process was stopped answers with no lease that ran out meanwhile", async () => {
   writeFileSync(
     join(folder, "stop.yaml"),
     "name: stop\nsteps:\n  - { at: 300ms, pause: { replica: leader, for: 1500ms } }\n",
   );
   const { code, stdout } = await paxbench(
     "run -p raft --transport tcp --workload mixed --read-by lease --rate 300 --scenario stop.yaml --warmup 500ms --duration 2500ms " +
-      "--set electionTimeout=300 --set requestTimeout=10000 --json",
+      "--set electionTimeout=300 --set requestTimeout=10000 --json --no-report",
   );
   const { readBy, checks, latencyMs, faults } = runOf(stdout);
   expect([code, readBy, checks.reads, faults!.injected]).toMatchObject([0, "lease", true, { pause: 1 }]);
@@ -36,7 +37,7 @@ const create = (env, effects, options) => Object.assign(sound.create(env, effect
 export default { ...sound, name: "hasty", create };`,
   );
   const { code, stdout } = await paxbench(
-    "run -p ./hasty.mjs --topology even-20ms --workload mixed --read-by index --warmup 0s --duration 1500ms --json",
+    "run -p ./hasty.mjs --topology even-20ms --workload mixed --read-by index --warmup 0s --duration 1500ms --json --no-report",
   );
   expect([code, runOf(stdout).checks.reads]).toEqual([1, false]);
 });
@@ -44,7 +45,7 @@ export default { ...sound, name: "hasty", create };`,
 test("the history of local reads is sequentially consistent, and not linearizable", async () => {
   const run =
     "run -p raft --transport sim --topology even-20ms --workload mixed --clients 3 --read-by local --history --duration 1s";
-  const { code, stdout } = await paxbench(`${run} --out local`);
+  const { code, stdout } = await paxbench(`${run} --out local --no-report`);
   expect([code, stdout]).toEqual([0, expect.stringContaining("read by local · durability none")]);
   const [sequential, linearizable] = await Promise.all(
     ["sequential", "linearizable"].map((which) => paxbench(`check local --consistency ${which} --json`)),
@@ -55,7 +56,7 @@ test("the history of local reads is sequentially consistent, and not linearizabl
 
 const text = (file: string): string => readFileSync(join(folder, "kinds", file), "utf8");
 
-test("a sweep over kinds of read says what each costs", async () => {
+test.runIf(isLong)("a sweep over kinds of read says what each costs", async () => {
   await paxbench(
     "sweep -p raft --transport sim --topology even-20ms --clients 1 --set reads=1 --duration 1s --vary readBy=index,quorum --out kinds",
   );

@@ -1,13 +1,25 @@
 /**
- * Partial connectivity, over 20 seeds: what theory and the Omni-Paxos paper expect of each protocol. C is the leader at
- * first, A the replica that comes to have the only majority (here: 0 and 1). docs/studies/scenarios.md has the whole
- * table.
+ * Partial connectivity, over 20 seeds in the long tier: what theory and the Omni-Paxos paper expect of each protocol. C
+ * is the leader at first, A the replica that comes to have the only majority (here: 0 and 1).
+ * docs/studies/scenarios.md has the whole table.
  */
 import { describe, expect, test } from "vitest";
 import { Reader } from "../../src/core/bytes.ts";
 import { readFrame } from "../../src/engine/frames.ts";
 import raft from "../../protocols/raft/index.ts";
-import { measure, median, seeds, subjects, T, type Frame, type Measured, type SubjectName } from "./measure.ts";
+import {
+  measure,
+  median,
+  seeds as allSeeds,
+  subjects,
+  T,
+  type Frame,
+  type Measured,
+  type SubjectName,
+} from "./measure.ts";
+import { byTier } from "../support/tiers.ts";
+
+const seeds = byTier(allSeeds.slice(0, 3), allSeeds);
 
 /** Every seed of a scenario, judged: no judge complains, and after the heal all ends alike within 5 T. */
 const measured = (

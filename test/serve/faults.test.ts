@@ -3,13 +3,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { ordeal } from "./ordeal.ts";
+import { byTier } from "../support/tiers.ts";
 
 // test/campaigns/serve.ts has all protocols, and a thousand subscribers.
-test.each([
+const services = [
   ["raft", ["--spares", "0", "--read-by", "index", "--set", "electionTimeout=400"]],
   ["epaxos", ["--set", "retry=300"]],
   ["craq", []],
-])(
+] as const;
+
+test.each(byTier(services.slice(0, 1), [...services]))(
   "%s: through crashes, cuts and the end of all, no client and no subscriber misses anything",
   async (protocol, more) => {
     const folder = mkdtempSync(join(tmpdir(), "paxbench-serve-"));

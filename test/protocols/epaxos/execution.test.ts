@@ -27,6 +27,7 @@ import {
   type EPaxosCluster,
   type Known,
 } from "./support.ts";
+import { byTier } from "../../support/tiers.ts";
 
 interface Node {
   readonly leader: ReplicaId;
@@ -186,7 +187,7 @@ const failureOf = (seed: number): string | null => {
 };
 
 describe("random graphs: reads, commands on several keys and on all, no-ops, any order of arrival", () => {
-  test.each([1, 51, 101, 151, 201, 251])("50 seeds from %i", (first) => {
+  test.each(byTier([1], [1, 51, 101, 151, 201, 251]))("50 seeds from %i", (first) => {
     for (let seed = first; seed < first + 50; seed++) expect(failureOf(seed)).toBeNull();
   });
 });

@@ -7,6 +7,7 @@ import type { Fault, Scenario } from "../../../src/faults/scenario.ts";
 import type { SimulationOutcome } from "../../../src/sim/simulation.ts";
 import { nearestFirst, roundTrip, type Topology } from "../../../src/network/topology.ts";
 import { simulateProtocol, traceOf, type TestRun } from "paxbench/testing";
+import { seeds } from "../../support/tiers.ts";
 
 const scenario = (...steps: readonly (readonly [seconds: number, fault: Fault])[]): Scenario => ({
   name: "test",
@@ -97,10 +98,8 @@ describe("latency", () => {
   );
 });
 
-const seeds = [1, 2, 3, 4, 5];
-
 describe("the leader crashes and returns", () => {
-  test.each(seeds.flatMap((seed) => [3, 5, 7].map((replicas) => ({ seed, replicas }))))("%o", (run) => {
+  test.each(seeds(1, 5).flatMap((seed) => [3, 5, 7].map((replicas) => ({ seed, replicas }))))("%o", (run) => {
     const outcome = simulateProtocol(multipaxos, {
       ...run,
       ...rough,
@@ -117,7 +116,7 @@ describe("the leader crashes and returns", () => {
 });
 
 describe("a follower crashes and returns, and nobody waits for it", () => {
-  test.each(seeds)("seed %i", (seed) => {
+  test.each(seeds(1, 5))("seed %i", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       ...rough,
@@ -138,7 +137,7 @@ const blackout = (at: number) => [
 ];
 
 describe("what clients were told stands", () => {
-  test.each(seeds)("when all crash at once while their disks write, twice (seed %i)", (seed) => {
+  test.each(seeds(1, 5))("when all crash at once while their disks write, twice (seed %i)", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       sync: 8 * millisecond,
@@ -152,7 +151,7 @@ describe("what clients were told stands", () => {
     expect(outcome.recorder.counts.leaderChanges).toBeGreaterThanOrEqual(2);
   });
 
-  test.each(seeds)("when one replica after the other crashes and returns (seed %i)", (seed) => {
+  test.each(seeds(1, 5))("when one replica after the other crashes and returns (seed %i)", (seed) => {
     const steps = [0, 1, 2, 3, 4].flatMap((replica) => [
       [1 + 3 * replica, { type: "crash", replica }] as const,
       [3 + 3 * replica, { type: "restart", replica }] as const,
@@ -170,7 +169,7 @@ describe("what clients were told stands", () => {
 });
 
 describe("links are cut and healed", () => {
-  test.each(seeds)("around the leader: another one leads meanwhile (seed %i)", (seed) => {
+  test.each(seeds(1, 5))("around the leader: another one leads meanwhile (seed %i)", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       ...rough,
@@ -183,7 +182,7 @@ describe("links are cut and healed", () => {
     expect(outcome.recorder.counts.longestStall).toBeLessThan(3 * second);
   });
 
-  test.each(seeds)("around a follower, which catches up (seed %i)", (seed) => {
+  test.each(seeds(1, 5))("around a follower, which catches up (seed %i)", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       ...rough,
@@ -196,7 +195,7 @@ describe("links are cut and healed", () => {
     expect(outcome.recorder.counts.leaderChanges).toBe(0);
   });
 
-  test.each(seeds)("between a minority with the leader and a majority without (seed %i)", (seed) => {
+  test.each(seeds(1, 5))("between a minority with the leader and a majority without (seed %i)", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       ...rough,
@@ -220,7 +219,7 @@ describe("links are cut and healed", () => {
     expect(outcome.recorder.counts.leaderChanges).toBeGreaterThanOrEqual(1);
   });
 
-  test.each(seeds)("one way, from the leader to a follower (seed %i)", (seed) => {
+  test.each(seeds(1, 5))("one way, from the leader to a follower (seed %i)", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       ...rough,
@@ -232,7 +231,7 @@ describe("links are cut and healed", () => {
     expect(outcome.recorder.counts.leaderChanges).toBe(0); // though the follower hears no leader
   });
 
-  test.each(seeds)("one way, from all to the leader: another one leads (seed %i)", (seed) => {
+  test.each(seeds(1, 5))("one way, from all to the leader: another one leads (seed %i)", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       ...rough,
@@ -245,7 +244,7 @@ describe("links are cut and healed", () => {
     expect(outcome.recorder.counts.longestStall).toBeLessThan(4 * second);
   });
 
-  test.each(seeds)("one way, from all to a follower: nobody is deposed (seed %i)", (seed) => {
+  test.each(seeds(1, 5))("one way, from all to a follower: nobody is deposed (seed %i)", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       ...rough,

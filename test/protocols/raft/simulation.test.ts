@@ -7,6 +7,7 @@ import type { Scenario, Step, Target } from "../../../src/faults/scenario.ts";
 import type { SimulationOutcome } from "../../../src/sim/simulation.ts";
 import { nearestFirst, roundTrip, type Topology } from "../../../src/network/topology.ts";
 import { settingsFor, simulateProtocol, type TestRun } from "paxbench/testing";
+import { seeds } from "../../support/tiers.ts";
 
 const scenario = (...steps: readonly Step[]): Scenario => ({ name: "test", steps });
 const cut = (at: number, pairs: readonly (readonly [number, number])[]): Step[] =>
@@ -85,10 +86,8 @@ describe("latency", () => {
 });
 
 describe("crashes", () => {
-  const seeds = [1, 2, 3, 4, 5];
-
   test.each(
-    seeds.flatMap((seed) => [
+    seeds(1, 5).flatMap((seed) => [
       { seed, options: {} },
       { seed, options: both },
     ]),
@@ -107,7 +106,7 @@ describe("crashes", () => {
     expect(outcome.recorder.counts.leaderChanges).toBeGreaterThanOrEqual(1);
   });
 
-  test.each(seeds)(
+  test.each(seeds(1, 5))(
     "all crash at once, in the middle of writing to their disks; what clients were told stands (seed %i)",
     (seed) => {
       const steps = [1, 4].flatMap((at): Step[] => [
@@ -128,7 +127,7 @@ describe("crashes", () => {
     },
   );
 
-  test.each(seeds)("one replica after the other crashes and returns (seed %i)", (seed) => {
+  test.each(seeds(1, 5))("one replica after the other crashes and returns (seed %i)", (seed) => {
     const steps = [0, 1, 2, 3, 4].flatMap((replica): Step[] => [
       { at: (1 + 3 * replica) * second, fault: { type: "crash", replica } },
       { at: (3 + 3 * replica) * second, fault: { type: "restart", replica } },
