@@ -7,7 +7,7 @@ import { byTier } from "./support/tiers.ts";
 const suites = await Promise.all(
   listPlugins("protocol").map(async (name) => ({
     name,
-    cases: await protocolSuite(resolvePlugin("protocol", name, "."), { seeds: byTier(5, 50) }),
+    cases: await protocolSuite(resolvePlugin("protocol", name, "."), { seeds: byTier(3, 50) }),
   })),
 );
 

@@ -1,5 +1,6 @@
 import { globSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
+import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { slowestFiles } from "./support/slowest-files.ts";
 
@@ -17,7 +18,11 @@ const filesOf = (mode: string): string[] => {
 export default defineConfig(({ mode }) => ({
   test: {
     include: filesOf(mode),
-    env: { PAXBENCH_TEST_TIER: mode === "quick" ? "quick" : "long" },
+    env: {
+      PAXBENCH_TEST_TIER: mode === "quick" ? "quick" : "long",
+      // Tests start hundreds of threads and processes. Without the cache each strips and compiles the sources again.
+      NODE_COMPILE_CACHE: fileURLToPath(new URL("../node_modules/.cache/paxbench-tests", import.meta.url)),
+    },
     reporters: ["default", slowestFiles],
     setupFiles: ["test/equality.ts"],
     // Only against what hangs: a busy machine may take its time.

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { RunResult } from "../../src/result/result.ts";
 import { resultOf, run } from "../report/fixture.ts";
 import { launcher, runNode } from "../support/command.ts";
+import { everyNth } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-compare-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -50,16 +51,18 @@ describe("paxbench compare", () => {
     expect((await paxbench("compare slow fast")).stdout).not.toMatch(hint);
   });
 
-  it.each<readonly [string, RegExp]>([
-    ["compare", /^paxbench: compare needs two results, as in: paxbench compare results\/before results\/latest$/],
-    ["compare slow", /^paxbench: compare needs two results, /],
-    ["compare slow nowhere", /^paxbench: nowhere: no such result; allowed is a result folder or its result\.json$/],
-    ["compare slow empty", /^paxbench: cannot read .*empty\/result\.json: there is no such file$/],
-    ["compare slow cut", /^paxbench: .*cut\/result\.json:1:\d+: /],
-    ["compare slow old", /^paxbench: .*old\/result\.json:1:\d+: schema: allowed is "paxbench\.result\/1"$/],
-    ["compare slow holed", /^paxbench: .*holed\/result\.json:\d+:\d+: runs\.0\.throughputOpsPerSec: /],
-    ["compare slow other", /^paxbench: slow and other have no point in common: A: protocol-0, .*; B: protocol-3, /],
-  ])("%s: one line, exit code 2", async (words, message) => {
+  it.each<readonly [string, RegExp]>(
+    everyNth(3, [
+      ["compare", /^paxbench: compare needs two results, as in: paxbench compare results\/before results\/latest$/],
+      ["compare slow", /^paxbench: compare needs two results, /],
+      ["compare slow nowhere", /^paxbench: nowhere: no such result; allowed is a result folder or its result\.json$/],
+      ["compare slow empty", /^paxbench: cannot read .*empty\/result\.json: there is no such file$/],
+      ["compare slow cut", /^paxbench: .*cut\/result\.json:1:\d+: /],
+      ["compare slow old", /^paxbench: .*old\/result\.json:1:\d+: schema: allowed is "paxbench\.result\/1"$/],
+      ["compare slow holed", /^paxbench: .*holed\/result\.json:\d+:\d+: runs\.0\.throughputOpsPerSec: /],
+      ["compare slow other", /^paxbench: slow and other have no point in common: A: protocol-0, .*; B: protocol-3, /],
+    ]),
+  )("%s: one line, exit code 2", async (words, message) => {
     const { code, stdout, stderr } = await paxbench(words);
     expect([code, stdout]).toEqual([2, ""]);
     expect(stderr.trim()).toMatch(message);

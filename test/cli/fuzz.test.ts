@@ -4,7 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { withoutProgress } from "../support/command.ts";
 import { hearsay } from "../support/hearsay.ts";
+import { everyNth, isLong } from "../support/tiers.ts";
 
 const bin = fileURLToPath(new URL("../../bin/run.js", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "paxbench-fuzz-"));
@@ -15,7 +17,7 @@ const paxbench = (line: string) => {
     cwd: folder,
     encoding: "utf8",
   });
-  return { code: status, stdout, stderr };
+  return { code: status, stdout, stderr: withoutProgress(stderr) };
 };
 
 beforeAll(() => {
@@ -23,7 +25,7 @@ beforeAll(() => {
 });
 
 describe("paxbench fuzz", () => {
-  it("draws its first failure, and its replay the same, byte for byte", () => {
+  it.runIf(isLong)("draws its first failure, and its replay the same, byte for byte", () => {
     const { code, stdout } = paxbench("fuzz -p ./hearsay.mjs --seeds 3 --json");
     expect(code).toBe(1);
     const [first, second] = JSON.parse(stdout).violations;
@@ -64,14 +66,14 @@ describe("paxbench fuzz", () => {
     expect(paxbench("fuzz")).toMatchObject({ code: 2, stderr: expect.stringContaining("--protocol is missing") });
   });
 
-  it("says how many seeds it leaves alone once enough fail", () => {
+  it.runIf(isLong)("says how many seeds it leaves alone once enough fail", () => {
     const { code, stdout } = paxbench("fuzz -p ./hearsay.mjs --seeds 1000 --replicas 3");
     expect(code).toBe(1);
     const run = Number(/^hearsay: (\d+) seeds/.exec(stdout)?.[1]);
     expect(stdout).toContain(`- stopped: ${1000 - run} of 1000 seeds were not run\n`);
   });
 
-  it("draws a run in which nothing was found, if asked to", () => {
+  it.runIf(isLong)("draws a run in which nothing was found, if asked to", () => {
     const { code } = paxbench(
       "fuzz -p multipaxos --seed 4 --seeds 1 --commands 2 --faults none --diagram sound/run.html",
     );
@@ -79,14 +81,14 @@ describe("paxbench fuzz", () => {
     expect(readFileSync(join(folder, "sound/run.html"), "utf8")).toContain("No judge complained");
   });
 
-  it("tells what it found, though the diagram cannot be written", () => {
+  it.runIf(isLong)("tells what it found, though the diagram cannot be written", () => {
     const { code, stdout, stderr } = paxbench("fuzz -p ./hearsay.mjs --seeds 3 --diagram hearsay.mjs/x.html");
     expect(code).toBe(1);
     expect(stdout).toMatch(/^✗ seed \d+, .*\n.*\n  replay: paxbench fuzz /m);
     expect(stderr).toMatch(/^paxbench: --diagram hearsay\.mjs\/x\.html: cannot write there \(ENOTDIR\); .*\n$/);
   });
 
-  it("says so when its replay finds nothing", () => {
+  it.runIf(isLong)("says so when its replay finds nothing", () => {
     writeFileSync(
       join(folder, "moody.mjs"),
       `
@@ -103,13 +105,15 @@ export default { ...sound, name: "moody", create };`,
     expect(stdout).toMatch(/^! the replay of seed \d+ finds nothing: /m);
   });
 
-  it.each([
-    ["--faults 99", /^paxbench: --faults 99: seed 1 has \d+ faults; allowed are places below that, or none\n$/],
-    ["--mode wild", /^paxbench: --mode wild: allowed: time, steps, both\n$/],
-    ["--mode steps --duration 3s", /^paxbench: --duration: allowed with --mode time, because/],
-    ["--commands 0", /^paxbench: --commands 0: allowed is a whole number/],
-    ["--diagram hearsay.mjs/x.html", /^paxbench: --diagram hearsay\.mjs\/x\.html: cannot write there/],
-  ])("says in a line what is wrong with %s", (flags, line) => {
+  it.each(
+    everyNth(3, [
+      ["--faults 99", /^paxbench: --faults 99: seed 1 has \d+ faults; allowed are places below that, or none\n$/],
+      ["--mode wild", /^paxbench: --mode wild: allowed: time, steps, both\n$/],
+      ["--mode steps --duration 3s", /^paxbench: --duration: allowed with --mode time, because/],
+      ["--commands 0", /^paxbench: --commands 0: allowed is a whole number/],
+      ["--diagram hearsay.mjs/x.html", /^paxbench: --diagram hearsay\.mjs\/x\.html: cannot write there/],
+    ]),
+  )("says in a line what is wrong with %s", (flags, line) => {
     const { code, stderr } = paxbench(`fuzz -p multipaxos --seeds 1 ${flags}`);
     expect([code, stderr.trim().split("\n").length]).toEqual([2, 1]);
     expect(stderr).toMatch(line);

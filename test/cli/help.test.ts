@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { summaries } from "../../src/cli/summaries.ts";
 import { launcher, runNode } from "../support/command.ts";
+import { everyNth } from "../support/tiers.ts";
 
 const paxbench = (...words: string[]) => runNode([launcher, ...words], import.meta.dirname);
 
@@ -13,7 +14,7 @@ describe("the help of all commands", () => {
     expect(Math.max(...stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
   });
 
-  it.each([[], ["-h"], ["help"], ["help", "--help"], ["--help", "--json"], ["--help", "--version"]])(
+  it.each(everyNth(3, [[], ["-h"], ["help"], ["help", "--help"], ["--help", "--json"], ["--help", "--version"]]))(
     "is there for %j, too",
     async (...words) => {
       expect(await paxbench(...words)).toEqual(await paxbench("--help"));

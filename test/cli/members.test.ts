@@ -8,6 +8,7 @@ import type { ResultFile, RunResult } from "../../src/result/result.ts";
 import { RunningMembers } from "../../src/runtime/processes/running-members.ts";
 import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";
 import { launcher, runNode, type Ended } from "../support/command.ts";
+import { isLong } from "../support/tiers.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-members-")));
 const started: NodeProcess[] = [];
@@ -76,37 +77,48 @@ describe("a cluster of two, and two that stand by", () => {
     expect(stderr).toMatch(/^paxbench: .*: refused: another operator is attached, and they come one at a time\n$/);
   });
 
-  it.skipIf(process.platform !== "linux")("changes them all while a run lasts, and clients go on", async () => {
-    const words = "run --duration 10m --warmup 0s --clients 2 --out during --cluster".split(" ");
-    let isChanged = false;
-    const before = load.written;
-    const run = runNode([launcher, ...words, file], folder, () => isChanged && load.written > since + 100_000);
-    await until(() => load.written > before + 100_000);
-    const { code, stdout, stderr } = await paxbench("members", "2,3", "--cluster", file);
-    const since = load.written;
-    isChanged = true;
-    expect([code, stderr]).toEqual([0, ""]);
-    expect(stdout).toMatch(rows("stands by", "stands by", "member", "member"));
-    expect((await run).code).toBe(130);
-    expect(resultOf("during")).toMatchObject({ unknown: 0, gone: [], violations: [] });
-    expect(resultOf("during").warnings.find(({ rule }) => rule === "members")?.detail).toContain("to 2 3:");
-  });
+  it.runIf(isLong && process.platform === "linux")(
+    "changes them all while a run lasts, and clients go on",
+    async () => {
+      const words = "run --duration 10m --warmup 0s --clients 2 --no-report --out during --cluster".split(" ");
+      let isChanged = false;
+      const before = load.written;
+      const run = runNode([launcher, ...words, file], folder, () => isChanged && load.written > since + 100_000);
+      await until(() => load.written > before + 100_000);
+      const { code, stdout, stderr } = await paxbench("members", "2,3", "--cluster", file);
+      const since = load.written;
+      isChanged = true;
+      expect([code, stderr]).toEqual([0, ""]);
+      expect(stdout).toMatch(rows("stands by", "stands by", "member", "member"));
+      expect((await run).code).toBe(130);
+      expect(resultOf("during")).toMatchObject({ unknown: 0, gone: [], violations: [] });
+      expect(resultOf("during").warnings.find(({ rule }) => rule === "members")?.detail).toContain("to 2 3:");
+    },
+  );
 
-  it("serves the next run without those that it had at first, whose machines are gone; a load that is new finds the others", async () => {
-    await Promise.all([...replicas.slice(0, 2), load].map((node) => node.end("SIGKILL")));
-    load = start("load", 0, file);
-    await load.listening();
-    const { code, stderr } = await paxbench(
-      ..."run --duration 1s --warmup 0s --clients 2 --out after --cluster".split(" "),
-      file,
-    );
-    expect([code, stderr]).toEqual([0, ""]);
-    const result = resultOf("after");
-    expect(result).toMatchObject({ unknown: 0, gone: [], violations: [], checks: { converged: true, durable: true } });
-    expect(result.completed).toBeGreaterThan(0);
-  });
+  it.runIf(isLong)(
+    "serves the next run without those that it had at first, whose machines are gone; a load that is new finds the others",
+    async () => {
+      await Promise.all([...replicas.slice(0, 2), load].map((node) => node.end("SIGKILL")));
+      load = start("load", 0, file);
+      await load.listening();
+      const { code, stderr } = await paxbench(
+        ..."run --duration 1s --warmup 0s --clients 2 --no-report --out after --cluster".split(" "),
+        file,
+      );
+      expect([code, stderr]).toEqual([0, ""]);
+      const result = resultOf("after");
+      expect(result).toMatchObject({
+        unknown: 0,
+        gone: [],
+        violations: [],
+        checks: { converged: true, durable: true },
+      });
+      expect(result.completed).toBeGreaterThan(0);
+    },
+  );
 
-  it("takes no new member that is not there", async () => {
+  it.runIf(isLong)("takes no new member that is not there", async () => {
     const { code, stdout, stderr } = await paxbench("members", "1,2,3", "--cluster", file);
     expect([code, stdout, stderr]).toEqual([
       2,

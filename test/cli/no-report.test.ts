@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { launcher, runNode } from "../support/command.ts";
 import { hearsay } from "../support/hearsay.ts";
+import { isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-no-report-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -44,7 +45,7 @@ it("sweep --resume takes --no-report", async () => {
   expect((await withoutDrawing("sweep --resume sweep --no-report")).code).toBe(0);
 });
 
-it("report draws from the data alone what the run would have drawn", async () => {
+it.runIf(isLong)("report draws from the data alone what the run would have drawn", async () => {
   expect((await paxbench(`run ${short} --out later`)).code).toBe(0);
   const drawn = reportIn("later");
   expect(drawn.length).toBeGreaterThan(4);
@@ -54,13 +55,16 @@ it("report draws from the data alone what the run would have drawn", async () =>
   expect(reportIn("later")).toEqual(drawn);
 });
 
-it("keeps the timeline of a history that is not linearizable, which report could not draw later", async () => {
-  writeFileSync(join(folder, "hearsay.mjs"), hearsay);
-  const { code, stdout } = await paxbench(
-    "run -p ./hearsay.mjs --transport sim --topology epaxos5-aws-2020 --workload mixed --duration 100ms --warmup 0s --clients 2 --history --no-report --out stale",
-  );
-  expect(code).toBe(1);
-  expect(stdout).toContain("not linearizable, as a timeline: stale/linearizability.html");
-  expect(existsSync(join(folder, "stale/linearizability.html"))).toBe(true);
-  expect(reportIn("stale")).toEqual([]);
-});
+it.runIf(isLong)(
+  "keeps the timeline of a history that is not linearizable, which report could not draw later",
+  async () => {
+    writeFileSync(join(folder, "hearsay.mjs"), hearsay);
+    const { code, stdout } = await paxbench(
+      "run -p ./hearsay.mjs --transport sim --topology epaxos5-aws-2020 --workload mixed --duration 100ms --warmup 0s --clients 2 --history --no-report --out stale",
+    );
+    expect(code).toBe(1);
+    expect(stdout).toContain("not linearizable, as a timeline: stale/linearizability.html");
+    expect(existsSync(join(folder, "stale/linearizability.html"))).toBe(true);
+    expect(reportIn("stale")).toEqual([]);
+  },
+);

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { launcher, runNode } from "../support/command.ts";
 import { folderWith } from "../support/saved.ts";
+import { everyNth, isLong } from "../support/tiers.ts";
 
 const folder = () => folderWith({ "line.csv": ",A,B,C\nA,0,10,100\nB,10,0,90\nC,100,90,0\n" });
 const paxbench = (words: string) => runNode([launcher, ...words.split(" ")], folder());
@@ -28,7 +29,7 @@ test("the site in the middle should lead, and the best row of each protocol is s
   expect(JSON.parse(again.stdout).runs).toMatchObject([{ protocol: "raft", leader: "B" }]);
 });
 
-test("each kind of read takes what its closed form says", async () => {
+test.runIf(isLong)("each kind of read takes what its closed form says", async () => {
   const rows = await ranking(
     "--topology line.csv@C -p raft,atlas,mencius --set reads=1 --clients 1 --duration 1s --simulate all",
   );
@@ -37,14 +38,16 @@ test("each kind of read takes what its closed form says", async () => {
   for (const { theory, simulated } of rows) expect(simulated.mean).toBeCloseTo(theory.mean, 0);
 });
 
-test.each([
-  ["rank", /--topology is missing/],
-  ["rank --topology line.csv@D", /no site "D"; allowed: A, B, C/],
-  ["rank --topology line.csv -p floor", /states no closedForm/],
-  ["rank --topology line.csv -p epaxos --read-by lease", /none of these protocols has such reads/],
-  ["rank --topology line.csv --set f=2", /atlas: f=2 needs 5 replicas/],
-  ["run -p mencius --set outOfOrder=true --read-by local", /local reads would show that/],
-])("%s is refused in one line", async (words, message) => {
+test.each(
+  everyNth(3, [
+    ["rank", /--topology is missing/],
+    ["rank --topology line.csv@D", /no site "D"; allowed: A, B, C/],
+    ["rank --topology line.csv -p floor", /states no closedForm/],
+    ["rank --topology line.csv -p epaxos --read-by lease", /none of these protocols has such reads/],
+    ["rank --topology line.csv --set f=2", /atlas: f=2 needs 5 replicas/],
+    ["run -p mencius --set outOfOrder=true --read-by local", /local reads would show that/],
+  ]),
+)("%s is refused in one line", async (words, message) => {
   const { code, stderr } = await paxbench(words);
   expect(code).toBe(2);
   expect(stderr.trimEnd().split("\n").at(-1)).toMatch(message);

@@ -14,6 +14,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { resultOf, run } from "../report/fixture.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { leaveResult } from "../support/result-folder.ts";
+import { isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-report-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -40,24 +41,27 @@ it("draws the latest result again, in its folder", async () => {
   expect(readdirSync(join(folder, "results/a/1/plots"))).toContain("latency-cdf.png");
 });
 
-it("of several folders makes one report instead of an earlier one, and says that one of them is incomplete", async () => {
-  const { code, stdout, stderr } = await paxbench("report results/latest results/b/2 --out report --json");
-  expect([code, stderr]).toEqual([0, "paxbench: results/b/2 is incomplete, and marked so: runs that are there: 1\n"]);
-  const { schema, files, findings, incomplete } = JSON.parse(stdout) as {
-    schema: string;
-    files: string[];
-    findings: { findings: { items: string[] }[] }[];
-    incomplete: boolean;
-  };
-  expect([schema, incomplete]).toEqual(["paxbench.report/1", true]);
-  expect(findings[0]!.findings[0]!.items[0]).toBe(
-    "In the simulation, Protocol A answers the most operations, 12,000 a second: 30 % more than Protocol B.",
-  );
-  expect(files.filter((file) => !existsSync(join(folder, "report", file)))).toEqual([]);
-  expect(existsSync(join(folder, "report/plots/earlier.svg"))).toBe(false);
-  for (const text of ["Protocol A", "Protocol B", "runs are missing (b/2)"])
-    expect(read("report/report.html")).toContain(text);
-});
+it.runIf(isLong)(
+  "of several folders makes one report instead of an earlier one, and says that one of them is incomplete",
+  async () => {
+    const { code, stdout, stderr } = await paxbench("report results/latest results/b/2 --out report --json");
+    expect([code, stderr]).toEqual([0, "paxbench: results/b/2 is incomplete, and marked so: runs that are there: 1\n"]);
+    const { schema, files, findings, incomplete } = JSON.parse(stdout) as {
+      schema: string;
+      files: string[];
+      findings: { findings: { items: string[] }[] }[];
+      incomplete: boolean;
+    };
+    expect([schema, incomplete]).toEqual(["paxbench.report/1", true]);
+    expect(findings[0]!.findings[0]!.items[0]).toBe(
+      "In the simulation, Protocol A answers the most operations, 12,000 a second: 30 % more than Protocol B.",
+    );
+    expect(files.filter((file) => !existsSync(join(folder, "report", file)))).toEqual([]);
+    expect(existsSync(join(folder, "report/plots/earlier.svg"))).toBe(false);
+    for (const text of ["Protocol A", "Protocol B", "runs are missing (b/2)"])
+      expect(read("report/report.html")).toContain(text);
+  },
+);
 
 it.each<readonly [string, RegExp]>([
   ["report nowhere", /^paxbench: nowhere: no such folder; allowed is a result folder$/],

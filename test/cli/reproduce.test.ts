@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { ReproductionFile } from "../../src/experiment/reproduce/reproduction.ts";
 import { launcher, runNode } from "../support/command.ts";
+import { everyNth, isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-reproduce-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -18,7 +19,7 @@ describe("paxbench reproduce", () => {
     expect(stdout).toMatch(/^epaxos-fig4-3 +EPaxos, SOSP 2013, Fig\. 4: /m);
   });
 
-  it("shows paper, closed form, ours and the difference, and leaves them with the figure", async () => {
+  it.runIf(isLong)("shows paper, closed form, ours and the difference, and leaves them with the figure", async () => {
     const { code, stdout, stderr } = await paxbench("epaxos-fig4-3 --out out");
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toContain("simulated: all times of ours are virtual");
@@ -39,11 +40,13 @@ describe("paxbench reproduce", () => {
     }
   });
 
-  it.each<[string, RegExp]>([
-    ["fig0", /^paxbench: no published figure fig0: allowed: atlas-fig4, .*, all$/],
-    ["epaxos-fig4-3 --seed x", /^paxbench: --seed x: allowed is a whole number$/],
-    ["epaxos-fig4-3 --out out", /^paxbench: --out out: the folder is not empty; allowed/],
-  ])("%s: one line, exit code 2", async (words, message) => {
+  it.each<[string, RegExp]>(
+    everyNth(3, [
+      ["fig0", /^paxbench: no published figure fig0: allowed: atlas-fig4, .*, all$/],
+      ["epaxos-fig4-3 --seed x", /^paxbench: --seed x: allowed is a whole number$/],
+      ["epaxos-fig4-3 --out out", /^paxbench: --out out: the folder is not empty; allowed/],
+    ]),
+  )("%s: one line, exit code 2", async (words, message) => {
     const { code, stdout, stderr } = await paxbench(words);
     expect([code, stdout]).toEqual([2, ""]);
     expect(stderr.trim()).toMatch(message);

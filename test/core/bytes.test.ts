@@ -156,10 +156,11 @@ test("pieces that are taken stay as they were written, and their buffers hold li
       for (const half of [Math.floor(length / 2), Math.ceil(length / 2)]) writer.raw(new Uint8Array(half).fill(i));
       return writer.take();
     });
-    for (const [i, { bytes, start, end }] of pieces.entries()) {
-      expect(end - start).toBe(length);
-      expect(bytes.subarray(start, end).every((byte) => byte === i % 256)).toBe(true);
-    }
+    const firstChanged = pieces.findIndex(
+      ({ bytes, start, end }, i) =>
+        end - start !== length || bytes.subarray(start, end).some((byte) => byte !== i % 256),
+    );
+    expect(firstChanged, `of ${length} bytes`).toBe(-1);
     const buffers = [...new Set(pieces.map(({ bytes }) => bytes))].reduce((sum, { length }) => sum + length, 0);
     expect(buffers / (length * pieces.length), `of ${length} bytes`).toBeLessThan(1.2);
   }

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { Quota } from "../../src/external/quota.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { folderWith } from "../support/saved.ts";
+import { everyNth, isLong } from "../support/tiers.ts";
 
 const adapter = `
 import { defineExternal } from "paxbench/external";
@@ -36,7 +37,7 @@ test("what it cannot show is not said to hold", async () => {
   ]);
 });
 
-test("a store that loses writes is found out, and errors and keys that remain are told", async () => {
+test.runIf(isLong)("a store that loses writes is found out, and errors and keys that remain are told", async () => {
   const bad = adapter.replace(
     "store.set(key, value)",
     'if (store.size === 0) throw (store.set(0, 0), new Error("full"))',
@@ -52,13 +53,15 @@ test("a store that loses writes is found out, and errors and keys that remain ar
   );
 });
 
-test.each([
-  [adapter, "--workload mixed", /the workload asks for .*; allowed with map: get, put/],
-  [adapter, "--set valueBytes=200", /too much for map: it takes 1 keys and 100 bytes/],
-  [adapter, "--read-by local", /map has no such reads/],
-  [adapter.replace("ok: true,", ""), "--json", /answer to a put is none; allowed is \{ ok, value \}/],
-  [adapter.replace('summary: "a Map",', ""), "--json", /is no external system: "summary" has to be/],
-])("a mistake is one line: %#", async (text, more, message) => {
+test.each(
+  everyNth(3, [
+    [adapter, "--workload mixed", /the workload asks for .*; allowed with map: get, put/],
+    [adapter, "--set valueBytes=200", /too much for map: it takes 1 keys and 100 bytes/],
+    [adapter, "--read-by local", /map has no such reads/],
+    [adapter.replace("ok: true,", ""), "--json", /answer to a put is none; allowed is \{ ok, value \}/],
+    [adapter.replace('summary: "a Map",', ""), "--json", /is no external system: "summary" has to be/],
+  ]),
+)("a mistake is one line: %#", async (text, more, message) => {
   const { code, stderr } = await run(text, more);
   expect([code, stderr.split("\n").length]).toEqual([2, 2]);
   expect(stderr).toMatch(message);
@@ -75,12 +78,12 @@ test("a write counts against the quota until a size has come that must include i
   expect(quota.reserve(put)).toBeGreaterThan(1000);
 });
 
-test("a whole history finds lost writes though the load never reads", async () => {
+test.runIf(isLong)("a whole history finds lost writes though the load never reads", async () => {
   const { code, stdout } = await run(adapter.replace("store.set(key, value)", "{}"), "--history");
   expect([code, stdout]).toEqual([1, expect.stringContaining("✗ linearizable")]);
 });
 
-test("the result names the member that leads, not the one that was asked to", async () => {
+test.runIf(isLong)("the result names the member that leads, not the one that was asked to", async () => {
   const led = adapter.replace("connect: ()", "connect: (at)").replace("ready: true", 'ready: true, leads: at === "b"');
   const { stdout } = await run(led, "--leader 0 --history --json");
   expect(JSON.parse(stdout).runs).toMatchObject([{ leader: "S1", checks: { linearizable: true } }]);

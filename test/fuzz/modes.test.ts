@@ -16,6 +16,7 @@ import type { Course } from "../../src/sim/course.ts";
 import { Trace } from "../../src/sim/trace.ts";
 import { Draw } from "../../src/walk/draw.ts";
 import { Walk } from "../../src/walk/walk.ts";
+import { isLong, seeds } from "../support/tiers.ts";
 
 const subjectOf = async (name: string): Promise<Subject> => {
   const protocol = await loadProtocol(resolvePlugin("protocol", name, "."));
@@ -45,7 +46,7 @@ describe("time decides", () => {
         });
         return { sent, course };
       };
-      for (let seed = 1; seed <= 4; seed++) {
+      for (const seed of seeds(2, 4)) {
         const fuzzCase = caseOf(seed, { duration: 4_000_000 });
         const first = played(fuzzCase);
         expect(first.sent.length).toBeGreaterThan(100);
@@ -64,7 +65,7 @@ describe("chance decides", () => {
     "%s: a walk goes the same way again from what was kept of it",
     async (name) => {
       const subject = await subjectOf(name);
-      for (let seed = 1; seed <= 5; seed++) {
+      for (const seed of seeds(1, 5)) {
         const { walk, findings } = walkSeed(subject, seed, {});
         expect(findings).toEqual([]);
         const traces = [0, 1].map(() => new Trace(subject.protocol, walk!.replicas));
@@ -92,7 +93,7 @@ describe("chance decides", () => {
     }
   });
 
-  test("a message is overtaken by others that were sent several elections later", async () => {
+  test.runIf(isLong)("a message is overtaken by others that were sent several elections later", async () => {
     const subject = await subjectOf("raft");
     const late = new Set<number>();
     for (let seed = 1; seed <= 60; seed++) {
@@ -155,24 +156,27 @@ describe("chance decides", () => {
     });
   });
 
-  test("what a judge complains of is shown by few steps, without those that do nothing for it", async () => {
-    const sound = await subjectOf("raft");
-    // Every leader takes its own copy for durable: what a crash takes from its disk was counted.
-    const hasty: Protocol["create"] = (env, effects, options) =>
-      sound.protocol.create(env, { ...bound(effects), ...bound(effects.ahead) }, options);
-    const subject = { ...sound, protocol: { ...sound.protocol, create: hasty } };
-    const failed = Array.from({ length: 100 }, (_, at) => walkSeed(subject, at + 1, {})).find(
-      ({ findings }) => findings.length > 0,
-    )!;
-    const [finding] = failed.findings;
-    const shrunk = shrinkWalk(failed.walk!, finding!, (walk) =>
-      walkAgain(subject, walk).findings.find(({ kind }) => kind === finding!.kind),
-    );
-    expect(shrunk.finding.kind).toBe(finding!.kind);
-    expect(shrunk.walk.steps.length).toBeLessThan(60);
-    expect(shrunk.walk.steps.length).toBeLessThan(failed.walk!.steps.length / 4);
-    expect(walkAgain(subject, copied(shrunk.walk)).findings[0]).toEqual(shrunk.finding);
-  });
+  test.runIf(isLong)(
+    "what a judge complains of is shown by few steps, without those that do nothing for it",
+    async () => {
+      const sound = await subjectOf("raft");
+      // Every leader takes its own copy for durable: what a crash takes from its disk was counted.
+      const hasty: Protocol["create"] = (env, effects, options) =>
+        sound.protocol.create(env, { ...bound(effects), ...bound(effects.ahead) }, options);
+      const subject = { ...sound, protocol: { ...sound.protocol, create: hasty } };
+      const failed = Array.from({ length: 100 }, (_, at) => walkSeed(subject, at + 1, {})).find(
+        ({ findings }) => findings.length > 0,
+      )!;
+      const [finding] = failed.findings;
+      const shrunk = shrinkWalk(failed.walk!, finding!, (walk) =>
+        walkAgain(subject, walk).findings.find(({ kind }) => kind === finding!.kind),
+      );
+      expect(shrunk.finding.kind).toBe(finding!.kind);
+      expect(shrunk.walk.steps.length).toBeLessThan(60);
+      expect(shrunk.walk.steps.length).toBeLessThan(failed.walk!.steps.length / 4);
+      expect(walkAgain(subject, copied(shrunk.walk)).findings[0]).toEqual(shrunk.finding);
+    },
+  );
 });
 
 /** An object's own methods and its class's, each with its object. */

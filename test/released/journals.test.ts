@@ -16,6 +16,7 @@ import { readContents } from "../../src/storage/format.ts";
 import { Journal } from "../../src/storage/journal.ts";
 import { clusterOf, NodeProcess, written } from "../support/cluster.ts";
 import { launcher, runNode } from "../support/command.ts";
+import { isLong } from "../support/tiers.ts";
 
 interface Restored {
   readonly lives: number;
@@ -150,7 +151,7 @@ describe("journals of paxbench 0.2.0", () => {
     expect(again.incarnation).toBe(incarnation + 1);
   });
 
-  it("a cluster goes on with them, and serves", async () => {
+  it.runIf(isLong)("a cluster goes on with them, and serves", async () => {
     const { replicas, loads } = await clusterOf(3, 1);
     const file = copied("served", "multipaxos", { replicas, loads });
     const nodes = [new NodeProcess("load", 0, file), ...[0, 1, 2].map((id) => new NodeProcess("replica", id, file))];

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import type { ResultFile } from "../../src/result/result.ts";
 import { launcher, runNode } from "../support/command.ts";
+import { isLong } from "../support/tiers.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-released-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -26,7 +27,7 @@ it("a run is reported, and compared with one of today", async () => {
   expect([code, (JSON.parse(stdout) as { schema: string }).schema]).toEqual([0, "paxbench.comparison/1"]);
 });
 
-it("a sweep is reported as it was left", async () => {
+it.runIf(isLong)("a sweep is reported as it was left", async () => {
   copied("left");
   const { code, stderr } = await paxbench("report left --out page");
   expect([code, stderr]).toEqual([0, "paxbench: left is incomplete, and marked so: runs that are there: 2\n"]);
@@ -36,7 +37,7 @@ it("a sweep is reported as it was left", async () => {
   ]);
 });
 
-it.each([
+it.runIf(isLong).each([
   ["with --resume", "sweep --resume resumed", "resumed"],
   [
     "by the same command",

@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { jobsOf, runExperiment } from "../../src/experiment/experiment.ts";
 import { planOf } from "../../src/plan/plan.ts";
 import { flagsOf } from "../support/flags.ts";
+import { isLong } from "../support/tiers.ts";
 
 const planFor = (flags) =>
   planOf(flagsOf({ transport: "inproc", warmup: "200ms", duration: "500ms", clients: "2", ...flags }), ".");
@@ -29,7 +30,7 @@ const run = async (flags) => {
 /** No client asks again, and nobody is suspected, however busy the machine is. */
 const patient = ["requestTimeout=60000", "suspect=60000"];
 
-test("over TCP clients ask the head, and have their answers from the tail", async () => {
+test.runIf(isLong)("over TCP clients ask the head, and have their answers from the tail", async () => {
   const { sites } = await run({ protocol: ["chain"], transport: "tcp", set: [...patient, "order=1,2,0"] });
   // Commit latency is that of the replica that was asked.
   expect(sites.map(({ latencyMs }) => latencyMs.commit.count > 0)).toEqual([false, true, false]);

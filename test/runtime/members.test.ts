@@ -16,6 +16,7 @@ import { processes } from "../../src/runtime/processes/run.ts";
 import { threads } from "../../src/runtime/threads/run.ts";
 import type { Members } from "../../src/transport/replies.ts";
 import { settingsWith } from "./fixtures/settings.ts";
+import { everyNth } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-members-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -86,13 +87,15 @@ const allReplaced: readonly Fault[] = [
   { type: "remove", replica: 2 },
 ];
 
-test.each<readonly [string, typeof inProcesses, readonly Fault[], readonly number[]]>([
-  ["one is added, in threads", inThreads, [{ type: "add", replica: 3 }], [0, 1, 2, 3]],
-  ["the leader is replaced, in threads", inThreads, [{ type: "replace", old: "leader", new: 4 }], [1, 2, 4]],
-  ["all leave, one after the other, in threads", inThreads, allReplaced, [3, 4]],
-  ["all leave, and tell late what is in the snapshots of the new members", withLateLeavers, allReplaced, [3, 4]],
-  ["all leave, one after the other, in processes", inProcesses, allReplaced, [3, 4]],
-])("%s", async (_, placed, faults, expected) => {
+test.each<readonly [string, typeof inProcesses, readonly Fault[], readonly number[]]>(
+  everyNth(3, [
+    ["one is added, in threads", inThreads, [{ type: "add", replica: 3 }], [0, 1, 2, 3]],
+    ["the leader is replaced, in threads", inThreads, [{ type: "replace", old: "leader", new: 4 }], [1, 2, 4]],
+    ["all leave, one after the other, in threads", inThreads, allReplaced, [3, 4]],
+    ["all leave, and tell late what is in the snapshots of the new members", withLateLeavers, allReplaced, [3, 4]],
+    ["all leave, one after the other, in processes", inProcesses, allReplaced, [3, 4]],
+  ]),
+)("%s", async (_, placed, faults, expected) => {
   const outcome = await run(placed, faults);
   const { members, violations, undecided, failed, unknown, gone, lost, executedCommands, recorder } = outcome;
   expect({ members, violations, failed, unknown, gone, lost }).toEqual({

@@ -17,9 +17,9 @@ import {
   type Measured,
   type SubjectName,
 } from "./measure.ts";
-import { byTier } from "../support/tiers.ts";
+import { byTier, isLong } from "../support/tiers.ts";
 
-const seeds = byTier(allSeeds.slice(0, 3), allSeeds);
+const seeds = byTier(allSeeds.slice(0, 1), allSeeds);
 
 /** Every seed of a scenario, judged: no judge complains, and after the heal all ends alike within 5 T. */
 const measured = (
@@ -83,7 +83,8 @@ describe("Raft with PreVote and CheckQuorum", () => {
   });
 });
 
-describe("plain Raft, as chance has it", () => {
+// The next two groups assert medians and shares, which need all seeds.
+describe.runIf(isLong)("plain Raft, as chance has it", () => {
   test("quorum-loss: replicas without a quorum raise terms until A takes part", () => {
     const stalls = of(measured("raft", "quorum-loss"), "everyClient");
     expect(median(stalls)).toBeLessThanOrEqual(4.5);
@@ -113,7 +114,7 @@ describe("MultiPaxos with PreVote and CheckQuorum", () => {
   });
 });
 
-describe("MultiPaxos without them", () => {
+describe.runIf(isLong)("MultiPaxos without them", () => {
   test("quorum-loss: a candidate's Prepare deposes the leader at A, and A's turn comes by chance", () => {
     const back = of(measured("multipaxosPlain", "quorum-loss"), "anyClient").filter((turns) => turns < Infinity);
     expect(back.length).toBeGreaterThan(seeds.length / 2);

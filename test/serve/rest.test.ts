@@ -11,6 +11,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { until } from "../support/cluster.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { Service, Subscriber } from "../support/service.ts";
+import { isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-serve-"));
 let service;
@@ -207,7 +208,7 @@ describe("bad input", () => {
     expect(await rawStatus({ headers: { Connection: "Upgrade", Upgrade: "h2c" } })).toBe(404);
   });
 
-  test("idle and slow connections hold up nobody, and are closed", async () => {
+  test.runIf(isLong)("idle and slow connections hold up nobody, and are closed", async () => {
     const sockets = Array.from({ length: 200 }, () => connect(Number(new URL(service.url).port), "127.0.0.1").resume());
     const closed = sockets.map((socket) => once(socket, "close"));
     for (const socket of sockets.slice(100)) socket.write("GET /v1/keys HTTP/1.1\r\nHo");
@@ -241,7 +242,7 @@ test("the description has every route of the manual, and the manual every route"
   );
 });
 
-test("a run on its cluster is judged while its clients go on", async () => {
+test.runIf(isLong)("a run on its cluster is judged while its clients go on", async () => {
   const run = runNode(
     [
       launcher,
@@ -255,6 +256,7 @@ test("a run on its cluster is judged while its clients go on", async () => {
       "--rate",
       "200",
       "--json",
+      "--no-report",
     ],
     folder,
   );
@@ -285,7 +287,7 @@ test("a data folder that takes no file is refused in one line", async () => {
 
 const hasLinks = async (count) => (await service.cluster()).replicas.every(({ reaches }) => reaches.length === count);
 
-test("a gateway heals what another has cut, which was killed since", async () => {
+test.runIf(isLong)("a gateway heals what another has cut, which was killed since", async () => {
   const other = await Service.start(["--cluster", "data/cluster.yaml"], folder);
   onTestFinished(() => other.stop());
   await other.step({ only: [] });

@@ -13,6 +13,8 @@ export interface Ended {
 /** Told by the clock, every ten seconds: on a busy machine there are some, on an idle one none. */
 const progress = /^ *\d+ %.*\n/gm;
 
+export const withoutProgress = (stderr: string): string => stderr.replaceAll(progress, "");
+
 /** Runs this Node on `args` in the folder `cwd`. `interrupt`: Ctrl-C after so many ms, or once it answers true. */
 export const runNode = async (
   args: readonly string[],
@@ -36,5 +38,5 @@ export const runNode = async (
     child.on("close", (status, signal) => resolve(signal ?? status!)),
   );
   clearInterval(timer);
-  return { code, stdout, stderr: stderr.replaceAll(progress, "") };
+  return { code, stdout, stderr: withoutProgress(stderr) };
 };

@@ -13,3 +13,7 @@ export const byTier = <T>(quick: T, long: T): T => (isLong ? long : quick);
 export const seeds = (quick: number, long: number, regressions: readonly number[] = []): number[] => [
   ...new Set([...Array.from({ length: byTier(quick, long) }, (_, index) => index + 1), ...regressions]),
 ];
+
+/** Returns every nth case in the quick tier. For a grid, choose an `n` that shares no factor with its dimensions. */
+export const everyNth = <T>(n: number, cases: readonly T[]): T[] =>
+  cases.filter((_, index) => isLong || index % n === 0);

@@ -7,6 +7,7 @@ import { kv } from "../../../src/check/linearizability/kv.ts";
 import { linearizableHistory } from "./histories.ts";
 import { hasOrder, hasOrderRemembering, valueAfter } from "./oracle.ts";
 import { appends, from, registers, shapes } from "./shapes.ts";
+import { byTier } from "../../support/tiers.ts";
 
 const check = (history: readonly HistoryOperation[]): Verdict<HistoryOperation> =>
   checkLinearizability(history, kv, { clock: () => 0, deadline: 1, memory: 1e9 });
@@ -36,7 +37,7 @@ const mutated = (random: Random, history: readonly KeyOperation[]): KeyOperation
 
 describe.each(shapes)("%s", (_, shape) => {
   test("what a store did is linearizable", () => {
-    for (let seed = 0; seed < 300; seed++) {
+    for (let seed = 0; seed < byTier(60, 300); seed++) {
       const history = linearizableHistory(createRandom(seed, "did"), { ...shape, operations: 40 });
       expect(check(history).linearizable, `seed ${seed}`).toBe(true);
     }
@@ -44,7 +45,7 @@ describe.each(shapes)("%s", (_, shape) => {
 
   test("verdicts are those of the definition", () => {
     const verdicts = { true: 0, false: 0 };
-    for (let seed = 0; seed < 1500; seed++) {
+    for (let seed = 0; seed < byTier(300, 1500); seed++) {
       const random = createRandom(seed, "mutated");
       let history = linearizableHistory(random, shape);
       if (history.length === 0) continue;
@@ -54,7 +55,7 @@ describe.each(shapes)("%s", (_, shape) => {
       verdicts[`${verdict as boolean}`]++;
     }
     // Neither verdict is so rare that agreement on it would say nothing.
-    expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(100);
+    expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(byTier(10, 100));
   });
 });
 

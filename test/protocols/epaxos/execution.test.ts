@@ -27,7 +27,7 @@ import {
   type EPaxosCluster,
   type Known,
 } from "./support.ts";
-import { byTier } from "../../support/tiers.ts";
+import { byTier, everyNth } from "../../support/tiers.ts";
 
 interface Node {
   readonly leader: ReplicaId;
@@ -317,7 +317,7 @@ describe("10,000 instances: no deep recursion, and work in proportion", () => {
     ),
   );
 
-  test.each(cases)(
+  test.each(everyNth(7, cases))(
     "$leaders leaders, cycles: $cycles, committed $order, pre-accepted before: $known",
     ({ leaders, cycles, order, known }) => {
       reads = 0;

@@ -7,6 +7,7 @@ import { runSeed } from "../../../src/fuzz/run-seed.ts";
 import mixed from "../../../workloads/mixed/index.ts";
 import { preAcceptAt, recordsOf, writeOf } from "./support.ts";
 import { Stage } from "./stage.ts";
+import { seeds } from "../../support/tiers.ts";
 
 const forgotten = (): Stage => {
   const stage = new Stage(3, "told");
@@ -58,7 +59,7 @@ test("under any faults, as long as all come back in the end, no judge objects", 
     workload: mixed,
     workloadOptions: parseOptions("mixed", mixed.options, new Map()),
   };
-  for (let seed = 1; seed <= 60; seed++) {
+  for (const seed of seeds(3, 60)) {
     for (const mode of modes)
       expect(runSeed(subject, seed, { mode }).findings, `fastCommit=told, seed ${seed}, ${mode}`).toEqual([]);
   }

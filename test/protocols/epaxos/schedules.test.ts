@@ -6,9 +6,9 @@
 import { createRandom, majorityOf, sizeOf, type Random, type ReplicaId } from "paxbench";
 import { expect, test } from "vitest";
 import type { Options } from "../../../protocols/epaxos/options.ts";
-import { seeds } from "../../support/tiers.ts";
 import { fastQuorumOf, readOf, recordsOf, writeOf } from "./support.ts";
 import { Stage, type Name, type Phase, type Reach } from "./stage.ts";
+import { seeds } from "../../support/tiers.ts";
 
 const pick = <T>(random: Random, list: readonly T[]): T => list[random.below(list.length)]!;
 
@@ -106,5 +106,5 @@ test.each([
   [5, "durable"],
   [7, "durable"],
 ] as const)("%i replicas, fast-path commits %s", (replicas, fastCommit) => {
-  for (const seed of seeds(20, 200)) expect(failureOf(seed, replicas, fastCommit)).toBe(null);
+  for (const seed of seeds(8, 200)) expect(failureOf(seed, replicas, fastCommit)).toBe(null);
 });

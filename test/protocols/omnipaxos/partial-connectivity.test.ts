@@ -65,7 +65,7 @@ const proposersAtEnd = (proposed: readonly Proposed[]): Set<string> =>
 describe("§7.2", () => {
   const others = ["BC", "BD", "BE", "CD", "CE", "DE"];
 
-  test.each(seeds(3, 20))("quorum loss: all are linked to A alone; A takes over within 5 T (seed %i)", (seed) => {
+  test.each(seeds(2, 20))("quorum loss: all are linked to A alone; A takes over within 5 T (seed %i)", (seed) => {
     const { longestStall, leaderChanges, proposed } = observe(5, cut(cutAt, ...others), seed);
     expect(longestStall).toBeGreaterThan(T); // else the cut did not hurt
     expect(longestStall).toBeLessThan(5 * T);
@@ -73,7 +73,7 @@ describe("§7.2", () => {
     expect(proposersAtEnd(proposed)).toEqual(new Set("A"));
   });
 
-  test.each(seeds(3, 20))(
+  test.each(seeds(2, 20))(
     "constrained election: only A reaches a majority, and its log lags; A takes over within 5 T (seed %i)",
     (seed) => {
       const steps = [...cut(cutAt, "AC"), ...cut(cutAt + T / 2, ...others)];
@@ -89,7 +89,7 @@ describe("§7.2", () => {
     },
   );
 
-  test.each(seeds(3, 20))(
+  test.each(seeds(2, 20))(
     "chained: C and A cannot reach each other, B reaches both; one change of leader, no livelock (seed %i)",
     (seed) => {
       const { longestStall, leaderChanges, proposed } = observe(3, cut(cutAt, "AC"), seed);
