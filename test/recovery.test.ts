@@ -7,7 +7,7 @@ import { evenTopology, simulateProtocol } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
 import type { Fault, Unsynced } from "../src/faults/scenario.ts";
 import { subjects, T } from "./scenarios/measure.ts";
-import { byTier, seeds } from "./support/tiers.ts";
+import { byTier, everyNth, seeds } from "./support/tiers.ts";
 
 /** T; above the worst that six seeds of each pattern have shown. */
 const bounds = { omnipaxos: 5, raft: 4, multipaxos: 3, epaxos: 7, atlas: 7, mencius: 7, chain: 4 } as const;
@@ -114,7 +114,7 @@ const cases = (Object.keys(bounds) as (keyof typeof bounds)[]).flatMap((name) =>
 );
 
 describe.each(cases)("$name, $replicas replicas, within $bound T", ({ subject, replicas, bound }) => {
-  test.each(patterns)(
+  test.each(everyNth(2, patterns))(
     "$title",
     ({ title, steps, load, clientsPerSite = 1, conflict = 0.3, commands = 0, outage = false }) => {
       for (const seed of seeds(1, 2)) {

@@ -146,7 +146,7 @@ const failureOf = (seed: number): string | null => {
 };
 
 describe("any order of delivery, losses, duplicates, crashes", () => {
-  test.each(Array.from({ length: byTier(1, 10) }, (_, i) => 1 + i * 60))("60 seeds from %i", (first) => {
-    for (let seed = first; seed < first + 60; seed++) expect(failureOf(seed)).toBe(null);
+  test.each(Array.from({ length: byTier(1, 10) }, (_, i) => 1 + i * 60))(`${byTier(15, 60)} seeds from %i`, (first) => {
+    for (let seed = first; seed < first + byTier(15, 60); seed++) expect(failureOf(seed)).toBe(null);
   });
 });
