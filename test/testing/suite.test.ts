@@ -64,7 +64,7 @@ describe("a suite", () => {
   it("makes a failure under random faults small", async () => {
     const cases = await suiteOf(sequencer(), { seeds: 20 });
     expect(await resultOf(cases, "random faults, seeds 1 to 20")).toMatch(
-      /^ {2}seed \d+, \w+: (.|\n)*\n {2}replay: paxbench fuzz -p file:\S+ --seed \d+ --seeds 1 .*--faults [\d,]+$/m,
+      /^ {2}seed \d+, \w+: (.|\n)*\n {2}replay: paxbench fuzz -p file:\S+ --seed \d+ --seeds 1 .*--faults [\d,]+ --read-by log$/m,
     );
   });
 
