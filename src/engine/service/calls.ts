@@ -1,9 +1,9 @@
 /**
  * What clients of `paxbench serve` ask of the replicas. A call travels as a `swap` of one reserved key, so every protocol
  * orders all calls without knowing of them; the key holds the latest revision. Calls stand in journals and answers in
- * snapshots: these tables may grow at their ends, and must not change otherwise.
+ * snapshots: these tables may grow at their ends. Any other change needs a new `callVersion`, or a new format of snapshots.
  */
-import { Reader, Writer } from "../../core/bytes.ts";
+import { DecodeError, Reader, Writer } from "../../core/bytes.ts";
 import { bool, bytes, list, nullable, struct, text, uint, union, type Codec, type Infer } from "../../core/codec.ts";
 import { mebibyte } from "../../core/option.ts";
 
@@ -47,14 +47,40 @@ const step = union({
 });
 export type Step = Infer<typeof step>;
 
-/** Its steps take effect in order and at once, if all conditions hold. */
-export const call = struct({
+/** A call of version 1. The digests of idempotency keys are taken of this encoding, too. */
+export const unversionedCall = struct({
   /** The client's idempotency key, and a digest of the rest of the call. */
   once: nullable(struct({ key: text, digest: text })),
   conditions: list(condition),
   steps: list(step),
 });
-export type Call = Infer<typeof call>;
+/** Its steps take effect in order and at once, if all conditions hold. */
+export type Call = Infer<typeof unversionedCall>;
+
+/** The first byte of a call. Version 1 has none: it begins with 0 or 1, which says whether `once` follows. */
+const callVersion = 2;
+
+export const call: Codec<Call> = {
+  write(writer, value) {
+    writer.byte(callVersion);
+    unversionedCall.write(writer, value);
+  },
+  read(reader) {
+    const first = reader.byte();
+    if (first > callVersion) throw new DecodeError(`a service call of version ${first}: known are 1 to ${callVersion}`);
+    if (first < 2) reader.position--;
+    return unversionedCall.read(reader);
+  },
+  sample: (random) => unversionedCall.sample(random),
+};
+
+/**
+ * The digest of an idempotency key is `VERSION:HASH`, or `HASH` alone in version 1 as it was first written. Replicas
+ * remember digests across upgrades, so a call with a new version must also carry the older ones that they may hold.
+ */
+export const isSameDigest = (a: string, b: string): boolean => versioned(a) === versioned(b);
+
+const versioned = (digest: string): string => (digest.includes(":") ? digest : `1:${digest}`);
 
 /** An absent key has no value, and revision 0. */
 export const entry = struct({ key: text, value: nullable(bytes), revision: uint });

@@ -2,7 +2,7 @@ import type { Reader, Writer } from "../../core/bytes.ts";
 import { list, struct, uint } from "../../core/codec.ts";
 import { mebibyte } from "../../core/option.ts";
 import { KeyIndex } from "../key-index.ts";
-import { answer, call, change, decode, encode, entry, serviceLimits } from "./calls.ts";
+import { answer, call, change, decode, encode, entry, isSameDigest, serviceLimits } from "./calls.ts";
 import type { Answer, Call, Change, Entry } from "./calls.ts";
 import { Draft, holds, roomOf } from "./draft.ts";
 import { Feed } from "./feed.ts";
@@ -55,7 +55,7 @@ export class ServiceState {
     const earlier = once === null ? undefined : this.#remembered.of(once.key);
     if (earlier !== undefined) {
       const repeated = { ...decode(answer, earlier.answer), repeated: true };
-      return encode(answer, earlier.digest === once!.digest ? repeated : { type: "keyReused" });
+      return encode(answer, isSameDigest(earlier.digest, once!.digest) ? repeated : { type: "keyReused" });
     }
     const outcome = this.#carryOut(asked);
     const answered = encode(answer, outcome);

@@ -2,7 +2,14 @@ import { hash } from "node:crypto";
 import { z } from "zod";
 import { mebibyte } from "../../core/option.ts";
 import { excerpt } from "../../core/spelling.ts";
-import { call, encode, serviceLimits, type Answer, type Condition, type Step } from "../../engine/service/calls.ts";
+import {
+  encode,
+  serviceLimits,
+  unversionedCall,
+  type Answer,
+  type Condition,
+  type Step,
+} from "../../engine/service/calls.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import { Refusal } from "../refusal.ts";
 import type { Context } from "./api.ts";
@@ -31,6 +38,10 @@ export const writing = {
   ],
 } as const;
 
+/** Tells a retry from another request with the same idempotency key. `isSameDigest` explains the version. */
+export const digestOf = (conditions: readonly Condition[], steps: readonly Step[]): string =>
+  `1:${hash("sha256", encode(unversionedCall, { once: null, conditions, steps }), "base64").slice(0, 22)}`;
+
 /** Carries out the steps of a request at once, if the conditions hold. Throws a `Refusal`. */
 export const carryOut = async (
   c: Context,
@@ -46,9 +57,8 @@ export const carryOut = async (
   const key = c.req.header("Idempotency-Key");
   if (key !== undefined && (key === "" || key.length > longestIdempotencyKey))
     throw new Refusal("bad-request", `Idempotency-Key: allowed are 1 to ${longestIdempotencyKey} characters`);
-  const asked = { once: null, conditions, steps };
-  const once = key === undefined ? null : { key, digest: hash("sha256", encode(call, asked), "base64").slice(0, 22) };
-  const answer = await gateway.call({ ...asked, once }, first);
+  const once = key === undefined ? null : { key, digest: digestOf(conditions, steps) };
+  const answer = await gateway.call({ once, conditions, steps }, first);
   c.header("Paxbench-Replica", String(answer.replica));
   if ("revision" in answer) c.header("Paxbench-Revision", String(answer.revision));
   if ("repeated" in answer && answer.repeated) c.header("Idempotent-Replayed", "true");

@@ -1,0 +1,33 @@
+/** Calls stay in journals and digests in snapshots, so their bytes change only with their versions. */
+import { expect, test } from "vitest";
+import { answer, call, decode, encode } from "../../src/engine/service/calls.ts";
+import { ServiceState } from "../../src/engine/service/state.ts";
+import { digestOf } from "../../src/serve/http/calling.ts";
+
+const steps = [{ type: "put", key: "k", value: Uint8Array.of(7) }];
+const conditions = [{ type: "revision", key: "k", revision: 0 }];
+const body = [1, 1, 1, 107, 0, 1, 1, 1, 107, 1, 7];
+
+test("a call is written with its version, and read with or without one", () => {
+  const asked = { once: null, conditions, steps };
+  expect([...encode(call, asked)]).toEqual([2, 0, ...body]);
+  for (const start of [[0], [2, 0]]) expect(decode(call, Uint8Array.of(...start, ...body))).toEqual(asked);
+  expect(decode(call, Uint8Array.of(1, 1, 105, 1, 100, ...body)).once).toEqual({ key: "i", digest: "d" });
+});
+
+test("a call of a later version is refused", () => {
+  expect(() => decode(call, Uint8Array.of(3, 0, ...body))).toThrow("a service call of version 3: known are 1 to 2");
+});
+
+test("a digest names its version, and equals the one that was stored without it", () => {
+  const hash = "Qy+WXwkq2iOEseKGBU+8hh";
+  expect(digestOf(conditions, steps)).toBe(`1:${hash}`);
+  const state = new ServiceState();
+  const ask = (digest) =>
+    decode(answer, state.execute(encode(call, { once: { key: "i", digest }, conditions, steps })));
+  expect([hash, `1:${hash}`, `2:${hash}`].map(ask)).toMatchObject([
+    { type: "done", repeated: false },
+    { type: "done", repeated: true },
+    { type: "keyReused" },
+  ]);
+});
