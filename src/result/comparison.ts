@@ -19,8 +19,10 @@ export interface MetricComparison {
 }
 
 export interface PointComparison {
-  /** What both sides have in common: protocol, transport, load. */
+  /** What both sides have in common: protocol, transport, load. Its wording may change. */
   readonly point: string;
+  /** The same for programs, which later versions keep: `protocol=NAME&transport=sim&…`. */
+  readonly key: string;
   readonly repeats: readonly [a: number, b: number];
   readonly metrics: readonly MetricComparison[];
   /** Not compared, for some runs have none: in how many of A, and of B. */
@@ -30,7 +32,7 @@ export interface PointComparison {
 export interface Comparison {
   readonly points: readonly PointComparison[];
   /** Points that only one side has. */
-  readonly unmatched: readonly { readonly side: "A" | "B"; readonly point: string }[];
+  readonly unmatched: readonly { readonly side: "A" | "B"; readonly point: string; readonly key: string }[];
 }
 
 export const compareResults = (a: readonly RunResult[], b: readonly RunResult[]): Comparison => {
@@ -39,13 +41,22 @@ export const compareResults = (a: readonly RunResult[], b: readonly RunResult[])
     const others = right.get(point);
     return others === undefined
       ? []
-      : [{ point, repeats: [runs.length, others.length] as const, ...compareMetrics(runs, others) }];
+      : [
+          {
+            point,
+            key: keyOf(runs[0]!),
+            repeats: [runs.length, others.length] as const,
+            ...compareMetrics(runs, others),
+          },
+        ];
   });
   return { points, unmatched: [...only("A", left, right), ...only("B", right, left)] };
 };
 
-const only = <S extends "A" | "B">(side: S, own: ReadonlyMap<string, unknown>, other: ReadonlyMap<string, unknown>) =>
-  [...own.keys()].filter((point) => !other.has(point)).map((point) => ({ side, point }));
+type Points = ReadonlyMap<string, readonly RunResult[]>;
+
+const only = <S extends "A" | "B">(side: S, own: Points, other: Points) =>
+  [...own].filter(([point]) => !other.has(point)).map(([point, runs]) => ({ side, point, key: keyOf(runs[0]!) }));
 
 /** Repeats of one point, whatever their seeds. */
 const byPoint = (runs: readonly RunResult[]): Map<string, RunResult[]> => {
@@ -63,30 +74,12 @@ const byPoint = (runs: readonly RunResult[]): Map<string, RunResult[]> => {
  * All that a point was run under, but for options: whoever changes one wants to know what that does. Those that a sweep
  * varies are its points.
  */
-const nameOf = ({
-  protocol,
-  transport,
-  topology,
-  distances,
-  replicas,
-  leader,
-  clientsPerSite,
-  openLoop,
-  workload,
-  options,
-  varied,
-  costs,
-  scenario,
-  steps,
-  durationMs,
-  environment,
-  external,
-  readBy = "log",
-}: RunResult): string => {
+const nameOf = (run: RunResult): string => {
+  const { protocol, transport, topology, distances, replicas, leader, clientsPerSite, openLoop, workload } = run;
+  const { costs, scenario, steps, durationMs, environment } = run;
   const load = Object.entries(parametersOf(workload)).map(([option, value]) => `${option}=${value}`);
-  const swept = Object.entries(varied ?? {})
-    .filter(([key]) => Object.hasOwn(options, key))
-    .map(([key, value]) => `${key}=${value}`);
+  const swept = sweptOptions(run).map(([key, value]) => `${key}=${value}`);
+  const readBy = unusualReads(run);
   return [
     protocol,
     topology === null ? transport : `${transport} on ${topology}${distances === undefined ? "" : ` (${distances})`}`,
@@ -103,10 +96,47 @@ const nameOf = ({
       ? []
       : [`scenario ${scenario}${steps === undefined ? "" : ` (${steps})`}`]),
     `${durationMs / 1000} s`,
-    ...(readBy === "log" || (external && readBy !== "local") ? [] : [`read by ${readBy}`]),
+    ...(readBy === null ? [] : [`read by ${readBy}`]),
     ...(environment.durability === "none" ? [] : [environment.durability]),
   ].join(", ");
 };
+
+/** Has all that `nameOf` has. A condition that is added must be left out at its default, so that keys stay the same. */
+const keyOf = (run: RunResult): string => {
+  const { topology, openLoop, environment } = run;
+  const conditions = {
+    protocol: run.protocol,
+    transport: run.transport,
+    ...(topology !== null && { topology, distances: run.distances, leader: run.leader }),
+    replicas: run.replicas,
+    clients: run.clientsPerSite,
+    rate: openLoop?.rateOpsPerSec,
+    arrivals: openLoop?.arrivals,
+    outstanding: openLoop?.outstanding,
+    workload: run.workload.name,
+    ...within("workload", Object.entries(parametersOf(run.workload))),
+    ...within("options", sweptOptions(run)),
+    costs: run.costs?.name,
+    scenario: run.scenario,
+    steps: run.steps,
+    durationMs: run.durationMs,
+    readBy: unusualReads(run),
+    durability: environment.durability === "none" ? null : environment.durability,
+  };
+  const given = Object.entries(conditions).filter(([, value]) => value !== undefined && value !== null);
+  return new URLSearchParams(given.map(([name, value]): [string, string] => [name, String(value)])).toString();
+};
+
+const within = (owner: string, entries: readonly [string, unknown][]) =>
+  Object.fromEntries(
+    entries.map(([name, value]) => [`${owner}.${name}`, value] as const).sort(([a], [b]) => (a < b ? -1 : 1)),
+  );
+
+const sweptOptions = ({ varied = {}, options }: RunResult) =>
+  Object.entries(varied).filter(([key]) => Object.hasOwn(options, key));
+
+const unusualReads = ({ readBy = "log", external }: RunResult): string | null =>
+  readBy === "log" || (external && readBy !== "local") ? null : readBy;
 
 /** A run that answered nothing, left out, would make the others look better. */
 const compareMetrics = (

@@ -31,10 +31,23 @@ export interface Drawn {
   readonly bare: string;
 }
 
+// Vega keeps groups and caches in plain objects, where a label such as "constructor" finds an inherited property. Such a
+// label is drawn with an invisible character behind it, which is then taken out of the picture.
+const inherited = Object.getOwnPropertyNames(Object.prototype).join("|");
+const wordJoiner = "\u2060";
+
+const disguised = (spec: TopLevelSpec): TopLevelSpec => {
+  const text = JSON.stringify(spec);
+  const changed = text.replaceAll(new RegExp(`(?<=")(?:${inherited})(?=\\\\?")`, "g"), `$&${wordJoiner}`);
+  return changed === text ? spec : (JSON.parse(changed) as TopLevelSpec);
+};
+
+const undisguised = (svg: string): string => svg.replaceAll(new RegExp(`(${inherited})${wordJoiner}`, "g"), "$1");
+
 /** One at a time: vega numbers the parts of all drawings with one counter, which starts anew for each. */
 async function inView<T>(spec: TopLevelSpec, draw: (view: View) => Promise<T>): Promise<T> {
   resetSVGDefIds();
-  const view = new View(parse(compile(spec).spec), { renderer: "none" });
+  const view = new View(parse(compile(disguised(spec)).spec), { renderer: "none" });
   try {
     return await draw(view);
   } finally {
@@ -42,15 +55,16 @@ async function inView<T>(spec: TopLevelSpec, draw: (view: View) => Promise<T>): 
   }
 }
 
-export const toSvg = (spec: TopLevelSpec): Promise<string> => inView(spec, (view) => view.toSVG());
+export const toSvg = (spec: TopLevelSpec): Promise<string> =>
+  inView(spec, async (view) => undisguised(await view.toSVG()));
 
 /** Both from one view, because compiling and evaluating a figure takes far longer than laying it out again. */
 export const toSvgs = (spec: TopLevelSpec): Promise<Drawn> =>
   inView(spec, async (view) => {
-    const whole = await view.toSVG();
+    const whole = undisguised(await view.toSVG());
     const [frame] = (view.scenegraph() as unknown as Scene).root.items;
     frame.items = frame.items.filter(({ role }) => role !== "title");
-    return { whole, bare: await view.padding(4).resize().toSVG() };
+    return { whole, bare: undisguised(await view.padding(4).resize().toSVG()) };
   });
 
 /** At twice the drawing's size, for sharp print; with our fonts only, so that every machine makes the same picture. */

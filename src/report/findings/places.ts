@@ -11,6 +11,8 @@ const names: Readonly<Record<string, { readonly one: (value: string) => string; 
   rate: { one: (value) => `an offered rate of ${value}`, all: "rates" },
 };
 
+const namesOf = (key: string) => (Object.hasOwn(names, key) ? names[key] : undefined);
+
 /** Names a value in full the first time, and then by its number. */
 export interface PlaceTeller {
   /** "Up to a conflict rate of 0.1 EPaxos leads", "EPaxos leads at all five conflict rates". */
@@ -23,7 +25,7 @@ export function placeTeller(key: string, { places, partial }: Pick<Course, "plac
   let named = false;
   const call = (x: string | number): string => {
     if (typeof x !== "number") return `${key} ${x}`;
-    const value = named ? number(x) : (names[key]?.one(number(x)) ?? `${key} ${number(x)}`);
+    const value = named ? number(x) : (namesOf(key)?.one(number(x)) ?? `${key} ${number(x)}`);
     named = true;
     return value;
   };
@@ -42,7 +44,7 @@ export function placeTeller(key: string, { places, partial }: Pick<Course, "plac
       if (own.length < values.length) return `${span(own)} ${said}`;
       return partial.length > 0
         ? `${said} wherever all were run`
-        : `${said} at ${every(own.length)} ${names[key]?.all ?? `values of ${key}`}`;
+        : `${said} at ${every(own.length)} ${namesOf(key)?.all ?? `values of ${key}`}`;
     },
   };
 }

@@ -52,7 +52,26 @@ function placedAlong(key: string, source: Source): PlacedRun[] {
   const runs = measuredRuns(source);
   const all = runs.map(({ result }) => conditions(result));
   const shared = all.length === 0 ? {} : without(all[0]!, [...varying(all), key]);
-  return runs.map((run) => ({ run: withoutOptions(run, keys), conditions: shared }));
+  const scaled = scaledOptions(runs);
+  return runs.map((run) => ({
+    run: withoutOptions(run, [...keys, ...scaled.get(run.result.protocol)!]),
+    conditions: shared,
+  }));
+}
+
+/** Returns, by protocol, the options that a sweep does not name but that change with its points, as scaled timers do. */
+function scaledOptions(runs: readonly MeasuredRun[]): Map<string, string[]> {
+  const byProtocol = Map.groupBy(
+    runs.map(({ result }) => result),
+    ({ protocol }) => protocol,
+  );
+  return new Map(
+    [...byProtocol].map(([protocol, own]) => {
+      const isNamed = (key: string): boolean =>
+        [key, `${protocol}.${key}`].some((name) => Object.hasOwn(own[0]!.varied ?? {}, name));
+      return [protocol, varying(own.map(({ options }) => options)).filter((key) => !isNamed(key))];
+    }),
+  );
 }
 
 /** A protocol keeps its look and its name while its options vary. */

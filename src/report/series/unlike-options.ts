@@ -11,7 +11,7 @@ export function unlikeOptions(runs: readonly RunResult[]): string[] {
     .filter((name) => runs.every(({ varied = {} }) => !Object.hasOwn(varied, name)))
     .flatMap((name) => {
       const having = Map.groupBy(
-        runs.filter(({ options }) => options[name] !== undefined),
+        runs.filter(({ options }) => Object.hasOwn(options, name)),
         ({ protocol }) => protocol,
       );
       const settings = [...having.values()].map((own) => {

@@ -1,0 +1,93 @@
+/** What scripts read from reports and comparisons, and names that are properties of every object. */
+import { parse } from "csv-parse/sync";
+import { expect, it } from "vitest";
+import { toSvg } from "../../src/report/figures/draw.ts";
+import { csvOfTable, markdownOf } from "../../src/report/tables/table.ts";
+import { conditionTable, runTable } from "../../src/report/tables/tables.ts";
+import { compareResults } from "../../src/result/comparison.ts";
+import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
+
+const sweepOf = (vary, runs) => sourceOf({ ...resultOf(...runs), sweep: { vary } });
+
+it("a renamed column has both names in CSV, and the new one in Markdown", () => {
+  const table = runTable([run(0, { throughputOpsPerSec: 123 })]);
+  const [row] = parse(csvOfTable(table), { columns: true });
+  expect([row["ops/s"], row["commands/s"]]).toEqual(["123", "123"]);
+  expect(row["messages per command"]).toBe(row["messages per operation"]);
+  expect(markdownOf(table)).not.toContain("commands/s");
+});
+
+it("each panel of a sweep has findings of its own", () => {
+  const runs = [3, 5].flatMap((replicas) =>
+    [1, 2].flatMap((clients) =>
+      [0, 1].map((protocol) =>
+        run(protocol, {
+          replicas,
+          clientsPerSite: clients,
+          varied: { clients, replicas },
+          throughputOpsPerSec: (protocol === 0) === (replicas === 3) ? 2000 : 1000,
+        }),
+      ),
+    ),
+  );
+  const vary = [
+    { key: "clients", values: [1, 2] },
+    { key: "replicas", values: [3, 5] },
+  ];
+  const [{ byPanel }] = sectionsOf(sweepOf(vary, runs));
+  expect(byPanel.map(({ about, items }) => [about, /Protocol [AB]/.exec(items[0])[0]])).toEqual([
+    ["3 replicas", run(0).title],
+    ["5 replicas", run(1).title],
+  ]);
+});
+
+it("a protocol is one line in a sweep while its timers follow the one that varies", () => {
+  const runs = [100, 600].map((heartbeat) =>
+    run(0, { varied: { heartbeat }, options: { heartbeat, suspect: 10 * heartbeat } }),
+  );
+  const [{ tables }] = sectionsOf(sweepOf([{ key: "heartbeat", values: [100, 600] }], runs));
+  expect(tables[0].rows.map((row) => row[1].text)).toEqual([run(0).title, run(0).title]);
+});
+
+it("a compared point has a key without prose", () => {
+  const conditions = {
+    protocol: "mine",
+    transport: "sim",
+    topology: null,
+    replicas: 3,
+    clientsPerSite: 2,
+    openLoop: { rateOpsPerSec: 50, arrivals: "poisson", outstanding: 64 },
+    workload: { name: "zipf", keys: 10, exponent: 1 },
+    options: { trim: 8, keep: 1 },
+    varied: { trim: 8 },
+    durationMs: 1000,
+  };
+  const { points, unmatched } = compareResults(
+    [run(0, conditions)],
+    [run(0, conditions), run(0, { ...conditions, readBy: "lease" })],
+  );
+  const key =
+    "protocol=mine&transport=sim&replicas=3&clients=2&rate=50&arrivals=poisson&outstanding=64" +
+    "&workload=zipf&workload.exponent=1&workload.keys=10&options.trim=8&durationMs=1000";
+  expect([points[0].key, unmatched[0].key]).toEqual([key, `${key}&readBy=lease`]);
+});
+
+it.each(["then", "constructor", "__proto__"])("a protocol and a site named %s are drawn", async (name) => {
+  const named = (each) => ({ ...each, sites: each.sites.map((site, i) => (i === 0 ? { ...site, site: name } : site)) });
+  const figures = figuresOf(
+    sourceOf(resultOf(named(run(0, { title: name, siteCount: 2 })), named(run(1, { siteCount: 2 })))),
+  );
+  for (const kind of ["latency-by-site", "latency-cdf"])
+    expect(await toSvg(figures.find((figure) => figure.name === kind).spec)).toContain(`>${name}<`);
+});
+
+it("an option named constructor is reported like any other", () => {
+  const runs = [1, 2].flatMap((value) => [
+    run(0, { varied: { constructor: value }, options: { constructor: value }, throughputOpsPerSec: 1 }),
+    run(1, { varied: { constructor: value }, throughputOpsPerSec: 9 }),
+  ]);
+  const [{ title, findings }] = sectionsOf(sweepOf([{ key: "constructor", values: [1, 2] }], runs));
+  expect(title).toMatch(/^Over constructor\b/);
+  expect(findings[0].items[0]).toContain("values of constructor");
+  expect(csvOfTable(conditionTable([run(0, { options: { constructor: 1 } }), run(1)]))).not.toContain("native code");
+});
