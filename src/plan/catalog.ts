@@ -1,9 +1,10 @@
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { didYouMean } from "../core/did-you-mean.ts";
 import { UsageError } from "../core/errors.ts";
 import { spelled } from "../core/spelling.ts";
+import { firstRelease } from "../plugins/first-release.ts";
 
 /** What comes with paxbench: the files of a folder beside this one, by name without ending. */
 export const builtIn = (folder: "topologies" | "scenarios" | "plans" | "costs" | "published"): Map<string, string> => {
@@ -15,6 +16,8 @@ export const builtIn = (folder: "topologies" | "scenarios" | "plans" | "costs" |
   );
 };
 
+const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+
 /** The file that `spec` means: one of `known` by name, or a path. Throws a `UsageError`. */
 export const fileOf = (
   flag: string,
@@ -22,6 +25,9 @@ export const fileOf = (
   known: ReadonlyMap<string, string>,
   others: readonly string[] = [],
 ): string => {
+  // A file of the user's keeps its name when a later release builds one of that name in.
+  const isOwn = known.has(spec) && isFile(spec) && !firstRelease().files[flag]!.includes(spec);
+  if (isOwn) return spec;
   const file = known.get(spec) ?? (existsSync(spec) ? spec : known.get(spelled(spec, [...known.keys()]) ?? ""));
   if (file !== undefined) return file;
   const names = [...others, ...known.keys()];

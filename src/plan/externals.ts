@@ -5,25 +5,26 @@ import { parseList, parseWhole } from "../core/spelling.ts";
 import { demandOf } from "../external/demand.ts";
 import { installed, refuseBeyond, runningAt } from "../external/find.ts";
 import { adapterAt, loadExternal } from "../external/load.ts";
-import type { Aliased } from "../plugins/alias.ts";
 import { listPlugins, loadWorkload } from "../plugins/modules.ts";
 import { withFiles } from "../plugins/option-files.ts";
 import type { RunFlags } from "./flags.ts";
+import type { Named } from "./protocols.ts";
 import type { PluginUse, SubjectUse } from "./subject.ts";
 
 /** Them, and the rest. Throws a `UsageError`: one is not there, or flags mean nothing to it. */
 export const externalsOf = async (
   flags: RunFlags,
-  named: readonly Aliased[],
+  named: readonly Named[],
   cwd: string,
-): Promise<{ readonly externals: SubjectUse[]; readonly ours: Aliased[] }> => {
+): Promise<{ readonly externals: SubjectUse[]; readonly ours: Named[] }> => {
   const specs = new Map<string, string>();
-  const ours: Aliased[] = [];
-  for (const { alias, spec } of named) {
+  const ours: Named[] = [];
+  for (const each of named) {
+    const { alias, spec } = each;
     if (alias !== null && listPlugins("external system").includes(alias))
       refuse(`--protocol ${alias}=${spec}: ${alias} is an external system`, "is another alias");
     const url = await adapterAt(spec, cwd);
-    if (url === null) ours.push({ alias, spec });
+    if (url === null) ours.push(each);
     else if (alias === null) specs.set(url, spec);
     else refuse(`--protocol ${alias}=${spec}: ${spec} is external and keeps its name`, `is ${spec}`);
   }

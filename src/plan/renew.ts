@@ -1,14 +1,7 @@
 /** Plans that an earlier version of paxbench stored, or that were stored before a plug-in's code changed. */
 import { parseOptions, type Options, type OptionValue } from "../core/option.ts";
 import { spelled } from "../core/spelling.ts";
-import {
-  listPlugins,
-  loadProtocol,
-  loadWorkload,
-  resolvePlugin,
-  validateOptions,
-  type PluginKind,
-} from "../plugins/modules.ts";
+import { builtInPlugin, listPlugins, loadProtocol, loadWorkload, validateOptions } from "../plugins/modules.ts";
 import { sourceDigest } from "../plugins/source-digest.ts";
 import { runDefaults, type RunFlags } from "./flags.ts";
 import { harnessOptions } from "./harness-options.ts";
@@ -32,7 +25,7 @@ export const renewed = async (plan: Plan): Promise<Plan> => {
 
 const renewedProtocol = async (use: SubjectUse, replicas: number): Promise<SubjectUse> => {
   if (use.source === null) return use; // it runs elsewhere
-  const url = placeOf("protocol", use);
+  const url = builtInUrlOf("protocol", use) ?? use.url;
   const protocol = await loadProtocol(url);
   const options = withNew(protocol, use);
   validateOptions(protocol, replicas, options);
@@ -40,15 +33,20 @@ const renewedProtocol = async (use: SubjectUse, replicas: number): Promise<Subje
 };
 
 const renewedWorkload = async (use: PluginUse): Promise<PluginUse> => {
-  const url = placeOf("workload", use);
+  const url = builtInUrlOf("workload", use) ?? use.url;
   return { ...use, url, source: sourceDigest(url), options: withNew(await loadWorkload(url), use) };
 };
 
-/** What is built in lies where this paxbench is installed. */
-const placeOf = (kind: PluginKind, { spec, url }: PluginUse): string =>
-  spelled(spec, [...listPlugins(kind), ...listPlugins("yardstick")]) !== undefined
-    ? resolvePlugin(kind, spec, process.cwd())
-    : url;
+/** Returns today's URL of what was built in, wherever paxbench was installed then. Returns undefined for a plug-in. */
+const builtInUrlOf = (kind: "protocol" | "workload", { spec, url }: PluginUse): string | undefined => {
+  for (const each of kind === "protocol" ? ([kind, "yardstick"] as const) : [kind]) {
+    const name = spelled(spec, listPlugins(each));
+    const today = name === undefined ? undefined : builtInPlugin(each, name);
+    // A package may have the same name.
+    if (today !== undefined && url.endsWith(today.slice(today.lastIndexOf(`/${kind}s/`)))) return today;
+  }
+  return undefined;
+};
 
 const withNew = (
   { name, options }: { readonly name: string; readonly options: object },
@@ -60,14 +58,16 @@ const withNew = (
 
 /**
  * What somebody asked for with a plan, as text: the same for the same flags and files, whatever code it would run on.
- * Flags are left out at their defaults, so that one that came since makes no difference.
+ * Flags are left out at their defaults, so that one that came since makes no difference. Built-in
+ * protocols count as they were typed, because `all` may mean more of them today.
  */
 export const askedFor = ({ typed, protocols, workload, topology, scenario, costs }: Plan): string => {
   const defaults: Readonly<Record<string, unknown>> = runDefaults;
   const flags = Object.entries(typed satisfies RunFlags).filter(
     ([name, value]) => !isEmpty(value) && value !== defaults[name],
   );
-  const places = [...protocols, workload].map(({ spec, name, url }) =>
+  const plugins = protocols.filter((use) => builtInUrlOf("protocol", use) === undefined);
+  const places = [...plugins, workload].map(({ spec, name, url }) =>
     url.startsWith("file:") && /^(\.|\/|file:)/.test(spec) ? url : name,
   );
   return JSON.stringify([flags.sort(([a], [b]) => (a < b ? -1 : 1)), places, topology, scenario, costs]);

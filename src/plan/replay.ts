@@ -1,12 +1,13 @@
 import { quoted } from "../core/shell.ts";
 import type { Plan, PlannedRun } from "./plan.ts";
-import { isOwnOption } from "./subject.ts";
+import { reachesHarness } from "./precedence.ts";
+import { isOwnOption, type PluginUse } from "./subject.ts";
 
 /**
  * The command line that runs one run of a plan again. A topology or scenario from a file is named as it was typed; its
  * content stands in the manifest.
  */
-export const replayOf = ({ typed, workload, harness }: Plan, { protocol, seed }: PlannedRun): string => {
+export const replayOf = ({ typed, protocols, workload }: Plan, { protocol, seed }: PlannedRun): string => {
   const words = ["paxbench", "run"];
   const flag = (name: string, value: string | undefined): void => {
     if (value !== undefined) words.push(`--${name}`, quoted(value));
@@ -32,11 +33,18 @@ export const replayOf = ({ typed, workload, harness }: Plan, { protocol, seed }:
   if (typed.cluster === undefined) flag("durability", typed.durability); // else the cluster's
   for (const threshold of typed.threshold ?? []) flag("threshold", threshold);
   if (typed.history === true) words.push("--history");
-  const taken = { ...protocol.options, ...workload.options, ...harness };
-  for (const setting of typed.set) {
-    const name = setting.split("=", 1)[0]!.trim();
-    if (name in taken || workload.properties?.includes(name) === true || isOwnOption(protocol, name))
-      flag("set", setting);
+  const names = typed.set.map((setting) => setting.split("=", 1)[0]!.trim());
+  for (const [index, name] of names.entries()) {
+    const isOwn = takes(protocol, name) || isOwnOption(protocol, name);
+    if (!isOwn && !takes(workload, name) && !reachesHarness(name, protocols, workload)) continue;
+    flag("set", typed.set[index]);
+    // Named by itself, the protocol might take what is meant for the workload.
+    const qualified = `${protocol.name}.${name}`;
+    if (!isOwn && Object.hasOwn(protocol.options, name) && !names.includes(qualified))
+      flag("set", `${qualified}=${protocol.options[name]}`);
   }
   return words.join(" ");
 };
+
+const takes = ({ options, properties = [], overridden = [] }: PluginUse, name: string): boolean =>
+  (Object.hasOwn(options, name) || properties.includes(name)) && !overridden.includes(name);

@@ -9,7 +9,7 @@ import { parseOptions, parseSettings, type OptionValue } from "../core/option.ts
 import type { Protocol } from "../core/protocol.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import { parseList } from "../core/spelling.ts";
-import { listPlugins, loadProtocol, resolvePlugin, validateOptions } from "../plugins/modules.ts";
+import { builtInPlugin, listPlugins, loadProtocol, resolvePlugin, validateOptions } from "../plugins/modules.ts";
 import { durabilities } from "../runtime/node/settings.ts";
 import type { ClusterConfig } from "../runtime/processes/config.ts";
 import { freePorts } from "../runtime/processes/ports.ts";
@@ -137,8 +137,7 @@ const ownCluster = async (flags: ServeFlags, cwd: string): Promise<string> => {
 
   await takeFolder(data!, folder);
   const addresses = (await freePorts(replicas + spares + 1)).map((port) => `127.0.0.1:${port}`);
-  const isBuiltIn =
-    listPlugins("protocol").includes(protocol.name) && resolvePlugin("protocol", protocol.name, cwd) === url;
+  const isBuiltIn = listPlugins("protocol").includes(protocol.name) && builtInPlugin("protocol", protocol.name) === url;
   const cluster: ClusterFile = {
     name: namePrefix + protocol.name,
     protocol: isBuiltIn ? protocol.name : `./${relative(folder, fileURLToPath(url))}`,

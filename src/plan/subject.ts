@@ -16,6 +16,8 @@ export interface PluginUse {
   readonly options: Readonly<Record<string, OptionValue>>;
   /** Names after `--set` that a workload took for properties. */
   readonly properties?: readonly string[];
+  /** Names after `--set` that did not reach this built-in one, because they are options of a plug-in. */
+  readonly overridden?: readonly string[];
 }
 
 /** What a run puts under load: a protocol of ours, or a system that has no module but runs by itself. */
@@ -32,8 +34,10 @@ export interface SubjectUse extends PluginUse {
 }
 
 /** Whether `--set name=…` speaks to this protocol alone, as `owner.option`. */
-export const isOwnOption = ({ name: owner, options }: SubjectUse, name: string): boolean =>
-  name.startsWith(`${owner}.`) && Object.hasOwn(options, name.slice(owner.length + 1));
+export const isOwnOption = (
+  { name: owner, options }: { readonly name: string; readonly options: object },
+  name: string,
+): boolean => name.startsWith(`${owner}.`) && Object.hasOwn(options, name.slice(owner.length + 1));
 
 interface Plugin {
   readonly name: string;

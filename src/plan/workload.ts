@@ -5,23 +5,41 @@ import { didYouMean } from "../core/did-you-mean.ts";
 import { UsageError } from "../core/errors.ts";
 import type { OptionValue } from "../core/option.ts";
 import { excerpt, folded, punctuationHint } from "../core/spelling.ts";
-import type { Properties } from "../core/workload.ts";
-import { listPlugins, loadWorkload, resolvePlugin } from "../plugins/modules.ts";
+import type { Properties, Workload } from "../core/workload.ts";
+import { builtInPlugin, listPlugins, loadWorkload, resolvePlugin } from "../plugins/modules.ts";
 import { checkWorkload, withPaths } from "../plugins/option-files.ts";
 import { readTyped } from "../text/file.ts";
 import { notice } from "../text/notices.ts";
 import type { Property } from "../text/properties.ts";
+import { overriddenOptions, without, type Loaded, type Settings } from "./precedence.ts";
 import { useOf, type PluginUse } from "./subject.ts";
 
-type Settings = ReadonlyMap<string, string>;
+export interface LoadedWorkload extends Loaded {
+  readonly spec: string;
+  /** `spec` is a file of properties. */
+  readonly isFile: boolean;
+  readonly module: Workload;
+}
 
 /** Throws a `UsageError`. */
-export const workloadOf = async (spec: string, settings: Settings, cwd: string): Promise<PluginUse> => {
+export const findWorkload = async (spec: string, cwd: string): Promise<LoadedWorkload> => {
   const isFile = !listPlugins("workload").includes(spec) && isPropertiesFile(resolve(cwd, spec));
-  const url = isFile ? await readerOfProperties(cwd) : resolvePlugin("workload", spec, cwd);
+  const url = isFile ? await readerOfProperties() : resolvePlugin("workload", spec, cwd);
+  return { spec, isFile, url, module: await loadWorkload(url) };
+};
+
+/** `all`: the protocols and the workload of the plan. Throws a `UsageError`. */
+export const workloadOf = async (
+  loaded: LoadedWorkload,
+  all: readonly Loaded[],
+  given: Settings,
+  cwd: string,
+): Promise<PluginUse> => {
+  const { spec, isFile, url, module: workload } = loaded;
+  const overridden = overriddenOptions("workload", loaded, all, given);
+  const settings = without(given, overridden);
   if (isFile && settings.has("file"))
     throw new UsageError(`--set file: --workload ${spec} is one already; allowed is one file`);
-  const workload = await loadWorkload(url);
   const plain = useOf(isFile ? workload.name : spec, url, { ...workload, title: workload.name }, settings);
   const file = isFile ? spec : settings.get("file");
   const { properties } = workload;
@@ -29,7 +47,7 @@ export const workloadOf = async (spec: string, settings: Settings, cwd: string):
     properties === undefined ? plain : await withProperties(plain, properties, settings, file && resolve(cwd, file));
   const options = withPaths(workload, use.options, cwd);
   checkWorkload(workload, options);
-  return { ...use, options };
+  return { ...use, options, ...(overridden.length > 0 && { overridden }) };
 };
 
 /** Its first line that is no comment sets a property, as no module's does. */
@@ -42,8 +60,8 @@ const isPropertiesFile = (path: string): boolean => {
 };
 
 /** The URL of the built-in workload that has properties. */
-const readerOfProperties = async (cwd: string): Promise<string> => {
-  const urls = listPlugins("workload").map((name) => resolvePlugin("workload", name, cwd));
+const readerOfProperties = async (): Promise<string> => {
+  const urls = listPlugins("workload").map((name) => builtInPlugin("workload", name));
   const workloads = await Promise.all(urls.map(loadWorkload));
   return urls[workloads.findIndex(({ properties }) => properties !== undefined)]!;
 };
@@ -71,7 +89,7 @@ const withProperties = async (
   const [ofFile, ofFlags] = [valuesOf(filed.filter(isKnown), properties), valuesOf(typed, properties)];
   const resolved = properties.resolve({ ...ofFile, ...ofFlags }, file !== undefined);
   const own = Object.entries(use.options).filter(([name]) => settings.has(name));
-  const twice = own.find(([name]) => name in properties.resolve(ofFlags, false));
+  const twice = own.find(([name]) => Object.hasOwn(properties.resolve(ofFlags, false), name));
   if (twice !== undefined)
     throw new UsageError(
       `--set ${twice[0]}: is given twice, by ${Object.keys(ofFlags).join(" or ")} too; allowed is one of them`,

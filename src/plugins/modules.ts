@@ -3,7 +3,7 @@
  * or not, all come in through the same door.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { registerHooks } from "node:module";
+import { findPackageJSON, registerHooks } from "node:module";
 import { isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 // oxlint-disable-next-line import/no-unassigned-import -- it lets plug-ins lie anywhere, in each thread that loads them
@@ -15,6 +15,7 @@ import { type ReadKind } from "../core/read-kind.ts";
 import { spelled } from "../core/spelling.ts";
 import type { Workload } from "../core/workload.ts";
 import { readText } from "../text/file.ts";
+import { firstRelease } from "./first-release.ts";
 import {
   codec,
   faultKind,
@@ -43,22 +44,34 @@ const folders = {
 } as const satisfies Record<PluginKind, string>;
 const folderOf = (kind: PluginKind): string => fileURLToPath(new URL(`../../${folders[kind]}/`, import.meta.url));
 
+/** A sweep asks for them many times for each of its points. */
+const foundFolders = new Map<PluginKind, ReadonlyMap<string, string>>();
+
 /** By name: the folder of each that is built in. A variant that shares another's code has its folder within that one's. */
-const foldersOf = (kind: PluginKind): Map<string, string> => {
+const foldersOf = (kind: PluginKind): ReadonlyMap<string, string> => {
   const within = (folder: string): [string, string][] =>
     readdirSync(folder, { withFileTypes: true })
       .filter((entry) => !entry.isFile() && existsSync(join(folder, entry.name, "index.ts")))
       .flatMap(({ name }) => [[name, join(folder, name)], ...within(join(folder, name))]);
-  return new Map(within(folderOf(kind)));
+  if (!foundFolders.has(kind)) foundFolders.set(kind, new Map(within(folderOf(kind))));
+  return foundFolders.get(kind)!;
 };
 
 /** Names of what is built in, sorted. */
 export const listPlugins = (kind: PluginKind): string[] => [...foldersOf(kind).keys()].sort();
 
+/** The URL of the module of one of `listPlugins(kind)`. */
+export const builtInPlugin = (kind: PluginKind, name: string): string =>
+  pathToFileURL(join(foldersOf(kind).get(name)!, "index.ts")).href;
+
+/** Whether the module comes with this installation of paxbench. */
+export const isBuiltIn = (url: string): boolean =>
+  (["protocol", "workload"] as const).some((kind) => url.startsWith(pathToFileURL(folderOf(kind)).href));
+
 /** What `-p all` means: the built-in protocols that order commands, and so take any workload. */
 export const orderingProtocols = async (): Promise<string[]> => {
   const names = listPlugins("protocol");
-  const protocols = await Promise.all(names.map((name) => loadProtocol(resolvePlugin("protocol", name, "."))));
+  const protocols = await Promise.all(names.map((name) => loadProtocol(builtInPlugin("protocol", name))));
   return names.filter((_, i) => protocols[i]!.orders !== false);
 };
 
@@ -66,7 +79,7 @@ export const orderingProtocols = async (): Promise<string[]> => {
 export const resolvePlugin = (kind: PluginKind, spec: string, cwd: string): string => {
   if (kind === "protocol" && listPlugins("yardstick").includes(spec)) return resolvePlugin("yardstick", spec, cwd);
   const builtIn = listPlugins(kind);
-  if (builtIn.includes(spec)) return pathToFileURL(join(foldersOf(kind).get(spec)!, "index.ts")).href;
+  if (builtIn.includes(spec)) return packageInPlaceOf(kind, spec, cwd) ?? builtInPlugin(kind, spec);
   if (isAbsolute(spec) || /^(\.\.?(\/|$)|file:)/.test(spec)) return pathToFileURL(fileAt(kind, spec, cwd)).href;
   try {
     return resolveFrom(spec, cwd);
@@ -141,6 +154,21 @@ export const loadWorkload = async (url: string): Promise<Workload> =>
   })) as Workload;
 
 // --- Finding. ---
+
+/**
+ * A plug-in's package keeps its name when a later release builds one of that name in. An unrelated package must not be
+ * run to find out what it is, so one counts as a plug-in if its module or its package.json mentions paxbench.
+ */
+const packageInPlaceOf = (kind: PluginKind, name: string, cwd: string): string | undefined => {
+  if ((kind !== "protocol" && kind !== "workload") || Object.hasOwn(firstRelease()[kind], name)) return undefined;
+  try {
+    const url = resolveFrom(name, cwd);
+    const files = [fileURLToPath(url), findPackageJSON(url)!];
+    return files.some((file) => readFileSync(file, "utf8").includes("paxbench")) ? url : undefined;
+  } catch {
+    return undefined;
+  }
+};
 
 const fileAt = (kind: PluginKind, spec: string, cwd: string): string => {
   const path = spec.startsWith("file:") ? pathOf(kind, spec) : resolve(cwd, spec);

@@ -63,3 +63,16 @@ it.runIf(isLong).each([
   expect(points.match(/^\S+,MultiPaxos at f1112759ab70[^,]*,/gm)).toHaveLength(2);
   expect(points.match(/^\S+,MultiPaxos at (?!f1112759ab70)[^,]*,/gm)).toHaveLength(2);
 });
+
+it("a sweep of all protocols goes on by the same command, with the four that were all", async () => {
+  copied("all", "sweep-all");
+  const words = "sweep -p all --transport sim --clients 1 --duration 200ms --warmup 0s --no-report --out all --vary";
+  expect(await paxbench(`${words} conflict=0,0.5`)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("has another sweep"),
+  });
+  const { code, stderr } = await paxbench(`${words} conflict=0,1`);
+  expect([code, stderr]).toEqual([0, "paxbench: goes on: 2 of 8 runs are there\n"]);
+  const four = ["epaxos", "multipaxos", "omnipaxos", "raft"];
+  expect(resultOf("all").runs.map(({ protocol }) => protocol)).toEqual([...four, ...four]);
+});

@@ -5,6 +5,7 @@ import { UsageError } from "../../core/errors.ts";
 import { missingShards } from "../../core/shard.ts";
 import type { KeptRun } from "../result-folder.ts";
 import { planIn, sweepAskedFor, sweepFile, SweepFolder } from "./folder.ts";
+import type { SweepPlan } from "./plan.ts";
 
 export const isSweepShard = (folder: string): boolean =>
   existsSync(join(folder, sweepFile)) && planIn(folder).shard !== undefined;
@@ -25,7 +26,7 @@ export const mergeSweep = async (
   const plans = paths.map(planIn);
   const { shard: _, ...whole } = plans[0]!;
   const missing = missingShards(
-    plans.map(({ shard, ...plan }, index) => ({ path: paths[index]!, shard: shard!, campaign: sweepAskedFor(plan) })),
+    plans.map(({ shard, ...plan }, index) => ({ path: paths[index]!, shard: shard!, campaign: campaignOf(plan) })),
   );
   const runs = paths.flatMap((path) => [...SweepFolder.open(path).kept].map(([index, run]) => ({ path, index, run })));
   for (const { path, run } of runs) {
@@ -34,6 +35,10 @@ export const mergeSweep = async (
       throw new UsageError(`${join(path, lost)}: missing; allowed is a shard's folder with all of its files`);
   }
   const folder = await SweepFolder.create(out, whole, words, cwd);
+  if (campaignOf(planIn(folder.results.path)) !== campaignOf(whole))
+    throw new UsageError(
+      `--out ${out}: the folder has a sweep of other protocols; allowed is an absent or empty folder`,
+    );
   for (const { path, index, run } of runs) {
     for (const name of filesOf(run)) folder.results.write(name, readFileSync(join(path, name), "utf8"));
     folder.adopt(index, run);
@@ -42,6 +47,10 @@ export const mergeSweep = async (
   else folder.results.writeResults();
   return { folder, missing };
 };
+
+/** Runs are merged by their numbers, so `-p all` must have meant the same protocols. */
+const campaignOf = (plan: SweepPlan): string =>
+  JSON.stringify([sweepAskedFor(plan), plan.points[0]!.plan.protocols.map(({ name }) => name)]);
 
 /** By their names alone: a folder may come from anybody. Timelines are drawn again. */
 const filesOf = ({ result: { files } }: KeptRun): string[] => [

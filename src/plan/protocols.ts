@@ -1,0 +1,105 @@
+/** From what `-p` names to the protocols of a plan, with their options. */
+import { UsageError } from "../core/errors.ts";
+import type { Protocol } from "../core/protocol.ts";
+import { parseList } from "../core/spelling.ts";
+import { aliased, settingsFor, type Aliased } from "../plugins/alias.ts";
+import {
+  builtInPlugin,
+  isBuiltIn,
+  listPlugins,
+  loadProtocol,
+  orderingProtocols,
+  resolvePlugin,
+  validateOptions,
+} from "../plugins/modules.ts";
+import { notice } from "../text/notices.ts";
+import { overriddenOptions, without, type Loaded, type Settings } from "./precedence.ts";
+import { useOf, type SubjectUse } from "./subject.ts";
+import { scaledTimers } from "./timers.ts";
+
+export interface Named extends Aliased {
+  /** It is named only as one of `all`. */
+  readonly isImplied: boolean;
+}
+
+export interface LoadedProtocol extends Named, Loaded {
+  /** Its alias, or the name that it gives itself. */
+  readonly name: string;
+  readonly module: Protocol;
+}
+
+/** Expands comma lists and `all`. Throws a `UsageError`. */
+export const namedProtocols = async (typed: readonly string[], cwd: string): Promise<Named[]> => {
+  const specs = typed.flatMap(parseList);
+  const ofAll = (name: string): Named => {
+    // A package may have taken the name.
+    const url = builtInPlugin("protocol", name);
+    const spec = resolvePlugin("protocol", name, cwd) === url ? name : url;
+    return { alias: null, spec, isImplied: !specs.includes(spec) };
+  };
+  const named: Named[] = [];
+  for (const spec of specs) {
+    if (spec.toLowerCase() === "all") named.push(...(await orderingProtocols()).map(ofAll));
+    else named.push({ ...aliased(spec), isImplied: false });
+  }
+  return named;
+};
+
+/** Loads each one once. A plug-in replaces its namesake among `all`. Throws a `UsageError`. */
+export const loadProtocols = async (
+  named: readonly Named[],
+  externals: readonly SubjectUse[],
+  cwd: string,
+): Promise<LoadedProtocol[]> => {
+  if (named.length + externals.length === 0)
+    throw new UsageError(
+      `--protocol is missing: allowed: ${listPlugins("protocol").join(", ")}, all, a path or a package; or --cluster FILE`,
+    );
+  const all: LoadedProtocol[] = [];
+  for (const each of named) {
+    const url = resolvePlugin("protocol", each.spec, cwd);
+    if (each.alias === null && all.some((other) => other.url === url && other.alias === null)) continue;
+    const module = await loadProtocol(url);
+    all.push({ ...each, url, module, name: each.alias ?? module.name });
+  }
+  const plugins = [...all, ...externals].filter(({ url }) => !isBuiltIn(url));
+  const loaded = all.filter(({ name, isImplied }) => {
+    const plugin = isImplied ? plugins.find((other) => other.name === name) : undefined;
+    if (plugin !== undefined) notice(`--protocol all: ${plugin.spec} takes the place of the built-in ${name}`);
+    return plugin === undefined;
+  });
+  for (const [index, { name, spec }] of loaded.entries()) {
+    const namesake = [...loaded.slice(0, index), ...externals].find((other) => other.name === name);
+    if (namesake === undefined) continue;
+    throw new UsageError(
+      `--protocol: ${namesake.spec} and ${spec} are both named "${name}", and results go by names; allowed is an alias, such as other=${spec}`,
+    );
+  }
+  return loaded;
+};
+
+/** `all`: the protocols and the workload of the plan. Throws a `UsageError`. */
+export const withOptions = (
+  protocol: LoadedProtocol,
+  all: readonly Loaded[],
+  settings: Settings,
+  replicas: number,
+): SubjectUse => {
+  const { alias, spec, url, name, module, isImplied } = protocol;
+  const overridden = overriddenOptions("protocol", protocol, all, settings, isImplied);
+  const own = settingsFor(name, without(settings, overridden));
+  const use = useOf(spec, url, alias === null ? module : { name, title: name, options: module.options }, own);
+  const scaled = scaledTimers(module, replicas, use.options, own);
+  const options = { ...use.options, ...scaled };
+  validateOptions(module, replicas, options);
+  for (const [timer, value] of Object.entries(scaled))
+    notice(`${name}: ${timer}=${value}, in proportion to the timers that were set`);
+  return {
+    ...use,
+    options,
+    ...(overridden.length > 0 && { overridden }),
+    external: null,
+    orders: module.orders ?? true,
+    ...(alias !== null && { aliasOf: module.name }),
+  };
+};

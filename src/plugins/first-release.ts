@@ -1,0 +1,23 @@
+/**
+ * The names that were built in at the first release. A user's plug-in, option or file may have had any other name since
+ * before paxbench had it, so it takes precedence over what is built in under that name.
+ */
+import { readFileSync } from "node:fs";
+
+/** The names of the options of each one. */
+type OptionNames = Readonly<Record<string, readonly string[]>>;
+
+interface Names {
+  readonly protocol: OptionNames;
+  readonly workload: OptionNames;
+  readonly harness: readonly string[];
+  /** The names of built-in files, by the flag that takes them. */
+  readonly files: OptionNames;
+}
+
+let names: Names | undefined;
+
+export const firstRelease = (): Names =>
+  (names ??= JSON.parse(
+    readFileSync(new URL("../catalog/released/0.2.0-names.json", import.meta.url), "utf8"),
+  ) as Names);
