@@ -1,0 +1,27 @@
+/** What the entry points in a checkout's package.json export. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+
+/** Types leave no trace at run time, so they are read from the source. The compiler checks that each one exists. */
+const declaredIn = (module: URL): string[] => {
+  const source = readFileSync(module, "utf8").replaceAll(/\/\*[^]*?\*\/|^\s*\/\/.*/gm, "");
+  const matches = (pattern: RegExp): string[] => [...source.matchAll(pattern)].map(([, found]) => found!);
+  return [
+    ...matches(/^export (?:type )?\{([^}]*)\}/gm).flatMap((list) => list.match(/\w+(?=\s*(?:,|$))/g) ?? []),
+    ...matches(/^export (?:interface|type) (\w+)/gm),
+    ...matches(/^export (?:type )?\* from "(.*)"/gm).flatMap((path) => declaredIn(new URL(path, module))),
+  ];
+};
+
+/** Returns the sorted names of the values and of the types of each entry point. */
+export const exportsOf = async (root: string) => {
+  const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const all: Record<string, { values: string[]; types: string[] }> = {};
+  for (const [entry, target] of Object.entries(exports)) {
+    const module = pathToFileURL(join(root, target.default ?? target));
+    const values = Object.keys(await import(module.href));
+    all[entry] = { values, types: [...new Set(declaredIn(module))].filter((name) => !values.includes(name)).sort() };
+  }
+  return all;
+};

@@ -1,0 +1,34 @@
+/** Commands print and write every JSON key and CSV column that they did in each release. */
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { launcher } from "../support/command.ts";
+import { isLong } from "../support/tiers.ts";
+import { examples, outputsOf, type Shape } from "./outputs.ts";
+
+const releases = ["0.2.0", "0.3.0"].map((release) => ({
+  release,
+  recorded: JSON.parse(readFileSync(new URL(`${release}/outputs.json`, import.meta.url), "utf8")),
+}));
+
+const namesIn = (shape: Shape = {}): string[] =>
+  Object.entries(shape).flatMap(([path, keys]) => keys.map((key) => `${path} ${key}`));
+
+/** Whether a live run has warnings depends on the machine. The simulated runs have some every time. */
+const dependsOnLoad = (example: string, key: string): boolean => example === "live run" && key.includes(".warnings[]");
+
+it("the examples are those that were recorded", () => {
+  expect(Object.keys(examples)).toEqual(Object.keys(releases.at(-1).recorded));
+});
+
+it.each(Object.keys(examples).filter((name) => isLong || !examples[name].slow))("%s", async (name) => {
+  const today = await outputsOf(launcher, examples[name]);
+  const missing = releases.flatMap(({ release, recorded: { [name]: outputs = {} } }) =>
+    Object.entries(outputs).flatMap(([file, shape]) => {
+      const present = new Set(namesIn(today[file]));
+      return namesIn(shape === "as stdout" ? outputs.stdout : shape)
+        .filter((key) => !present.has(key) && !dependsOnLoad(name, key))
+        .map((key) => `${release} ${file}: ${key}`);
+    }),
+  );
+  expect(missing).toEqual([]);
+});
