@@ -8,7 +8,8 @@ export type CheckName =
   | "durable"
   | "agreement"
   | "leaders"
-  | "invariants";
+  | "invariants"
+  | "liveness";
 
 /** One broken check: which, and what was seen (key, position, replicas). */
 export interface Violation {

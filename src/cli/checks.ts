@@ -2,7 +2,7 @@
 import type { CheckName } from "../check/violation.ts";
 import { checkNames, checkTitle } from "../report/verdict.ts";
 import { distinct } from "../report/list.ts";
-import type { Checks, RunResult } from "../result/result.ts";
+import type { RunResult } from "../result/result.ts";
 import { unjudged, type Unjudged } from "../result/unjudged.ts";
 import { table } from "./table.ts";
 import { failure, prose } from "./terminal.ts";
@@ -33,7 +33,7 @@ export const checks = (runs: readonly RunResult[], labels: readonly string[]): s
   ].join("\n");
 };
 
-const markOf = ({ checks: verdicts }: RunResult, missing: readonly Unjudged[], check: keyof Checks): Mark => {
+const markOf = ({ checks: verdicts }: RunResult, missing: readonly Unjudged[], check: CheckName): Mark => {
   const verdict = verdicts[check];
   if (verdict === true) return "✓";
   if (verdict === false) return "✗";

@@ -1,4 +1,4 @@
-/** The liveness check: every membership change that a scenario requests completes, unless dead replicas prevent it. */
+/** The liveness check: every membership change that a scenario requests completes. */
 import { membersOf, noReplicas, second, type Micros, type ReplicaSet } from "../core/ids.ts";
 import type { FaultEvent } from "./bands.ts";
 import { hasQuorum, type Quorums } from "./quorums.ts";
@@ -12,13 +12,11 @@ interface Request {
   readonly after: ReplicaSet;
   /** When the scenario requested the change. */
   readonly since: Micros;
-  /** The replicas that were down at that time. */
-  readonly down: ReplicaSet;
 }
 
 /** A change that had not completed when the run ended, or that was overdue when the load ended. */
-export interface OpenChange extends Omit<Request, "down"> {
-  /** True if the change fails the check, false if the run cannot tell whether it would complete. */
+export interface OpenChange extends Request {
+  /** True if the change fails the check, false if the run was interrupted before it could tell. */
   readonly stuck: boolean;
   readonly reason: string;
 }
@@ -28,8 +26,6 @@ export interface RunEnd {
   /** See `lastFaultOf`. */
   readonly lastFault: Micros;
   readonly down: ReplicaSet;
-  /** Some requests of clients were still open, or were rejected for good. */
-  readonly unanswered: boolean;
   readonly interrupted: boolean;
 }
 
@@ -69,9 +65,9 @@ export class Liveness {
   /** Returns null if no change was requested. */
   check(end: RunEnd): OpenChange[] | null {
     if (this.#completed.length + this.#open.length === 0) return null;
-    const open = this.#open.map(({ before, after, since }, position) => {
-      const { stuck, reason } = this.#verdict(this.#open[0]!, end);
-      return { before, after, since, stuck, reason: position === 0 ? reason : "it is queued behind an open change" };
+    const open = this.#open.map((request, position) => {
+      const reason = position === 0 ? this.#reason(request, end) : "it is queued behind an open change";
+      return { ...request, stuck: !end.interrupted, reason };
     });
     return [...this.#starved(end), ...open];
   }
@@ -87,19 +83,10 @@ export class Liveness {
     return [{ before, after, since, stuck: true, reason }];
   }
 
-  #verdict(request: Request, { down, unanswered, interrupted }: RunEnd): Pick<OpenChange, "stuck" | "reason"> {
-    if (interrupted) return { stuck: false, reason: "the run was interrupted" };
-    if (this.expectsCompletion(down))
-      return {
-        stuck: true,
-        reason: `it had ${changeLimit / second} s after the load ended and all faults were healed`,
-      };
-    const { before, after } = request;
-    // A crash after the request is the scenario's doing: it would have stopped the new members as well.
-    const downThroughout = (request.down & down) as ReplicaSet;
-    if (unanswered && hasQuorum(this.#quorums, before, down) && !hasQuorum(this.#quorums, after, downThroughout))
-      return { stuck: true, reason: `it stopped the service, because ${areDown(after & downThroughout)}` };
-    return { stuck: false, reason: areDown((before | after) & down) };
+  #reason({ before, after }: Request, { down, interrupted }: RunEnd): string {
+    if (interrupted) return "the run was interrupted";
+    if (!this.expectsCompletion(down)) return areDown((before | after) & down);
+    return `it had ${changeLimit / second} s after the load ended and all faults were healed`;
   }
 }
 

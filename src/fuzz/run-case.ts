@@ -24,7 +24,7 @@ import type { WalkCase } from "./walked.ts";
  * on. `hang`: a step did not return.
  */
 export interface Finding {
-  readonly kind: CheckName | "liveness" | "exception" | "hang";
+  readonly kind: CheckName | "exception" | "hang";
   readonly detail: string;
 }
 

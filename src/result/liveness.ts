@@ -1,4 +1,4 @@
-import type { CheckName, Violation } from "../check/violation.ts";
+import type { Violation } from "../check/violation.ts";
 import type { Checks, Faults, OpenChangeResult } from "./result.ts";
 
 export const openChangeText = ({ before, after, sinceMs, reason }: OpenChangeResult): string =>
@@ -10,6 +10,6 @@ export const livenessOf = (faults: Faults | null): { checks: Pick<Checks, "liven
   if (open === undefined) return { checks: {}, violations: [] };
   const violations = open
     .filter(({ stuck }) => stuck)
-    .map((change) => ({ check: "liveness" as CheckName, detail: openChangeText(change) }));
+    .map((change) => ({ check: "liveness" as const, detail: openChangeText(change) }));
   return { checks: { liveness: open.length === 0 || (violations.length === 0 && "unknown") }, violations };
 };

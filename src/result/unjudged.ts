@@ -1,6 +1,6 @@
 /** Why a check has no verdict: one that somebody can have, one that the run made impossible, or one that cannot be. */
 import type { CheckName } from "../check/violation.ts";
-import type { Checks, RunResult } from "./result.ts";
+import type { RunResult } from "./result.ts";
 
 export interface Unjudged {
   readonly check: CheckName;
@@ -25,9 +25,9 @@ const inside: readonly CheckName[] = ["ledger", "exactlyOnce", "durable", "agree
 const ofOrder: readonly CheckName[] = ["linearizable", "reads", "ledger", "converged"];
 const ofSimulator: readonly CheckName[] = ["agreement", "invariants"];
 
-const reasonOf = (check: keyof Checks, run: RunResult): Reason => {
+const reasonOf = (check: CheckName, run: RunResult): Reason => {
   const { checks, external, simulated } = run;
-  if (check === "liveness") return missing("a change of members left open");
+  if (check === "liveness") return missing("interrupted with a change of members open");
   const lost = checks.durable === false;
   if (external && inside.includes(check)) return cannot("not seen from outside");
   if (external && (check === "reads" || (check === "converged" && unfinished(run) === "cut short")))

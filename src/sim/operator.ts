@@ -41,20 +41,24 @@ export class SimulatedOperator implements Actor, OperatorHost {
   }
 
   want(members: ReplicaSet): void {
-    this.#liveness.requested({ before: this.wanted, after: members, since: this.now, down: this.#down });
+    this.#liveness.requested({ before: this.wanted, after: members, since: this.now });
     this.#operator.want(members);
   }
 
   /** See `Liveness.check`. Times count from `opens`. */
-  openChanges(unanswered: boolean, opens: Micros, events: readonly FaultEvent[]): OpenChange[] | null {
+  openChanges(opens: Micros, events: readonly FaultEvent[]): OpenChange[] | null {
     const open = this.#liveness.check({
       loadEnd: opens + this.#world.settings.duration,
       lastFault: opens + lastFaultOf(events),
       down: this.#down,
-      unanswered,
       interrupted: false,
     });
     return open && open.map((change) => ({ ...change, since: change.since - opens }));
+  }
+
+  /** A change is open that the replicas which are up can complete. */
+  get isWorking(): boolean {
+    return this.#liveness.expectsCompletion(this.#down);
   }
 
   get #down(): ReplicaSet {

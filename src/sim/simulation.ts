@@ -186,7 +186,7 @@ class Simulation implements World {
           ? []
           : this.replicas.map(({ engine }) => engine?.status() ?? null),
       ...told,
-      openChanges: this.operator.openChanges(failed + unknown > 0, opens, told.faultEvents),
+      openChanges: this.operator.openChanges(opens, told.faultEvents),
       recoveredAfter: this.recovery.after,
       settledAfter,
       work: before && after && after.map((later, replica) => workSince(before[replica]!, later)),
@@ -343,8 +343,8 @@ class Simulation implements World {
     const limit = (): Micros => Math.max(from + drainLimit, this.operator.completedAt + changeLimit);
     for (let end = from + drainStep; end <= limit(); end += drainStep) {
       this.#runUntil(end);
-      const isOpen = this.load.open > 0 || this.operator.busy;
-      if (!isOpen && !this.load.looksOnceMore() && this.#settled()) return end - from;
+      const isOpen = this.load.open > 0 || this.operator.isWorking;
+      if (!isOpen && !this.load.looksOnceMore() && !this.operator.busy && this.#settled()) return end - from;
     }
     this.load.giveUp();
     // Long enough for what is said of the last attempts.

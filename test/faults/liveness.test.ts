@@ -76,33 +76,34 @@ test("a run without changes has no liveness check", () => {
 test.each<[string, Fault[], string]>([
   ["the new member is down", [crash(3), add(3)], "replica 3 is down"],
   ["the old members have no quorum", [crash(1), crash(2), add(3)], "replicas 1, 2 are down"],
-])("a change stays open without failing the check if %s", (_, faults, reason) => {
-  expect(run(plain, ...faults).openChanges).toMatchObject([{ stuck: false, reason }]);
+])("a change fails the check, with the reason, if %s", (_, faults, reason) => {
+  expect(run(plain, ...faults).openChanges).toMatchObject([{ stuck: true, reason }]);
 });
 
-const verdict = (quorums: Quorums, after: number[], downAtRequest: number[], down: number[], unanswered: boolean) => {
-  const liveness = new Liveness(quorums);
-  liveness.requested({
-    before: firstReplicas(3),
-    after: replicaSetOf(after),
-    since: 0,
-    down: replicaSetOf(downAtRequest),
+test("a change that the leader rejects for want of a quorum fails the check, while clients are served", () => {
+  const steps = [
+    { at: 0, fault: crash(2) },
+    { at: second, fault: { type: "remove", replica: 1 } },
+  ] as const;
+  expect(simulateProtocol(plain, { clientsPerSite: 1, scenario: { name: "wrong", steps } })).toMatchObject({
+    unknown: 0,
+    openChanges: [{ stuck: true, reason: "replica 2 is down" }],
   });
-  return liveness.check({ loadEnd: 0, lastFault: 0, down: replicaSetOf(down), unanswered, interrupted: false })![0]!;
+});
+
+const verdict = (quorums: Quorums, interrupted = false) => {
+  const liveness = new Liveness(quorums);
+  liveness.requested({ before: firstReplicas(3), after: firstReplicas(4), since: 0 });
+  return liveness.check({ loadEnd: 0, lastFault: 0, down: replicaSetOf([2]), interrupted })![0]!;
 };
 
-test("a change without a quorum of its new members fails the check only if it is what stopped the service", () => {
-  expect(verdict(majorities, [0, 2], [2], [2], true)).toMatchObject({
-    stuck: true,
-    reason: "it stopped the service, because replica 2 is down",
-  });
-  expect(verdict(majorities, [0, 2], [2], [2], false).stuck).toBe(false);
-  expect(verdict(majorities, [0, 2], [], [2], true).stuck).toBe(false);
+test("the protocol's own quorums decide whether a dead replica is named as the reason", () => {
+  const all = [majorities, { sizes: [0, 1, 2, 3, 4], needsAll: false }, { ...majorities, needsAll: true }];
+  expect(all.map((quorums) => verdict(quorums).reason === "replica 2 is down")).toEqual([false, true, true]);
 });
 
-test("the protocol's own quorums decide whether a change could complete", () => {
-  const all = [majorities, { sizes: [0, 1, 2, 3, 4], needsAll: false }, { ...majorities, needsAll: true }];
-  expect(all.map((quorums) => verdict(quorums, [0, 1, 2, 3], [2], [2], false).stuck)).toEqual([true, false, false]);
+test("an interrupted run gives no verdict", () => {
+  expect(verdict(majorities, true).stuck).toBe(false);
 });
 
 const of = (faults: Partial<Faults>) => livenessOf(faults as Faults);
