@@ -7,7 +7,7 @@ import { settingsFor } from "../plugins/alias.ts";
 import { firstRelease } from "../plugins/first-release.ts";
 import { isBuiltIn } from "../plugins/modules.ts";
 import { notice } from "../text/notices.ts";
-import { harnessOptions } from "./harness-options.ts";
+import { harnessOptions, type HarnessOptions } from "./harness-options.ts";
 import { isOwnOption, type PluginUse } from "./subject.ts";
 
 export type Settings = ReadonlyMap<string, string>;
@@ -77,3 +77,17 @@ export const reachesHarness = (name: string, protocols: readonly PluginUse[], wo
 /** Returns the settings of the harness' options, by their unqualified names. */
 export const harnessSettings = (settings: Settings, protocols: readonly PluginUse[], workload: PluginUse): Settings =>
   settingsFor(harnessName, new Map([...settings].filter(([name]) => reachesHarness(name, protocols, workload))));
+
+/**
+ * A result has the options of protocol and harness side by side. Returns what to lay over them where the protocol's takes
+ * precedence: its value under the plain name, and that of the harness under the qualified one.
+ */
+export const shadowingOptions = ({ options }: PluginUse, harness: HarnessOptions): PluginUse["options"] =>
+  Object.fromEntries(
+    Object.entries(harness as Required<HarnessOptions>)
+      .filter(([name]) => Object.hasOwn(options, name) && !firstRelease().harness.includes(name))
+      .flatMap(([name, value]) => [
+        [name, options[name]!],
+        [`${harnessName}.${name}`, value],
+      ]),
+  );

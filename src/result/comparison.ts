@@ -132,8 +132,13 @@ const within = (owner: string, entries: readonly [string, unknown][]) =>
     entries.map(([name, value]) => [`${owner}.${name}`, value] as const).sort(([a], [b]) => (a < b ? -1 : 1)),
   );
 
-const sweptOptions = ({ varied = {}, options }: RunResult) =>
-  Object.entries(varied).filter(([key]) => Object.hasOwn(options, key));
+/** A sweep may name an option by the protocol's or the harness' qualified name. */
+const sweptOptions = ({ protocol, varied = {}, options }: RunResult) =>
+  Object.entries(varied).filter(([key]) =>
+    ["", `${protocol}.`, "run."].some(
+      (owner) => key.startsWith(owner) && Object.hasOwn(options, key.slice(owner.length)),
+    ),
+  );
 
 const unusualReads = ({ readBy = "log", external }: RunResult): string | null =>
   readBy === "log" || (external && readBy !== "local") ? null : readBy;

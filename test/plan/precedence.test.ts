@@ -1,5 +1,6 @@
 /** What was built in after the first release does not get in the way of commands and plug-ins that are older. */
 import { describe, expect, it } from "vitest";
+import { runExperiment } from "../../src/experiment/experiment.ts";
 import { planSweep } from "../../src/experiment/sweep/plan.ts";
 import { builtIn, fileOf } from "../../src/plan/catalog.ts";
 import { runDefaults } from "../../src/plan/flags.ts";
@@ -110,6 +111,18 @@ describe.each(["think", "shift"])("a plug-in's option %s", (name) => {
     expect([byName["mine"].options[name], harness[name]]).toEqual([7, 2000]);
     expect(replay("raft")).toEqual([`run.${name}=2s`]);
     await expect(planned(`raft run.${name}=2`, {}, { rate: "100" })).rejects.toThrow(/allowed without it/);
+  });
+
+  it("is in the result beside that of the harness", async () => {
+    const { plan } = await planned(`./mine.mjs ${name}=7 run.${name}=3`, files, {
+      duration: "20ms",
+      warmup: "0s",
+      clients: "1",
+    });
+    const results = [];
+    const hooks = { progress() {}, finished: (_, result) => void results.push(result) };
+    await runExperiment([{ index: 0, plan, run: runsOf(plan)[0] }], folderWith(), hooks, new AbortController().signal);
+    expect(results[0].options).toMatchObject({ [name]: 7, [`run.${name}`]: 3 });
   });
 
   it("reaches the harness when no plug-in has it", async () => {

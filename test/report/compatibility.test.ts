@@ -72,6 +72,14 @@ it("a compared point has a key without prose", () => {
   expect([points[0].key, unmatched[0].key]).toEqual([key, `${key}&readBy=lease`]);
 });
 
+it.each(["run.think", "mine.think"])("the points of a sweep over %s are not compared as repeats", (key) => {
+  const runs = [0, 5].map((think) => run(0, { protocol: "mine", options: { think }, varied: { [key]: think } }));
+  expect(compareResults(runs, runs).points.map(({ repeats }) => repeats)).toEqual([
+    [1, 1],
+    [1, 1],
+  ]);
+});
+
 it.each(["then", "constructor", "__proto__"])("a protocol and a site named %s are drawn", async (name) => {
   const named = (each) => ({ ...each, sites: each.sites.map((site, i) => (i === 0 ? { ...site, site: name } : site)) });
   const figures = figuresOf(
