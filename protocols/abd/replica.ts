@@ -49,6 +49,10 @@ interface Open {
 const isNewer = (a: Register, b: Register | undefined): boolean =>
   a.counter > (b?.counter ?? 0) || (a.counter === b?.counter && a.writer > b.writer);
 
+/** Returns whether an answer has a newer value than all earlier answers to the same query. */
+const disagrees = (held: readonly Register[], { answers, newest }: Open): boolean =>
+  answers !== noReplicas && held.some((register) => isNewer(register, newest.get(register.key)));
+
 export class AbdReplica implements Replica<Message, JournalRecord, "retry"> {
   readonly #env: Env;
   readonly #effects: Output;
@@ -100,6 +104,8 @@ export class AbdReplica implements Replica<Message, JournalRecord, "retry"> {
     }
     const open = this.#open.get(id);
     if (open === undefined || (message.type === "held") !== (open.results === null)) return;
+    if (message.type === "held" && this.#env.probe !== undefined && disagrees(message.registers, open))
+      this.#env.probe("replicas disagree about a register");
     if (message.type === "held")
       for (const held of message.registers)
         if (isNewer(held, open.newest.get(held.key))) open.newest.set(held.key, held);
@@ -141,6 +147,7 @@ export class AbdReplica implements Replica<Message, JournalRecord, "retry"> {
 
   /** Ahead of the journal: a question promises nothing, and no later life has a command of this id. */
   #ask(open: Open): void {
+    if (open.answers !== noReplicas) this.#env.probe?.("phase repeated for silent replicas");
     open.askedAt = this.#env.now;
     this.#effects.ahead.broadcast((this.#env.everyone & ~open.answers) as ReplicaSet, open.question);
   }

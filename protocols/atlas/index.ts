@@ -1,6 +1,7 @@
-import { defineProtocol, instanceRecords, majorityOf, UsageError } from "paxbench";
+import { defineProtocol, instanceRecords, majorityOf, retentionProbes, snapshotProbes, UsageError } from "paxbench";
 import { messages, type Output } from "./messages.ts";
 import { mostFailures, options, quorumsOf, type Options } from "./options.ts";
+import { recoveryProbes } from "./recovery.ts";
 import { AtlasReplica } from "./replica.ts";
 
 export default defineProtocol({
@@ -23,6 +24,7 @@ export default defineProtocol({
     local: "its replicas may execute writes of two keys in opposite orders, and no sequential order has both",
   },
   options,
+  probes: [...Object.values(recoveryProbes), ...retentionProbes, ...snapshotProbes],
   needsAll: ({ f }, replicas = Infinity) => f < mostFailures(replicas),
   validate(replicas, { f }) {
     const most = mostFailures(replicas);

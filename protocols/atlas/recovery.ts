@@ -43,6 +43,23 @@ const outcomeOf = ({ leader, answers }: Attempt, nothing: Outcome): Outcome | nu
   return { ...collected, deps: unionOf(counted.map(([, report]) => report!.deps)) };
 };
 
+/** The rare states of recovery, one for each case of `outcomeOf`. */
+export const recoveryProbes = {
+  accepted: "recovery finds an accepted vote",
+  nothing: "recovery proposes a no-op",
+  withCoordinator: "recovery with the coordinator",
+  withoutCoordinator: "recovery of a possible fast commit",
+  askAgain: "recovery asks again for conflicts",
+} as const;
+
+const probeOf = ({ leader, answers }: Attempt, outcome: Outcome | null): string => {
+  if (outcome === null) return recoveryProbes.askAgain;
+  if ([...answers.values()].some((report) => report !== null && report.accepted !== null))
+    return recoveryProbes.accepted;
+  if (outcome.command.id === noop.id) return recoveryProbes.nothing;
+  return answers.has(leader) ? recoveryProbes.withCoordinator : recoveryProbes.withoutCoordinator;
+};
+
 const reportOf = ({ command, seq, deps, quorum, status, votedBallot }: Instance): Report => ({
   command,
   seq,
@@ -123,6 +140,7 @@ export class Recovery {
     if (report?.accepted === null) attempt.command = report.command;
     if (answers.size < this.#quorum) return;
     const outcome = outcomeOf(attempt, { command: noop, seq: 0, deps: this.#env.nearest.map(() => 0) });
+    this.#env.probe?.(probeOf(attempt, outcome));
     if (outcome === null) {
       for (const [replica, answer] of answers) if (answer === null) answers.delete(replica);
       return this.#ask(this.#env.everyone, attempt);

@@ -119,6 +119,7 @@ export class CatchUp {
     if (commands.length > 0) updates.acknowledged(epoch, from + commands.length);
     this.isClose = !more;
     if (!isNews) return;
+    this.#env.probe?.("missing updates copied");
     this.#askedAt = -Infinity;
     if (more || sender === place.predecessor) this.ask();
   }

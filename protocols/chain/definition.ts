@@ -1,4 +1,12 @@
-import { defineProtocol, firstReplicas, majorityOf, type Distances, type Protocol, type ReplicaSet } from "paxbench";
+import {
+  defineProtocol,
+  firstReplicas,
+  majorityOf,
+  snapshotProbes,
+  type Distances,
+  type Protocol,
+  type ReplicaSet,
+} from "paxbench";
 import { messages, records, type Output } from "./messages.ts";
 import { firstOrderOf, options, serversOf, validate, type Options } from "./options.ts";
 import { ChainReplica } from "./replica.ts";
@@ -28,6 +36,17 @@ export const definitionOf = (about: Pick<Protocol, "name" | "title" | "summary" 
     snapshots: true,
     timers: ["heartbeat"],
     options,
+    probes: [
+      "new head",
+      "new tail",
+      "live server taken out of the chain",
+      "master finishes an accepted configuration",
+      "master preempted",
+      "missing updates copied",
+      "lease expired",
+      "read waits for the tail's version",
+      ...snapshotProbes,
+    ],
     changesMembers: "they are the master's acceptors, and the master itself takes servers out of the chain and back in",
     reads: { index: true, lease: true, local: true, quorum: "the tail knows what a quorum could tell" },
     readsBy: "lease",

@@ -52,6 +52,7 @@ export class Lease {
   want(): boolean {
     const { now } = this.#env;
     this.#wantedUntil = now + linger * this.#length;
+    if (this.#until > 0 && now >= this.#until) this.#env.probe?.("lease expired");
     return now < this.#until;
   }
 

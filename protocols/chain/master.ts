@@ -118,6 +118,7 @@ export class Master {
     if (epoch !== this.#place.epoch || proposal?.ballot !== ballot || proposal.value !== null) return;
     if (accepted !== null && accepted.ballot > (proposal.highest?.ballot ?? noBallot)) proposal.highest = accepted;
     if (!this.#count(proposal, from)) return;
+    if (proposal.highest !== null) this.#env.probe?.("master finishes an accepted configuration");
     proposal.value = proposal.highest?.configuration ?? this.#counsel.next();
     proposal.answers = noReplicas;
     if (proposal.value === null) this.#proposal = null;
@@ -149,6 +150,7 @@ export class Master {
 
   onPreempted({ epoch, ballot }: MessageOf<"preempted">): void {
     if (epoch !== this.#place.epoch || this.#proposal === null || ballot <= this.#proposal.ballot) return;
+    this.#env.probe?.("master preempted");
     this.#highestSeen = ballot;
     this.#yield();
   }

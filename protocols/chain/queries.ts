@@ -83,6 +83,7 @@ export class Queries {
   onVersion({ read, epoch, upTo }: MessageOf<"version">): void {
     const query = this.#open.get(read);
     if (query === undefined || this.#behind.has(query)) return;
+    if (upTo > this.#parts.history.executed) this.#env.probe?.("read waits for the tail's version");
     query.upTo = upTo;
     this.#behind.add(query);
     this.#parts.updates.acknowledged(epoch, upTo);

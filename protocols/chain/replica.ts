@@ -201,6 +201,9 @@ export class ChainReplica implements Replica<Message, JournalRecord, Timer> {
     if (configuration.epoch <= place.epoch) return;
     const isKept = keeps(configuration, this.#env.self);
     invariant(!isKept || place.isComplete, "the master keeps only servers that have all");
+    if (configuration.order[0] !== place.head) this.#env.probe?.("new head");
+    if (configuration.order.at(-1) !== place.tail) this.#env.probe?.("new tail");
+    if (place.isComplete && !isKept) this.#env.probe?.("live server taken out of the chain");
     this.#history.record();
     this.#effects.persist({ type: "configured", configuration });
     this.#takeOn(configuration);

@@ -1,6 +1,7 @@
-import { defineProtocol, majorityOf } from "paxbench";
+import { defineProtocol, majorityOf, retentionProbes, snapshotProbes } from "paxbench";
 import { messages, records, type Output } from "./messages.ts";
 import { options, type Options } from "./options.ts";
+import { recoveryProbes } from "./recovery.ts";
 import { EPaxosReplica, fastQuorumOf } from "./replica.ts";
 
 export default defineProtocol({
@@ -22,6 +23,7 @@ export default defineProtocol({
     local: "its replicas may execute writes of two keys in opposite orders, and no sequential order has both",
   },
   options,
+  probes: [...Object.values(recoveryProbes), ...retentionProbes, ...snapshotProbes],
   needsAll: ({ fastCommit }) => fastCommit === "told",
   closedForm({ replicas, self, quorumTrip }) {
     const log = quorumTrip(self, fastQuorumOf(replicas));

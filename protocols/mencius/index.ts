@@ -1,4 +1,4 @@
-import { defineProtocol, majorityOf, UsageError } from "paxbench";
+import { defineProtocol, majorityOf, retentionProbes, snapshotProbes, UsageError } from "paxbench";
 import { messages, records, timers, type Output } from "./messages.ts";
 import { options, type Options } from "./options.ts";
 import { MenciusReplica } from "./replica.ts";
@@ -22,6 +22,15 @@ export default defineProtocol({
     local: true,
   },
   options,
+  probes: [
+    "revocation of unused slots",
+    "revocation keeps a command",
+    "suggestion lost to a revocation",
+    "suggestion covered by a snapshot",
+    "suggestion open after a restart",
+    ...retentionProbes,
+    ...snapshotProbes,
+  ],
   validate(_replicas, { outOfOrder }, readBy) {
     if (outOfOrder && readBy === "local")
       throw new UsageError(

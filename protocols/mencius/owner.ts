@@ -136,6 +136,7 @@ export class Owner {
     const suggestion = this.#open.get(slot);
     if (suggestion === undefined) return;
     this.#end(slot, suggestion);
+    if (chosen.id === noop.id) this.#env.probe?.("suggestion lost to a revocation");
     if (chosen.id === noop.id && !suggestion.isInherited) this.#waiting.add(suggestion.command);
   }
 
@@ -143,6 +144,7 @@ export class Owner {
   onSnapshot(): void {
     for (const [slot, suggestion] of this.#open) {
       if (slot >= this.#log.start) break;
+      this.#env.probe?.("suggestion covered by a snapshot");
       this.#end(slot, suggestion);
       if (!suggestion.isInherited) this.#effects.reject(suggestion.command);
     }
@@ -193,6 +195,7 @@ export class Owner {
   }
 
   #begin(slot: number, command: Command, isInherited: boolean): void {
+    if (isInherited) this.#env.probe?.("suggestion open after a restart");
     this.#open.set(slot, { command, isInherited, since: this.#env.now, accepts: noReplicas });
     this.#bytes += weightOf(command);
   }

@@ -73,6 +73,7 @@ export class Revocation {
       .filter(([slot, vote]) => slot >= from && slot < to && hasCommand(vote))
       .map(([slot, { command }]) => ({ slot, command }))
       .sort((a, b) => a.slot - b.slot);
+    this.#env.probe?.(commands.length > 0 ? "revocation keeps a command" : "revocation of unused slots");
     attempt.question = { type: "propose", ballot, from, to, commands };
     attempt.answers = noReplicas;
     this.#effects.broadcast(this.#env.everyone, attempt.question);

@@ -43,7 +43,16 @@ const span = z.tuple([count, count]);
 const conditions = {
   readBy: z.enum(readKinds).optional(),
   batch: place.min(1).optional(),
-  mix: z.object({ bytes: place.max(mebibyte), keyLifetime: place, puts: count.max(1), readsOnly: span }).optional(),
+  mix: z
+    .object({
+      bytes: place.max(mebibyte),
+      keys: place.min(1),
+      wideReads: count.max(1),
+      ballast: count.max(1),
+      puts: count.max(1),
+      readsOnly: span,
+    })
+    .optional(),
 };
 
 const shape = z

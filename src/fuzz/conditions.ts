@@ -3,6 +3,7 @@ import type { OptionValue } from "../core/option.ts";
 import type { Random } from "../core/random.ts";
 import { readKinds, type ReadKind } from "../core/read-kind.ts";
 import { accepts } from "../plugins/modules.ts";
+import { quorumOf } from "../walk/tolerance.ts";
 import { mixOf, type Mix } from "./mix.ts";
 import type { Subject } from "./run-case.ts";
 
@@ -25,32 +26,39 @@ export interface Variety {
   readonly options: number;
   /** A drawn option keeps away from its default. */
   readonly tries: number;
+  /** A value stays although the protocol tolerates fewer failures with it, which leaves less room for faults. */
+  readonly largerQuorums: number;
   /** The workload's operations are varied. */
   readonly mix: number;
+  /** Reads are of the protocol's usual kind, rather than of any that it has. */
+  readonly usualReads: number;
+}
+
+interface Size {
+  readonly replicas: number;
+  readonly spares?: number | undefined;
 }
 
 /** `readBy` is the kind of read that the user asked for, if any. */
 export const conditionsOf = (
   subject: Subject,
-  replicas: number,
+  size: Size,
   readBy: ReadKind | undefined,
   random: Random,
   variety: Variety,
 ): Conditions & { readonly options: NonNullable<Conditions["options"]> } => {
-  const mix = mixOf(random, variety.mix);
+  const mix = mixOf(random, variety.mix, subject.protocol.registers === true);
   const hasTables = (mix?.puts ?? 0) > 0;
   const batches = hasTables ? [6, 16, 256] : [undefined, undefined, undefined, 2, 4, 16];
   const batch = batches[random.below(batches.length)];
   // The engine builds no table from the writes of clients that read beside the log.
-  const drawnRead = readKindOf(subject, replicas, random, hasTables ? 0.75 : 0);
+  const drawnRead = hasTables && random.below(4) > 0 ? "log" : readKindOf(subject, size.replicas, random, variety);
   const kind = readBy ?? drawnRead;
-  return { options: optionsOf(subject, replicas, kind, random, variety), readBy: kind, batch, mix };
+  return { options: optionsOf(subject, size, kind, random, variety), readBy: kind, batch, mix };
 };
 
-/** Draws the protocol's usual kind in a third of the runs, and otherwise any kind that it has. */
-const readKindOf = ({ protocol, options }: Subject, replicas: number, random: Random, inLog: number): ReadKind => {
-  if (random.unit() < inLog) return "log";
-  if (random.below(3) === 0) return protocol.readsBy ?? "log";
+const readKindOf = ({ protocol, options }: Subject, replicas: number, random: Random, variety: Variety): ReadKind => {
+  if (random.unit() < variety.usualReads) return protocol.readsBy ?? "log";
   const kinds = readKinds.filter(
     (kind) => kind === "log" || (protocol.reads?.[kind] === true && accepts(protocol, options, replicas, kind)),
   );
@@ -60,19 +68,24 @@ const readKindOf = ({ protocol, options }: Subject, replicas: number, random: Ra
 /** Draws from each option's `tries`, unless the user has set it. A value that the protocol refuses is left out. */
 const optionsOf = (
   { protocol, options, typed = [] }: Subject,
-  replicas: number,
+  { replicas, spares = 0 }: Size,
   readBy: ReadKind,
   random: Random,
   variety: Variety,
 ): Record<string, OptionValue> => {
   const drawn: Record<string, OptionValue> = {};
+  const members = replicas - spares;
   if (random.unit() >= variety.options) return drawn;
   for (const [name, { tries = [], default: usual }] of Object.entries(protocol.options)) {
     if (tries.length === 0) continue;
     const values = random.unit() < variety.tries ? tries : [usual, ...tries];
     const value = values[random.below(values.length)]!;
     if (typed.includes(name) || value === usual) continue;
-    if (accepts(protocol, { ...options, ...drawn, [name]: value }, replicas, readBy)) drawn[name] = value;
+    const before = { ...options, ...drawn };
+    const after = { ...before, [name]: value };
+    if (!accepts(protocol, after, replicas, readBy)) continue;
+    const raisesQuorum = quorumOf(protocol, after, members) > quorumOf(protocol, before, members);
+    if (!raisesQuorum || random.unit() < variety.largerQuorums) drawn[name] = value;
   }
   return drawn;
 };

@@ -1,18 +1,22 @@
 /** Varies the operations of any workload, so that runs reach code which a few small, hot keys never do. */
 import type { KeyOperation, Operation } from "../core/operation.ts";
-import { isOperation, isReadOnly, keysOf } from "../core/operation.ts";
+import { isOperation, keysOf } from "../core/operation.ts";
 import type { Random } from "../core/random.ts";
 import { uniqueValue, type Workload } from "../core/workload.ts";
 import type { Coverage } from "../sim/coverage.ts";
 
 export interface Mix {
-  /** Values are padded to this length. Long values fill logs, and make snapshots of many parts. */
+  /** Values are padded to this length, so that snapshots have many parts. */
   readonly bytes: number;
+  /** Each key of the workload stands for this many, so that many keys are read before they are written. */
+  readonly keys: number;
+  /** This share of the reads looks at three of those keys at once. */
+  readonly wideReads: number;
   /**
-   * After this many operations all clients move on to new keys, and some reads look at keys that are still to come.
-   * With 0 the keys stay.
+   * This share of the operations becomes a long compare-and-swap that never swaps. A few of them fill a log, so that a
+   * replica which lags is left behind, and the state stays small.
    */
-  readonly keyLifetime: number;
+  readonly ballast: number;
   /**
    * This share of the operations becomes plain puts, which the engine reads into a table if enough arrive together.
    * Such a run has many clients. They are split into groups with keys of their own, and do not scan, so that the
@@ -23,22 +27,26 @@ export interface Mix {
   readonly readsOnly: readonly [from: number, to: number];
 }
 
-/** Returns undefined for a run that takes the workload as it is. */
-export const mixOf = (random: Random, share: number): Mix | undefined => {
+/** Returns undefined for a run that takes the workload as it is. Registers have neither compare-and-swap nor transactions. */
+export const mixOf = (random: Random, share: number, registers: boolean): Mix | undefined => {
   const of = (...choices: readonly number[]): number => choices[random.below(choices.length)]!;
   if (random.unit() >= share) return undefined;
-  const puts = of(0, 0, 0, 0, 0, 0.8, 0.95);
+  const puts = of(0, 0, 0, 0, 0, 0, 0.8, 0.95);
   const from = random.below(60);
+  const keys = of(1, 3, 3, 3, 6);
+  const isPlain = registers || puts > 0;
   return {
-    bytes: puts > 0 ? of(60, 60, 200) : of(0, 200, 1000),
-    keyLifetime: of(0, 4, 4, 16),
+    bytes: puts > 0 ? of(60, 60, 200) : of(0, 60, 60, 150),
+    keys,
+    wideReads: isPlain || keys === 1 ? 0 : of(0, 0.8, 0.8),
+    ballast: isPlain ? 0 : of(0, 0.2, 0.2, 0.2),
     puts,
-    readsOnly: [from, from + of(0, 0, 40)],
+    readsOnly: [from, from + of(0, 0, 0, 30)],
   };
 };
 
-/** The share of reads that look at keys which are not written yet. */
-const readsAhead = 0.4;
+/** No workload writes this value. */
+const neverWritten = new Uint8Array(12_000).fill(126);
 /** Clients of one site that share their keys, where there are groups. */
 const groupSize = 2;
 const space = 32;
@@ -46,7 +54,7 @@ const space = 32;
 /** Returns the workload for one run. Its clients share a count of operations, so it must not serve a second run. */
 export const mixed = (workload: Workload, mix: Mix | undefined, coverage: Coverage): Workload => {
   if (mix === undefined) return workload;
-  const { bytes, keyLifetime, puts, readsOnly } = mix;
+  const { bytes, keys, wideReads, ballast, puts, readsOnly } = mix;
   let operations = 0;
 
   const padded = (value: Uint8Array): Uint8Array => {
@@ -79,13 +87,19 @@ export const mixed = (workload: Workload, mix: Mix | undefined, coverage: Covera
           if (operations === readsOnly[0]) coverage.reached("pause in the writes");
           return { type: "get", key };
         }
-        if (random.unit() < puts) return { type: "put", key, value: uniqueValue(client, sequence, 1) };
+        const value = uniqueValue(client, sequence, 1);
+        if (random.unit() < puts) return { type: "put", key, value };
+        if (random.unit() < ballast)
+          return { type: "cas", key: "ballast", expected: neverWritten.subarray(random.below(8000)), value };
         return puts > 0 && operation.type === "scan" ? { type: "get", key } : operation;
       };
 
       const varied = (operation: Operation): Operation => {
-        const ahead = isReadOnly(operation) && random.unit() < readsAhead ? 1 + random.below(3) : 0;
-        const suffix = group + (keyLifetime === 0 ? "" : `-${Math.floor(operations / keyLifetime) + ahead}`);
+        const suffixOf = (variant: number): string => group + (keys === 1 ? "" : `-${variant % keys}`);
+        const variant = random.below(keys);
+        const suffix = suffixOf(variant);
+        if (operation.type === "get" && random.unit() < wideReads)
+          return { type: "txn", operations: [0, 1, 2].map((next) => onKey(operation, suffixOf(variant + next))) };
         if (operation.type === "scan") return operation;
         if (operation.type !== "txn") return onKey(operation, suffix);
         return { type: "txn", operations: operation.operations.map((each) => onKey(each, suffix)) };

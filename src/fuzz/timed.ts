@@ -6,11 +6,11 @@ import { caseOf, type CaseLimits, type FuzzCase } from "./case.ts";
 import { conditionsOf } from "./conditions.ts";
 import type { Subject } from "./run-case.ts";
 
-const variety = { options: 2 / 3, tries: 0.2, mix: 0.5 };
+const variety = { options: 2 / 3, tries: 0.2, largerQuorums: 0.6, mix: 0.5, usualReads: 0.4 };
 
 export const timedCaseOf = (subject: Subject, seed: number, limits: CaseLimits): FuzzCase => {
   const drawn = caseOf(seed, limits);
-  const conditions = conditionsOf(subject, drawn.replicas, limits.readBy, createRandom(seed, "conditions"), variety);
+  const conditions = conditionsOf(subject, drawn, limits.readBy, createRandom(seed, "conditions"), variety);
   const random = createRandom(seed, "fuzz load");
   const isCrowded = (conditions.mix?.puts ?? 0) > 0;
   const crowd = 4 + random.below(2);

@@ -45,19 +45,22 @@ type Steps = (walk: Walk, random: Random, given: WalkCase) => Iterable<Step>;
 interface Kind {
   readonly steps: Steps;
   readonly variety: Variety;
+  /** More of these walks have five members, and spares. */
+  readonly isLarge?: true;
 }
 
 const excludesOf = ({ settings }: Walk): readonly FaultKind[] => settings.protocol.excludes ?? [];
 
-const long: Kind = { steps: anySteps, variety: { options: 1, tries: 0, mix: 0.3 } };
+const long: Kind = { steps: anySteps, variety: { options: 1, tries: 0, largerQuorums: 1, mix: 0.3, usualReads: 0.4 } };
 // The short walks need their few commands to conflict, so they mostly keep the workload's keys.
-const short = { options: 1, tries: 0, mix: 0.1 };
+const short = { options: 1, tries: 0, largerQuorums: 1, mix: 0.1, usualReads: 0.6 };
 const inActs: Kind = { steps: (walk, random) => acts(walk, random, excludesOf(walk)), variety: short };
 const relay: Kind = { steps: (walk, random) => new Relay(walk, random, excludesOf(walk)).steps(), variety: short };
 const inEpisodes: Kind = {
   steps: (walk, random, { options }) =>
     new Episodes(walk, random, excludesOf(walk), outlastsLoss(walk.settings.protocol, options)).steps(),
-  variety: { options: 1, tries: 0.3, mix: 0.9 },
+  variety: { options: 1, tries: 0.5, largerQuorums: 0.3, mix: 0.9, usualReads: 0 },
+  isLarge: true,
 };
 
 /** What draws each of a seed's walks. They are made from the last to the first, because the short ones are soon done. */
@@ -112,12 +115,15 @@ const sumOf = (outcomes: readonly CaseOutcome[], name: "commands" | "undecided")
 
 export const walkOnce = (subject: Subject, seed: number, nth: number, limits: CaseLimits): CaseOutcome => {
   const random = createRandom(seed, `walk ${nth}`);
-  const { steps, variety } = kinds[nth]!;
+  const { steps, variety, isLarge = false } = kinds[nth]!;
   const drawn = sizeOf(random, limits.sizes);
-  const members = limits.replicas ?? drawn;
-  const spares = limits.changesMembers === true ? sparesOf(createRandom(seed, `walk ${nth} members`)) : 0;
+  // Five is the fewest at which a minority has a leader and a follower, or can count a vote twice and win.
+  const preferred = isLarge ? [3, 5, drawn][random.below(3)]! : drawn;
+  const members = limits.replicas ?? (limits.sizes?.includes(preferred) === false ? drawn : preferred);
+  const forSpares = createRandom(seed, `walk ${nth} members`);
+  const spares = limits.changesMembers === true ? sparesOf(forSpares) || (isLarge ? forSpares.below(2) : 0) : 0;
   const replicas = members + spares;
-  const conditions = conditionsOf(subject, replicas, limits.readBy, random, variety);
+  const conditions = conditionsOf(subject, { replicas, spares }, limits.readBy, random, variety);
   const isCrowded = (conditions.mix?.puts ?? 0) > 0;
   const clients = members * (limits.clients ?? (isCrowded ? 3 : 1 + random.below(3)));
   const given = { seed, nth, replicas, ...(spares === 0 ? {} : { spares }), clients, ...conditions, steps: [] };

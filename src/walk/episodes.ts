@@ -4,7 +4,7 @@
  * disorder is aimed: an episode may end in the middle of an exchange, a few messages arrive episodes later or just as a
  * replica begins to lead, and a replica may crash between two messages of a rare type.
  */
-import { hasReplica, majorityOf, sizeOf, type ReplicaId } from "../core/ids.ts";
+import { hasReplica, majorityOf, membersOf, sizeOf, type ReplicaId } from "../core/ids.ts";
 import type { FaultKind } from "../core/protocol.ts";
 import type { Random } from "../core/random.ts";
 import { Mail } from "./mail.ts";
@@ -24,8 +24,12 @@ interface Work {
   timers: number;
   /** The operator asks for members once the requests are answered. */
   changes: boolean;
-  /** The work is cut off this many rounds after the last request or change was sent. */
-  readonly lastRounds: number;
+  /** The share of the messages that is lost. */
+  readonly loss?: number;
+  /** The work is cut off this long after the last request or change was sent: first the decisions, then the rounds. */
+  cutOff?: { readonly decisions: number; readonly rounds: number } | undefined;
+  /** A replica has crashed between two messages, and the exchange gets a quiet time to begin again. */
+  isInterrupted?: boolean;
 }
 
 /** No episode begins after this many steps. */
@@ -41,6 +45,12 @@ export class Episodes {
   readonly #mayLoseReplica: boolean;
   /** Elections that the stragglers have had their chance at. */
   #elections = 0;
+  /** The last episode was cut off, so its leader may know something that no other replica does. */
+  #isUnfinished = false;
+  /** A quorum has answered nothing. The walk then ends, because another election could hide the cause. */
+  #isStuck = false;
+  /** The smaller side of the last episode. */
+  #few: readonly ReplicaId[] = [];
 
   constructor(walk: Walk, random: Random, excludes: readonly FaultKind[], mayLoseReplica: boolean) {
     this.#walk = walk;
@@ -51,55 +61,79 @@ export class Episodes {
   }
 
   *steps(): Generator<Step> {
-    const side = [...this.#walk.replicas.keys()];
-    yield* this.#work({ side, actor: 0, requests: 1, timers: 2, changes: false, lastRounds: Infinity });
+    const everyone = { side: [...this.#walk.replicas.keys()], actor: 0, timers: 2, changes: false };
+    yield* this.#work({ ...everyone, requests: 3 });
     this.#mail.isHealthy = false;
-    for (let steps = 0, left = 3 + this.#random.below(6); left > 0 && steps < maxSteps; left--) {
+    // The state grows, and replicas that miss something ask for it.
+    yield* this.#work({ ...everyone, requests: this.#of(4, 8), loss: this.#mayLose ? 0.2 : 0 });
+    for (let steps = 0, left = 3 + this.#random.below(6); left > 0 && steps < maxSteps && !this.#isStuck; left--) {
       for (const step of this.#episode()) {
         steps++;
         yield step;
       }
     }
+    if (!this.#mayLoseReplica || this.#random.below(3) === 0) return;
+    // The others must go on without the replicas that are down or cut off, as far as the protocol tolerates that.
+    for (const [replica, { engine }] of this.#walk.replicas.entries())
+      if (engine === null || this.#few.includes(replica)) yield { type: "crash", replica, records: 0, forGood: true };
   }
 
   *#episode(): Generator<Step> {
     const { replicas, members, elected, settings } = this.#walk;
-    const [many, few] = this.#sides();
-    const crossing = this.#of("cut", "wait", this.#mayLose ? "lose" : "wait", this.#mayLose ? "lose" : "cut");
+    const random = this.#random;
+    const deposes = random.unit() < (this.#isUnfinished ? 0.8 : 0.3);
+    const [many, few] = this.#sides(deposes);
+    this.#few = few;
+    const crossing = this.#mayLose
+      ? this.#of("cut", "wait", "lose", "lose", "lose", "lose")
+      : this.#of("cut", "cut", "wait");
     yield* this.#connect(many, crossing === "cut");
 
     const executed = (replica: ReplicaId): number => replicas[replica]!.engine?.executedCommands ?? 0;
     const actorOf = (side: readonly ReplicaId[]): ReplicaId => {
       const voters = side.filter((replica) => hasReplica(members, replica));
-      const leader = elected.findLast((replica) => voters.includes(replica));
+      const leader = voters.find((replica) => replica === elected.at(-1));
       const laggard = voters.toSorted((a, b) => executed(a) - executed(b))[0];
-      return this.#of(leader, leader, laggard, undefined) ?? voters[0] ?? side[0]!;
+      return (random.below(6) > 0 ? (leader ?? laggard) : voters[0]) ?? side[0]!;
     };
-    const changes = (settings.spares ?? 0) > 0 && this.#random.below(2) === 0;
-    const lastRounds = this.#random.below(2) === 0 ? Infinity : this.#random.below(changes ? 10 : 4);
-    const requests = this.#of(0, 0, 1, 3, 8, 16);
-    const timers = this.#of(2, 4, 8);
-    const minor = { side: few, actor: few.length > 0 ? actorOf(few) : 0, changes: false, lastRounds: Infinity };
+    const changes = (settings.spares ?? 0) > 0 && random.below(5) < 3;
+    const moment = {
+      decisions: changes ? this.#of(0, 1, 1, 2, 2) : random.below(2),
+      rounds: this.#of(0, 0, 0, 0, 1, 2),
+    };
+    const cutOff = random.unit() < (changes ? 0.75 : 0.4) ? moment : undefined;
+    const minor = { side: few, actor: few.length > 0 ? actorOf(few) : 0, changes: false };
 
-    if (few.length > 0) yield* this.#work({ ...minor, requests: this.#of(0, 1), timers: this.#of(0, 0, 2) });
-    yield* this.#work({ side: many, actor: actorOf(many), requests, timers, changes, lastRounds });
-    if (lastRounds < Infinity) yield* this.#cutOff(many);
+    if (few.length > 0) yield* this.#work({ ...minor, requests: this.#of(0, 1, 1, 1), timers: this.#of(0, 0, 0, 2) });
+    const [requests, timers] = [this.#of(deposes ? 2 : 0, 2, 2, 4, 8), this.#of(2, 3, 5)];
+    const loss = this.#mayLose ? this.#of(0, 0, 0.1) : 0;
+    const answers = this.#answers;
+    const work: Work = { side: many, actor: actorOf(many), requests, timers, changes, loss, cutOff };
+    yield* this.#work(work);
+    const isUnanswered = (): boolean => requests > 1 && this.#answers === answers;
+    if (isUnanswered()) yield* this.#work({ ...work, requests: 2, timers: 8, loss: 0 });
+    this.#isStuck = isUnanswered();
+    if (this.#isStuck) return;
+    this.#isUnfinished = work.cutOff !== undefined;
+    if (this.#isUnfinished) yield* this.#cutOff(many);
+    // A deposed leader would step down if it heard of its successor.
+    if (!deposes) for (const replica of few) if (random.below(4) > 0) yield* this.#mail.leak(work.actor, replica);
     if (crossing === "lose") yield* this.#lose(({ from, to }) => many.includes(from) !== many.includes(to));
 
-    for (const straggler of this.#mail.stragglers)
-      if (this.#random.below(3) === 0) yield* this.#mail.release(straggler);
-    if (few.length > 0) yield* this.#work({ ...minor, requests: 0, timers: this.#of(0, 1, 2) });
+    if (few.length === 0) return;
+    yield* this.#releaseAt(minor.actor);
+    yield* this.#work({ ...minor, requests: 0, timers: this.#of(0, 1, 1, 2) });
   }
 
-  /** Returns a side with a quorum of the members, and the rest. The last leader is often among the rest. */
-  #sides(): readonly [many: ReplicaId[], few: ReplicaId[]] {
+  /** Returns a side with a quorum of the members, and the rest. With `deposes` the last leader is among the rest. */
+  #sides(deposes: boolean): readonly [many: ReplicaId[], few: ReplicaId[]] {
     const { replicas, members, lost, elected, settings } = this.#walk;
     const alive = shuffled([...replicas.keys()], this.#random).filter((replica) => !hasReplica(lost, replica));
     const voters = alive.filter((replica) => hasReplica(members, replica));
-    if (this.#random.below(3) === 0) voters.sort((a, b) => Number(a === elected.at(-1)) - Number(b === elected.at(-1)));
+    if (deposes) voters.sort((a, b) => Number(a === elected.at(-1)) - Number(b === elected.at(-1)));
     const quorum = quorumOf(settings.protocol, settings.options, sizeOf(members));
     const majority = majorityOf(sizeOf(members));
-    const few = voters.slice(this.#of(quorum, quorum, majority, Infinity));
+    const few = voters.slice(this.#of(quorum, quorum, quorum, majority, majority, deposes ? quorum : Infinity));
     for (const replica of alive) if (!hasReplica(members, replica) && this.#random.below(5) === 0) few.push(replica);
     return [alive.filter((replica) => !few.includes(replica)), few];
   }
@@ -118,11 +152,10 @@ export class Episodes {
 
   /** Delivers the side's messages round after round. Whenever none is left, a client asks or a timer fires. */
   *#work(work: Work): Generator<Step> {
-    const { replicas, flights, clients } = this.#walk;
-    const { side } = work;
+    const { replicas, flights, elected } = this.#walk;
+    const { side, loss = 0 } = work;
     const { stragglers } = this.#mail;
-    const answers = (): number => clients.reduce((sum, { answered }) => sum + answered, 0);
-    let [answersBefore, end] = [-1, maxRounds];
+    let [answersBefore, end, lastDecision] = [-1, maxRounds, Infinity];
     for (let round = 0; round < end; round++) {
       for (const replica of side) {
         const records = replicas[replica]!.journal.unsynced;
@@ -133,28 +166,48 @@ export class Episodes {
       );
       for (const flight of arriving) {
         if (!flights.includes(flight)) continue;
-        if (yield* this.#mail.deliver(flight)) yield* this.#interrupt(flight, work);
-        yield* this.#surpriseNewLeader();
+        if (loss > 0 && this.#random.unit() < loss) yield this.#loss(flight);
+        else if (this.#mail.isInterrupted(flight, work.isInterrupted !== true)) yield* this.#interrupt(flight, work);
+        else yield* this.#mail.delivery(flight);
+        if (this.#elections < elected.length) {
+          this.#elections = elected.length;
+          yield* this.#releaseAt(elected.at(-1)!);
+        }
+        if (work.cutOff === undefined || this.#walk.decisions < lastDecision) continue;
+        if (work.cutOff.rounds === 0) return;
+        [end, lastDecision] = [round + 1 + work.cutOff.rounds, Infinity];
       }
       if (arriving.length > 0) continue;
+      this.#mail.idle();
       // A request that got no answer waits for a timer before it is sent again.
-      const isServed = answers() !== answersBefore;
+      const isServed = this.#answers !== answersBefore;
       if (isServed && (work.requests > 0 || work.changes)) {
-        answersBefore = answers();
+        answersBefore = this.#answers;
         yield this.#ask(work);
-        if (work.requests === 0 && !work.changes) end = Math.min(end, round + 1 + work.lastRounds);
+        const isLast = work.requests === 0 && !work.changes;
+        if (isLast && work.cutOff !== undefined) lastDecision = this.#walk.decisions + work.cutOff.decisions;
       } else if (work.timers-- > 0) {
         answersBefore = -1;
         yield* this.#fire(work);
+        work.changes ||= work.isInterrupted === true && this.#walk.wish !== null;
       } else return;
     }
+  }
+
+  get #answers(): number {
+    return this.#walk.clients.reduce((sum, { answered }) => sum + answered, 0);
   }
 
   #ask(work: Work): Step {
     const [walk, random, replica] = [this.#walk, this.#random, work.actor];
     if (work.requests === 0) {
       work.changes = false;
-      return { type: "change", replica, members: nextWish(walk, random) };
+      if (work.isInterrupted === true && walk.wish !== null)
+        return { type: "change", replica, members: membersOf(walk.wish) };
+      // Fewer than three members cannot do without one, so such a wish mostly gives way to the members that there are.
+      const wish = nextWish(walk, random);
+      const members = wish.length < 3 && random.below(5) > 0 ? membersOf(walk.members) : wish;
+      return { type: "change", replica, members };
     }
     work.requests--;
     return requestOf(walk, random, random.below(walk.clients.length), replica);
@@ -164,7 +217,7 @@ export class Episodes {
   *#fire({ side, actor }: Work): Generator<Step> {
     const { replicas } = this.#walk;
     const earliest = side.reduce((a, b) => (replicas[b]!.wait < replicas[a]!.wait ? b : a));
-    const replica = replicas[actor]!.wait < Infinity && this.#random.below(5) > 0 ? actor : earliest;
+    const replica = replicas[actor]!.wait < Infinity && this.#random.below(4) > 0 ? actor : earliest;
     const time = replicas[replica]!.wait;
     if (time === Infinity) return;
     if (time > 0) yield { type: "wait", time };
@@ -173,26 +226,28 @@ export class Episodes {
 
   /** Crashes one end of a message's link, and restarts it. The sender then gets time to take the exchange up again. */
   *#interrupt({ from, to }: Flight, work: Work): Generator<Step> {
-    const replica = this.#of(from, from, to);
+    const replica = this.#of(from, from, from, to);
     this.#walk.settings.coverage?.reached("crash between messages of a rare type");
     yield { type: "link", between: [from, to], up: false };
     yield { type: "crash", replica, records: 0 };
     yield { type: "link", between: [from, to], up: true };
     yield this.#restart(replica);
+    // Otherwise the receiver would often turn to another replica.
+    if (this.#random.below(3) > 0)
+      for (const peer of work.side)
+        if (peer !== from && peer !== to) yield { type: "link", between: [peer, to], up: false };
     work.actor = from;
-    work.timers = Math.max(work.timers, 4);
-    if (this.#random.below(4) > 0) [work.requests, work.changes] = [0, false];
+    work.timers = Math.max(work.timers, 8);
+    work.isInterrupted = true;
+    work.cutOff = undefined;
+    if (this.#random.below(6) > 0) [work.requests, work.changes] = [0, false];
   }
 
-  /** A replica that has just been elected may hear of things that it asked for long ago. */
-  *#surpriseNewLeader(): Generator<Step> {
-    const { elected } = this.#walk;
-    if (elected.length === this.#elections) return;
-    this.#elections = elected.length;
-    const leader = elected.at(-1)!;
-    if (this.#random.below(2) === 0) return;
+  /** Delivers most of the stragglers from and to a replica, which has just been elected or is cut off. */
+  *#releaseAt(replica: ReplicaId): Generator<Step> {
     for (const straggler of this.#mail.stragglers)
-      if (straggler.from === leader || straggler.to === leader) yield* this.#mail.release(straggler);
+      if ((straggler.from === replica || straggler.to === replica) && this.#random.below(5) > 0)
+        yield* this.#mail.release(straggler);
   }
 
   /** Ends an episode in the middle of an exchange: what is under way may be lost, and so may a replica. */
@@ -207,11 +262,15 @@ export class Episodes {
 
   *#lose(isLost: (flight: Flight) => boolean): Generator<Step> {
     for (const flight of this.#walk.flights.filter((each) => isLost(each) && !this.#mail.stragglers.has(each)))
-      yield { type: "loss", from: flight.from, to: flight.to, place: placeOf(this.#walk, flight) };
+      yield this.#loss(flight);
+  }
+
+  #loss(flight: Flight): Step {
+    return { type: "loss", from: flight.from, to: flight.to, place: placeOf(this.#walk, flight) };
   }
 
   #restart(replica: ReplicaId): Step {
-    return { type: "restart", replica, compacts: this.#random.below(3) === 0 };
+    return { type: "restart", replica, compacts: this.#random.below(4) === 0 };
   }
 
   #of<const T>(...choices: readonly T[]): T {

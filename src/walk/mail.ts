@@ -1,6 +1,7 @@
 import type { ReplicaId } from "../core/ids.ts";
 import type { FaultKind } from "../core/protocol.ts";
 import type { Random } from "../core/random.ts";
+import { isHandover } from "../engine/frames.ts";
 import { placeOf, typeOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
 import type { Flight, Walk } from "./walk.ts";
@@ -10,14 +11,18 @@ interface Fate {
   /** No message of this type was sent while the cluster was healthy. */
   readonly isRare: boolean;
   readonly isDoubled: boolean;
-  /** The probability with which the first of them on each link is put aside. */
-  readonly straggles: number;
+  /** The first of them on each link arrives late, or arrives on time and again later. */
+  readonly first: "onTime" | "late" | "echoed";
   /** A replica crashes before a link delivers this many of them. With 0 none does. */
   readonly interruptedAt: number;
   /** Messages so far, by link. */
   readonly counts: Map<number, number>;
 }
 
+/** Crashes between messages in one walk, at most. */
+const maxInterruptions = 3;
+/** Rare messages of one type in a row that are this long carry data in parts. They are interrupted most. */
+const minPartBytes = 24;
 /** Rounds of answers that a late message may cause before other messages move again. */
 const maxReplies = 8;
 
@@ -32,47 +37,74 @@ export class Mail {
   readonly stragglers = new Set<Flight>();
   readonly #walk: Walk;
   readonly #random: Random;
-  readonly #mayReorder: boolean;
+  readonly #excludes: readonly FaultKind[];
   readonly #doubles: boolean;
+  /** By link: the type of the last message. */
+  readonly #lastTypes = new Map<number, number>();
+  #interruptions = 0;
   readonly #fates = new Map<number, Fate>();
 
   constructor(walk: Walk, random: Random, excludes: readonly FaultKind[]) {
     this.#walk = walk;
     this.#random = random;
-    this.#mayReorder = !excludes.includes("reorder");
-    this.#doubles = !excludes.includes("duplicate") && random.below(3) === 0;
+    this.#excludes = excludes;
+    this.#doubles = !excludes.includes("duplicate") && random.below(4) === 0;
   }
 
-  /** Delivers a message or puts it aside. Returns true, and does neither, if a crash is to come first. */
-  *deliver(flight: Flight): Generator<Step, boolean> {
-    const { from, to } = flight;
-    const { isRare, isDoubled, straggles, interruptedAt, counts } = this.#fateOf(flight);
-    if (!this.isHealthy) {
-      const count = (counts.get(from * 32 + to) ?? 0) + 1;
-      counts.set(from * 32 + to, count);
-      if (count === interruptedAt) return true;
-      if (count <= (isRare ? 2 : 1) && this.#random.unit() < straggles) {
-        this.stragglers.add(flight);
-        return false;
-      }
-    }
-    const place = placeOf(this.#walk, flight);
-    if (isDoubled && !this.isHealthy) yield { type: "message", from, to, place, again: true };
-    if (this.#walk.flights.includes(flight)) yield { type: "message", from, to, place };
-    return false;
+  /** Counts a message that is about to arrive, and returns whether a crash is to come first. */
+  isInterrupted(flight: Flight, mayCrash: boolean): boolean {
+    const { isRare, counts, interruptedAt } = this.#fateOf(flight);
+    if (this.isHealthy) return false;
+    const count = (counts.get(linkOf(flight)) ?? 0) + 1;
+    counts.set(linkOf(flight), count);
+    const isInStream = isRare && this.#lastTypes.get(linkOf(flight)) === typeOf(flight);
+    this.#lastTypes.set(linkOf(flight), typeOf(flight));
+    const isPart = isInStream && flight.frame.end - flight.frame.start >= minPartBytes;
+    const isDue = count === interruptedAt || (isInStream && this.#random.unit() < (isPart ? 0.5 : 0.05));
+    return mayCrash && isDue && ++this.#interruptions <= maxInterruptions;
+  }
+
+  /** The cluster is idle, so the next message on each link begins a new exchange. */
+  idle(): void {
+    this.#lastTypes.clear();
+  }
+
+  /** Returns the steps that deliver a counted message: none if it is put aside, two if it is doubled. */
+  delivery(flight: Flight): Step[] {
+    const { isDoubled, first, counts } = this.#fateOf(flight);
+    const once = { type: "message", from: flight.from, to: flight.to, place: placeOf(this.#walk, flight) } as const;
+    if (this.isHealthy || isHandover(typeOf(flight))) return [once];
+    if (first === "onTime" || counts.get(linkOf(flight)) !== 1)
+      return isDoubled ? [{ ...once, again: true }, once] : [once];
+    this.stragglers.add(flight);
+    return first === "late" ? [] : [{ ...once, again: true }];
+  }
+
+  /** Lets a replica that is cut off hear the latest message from `from`. What it sends in reply is put aside. */
+  *leak(from: ReplicaId, to: ReplicaId): Generator<Step> {
+    const { flights, replicas } = this.#walk;
+    const latest = flights.findLast((each) => each.from === from && each.to === to);
+    if (latest === undefined || this.#excludes.includes("reorder")) return;
+    const earlier = new Set(flights);
+    yield { type: "message", from, to, place: placeOf(this.#walk, latest) };
+    const records = replicas[to]!.journal.unsynced;
+    if (records > 0) yield { type: "sync", replica: to, records };
+    for (const reply of flights) if (!earlier.has(reply)) this.stragglers.add(reply);
   }
 
   /** Delivers a straggler, and the exchange that it starts between its two replicas. Nothing else moves meanwhile. */
   *release(straggler: Flight): Generator<Step> {
     const { flights, replicas } = this.#walk;
     const pair: readonly ReplicaId[] = [straggler.from, straggler.to];
-    this.stragglers.delete(straggler);
+    const again = this.#fateOf(straggler).first === "echoed";
+    if (!again || !flights.includes(straggler)) this.stragglers.delete(straggler);
     const earlier = new Set(flights);
     let arriving = [straggler];
     for (let round = 0; round < maxReplies && arriving.length > 0; round++) {
       for (const flight of arriving) {
         const place = placeOf(this.#walk, flight);
-        if (place >= 0) yield { type: "message", from: flight.from, to: flight.to, place };
+        const step = { type: "message", from: flight.from, to: flight.to, place } as const;
+        if (place >= 0) yield again && flight === straggler ? { ...step, again } : step;
       }
       for (const replica of pair) {
         const records = replicas[replica]!.journal.unsynced;
@@ -85,16 +117,22 @@ export class Mail {
   #fateOf(flight: Flight): Fate {
     const known = this.#fates.get(typeOf(flight));
     if (known !== undefined) return known;
-    const of = (...choices: readonly number[]): number => choices[this.#random.below(choices.length)]!;
+    const random = this.#random;
     const isRare = !this.isHealthy;
-    const fate = {
+    const echoed = this.#excludes.includes("duplicate") ? "late" : "echoed";
+    const firsts = isRare
+      ? (["onTime", "late", echoed, echoed, echoed, echoed, echoed, echoed] as const)
+      : (["onTime"] as const);
+    const fate: Fate = {
       isRare,
-      isDoubled: this.#doubles && this.#random.below(2) === 0,
-      straggles: !this.#mayReorder ? 0 : isRare ? of(0, 0, 0.5, 1) : of(0, 0, 0, 0.3),
-      interruptedAt: isRare ? of(0, 0, 0, 2, 3, 4) : 0,
+      isDoubled: this.#doubles && random.below(2) === 0,
+      first: this.#excludes.includes("reorder") ? "onTime" : firsts[random.below(firsts.length)]!,
+      interruptedAt: isRare && random.below(16) === 0 ? 1 + random.below(2) : 0,
       counts: new Map(),
     };
     this.#fates.set(typeOf(flight), fate);
     return fate;
   }
 }
+
+const linkOf = ({ from, to }: Flight): number => from * 32 + to;

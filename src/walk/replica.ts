@@ -196,6 +196,7 @@ export class WalkedReplica implements EngineHost, Observer {
   decided(position: number, command: CommandId, attributes: Attributes | null): void {
     const { agreement, trace, now } = this.#walk;
     trace?.decided(now, this.#self, position, command, attributes);
+    this.#walk.decided(position);
     agreement.decided(this.#self, position, command, attributes);
     trace?.complained(now, this.#self, agreement.violations);
   }

@@ -92,6 +92,9 @@ export class Walk {
   wish: ReplicaSet | null = null;
   /** The replicas that have said that they lead, in that order. */
   readonly elected: ReplicaId[] = [];
+  /** How often a replica has decided a position above all that were decided before. */
+  decisions = 0;
+  #highestPosition = -1;
   /** The replicas that have crashed for good. */
   lost = noReplicas;
   /** The first members, and all that the operator has asked for: any of them may still have to form a quorum. */
@@ -248,6 +251,12 @@ export class Walk {
     this.clients[client]!.reply(sequence, result, seen);
   }
 
+  decided(position: number): void {
+    if (position <= this.#highestPosition) return;
+    this.#highestPosition = position;
+    this.decisions++;
+  }
+
   /** `change`: of the cluster, from 1 on. */
   membersChanged(members: ReplicaSet, change: number): void {
     if (change <= this.#changes) return;
@@ -330,7 +339,8 @@ export class Walk {
     const lost = withReplica(this.lost, self);
     const hasQuorum = (members: ReplicaSet): boolean =>
       sizeOf((members & ~lost) as ReplicaSet) >= quorumOf(protocol, options, sizeOf(members));
-    if (![...this.#configurations].every(hasQuorum) || !this.#crash(self, records)) return false;
+    if (!(self in this.replicas) || lost === this.lost || ![...this.#configurations].every(hasQuorum)) return false;
+    this.#crash(self, records);
     this.lost = lost;
     return true;
   }
