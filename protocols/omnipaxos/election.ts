@@ -47,7 +47,7 @@ export class BallotLeaderElection {
   /** ballots, of this round: who answered, and the highest ballot among the quorum-connected. */
   #answered: ReplicaSet = noReplicas;
   #highestCandidate: Ballot;
-  /** Who answered in the previous round. Before the first round ends, every member counts. */
+  /** Who answered in the previous round. This replica always counts. */
   #answeredBefore: ReplicaSet;
 
   /**
@@ -74,7 +74,7 @@ export class BallotLeaderElection {
     this.#highestCandidate = this.#nobody;
     this.#ballot = ballotOf(roundOf(this.#nobody), env.self);
     this.#leader = leader;
-    this.#answeredBefore = configuration.members;
+    this.#answeredBefore = withReplica(noReplicas, env.self);
   }
 
   get leader(): Ballot {

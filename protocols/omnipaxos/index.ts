@@ -45,7 +45,7 @@ export default defineProtocol({
     "log migration",
     "change abandoned",
     "snapshot requested",
-    "snapshot of a later round declined",
+    "snapshot of a later round installed",
     ...retentionProbes,
     ...snapshotProbes,
     ...readProbes,

@@ -164,7 +164,9 @@ export class LogFetch {
   }
 
   /** One that is late or comes twice is not expected: another replica was asked for it, or it is here. */
-  onPart(donor: ReplicaId, { from, commands }: MessageOf<"part">): void {
+  onPart(donor: ReplicaId, { ballot, from, commands }: MessageOf<"part">): void {
+    // A part that was asked for in another round may hold slots that were accepted there and never chosen.
+    if (ballot !== this.#ballot) return;
     const at = this.#parts.findIndex((part) => part.donor === donor && part.from === from && part.commands === null);
     if (at < 0) return;
     invariant(commands.length > 0, "a replica has what it offered");

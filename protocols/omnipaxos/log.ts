@@ -23,7 +23,7 @@ import type { JournalRecord, MessageOf, Options, Output, RecordOf } from "./mess
 /** In one record of a compacted journal. */
 const recordLength = 4096;
 
-export type SnapshotPlace = readonly [upTo: number, configuration: number, members: ReplicaSet, decidedRound: Ballot];
+type SnapshotPlace = readonly [upTo: number, configuration: number, members: ReplicaSet, decidedRound: Ballot];
 
 /** The log of Figure 3, in which round it was accepted, and how far it is decided. All of this is persistent. */
 export class Log implements Keeper {

@@ -64,20 +64,22 @@ export const messages = union({
   // Reconfiguration (§6).
 
   /**
-   * The sender is in configuration `number` of these `members`, and gives the log to those that lack it: slots < `decided`, of which it still
+   * The sender is in configuration `number`, and gives the log to those that lack it: slots < `decided`, of which it still
    * has those ≥ `trimmed`. In the next one stands `stopSign`, which ended the configuration before; null: it is decided.
    */
-  configured: { number: uint, members: replicaSet, decided: slot, trimmed: slot, stopSign: nullable(command) },
+  configured: { number: uint, decided: slot, trimmed: slot, stopSign: nullable(command) },
   /** The sender leads, and is to propose a configuration with these `newcomers`: offer them the log. */
   invite: { newcomers: replicaSet, followers: replicaSet },
-  /** From one of `members` to a newcomer: slots < `decided`, of which the sender still has those ≥ `trimmed`. `followers` offer them, too. */
-  offer: { members: replicaSet, decided: slot, trimmed: slot, followers: replicaSet },
+  /** From one of the `members` of configuration `number` to a newcomer: slots < `decided`, of which the sender still has those ≥ `trimmed`. `followers` offer them, too. */
+  offer: { number: uint, members: replicaSet, decided: slot, trimmed: slot, followers: replicaSet },
   /** From a newcomer: it has the slots < `decided`. */
   learned: { decided: slot },
   ...readMessages,
   ...handoverMessages,
   /** The leader of `ballot` wants the receiver to follow it. */
   succeed: { ballot },
+  /** The sender refuses a Prepare, because a quorum may have promised this later round. */
+  preempted: { ballot },
 });
 export type Message = Infer<typeof messages>;
 export type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;

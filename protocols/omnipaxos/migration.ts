@@ -55,10 +55,8 @@ export class Migration {
     return this.#donors.size > 0;
   }
 
-  /** A replica is in a later configuration than this one. */
+  /** A replica is in a later configuration than this one. It need not be a named donor: a quorum may be waiting. */
   onConfigured(from: ReplicaId, message: Configured): void {
-    const isNewcomer = !hasReplica(this.#log.latest.members, this.#env.self);
-    if (isNewcomer && !this.#mayGive(from, message.members)) return;
     this.#isHeard = true;
     this.#donors.set(from, message);
     this.#resume();
@@ -71,7 +69,7 @@ export class Migration {
       // The leader may have offered the log before any donor did, and must still hear the result.
       if (!this.isOpen) this.#invited.decided = decided;
       this.#isHeard = true;
-      this.#donors.set(from, { type: "configured", number, members, decided, trimmed, stopSign: null });
+      this.#donors.set(from, { type: "configured", number, decided, trimmed, stopSign: null });
       // The state comes from a follower, to spare the leader, and each newcomer takes another one.
       const able = membersOf(followers).filter((follower) => this.#mayGive(follower, members));
       const chosen = (this.#fetch.stateDonor = able[this.#env.self % able.length]);

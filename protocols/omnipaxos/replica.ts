@@ -170,7 +170,7 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
     const configuration = configurationOf(message.ballot);
     if (configuration > this.#configuration.number) this.#early = { from, message };
     if (!this.#takesPart || configuration !== this.#configuration.number) return;
-    if (message.ballot < this.#log.decidedRound) return;
+    if (this.#paxos.refuses(from, message.ballot)) return;
     if (this.#reads.withholdsVote(from, message.ballot, () => this.#onPrepare(from, message))) return;
     if (message.ballot > this.#election.leader) this.#log.expect(noReplicas); // See `#onElected`.
     this.#election.atLeast(message.ballot);
@@ -222,10 +222,9 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
   /** Where this replica is, and what it has of the log. */
   #tell(to: ReplicaSet): void {
     const { latest, decided, start: trimmed, stopSign } = this.#log;
-    const { number, members } = latest;
     // Behind the journal, like a promise: what is offered must be there after a restart.
     const others = withoutReplica(to, this.#env.self);
-    this.#effects.broadcast(others, { type: "configured", number, members, decided, trimmed, stopSign });
+    this.#effects.broadcast(others, { type: "configured", number: latest.number, decided, trimmed, stopSign });
   }
 
   #onConfigured(from: ReplicaId, message: MessageOf<"configured">): void {
@@ -280,10 +279,12 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
 
   #onInvite({ newcomers, followers }: MessageOf<"invite">): void {
     const { decided, start: trimmed } = this.#log;
+    const { number, members } = this.#configuration;
     this.#log.expect(newcomers);
     this.#effects.broadcast(newcomers, {
       type: "offer",
-      members: this.#configuration.members,
+      number,
+      members,
       decided,
       trimmed,
       followers,
@@ -335,6 +336,10 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
         return this.#election.onHeartbeatReply(from, message);
       case "prepare":
         return this.#onPrepare(from, message);
+      case "preempted":
+        // The refusing replicas may hear no quorum and never compete, so the next election must go above their round.
+        if (this.#paxos.leader?.phase !== "prepare") return;
+        return this.#election.atLeast(message.ballot);
       case "promise":
         return this.#paxos.onPromise(from, message);
       case "acceptSync":
@@ -369,8 +374,9 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
       case "invite":
         return this.#onInvite(message);
       case "offer":
-        if (!this.#isMember) this.#migrate(() => this.#migration.onOffer(from, message));
-        return;
+        // A replica that has missed its own removal still takes itself for a member.
+        if (this.#isMember && message.number <= this.#configuration.number) return;
+        return this.#migrate(() => this.#migration.onOffer(from, message));
       case "learned":
         return this.#onLearned(from, message);
       default:
@@ -379,8 +385,15 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
   }
 
   #onSnapshot(from: ReplicaId, message: SnapshotMessage): void {
-    if (!this.#migration.isOpen) return this.#paxos.onSnapshot(from, message);
-    this.#migration.onState(from, this.#log.transfer.onMessage(from, message));
+    const { transfer } = this.#log;
+    if (message.type === "snapshotPart" && this.#paxos.leader?.phase === "accept")
+      return transfer.decline(from, message);
+    const whole = transfer.onMessage(from, message);
+    if (this.#migration.isOpen) return this.#migration.onState(from, whole);
+    if (!whole || this.#log.decidedRound <= this.#paxos.promised) return this.#paxos.onState(from, whole);
+    // What a later round has chosen may differ from the log of the promised round, so this replica leaves that round.
+    this.#env.probe?.("snapshot of a later round installed");
+    this.#enter(this.#election.leader, this.#paxos.promised);
   }
 
   onTimer(timer: Timer): void {

@@ -15,12 +15,11 @@ import {
   type Micros,
   type ReplicaId,
   type ReplicaSet,
-  type SnapshotMessage,
   type Status,
 } from "paxbench";
-import { lowestBallotOf, quorumsOf, type Configuration, type Quorums } from "./configuration.ts";
+import { configurationOf, lowestBallotOf, quorumsOf, type Configuration, type Quorums } from "./configuration.ts";
 import { Leader } from "./leader.ts";
-import type { Log, SnapshotPlace } from "./log.ts";
+import type { Log } from "./log.ts";
 import { LogFetch, type Offer } from "./log-fetch.ts";
 import type { MessageOf, Options, Output } from "./messages.ts";
 
@@ -175,9 +174,18 @@ export class SequencePaxos {
 
   // --- Follower. ---
 
+  /** Returns true if a Prepare of this round comes too late, and tells its sender. */
+  refuses(leader: ReplicaId, ballot: Ballot): boolean {
+    const lowest = Math.max(this.#promised, this.#log.decidedRound) as Ballot;
+    if (ballot >= lowest) return false;
+    // Ahead of the journal: a refusal promises nothing. A leader cannot go above the round of a later configuration.
+    if (configurationOf(lowest) === this.#configuration.number)
+      this.#effects.ahead.send(leader, { type: "preempted", ballot: lowest });
+    return true;
+  }
+
   /** ⟨Prepare⟩ from a leader; again in the same round when this replica asked for it. */
   onPrepare(from: ReplicaId, { ballot, acceptedRound, length, decided }: MessageOf<"prepare">): void {
-    if (ballot < this.#promised) return;
     this.#leader = null;
     this.#phase = "prepare";
     this.#announced.length = this.#announced.decided = 0;
@@ -290,15 +298,8 @@ export class SequencePaxos {
     this.#resume();
   }
 
-  /** A part of a state, which brings what is trimmed, or the answer to one. */
-  onSnapshot(from: ReplicaId, message: SnapshotMessage): void {
-    if (message.type === "snapshotPart") {
-      // What a later round has chosen may differ from the log of this round, which its leader would announce as decided.
-      const isOfLaterRound = (message.place as SnapshotPlace)[3] > this.#promised;
-      if (isOfLaterRound) this.#env.probe?.("snapshot of a later round declined");
-      if (isOfLaterRound || this.#leader?.phase === "accept") return this.#log.transfer.decline(from, message);
-    }
-    const whole = this.#log.transfer.onMessage(from, message);
+  /** A part of a snapshot has come, which brings what is trimmed; `whole`: the last one. */
+  onState(from: ReplicaId, whole: boolean): void {
     this.#fetch.onState(from, whole);
     if (whole) this.#resume();
   }

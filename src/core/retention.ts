@@ -229,8 +229,9 @@ export class Retention {
   }
 
   /**
-   * Stops keeping commands for the replicas that lack most, until there is room. The others must still be able to decide.
-   * A replica that is catching up may use all of `keep`, and a dead one half of it.
+   * Stops keeping commands for the replicas that lack most, until there is room. A replica that is catching up may use
+   * all of `keep`, and a dead one half of it. Up to twice `keep` the others must still be able to decide, so that a leader
+   * rejects commands and waits for them. A follower cannot reject, and may lack nothing but the reports of its peers.
    */
   #leaveBehind(): void {
     if (this.#keeper.sendsSnapshots !== true || this.#keeper.weight < this.#keep / 2) return;
@@ -243,7 +244,8 @@ export class Retention {
     let remaining = this.#members;
     for (const replica of lacking) {
       remaining = withoutReplica(remaining, replica);
-      if (this.#keeper.weight < this.#keep / 2 || !this.#canDecide(remaining)) return;
+      if (this.#keeper.weight < this.#keep / 2) return;
+      if (this.#keeper.weight < 2 * this.#keep && !this.#canDecide(remaining)) return;
       if (this.#keeper.weight < this.#keep && catchesUp(replica)) continue;
       if (!hasReplica(this.#leftBehind, replica)) {
         this.#env.probe?.("replica left behind");

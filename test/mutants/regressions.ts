@@ -50,11 +50,17 @@ export const regressions: readonly Mutant[] = [
   {
     id: "SF-2a",
     protocol: "omnipaxos",
-    what: "a preparing leader installs a snapshot from a later round",
-    edits: [{ file: "protocols/omnipaxos/sequence-paxos.ts", find: "if (isOfLaterRound || this", replace: "if (this" }],
+    what: "a preparing leader installs a snapshot from a later round and goes on leading",
+    edits: [
+      {
+        file: "protocols/omnipaxos/replica.ts",
+        find: "(!whole || this.#log.decidedRound <= this.#paxos.promised)",
+        replace: "(from >= 0)",
+      },
+    ],
     judges: wrongData,
     bound: null,
-    schedule: laterRounds("a preparing leader declines a snapshot of a later round"),
+    schedule: laterRounds("a preparing leader gives up its round when it installs a snapshot of a later one"),
   },
   {
     id: "SF-2b",
@@ -62,14 +68,41 @@ export const regressions: readonly Mutant[] = [
     what: "a replica that has migrated tells the leader of an earlier round how much is decided",
     edits: [
       {
-        file: "protocols/omnipaxos/replica.ts",
-        find: "    if (message.ballot < this.#log.decidedRound) return;\n",
-        replace: "",
+        file: "protocols/omnipaxos/sequence-paxos.ts",
+        find: "Math.max(this.#promised, this.#log.decidedRound) as Ballot",
+        replace: "this.#promised",
       },
     ],
     judges: wrongData,
     bound: null,
     schedule: laterRounds("promises no earlier round after a restart"),
+  },
+  {
+    id: "SF-2c",
+    protocol: "omnipaxos",
+    what: "a migration takes a late part, which a preparing leader had asked for, as decided",
+    edits: [
+      { file: "protocols/omnipaxos/log-fetch.ts", find: "    if (ballot !== this.#ballot) return;\n", replace: "" },
+    ],
+    judges: wrongData,
+    bound: null,
+    schedule: laterRounds("a migration ignores a late part that a preparing leader had asked for"),
+  },
+  {
+    id: "SF-2d",
+    protocol: "omnipaxos",
+    what: "a leader does not hear that its Prepare was refused",
+    edits: [
+      {
+        file: "protocols/omnipaxos/replica.ts",
+        find: "return this.#election.atLeast(message.ballot);",
+        replace: "return;",
+      },
+    ],
+    judges: ["liveness"],
+    bound: null,
+    schedule: laterRounds("a hub that has missed an election goes above the round that the others have promised"),
+    why: "drawn runs end with all links healed",
   },
   {
     id: "SF-3",

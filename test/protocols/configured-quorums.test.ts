@@ -77,6 +77,46 @@ describe.each([raft, multipaxos, omnipaxos])("$name", (protocol) => {
     expect(cluster.executed(1).at(-1)).toBe(namesOf(right)[0]);
   });
 
+  test("a silent replica does not count right after another change either", () => {
+    const cluster = new Stage(protocol, 4);
+    cluster.crash(3);
+    cluster.run(2500);
+    for (const members of [
+      [0, 1, 3],
+      [0, 3],
+    ]) {
+      cluster.change(0, replicaSetOf(members));
+      cluster.run(500);
+    }
+    expect(serves(cluster, 0)).toBe(true);
+  });
+
+  test("a follower that hears only the leader keeps no more than twice keep", () => {
+    const cluster = new Stage(protocol, 5, { keep: "0.01", trim: "1" });
+    cluster.write(0, 200, ({ from, to }) => from !== 0 && to !== 0);
+    expect(cluster.executed(1)).toHaveLength(200);
+    expect(keptBy(cluster, 1) * 200).toBeLessThan(2 * 0.01 * 2 ** 20);
+  });
+
+  test("a replica that has missed its removal is added again after all its former peers have left", () => {
+    const cluster = new Stage(protocol, 5, {}, 3);
+    cluster.write(0, 3);
+    kill(cluster, 2);
+    for (const members of [
+      [0, 1, 3],
+      [3, 4],
+    ]) {
+      cluster.change(0, replicaSetOf(members));
+      cluster.run(2000);
+    }
+    kill(cluster, 0, 1);
+    cluster.restart(2);
+    for (const replica of [3, 4]) cluster.link(replica, 2, true);
+    const change = cluster.change(leaderOf(cluster), replicaSetOf([2, 3, 4]));
+    cluster.run(4000);
+    expect(cluster.executed(2).at(-1)).toBe(namesOf(change)[0]);
+  });
+
   test("a change is given up if a replica that it needs dies while a new member catches up", () => {
     const cluster = new Stage(protocol, 5, {}, 4);
     cluster.write(0, 3);

@@ -1,5 +1,5 @@
 /** What a later round has chosen must not reach the leader of an earlier one, which would take it for its own log. */
-import { firstReplicas } from "paxbench";
+import { firstReplicas, replicaSetOf } from "paxbench";
 import { expect, test } from "vitest";
 import omnipaxos from "../../../protocols/omnipaxos/index.ts";
 import { around, namesOf, outside, Stage, types } from "../stage.ts";
@@ -19,7 +19,7 @@ const chooseIn = (cluster, leader, quorum) => {
   return namesOf(chosen)[0];
 };
 
-test("a preparing leader declines a snapshot of a later round", () => {
+test("a preparing leader gives up its round when it installs a snapshot of a later one", () => {
   const cluster = new Stage(omnipaxos, 5, { keep: "0.01", trim: "1", promise: "1" });
   for (let i = 0; i < 10; i++) {
     cluster.request(0, 1, { bytes: 2000 });
@@ -60,4 +60,39 @@ test("a replica that has migrated promises no earlier round after a restart", ()
   expect(cluster.executed(0)).toEqual(namesOf(change));
   cluster.run(8000);
   expect(cluster.orders).toEqual([[...namesOf(change), chosen]]);
+});
+
+test("a migration ignores a late part that a preparing leader had asked for", () => {
+  const cluster = new Stage(omnipaxos, 5, { promise: "1" });
+  for (let i = 0; i < 3; i++) cluster.request(0, 1, { bytes: 2000 });
+  cluster.drop();
+  elect(cluster, 3);
+  cluster.settle(outside(0, 3, 4), types("part"));
+  const late = cluster.takeOut(types("part"));
+  cluster.drop();
+
+  const chosen = chooseIn(cluster, 4, [1, 2, 4]);
+  cluster.link(0, 4, true);
+  cluster.settleLosing(around(3));
+  const change = cluster.change(4, replicaSetOf([0, 1, 2, 3]));
+  cluster.settleLosing(around(3));
+
+  cluster.fire(3, "round");
+  cluster.settle(outside(0, 3), types("fetch"));
+  cluster.inFlight.unshift(...late);
+  cluster.run(5000);
+  expect(cluster.executed(3)).toEqual([chosen, ...namesOf(change)]);
+});
+
+test("a hub that has missed an election goes above the round that the others have promised", () => {
+  const cluster = new Stage(omnipaxos, 5);
+  cluster.run(6000, around(0));
+  expect(cluster.statusOf(4).role).toBe("leader");
+  cluster.crash(4);
+  cluster.run(3000, () => true);
+  const besideHub = ({ from, to }) => from !== 0 && to !== 0;
+  cluster.run(8000, besideHub);
+  const write = cluster.request(0, 1);
+  cluster.settleLosing(besideHub);
+  expect(cluster.executed(0)).toContain(namesOf(write)[0]);
 });

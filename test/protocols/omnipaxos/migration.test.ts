@@ -2,7 +2,7 @@ import { firstReplicas, replicaSetOf, second } from "paxbench";
 import { simulateProtocol } from "paxbench/testing";
 import { expect, test } from "vitest";
 import omnipaxos from "../../../protocols/omnipaxos/index.ts";
-import { namesOf, Stage, types } from "../stage.ts";
+import { around, namesOf, Stage, types } from "../stage.ts";
 
 test("a part that never arrives is asked for again, though its donor goes on sending later ones", () => {
   const cluster = new Stage(omnipaxos, 4, { donors: "1", trim: "1000" }, 3);
@@ -44,4 +44,27 @@ test("a follower stops keeping the log for an invited replica when it promises a
   cluster.settle();
   cluster.write(2, 10);
   expect(cluster.statusOf(1).trimmed).toBe(10);
+});
+
+test("a named donor that has left can be added again", () => {
+  const cluster = new Stage(omnipaxos, 4, { donors: "0" }, 3);
+  cluster.write(0, 3);
+  cluster.change(0, replicaSetOf([1, 2, 3]));
+  cluster.run(2000);
+  cluster.change(1, firstReplicas(3));
+  cluster.run(3000);
+  cluster.write(1, 1);
+  expect(cluster.executed(0)).toHaveLength(6);
+});
+
+test("a snapshot is installed even if its donor was given up meanwhile", () => {
+  const cluster = new Stage(omnipaxos, 4, { donors: "1", trim: "1" }, 3);
+  cluster.write(0, 10);
+  cluster.change(0, firstReplicas(4));
+  cluster.settle(types("snapshotPart"));
+  const slow = cluster.takeOut(types("snapshotPart"));
+  cluster.run(2100, around(1));
+  cluster.inFlight.push(...slow);
+  cluster.settleLosing(types("snapshotReceived"));
+  expect(cluster.executed(3)).toHaveLength(10);
 });
