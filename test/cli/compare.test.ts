@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { RunResult } from "../../src/result/result.ts";
 import { resultOf, run } from "../report/fixture.ts";
 import { launcher, runNode } from "../support/command.ts";
-import { everyNth } from "../support/tiers.ts";
+import { everyNth, isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-compare-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -45,7 +45,7 @@ describe("paxbench compare", () => {
     expect([json.schema, json.points.length]).toEqual(["paxbench.comparison/1", 1]);
   });
 
-  it("says what gives intervals where there is one run", async () => {
+  it.runIf(isLong)("says what gives intervals where there is one run", async () => {
     const hint = /^~ not decided: .*--repeat 5/m;
     expect((await paxbench("compare once once")).stdout).toMatch(hint);
     expect((await paxbench("compare slow fast")).stdout).not.toMatch(hint);

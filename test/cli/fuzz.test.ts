@@ -40,7 +40,7 @@ describe("paxbench fuzz", () => {
     expect(readFileSync(join(folder, "again.html"), "utf8")).toBe(drawn);
   });
 
-  it("keeps its first failure as a file, which shows the same again", () => {
+  it.runIf(isLong)("keeps its first failure as a file, which shows the same again", () => {
     const { stdout } = paxbench("fuzz -p ./hearsay.mjs --seeds 3 --json");
     const [first] = JSON.parse(stdout).violations;
     const again = paxbench(`fuzz --case ${first.case} --json`);

@@ -53,7 +53,7 @@ describe("an installed paxbench", () => {
     ["run -p ./synod.ts --transport tcp --replicas 1 --duration 100ms --warmup 0s --clients 1", /^synod +\d/m],
     ["run -p ./synod.ts --transport sim --duration 100ms --clients 1", /^synod +\d/m],
   ] as const;
-  it.each(byTier(commands.slice(-1), [...commands]))("%s", async (words, output) => {
+  it.each(byTier(commands.slice(0, 1), [...commands]))("%s", async (words, output) => {
     const { code, stdout, stderr } = await runNode([join(installed, "bin/run.js"), ...words.split(" ")], folder);
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toMatch(output);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { launcher, runNode } from "../support/command.ts";
 import { hearsay } from "../support/hearsay.ts";
-import { isLong } from "../support/tiers.ts";
+import { byTier, isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-no-report-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -29,17 +29,22 @@ const reportIn = (out: string): [string, string][] =>
     .sort()
     .map((file) => [file, readFileSync(join(folder, out, file), "latin1")]);
 
-it.each([
+const commands = [
   ["run", ""],
   ["sweep", " --vary seed=1,2"],
   ["saturate", " --costs ppm --from 100 --to 200"],
-])("%s --no-report writes the data without loading the report", async (command, more) => {
-  const { code, stdout, stderr } = await withoutDrawing(`${command} ${short}${more} --no-report --out ${command}`);
-  expect([code, stderr]).toEqual([0, ""]);
-  expect(stdout).toContain(`results in ${command}: result.json, runs.csv, histograms/`);
-  expect(existsSync(join(folder, command, "result.json"))).toBe(true);
-  expect(reportIn(command)).toEqual([]);
-});
+];
+
+it.each(byTier(commands.slice(0, 2), commands))(
+  "%s --no-report writes the data without loading the report",
+  async (command, more) => {
+    const { code, stdout, stderr } = await withoutDrawing(`${command} ${short}${more} --no-report --out ${command}`);
+    expect([code, stderr]).toEqual([0, ""]);
+    expect(stdout).toContain(`results in ${command}: result.json, runs.csv, histograms/`);
+    expect(existsSync(join(folder, command, "result.json"))).toBe(true);
+    expect(reportIn(command)).toEqual([]);
+  },
+);
 
 it("sweep --resume takes --no-report", async () => {
   expect((await withoutDrawing("sweep --resume sweep --no-report")).code).toBe(0);

@@ -7,7 +7,7 @@ const folder = () => folderWith({ "line.csv": ",A,B,C\nA,0,10,100\nB,10,0,90\nC,
 const paxbench = (words: string) => runNode([launcher, ...words.split(" ")], folder());
 const ranking = async (words: string) => JSON.parse((await paxbench(`rank --json ${words}`)).stdout).ranking;
 
-test("the site in the middle should lead, and the best row of each protocol is simulated", async () => {
+test.runIf(isLong)("the site in the middle should lead, and the best row of each protocol is simulated", async () => {
   const rows = await ranking("--topology line.csv -p raft,atlas --conflict 0 --duration 2s");
   expect(rows).toMatchObject([
     {
@@ -29,7 +29,7 @@ test("the site in the middle should lead, and the best row of each protocol is s
   expect(JSON.parse(again.stdout).runs).toMatchObject([{ protocol: "raft", leader: "B" }]);
 });
 
-test.runIf(isLong)("each kind of read takes what its closed form says", async () => {
+test("each kind of read takes what its closed form says", async () => {
   const rows = await ranking(
     "--topology line.csv@C -p raft,atlas,mencius --set reads=1 --clients 1 --duration 1s --simulate all",
   );

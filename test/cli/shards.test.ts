@@ -98,7 +98,7 @@ describe("shards of fuzz", () => {
     expect(filesIn(`${name}-merged`)).toEqual(filesIn(name));
   });
 
-  it("that are missing leave the verdict open, and other folders are refused", async () => {
+  it.runIf(isLong)("that are missing leave the verdict open, and other folders are refused", async () => {
     expect((await paxbench("fuzz -p raft --seeds 1 --shard 1/2 --out one")).code).toBe(0);
     expect((await paxbench("fuzz -p raft --seeds 1 --shard 2/2 --out none")).code).toBe(0);
     expect(await paxbench("report none --out half")).toMatchObject({

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { Reader, Writer } from "../../src/core/bytes.ts";
 import { answer, call, decode, encode, serviceLimits } from "../../src/engine/service/calls.ts";
 import { ServiceState } from "../../src/engine/service/state.ts";
+import { isLong } from "../support/tiers.ts";
 
 const bytesOf = (text) => new TextEncoder().encode(text);
 const put = (key, text = "v") => ({ type: "put", key, value: bytesOf(text) });
@@ -33,7 +34,7 @@ describe("a call", () => {
     expect(range(state)).toMatchObject({ revision: 0, entries: [] });
   });
 
-  test("is refused when the store is full, and taken after a deletion", () => {
+  test.runIf(isLong)("is refused when the store is full, and taken after a deletion", () => {
     const state = new ServiceState();
     let keys = 0;
     while (ask(state, [large(`k${keys}`)], once(`${keys}`)).type === "done") keys++;

@@ -7,6 +7,7 @@ import { describe, expect, test } from "vitest";
 import { trials, type Trial } from "./checker-trials.ts";
 import { checkerMutants, type CheckerMutant } from "./checker.ts";
 import { mutated } from "./mutant.ts";
+import { everyNth } from "../support/tiers.ts";
 
 const root = new URL("../../", import.meta.url);
 
@@ -67,7 +68,7 @@ test("trials have either verdict often", () => {
 });
 
 describe("a trial shows it up", () => {
-  test.each(checkerMutants)("$id: $what", async (mutant) => {
+  test.each(everyNth(7, checkerMutants))("$id: $what", async (mutant) => {
     expect(await withMistake(mutant, firstWrong)).toBeDefined();
   });
 });

@@ -129,8 +129,8 @@ describe.runIf(isLong)("nobody complains without a mistake", () => {
   );
 });
 
-describe("what chance does not find, a schedule does", () => {
-  test.each(byTier(["R-1"], ["R-1", "E-9c"]).map(byId))(
+describe.runIf(isLong)("what chance does not find, a schedule does", () => {
+  test.each(["R-1", "E-9c"].map(byId))(
     "$id: $what: $schedule.test",
     (mutant) => {
       expect(scheduleFails(mutant)).toBe(true);

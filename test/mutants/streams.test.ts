@@ -7,6 +7,7 @@ import { call, encode, serviceLimits } from "../../src/engine/service/calls.ts";
 import { ServiceState } from "../../src/engine/service/state.ts";
 import { Changes } from "../../src/serve/gateway/changes.ts";
 import { withCopy } from "./mutant.ts";
+import { everyNth, seeds } from "../support/tiers.ts";
 
 const file = "src/serve/gateway/changes.ts";
 
@@ -81,11 +82,11 @@ const violationsOf = async (Kind, seed) => {
   return judgeStreams(acknowledged, ended);
 };
 
-test.each([1, 2, 3])("without a mistake the judge has no complaint, seed %i", async (seed) => {
+test.each(seeds(1, 3))("without a mistake the judge has no complaint, seed %i", async (seed) => {
   expect(await violationsOf(Changes, seed)).toEqual([]);
 });
 
-test.each(mutants)("$id: $what", ({ id, find, replace, rule }) =>
+test.each(everyNth(3, mutants))("$id: $what", ({ id, find, replace, rule }) =>
   withCopy({ id, protocol: "raft", edits: [{ file, find, replace }] }, async ({ source }) => {
     const mutated = await import(`${source}serve/gateway/changes.ts`);
     expect((await violationsOf(mutated.Changes, 1)).map((violation) => violation.rule)).toContain(rule);

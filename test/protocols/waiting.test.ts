@@ -10,6 +10,7 @@ import multipaxos from "../../protocols/multipaxos/index.ts";
 import omnipaxos from "../../protocols/omnipaxos/index.ts";
 import raft from "../../protocols/raft/index.ts";
 import type { AnyProtocol } from "../../src/testing/simulation.ts";
+import { everyNth } from "../support/tiers.ts";
 
 type Cluster = ScriptedCluster<{ type: string }, { type: string }, string, unknown>;
 
@@ -45,7 +46,7 @@ const fates = (cluster: Cluster, replica: ReplicaId) => {
   };
 };
 
-describe.each(all)("$name", (protocol) => {
+describe.each(everyNth(3, all))("$name", (protocol) => {
   test("a replica whose peers are silent takes 16 MiB on, lets 32 MiB wait, and rejects the rest", () => {
     const cluster = newCluster(protocol);
     cluster.deliverAll();

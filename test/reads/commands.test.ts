@@ -42,7 +42,7 @@ export default { ...sound, name: "hasty", create };`,
   expect([code, runOf(stdout).checks.reads]).toEqual([1, false]);
 });
 
-test("the history of local reads is sequentially consistent, and not linearizable", async () => {
+test.runIf(isLong)("the history of local reads is sequentially consistent, and not linearizable", async () => {
   const run =
     "run -p raft --transport sim --topology even-20ms --workload mixed --clients 3 --read-by local --history --duration 1s";
   const { code, stdout } = await paxbench(`${run} --out local --no-report`);

@@ -16,7 +16,7 @@ const copied = (name: string, stored = "sweep"): void =>
 const resultOf = (name: string): ResultFile =>
   JSON.parse(readFileSync(join(folder, name, "result.json"), "utf8")) as ResultFile;
 
-it("a run is reported, and compared with one of today", async () => {
+it.runIf(isLong)("a run is reported, and compared with one of today", async () => {
   copied("run", "run");
   expect((await paxbench("report run")).code).toBe(0);
   expect(existsSync(join(folder, "run/plots/latency-cdf.svg"))).toBe(true);
@@ -27,7 +27,7 @@ it("a run is reported, and compared with one of today", async () => {
   expect([code, (JSON.parse(stdout) as { schema: string }).schema]).toEqual([0, "paxbench.comparison/1"]);
 });
 
-it.runIf(isLong)("a sweep is reported as it was left", async () => {
+it("a sweep is reported as it was left", async () => {
   copied("left");
   const { code, stderr } = await paxbench("report left --out page");
   expect([code, stderr]).toEqual([0, "paxbench: left is incomplete, and marked so: runs that are there: 2\n"]);

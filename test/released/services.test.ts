@@ -6,8 +6,8 @@ import { gunzipSync } from "node:zlib";
 import { expect, it, onTestFinished } from "vitest";
 import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
-import { byTier } from "../support/tiers.ts";
 import { restoredService, sendWrites } from "./services.ts";
+import { byTier, everyNth } from "../support/tiers.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const stored = fileURLToPath(new URL("0.3.0/services/", import.meta.url));
@@ -23,7 +23,7 @@ const unpacked = (protocol: string) => {
   return { data, expected: JSON.parse(readFileSync(join(data, "expected.json"), "utf8")) };
 };
 
-it.each(protocols)("%s: every replica restores what it restored then", async (protocol) => {
+it.each(everyNth(3, protocols))("%s: every replica restores what it restored then", async (protocol) => {
   const { data, expected } = unpacked(protocol);
   expect(await restoredService(root, data)).toEqual(expected.replicas);
 });

@@ -9,6 +9,7 @@ import { mergeSweep } from "../../src/experiment/sweep/merge.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { hearsay } from "../support/hearsay.ts";
 import { folderWith } from "../support/saved.ts";
+import { isLong } from "../support/tiers.ts";
 
 const stored = fileURLToPath(new URL("0.3.0/", import.meta.url));
 const json = (...path: string[]) => JSON.parse(readFileSync(join(...path), "utf8"));
@@ -36,7 +37,7 @@ it("the shards of a sweep are merged with all of their runs", async () => {
   expect(json(folder, "merged/result.json")).toMatchObject({ incomplete: false, runs: [a, b, c, d] });
 });
 
-it("the shards of a fuzz campaign are merged with all of their seeds and failures", async () => {
+it.runIf(isLong)("the shards of a fuzz campaign are merged with all of their seeds and failures", async () => {
   const { folder, paxbench } = copied("fuzz-shards");
   const { code, stdout } = await paxbench("report fuzz-shards/1 fuzz-shards/2 --out merged --json");
   const [first, second] = ["1", "2"].map((part) => json(stored, "fuzz-shards", part, "fuzz.json"));

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { until } from "../support/cluster.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { Service, Subscriber } from "../support/service.ts";
-import { isLong } from "../support/tiers.ts";
+import { everyNth, isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-serve-"));
 let service;
@@ -265,16 +265,18 @@ test.runIf(isLong)("a run on its cluster is judged while its clients go on", asy
   expect([code, JSON.parse(stdout).runs[0].checks]).toMatchObject([0, { ledger: true, converged: true }]);
 });
 
-test.each([
-  [["--data", "data"], /--data data: another service runs there/],
-  [["-p", "raft", "--data", "data"], /--protocol raft: the data in data were written with --protocol epaxos/],
-  [["--data", "data", "--replicas", "5"], /were written with --replicas 3/],
-  [[], /--protocol is missing/],
-  [["-p", "floor"], /orders no commands/],
-  [["-p", "raft", "--listen", "0.0.0.0:0"], /allowed with --tls-cert, --tls-key and --tokens/],
-  [["-p", "raft", "--set", "f=1"], /--set f: raft has no such option/],
-  [["--cluster", "data/cluster.yaml", "--replicas", "3"], /--replicas with --cluster/],
-])("serve %j is refused in one line", async (args, message) => {
+test.each(
+  everyNth(3, [
+    [["--data", "data"], /--data data: another service runs there/],
+    [["-p", "raft", "--data", "data"], /--protocol raft: the data in data were written with --protocol epaxos/],
+    [["--data", "data", "--replicas", "5"], /were written with --replicas 3/],
+    [[], /--protocol is missing/],
+    [["-p", "floor"], /orders no commands/],
+    [["-p", "raft", "--listen", "0.0.0.0:0"], /allowed with --tls-cert, --tls-key and --tokens/],
+    [["-p", "raft", "--set", "f=1"], /--set f: raft has no such option/],
+    [["--cluster", "data/cluster.yaml", "--replicas", "3"], /--replicas with --cluster/],
+  ]),
+)("serve %j is refused in one line", async (args, message) => {
   const { code, stderr } = await runNode([launcher, "serve", ...args], folder);
   expect([code, stderr.trimEnd().split("\n")]).toEqual([2, [expect.stringMatching(message)]]);
 });

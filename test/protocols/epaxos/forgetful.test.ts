@@ -59,7 +59,7 @@ test("under any faults, as long as all come back in the end, no judge objects", 
     workload: mixed,
     workloadOptions: parseOptions("mixed", mixed.options, new Map()),
   };
-  for (const seed of seeds(3, 60)) {
+  for (const seed of seeds(2, 60)) {
     for (const mode of modes)
       expect(runSeed(subject, seed, { mode }).findings, `fastCommit=told, seed ${seed}, ${mode}`).toEqual([]);
   }

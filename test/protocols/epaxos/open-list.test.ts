@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { Instance } from "../../../src/core/instances/instance.ts";
 import { OpenList } from "../../../src/core/instances/open-list.ts";
 import { writeOf } from "./support.ts";
+import { byTier } from "../../support/tiers.ts";
 
 const instanceOf = (number: number): Instance =>
   new Instance(
@@ -11,7 +12,7 @@ const instanceOf = (number: number): Instance =>
     "preAccepted",
   );
 
-test.each([1, 101, 201])(
+test.each(byTier([1], [1, 101, 201]))(
   "100 seeds from %i: what is there, in which order, and what stands below a number",
   (first) => {
     for (let seed = first; seed < first + 100; seed++) {

@@ -8,6 +8,7 @@ import { describe, expect, test } from "vitest";
 import multipaxos from "../../../protocols/multipaxos/index.ts";
 import type { Fault } from "../../../src/faults/scenario.ts";
 import { encoded } from "../../../src/testing/codecs.ts";
+import { byTier } from "../../support/tiers.ts";
 
 /** What the frames of promises begin with. */
 const [promise] = encoded(multipaxos.messages, {
@@ -60,7 +61,7 @@ const judged = ({ violations, unknown, recorder, settledAfter, largestPromise }:
 });
 const sound: ReturnType<typeof judged> = { violations: [], unknown: 0, serves: true, settles: true, promises: true };
 
-describe.each([1, 7.5, 60])("cut off for %d s", (seconds) => {
+describe.each(byTier([1], [1, 7.5, 60]))("cut off for %d s", (seconds) => {
   test("and back beside a leader that dies: whichever of the two left comes to lead", () => {
     const outcome = cutOff(seconds, 3, [{ type: "crash", replica: 0 }]);
     expect(judged(outcome)).toEqual(sound);

@@ -8,6 +8,7 @@ import { readFrame } from "../../../src/engine/frames.ts";
 import type { Fault, Scenario } from "../../../src/faults/scenario.ts";
 import type { Topology } from "../../../src/network/topology.ts";
 import { evenTopology, simulateProtocol, traceOf, type TestRun } from "paxbench/testing";
+import { isLong } from "../../support/tiers.ts";
 
 const electionTimeout = 100;
 const options = { electionTimeout: String(electionTimeout) };
@@ -61,31 +62,34 @@ describe("agreement, progress and equal execution", () => {
   }
 });
 
-test("a replica that missed some 100,000 commands leads within six rounds of the crash of the old leader", () => {
-  const leaders: number[] = [];
-  const { violations, unknown, recorder } = simulateProtocol(
-    omnipaxos,
-    {
-      options,
-      topology: evenTopology(3, 50),
-      clientsPerSite: 400,
-      conflict: 0,
-      batch: 1,
-      duration: 8 * second,
-      requestTimeout: electionTimeout * millisecond,
-      scenario: scenario(
-        [0, { type: "isolate", replica: 2 }],
-        [6 * second, { type: "heal" }],
-        [6.05 * second, { type: "crash", replica: "leader" }],
-        [7.5 * second, { type: "restart", replica: "all" }],
-      ),
-    },
-    { led: (_now, replica) => void leaders.push(replica) },
-  );
-  expect({ violations, unknown }).toEqual({ violations: [], unknown: 0 });
-  expect(leaders[1]).toBe(2);
-  expect(recorder.counts.longestStall).toBeLessThan(6 * electionTimeout * millisecond);
-});
+test.runIf(isLong)(
+  "a replica that missed some 100,000 commands leads within six rounds of the crash of the old leader",
+  () => {
+    const leaders: number[] = [];
+    const { violations, unknown, recorder } = simulateProtocol(
+      omnipaxos,
+      {
+        options,
+        topology: evenTopology(3, 50),
+        clientsPerSite: 400,
+        conflict: 0,
+        batch: 1,
+        duration: 8 * second,
+        requestTimeout: electionTimeout * millisecond,
+        scenario: scenario(
+          [0, { type: "isolate", replica: 2 }],
+          [6 * second, { type: "heal" }],
+          [6.05 * second, { type: "crash", replica: "leader" }],
+          [7.5 * second, { type: "restart", replica: "all" }],
+        ),
+      },
+      { led: (_now, replica) => void leaders.push(replica) },
+    );
+    expect({ violations, unknown }).toEqual({ violations: [], unknown: 0 });
+    expect(leaders[1]).toBe(2);
+    expect(recorder.counts.longestStall).toBeLessThan(6 * electionTimeout * millisecond);
+  },
+);
 
 test("a new leader is sent what it lacks once, by all who have it, and keeps its place meanwhile", () => {
   const value = new Uint8Array(20_000);
