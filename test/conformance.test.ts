@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { protocolSuite } from "paxbench/testing";
 import { listPlugins, resolvePlugin } from "../src/plugins/modules.ts";
-import { byTier } from "./support/tiers.ts";
+import { byTier, everyNth } from "./support/tiers.ts";
 
 const suites = await Promise.all(
   listPlugins("protocol").map(async (name) => ({
@@ -12,7 +12,9 @@ const suites = await Promise.all(
 );
 
 describe.each(suites)("$name", ({ cases }) => {
-  it.each(cases)("$name", async ({ run }) => {
+  // The quick tier gives every protocol its random faults, and a third of the other cases.
+  const some = new Set(everyNth(3, cases));
+  it.each(cases.filter((each) => some.has(each) || each.name.startsWith("random faults")))("$name", async ({ run }) => {
     await expect(run()).resolves.toBeUndefined();
   });
 });

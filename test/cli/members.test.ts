@@ -8,7 +8,7 @@ import type { ResultFile, RunResult } from "../../src/result/result.ts";
 import { RunningMembers } from "../../src/runtime/processes/running-members.ts";
 import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";
 import { launcher, runNode, type Ended } from "../support/command.ts";
-import { isLong } from "../support/tiers.ts";
+import { everyNth, isLong } from "../support/tiers.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-members-")));
 const started: NodeProcess[] = [];
@@ -59,11 +59,13 @@ describe("a cluster of two, and two that stand by", () => {
     expect(stdout).toMatch(rows(...states));
   });
 
-  it.each([
-    ["add 1", "replica 1 is a member already; allowed is one that stands by"],
-    ["replace 2 3", "replica 2 is no member; allowed: 0, 1"],
-    ["remove 0 1", "no member would be left; allowed is to keep one"],
-  ])("refuses %s", async (words, reason) => {
+  it.each(
+    everyNth(2, [
+      ["add 1", "replica 1 is a member already; allowed is one that stands by"],
+      ["replace 2 3", "replica 2 is no member; allowed: 0, 1"],
+      ["remove 0 1", "no member would be left; allowed is to keep one"],
+    ]),
+  )("refuses %s", async (words, reason) => {
     const { code, stderr } = await paxbench("members", "--cluster", file, ...words.split(" "));
     expect([code, stderr]).toEqual([2, `paxbench: members ${words}: ${reason}\n`]);
   });
@@ -129,17 +131,23 @@ describe("a cluster of two, and two that stand by", () => {
 });
 
 describe("a mistake is one line", () => {
-  it.each([
-    ["0,4", "raft", "members 0,4: allowed are replicas in 0..2, each once"],
-    ["0,0", "raft", "members 0,0: allowed are replicas in 0..2, each once"],
-    ["", "raft", "members : allowed are replicas in 0..2, each once"],
-    [
-      "0,1",
-      "epaxos",
-      "members 0,1: those of epaxos do not change, because every replica leads instances, and counts their quorums before they are ordered among others; allowed is list",
-    ],
-    ["replace", "raft", "members replace: allowed: list, add 3, remove 2, replace 2 3, or all members, such as 0,1,3"],
-  ])("%j, %s", async (members, protocol, line) => {
+  it.each(
+    everyNth(3, [
+      ["0,4", "raft", "members 0,4: allowed are replicas in 0..2, each once"],
+      ["0,0", "raft", "members 0,0: allowed are replicas in 0..2, each once"],
+      ["", "raft", "members : allowed are replicas in 0..2, each once"],
+      [
+        "0,1",
+        "epaxos",
+        "members 0,1: those of epaxos do not change, because every replica leads instances, and counts their quorums before they are ordered among others; allowed is list",
+      ],
+      [
+        "replace",
+        "raft",
+        "members replace: allowed: list, add 3, remove 2, replace 2 3, or all members, such as 0,1,3",
+      ],
+    ]),
+  )("%j, %s", async (members, protocol, line) => {
     const file = written(folder, "mistake.yaml", await clusterOf(3, 1, { protocol }));
     expect(await paxbench("members", members, "--cluster", file)).toEqual({
       code: 2,

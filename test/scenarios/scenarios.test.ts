@@ -17,7 +17,7 @@ import {
   type Measured,
   type SubjectName,
 } from "./measure.ts";
-import { byTier, isLong } from "../support/tiers.ts";
+import { byTier, everyNth, isLong } from "../support/tiers.ts";
 
 const seeds = byTier(allSeeds.slice(0, 1), allSeeds);
 
@@ -135,7 +135,7 @@ describe.runIf(isLong)("MultiPaxos without them", () => {
   });
 });
 
-describe.each(["epaxos", "atlas", "mencius"] as const)("%s", (subject) => {
+describe.each(everyNth(3, ["epaxos", "atlas", "mencius"] as const))("%s", (subject) => {
   test.each(["quorum-loss", "constrained"])(
     "%s: A alone commits, and first finishes what the others left open",
     (scenario) => {

@@ -11,6 +11,7 @@ import { multiKeyHistory, wrong } from "./multi-key-histories.ts";
 import { access as a, on, scan, txn, write } from "./operations.ts";
 import { hasOrder } from "./oracle.ts";
 import { multiKeyShapes } from "./shapes.ts";
+import { everyNth } from "../../support/tiers.ts";
 
 const check = (history: readonly HistoryOperation[]): Verdict<HistoryOperation> =>
   checkLinearizability(history, kv, { clock: () => 0, deadline: 1, memory: 1e9 });
@@ -62,7 +63,7 @@ describe("partitions", () => {
     expect(keysOf([...three, scan("a", 3, null, 7)])).toEqual([["x"], ["y"], ["z"]]));
 });
 
-describe.each(multiKeyShapes)("%s", (_, shape) => {
+describe.each(everyNth(2, multiKeyShapes))("%s", (_, shape) => {
   test("what a store did is linearizable", () => {
     for (let seed = 0; seed < 200; seed++) {
       const history = multiKeyHistory(createRandom(seed, "did"), { ...shape, operations: 30 });

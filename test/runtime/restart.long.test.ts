@@ -13,7 +13,6 @@ import { freePorts } from "../../src/runtime/processes/ports.ts";
 import { processes } from "../../src/runtime/processes/run.ts";
 import type { Durability } from "../../src/runtime/node/settings.ts";
 import { settingsWith } from "./fixtures/settings.ts";
-import { isLong } from "../support/tiers.ts";
 
 const protocolFile = (name: string): string =>
   fileURLToPath(new URL(`../../protocols/${name}/index.ts`, import.meta.url));
@@ -56,46 +55,37 @@ const killed = (at: number, ...replicas: readonly number[]): Step[] =>
     { at: at + second / 2, fault: { type: "restart", replica } },
   ]);
 
-// In the quick tier, campaigns/kill.test.ts kills a leader.
-describe.runIf(isLong)(
-  "killed under load and restarted: everything acknowledged is there, everybody catches up",
-  () => {
-    test.each<readonly [string, string, Durability, readonly Step[]]>([
-      [
-        "a follower, and again before it is back",
-        "raft",
-        "wal",
-        [...killed(second / 2, 1), ...killed(second * 1.05, 1)],
-      ],
-      ...["atlas", "epaxos", "mencius", "multipaxos", "omnipaxos", "raft"].map(
-        (name) =>
-          [
-            "the leader, then all at once",
-            name,
-            "fsync",
-            [...killed(second / 2, 0), ...killed(3 * second, 0, 1, 2)],
-          ] as const,
-      ),
-    ])("%s, %s, %s", async (_, name, durability, steps) => {
-      const { violations, undecided, unknown, gone, messagesCounted, recorder, executedCommands } = await runWith(
-        name,
-        durability,
-        steps,
-      );
-      expect({ violations, unknown, gone, messagesCounted }).toEqual({
-        violations: [],
-        unknown: 0,
-        gone: [],
-        messagesCounted: false,
-      });
-      expect(undecided).not.toContain("durable");
-      expect(undecided).not.toContain("converged");
-      expect(recorder.counts.completed).toBeGreaterThan(0);
-      expect(new Set(executedCommands).size).toBe(1);
-      expect(readFileSync(join(folder, "data", "replica-1", "journal")).length).toBeGreaterThan(48);
+describe("killed under load and restarted: everything acknowledged is there, everybody catches up", () => {
+  test.each<readonly [string, string, Durability, readonly Step[]]>([
+    ["a follower, and again before it is back", "raft", "wal", [...killed(second / 2, 1), ...killed(second * 1.05, 1)]],
+    ...["atlas", "epaxos", "mencius", "multipaxos", "omnipaxos", "raft"].map(
+      (name) =>
+        [
+          "the leader, then all at once",
+          name,
+          "fsync",
+          [...killed(second / 2, 0), ...killed(3 * second, 0, 1, 2)],
+        ] as const,
+    ),
+  ])("%s, %s, %s", async (_, name, durability, steps) => {
+    const { violations, undecided, unknown, gone, messagesCounted, recorder, executedCommands } = await runWith(
+      name,
+      durability,
+      steps,
+    );
+    expect({ violations, unknown, gone, messagesCounted }).toEqual({
+      violations: [],
+      unknown: 0,
+      gone: [],
+      messagesCounted: false,
     });
-  },
-);
+    expect(undecided).not.toContain("durable");
+    expect(undecided).not.toContain("converged");
+    expect(recorder.counts.completed).toBeGreaterThan(0);
+    expect(new Set(executedCommands).size).toBe(1);
+    expect(readFileSync(join(folder, "data", "replica-1", "journal")).length).toBeGreaterThan(48);
+  });
+});
 
 const withoutPower = (...replicas: readonly number[]): Step[] =>
   killed(second, ...replicas).map(({ at, fault }) => ({
@@ -110,7 +100,7 @@ describe("a machine that loses its power", () => {
     expect(undecided).not.toContain("durable");
   });
 
-  test.runIf(isLong)("has lost it with wal, and the verdict says so", async () => {
+  test("has lost it with wal, and the verdict says so", async () => {
     const { violations } = await runWith("raft", "wal", withoutPower(0, 1, 2));
     expect(violations).toEqual([
       {
@@ -123,32 +113,29 @@ describe("a machine that loses its power", () => {
   });
 });
 
-test.runIf(isLong)(
-  "a replica whose journal is damaged names file and byte and does not start; the others go on",
-  async () => {
-    const { violations, unknown, gone, lost, recorder } = await runWith("raft", "fsync", [
-      { at: second, fault: { type: "damage", replica: 1 } },
-      { at: 1.5 * second, fault: { type: "restart", replica: 1 } },
-    ]);
-    expect({ violations, unknown, gone, lost }).toEqual({
-      violations: [],
-      unknown: 0,
-      gone: [1],
-      lost: [
-        {
-          replica: 1,
-          reason: expect.stringMatching(/^does not start: \S+\/replica-1\/journal: damaged at byte \d+: /),
-        },
-      ],
-    });
-    expect(recorder.counts.completed).toBeGreaterThan(0);
-  },
-);
+test("a replica whose journal is damaged names file and byte and does not start; the others go on", async () => {
+  const { violations, unknown, gone, lost, recorder } = await runWith("raft", "fsync", [
+    { at: second, fault: { type: "damage", replica: 1 } },
+    { at: 1.5 * second, fault: { type: "restart", replica: 1 } },
+  ]);
+  expect({ violations, unknown, gone, lost }).toEqual({
+    violations: [],
+    unknown: 0,
+    gone: [1],
+    lost: [
+      {
+        replica: 1,
+        reason: expect.stringMatching(/^does not start: \S+\/replica-1\/journal: damaged at byte \d+: /),
+      },
+    ],
+  });
+  expect(recorder.counts.completed).toBeGreaterThan(0);
+});
 
 const small = ["--mount", "--map-root-user", "sh", "-c", 'mount -t tmpfs -o size=128k none "$0" && exec "$@"'];
 const canMount = spawnSync("unshare", [...small, tmpdir(), "true"]).status === 0;
 
-test.runIf(isLong && canMount)(
+test.skipIf(!canMount)(
   "a replica whose disk is full stops and says so; the others go on, nothing acknowledged is lost",
   async () => {
     const file = await writeCluster(protocolFile("raft"), "fsync");

@@ -8,7 +8,6 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ResultFile } from "../../src/result/result.ts";
 import { FakeEtcd, serve, type Mood } from "../external/etcd/fake-etcd.ts";
 import { launcher, runNode } from "../support/command.ts";
-import { isLong } from "../support/tiers.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-external-")));
 const path = process.env["PATH"]!;
@@ -30,54 +29,51 @@ const until = async (holds: () => boolean): Promise<void> => {
 };
 
 describe("a running cluster", () => {
-  it.runIf(isLong)(
-    "gets the same load, is judged by what clients saw though answers get lost, and is left as it was",
-    async () => {
-      const etcd = new FakeEtcd();
-      let asked = 0;
-      const unreliable: Mood = (asking) => (asking === "KV/Put" && ++asked % 20 === 2 ? "take and hang up" : "answer");
-      const cluster = await Promise.all([serve(etcd, unreliable), serve(etcd, unreliable), serve(etcd)]);
-      const words =
-        "run -p etcd --workload mixed --clients 2 --warmup 100ms --duration 1500ms --history --json --out running";
-      const endpoints = cluster.map(({ endpoint }) => endpoint).join(",");
-      const { code, stdout, stderr } = await runNode([launcher, ...words.split(" "), "--endpoints", endpoints], folder);
-      await Promise.all(cluster.map((member) => member.stop()));
-      expect([code, stderr]).toEqual([0, ""]);
-      const [run] = (JSON.parse(stdout) as ResultFile).runs;
-      expect(run).toMatchObject({
-        protocol: "etcd",
-        title: "etcd 3.4.99 (external)",
-        external: true,
-        transport: "tcp",
-        simulated: false,
-        replicas: 3,
-        messages: null,
-        leaderChanges: null,
-        paths: null,
-        environment: { durability: "unknown" },
-        latencyMs: { commit: { count: 0 }, execute: { count: 0 } },
-        checks: {
-          linearizable: true,
-          converged: true,
-          ledger: "unknown",
-          exactlyOnce: "unknown",
-          durable: "unknown",
-          invariants: "unknown",
-        },
-      });
-      expect(run!.completed).toBeGreaterThan(0);
-      expect(run!.unknown).toBeGreaterThan(0);
-      for (const { latencyMs } of run!.sites) expect(latencyMs.response.count).toBeGreaterThan(0);
-      expect(etcd.keys).toEqual([]);
+  it("gets the same load, is judged by what clients saw though answers get lost, and is left as it was", async () => {
+    const etcd = new FakeEtcd();
+    let asked = 0;
+    const unreliable: Mood = (asking) => (asking === "KV/Put" && ++asked % 20 === 2 ? "take and hang up" : "answer");
+    const cluster = await Promise.all([serve(etcd, unreliable), serve(etcd, unreliable), serve(etcd)]);
+    const words =
+      "run -p etcd --workload mixed --clients 2 --warmup 100ms --duration 1500ms --history --json --out running";
+    const endpoints = cluster.map(({ endpoint }) => endpoint).join(",");
+    const { code, stdout, stderr } = await runNode([launcher, ...words.split(" "), "--endpoints", endpoints], folder);
+    await Promise.all(cluster.map((member) => member.stop()));
+    expect([code, stderr]).toEqual([0, ""]);
+    const [run] = (JSON.parse(stdout) as ResultFile).runs;
+    expect(run).toMatchObject({
+      protocol: "etcd",
+      title: "etcd 3.4.99 (external)",
+      external: true,
+      transport: "tcp",
+      simulated: false,
+      replicas: 3,
+      messages: null,
+      leaderChanges: null,
+      paths: null,
+      environment: { durability: "unknown" },
+      latencyMs: { commit: { count: 0 }, execute: { count: 0 } },
+      checks: {
+        linearizable: true,
+        converged: true,
+        ledger: "unknown",
+        exactlyOnce: "unknown",
+        durable: "unknown",
+        invariants: "unknown",
+      },
+    });
+    expect(run!.completed).toBeGreaterThan(0);
+    expect(run!.unknown).toBeGreaterThan(0);
+    for (const { latencyMs } of run!.sites) expect(latencyMs.response.count).toBeGreaterThan(0);
+    expect(etcd.keys).toEqual([]);
 
-      const given = readFileSync(join(folder, "running/history.jsonl"), "utf8")
-        .split("\n")
-        .filter((line) => line.includes('"info"'));
-      expect(given.length).toBe(run!.unknown);
-      expect((await runNode([launcher, "check", "running/history.jsonl"], folder)).code).toBe(0);
-      expect(await runNode([launcher, "compare", "running", "running"], folder)).toMatchObject({ code: 0, stderr: "" });
-    },
-  );
+    const given = readFileSync(join(folder, "running/history.jsonl"), "utf8")
+      .split("\n")
+      .filter((line) => line.includes('"info"'));
+    expect(given.length).toBe(run!.unknown);
+    expect((await runNode([launcher, "check", "running/history.jsonl"], folder)).code).toBe(0);
+    expect(await runNode([launcher, "compare", "running", "running"], folder)).toMatchObject({ code: 0, stderr: "" });
+  });
 });
 
 describe.skipIf(process.platform !== "linux")("a program that is taken for etcd", () => {
@@ -103,7 +99,7 @@ describe.skipIf(process.platform !== "linux")("a program that is taken for etcd"
     expect([members(), readdirSync(join(folder, "own")).includes("cluster")]).toEqual([[], false]);
   });
 
-  it.runIf(isLong).each(["SIGINT", "SIGKILL"] as const)("ends with the run: %s", async (signal) => {
+  it.each(["SIGINT", "SIGKILL"] as const)("ends with the run: %s", async (signal) => {
     const words = `run -p etcd --replicas 1 --clients 1 --duration 60s --out ${join(folder, signal)}`;
     const run = spawn(process.execPath, [launcher, ...words.split(" ")], { cwd: folder, stdio: "ignore" });
     const ended = new Promise<number | null>((resolve) => run.once("exit", resolve));

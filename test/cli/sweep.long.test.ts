@@ -15,7 +15,6 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { ResultFile } from "../../src/result/result.ts";
 import { launcher, runNode } from "../support/command.ts";
-import { isLong } from "../support/tiers.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-sweep-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -39,7 +38,7 @@ const sweep =
   "sweep -p raft,epaxos --transport sim --topology epaxos5-aws-2020 --duration 2s --clients 4 --vary conflict=0,0.5,1 --vary batch=1,64 --repeat 2";
 
 describe("paxbench sweep", () => {
-  it.runIf(isLong)("interrupted and resumed, by either way, equals the one that was not", async () => {
+  it("interrupted and resumed, by either way, equals the one that was not", async () => {
     const whole = await paxbench(`${sweep} --out whole`);
     expect(whole.code).toBe(0);
     expect(whole.stderr).toBe("");
@@ -95,7 +94,7 @@ describe("paxbench sweep", () => {
     await refused("sweep --resume small", /^paxbench: small\/sweep\.json: damaged, or changed by hand; .*\n$/);
   });
 
-  it.runIf(isLong)("goes on with a protocol whose code has changed, and tells points of the two apart", async () => {
+  it("goes on with a protocol whose code has changed, and tells points of the two apart", async () => {
     cpSync(new URL("../../protocols/raft", import.meta.url), join(folder, "mine"), { recursive: true });
     const mine = "sweep -p ./mine --transport sim --duration 100ms --warmup 0s --vary clients=1..3 --out edited";
     expect((await paxbench(`${mine} --no-report`)).code).toBe(0);
