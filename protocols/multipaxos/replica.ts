@@ -147,7 +147,8 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
 
   onMessage(from: ReplicaId, message: Message): void {
     this.#dispatch(from, message);
-    if (this.#tally !== null && this.#election.leader !== null && this.#leader === null) this.#tally.execute();
+    if (this.#tally !== null && this.#election.leader !== null && this.#leader === null)
+      this.#tally.execute(this.#promised);
     this.#reads.afterStep();
   }
 

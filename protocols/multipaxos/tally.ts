@@ -25,8 +25,12 @@ export class Tally {
     this.#votes.set(slot, withReplica(this.#votes.get(slot) ?? noReplicas, from));
   }
 
-  /** Executes what is chosen, as far as this replica has accepted it, too. */
-  execute(): void {
+  /**
+   * Executes what is chosen, as far as this replica has accepted it, too. Votes below the `promised` ballot do not count: a
+   * later ballot may have decided a change in an earlier slot, and that voids all that was proposed behind it.
+   */
+  execute(promised: Ballot): void {
+    if (this.#ballot !== promised) return;
     const log = this.#log;
     for (let slot = -1; slot < log.decided;) {
       slot = log.decided;

@@ -114,6 +114,16 @@ export const regressions: readonly Mutant[] = [
     schedule: lateLearning("a leader that learns both slots of a change to the same members runs phase 1 again"),
   },
   {
+    id: "SF-3a",
+    protocol: "multipaxos",
+    what: "a follower counts votes of an earlier ballot for a slot behind a change",
+    edits: [{ file: "protocols/multipaxos/tally.ts", find: "this.#ballot !== promised", replace: "promised < 0" }],
+    set: { tellAll: "true" },
+    judges: wrongData,
+    bound: null,
+    schedule: lateLearning("with tellAll, votes of an earlier ballot decide nothing behind a change"),
+  },
+  {
     id: "SF-5",
     protocol: "raft",
     what: "no snapshot is sent while the committed configuration is joint",

@@ -58,3 +58,25 @@ test("a leader that learns both slots of a change to the same members runs phase
   expect(cluster.seenBy(read)).toContain(namesOf(acknowledged)[0]);
   expect(cluster.executed(2).slice(1)).toEqual(namesOf(acknowledged, next));
 });
+
+test("with tellAll, votes of an earlier ballot decide nothing behind a change", () => {
+  const cluster = new Stage(multipaxos, 3, { tellAll: "true", preVote: "false", checkQuorum: "false" });
+  // Only replica 0 accepts the change.
+  const change = cluster.change(0, firstReplicas(3));
+  cluster.settleLosing(types("accept"));
+
+  // Replica 2 proposes for that slot and the next. Replica 1 gets the second proposal alone, and counts two votes for it.
+  cluster.fire(2, "election");
+  cluster.settleLosing(around(0));
+  cluster.request(2, 1);
+  cluster.drop();
+  cluster.request(2, 2);
+  cluster.settleLosing(around(0));
+  cluster.crash(2);
+
+  cluster.fire(0, "heartbeat");
+  cluster.settle();
+  cluster.fire(0, "election");
+  cluster.run(500);
+  expect(cluster.orders).toEqual([namesOf(change)]);
+});
