@@ -1,12 +1,13 @@
 /**
  * Ballot Leader Election: Ng, Haridi, Carbone, "Omni-Paxos" (2023), Figure 4. Elects among replicas that hear from a
- * majority, themselves included, and looks at nothing else: not at logs, and not at whom others believe to lead.
+ * majority, themselves included, and looks neither at logs nor at the leaders that others follow.
  */
 import {
   ballotOf,
   hasReplica,
   invariant,
   nextBallot,
+  noBallot,
   noReplicas,
   proposerOf,
   roundOf,
@@ -49,6 +50,8 @@ export class BallotLeaderElection {
   #highestCandidate: Ballot;
   /** Who answered in the previous round. This replica always counts. */
   #answeredBefore: ReplicaSet;
+  /** The leader that the last round missed, if this replica hears too few others to replace it. */
+  #lostLeader = noBallot;
 
   /**
    * `leader`: l of an earlier life, or nobody's ballot. `elected` is ⟨Leader⟩: this ballot's owner leads, as far as this
@@ -152,6 +155,7 @@ export class BallotLeaderElection {
       round,
       ballot: this.#ballot,
       quorumConnected: this.#quorumConnected,
+      lostLeader: this.#lostLeader,
     } as const;
     this.#effects.ahead.send(from, reply);
     // It may have entered this configuration after this replica had asked. If it did not count, the leader would seem
@@ -162,8 +166,10 @@ export class BallotLeaderElection {
   }
 
   /** ⟨HBReply⟩. */
-  onHeartbeatReply(from: ReplicaId, { round, ballot, quorumConnected }: MessageOf<"heartbeatReply">): void {
+  onHeartbeatReply(from: ReplicaId, { round, ballot, quorumConnected, lostLeader }: MessageOf<"heartbeatReply">): void {
     if (round !== this.#round || configurationOf(ballot) !== this.#configuration.number) return;
+    // The sender ignores every round below its lost leader's, so this leader must go above that.
+    if (this.#ballot === this.#leader) this.atLeast(lostLeader);
     this.#insert(from, ballot, quorumConnected);
     this.#endFirstRound();
   }
@@ -179,7 +185,9 @@ export class BallotLeaderElection {
   endRound(): void {
     this.#insert(this.#env.self, this.#ballot, this.#quorumConnected);
     this.#answeredBefore = this.#answered;
-    if (sizeOf(this.#answered) >= this.#quorum()) this.#checkLeader();
+    const hearsQuorum = sizeOf(this.#answered) >= this.#quorum();
+    this.#lostLeader = !hearsQuorum && this.#highestCandidate < this.#leader ? this.#leader : noBallot;
+    if (hearsQuorum) this.#checkLeader();
     else this.#quorumConnected = false;
     this.#beginRound();
   }

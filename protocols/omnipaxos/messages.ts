@@ -28,8 +28,11 @@ export const messages = union({
 
   /** HBRequest: opens `round` of the sender, which is in that configuration. */
   heartbeat: { round: uint, configuration: uint },
-  /** HBReply: the sender's ballot, and whether it heard from a majority in its own last round. */
-  heartbeatReply: { round: uint, ballot, quorumConnected: bool },
+  /**
+   * HBReply: the sender's ballot, and whether it heard from a majority in its own last round. `lostLeader` is the ballot of
+   * a leader that the sender has lost and cannot replace, or 0.
+   */
+  heartbeatReply: { round: uint, ballot, quorumConnected: bool, lostLeader: ballot },
 
   // Sequence Paxos (Figure 3). `ballot` is the round of the leader that sends the message or is answered.
 
@@ -78,8 +81,6 @@ export const messages = union({
   ...handoverMessages,
   /** The leader of `ballot` wants the receiver to follow it. */
   succeed: { ballot },
-  /** The sender refuses a Prepare, because a quorum may have promised this later round. */
-  preempted: { ballot },
 });
 export type Message = Infer<typeof messages>;
 export type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;

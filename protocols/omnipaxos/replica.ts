@@ -170,7 +170,7 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
     const configuration = configurationOf(message.ballot);
     if (configuration > this.#configuration.number) this.#early = { from, message };
     if (!this.#takesPart || configuration !== this.#configuration.number) return;
-    if (this.#paxos.refuses(from, message.ballot)) return;
+    if (message.ballot < this.#log.decidedRound) return;
     if (this.#reads.withholdsVote(from, message.ballot, () => this.#onPrepare(from, message))) return;
     if (message.ballot > this.#election.leader) this.#log.expect(noReplicas); // See `#onElected`.
     this.#election.atLeast(message.ballot);
@@ -336,10 +336,6 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
         return this.#election.onHeartbeatReply(from, message);
       case "prepare":
         return this.#onPrepare(from, message);
-      case "preempted":
-        // The refusing replicas may hear no quorum and never compete, so the next election must go above their round.
-        if (this.#paxos.leader?.phase !== "prepare") return;
-        return this.#election.atLeast(message.ballot);
       case "promise":
         return this.#paxos.onPromise(from, message);
       case "acceptSync":
@@ -393,11 +389,16 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
     if (!whole || this.#log.decidedRound <= this.#paxos.promised) return this.#paxos.onState(from, whole);
     // What a later round has chosen may differ from the log of the promised round, so this replica leaves that round.
     this.#env.probe?.("snapshot of a later round installed");
-    this.#enter(this.#election.leader, this.#paxos.promised);
+    if (this.#log.latest.number === this.#configuration.number)
+      this.#enter(this.#election.leader, this.#paxos.promised);
   }
 
   onTimer(timer: Timer): void {
     if (timer === "reads") return this.#reads.onTimer();
+    // The leader's Prepare may have come while this replica was down, or in the configuration before.
+    const leader = this.#otherLeader();
+    if (leader !== null && this.#election.leader > this.#paxos.promised)
+      this.#effects.send(leader, { type: "prepareRequest" });
     if (this.#takesPart) this.#election.endRound();
     this.#log.retention.record();
     this.#log.retention.look();

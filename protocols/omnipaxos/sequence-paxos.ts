@@ -17,7 +17,7 @@ import {
   type ReplicaSet,
   type Status,
 } from "paxbench";
-import { configurationOf, lowestBallotOf, quorumsOf, type Configuration, type Quorums } from "./configuration.ts";
+import { lowestBallotOf, quorumsOf, type Configuration, type Quorums } from "./configuration.ts";
 import { Leader } from "./leader.ts";
 import type { Log } from "./log.ts";
 import { LogFetch, type Offer } from "./log-fetch.ts";
@@ -174,18 +174,9 @@ export class SequencePaxos {
 
   // --- Follower. ---
 
-  /** Returns true if a Prepare of this round comes too late, and tells its sender. */
-  refuses(leader: ReplicaId, ballot: Ballot): boolean {
-    const lowest = Math.max(this.#promised, this.#log.decidedRound) as Ballot;
-    if (ballot >= lowest) return false;
-    // Ahead of the journal: a refusal promises nothing. A leader cannot go above the round of a later configuration.
-    if (configurationOf(lowest) === this.#configuration.number)
-      this.#effects.ahead.send(leader, { type: "preempted", ballot: lowest });
-    return true;
-  }
-
   /** ⟨Prepare⟩ from a leader; again in the same round when this replica asked for it. */
   onPrepare(from: ReplicaId, { ballot, acceptedRound, length, decided }: MessageOf<"prepare">): void {
+    if (ballot < this.#promised) return;
     this.#leader = null;
     this.#phase = "prepare";
     this.#announced.length = this.#announced.decided = 0;

@@ -68,9 +68,9 @@ export const regressions: readonly Mutant[] = [
     what: "a replica that has migrated tells the leader of an earlier round how much is decided",
     edits: [
       {
-        file: "protocols/omnipaxos/sequence-paxos.ts",
-        find: "Math.max(this.#promised, this.#log.decidedRound) as Ballot",
-        replace: "this.#promised",
+        file: "protocols/omnipaxos/replica.ts",
+        find: "    if (message.ballot < this.#log.decidedRound) return;\n",
+        replace: "",
       },
     ],
     judges: wrongData,
@@ -91,12 +91,12 @@ export const regressions: readonly Mutant[] = [
   {
     id: "SF-2d",
     protocol: "omnipaxos",
-    what: "a leader does not hear that its Prepare was refused",
+    what: "a leader never hears of a later round whose leader is gone",
     edits: [
       {
-        file: "protocols/omnipaxos/replica.ts",
-        find: "return this.#election.atLeast(message.ballot);",
-        replace: "return;",
+        file: "protocols/omnipaxos/election.ts",
+        find: "this.atLeast(lostLeader);",
+        replace: "void lostLeader;",
       },
     ],
     judges: ["liveness"],

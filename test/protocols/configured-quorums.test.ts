@@ -20,6 +20,8 @@ const beBusy = (cluster, ms, ...lost) => {
   }
 };
 
+const isForLease = ({ to, message }) => to === 1 && ["askLease", "leaseReturned"].includes(message.type);
+
 const leaderOf = (cluster) =>
   cluster.lives.findIndex(({ up }, replica) => up && cluster.statusOf(replica).role === "leader");
 
@@ -140,7 +142,6 @@ describe.each([raft, multipaxos, omnipaxos])("$name", (protocol) => {
 
   test("late messages about an earlier lease do not end one that was granted before a restart", () => {
     const cluster = new Stage(protocol, 3, { lead: "busiest" });
-    const isForLease = ({ to, message }) => to === 1 && ["askLease", "leaseReturned"].includes(message.type);
     beBusy(cluster, 2000);
     cluster.run(100);
     cluster.read(0, 7, "lease");

@@ -10,6 +10,12 @@ const elect = (cluster, replica) => {
   cluster.lives[replica].replica.onMessage(0, { type: "succeed", ballot });
 };
 
+/** Matches the messages on all links but these. */
+const allBut =
+  (...links) =>
+  ({ from, to }) =>
+    !links.includes([from, to].sort((a, b) => a - b).join("-"));
+
 /** `leader` is elected by `quorum` alone, and has a command chosen. */
 const chooseIn = (cluster, leader, quorum) => {
   elect(cluster, leader);
@@ -90,9 +96,28 @@ test("a hub that has missed an election goes above the round that the others hav
   expect(cluster.statusOf(4).role).toBe("leader");
   cluster.crash(4);
   cluster.run(3000, () => true);
-  const besideHub = ({ from, to }) => from !== 0 && to !== 0;
+  const besideHub = allBut("0-1", "0-2", "0-3");
   cluster.run(8000, besideHub);
   const write = cluster.request(0, 1);
   cluster.settleLosing(besideHub);
   expect(cluster.executed(0)).toContain(namesOf(write)[0]);
+});
+
+test("a leader that was never deposed goes above a later round whose leader is gone", () => {
+  const cluster = new Stage(omnipaxos, 5);
+  cluster.run(6000, allBut("0-1", "0-2", "1-4", "2-4"));
+  expect([0, 4].map((replica) => cluster.statusOf(replica).role)).toEqual(["leader", "leader"]);
+  const lost = allBut("0-1", "0-2");
+  cluster.run(8000, lost);
+  const write = cluster.request(0, 1);
+  cluster.settleLosing(lost);
+  expect(cluster.executed(0)).toContain(namesOf(write)[0]);
+});
+
+test("a follower that has missed its leader's Prepare asks for it", () => {
+  const cluster = new Stage(omnipaxos, 3);
+  elect(cluster, 1);
+  cluster.settleLosing(around(2));
+  cluster.run(3000);
+  expect(cluster.statusOf(2)).toMatchObject({ phase: "accept", promised: cluster.statusOf(1).promised });
 });

@@ -159,7 +159,7 @@ describe("Figure 3: prepare phase", () => {
     expect(cluster.executed(1)).toEqual(names(command));
   });
 
-  test("a prepare below the promised round is refused", () => {
+  test("a prepare below the promised round is ignored", () => {
     const cluster = startedCluster(3);
     cluster.lives[1]!.replica.onMessage(2, {
       type: "prepare",
@@ -168,7 +168,7 @@ describe("Figure 3: prepare phase", () => {
       length: 0,
       decided: 0,
     });
-    expect(cluster.inFlight).toMatchObject([{ to: 2, message: { type: "preempted", ballot: firstLeader } }]);
+    expect(cluster.inFlight).toEqual([]);
     expect(phaseOf(cluster, 1)).toBe("follower, accept");
   });
 });

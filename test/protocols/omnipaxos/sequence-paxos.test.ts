@@ -378,7 +378,7 @@ describe("what must not be forgotten", () => {
       length: 0,
       decided: 0,
     });
-    expect(cluster.inFlight).toMatchObject([{ to: 0, message: { type: "preempted", ballot: promised } }]);
+    expect(cluster.inFlight).toEqual([]);
     expect(statusOf(cluster, 1)["promised"]).toBe(promised);
   });
 
