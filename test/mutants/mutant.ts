@@ -38,7 +38,7 @@ export interface Mutant {
   /** One of these complains. Whoever complains in their place has seen another mistake, perhaps one in the edits. */
   readonly judges: readonly Judge[];
   /**
-   * How many seeds from 1 on the test of every commit may take to find it. Ten times what was measured and more, for
+   * How many seeds from 1 on the long tier of the tests may take to find it. Ten times what was measured and more, for
    * any change of a protocol or of the faults deals the seeds anew. Null: it would take too long there, the campaign
    * has it.
    */
