@@ -47,6 +47,7 @@ export class CatchUp {
   readonly #forgotten: (readonly number[])[];
   /** At the last sweep a peer had forgotten what is missing here. */
   #lacked = false;
+  #commitsAtSweep = 0;
   /** By peer, and command leader: the last instance that it was asked for since the last sweep. */
   readonly #tried: readonly number[][];
   /** By command leader: the last instance whose Commit was missed, and is not merely on its way. */
@@ -83,6 +84,13 @@ export class CatchUp {
       this.#forget(peer);
       asked = withReplica(asked, peer);
     }
+    // A peer that does not answer may have sent its last Commits to the others alone. A conflicting command would bring
+    // them here, but in an idle cluster none comes.
+    const commits = this.#log.committed.reduce((sum, last) => sum + last, 0);
+    const others = membersOf(this.#env.others);
+    if (commits === this.#commitsAtSweep && others.some((peer) => this.#isSilent(peer)))
+      for (const peer of others) if (!this.#isSilent(peer)) asked = withReplica(asked, peer);
+    this.#commitsAtSweep = commits;
     this.ask(asked);
   }
 

@@ -163,6 +163,8 @@ export class InstanceSpace<P extends Proposal> {
       case "askExecuted":
         // A replica that keeps much has what this one may never have heard of.
         if (from !== this.#env.self) this.#catchUp.ask(replicaSetOf([from]));
+        // Execution may have gone on since the last commit, and no commit follows while requests are rejected.
+        this.#forgetting.reportExecuted();
         return this.#forgetting.retention.onMessage(from, message);
       case "askState":
       case "snapshotPart":

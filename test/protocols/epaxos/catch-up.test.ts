@@ -337,8 +337,8 @@ describe("learn", () => {
     expect(cluster.executed(4)).toEqual(namesOf(lost, next));
     sweep(cluster, 4);
     sweep(cluster, 4);
-    // Nothing is open any more. Who did not answer is asked whether it is there.
-    expect(receivers(cluster, "learn")).toEqual([0, 0]);
+    // Nothing is open any more. Who did not answer is asked whether it is there, and the idle others what it told them.
+    expect(receivers(cluster, "learn")).toEqual([0, 0, 1, 2, 3]);
   });
 
   test("a Commit that was lost, of a command on which nothing depends: shows when others say what they have executed", () => {
@@ -393,4 +393,16 @@ describe("learn", () => {
     cluster.deliverAll();
     expect(rejected()).toBe(1);
   });
+});
+
+test("a commit that reached one replica before its command leader died reaches the other, too", () => {
+  const cluster = newCluster(3);
+  const command = cluster.request(1, key);
+  for (const from of [1, 2, 1]) cluster.deliverAll({ from, to: 3 - from });
+  cluster.drop();
+  cluster.crash(1);
+  for (const replica of [0, 2]) cluster.link(replica, 1, false);
+  expect([cluster.executed(0), cluster.executed(2)]).toEqual([[], namesOf(command)]);
+  settle(cluster, 3);
+  expect(cluster.executed(0)).toEqual(namesOf(command));
 });

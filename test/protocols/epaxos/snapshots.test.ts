@@ -1,7 +1,7 @@
 /** A replica that lacks what others have forgotten gets the state of one of them, and neither goes back. */
 import { describe, expect, test } from "vitest";
 import { forget } from "../../../src/core/instances/commands.ts";
-import { messagesOf, newCluster, settle, sweep, type EPaxosCluster } from "./support.ts";
+import { inject, messagesOf, newCluster, settle, sweep, type EPaxosCluster } from "./support.ts";
 
 const [earlyKey, key, otherKey] = [6, 7, 8];
 
@@ -62,6 +62,24 @@ describe("a replica that is left behind", () => {
     expect(cluster.lives[2]!.executed).toContainEqual(own);
     settle(cluster, 6);
     expectAlike(cluster);
+  });
+
+  test("reports what it executes when it stops waiting for a state, although no commit follows", () => {
+    const cluster = leftBehind();
+    for (let i = 0; i < 2; i++) {
+      sweep(cluster, 2);
+      cluster.drop({ type: "askState" });
+      cluster.deliverAll();
+    }
+    const own = cluster.request(2, otherKey);
+    cluster.deliverAll();
+    expect(cluster.lives[2]!.executed).not.toContainEqual(own);
+    for (const peer of [0, 1]) cluster.link(2, peer, false);
+    sweep(cluster, 2);
+    expect(cluster.lives[2]!.executed).toContainEqual(own);
+    cluster.drop();
+    inject(cluster, 0, 2, { type: "askExecuted" });
+    expect(messagesOf(cluster, "executed").at(-1)!.counts[2]).toBe(cluster.lives[2]!.replica.status()["own"]);
   });
 
   test("puts new commands behind those that it has by the state alone", () => {
