@@ -247,6 +247,10 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     return this.#machine.executedCommands;
   }
 
+  hasExecuted(client: number, sequence: number): boolean {
+    return this.#machine.hasExecuted(client, sequence);
+  }
+
   /** Throws an `InvariantError`. */
   assertInvariants(): void {
     this.#replica.assertInvariants?.();
@@ -376,6 +380,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   #propose(batch: Batch, company = this.#gathering.size): void {
     if (batch.size > 1) this.#observer.reached?.("batch of several requests");
     const { command, arrivals } = batch.take(this.#nextId());
+    this.#observer.proposed?.(command);
     this.#handOver(command, arrivals, company);
   }
 

@@ -1,5 +1,5 @@
 import type { Writer } from "../core/bytes.ts";
-import type { CommandId } from "../core/command.ts";
+import type { Command, CommandId } from "../core/command.ts";
 import type { Micros, ReplicaSet } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
 import type { Attributes, Direction, Note } from "../core/protocol.ts";
@@ -78,6 +78,7 @@ export interface Observer {
    * protocol does not say.
    */
   noted(note: Note, value: number | undefined): void;
-  /** Only hosts that the fuzzer uses have this. */
+  /** Only hosts that the fuzzer uses have these two. The first gets each batch before the protocol does. */
+  proposed?(command: Command): void;
   reached?(state: EngineState): void;
 }

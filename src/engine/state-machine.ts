@@ -177,10 +177,14 @@ export class StateMachine {
     const reader = readerOf(command);
     while (!reader.done) {
       const { client, sequence } = readRequest(reader);
-      const session = this.#sessions.find(client);
-      if (session === undefined || !this.#sessions.executed(session, sequence)) return false;
+      if (!this.hasExecuted(client, sequence)) return false;
     }
     return true;
+  }
+
+  hasExecuted(client: number, sequence: number): boolean {
+    const session = this.#sessions.find(client);
+    return session !== undefined && this.#sessions.executed(session, sequence);
   }
 
   #complainOfRepeat(command: Command): void {

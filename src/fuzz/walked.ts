@@ -118,7 +118,7 @@ export const walkOnce = (subject: Subject, seed: number, nth: number, limits: Ca
   const { steps, variety, isLarge = false } = kinds[nth]!;
   const drawn = sizeOf(random, limits.sizes);
   // Five is the fewest at which a minority has a leader and a follower, or can count a vote twice and win.
-  const preferred = isLarge ? [3, 5, drawn][random.below(3)]! : drawn;
+  const preferred = isLarge ? [3, 5, 5, drawn][random.below(4)]! : drawn;
   const members = limits.replicas ?? (limits.sizes?.includes(preferred) === false ? drawn : preferred);
   const forSpares = createRandom(seed, `walk ${nth} members`);
   const spares = limits.changesMembers === true ? sparesOf(forSpares) || (isLarge ? forSpares.below(2) : 0) : 0;

@@ -1,10 +1,11 @@
 import type { CheckName } from "../check/violation.ts";
-import type { CommandId } from "../core/command.ts";
+import type { Command, CommandId } from "../core/command.ts";
 import { hasReplica, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { Attributes, Note } from "../core/protocol.ts";
 import type { Executed } from "../core/sequence-sets.ts";
 import type { Breach, EngineState, Observer } from "../engine/host.ts";
 import { operatorNumber } from "./operator.ts";
+import type { RequestFrames } from "./request-frames.ts";
 import type { Turn } from "./turn.ts";
 import type { World } from "./world.ts";
 
@@ -16,6 +17,7 @@ export class ReplicaObserver implements Observer {
   readonly #world: World;
   readonly #self: ReplicaId;
   readonly #turn: Turn | null;
+  readonly #requests: RequestFrames;
   readonly #leads: () => void;
   /** By the number that a key has in this life's store. */
   readonly #ledgerKeys: number[] = [];
@@ -23,10 +25,11 @@ export class ReplicaObserver implements Observer {
   #violations = 0;
 
   /** `leads` is called when the replica says that it leads. */
-  constructor(world: World, self: ReplicaId, turn: Turn | null, leads: () => void) {
+  constructor(world: World, self: ReplicaId, turn: Turn | null, requests: RequestFrames, leads: () => void) {
     this.#world = world;
     this.#self = self;
     this.#turn = turn;
+    this.#requests = requests;
     this.#leads = leads;
   }
 
@@ -112,6 +115,10 @@ export class ReplicaObserver implements Observer {
       hooks.trace?.complained(now, this.#self, leaders.violations);
     }
     this.#world.recorder.noted(note, value);
+  }
+
+  proposed(command: Command): void {
+    this.#requests.proposed(command);
   }
 
   reached(state: EngineState): void {

@@ -1,11 +1,20 @@
+import { InvariantError } from "../core/assert.ts";
 import { Reader, Writer } from "../core/bytes.ts";
+import type { Command } from "../core/command.ts";
 import type { Micros } from "../core/ids.ts";
 import type { Engine } from "../engine/engine.ts";
-import { writeRequest, type Request } from "../engine/requests.ts";
+import { readRequest, writeRequest, type Request } from "../engine/requests.ts";
+import { readerOf } from "../engine/state-machine.ts";
 
-/** Collects requests into one encoded frame and hands it to an engine, as the clients' connection does in a live run. */
+/**
+ * Collects requests into one encoded frame and hands it to an engine, as the clients' connection does in a live run.
+ * It also checks that the engine proposes each of them: a client's retry would hide the loss from all other checkers.
+ */
 export class RequestFrames {
   readonly #writer = new Writer();
+  /** The requests for the log that are in the frame, and those that the engine has taken in and not proposed. */
+  #collected: Request[] = [];
+  #owed: Request[] = [];
 
   get isEmpty(): boolean {
     return this.#writer.length === 0;
@@ -13,16 +22,37 @@ export class RequestFrames {
 
   add(request: Request): void {
     writeRequest(this.#writer, request);
+    if (request.read === undefined) this.#collected.push(request);
   }
 
   /** The next frame overwrites this one, as it would in a socket's buffer. */
   deliver(engine: Engine, now: Micros): void {
     const reader = new Reader(this.#writer.bytes, 0, this.#writer.length);
-    this.clear();
+    this.#writer.reset();
+    this.#owed.push(...this.#collected.splice(0));
     engine.requestEncoded(reader, now);
   }
 
+  /** To be called with each batch that the engine hands to its protocol. */
+  proposed(command: Command): void {
+    for (const reader = readerOf(command); this.#owed.length > 0 && !reader.done;) {
+      const { client, sequence } = readRequest(reader);
+      this.#owed = this.#owed.filter((owed) => owed.client !== client || owed.sequence !== sequence);
+    }
+  }
+
+  /** Has the engine propose what it has taken in. Throws an `InvariantError` if it has lost a request. */
+  propose(engine: Engine): void {
+    engine.propose();
+    if (this.#owed.length === 0) return;
+    const lost = this.#owed.splice(0).find(({ client, sequence }) => !engine.hasExecuted(client, sequence));
+    if (lost !== undefined)
+      throw new InvariantError(`the engine took request ${lost.client}.${lost.sequence} in, and did not propose it`);
+  }
+
+  /** The replica has crashed. */
   clear(): void {
     this.#writer.reset();
+    [this.#collected, this.#owed] = [[], []];
   }
 }

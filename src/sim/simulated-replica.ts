@@ -88,7 +88,13 @@ export class SimulatedReplica implements Actor, EngineHost {
     this.#sender = new Sender(world, self, replicaEvent.frame);
     this.#turn = costs && new Turn(costs, replicas);
     this.#timers = this.#newTimers();
-    this.#observer = new ReplicaObserver(world, self, this.#turn, () => (this.#doomed = this.#onceLeading !== null));
+    this.#observer = new ReplicaObserver(
+      world,
+      self,
+      this.#turn,
+      this.#requests,
+      () => (this.#doomed = this.#onceLeading !== null),
+    );
   }
 
   get up(): boolean {
@@ -312,7 +318,7 @@ export class SimulatedReplica implements Actor, EngineHost {
           queue.push(queue.now + (this.#world.settings.gather! >> 3), this, proposed);
           break;
         case proposed:
-          engine.propose();
+          this.#requests.propose(engine);
           break;
         case replicaEvent.change:
           engine.change(operatorNumber, a, b as ReplicaSet, now);

@@ -32,8 +32,8 @@ interface Work {
   isInterrupted?: boolean;
 }
 
-/** No episode begins after this many steps. */
-const maxSteps = 500;
+/** No episode begins after about this many steps. */
+const maxSteps = 400;
 /** Rounds of one side in an episode, at most: some protocols always have something under way. */
 const maxRounds = 100;
 
@@ -47,7 +47,9 @@ export class Episodes {
   #elections = 0;
   /** The last episode was cut off, so its leader may know something that no other replica does. */
   #isUnfinished = false;
-  /** A quorum has answered nothing. The walk then ends, because another election could hide the cause. */
+  /** `#writes` when the episode began, or the last leader in it. */
+  #writesBefore = 0;
+  /** A quorum has answered no write. The walk then ends, because another election could hide the cause. */
   #isStuck = false;
   /** The smaller side of the last episode. */
   #few: readonly ReplicaId[] = [];
@@ -66,7 +68,9 @@ export class Episodes {
     this.#mail.isHealthy = false;
     // The state grows, and replicas that miss something ask for it.
     yield* this.#work({ ...everyone, requests: this.#of(4, 8), loss: this.#mayLose ? 0.2 : 0 });
-    for (let steps = 0, left = 3 + this.#random.below(6); left > 0 && steps < maxSteps && !this.#isStuck; left--) {
+    // An episode that was cut off mostly has a sequel.
+    const limit = (): number => (this.#isUnfinished ? 1.5 : 1) * maxSteps;
+    for (let steps = 0, left = 3 + this.#random.below(6); left > 0 && steps < limit() && !this.#isStuck; left--) {
       for (const step of this.#episode()) {
         steps++;
         yield step;
@@ -81,11 +85,11 @@ export class Episodes {
   *#episode(): Generator<Step> {
     const { replicas, members, elected, settings } = this.#walk;
     const random = this.#random;
-    const deposes = random.unit() < (this.#isUnfinished ? 0.8 : 0.3);
+    const deposes = random.unit() < (this.#isUnfinished || elected.length > 1 ? 0.75 : 0.45);
     const [many, few] = this.#sides(deposes);
     this.#few = few;
     const crossing = this.#mayLose
-      ? this.#of("cut", "wait", "lose", "lose", "lose", "lose")
+      ? this.#of("cut", "wait", "lose", "lose", "lose", "lose", "lose", "lose")
       : this.#of("cut", "cut", "wait");
     yield* this.#connect(many, crossing === "cut");
 
@@ -96,41 +100,45 @@ export class Episodes {
       const laggard = voters.toSorted((a, b) => executed(a) - executed(b))[0];
       return (random.below(6) > 0 ? (leader ?? laggard) : voters[0]) ?? side[0]!;
     };
-    const changes = (settings.spares ?? 0) > 0 && random.below(5) < 3;
+    const changes = (settings.spares ?? 0) > 0 && random.unit() < (deposes ? 0.4 : 0.8);
     const moment = {
-      decisions: changes ? this.#of(0, 1, 1, 2, 2) : random.below(2),
+      decisions: changes ? this.#of(0, 1, 1, 2, 2, 2) : random.below(2),
       rounds: this.#of(0, 0, 0, 0, 1, 2),
     };
     const cutOff = random.unit() < (changes ? 0.75 : 0.4) ? moment : undefined;
-    const minor = { side: few, actor: few.length > 0 ? actorOf(few) : 0, changes: false };
+    const minor = { side: few, actor: few.length > 0 ? actorOf(few) : 0, requests: 0, changes: false };
 
-    if (few.length > 0) yield* this.#work({ ...minor, requests: this.#of(0, 1, 1, 1), timers: this.#of(0, 0, 0, 2) });
+    if (few.length > 0) {
+      for (let left = this.#of(0, 2, 3, 3); left > 0; left--) yield this.#request(minor.actor);
+      yield* this.#work({ ...minor, timers: this.#of(0, 0, 0, 0, 2) });
+    }
     const [requests, timers] = [this.#of(deposes ? 2 : 0, 2, 2, 4, 8), this.#of(2, 3, 5)];
     const loss = this.#mayLose ? this.#of(0, 0, 0.1) : 0;
-    const answers = this.#answers;
     const work: Work = { side: many, actor: actorOf(many), requests, timers, changes, loss, cutOff };
-    yield* this.#work(work);
-    const isUnanswered = (): boolean => requests > 1 && this.#answers === answers;
-    if (isUnanswered()) yield* this.#work({ ...work, requests: 2, timers: 8, loss: 0 });
-    this.#isStuck = isUnanswered();
+    this.#writesBefore = this.#writes;
+    this.#isUnfinished = yield* this.#work(work);
+    const isIdle = (): boolean => !this.#isUnfinished && requests > 0 && this.#writes === this.#writesBefore;
+    if (isIdle()) this.#isUnfinished = yield* this.#work({ ...work, requests: 4, timers: 8, loss: 0 });
+    this.#isStuck = isIdle();
     if (this.#isStuck) return;
-    this.#isUnfinished = work.cutOff !== undefined;
     if (this.#isUnfinished) yield* this.#cutOff(many);
     // A deposed leader would step down if it heard of its successor.
-    if (!deposes) for (const replica of few) if (random.below(4) > 0) yield* this.#mail.leak(work.actor, replica);
+    if (!deposes) for (const replica of few) if (random.below(8) > 0) yield* this.#mail.leak(work.actor, replica);
     if (crossing === "lose") yield* this.#lose(({ from, to }) => many.includes(from) !== many.includes(to));
 
-    if (few.length === 0) return;
+    // Otherwise the late messages wait for the next election.
+    if (few.length === 0 || (!deposes && random.below(4) > 0)) return;
     yield* this.#releaseAt(minor.actor);
-    yield* this.#work({ ...minor, requests: 0, timers: this.#of(0, 1, 1, 2) });
+    yield* this.#work({ ...minor, timers: this.#of(1, 2, 2) });
   }
 
-  /** Returns a side with a quorum of the members, and the rest. With `deposes` the last leader is among the rest. */
+  /** Returns a side with a quorum of the members, and the rest. `deposes` says on which the last leader is. */
   #sides(deposes: boolean): readonly [many: ReplicaId[], few: ReplicaId[]] {
     const { replicas, members, lost, elected, settings } = this.#walk;
     const alive = shuffled([...replicas.keys()], this.#random).filter((replica) => !hasReplica(lost, replica));
     const voters = alive.filter((replica) => hasReplica(members, replica));
-    if (deposes) voters.sort((a, b) => Number(a === elected.at(-1)) - Number(b === elected.at(-1)));
+    const rankOf = (replica: ReplicaId): number => (replica !== elected.at(-1) ? 0 : deposes ? 1 : -1);
+    voters.sort((a, b) => rankOf(a) - rankOf(b));
     const quorum = quorumOf(settings.protocol, settings.options, sizeOf(members));
     const majority = majorityOf(sizeOf(members));
     const few = voters.slice(this.#of(quorum, quorum, quorum, majority, majority, deposes ? quorum : Infinity));
@@ -150,8 +158,8 @@ export class Episodes {
     for (const replica of many) if (replicas[replica]!.engine === null) yield this.#restart(replica);
   }
 
-  /** Delivers the side's messages round after round. Whenever none is left, a client asks or a timer fires. */
-  *#work(work: Work): Generator<Step> {
+  /** Delivers the side's messages round after round. Whenever none is left, a client asks or a timer fires. Returns whether the work was cut off. */
+  *#work(work: Work): Generator<Step, boolean> {
     const { replicas, flights, elected } = this.#walk;
     const { side, loss = 0 } = work;
     const { stragglers } = this.#mail;
@@ -172,9 +180,10 @@ export class Episodes {
         if (this.#elections < elected.length) {
           this.#elections = elected.length;
           yield* this.#releaseAt(elected.at(-1)!);
+          this.#writesBefore = this.#writes;
         }
         if (work.cutOff === undefined || this.#walk.decisions < lastDecision) continue;
-        if (work.cutOff.rounds === 0) return;
+        if (work.cutOff.rounds === 0) return true;
         [end, lastDecision] = [round + 1 + work.cutOff.rounds, Infinity];
       }
       if (arriving.length > 0) continue;
@@ -190,8 +199,14 @@ export class Episodes {
         answersBefore = -1;
         yield* this.#fire(work);
         work.changes ||= work.isInterrupted === true && this.#walk.wish !== null;
-      } else return;
+      } else return false;
     }
+    return true;
+  }
+
+  /** The answers so far to requests in the log. */
+  get #writes(): number {
+    return this.#walk.clients.reduce((sum, { session }) => sum + session.acknowledged, 0);
   }
 
   get #answers(): number {
@@ -210,7 +225,11 @@ export class Episodes {
       return { type: "change", replica, members };
     }
     work.requests--;
-    return requestOf(walk, random, random.below(walk.clients.length), replica);
+    return this.#request(replica);
+  }
+
+  #request(replica: ReplicaId): Step {
+    return requestOf(this.#walk, this.#random, this.#random.below(this.#walk.clients.length), replica);
   }
 
   /** Lets time pass until a timer is due. The other replicas' timers are late, which any model allows. */

@@ -1,4 +1,4 @@
-import type { CommandId } from "../core/command.ts";
+import type { Command, CommandId } from "../core/command.ts";
 import type { Writer } from "../core/bytes.ts";
 import {
   firstReplicas,
@@ -17,7 +17,9 @@ import { createRandom } from "../core/random.ts";
 import { Slice } from "../core/slice.ts";
 import { Engine } from "../engine/engine.ts";
 import type { Breach, EngineHost, EngineState, Observer } from "../engine/host.ts";
+import type { Puts } from "../engine/puts.ts";
 import type { Request } from "../engine/requests.ts";
+import { done } from "../engine/store.ts";
 import { operatorNumber } from "../sim/operator.ts";
 import { RequestFrames } from "../sim/request-frames.ts";
 import { Journal } from "./journal.ts";
@@ -83,6 +85,7 @@ export class WalkedReplica implements EngineHost, Observer {
   crash(records: number): void {
     this.#engine = null;
     this.#life++;
+    this.#requests.clear();
     this.#deadlines.fill(Infinity);
     this.#walk.trace?.crashed(this.#walk.now, this.#self, this.journal.unsynced - records);
     this.journal.crash(records);
@@ -145,7 +148,7 @@ export class WalkedReplica implements EngineHost, Observer {
   }
 
   #endInput(): void {
-    this.#engine!.propose();
+    this.#requests.propose(this.#engine!);
     this.#engine!.assertInvariants();
   }
 
@@ -191,6 +194,12 @@ export class WalkedReplica implements EngineHost, Observer {
     this.#walk.respond(this.#self, client, sequence, result, seen);
   }
 
+  /** Like a live host, this one takes tables whole. The simulator does not, so the two modes run both paths. */
+  respondAll({ count, clients, sequences }: Puts): boolean {
+    for (let row = 0; row < count; row++) this.respond(clients[row]!, sequences[row]!, done);
+    return true;
+  }
+
   // --- Observer ---
 
   decided(position: number, command: CommandId, attributes: Attributes | null): void {
@@ -207,6 +216,10 @@ export class WalkedReplica implements EngineHost, Observer {
     trace?.executed(now, this.#self, this.#engine!.keyOf(key), readOnly, client, sequence);
     ledger.executedOn(ledgerKey, this.#self, readOnly, client, sequence, further);
     trace?.complained(now, this.#self, ledger.violations);
+  }
+
+  appliedAll({ count, cells, clients, sequences }: Puts): void {
+    for (let row = 0; row < count; row++) this.applied(cells[row]!, false, clients[row]!, sequences[row]!, false);
   }
 
   scanned(client: number, sequence: number): void {
@@ -241,6 +254,10 @@ export class WalkedReplica implements EngineHost, Observer {
     if (note !== "leader" || value === undefined) return;
     leaders.led(this.#self, this.#life, value);
     trace?.complained(now, this.#self, leaders.violations);
+  }
+
+  proposed(command: Command): void {
+    this.#requests.proposed(command);
   }
 
   reached(state: EngineState): void {

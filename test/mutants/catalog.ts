@@ -1,5 +1,6 @@
 import { abd } from "./abd.ts";
 import { atlas } from "./atlas.ts";
+import { batching } from "./batching.ts";
 import { chain } from "./chain.ts";
 import { engine } from "./engine.ts";
 import { epaxos } from "./epaxos.ts";
@@ -25,6 +26,7 @@ export const mutants: readonly Mutant[] = [
   ...epaxos,
   ...epaxosRecovery,
   ...engine,
+  ...batching,
   ...snapshots,
   ...journals,
   ...members,

@@ -1,0 +1,151 @@
+/** Mistakes on the way of a live run's requests, from an encoded frame to a batch, and in counting votes. */
+import type { Mutant } from "./mutant.ts";
+
+const [puts, gathering, intake, batch] = ["puts", "gathering", "intake", "batch"].map(
+  (name) => `src/engine/${name}.ts`,
+) as [string, string, string, string];
+const wrongData = ["ledger", "reads", "converged", "durable", "linearizable", "invariants"] as const;
+const limits = { mode: "steps" } as const;
+
+export const batching: readonly Mutant[] = [
+  {
+    id: "BA-1",
+    protocol: "raft",
+    what: "a table of puts takes the length of a value for one byte, however long it is",
+    edits: [
+      { file: puts, find: "valueStarts[row] = keyEnd + lengthBytes;", replace: "valueStarts[row] = keyEnd + 1;" },
+    ],
+    judges: wrongData,
+    bound: 500,
+    limits,
+  },
+  {
+    id: "BA-2",
+    protocol: "epaxos",
+    what: "a table of puts hashes a key together with its length, so the put conflicts with no other access to the key",
+    edits: [{ file: puts, find: "this.keyStarts[row]! + 1,", replace: "this.keyStarts[row]!," }],
+    judges: wrongData,
+    bound: 500,
+    limits,
+  },
+  {
+    id: "BA-3",
+    protocol: "raft",
+    what: "a table of puts takes appends for puts",
+    edits: [
+      {
+        file: puts,
+        find: "(tagAndLength & 0x80ff) !== putTag",
+        replace: "![putTag, putTag + 1].includes(tagAndLength & 0x80ff)",
+      },
+    ],
+    judges: wrongData,
+    bound: 500,
+    limits,
+  },
+  {
+    id: "BA-4",
+    protocol: "epaxos",
+    what: "the gathering looks at an encoded request's keys and does not go back to its beginning",
+    edits: [{ file: gathering, find: "      reader.position = position;\n", replace: "" }],
+    judges: wrongData,
+    bound: 30,
+    limits,
+  },
+  {
+    id: "BA-5",
+    protocol: "raft",
+    what: "the puts of a table that do not fit into a batch are dropped",
+    edits: [
+      {
+        file: gathering,
+        find: "if (batch.full) propose(batch);",
+        replace: "if (batch.full) {\npropose(batch);\nfirst = end;\n}",
+      },
+    ],
+    judges: ["invariants"],
+    bound: 500,
+    limits,
+  },
+  {
+    id: "BA-6",
+    protocol: "raft",
+    what: "the intake answers a retry from its session, and does not skip its operation",
+    edits: [{ file: intake, find: "return void readOperation(reader);", replace: "return;" }],
+    judges: wrongData,
+    bound: 30,
+    limits,
+  },
+  {
+    id: "BA-7",
+    protocol: "epaxos",
+    what: "a table's puts count as reads in the batch's keys",
+    edits: [{ file: batch, find: "puts.keyOf(next++), false)", replace: "puts.keyOf(next++), true)" }],
+    judges: wrongData,
+    bound: 500,
+    limits,
+  },
+  {
+    id: "BA-8",
+    protocol: "atlas",
+    what: "a batch has the keys of its first decoded request alone",
+    edits: [
+      {
+        file: batch,
+        find: "this.#footprint.add(request.operation);",
+        replace: "if (this.#requests === 0) this.#footprint.add(request.operation);",
+      },
+    ],
+    judges: wrongData,
+    bound: 500,
+    limits,
+  },
+  {
+    id: "BA-9",
+    protocol: "raft",
+    what: "a batch that continues a table of puts copies bytes from the table's beginning",
+    edits: [
+      {
+        file: batch,
+        find: "puts.starts[next]! - start, start);",
+        replace: "puts.starts[next]! - start, puts.starts[0]);",
+      },
+    ],
+    judges: wrongData,
+    bound: 500,
+    limits,
+  },
+  {
+    id: "BA-10",
+    protocol: "raft",
+    what: "a retry in a table of puts takes effect again",
+    edits: [
+      {
+        file: "src/engine/sessions.ts",
+        find: "if (!this.record(session, sequences[row]!, result)) return row;",
+        replace: "this.record(session, sequences[row]!, result);",
+      },
+    ],
+    judges: ["exactlyOnce", ...wrongData],
+    bound: 500,
+    limits,
+  },
+  {
+    id: "BA-11",
+    protocol: "raft",
+    what: "a candidate counts a vote that arrives twice as the votes of two replicas",
+    edits: [
+      {
+        file: "protocols/raft/election.ts",
+        find: "    candidacy.votes = withReplica(candidacy.votes, from);\n    if (!this",
+        replace:
+          "    const isAgain = withReplica(candidacy.votes, from) === candidacy.votes;\n" +
+          "    const other = this.#env.nearest.find((id) => withReplica(candidacy.votes, id) !== candidacy.votes);\n" +
+          "    candidacy.votes = withReplica(candidacy.votes, isAgain ? (other ?? from) : from);\n    if (!this",
+      },
+    ],
+    judges: ["leaders", "agreement", ...wrongData],
+    bound: 500,
+    limits: { mode: "steps", replicas: 5, changesMembers: false },
+  },
+];
