@@ -10,7 +10,7 @@ import { createRandom } from "../../src/core/random.ts";
 import { RecordedHistory } from "../../src/check/recorded-history.ts";
 import { caseOf } from "../../src/fuzz/case.ts";
 import { runCase, type Subject } from "../../src/fuzz/run-case.ts";
-import { shrinkWalk, walkAgain, walkSeed } from "../../src/fuzz/walked.ts";
+import { shrinkWalk, walkAgain, walkOnce, walkSeed } from "../../src/fuzz/walked.ts";
 import { loadProtocol, loadWorkload, resolvePlugin } from "../../src/plugins/modules.ts";
 import type { Course } from "../../src/sim/course.ts";
 import { Trace } from "../../src/sim/trace.ts";
@@ -97,7 +97,7 @@ describe("chance decides", () => {
     const subject = await subjectOf("raft");
     const late = new Set<number>();
     for (let seed = 1; seed <= 60; seed++) {
-      const { walk } = walkSeed(subject, seed, { replicas: 3 });
+      const { walk } = walkOnce(subject, seed, 0, { replicas: 3 });
       const trace = new Trace(subject.protocol, 3);
       walkAgain(subject, walk!, trace);
       const led = trace.events.map((event) => event.type === "noted" && event.note === "leader");
