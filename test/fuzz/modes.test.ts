@@ -10,6 +10,7 @@ import { createRandom } from "../../src/core/random.ts";
 import { RecordedHistory } from "../../src/check/recorded-history.ts";
 import { caseOf } from "../../src/fuzz/case.ts";
 import { runCase, type Subject } from "../../src/fuzz/run-case.ts";
+import { timedCaseOf } from "../../src/fuzz/timed.ts";
 import { shrinkWalk, walkAgain, walkOnce, walkSeed } from "../../src/fuzz/walked.ts";
 import { loadProtocol, loadWorkload, resolvePlugin } from "../../src/plugins/modules.ts";
 import type { Course } from "../../src/sim/course.ts";
@@ -60,7 +61,39 @@ describe("time decides", () => {
   );
 });
 
+test("a run in time is kept in a file with all that was drawn for it", async () => {
+  const subject = await subjectOf("raft");
+  const folder = mkdtempSync(join(tmpdir(), "paxbench-"));
+  try {
+    for (let seed = 1; seed <= 30; seed++) {
+      const run = { ...timedCaseOf(subject, seed, { changesMembers: true }), faults: [], course: {} };
+      const file = join(folder, "case.json");
+      writeFileSync(file, caseText({ protocol: "raft", workload: "mixed", set: [] }, { kept: { run }, findings: [] }));
+      expect(readCase(file).kept, `seed ${seed}`).toEqual({ run });
+    }
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
 describe("chance decides", () => {
+  test("walks in episodes are kept in a file, and go the same way again", async () => {
+    const subject = await subjectOf("raft");
+    const folder = mkdtempSync(join(tmpdir(), "paxbench-"));
+    try {
+      for (let seed = 1; seed <= 6; seed++) {
+        const { walk, commands } = walkOnce(subject, seed, 15, { changesMembers: true });
+        const file = join(folder, "case.json");
+        const kept = { walk: walk! };
+        writeFileSync(file, caseText({ protocol: "raft", workload: "mixed", set: [] }, { kept, findings: [] }));
+        const read = readCase(file).kept as typeof kept;
+        expect(walkAgain(subject, read.walk), `seed ${seed}`).toMatchObject({ walk: copied(walk), commands });
+      }
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
+
   test.each(["raft", "multipaxos", "omnipaxos", "epaxos"])(
     "%s: a walk goes the same way again from what was kept of it",
     async (name) => {
@@ -96,7 +129,7 @@ describe("chance decides", () => {
   test.runIf(isLong)("a message is overtaken by others that were sent several elections later", async () => {
     const subject = await subjectOf("raft");
     const late = new Set<number>();
-    for (let seed = 1; seed <= 60; seed++) {
+    for (let seed = 1; seed <= 400 && Math.max(...late) < 3; seed++) {
       const { walk } = walkOnce(subject, seed, 0, { replicas: 3 });
       const trace = new Trace(subject.protocol, 3);
       walkAgain(subject, walk!, trace);
