@@ -63,8 +63,10 @@ const inEpisodes: Kind = {
   isLarge: true,
 };
 
+const repeated = (kind: Kind, times: number): Kind[] => Array.from({ length: times }, () => kind);
+
 /** What draws each of a seed's walks. They are made from the last to the first, because the short ones are soon done. */
-const kinds = [long, inActs, relay, inEpisodes].flatMap((kind) => [kind, kind, kind, kind]);
+const kinds = [...repeated(long, 3), ...repeated(inActs, 4), ...repeated(relay, 4), ...repeated(inEpisodes, 3)];
 
 /** Until a judge complains. */
 export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits): CaseOutcome => {
@@ -113,6 +115,7 @@ const mostAttempts = 2000;
 const sumOf = (outcomes: readonly CaseOutcome[], name: "commands" | "undecided"): number =>
   outcomes.reduce((sum, outcome) => sum + outcome[name], 0);
 
+/** Makes one of a seed's walks: see `kinds`. */
 export const walkOnce = (subject: Subject, seed: number, nth: number, limits: CaseLimits): CaseOutcome => {
   const random = createRandom(seed, `walk ${nth}`);
   const { steps, variety, isLarge = false } = kinds[nth]!;

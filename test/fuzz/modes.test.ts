@@ -82,7 +82,7 @@ describe("chance decides", () => {
     const folder = mkdtempSync(join(tmpdir(), "paxbench-"));
     try {
       for (let seed = 1; seed <= 6; seed++) {
-        const { walk, commands } = walkOnce(subject, seed, 15, { changesMembers: true });
+        const { walk, commands } = walkOnce(subject, seed, 13, { changesMembers: true });
         const file = join(folder, "case.json");
         const kept = { walk: walk! };
         writeFileSync(file, caseText({ protocol: "raft", workload: "mixed", set: [] }, { kept, findings: [] }));
