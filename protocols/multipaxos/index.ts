@@ -46,8 +46,6 @@ export default defineProtocol({
   reads: { index: true, lease: true, quorum: true, local: true },
   drift: ({ drift }: Options) => drift,
   options,
-  // One of the two quorums is larger than a majority.
-  needsAll: ({ phase2Quorum }: Options) => phase2Quorum !== 0,
   quorumSize: (members, chosen: Options) => quorumSizeOf(members, chosen),
   validate(replicas, { heartbeat, electionTimeout, phase2Quorum }: Options) {
     validateQuorums("multipaxos", replicas, phase2Quorum);

@@ -79,7 +79,7 @@ export default defineProtocol({
   },
   // Links are sessions (PrepareReq mends a broken one): what a session that stands would lose is not made up for.
   excludes: ["loss", "wipe"],
-  needsAll: (options: Options) => donorsOf(options) !== null || options.phase2Quorum !== 0,
+  needsAll: (options: Options) => donorsOf(options) !== null,
   quorumSize: (members, options: Options) => quorumSizeOf(members, options),
   closedForm: (distances, options: Options) => closedFormWithLeader(distances, options),
   validate(replicas, options: Options) {

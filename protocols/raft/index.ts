@@ -78,7 +78,6 @@ export default defineProtocol({
     ...readOptions,
     ...handoverOptions,
   },
-  needsAll: ({ phase2Quorum }: Options) => phase2Quorum !== 0,
   quorumSize: (members, options: Options) => quorumSizeOf(members, options),
   closedForm: (distances, options: Options) => closedFormWithLeader(distances, options),
   validate(replicas, { heartbeat, electionTimeout, phase2Quorum }: Options) {

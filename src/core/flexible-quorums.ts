@@ -16,7 +16,7 @@ export const quorumOptions = {
       31,
       "Flexible Paxos: replicas that decide; all others and one more then elect a leader; 0: majorities",
     ),
-    // Mostly majorities, because only with them may `fuzz` leave a replica down.
+    // Mostly majorities, because with them `fuzz` may leave the most replicas down.
     tries: [0, 0, 0, 0, 1, 2, 3],
   },
 };

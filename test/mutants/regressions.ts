@@ -27,6 +27,7 @@ export const regressions: readonly Mutant[] = [
     edits: splices,
     judges: wrongData,
     bound: 2000,
+    limits: { mode: "steps" },
     schedule: {
       file: "test/core/snapshot-identity.test.ts",
       test: "parts of two snapshots of one place and length are never joined",
@@ -45,6 +46,7 @@ export const regressions: readonly Mutant[] = [
     ],
     judges: wrongData,
     bound: 2000,
+    limits: { mode: "steps" },
     schedule: lateLearning("a snapshot from a higher ballot deposes the leader"),
   },
   {
@@ -111,6 +113,7 @@ export const regressions: readonly Mutant[] = [
     edits: [{ file: "protocols/multipaxos/leader.ts", find: " = this.#hasFoundChange = true;", replace: " = true;" }],
     judges: ["reads", "linearizable", "liveness"],
     bound: 2000,
+    limits: { mode: "steps" },
     schedule: lateLearning("a leader that learns both slots of a change to the same members runs phase 1 again"),
   },
   {
@@ -136,6 +139,7 @@ export const regressions: readonly Mutant[] = [
     ],
     judges: ["liveness"],
     bound: 2000,
+    limits: { mode: "steps" },
     schedule: raftSnapshots("a joint configuration ends though a replica that it needs lacks a snapshot"),
   },
   {

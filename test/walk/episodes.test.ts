@@ -11,7 +11,7 @@ import { Walk } from "../../src/walk/walk.ts";
 
 const raft = await loadProtocol(resolvePlugin("protocol", "raft", "."));
 /** Only `quorumSize` says what this one tolerates. */
-const protocol = { ...raft, needsAll: () => false };
+const protocol = raft;
 const workload = await loadWorkload(resolvePlugin("workload", "mixed", "."));
 
 const walkOf = (seed: number, set: Readonly<Record<string, string>> = {}, spares?: number): Walk =>
