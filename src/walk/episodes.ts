@@ -4,7 +4,7 @@
  * disorder is aimed: an episode may end in the middle of an exchange, a few messages arrive episodes later or just as a
  * replica begins to lead, and a replica may crash between two messages of a rare type.
  */
-import { hasReplica, majorityOf, membersOf, sizeOf, type ReplicaId } from "../core/ids.ts";
+import { hasReplica, majorityOf, membersOf, second, sizeOf, type ReplicaId } from "../core/ids.ts";
 import type { FaultKind } from "../core/protocol.ts";
 import type { Random } from "../core/random.ts";
 import { Mail } from "./mail.ts";
@@ -119,6 +119,11 @@ export class Episodes {
     this.#isUnfinished = yield* this.#work(work);
     const isIdle = (): boolean => !this.#isUnfinished && requests > 0 && this.#writes === this.#writesBefore;
     if (isIdle()) this.#isUnfinished = yield* this.#work({ ...work, requests: 4, timers: 8, loss: 0 });
+    // A protocol without elections may go on only after the timers of all replicas have fired for a while.
+    for (let left = 3; left > 0 && elected.length === 0 && isIdle(); left--) {
+      yield* this.#letTimePass(many);
+      yield* this.#work({ ...work, requests: 2, timers: 1, changes: false, loss: 0, cutOff: undefined });
+    }
     this.#isStuck = isIdle();
     if (this.#isStuck) return;
     if (this.#isUnfinished) yield* this.#cutOff(many);
@@ -241,6 +246,12 @@ export class Episodes {
     if (time === Infinity) return;
     if (time > 0) yield { type: "wait", time };
     yield { type: "timer", replica };
+  }
+
+  /** Lets half a second pass, and then fires the timers of a side that are due. */
+  *#letTimePass(side: readonly ReplicaId[]): Generator<Step> {
+    yield { type: "wait", time: second / 2 };
+    for (const replica of side) if (this.#walk.replicas[replica]!.wait === 0) yield { type: "timer", replica };
   }
 
   /** Crashes one end of a message's link, and restarts it. The sender then gets time to take the exchange up again. */

@@ -74,6 +74,13 @@ export class Mail {
     const { isDoubled, first, counts } = this.#fateOf(flight);
     const once = { type: "message", from: flight.from, to: flight.to, place: placeOf(this.#walk, flight) } as const;
     if (this.isHealthy || isHandover(typeOf(flight))) return [once];
+    if (first === "echoed" && counts.get(linkOf(flight)) !== 1 && this.#random.below(4) === 0) {
+      // The first message of this type comes again in the middle of a later exchange.
+      const echo = this.#walk.flights.find(
+        (each) => linkOf(each) === linkOf(flight) && typeOf(each) === typeOf(flight),
+      )!;
+      if (this.stragglers.has(echo)) return [{ ...once, place: placeOf(this.#walk, echo), again: true }, once];
+    }
     if (first === "onTime" || counts.get(linkOf(flight)) !== 1)
       return isDoubled ? [{ ...once, again: true }, once] : [once];
     this.stragglers.add(flight);
