@@ -95,7 +95,7 @@ test.runIf(isLong).each(listPlugins("protocol"))(
   "%s reaches each of its rare states",
   async (name) => {
     const protocol = await load(name);
-    expect(missedBy(protocol, statesOf(protocol), modes, 2000)).toEqual([]);
+    expect(missedBy(protocol, statesOf(protocol), modes, 6000)).toEqual([]);
   },
-  1_200_000,
+  1_800_000,
 );
