@@ -9,9 +9,7 @@ import { loadProtocol, loadWorkload, resolvePlugin } from "../../src/plugins/mod
 import { Episodes } from "../../src/walk/episodes.ts";
 import { Walk } from "../../src/walk/walk.ts";
 
-const raft = await loadProtocol(resolvePlugin("protocol", "raft", "."));
-/** Only `quorumSize` says what this one tolerates. */
-const protocol = raft;
+const protocol = await loadProtocol(resolvePlugin("protocol", "raft", "."));
 const workload = await loadWorkload(resolvePlugin("workload", "mixed", "."));
 
 const walkOf = (seed: number, set: Readonly<Record<string, string>> = {}, spares?: number): Walk =>

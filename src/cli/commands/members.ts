@@ -23,7 +23,7 @@ export default class Members extends Command {
   static override flags = {
     cluster: Flags.string({ required: true, helpValue: "FILE", description: "the cluster, as its nodes have it" }),
     force: Flags.boolean({
-      description: "ask for the change even without a reachable quorum; this may stop the cluster",
+      description: "ask for the change even without a reachable quorum; it then waits for the missing replicas",
     }),
   };
 

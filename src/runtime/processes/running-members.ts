@@ -110,7 +110,7 @@ export class RunningMembers implements EndpointListener {
     const report = decodeReport(bytes.subarray(start, end));
     if (report.type === "answered") this.#operator?.replied(report);
     if (report.type !== "members") return;
-    // Replicas of earlier releases do not report their links.
+    // A report that the replica sends by itself does not name its links.
     this.#heard.set(replica, report.reaches ?? this.#heard.get(replica) ?? firstReplicas(this.#config.replicas.length));
     if (report.changes >= (this.#members?.changes ?? 0)) this.#members = report;
     this.#operator?.told(report.members, report.changes);

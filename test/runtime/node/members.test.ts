@@ -129,7 +129,7 @@ describe("a replica", () => {
     const { host, told, reported } = started();
     host.asked(wish);
     expect(reported()).toEqual([
-      { type: "members", members: firstReplicas(3), changes: 0 },
+      { type: "members", members: firstReplicas(3), changes: 0, reaches: replicaSetOf([1, 2, 3, 4]) },
       { type: "members", members: wish.members, changes: 1 },
       { type: "answered", client: wish.client, sequence: 0, result: { ok: true, results: [] } },
     ]);
