@@ -48,7 +48,7 @@ export class BallotLeaderElection {
   /** ballots, of this round: who answered, and the highest ballot among the quorum-connected. */
   #answered: ReplicaSet = noReplicas;
   #highestCandidate: Ballot;
-  /** Who answered in the previous round. This replica always counts. */
+  /** The members that answered in the previous round. This replica always counts. */
   #answeredBefore: ReplicaSet;
   /** The leader that the last round missed, if this replica hears too few others to replace it. */
   #lostLeader = noBallot;

@@ -73,7 +73,10 @@ export const messages = union({
   configured: { number: uint, decided: slot, trimmed: slot, stopSign: nullable(command) },
   /** The sender leads, and is to propose a configuration with these `newcomers`: offer them the log. */
   invite: { newcomers: replicaSet, followers: replicaSet },
-  /** From one of the `members` of configuration `number` to a newcomer: slots < `decided`, of which the sender still has those ≥ `trimmed`. `followers` offer them, too. */
+  /**
+   * One of the `members` of configuration `number` offers a new member the slots < `decided`, of which it still has those ≥
+   * `trimmed`. `followers` offer them, too.
+   */
   offer: { number: uint, members: replicaSet, decided: slot, trimmed: slot, followers: replicaSet },
   /** From a newcomer: it has the slots < `decided`. */
   learned: { decided: slot },
