@@ -285,7 +285,7 @@ export const epaxos: readonly Mutant[] = [
     id: "E-26",
     protocol,
     what: "fastCommit=told: a command leader that has restarted answers as if it knew what it had committed",
-    edits: [{ file: replica, find: "instance.forgetful = !this.#commitsFirst;", replace: "" }],
+    edits: [{ file: replica, find: "instance.forgetful = !this.#commitsFirst;", replace: "void instance;" }],
     set: { fastCommit: "told" },
     judges: order,
     bound: null,

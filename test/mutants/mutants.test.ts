@@ -1,5 +1,6 @@
 /** The test of the tests: judges that are shown a mistake notice. README.md has what the campaign found. */
 import { existsSync, readFileSync } from "node:fs";
+import { stripTypeScriptTypes } from "node:module";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
@@ -19,8 +20,10 @@ const byId = (id: string): Mutant => mutants.find((mutant) => mutant.id === id)!
 const patience = 120_000;
 
 describe("the catalog", () => {
-  test.each(mutants)("$id: $what: its texts are where it wants to change them", (mutant) => {
-    expect(mutated(mutant).size).toBeGreaterThan(0);
+  test.each(mutants)("$id: $what: its texts are where it wants to change them, and the result parses", (mutant) => {
+    const files = mutated(mutant);
+    expect(files.size).toBeGreaterThan(0);
+    for (const text of files.values()) expect(() => stripTypeScriptTypes(text)).not.toThrow();
   });
 
   test("each mutant has a name of its own", () => {
