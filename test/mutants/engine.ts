@@ -61,7 +61,7 @@ export const engine: readonly Mutant[] = [
       { file, find: "if (this.#persisted !== this.#durable) this.#held", replace: "if (false) this.#held" },
       { file, find: "if (this.#persisted === this.#durable) this.ahead", replace: "if (true) this.ahead" },
     ],
-    judges: order,
+    judges: [...order, "leaders"],
     bound: 1000,
     schedule: {
       file: "test/engine/engine.test.ts",
@@ -140,7 +140,7 @@ export const engine: readonly Mutant[] = [
           '    if (request.operation.type === "put") this.#host.respond(request.client, request.sequence, { ok: true, value: null });\n    const batch = this.#gathering.add(request, now);\n',
       },
     ],
-    judges: ["linearizable", "durable"],
+    judges: ["linearizable", "reads", "durable"],
     bound: 20,
   },
   {
@@ -154,7 +154,8 @@ export const engine: readonly Mutant[] = [
         replace: "",
       },
     ],
-    judges: ["linearizable"],
+    // With local reads the check of the history is named `reads`.
+    judges: ["linearizable", "reads"],
     bound: 20,
   },
   {

@@ -38,7 +38,14 @@ export const membersMultipaxos: readonly Mutant[] = [
     id: "MM-3",
     protocol,
     what: "a leader that finds a change leads the new members without their promises",
-    edits: [{ file: leader, find: "if (!arePromised) return", replace: "if (!arePromised && change === null) return" }],
+    edits: [
+      {
+        file: leader,
+        find: "if (this.#hasFoundChange && ",
+        replace: "if (this.#hasFoundChange && change === null && this.#configuration.change === null && ",
+      },
+      { file: leader, find: "if (!arePromised) return", replace: "if (!arePromised && change === null) return" },
+    ],
     judges: order,
     bound: null,
     schedule: schedule("a leader that finds a change asks the new members what they have decided since"),

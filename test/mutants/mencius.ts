@@ -92,7 +92,7 @@ export const mencius: readonly Mutant[] = [
       { file: acceptor, find: "if (owner === this.#env.self) this.#owner.skipTo(upTo);", replace: "" },
       { file: owner, find: 'invariant(this.#log.at(slot) === undefined, "an owner uses a slot once");', replace: "" },
     ],
-    judges: ["liveness", "converged"],
+    judges: ["liveness", "converged", "durable"],
     bound: 100,
     schedule: { file: revocations, test: "suggests its command again, behind the revoked slots" },
   },

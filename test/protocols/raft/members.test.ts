@@ -168,6 +168,8 @@ describe("no change before the leader has committed an entry of its own term", (
     cluster.deliverAll({ from: 1, to: 2 });
     cluster.deliverAll({ from: 1, to: 3 });
     cluster.deliverAll({ to: 1, type: "vote" });
+    // Its followers respond, so nothing but the missing commit speaks against a change.
+    for (const follower of [2, 3]) cluster.lives[1]!.replica.onMessage(follower, { type: "heard", term: 2 });
     const early = cluster.change(1, replicaSetOf(second));
     expect(cluster.lives[1]!.rejected).toEqual([early]);
     cluster.deliverAll();
