@@ -1,6 +1,6 @@
 /**
  * All mutants, from several first seeds each; those that chance does not find, by their schedules; and the protocols as
- * they are. Writes the table of test/mutants/README.md. A quarter of an hour with 300 seeds from 1 first one,
+ * they are. Writes the table of test/mutants/README.md. 25 minutes with 300 seeds from 1 first one,
  * unchanged 0. With `--only` it prints the rows and writes nothing:
  *
  *     node test/mutants/campaign.ts [--seeds 2000] [--starts 5] [--unchanged 10000] [--only ID,ID]

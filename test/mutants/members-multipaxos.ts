@@ -19,7 +19,6 @@ export const membersMultipaxos: readonly Mutant[] = [
     judges: order,
     bound: null,
     schedule: schedule("no command is proposed behind a change before that is decided"),
-    why,
   },
   {
     id: "MM-2",
@@ -65,7 +64,6 @@ export const membersMultipaxos: readonly Mutant[] = [
     judges: ["liveness", "durable"],
     bound: null,
     schedule: schedule("of all members: the old ones may be gone as soon as it is carried out"),
-    why,
   },
   {
     id: "MM-5",

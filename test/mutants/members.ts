@@ -109,7 +109,6 @@ export const members: readonly Mutant[] = [
     judges,
     bound: null,
     schedule: schedule("a replica votes for one that its own configuration does not have"),
-    why: "a member must miss the change, and then be needed to elect one that came with it",
   },
   {
     id: "RM-7",
