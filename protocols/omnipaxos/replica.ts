@@ -266,9 +266,9 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer> 
     this.#invite(newcomers, (this.#paxos.followers & this.#linked) as ReplicaSet);
   }
 
-  /** Whether enough of these members respond to elect a leader and to decide. `newcomers` are taken to respond. */
-  #couldServe(members: ReplicaSet, newcomers = noReplicas): boolean {
-    const reachable = withReplica((this.#election.heard & this.#linked) as ReplicaSet, this.#env.self) | newcomers;
+  /** Returns whether enough of these members respond to elect a leader and to decide. `learners` count as responding. */
+  #couldServe(members: ReplicaSet, learners = noReplicas): boolean {
+    const reachable = withReplica((this.#election.heard & this.#linked) as ReplicaSet, this.#env.self) | learners;
     return sizeOf((reachable & members) as ReplicaSet) >= quorumSizeOf(sizeOf(members), this.#options);
   }
 
