@@ -25,7 +25,7 @@ export default defineProtocol({
   },
   options,
   probes: [...Object.values(recoveryProbes), ...retentionProbes, ...snapshotProbes],
-  needsAll: ({ f }, replicas = Infinity) => f < mostFailures(replicas),
+  quorumSize: (members, { f }) => quorumsOf(members, f).recovery,
   validate(replicas, { f }) {
     const most = mostFailures(replicas);
     if (f > most)

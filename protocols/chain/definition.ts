@@ -8,7 +8,7 @@ import {
   type ReplicaSet,
 } from "paxbench";
 import { messages, records, type Output } from "./messages.ts";
-import { firstOrderOf, options, serversOf, validate, type Options } from "./options.ts";
+import { firstOrderOf, options, serversOf, shortestOf, validate, type Options } from "./options.ts";
 import { ChainReplica } from "./replica.ts";
 
 const closedForm = (
@@ -52,7 +52,8 @@ export const definitionOf = (about: Pick<Protocol, "name" | "title" | "summary" 
     readsBy: "lease",
     drift: ({ drift }: Options) => drift,
     witnesses: (replicas, chosen: Options) => (firstReplicas(replicas) & ~serversOf(replicas, chosen)) as ReplicaSet,
-    needsAll: ({ witnesses }: Options) => witnesses > 0,
+    // One server of the shortest chain has to survive.
+    quorumSize: (members, chosen: Options) => members + 1 - shortestOf(members, chosen),
     closedForm: (distances, chosen: Options) => closedForm(distances, chosen, apportioned),
     validate: (replicas, chosen: Options) => validate(about.name, replicas, chosen),
     create: (env, effects, chosen: Options) => new ChainReplica(env, effects as Output, chosen, apportioned),

@@ -24,6 +24,7 @@ export default defineProtocol({
   },
   options,
   probes: [...Object.values(recoveryProbes), ...retentionProbes, ...snapshotProbes],
+  quorumSize: majorityOf,
   needsAll: ({ fastCommit }) => fastCommit === "told",
   closedForm({ replicas, self, quorumTrip }) {
     const log = quorumTrip(self, fastQuorumOf(replicas));

@@ -31,6 +31,7 @@ export default defineProtocol({
     ...retentionProbes,
     ...snapshotProbes,
   ],
+  quorumSize: majorityOf,
   validate(_replicas, { outOfOrder }, readBy) {
     if (outOfOrder && readBy === "local")
       throw new UsageError(

@@ -238,7 +238,11 @@ export interface Protocol<M extends Tagged = Tagged, R extends Tagged = Tagged, 
    * then lets all come back.
    */
   needsAll?(options: O, replicas?: number): boolean;
-  /** How many of so many members must be up and linked to elect a leader and to decide. The default is a majority. */
+  /**
+   * How many of so many members must be up and linked to be sure of progress: to elect a leader, to recover and to
+   * decide. The others are the failures that a result says it tolerates. If this is absent, `fuzz` and `members` assume
+   * a majority, and a result makes no claim.
+   */
   quorumSize?(members: number, options: O): number;
   /**
    * Throws a `UsageError` that names option, value and bound: quorums that do not meet, too few replicas, a kind of read
@@ -252,6 +256,12 @@ export interface Protocol<M extends Tagged = Tagged, R extends Tagged = Tagged, 
 
 export const witnessesOf = (protocol: Protocol, replicas: number, options: object): ReplicaSet =>
   protocol.witnesses?.(replicas, options) ?? noReplicas;
+
+/** Returns how many of so many members may fail while the protocol is sure to continue, or null if it does not say. */
+export const toleratedFailuresOf = (protocol: Protocol, members: number, options: object): number | null => {
+  if (protocol.needsAll?.(options, members) === true) return 0;
+  return protocol.quorumSize === undefined ? null : Math.max(0, members - protocol.quorumSize(members, options));
+};
 
 export const defineProtocol = <M extends Tagged, R extends Tagged, const T extends string, O>(
   protocol: Protocol<M, R, T, O>,

@@ -1,13 +1,45 @@
 /** The terms on which a run took place, as far as they can make a comparison unequal. */
+import type { OptionValue } from "../core/option.ts";
 import { harnessOptions } from "../plan/harness-options.ts";
 import type { Plan, PlannedRun } from "../plan/plan.ts";
+import { harnessName } from "../plan/precedence.ts";
+import { defaultsOf, type SubjectUse } from "../plan/subject.ts";
 import type { RunResult } from "../result/result.ts";
 import type { Outcome } from "./outcome.ts";
 
 type Terms = Pick<RunResult, "nonDefault" | "toleratedFailures" | "readPaths">;
+type Values = Readonly<Record<string, OptionValue>>;
 
-export const termsOf = ({ harness }: Plan, _run: PlannedRun, _outcome: Outcome): Terms => ({
-  nonDefault: Object.fromEntries(
-    Object.entries(harness).filter(([name, value]) => value !== harnessOptions[name as keyof typeof harness].default),
-  ),
+export const termsOf = (plan: Plan, { protocol }: PlannedRun, _outcome: Outcome): Terms => ({
+  nonDefault: nonDefaultOf(plan, protocol),
+  toleratedFailures: protocol.toleratedFailures ?? null,
 });
+
+/** Only these options of the harness affect an external system. */
+const ofClients: readonly string[] = ["requestTimeout", "think", "shift", "arrivals", "outstanding"];
+
+/**
+ * Returns the options that differ from their defaults, under the names that `--set` takes. A name has its owner as a
+ * prefix only if protocol, workload and harness have different values under it.
+ */
+export const nonDefaultOf = ({ workload, harness }: Plan, protocol: SubjectUse): Values => {
+  const inForce = Object.entries(harness).filter(([name]) => protocol.external === null || ofClients.includes(name));
+  const owners: readonly { prefix: string; options: Values; defaults?: Values }[] = [
+    { ...protocol, prefix: `${protocol.name}.` },
+    { ...workload, prefix: "" },
+    {
+      prefix: `${harnessName}.`,
+      options: Object.fromEntries(inForce),
+      defaults: defaultsOf({ options: harnessOptions }),
+    },
+  ];
+  const isAmbiguous = (name: string, value: OptionValue): boolean =>
+    owners.some(({ options }) => Object.hasOwn(options, name) && options[name] !== value);
+  return Object.fromEntries(
+    owners.flatMap(({ prefix, options, defaults }) =>
+      Object.entries(options)
+        .filter(([name, value]) => value !== defaults?.[name])
+        .map(([name, value]) => [isAmbiguous(name, value) ? prefix + name : name, value]),
+    ),
+  );
+};

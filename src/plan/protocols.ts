@@ -14,7 +14,7 @@ import {
 } from "../plugins/modules.ts";
 import { notice } from "../text/notices.ts";
 import { overriddenOptions, without, type Loaded, type Settings } from "./precedence.ts";
-import { useOf, type SubjectUse } from "./subject.ts";
+import { declaredBy, useOf, type SubjectUse } from "./subject.ts";
 import { scaledTimers } from "./timers.ts";
 
 export interface Named extends Aliased {
@@ -97,9 +97,16 @@ export const withOptions = (
   return {
     ...use,
     options,
+    ...declaredBy(module, replicas, options),
     ...(overridden.length > 0 && { overridden }),
     external: null,
     orders: module.orders ?? true,
     ...(alias !== null && { aliasOf: module.name }),
   };
 };
+
+/** Adds what the protocol declares to one that already runs in a cluster. */
+export const declared = async (use: SubjectUse, replicas: number): Promise<SubjectUse> => ({
+  ...use,
+  ...declaredBy(await loadProtocol(use.url), replicas, use.options),
+});

@@ -1,12 +1,13 @@
 /** Plans that an earlier version of paxbench stored, or that were stored before a plug-in's code changed. */
-import { parseOptions, type Options, type OptionValue } from "../core/option.ts";
+import { parseOptions } from "../core/option.ts";
 import { spelled } from "../core/spelling.ts";
 import { builtInPlugin, listPlugins, loadProtocol, loadWorkload, validateOptions } from "../plugins/modules.ts";
 import { sourceDigest } from "../plugins/source-digest.ts";
 import { runDefaults, type RunFlags } from "./flags.ts";
 import { harnessOptions } from "./harness-options.ts";
 import type { Plan } from "./plan.ts";
-import type { PluginUse, SubjectUse } from "./subject.ts";
+import { declared } from "./protocols.ts";
+import { declaredBy, defaultsOf, type PluginUse, type SubjectUse } from "./subject.ts";
 
 /** The plan with today's code and with the options that came since, at their defaults. Throws a `UsageError`. */
 export const renewed = async (plan: Plan): Promise<Plan> => {
@@ -24,17 +25,20 @@ export const renewed = async (plan: Plan): Promise<Plan> => {
 };
 
 const renewedProtocol = async (use: SubjectUse, replicas: number): Promise<SubjectUse> => {
-  if (use.source === null) return use; // it runs elsewhere
+  if (use.external !== null) return use;
+  if (use.source === null) return declared(use, replicas); // It runs in a cluster.
   const url = builtInUrlOf("protocol", use) ?? use.url;
   const protocol = await loadProtocol(url);
-  const options = withNew(protocol, use);
+  const options = { ...defaultsOf(protocol), ...use.options };
   validateOptions(protocol, replicas, options);
-  return { ...use, url, source: sourceDigest(url), options };
+  return { ...use, url, source: sourceDigest(url), options, ...declaredBy(protocol, replicas, options) };
 };
 
 const renewedWorkload = async (use: PluginUse): Promise<PluginUse> => {
   const url = builtInUrlOf("workload", use) ?? use.url;
-  return { ...use, url, source: sourceDigest(url), options: withNew(await loadWorkload(url), use) };
+  const workload = await loadWorkload(url);
+  const defaults = defaultsOf(workload);
+  return { ...use, url, source: sourceDigest(url), options: { ...defaults, ...use.options }, defaults };
 };
 
 /** Returns today's URL of what was built in, wherever paxbench was installed then. Returns undefined for a plug-in. */
@@ -47,14 +51,6 @@ const builtInUrlOf = (kind: "protocol" | "workload", { spec, url }: PluginUse): 
   }
   return undefined;
 };
-
-const withNew = (
-  { name, options }: { readonly name: string; readonly options: object },
-  use: PluginUse,
-): PluginUse["options"] => ({
-  ...parseOptions(name, options as Options<Record<string, OptionValue>>, new Map()),
-  ...use.options,
-});
 
 /**
  * What somebody asked for with a plan, as text: the same for the same flags and files, whatever code it would run on.

@@ -1,6 +1,7 @@
 /** What a run puts under load, and with which workload. */
 import type { ExternalUse } from "../external/find.ts";
-import { parseOptions, type Options, type OptionValue } from "../core/option.ts";
+import { parseOptions, type Option, type Options, type OptionValue } from "../core/option.ts";
+import { toleratedFailuresOf, type Protocol } from "../core/protocol.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import { sourceDigest } from "../plugins/source-digest.ts";
 
@@ -14,6 +15,8 @@ export interface PluginUse {
   /** Digest of its code; null: it runs elsewhere already. */
   readonly source: string | null;
   readonly options: Readonly<Record<string, OptionValue>>;
+  /** The defaults of its options. Absent for an external system, and in a stored plan until it is renewed. */
+  readonly defaults?: Readonly<Record<string, OptionValue>>;
   /** Names after `--set` that a workload took for properties. */
   readonly properties?: readonly string[];
   /** Names after `--set` that did not reach this built-in one, because they are options of a plug-in. */
@@ -31,6 +34,8 @@ export interface SubjectUse extends PluginUse {
   readonly registers?: true;
   /** Its own kind of read, where none was typed and the workload reads. */
   readonly readBy?: ReadKind;
+  /** See `RunResult.toleratedFailures`. */
+  readonly toleratedFailures?: number | null;
 }
 
 /** Whether `--set name=…` speaks to this protocol alone, as `owner.option`. */
@@ -53,4 +58,18 @@ export const useOf = (spec: string, url: string, module: Plugin, settings: Reado
   url,
   source: sourceDigest(url),
   options: parseOptions(module.name, module.options as Options<PluginUse["options"]>, settings),
+  defaults: defaultsOf(module),
+});
+
+export const defaultsOf = ({ options }: { readonly options: object }): PluginUse["options"] =>
+  Object.fromEntries(Object.entries(options as Record<string, Option>).map(([name, option]) => [name, option.default]));
+
+/** Returns what a plan records about a protocol that runs with these options on so many members. */
+export const declaredBy = (
+  protocol: Protocol,
+  members: number,
+  options: object,
+): Pick<SubjectUse, "defaults" | "toleratedFailures"> => ({
+  defaults: defaultsOf(protocol),
+  toleratedFailures: toleratedFailuresOf(protocol, members, options),
 });

@@ -1,4 +1,4 @@
-import { defineProtocol, milliseconds } from "paxbench";
+import { defineProtocol, majorityOf, milliseconds } from "paxbench";
 import { messages, records } from "./messages.ts";
 import { FloorReplica, type Options } from "./replica.ts";
 
@@ -14,5 +14,6 @@ export default defineProtocol({
   options: {
     retry: milliseconds(1000, 1, 600_000, "a command that was not acknowledged is sent again after this time, ms"),
   },
+  quorumSize: majorityOf,
   create: (env, effects, options: Options) => new FloorReplica(env, effects, options),
 });
