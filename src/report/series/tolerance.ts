@@ -1,0 +1,38 @@
+/** Shows how many failures each series tolerates, where that makes a comparison unequal. */
+import type { RunResult } from "../../result/result.ts";
+import { distinct } from "../list.ts";
+
+/** Most protocols tolerate the failure of any minority, so only the others need a remark in their names. */
+const minority = ({ replicas }: RunResult): number => Math.floor((replicas - 1) / 2);
+
+const known = (runs: readonly RunResult[]): number[] => distinct(runs.flatMap((run) => run.toleratedFailures ?? []));
+
+/** Returns "2", or "1 to 3" if the runs differ, as they do in a sweep over replicas. Null if no run has recorded it. */
+export function toleranceOf(runs: readonly RunResult[]): string | null {
+  const values = known(runs);
+  if (values.length === 0) return null;
+  return values.length === 1 ? String(values[0]) : `${Math.min(...values)} to ${Math.max(...values)}`;
+}
+
+/** Returns true if two of the series, each given by its runs, tolerate different numbers with equally many replicas. */
+export function differInTolerance(series: readonly (readonly RunResult[])[]): boolean {
+  return distinct(series.flat().map(({ replicas }) => replicas)).some((replicas) => {
+    const values = series.flatMap((runs) => toleranceOf(runs.filter((run) => run.replicas === replicas)) ?? []);
+    return distinct(values).length > 1;
+  });
+}
+
+/** Returns a remark such as "f=1" for each series, or null if its name needs none. */
+export function toleranceRemarks(series: readonly (readonly RunResult[])[]): (string | null)[] {
+  if (!differInTolerance(series)) return series.map(() => null);
+  const unusual = new Set(series.flat().flatMap((run) => (run.toleratedFailures === minority(run) ? [] : [run.title])));
+  return series.map((runs) => (unusual.has(runs[0]!.title) ? `f=${toleranceOf(runs) ?? "?"}` : null));
+}
+
+/** Explains the remarks, and gives the number for the series that have none. */
+export function toleranceKey(series: readonly (readonly RunResult[])[]): string[] {
+  const remarks = toleranceRemarks(series);
+  if (remarks.every((remark) => remark === null)) return [];
+  const usual = toleranceOf(series.filter((_, index) => remarks[index] === null).flat());
+  return [`f: failures tolerated${usual === null ? "" : `, ${usual} unless stated`}`];
+}
