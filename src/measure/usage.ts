@@ -14,6 +14,27 @@ export interface Usage {
   readonly process: Micros;
   /** Garbage collection: how often, and for how long all else in the thread stood still. */
   readonly pauses: { readonly count: number; readonly total: Micros; readonly longest: Micros };
+  /** Absent if the node runs an older version. */
+  readonly disk?: DiskTime;
+}
+
+/** How many groups of records a replica made durable, and how long its disk took for them. */
+export interface DiskTime {
+  readonly syncs: number;
+  readonly busy: Micros;
+}
+
+export const diskTimeSince = (earlier: DiskTime, later: DiskTime): DiskTime => ({
+  syncs: later.syncs - earlier.syncs,
+  busy: later.busy - earlier.busy,
+});
+
+/** The use of disks and links in the measured window. */
+export interface IoUsage {
+  /** By replica; null if unknown. */
+  readonly disks: readonly (DiskTime | null)[];
+  /** By sender and receiver: how long the link needs to transmit what was sent. It is 0 if bandwidth is unlimited. */
+  readonly links: readonly (readonly Micros[])[];
 }
 
 /** CPU time over the cores that the coordinator may use, in the measured window. */

@@ -10,6 +10,8 @@ export class Path {
   condition: Condition = sound;
   /** What the distance takes, µs. */
   readonly trip: Micros;
+  /** How long the link needs to transmit all that was sent so far, µs. */
+  transmitting = 0;
   readonly #jitter: Micros;
   /** µs that a byte takes to set out; 0: none. */
   readonly #perByte: number;
@@ -58,7 +60,9 @@ export class Path {
 
   /** The link sends one message after the other. */
   #leaves(now: Micros, bytes: number): Micros {
-    this.#free = Math.max(now, this.#free) + bytes * this.#perByte;
+    const time = bytes * this.#perByte;
+    this.transmitting += time;
+    this.#free = Math.max(now, this.#free) + time;
     return Math.ceil(this.#free);
   }
 

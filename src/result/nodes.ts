@@ -1,6 +1,7 @@
-/** What a live run's nodes, and the machine of its coordinator, did while it was measured: from µs to shares. */
+/** What a run's nodes, disks and links, and the machine of its coordinator, did while it was measured: from µs to shares. */
+import type { Micros } from "../core/ids.ts";
 import { nodeName } from "../core/nodes.ts";
-import type { MachineUsage, Usage } from "../measure/usage.ts";
+import type { IoUsage, MachineUsage, Usage } from "../measure/usage.ts";
 import type { CpuPerOperation, MachineResult, NodeResult, RunResult } from "./result.ts";
 
 export const nodesOf = (usage: readonly (Usage | null)[], replicas: number): NodeResult[] =>
@@ -41,6 +42,19 @@ export const cpuOf = ({
   if (work === null || messages === null || completed === 0) return null;
   const micros = work.replicas.map(({ cpuMs }) => (cpuMs * 1000) / completed);
   return { busiest: rounded(Math.max(...micros)), replicas: rounded(micros.reduce((sum, each) => sum + each, 0)) };
+};
+
+/** Leaves out disks and links that took no time. */
+export const ioOf = (io: IoUsage | undefined, window: Micros): Pick<RunResult, "disks" | "links"> => {
+  const disks = (io?.disks ?? []).flatMap((disk, replica) =>
+    disk === null || disk.busy === 0
+      ? []
+      : [{ replica, busy: Math.min(1, share(disk.busy, window)), syncMs: rounded(disk.busy / disk.syncs / 1000) }],
+  );
+  const links = (io?.links ?? []).flatMap((row, from) =>
+    row.flatMap((time, to) => (time === 0 ? [] : [{ from, to, utilization: share(time, window) }])),
+  );
+  return { ...(disks.length > 0 && { disks }), ...(links.length > 0 && { links }) };
 };
 
 const share = (part: number, whole: number): number => (whole === 0 ? 0 : rounded(part / whole));

@@ -1,6 +1,6 @@
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import { requestBytes, type Request } from "../engine/requests.ts";
-import { WorkCounter } from "../measure/work.ts";
+import { WorkCounter, type WorkDone } from "../measure/work.ts";
 import { Cores } from "./cores.ts";
 import { costOf, type Costs } from "./costs.ts";
 import type { EventQueue } from "./event-queue.ts";
@@ -25,13 +25,16 @@ interface Sending {
 /** What replicas share their cores with: clients, who take turns as replicas do, and the judge. */
 export class SharedMachine {
   readonly cores: Cores;
+  readonly #settings: MachineSettings;
   readonly #load: Inbox;
   readonly #loadWork: WorkCounter;
   readonly #judge: Inbox;
   readonly #judgeWork: WorkCounter;
   #sending: Sending[] = [];
 
-  constructor({ cores, load, judge }: MachineSettings, replicas: number, queue: EventQueue) {
+  constructor(settings: MachineSettings, replicas: number, queue: EventQueue) {
+    const { cores, load, judge } = settings;
+    this.#settings = settings;
     this.cores = new Cores(cores);
     this.#loadWork = new WorkCounter(replicas);
     this.#judgeWork = new WorkCounter(replicas);
@@ -49,6 +52,12 @@ export class SharedMachine {
       work: charging(judge, this.#judgeWork),
       end() {},
     });
+  }
+
+  /** What the load generator and the checker have done so far. */
+  get work(): { readonly load: WorkDone; readonly judge: WorkDone } {
+    const { load, judge } = this.#settings;
+    return { load: workOf(load, this.#loadWork), judge: workOf(judge, this.#judgeWork) };
   }
 
   /** Something happens at a client: in its node's next turn. `from`: the replica that sent it. */
@@ -90,6 +99,11 @@ interface LoadInput {
   readonly from: ReplicaId | null;
   readonly payload: unknown;
 }
+
+const workOf = (costs: Costs, work: WorkCounter): WorkDone => ({
+  cpu: Math.floor(costOf(costs, work.done)),
+  done: work.snapshot(),
+});
 
 /** What each turn costs, in whole µs; what is left over is the next one's. */
 const charging = (costs: Costs, work: WorkCounter): (() => Micros) => {

@@ -46,6 +46,8 @@ export class SimulatedReplica implements Actor, EngineHost {
   readonly #nearest: readonly ReplicaId[];
   readonly #disk: Disk;
   readonly journals: boolean;
+  /** The syncs that have begun so far. */
+  readonly diskTime = { syncs: 0, busy: 0 };
   readonly #clock = new Clock();
   readonly #inbox: Inbox;
   readonly #sender: Sender;
@@ -389,6 +391,8 @@ export class SimulatedReplica implements Actor, EngineHost {
     if (!this.#disk.waiting) return;
     const { queue } = this.#world;
     this.#disk.beginSync();
+    this.diskTime.syncs++;
+    this.diskTime.busy += this.#disk.sync;
     queue.push(queue.now + this.#disk.sync, this, replicaEvent.synced, this.#incarnation);
   }
 

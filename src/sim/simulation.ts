@@ -33,7 +33,6 @@ import { Recovery } from "../faults/recovery.ts";
 import type { FaultCounts } from "../faults/scenario.ts";
 import { Recorder } from "../measure/recorder.ts";
 import { SteadyState, steadyWindow, type WarmedUp } from "../measure/steady.ts";
-import { workSince, type WorkDone } from "../measure/work.ts";
 import { EventQueue } from "./event-queue.ts";
 import { SimulatedFaults } from "./faults.ts";
 import { SharedMachine } from "./shared-machine.ts";
@@ -41,9 +40,11 @@ import { Network } from "./network.ts";
 import { SimulatedOperator } from "./operator.ts";
 import { SimulatedLoad } from "./simulated-load.ts";
 import { SimulatedReplica } from "./simulated-replica.ts";
+import { usageMeter, type SimulatedUsage } from "./usage.ts";
 import type { SimulationHooks, SimulationSettings, World } from "./world.ts";
 
-export interface SimulationOutcome {
+/** Its usage is that of the measured window. */
+export interface SimulationOutcome extends SimulatedUsage {
   readonly recorder: Recorder;
   readonly warmedUp: WarmedUp;
   readonly violations: readonly Violation[];
@@ -83,8 +84,6 @@ export interface SimulationOutcome {
    * state, looked at each tenth of a second. Null: not in half a minute.
    */
   readonly settledAfter: Micros | null;
-  /** By replica, in the measured window; null where work takes no time. */
-  readonly work: readonly WorkDone[] | null;
 }
 
 /** Longest time after the load ends in which open requests are answered and replicas catch up. */
@@ -164,10 +163,10 @@ class Simulation implements World {
     const closes = opens + this.settings.duration;
     const { measured = true } = this.settings;
     if (measured) this.recorder.open(opens);
-    const before = this.#work();
+    const meter = usageMeter(this);
     this.#measure(opens, closes);
     if (measured) this.recorder.close(closes);
-    const after = this.#work();
+    const usage = meter();
     const settledAfter = this.#drain(closes);
     const { failed, open: unknown } = this.load;
     const { told } = this.#faults;
@@ -189,7 +188,7 @@ class Simulation implements World {
       openChanges: this.operator.openChanges(opens, told.faultEvents),
       recoveredAfter: this.recovery.after,
       settledAfter,
-      work: before && after && after.map((later, replica) => workSince(before[replica]!, later)),
+      ...usage,
     };
   }
 
@@ -257,12 +256,6 @@ class Simulation implements World {
         );
     }
     return end;
-  }
-
-  /** Of each replica, up to now; null where work takes no time. */
-  #work(): WorkDone[] | null {
-    const work = this.replicas.map((replica) => replica.work);
-    return work.every((each) => each !== null) ? work : null;
   }
 
   #judge(unanswered: number): Pick<SimulationOutcome, "violations" | "undecided"> {

@@ -19,6 +19,7 @@ import {
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { UsageError } from "../core/errors.ts";
+import { countGroup } from "./disk-time.ts";
 import { Group, readContents } from "./format.ts";
 import { DamageError, newHeader, seedOf, type Owner } from "./header.ts";
 import { Successor } from "./successor.ts";
@@ -139,14 +140,16 @@ export class Journal {
       if (this.#successor?.isWhole === true) return void this.#succeed(this.#successor);
       if (this.#group.length === 0) return;
       const records = this.#appended;
+      const began = performance.now();
       try {
         writeGroup(this.#descriptor, this.#group);
       } catch (error) {
         if (this.#successor?.abandon() === true) continue; // it may have taken the last room
         return this.#fail(error);
       }
-      if (this.#sync) this.#beginSync(records);
-      else this.#listener.durable(records);
+      if (this.#sync) return this.#beginSync(records, began);
+      countGroup(began);
+      this.#listener.durable(records);
     }
   }
 
@@ -260,11 +263,12 @@ export class Journal {
     this.#limit = 2 * this.#group.start;
   }
 
-  #beginSync(records: number): void {
+  #beginSync(records: number, began: number): void {
     this.#syncing = true;
     fdatasync(this.#descriptor, (error) => {
       this.#syncing = false;
       if (error !== null) return this.#fail(error);
+      countGroup(began);
       this.#mark?.set(this.#group.start); // what was written meanwhile waits for this sync
       this.#listener.durable(records);
     });

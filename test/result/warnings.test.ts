@@ -3,13 +3,6 @@ import { warningsOf } from "../../src/result/warnings.ts";
 import type { OpenLoopResult, RunResult } from "../../src/result/result.ts";
 import { noLatency, run } from "../report/fixture.ts";
 
-const node = (name: string, busy: number) => ({
-  node: name,
-  cpu: busy / 2,
-  busy,
-  pauses: { count: 0, totalMs: 0, longestMs: 0 },
-});
-
 /** 10,000 operations in 10 s, all sent in time. */
 const open = (changes: Partial<OpenLoopResult> = {}): Partial<RunResult> => ({
   throughputOpsPerSec: 1000,
@@ -42,13 +35,8 @@ const cases: readonly (readonly [
   readonly string[],
 ])[] = [
   ["nothing", {}, []],
-  [
-    "a load that is busy, replicas that are not",
-    { nodes: [node("replica 0", 0.6), node("replica 1", 0.9), node("load 0", 0.97)] },
-    ["generator"],
-  ],
-  ["a load and a replica that are", { nodes: [node("replica 0", 0.95), node("load 0", 0.97)] }, []],
-  ["a busy load, replicas unseen", { nodes: [node("load 0", 0.97)] }, ["generator"]],
+  ["a run that the load generator limited", { limit: { by: "generator", detail: "busy" } }, ["generator"]],
+  ["a run that a replica limited", { limit: { by: "replica", detail: "busy" } }, []],
   ["an open loop that keeps up", open(), []],
   ["one that does not", { ...open(), throughputOpsPerSec: 940 }, ["behind"]],
   ["few arrivals: chance", { ...open({ arrived: 900 }), throughputOpsPerSec: 900 }, []],
@@ -83,7 +71,8 @@ const cases: readonly (readonly [
   ["a system whose leaders nobody sees", { leaderChanges: null }, []],
   ["commands that conflict as often as the requests in them", { completed: 10_000, paths: pathsWith(0.3, 0.3) }, []],
   ["commands that conflict twice as often", { completed: 10_000, paths: pathsWith(0.1, 0.2) }, ["batches"]],
-  ["too few to tell", { completed: 100, paths: pathsWith(0.01, 0.03) }, []],
+  ["batches that conflict for 1 % of many requests", { completed: 1e6, paths: pathsWith(0.002, 0.01) }, []],
+  ["too few to tell", { completed: 100, paths: pathsWith(0.01, 0.08) }, []],
   ["a profiler", { profiled: true }, ["profiler"]],
   [
     "a warm-up that found no end",

@@ -4,7 +4,7 @@ import type { Micros, ReplicaId } from "../../core/ids.ts";
 import type { OpenChange } from "../../faults/liveness.ts";
 import type { Recorder } from "../../measure/recorder.ts";
 import type { WarmedUp } from "../../measure/steady.ts";
-import type { MachineUsage, Usage } from "../../measure/usage.ts";
+import type { IoUsage, MachineUsage, Usage } from "../../measure/usage.ts";
 import type { WorkDone } from "../../measure/work.ts";
 import type { ReplicaState } from "../node/pulse.ts";
 import type { LiveFaultsOutcome } from "./live-faults.ts";
@@ -60,6 +60,7 @@ export interface RunOutcome {
   /** By node, replicas first. Null: it was gone in the end. */
   readonly usage: readonly (Usage | null)[];
   readonly machine: MachineUsage;
+  readonly io?: IoUsage;
   /** Replicas that were gone in the end: what they lack by then is not judged. */
   readonly gone: readonly ReplicaId[];
   readonly lost: readonly LostReplica[];
