@@ -24,7 +24,12 @@ export default defineProtocol({
     local: "its replicas may execute writes of two keys in opposite orders, and no sequential order has both",
   },
   options,
-  probes: [...Object.values(recoveryProbes), ...retentionProbes, ...snapshotProbes],
+  probes: [
+    ...Object.values(recoveryProbes),
+    "quorum reads of different keys in one command",
+    ...retentionProbes,
+    ...snapshotProbes,
+  ],
   quorumSize: (members, { f }) => quorumsOf(members, f).recovery,
   validate(replicas, { f }) {
     const most = mostFailures(replicas);

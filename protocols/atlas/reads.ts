@@ -1,11 +1,19 @@
-import type { InstanceProposal, InstanceSpace, WriteLog } from "paxbench";
+import { noop, type Command, type InstanceProposal, type InstanceSpace, type Key, type WriteLog } from "paxbench";
 
-/** A read of one key collects dependencies like a command, but is no dependency itself and leaves no trace (§4). */
+const readOf = (key: Key): Command => ({ ...noop, keys: [key] });
+
+/**
+ * A read of one key collects dependencies like a command, but is no dependency itself and leaves no trace (§4). Several
+ * such reads may share a command, so the positions are one vector of dependencies for each key, in the order of the keys.
+ */
 export const writeLogOf = ({ log, interference }: InstanceSpace<InstanceProposal>): WriteLog => ({
-  written: (read) => interference.attributesOf(read).deps,
-  hasExecuted(read, deps) {
-    // A write depends on all earlier ones of its key and coordinator, so the last one stands for them.
-    const last = interference.executedFor(read);
-    return deps.every((number, q) => number <= last[q]! || number <= log.executed[q]!);
-  },
+  written: ({ keys }) => keys.flatMap((key) => interference.attributesOf(readOf(key)).deps),
+  hasExecuted: ({ keys }, positions) =>
+    keys.every((key, place) => {
+      const first = place * log.executed.length;
+      // A write depends on all earlier ones of its key and coordinator, so the last one stands for them. It says nothing
+      // about writes of other keys.
+      const last = interference.executedFor(readOf(key));
+      return last.every((number, q) => positions[first + q]! <= Math.max(number, log.executed[q]!));
+    }),
 });

@@ -21,6 +21,7 @@ import {
   type InstanceRecord,
   type Micros,
   type Proposer,
+  type ReadPath,
   type Replica,
   type ReplicaId,
   type ReplicaSet,
@@ -180,10 +181,14 @@ export class AtlasReplica implements Replica<Message, InstanceRecord, "sweep">, 
     this.#space.onRequest(command);
   }
 
-  /** Two reads of two keys could see the writes in opposite orders, so such reads are ordered (§4: not transitive). */
-  onRead(command: Command): void {
-    if (command.keys.length > 1 || touchesEveryKey(command)) this.onRequest(command);
-    else this.#reads.onRead(command);
+  /**
+   * Two reads that each span two keys could see the writes in opposite orders, so such reads are ordered (§4: not
+   * transitive). Independent reads that only share a command are not.
+   */
+  onRead(command: Command, _path: ReadPath, independent = false): void {
+    if (!independent && (command.keys.length > 1 || touchesEveryKey(command))) return this.onRequest(command);
+    if (command.keys.length > 1) this.#env.probe?.("quorum reads of different keys in one command");
+    this.#reads.onRead(command);
   }
 
   onMessage(from: ReplicaId, message: Message): void {

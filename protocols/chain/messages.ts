@@ -66,7 +66,7 @@ export const messages = union({
   /** CRAQ's version query (§2.3). `leased`: the tail may answer by its lease. */
   askVersion: { read: uint, leased: bool },
   /** All that was acknowledged when the question came is below `upTo`. */
-  version: { read: uint, epoch, upTo: position },
+  version: { read: uint, epoch, upTo: position, leased: bool },
 });
 export type Message = Infer<typeof messages>;
 export type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;

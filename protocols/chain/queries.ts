@@ -14,7 +14,8 @@ import type { Updates } from "./updates.ts";
 
 interface Query {
   readonly command: Command;
-  readonly leased: boolean;
+  /** The tail may rely on its lease; once it has replied, whether it did. */
+  leased: boolean;
   readonly since: Micros;
   askedAt: Micros;
   /** What the tail has said; Infinity: nothing yet. */
@@ -73,18 +74,19 @@ export class Queries {
   onAskVersion(from: ReplicaId, { read, leased }: MessageOf<"askVersion">): void {
     const { place, updates, lease } = this.#parts;
     if (place.tail !== this.#env.self) return; // the sender will hear of another tail
-    if (leased && updates.isCurrentTail && lease.want()) return this.#tellVersion(from, read);
+    if (leased && updates.isCurrentTail && lease.want()) return this.#tellVersion(from, read, true);
     // Only a round that begins after the question shows that this was the tail when it came.
     this.#questions.push({ from, read, round: lease.round + 1, since: this.#env.now });
     lease.beginRound();
   }
 
   /** The sender is the tail: what it has executed is acknowledged. */
-  onVersion({ read, epoch, upTo }: MessageOf<"version">): void {
+  onVersion({ read, epoch, upTo, leased }: MessageOf<"version">): void {
     const query = this.#open.get(read);
     if (query === undefined || this.#behind.has(query)) return;
     if (upTo > this.#parts.history.executed) this.#env.probe?.("read waits for the tail's version");
     query.upTo = upTo;
+    query.leased = leased;
     this.#behind.add(query);
     this.#parts.updates.acknowledged(epoch, upTo);
   }
@@ -94,7 +96,8 @@ export class Queries {
     if (this.#questions.length > 0) this.#answerConfirmed();
     if (this.#behind.size === 0) return;
     for (const query of this.#behind)
-      if (query.upTo <= this.#parts.history.executed) this.#effects.read(this.#close(query));
+      if (query.upTo <= this.#parts.history.executed)
+        this.#effects.read(this.#close(query), query.leased ? "lease" : "index");
   }
 
   /** With each heartbeat. */
@@ -128,12 +131,12 @@ export class Queries {
     if (!updates.isCurrentTail || this.#questions[0]!.round > lease.confirmed) return;
     const questions = this.#questions;
     this.#questions = questions.filter(({ round }) => round > lease.confirmed);
-    for (const { from, read, round } of questions) if (round <= lease.confirmed) this.#tellVersion(from, read);
+    for (const { from, read, round } of questions) if (round <= lease.confirmed) this.#tellVersion(from, read, false);
   }
 
-  #tellVersion(to: ReplicaId, read: number): void {
+  #tellVersion(to: ReplicaId, read: number, leased: boolean): void {
     const { place, history } = this.#parts;
-    this.#effects.ahead.send(to, { type: "version", read, epoch: place.epoch, upTo: history.executed });
+    this.#effects.ahead.send(to, { type: "version", read, epoch: place.epoch, upTo: history.executed, leased });
   }
 
   #close(query: Query): Command {

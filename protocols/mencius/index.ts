@@ -28,6 +28,7 @@ export default defineProtocol({
     "suggestion lost to a revocation",
     "suggestion covered by a snapshot",
     "suggestion open after a restart",
+    "quorum reads of different keys in one command",
     ...retentionProbes,
     ...snapshotProbes,
   ],

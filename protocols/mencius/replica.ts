@@ -11,6 +11,7 @@ import {
   type Command,
   type Env,
   type Micros,
+  type ReadPath,
   type Replica,
   type ReplicaId,
   type Status,
@@ -93,10 +94,15 @@ export class MenciusReplica implements Replica<Message, JournalRecord, Timer> {
     this.#watch.onSuggestion();
   }
 
-  /** Out of order, two reads of two keys could see the writes in opposite orders, so such reads get a slot. */
-  onRead(command: Command): void {
-    if (this.#outOfOrder && (command.keys.length > 1 || touchesEveryKey(command))) this.onRequest(command);
-    else this.#reads.onRead(command);
+  /**
+   * Out of order, two reads that each span two keys could see the writes in opposite orders, so such reads get a slot.
+   * Independent reads that only share a command do not.
+   */
+  onRead(command: Command, _path: ReadPath, independent = false): void {
+    const spansKeys = !independent && (command.keys.length > 1 || touchesEveryKey(command));
+    if (this.#outOfOrder && spansKeys) return this.onRequest(command);
+    if (independent && command.keys.length > 1) this.#env.probe?.("quorum reads of different keys in one command");
+    this.#reads.onRead(command);
   }
 
   onMessage(from: ReplicaId, message: Message): void {

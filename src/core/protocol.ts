@@ -116,9 +116,10 @@ export interface Effects<M, R, T extends string> extends Outbox<M> {
   install?(snapshot: Uint8Array): void;
   /**
    * Answers a command of `onRead`, at the replica where it came, from the state of this moment. That state must have all
-   * writes of its keys that any client had an answer about when it came. Every host has it.
+   * writes of its keys that any client had an answer about when it came. Every host has it. `path` is the way that
+   * the read took, if that is not the one that `onRead` asked for; results count reads by it.
    */
-  read?(command: Command): void;
+  read?(command: Command, path?: ReadPath): void;
   /** This replica has not proposed the command and never will: a definite no, the client goes elsewhere. */
   reject(command: Command): void;
   note(note: Note, value?: number): void;
@@ -144,9 +145,10 @@ export interface Replica<M, R, T extends string> {
   onRequest(command: Command): void;
   /**
    * Reads of this replica's clients, which want to be answered in that way; see `Protocol.reads`. The replica answers them
-   * (`Effects.read`), rejects them, or orders them like any other command.
+   * (`Effects.read`), rejects them, or orders them like any other command. `independent` is true for quorum reads that
+   * read one key each: they share the command only because they arrived together, so its keys need no common snapshot.
    */
-  onRead?(command: Command, path: ReadPath): void;
+  onRead?(command: Command, path: ReadPath, independent?: boolean): void;
   onMessage(from: ReplicaId, message: M): void;
   onTimer(timer: T): void;
   /** The link to `peer` broke (messages may be lost, both ways) or stands again. Links stand at the start. */

@@ -7,7 +7,8 @@ import { TrimmedArray } from "./trimmed-array.ts";
 export const indexMessages = {
   /** To the leader: how much must be executed before the command `read` is answered? `leased`: a lease may say. */
   askIndex: { read: uint, leased: bool },
-  readIndex: { read: uint, position: uint },
+  /** `leased` is true if the leader relied on its lease and asked no quorum. */
+  readIndex: { read: uint, position: uint, leased: bool },
   /** Does the sender still lead `ballot`? Answers name the `round`, so that late ones count for no later read. */
   confirm: { ballot: uint, round: uint },
   confirmed: { ballot: uint, round: uint },
@@ -48,7 +49,7 @@ export class ReadIndex {
 
   /** At the leader. `isSure`: it holds a lease. */
   onAsk(from: ReplicaId, read: number, isSure: boolean): void {
-    if (isSure && this.#log.isCurrent()) return this.#answer(from, read);
+    if (isSure && this.#log.isCurrent()) return this.#answer(from, read, true);
     this.#beginRound();
     this.#questions.push({ from, read, round: this.#round, since: this.#env.now });
   }
@@ -64,7 +65,7 @@ export class ReadIndex {
   answerConfirmed(): void {
     if (!this.isAsked || !this.#leads || this.#ballot !== this.#log.ballot() || !this.#log.isCurrent()) return;
     while (this.isAsked && this.#isConfirmed(this.#first.round)) {
-      this.#answer(this.#first.from, this.#first.read);
+      this.#answer(this.#first.from, this.#first.read, false);
       this.#dropFirst();
     }
   }
@@ -90,11 +91,12 @@ export class ReadIndex {
     return this.#log.canDecide(replicas);
   }
 
-  #answer(to: ReplicaId, read: number): void {
+  #answer(to: ReplicaId, read: number, leased: boolean): void {
     this.#outbox.send(to, {
       type: "readIndex",
       read,
       position: this.#log.executedAnywhere?.() ?? this.#log.executed(),
+      leased,
     });
   }
 

@@ -207,9 +207,10 @@ export class Reads {
     this.#index.onAsk(from, read, leased && this.#lease.want());
   }
 
-  #onReadIndex({ read: id, position }: MessageOf<"readIndex">): void {
+  #onReadIndex({ read: id, position, leased }: MessageOf<"readIndex">): void {
     const read = this.#open.get(id);
     if (read === undefined || this.#behind.has(read)) return;
+    if (!leased) read.path = "index";
     read.position = position;
     this.#answerOnceExecuted(read);
   }
@@ -246,7 +247,7 @@ export class Reads {
       this.#behind.add(read);
       this.#lowest = Math.min(this.#lowest, read.position);
     } else if (this.#haveMembersChanged(read)) this.#askLeader(read);
-    else this.#effects.read(this.#close(read));
+    else this.#effects.read(this.#close(read), read.path);
   }
 
   #goOn(): void {

@@ -30,6 +30,7 @@ import type {
   Status,
   Tagged,
 } from "../core/protocol.ts";
+import type { ReadPath } from "../core/read-kind.ts";
 import { Batch, type Arrival } from "./batch.ts";
 import { Contention, type Setting } from "./contention.ts";
 import { forwardTag, isHandover, readHandover, rejectTag } from "./frames.ts";
@@ -113,8 +114,8 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
       },
     };
     this.#replica = replicaOf(protocol, this.#env, this, options);
-    this.#reads = new OpenReads(protocol, settings, this.#machine, host, observer, (command, path) => {
-      this.#replica.onRead!(command, path);
+    this.#reads = new OpenReads(protocol, settings, this.#machine, host, observer, (command, path, independent) => {
+      this.#replica.onRead!(command, path, independent);
       this.#settle();
     });
   }
@@ -309,7 +310,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   execute(command: Command, answers?: boolean): void {
     if (command.id === noop.id) return;
     if (this.#isWitness) return this.#observer.violated(`a witness executes ${commandName(command.id)}`, "ledger");
-    if (isOfReads(command.id)) return this.#reads.answer(command.id, this.#env.now); // the protocol has ordered it
+    if (isOfReads(command.id)) return this.#reads.answer(command.id, this.#env.now, "log"); // The protocol ordered it.
     const waiting = this.#waitingFor(command);
     if (waiting !== undefined && !waiting.committed) this.#endCommitLatency(waiting);
     if (answers === true) this.#machine.isWatched = true; // only the origin knows whether its clients read
@@ -338,10 +339,10 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#host.direct?.(direction);
   }
 
-  read({ id }: Command): void {
+  read({ id }: Command, path?: ReadPath): void {
     if (!isOfReads(id) || originOf(id) !== this.#env.self)
       throw new RangeError(`read of command ${commandName(id)}: allowed is one that onRead got at this replica`);
-    this.#reads.answer(id, this.#env.now);
+    this.#reads.answer(id, this.#env.now, path);
   }
 
   snapshot(): Uint8Array {

@@ -3,7 +3,7 @@ import type { Command, CommandId } from "../core/command.ts";
 import type { Micros, ReplicaSet } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
 import type { Attributes, Direction, Note } from "../core/protocol.ts";
-import type { Seen } from "../core/read-kind.ts";
+import type { ReadKind, Seen } from "../core/read-kind.ts";
 import type { Executed } from "../core/sequence-sets.ts";
 import type { Puts } from "./puts.ts";
 
@@ -51,8 +51,8 @@ export interface Observer {
   /** So many requests that arrived here were decided, or executed, each `latency` µs after its arrival. */
   committed(latency: Micros, requests: number): void;
   executed(latency: Micros, requests: number): void;
-  /** Likewise of reads that were answered beside the log. */
-  read(latency: Micros, requests: number): void;
+  /** Likewise of reads that asked for a path outside the log. `path` is the one that they took. */
+  read(latency: Micros, requests: number, path: ReadKind): void;
   /**
    * Of a command that arrived here, so many requests interfered with another replica's commands, and `together` shared
    * it with them.

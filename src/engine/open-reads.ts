@@ -1,8 +1,8 @@
 import { commandIdOf, readCounters, type Command, type CommandId } from "../core/command.ts";
 import type { Micros } from "../core/ids.ts";
-import { isReadOnly } from "../core/operation.ts";
+import { isReadOnly, keysOf } from "../core/operation.ts";
 import type { Protocol } from "../core/protocol.ts";
-import type { ReadPath } from "../core/read-kind.ts";
+import type { ReadKind, ReadPath } from "../core/read-kind.ts";
 import { Batch, type Arrival } from "./batch.ts";
 import { firstCounterOf, type EngineSettings } from "./env.ts";
 import type { EngineHost, Observer } from "./host.ts";
@@ -13,7 +13,14 @@ import type { StateMachine } from "./state-machine.ts";
 const mostOpen = 2 ** 17;
 
 /** Takes a command of reads to the protocol. */
-type HandOver = (command: Command, path: ReadPath) => void;
+type HandOver = (command: Command, path: ReadPath, independent: boolean) => void;
+
+/** Reads that will share a command. */
+interface Gathered {
+  readonly path: ReadPath;
+  readonly batch: Batch;
+  readonly requests: Request[];
+}
 
 /** Reads that do not go through the log, from their arrival to their answer. */
 export class OpenReads {
@@ -24,11 +31,14 @@ export class OpenReads {
   readonly #observer: Observer;
   readonly #handOver: HandOver;
   #counter: number;
-  /** Those of one kind that arrive together share a command. */
-  readonly #gathered = new Map<ReadPath, { readonly batch: Batch; readonly requests: Request[] }>();
+  /**
+   * Reads of one kind that arrive together share a command. Quorum reads of one key each are kept apart from those of
+   * several keys, because a protocol may have to order the latter.
+   */
+  readonly #gathered = new Map<ReadPath | "independent", Gathered>();
   readonly #open = new Map<
     CommandId,
-    { readonly requests: readonly Request[]; readonly arrivals: readonly Arrival[] }
+    { readonly path: ReadPath; readonly requests: readonly Request[]; readonly arrivals: readonly Arrival[] }
   >();
   /** By client: a local read whose client has seen more than is executed here. */
   readonly #early = new Map<number, { readonly request: Request; readonly at: Micros }>();
@@ -56,9 +66,10 @@ export class OpenReads {
     if (this.#kinds[by] !== true || !isReadOnly(request.operation))
       return this.#host.respond(request.client, request.sequence, null);
     if (by === "local") return this.#answerLocally(request, now, now);
-    let gathered = this.#gathered.get(by);
+    const group = by === "quorum" && readsOneKey(request) ? "independent" : by;
+    let gathered = this.#gathered.get(group);
     if (gathered === undefined)
-      this.#gathered.set(by, (gathered = { batch: new Batch(this.#settings.batch), requests: [] }));
+      this.#gathered.set(group, (gathered = { path: by, batch: new Batch(this.#settings.batch), requests: [] }));
     gathered.batch.add(request, now);
     gathered.requests.push(request);
     if (gathered.batch.full) this.propose();
@@ -66,25 +77,25 @@ export class OpenReads {
 
   propose(): void {
     if (this.#gathered.size === 0) return;
-    for (const [path, { batch, requests }] of this.#gathered) {
+    for (const [group, { path, batch, requests }] of this.#gathered) {
       if (batch.size === 0) continue;
       if (this.#open.size >= mostOpen) this.reject(this.#open.keys().next().value!);
       const { command, arrivals } = batch.take(commandIdOf(this.#counter++, this.#settings.self));
-      this.#open.set(command.id, { requests: requests.splice(0), arrivals });
-      this.#handOver(command, path);
+      this.#open.set(command.id, { path, requests: requests.splice(0), arrivals });
+      this.#handOver(command, path, group === "independent");
     }
   }
 
-  /** Nothing happens unless the command is open here. */
-  answer(id: CommandId, now: Micros): void {
+  /** Nothing happens unless the command is open here. `taken` is its path, if that is not the one it asked for. */
+  answer(id: CommandId, now: Micros, taken?: ReadKind): void {
     const open = this.#open.get(id);
     if (open === undefined) return;
     this.#open.delete(id);
     for (const request of open.requests) this.#machine.read(request);
-    for (const { at, requests } of open.arrivals) this.#observer.read(now - at, requests);
+    for (const { at, requests } of open.arrivals) this.#observer.read(now - at, requests, taken ?? open.path);
   }
 
-  /** Likewise. */
+  /** Nothing happens unless the command is open here. */
   reject(id: CommandId): void {
     for (const { client, sequence } of this.#open.get(id)?.requests ?? []) this.#host.respond(client, sequence, null);
     this.#open.delete(id);
@@ -109,7 +120,9 @@ export class OpenReads {
       this.#awaited = Math.min(this.#awaited, seen);
     } else {
       this.#machine.read(request);
-      this.#observer.read(now - at, 1);
+      this.#observer.read(now - at, 1, "local");
     }
   }
 }
+
+const readsOneKey = ({ operation }: Request): boolean => operation.type === "get" || keysOf(operation)?.length === 1;

@@ -1,7 +1,9 @@
 /** The terms on which a run took place, as far as they can make a comparison unequal. */
 import type { OptionValue } from "../core/option.ts";
+import { readKinds, type ReadKind } from "../core/read-kind.ts";
+import type { Counts } from "../measure/recorder.ts";
 import { harnessOptions } from "../plan/harness-options.ts";
-import type { Plan, PlannedRun } from "../plan/plan.ts";
+import { readByOfRun, type Plan, type PlannedRun } from "../plan/plan.ts";
 import { harnessName } from "../plan/precedence.ts";
 import { defaultsOf, type SubjectUse } from "../plan/subject.ts";
 import type { RunResult } from "../result/result.ts";
@@ -10,10 +12,18 @@ import type { Outcome } from "./outcome.ts";
 type Terms = Pick<RunResult, "nonDefault" | "toleratedFailures" | "readPaths">;
 type Values = Readonly<Record<string, OptionValue>>;
 
-export const termsOf = (plan: Plan, { protocol }: PlannedRun, _outcome: Outcome): Terms => ({
-  nonDefault: nonDefaultOf(plan, protocol),
-  toleratedFailures: protocol.toleratedFailures ?? null,
+export const termsOf = (plan: Plan, run: PlannedRun, { recorder }: Outcome): Terms => ({
+  nonDefault: nonDefaultOf(plan, run.protocol),
+  toleratedFailures: run.protocol.toleratedFailures ?? null,
+  ...(run.protocol.external === null && readPathsOf(readByOfRun(plan, run), recorder.counts)),
 });
+
+/** A read that asks for the log takes no other path, and only its client knows that it is a read. */
+const readPathsOf = (readBy: ReadKind, counts: Counts): Pick<Terms, "readPaths"> => {
+  const paths = readBy === "log" ? { ...counts, log: counts.reads } : counts;
+  const taken = readKinds.filter((kind) => paths[kind] > 0);
+  return taken.length === 0 ? {} : { readPaths: Object.fromEntries(taken.map((kind) => [kind, paths[kind]])) };
+};
 
 /** Only these options of the harness affect an external system. */
 const ofClients: readonly string[] = ["requestTimeout", "think", "shift", "arrivals", "outstanding"];

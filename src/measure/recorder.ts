@@ -1,11 +1,15 @@
 import type { Histogram } from "hdr-histogram-js";
 import type { Micros } from "../core/ids.ts";
 import type { Note } from "../core/protocol.ts";
+import type { ReadKind } from "../core/read-kind.ts";
 import { drawKinds, type DrawKind } from "../core/workload.ts";
 import { Latencies, merged, recordedKinds, type LatencyKind, type RecordedKind } from "./latency.ts";
 
+/** Reads that asked for a path outside the log, by the path that they took. Replicas count them. */
+type ReadCounts = Record<ReadKind, number>;
+
 /** Counts of one run, over its measured window. */
-export interface Counts {
+export interface Counts extends ReadCounts {
   /** Requests answered, and how many of them were on a key that clients share. */
   completed: number;
   shared: number;
@@ -44,6 +48,11 @@ export class Recorder {
     completed: 0,
     shared: 0,
     reads: 0,
+    log: 0,
+    index: 0,
+    lease: 0,
+    quorum: 0,
+    local: 0,
     fast: 0,
     slow: 0,
     fastRequests: 0,
@@ -111,7 +120,8 @@ export class Recorder {
   }
 
   /** So many reads were answered beside the log: nothing is decided for them, and both latencies end with the answer. */
-  read(site: number, latency: Micros, requests: number): void {
+  read(site: number, latency: Micros, requests: number, path?: ReadKind): void {
+    if (this.#open && path !== undefined) this.counts[path] += requests;
     this.committed(site, latency, requests);
     this.executed(site, latency, requests);
   }

@@ -91,9 +91,12 @@ export class ScriptedCluster<M extends Tagged, R extends Tagged, T extends strin
     return this.#request(replica, keysOfChange(members), false, 0);
   }
 
-  /** A read of `key` beside the log, which arrives at `replica`; returns its command. */
-  read(replica: ReplicaId, key: number, path: ReadPath): Command {
-    return this.#request(replica, [key], true, 0, path);
+  /**
+   * A read beside the log, which arrives at `replica`; returns its command. Several keys, in rising order, are one atomic
+   * read, or with `independent` one read each that share the command.
+   */
+  read(replica: ReplicaId, key: number | readonly number[], path: ReadPath, { independent = false } = {}): Command {
+    return this.#request(replica, [key].flat(), true, 0, path, independent);
   }
 
   /** Names of the commands whose state answered such a read; null: it has no answer. */
@@ -101,7 +104,14 @@ export class ScriptedCluster<M extends Tagged, R extends Tagged, T extends strin
     return this.#seen.get(read.id) ?? null;
   }
 
-  #request(replica: ReplicaId, keys: readonly Key[], readOnly: boolean, bytes: number, path?: ReadPath): Command {
+  #request(
+    replica: ReplicaId,
+    keys: readonly Key[],
+    readOnly: boolean,
+    bytes: number,
+    path?: ReadPath,
+    independent = false,
+  ): Command {
     const command = {
       id: commandIdOf(++this.#commands, replica),
       readOnly,
@@ -109,7 +119,7 @@ export class ScriptedCluster<M extends Tagged, R extends Tagged, T extends strin
       payload: sliceOf(new Uint8Array(bytes)),
     };
     if (path === undefined) this.lives[replica]!.replica.onRequest(command);
-    else this.lives[replica]!.replica.onRead!(command, path);
+    else this.lives[replica]!.replica.onRead!(command, path, independent);
     this.#settle();
     return command;
   }

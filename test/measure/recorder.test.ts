@@ -3,6 +3,8 @@ import { describe, expect, test } from "vitest";
 import { summarize } from "../../src/measure/latency.ts";
 import { Recorder } from "../../src/measure/recorder.ts";
 
+const noReadPaths = { log: 0, index: 0, lease: 0, quorum: 0, local: 0 };
+
 /** One of everything at site 1. */
 const recordAll = (recorder: Recorder, now: number, latency: number): void => {
   recorder.committed(1, latency, 1);
@@ -32,6 +34,7 @@ test("nothing outside the window leaves a trace", () => {
     completed: 2,
     shared: 1,
     reads: 0,
+    ...noReadPaths,
     fast: 2,
     slow: 1,
     fastRequests: 3,
@@ -123,6 +126,7 @@ test.each(["the shorter", "the longer"])(
       completed: 4,
       shared: 2,
       reads: 0,
+      ...noReadPaths,
       fast: 4,
       slow: 2,
       fastRequests: 6,

@@ -136,4 +136,33 @@ export const atlas: readonly Mutant[] = [
       test: "takes a majority whatever f, and leaves no record",
     },
   },
+  {
+    id: "AT-10",
+    protocol,
+    what: "in a batch of quorum reads, an executed write of one key stands for earlier writes of the other keys",
+    edits: [
+      {
+        file: "protocols/atlas/reads.ts",
+        find: "interference.executedFor(readOf(key))",
+        replace: "interference.executedFor({ ...noop, keys })",
+      },
+    ],
+    judges: ["reads", "linearizable"],
+    bound: 100,
+    limits: { readBy: "quorum" },
+    schedule: {
+      file: "test/protocols/atlas/commit.test.ts",
+      test: "waits for its write although a later write of the other key is executed",
+    },
+  },
+  {
+    id: "AT-11",
+    protocol,
+    what: "a quorum read that spans several keys is not ordered",
+    edits: [{ file: replica, find: "!independent && (command.keys.length > 1 ||", replace: "!independent && (" }],
+    judges: ["linearizable"],
+    bound: null,
+    limits: { readBy: "quorum" },
+    schedule: { file: "test/protocols/atlas/commit.test.ts", test: "that spans two keys is ordered" },
+  },
 ];

@@ -113,6 +113,54 @@ describe("a quorum read", () => {
     expect(cluster.seenBy(reads[0]!)).toEqual(namesOf(x));
   });
 
+  test("leaves no record when it shares a command with reads of other keys", () => {
+    const cluster = newCluster(3);
+    const reads = cluster.read(0, [key, key + 1], "quorum", { independent: true });
+    cluster.settle();
+    expect(cluster.seenBy(reads)).toEqual([]);
+    expect(cluster.lives.flatMap(({ journal }) => journal)).toEqual([]);
+  });
+
+  test.each([
+    [key, key + 1],
+    [key + 1, key],
+  ])(
+    "of key %i, beside key %i, waits for its write although a later write of the other key is executed",
+    (first, second) => {
+      const cluster = newCluster(5);
+      const x = cluster.request(0, first);
+      cluster.settle(around(4));
+      const late = cluster.takeOut(around(4));
+      const y = cluster.request(0, second);
+      cluster.settle(types("learn"));
+      expect(cluster.executed(4)).toEqual(namesOf(y));
+      const reads = cluster.read(4, [key, key + 1], "quorum", { independent: true });
+      cluster.settle(types("learn"));
+      expect(cluster.seenBy(reads)).toBeNull();
+      cluster.inFlight.push(...late);
+      cluster.settle();
+      expect(cluster.seenBy(reads)).toEqual(namesOf(y, x));
+    },
+  );
+
+  test("in a batch does not wait for a write of a key that none of the batch reads", () => {
+    const cluster = newCluster(5);
+    cluster.request(0, key + 2);
+    cluster.settleLosing(around(4));
+    const y = cluster.request(0, key);
+    cluster.settle(types("learn"));
+    const reads = cluster.read(4, [key, key + 1], "quorum", { independent: true });
+    cluster.settle(types("learn"));
+    expect(cluster.seenBy(reads)).toEqual(namesOf(y));
+  });
+
+  test("that spans two keys is ordered", () => {
+    const cluster = newCluster(3);
+    const read = cluster.read(0, [key, key + 1], "quorum");
+    cluster.settle();
+    expect(cluster.orders).toEqual([namesOf(read)]);
+  });
+
   test("becomes a command when its answers are lost", () => {
     const cluster = newCluster(3);
     const read = cluster.read(0, key, "quorum");

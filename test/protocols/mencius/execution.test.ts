@@ -98,6 +98,20 @@ describe("a quorum read", () => {
     expect(cluster.seenBy(reads[0]!)).toEqual(namesOf(x));
   });
 
+  test("out of order gets a slot if it spans two keys, but not if it only shares a command", () => {
+    const cluster = newCluster(3, outOfOrder);
+    const x = cluster.request(0, 2);
+    cluster.settle(around(2), types("learn"));
+    const reads = cluster.read(2, [1, 2], "quorum", { independent: true });
+    cluster.settle(around(0));
+    expect(cluster.seenBy(reads)).toBeNull();
+    cluster.settle();
+    expect(cluster.seenBy(reads)).toEqual(namesOf(x));
+    const spanning = cluster.read(2, [1, 2], "quorum");
+    cluster.run(100);
+    expect(cluster.orders).toEqual([namesOf(x, spanning)]);
+  });
+
   test("is told the skips that it waits for", () => {
     const cluster = newCluster();
     const x = cluster.request(2, 1);
