@@ -148,7 +148,7 @@ export const atlas: readonly Mutant[] = [
       },
     ],
     judges: ["reads", "linearizable"],
-    bound: 100,
+    bound: null,
     limits: { readBy: "quorum" },
     schedule: {
       file: "test/protocols/atlas/commit.test.ts",
