@@ -24,7 +24,7 @@ import { WriteOrders, type Write } from "./write-orders.ts";
 /** (client, sequence) in one number. Clients stay below 2^21. */
 const requestOf = (client: number, sequence: number): number => client * 2 ** 32 + sequence;
 const requestName = (request: number): string => `${Math.floor(request / 2 ** 32)}.${request % 2 ** 32}`;
-const writeName = ({ client, sequence }: Write): string => `${client}.${sequence}`;
+const writeName = ({ client, sequence }: Pick<Write, "client" | "sequence">): string => `${client}.${sequence}`;
 
 /** A broken replica breaks every position after the first: more would only bury it. */
 const reported = 10;
@@ -165,16 +165,9 @@ export class Ledger {
     sequence: number,
     further: boolean,
   ): void {
-    if (!further) this.#enter(key, replica, client, sequence);
+    if (!further && !this.#isFirst(replica, client, sequence)) this.#repeated(key, replica, client, sequence);
     if (readOnly) this.#read(replica, key, client, sequence);
-    else this.#write(replica, key, client, sequence, 1);
-  }
-
-  /** `executedOn` of so many requests of the client in a row, from `sequence` on, each a write of this key. */
-  executedStretch(key: number, replica: ReplicaId, client: number, sequence: number, requests: number): void {
-    if (!this.#executed[replica]!.addNext(client, sequence, requests))
-      for (let i = 0; i < requests; i++) this.#enter(key, replica, client, sequence + i);
-    this.#write(replica, key, client, sequence, requests);
+    else this.#write(replica, key, client, sequence);
   }
 
   /**
@@ -291,8 +284,7 @@ export class Ledger {
     return this.#executed[replica]!.add(client, sequence);
   }
 
-  #enter(key: number, replica: ReplicaId, client: number, sequence: number): void {
-    if (this.#isFirst(replica, client, sequence)) return;
+  #repeated(key: number, replica: ReplicaId, client: number, sequence: number): void {
     this.#violated(
       "exactlyOnce",
       `key "${this.#keys.keyOf(key)}": replica ${replica} executed request ${client}.${sequence} twice`,
@@ -305,24 +297,17 @@ export class Ledger {
     return written;
   }
 
-  #write(replica: ReplicaId, key: number, client: number, sequence: number, requests: number): void {
+  #write(replica: ReplicaId, key: number, client: number, sequence: number): void {
     const written = this.#written[replica] as Fingerprint | null;
-    if (written !== null) addWrites(written, key, requests);
-    if (requests > 1 || !this.#writes.follow(key, replica, client, sequence))
-      this.#advance(replica, key, client, sequence, requests);
+    if (written !== null) addWrites(written, key, 1);
+    const other = this.#writes.advance(key, replica, client, sequence, this.#keepAll ? null : this.#gone);
+    if (other !== null) this.#diverged(replica, key, { client, sequence }, other);
   }
 
-  #advance(replica: ReplicaId, key: number, client: number, sequence: number, requests: number): void {
-    const position = this.#writes.position(key, replica);
-    // Not at each replica's write: only where the order grows, and now and then while a replica catches up.
-    const drops = position + requests > this.#writes.count(key) || (position & 63) + requests > 63;
-    const other = this.#writes.advance(key, replica, client, sequence, requests);
-    if (drops && !this.#keepAll) this.#writes.dropPassed(key, this.#gone);
-    if (other === null) return;
-    const own = sequence + other.position - position;
+  #diverged(replica: ReplicaId, key: number, own: Pick<Write, "client" | "sequence">, other: Write): void {
     this.#violated(
       "ledger",
-      `key "${this.#keys.keyOf(key)}" position ${other.position}: replica ${replica} executed ${client}.${own}, ` +
+      `key "${this.#keys.keyOf(key)}" position ${other.position}: replica ${replica} executed ${writeName(own)}, ` +
         `but replica ${other.by} executed ${writeName(other)} there before`,
     );
   }

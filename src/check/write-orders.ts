@@ -9,17 +9,14 @@ export interface Write {
   readonly position: number;
 }
 
-/**
- * A link is a stretch: writes of one client in a row, with consecutive sequence numbers. Its words: client × 32 + first
- * replica; the first sequence number; how many writes; where the key's next link begins.
- */
-const [who, first, writes, next, linkWords] = [0, 1, 2, 3, 4];
+/** A link is one write. Its words are client × 32 + first replica, the sequence number, and the key's next link. */
+const [who, sequenceAt, next, linkWords] = [0, 1, 2, 3];
 /** No link begins here. */
 const none = 0;
 
 /**
- * Words of a key's row: its oldest link, the writes that were dropped before that one, and all its writes. Then three for
- * each replica: its position, the link of the write that it executed last, and how many writes of that link it lacks.
+ * A key's row has its oldest link, the number of writes that were dropped before that one, and the number of all its
+ * writes. Two words follow for each replica: its position, and the link of the write that it executed last.
  */
 const [oldest, dropped, count, replicaWords] = [0, 1, 2, 3];
 
@@ -43,7 +40,7 @@ export class WriteOrders {
 
   constructor(replicas: number) {
     this.#replicas = replicas;
-    this.#rowWords = replicaWords + 3 * replicas;
+    this.#rowWords = replicaWords + 2 * replicas;
   }
 
   get keys(): number {
@@ -62,7 +59,7 @@ export class WriteOrders {
 
   /** How many writes of the key the replica has executed. */
   position(key: number, replica: ReplicaId): number {
-    return this.#rows[key * this.#rowWords + replicaWords + 3 * replica]!;
+    return this.#rows[key * this.#rowWords + replicaWords + 2 * replica]!;
   }
 
   /** The writes of the key that any replica has executed. */
@@ -78,9 +75,9 @@ export class WriteOrders {
     const links = this.#links;
     let position = this.#rows[key * this.#rowWords + dropped]!;
     for (let link = this.#rows[key * this.#rowWords + oldest]!; link !== none; link = links[link + next]!) {
-      for (let i = Math.max(0, from - position); i < links[link + writes]!; i++)
-        if (matches(links[link + who]! >>> 5, links[link + first]! + i)) return this.#writeAt(link, i, position + i);
-      position += links[link + writes]!;
+      if (position >= from && matches(links[link + who]! >>> 5, links[link + sequenceAt]!))
+        return this.#writeAt(link, position);
+      position++;
     }
     return null;
   }
@@ -90,92 +87,61 @@ export class WriteOrders {
     const [rows, links] = [this.#rows, this.#links];
     const row = key * this.#rowWords;
     let link = rows[row + oldest]!;
-    let end = rows[row + dropped]! + links[link + writes]!;
-    for (; end < position; end += links[link + writes]!) link = links[link + next]!;
-    rows.set([position, link, end - position], row + replicaWords + 3 * replica);
+    for (let passed = rows[row + dropped]! + 1; passed < position; passed++) link = links[link + next]!;
+    rows.set([position, link], row + replicaWords + 2 * replica);
   }
 
   /**
-   * The replica executes so many requests of the client, from `sequence` on, as its next writes of the key. Answers the
-   * first other write that stands in the place of one of them.
+   * Records the request as the replica's next write of the key. Returns the write that another replica executed at that
+   * position, if it is a different one. Unless `gone` is null, drops the writes that no other replica needs any more.
    */
-  advance(key: number, replica: ReplicaId, client: number, sequence: number, requests: number): Write | null {
+  advance(key: number, replica: ReplicaId, client: number, sequence: number, gone: ReplicaSet | null): Write | null {
     const rows = this.#rows;
     const row = key * this.#rowWords;
-    const own = row + replicaWords + 3 * replica;
+    const own = row + replicaWords + 2 * replica;
     const position = rows[own]!;
     const ahead = position - rows[row + dropped]!;
-    rows[own] = position + requests;
-    let link = ahead > 0 ? rows[own + 1]! | 0 : none;
-    let lacking = ahead > 0 ? rows[own + 2]! | 0 : 0;
-    let other: Write | null = null;
-    // Of one that is gone, the others may have passed some long ago.
-    for (let done = ahead < 0 ? -ahead : 0; done < requests;) {
-      if (lacking === 0) {
-        const following = link === none ? rows[row + oldest]! | 0 : this.#links[link + next]!;
-        link = following || this.#append(row, link, client * 32 + replica, sequence + done, requests - done);
-        lacking = this.#links[link + writes]!;
-      }
-      const links = this.#links;
-      const passed = links[link + writes]! - lacking;
-      if (links[link + who]! >>> 5 !== client || links[link + first]! + passed !== sequence + done)
-        other ??= this.#writeAt(link, passed, position + done);
-      const taken = Math.min(lacking, requests - done);
-      lacking -= taken;
-      done += taken;
-    }
+    rows[own] = position + 1;
+    // The write may have been dropped if the replica is gone.
+    if (ahead < 0) return null;
+    const last = ahead === 0 ? none : rows[own + 1]! | 0;
+    const following = last === none ? rows[row + oldest]! | 0 : this.#links[last + next]! | 0;
+    const link = following === none ? this.#append(row, last, client * 32 + replica, sequence) : following;
     rows[own + 1] = link;
-    rows[own + 2] = lacking;
+    const isSame = this.#links[link + who]! >>> 5 === client && this.#links[link + sequenceAt] === sequence;
+    const other = isSame ? null : this.#writeAt(link, position);
+    // Links are reused where the order grows, and now and then while a replica catches up.
+    if (gone !== null && (following === none || (position & 63) === 63)) this.#dropPassed(row, gone);
     return other;
   }
 
-  /**
-   * `advance` by one write, if that begins the next link, as it mostly does for all replicas but the first. False:
-   * nothing has changed. Every 64th write is left to `advance`, because the ledger drops links only there.
-   */
-  follow(key: number, replica: ReplicaId, client: number, sequence: number): boolean {
+  /** Drops the links before that of the last write which every replica has executed. */
+  #dropPassed(row: number, gone: ReplicaSet): void {
     const rows = this.#rows;
     const links = this.#links;
-    const row = key * this.#rowWords;
-    const own = row + replicaWords + 3 * replica;
-    const position = rows[own]!;
-    if (rows[own + 2] !== 0 || position <= rows[row + dropped]! || (position & 63) === 63) return false;
-    const link = links[(rows[own + 1]! | 0) + next]!;
-    if (link === none || links[link + who]! >>> 5 !== client || links[link + first] !== sequence) return false;
-    rows[own] = position + 1;
-    rows[own + 1] = link;
-    rows[own + 2] = links[link + writes]! - 1;
-    return true;
-  }
-
-  /** The links before that of the last write which every replica has executed. */
-  dropPassed(key: number, gone: ReplicaSet): void {
-    const rows = this.#rows;
-    const links = this.#links;
-    const row = key * this.#rowWords;
     let passed = rows[row + count]!;
     for (let replica = 0; replica < this.#replicas; replica++) {
-      const position = rows[row + replicaWords + 3 * replica]!;
+      const position = rows[row + replicaWords + 2 * replica]!;
       const counted = hasReplica(gone, replica) ? Math.max(position, rows[row + count]! - grace) : position;
       if (counted < passed) passed = counted;
     }
-    for (let link = rows[row + oldest]! | 0; rows[row + dropped]! + links[link + writes]! < passed;) {
-      const following = links[link + next]!;
-      rows[row + dropped]! += links[link + writes]!;
+    for (let link = rows[row + oldest]! | 0; rows[row + dropped]! + 1 < passed;) {
+      const following = links[link + next]! | 0;
+      rows[row + dropped]!++;
       links[link + next] = this.#free;
       this.#free = link;
       rows[row + oldest] = link = following;
     }
   }
 
-  #writeAt(link: number, offset: number, position: number): Write {
+  #writeAt(link: number, position: number): Write {
     const word = this.#links[link + who]!;
-    return { client: word >>> 5, sequence: this.#links[link + first]! + offset, by: word & 31, position };
+    return { client: word >>> 5, sequence: this.#links[link + sequenceAt]!, by: word & 31, position };
   }
 
-  #append(row: number, last: number, word: number, sequence: number, requests: number): number {
+  #append(row: number, last: number, word: number, sequence: number): number {
     let link = this.#free;
-    if (link !== none) this.#free = this.#links[link + next]!;
+    if (link !== none) this.#free = this.#links[link + next]! | 0;
     else {
       if (this.#used === this.#links.length) this.#widen();
       link = this.#used;
@@ -183,12 +149,11 @@ export class WriteOrders {
     }
     const links = this.#links;
     links[link + who] = word;
-    links[link + first] = sequence;
-    links[link + writes] = requests;
+    links[link + sequenceAt] = sequence;
     links[link + next] = none;
     if (last === none) this.#rows[row + oldest] = link;
     else links[last + next] = link;
-    this.#rows[row + count]! += requests;
+    this.#rows[row + count]!++;
     return link;
   }
 

@@ -7,7 +7,7 @@ import { UsageError } from "../core/errors.ts";
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import { isOperation, type Operation, type OperationResult } from "../core/operation.ts";
 import type { Seen } from "../core/read-kind.ts";
-import { uniqueValue, type DrawKind, type OperationSource } from "../core/workload.ts";
+import type { DrawKind, OperationSource } from "../core/workload.ts";
 import type { Request } from "../engine/requests.ts";
 import type { Route } from "./route.ts";
 import { Session, type Reading } from "./session.ts";
@@ -37,17 +37,6 @@ export interface ClientHost {
   failed(index: number): void;
 }
 
-/** An open request, and how many follow it that differ only in their sequence numbers. */
-export interface Streak {
-  readonly request: Request;
-  readonly to: ReplicaId;
-  readonly shared: boolean;
-  readonly repeats: number;
-}
-
-/** Bytes of a request in a streak, at most: each client has a row of that length. */
-export const longestInStreak = 192;
-
 /** After a definite no: the replica said that it cannot take the request now. */
 const rejectedPause: Micros = 10_000;
 
@@ -56,14 +45,6 @@ const stay = 10;
 
 /** Clients start within this time, so that they do not march in step. */
 export const startSpread: Micros = 100_000;
-
-const putsUniqueValue = ({ client, sequence, operation }: Request): boolean => {
-  if (operation.type !== "put") return false;
-  const { value } = operation;
-  const expected = uniqueValue(client, sequence, value.length);
-  for (let i = 0; i < expected.length; i++) if (expected[i] !== value[i]) return false;
-  return true;
-};
 
 export class Client extends Session {
   readonly #route: Route;
@@ -164,38 +145,10 @@ export class Client extends Session {
     this.#rejected = false;
     this.#open = null;
     this.#answered++;
-    this.takeAnswer(seen === undefined ? open : this.#renumbered(open), result, seen);
+    this.takeAnswer(open, result, seen);
     this.#host.clearTimer(this.#index);
     this.#host.completed(open, result, now - this.#intended, this.#shared, now - this.#sent, this.#index);
     if (this.#loops) this.#goOn(now);
-  }
-
-  /**
-   * Of the request that a closed loop has just sent, at most `most` long. Null: its workload knows of none, its value is
-   * long, or it has not gone where the next ones would.
-   */
-  streak(most: number, now: Micros): Streak | null {
-    const request = this.#open;
-    const route = this.#route;
-    if (request === null || !this.#loops || this.#stopped || this.#outstanding > 1 || this.kind !== undefined)
-      return null;
-    if (route.preferred !== 0 || now < route.doubtedUntil) return null;
-    if ("value" in request.operation && request.operation.value.length > longestInStreak) return null;
-    if (this.#asked !== route.replicas[Math.max(0, route.directed(request, now))]) return null;
-    const repeats = Math.min(most, this.#source.repeatedWrites?.(request.sequence, most) ?? 0);
-    if (!(repeats > 0)) return null;
-    if (!putsUniqueValue(request))
-      throw new UsageError(
-        `the workload's repeatedWrites(${request.sequence}) returned more than 0; allowed after a put of uniqueValue(client, sequence, length)`,
-      );
-    return { request, to: this.#asked, shared: this.#shared, repeats };
-  }
-
-  /** Its host has made so many requests of the streak. The last one was sent then, and is open. */
-  streaked(made: number, sent: Micros): void {
-    this.skip(made);
-    this.#answered += made;
-    this.#intended = this.#sent = sent;
   }
 
   /** Nobody will ever tell what became of the open request. */
@@ -289,15 +242,6 @@ export class Client extends Session {
     this.#asked = replicas[at]!;
     if (this.#outstanding++ > 0 && !this.isRead) this.#host.repeated?.(this.#index);
     this.#host.setTimer(this.#timeout, this.#index);
-    this.#host.send(replicas[at]!, this.#renumbered(request), this.#index);
-  }
-
-  /** During a streak `#open` stays its first request, because most are answered without anybody looking at them. */
-  #renumbered(request: Request): Request {
-    const { sequence } = this;
-    if (request.sequence === sequence) return request;
-    const { client, operation } = request as Request & { operation: { type: "put" } };
-    const value = uniqueValue(client, sequence, operation.value.length);
-    return { client, sequence, operation: { ...operation, value } };
+    this.#host.send(replicas[at]!, request, this.#index);
   }
 }

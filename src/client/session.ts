@@ -49,13 +49,6 @@ export class Session {
     return isWatched ? { client, sequence, operation, watched: true } : { client, sequence, operation };
   }
 
-  /** So many writes were answered, and each was followed by the next. */
-  protected skip(writes: number): void {
-    this.#logged += writes;
-    this.sequence += writes;
-    this.acknowledged += writes;
-  }
-
   /** `request`: the latest. */
   takeAnswer(request: Request, result: OperationResult, seen: Seen | undefined): void {
     if (this.sequence >= 0) this.acknowledged++;

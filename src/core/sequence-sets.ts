@@ -22,17 +22,17 @@ export class SequenceSets {
 
   /** False if it was there. */
   add(client: number, sequence: number): boolean {
-    return this.addNext(client, sequence, 1) || this.#addAny(client, sequence);
+    return this.addNext(client, sequence) || this.#addAny(client, sequence);
   }
 
   /**
-   * The short way to add so many from `sequence` on, if they follow the client's highest and none is missing. False:
-   * nothing is added, as may happen with a client's first.
+   * Adds the number if it follows the client's highest and none is missing. Otherwise returns false and changes nothing,
+   * as may happen with a client's first number.
    */
-  addNext(client: number, sequence: number, count: number): boolean {
+  addNext(client: number, sequence: number): boolean {
     const next = this.#next;
     if (client >= next.length || (next[client] ?? 0) !== sequence) return false;
-    next[client] = sequence + count;
+    next[client] = sequence + 1;
     return true;
   }
 

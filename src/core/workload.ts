@@ -34,11 +34,7 @@ export interface OperationSource {
    * numbers. What is returned must not be changed afterwards.
    */
   next(sequence: number, slot?: number): Draw;
-  /**
-   * Optional, for speed in a closed loop. Answers 0 unless the latest draw, of this `sequence`, is a `put` of
-   * `uniqueValue(client, sequence, length)`; else how many of the next `most` in a row are the same but for their own
-   * sequence. The client may make any number of them itself, without a call of `next`.
-   */
+  /** Accepted for workloads that were written for 0.3.0, and never called: clients draw every request with `next`. */
   repeatedWrites?(sequence: number, most: number): number;
 }
 

@@ -14,45 +14,36 @@ const mixed = (hash: number, bits: number): number => {
   return product ^ (product >>> 15);
 };
 
-/** Four bytes a turn, because each product waits for the one before. The last four may overlap those before. */
-const hashOf = (bytes: Uint8Array, start: number, end: number): number => {
+/**
+ * Hashes four bytes at a time, and the last four may overlap those before. The final round moves the last bytes into
+ * the low bits, which choose the slot. Without it, keys that differ only in their last digits would crowd a few slots.
+ */
+export const hashOf = (bytes: Uint8Array, start: number, end: number): number => {
   let hash = 0;
   if (end - start < 4) for (let i = start; i < end; i++) hash = mixed(hash, bytes[i]!);
   else {
     for (let i = start; i < end - 4; i += 4) hash = mixed(hash, wordAt(bytes, i));
     hash = mixed(hash, wordAt(bytes, end - 4));
   }
-  return hash;
+  return mixed(hash, 0);
 };
 
 const wordAt = (bytes: Uint8Array, at: number): number =>
   bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
 
-/** `hashOf` of four bytes or more. */
+/** The same as `hashOf`, but faster, for a key of four bytes or more. */
 const hashOfWords = (view: DataView, start: number, length: number): number => {
   let hash = 0;
   for (let i = 0; i < length - 4; i += 4) hash = mixed(hash, view.getInt32(start + i, true));
-  return mixed(hash, view.getInt32(start + length - 4, true));
+  return mixed(mixed(hash, view.getInt32(start + length - 4, true)), 0);
 };
 
-/** Of a key of four bytes or more. */
-const hasKey = (
-  words: Int32Array,
-  own: DataView,
-  cell: number,
-  view: DataView,
-  key: number,
-  length: number,
-): boolean => {
-  if (words[cell * wordsEach + 2] !== length) return false;
-  const start = words[cell * wordsEach + 1]! * 8;
-  let differs = own.getInt32(start + length - 4, true) ^ view.getInt32(key + length - 4, true);
-  for (let i = 0; i < length - 4; i += 4) differs |= own.getInt32(start + i, true) ^ view.getInt32(key + i, true);
+/** Compares two ranges of four bytes or more. */
+const areEqual = (a: DataView, atA: number, b: DataView, atB: number, length: number): boolean => {
+  let differs = a.getInt32(atA + length - 4, true) ^ b.getInt32(atB + length - 4, true);
+  for (let i = 0; i < length - 4; i += 4) differs |= a.getInt32(atA + i, true) ^ b.getInt32(atB + i, true);
   return differs === 0;
 };
-
-/** Clients whose last keys are told apart. A power of two. */
-const followedClients = 4096;
 
 /** Values up to here are copied word by word: a call into the runtime costs more. */
 const shortValue = 128;
@@ -74,10 +65,8 @@ export class Cells {
   #bytes = new Uint8Array(1024);
   /** Of `#bytes`, made when it is needed. */
   #view: DataView | null = null;
-  /** By client: the cell of its last `put`, which is tried before the hash table. */
-  #lastCells: Int32Array | null = null;
-  /** Of no use, but that the compiler keeps the reads of `#fetch`. */
-  fetched = 0;
+  /** Stops V8 from removing the prefetching reads in `#guess`. */
+  prefetched = 0;
   #used = 0;
   readonly #key = new Writer();
 
@@ -101,16 +90,6 @@ export class Cells {
     const start = reader.position;
     reader.skip(reader.uint());
     return this.#find(reader.bytes, start, reader.position);
-  }
-
-  /** `read` of a key that this client names: many name one again and again. */
-  readOf(client: number, reader: Reader): number {
-    const start = reader.position;
-    reader.skip(reader.uint());
-    const lastCells = (this.#lastCells ??= new Int32Array(followedClients));
-    const last = lastCells[client & (followedClients - 1)]!;
-    if (this.#holds(last, reader.bytes, start, reader.position)) return last;
-    return (lastCells[client & (followedClients - 1)] = this.#find(reader.bytes, start, reader.position));
   }
 
   keyOf(cell: number): string {
@@ -149,7 +128,7 @@ export class Cells {
   /** Carries them out, each as a further version of its key, and enters their cells. */
   putAll(puts: Puts): void {
     const { bytes, starts, keyStarts, keyEnds, valueStarts, cells, count } = puts;
-    this.#fetch(puts);
+    this.#guess(puts);
     for (let row = 0; (row = this.#overwrite(puts, row)) < count; row++) {
       const cell = (cells[row] = this.#find(bytes, keyStarts[row]!, keyEnds[row]!));
       this.put(cell, bytes, valueStarts[row], starts[row + 1]! - valueStarts[row]!);
@@ -215,52 +194,60 @@ export class Cells {
     return rounded(this.#words[cell * wordsEach + 2]! + (value === absent ? 0 : value));
   }
 
-  /** Brings the likely cells into the cache. Misses overlap in a loop this short, and in the long one they do not. */
-  #fetch({ clients, count }: Puts): void {
+  /**
+   * Enters the first cell with each key's hash, or -1, and brings those cells into the cache. Cache misses overlap in
+   * loops this short, so many different keys cost little more than one.
+   */
+  #guess({ bytes, view, keyStarts, keyEnds, cells, count }: Puts): void {
+    const places = this.#places;
     const words = this.#words;
-    const bytes = this.#bytes;
-    const lastCells = (this.#lastCells ??= new Int32Array(followedClients));
+    const own = this.#bytes;
+    const mask = places.length - 1;
+    for (let row = 0; row < count; row++) {
+      const start = keyStarts[row]!;
+      const end = keyEnds[row]!;
+      cells[row] = end - start < 4 ? hashOf(bytes, start, end) : hashOfWords(view, start, end - start);
+    }
     let sum = 0;
-    for (let row = 0; row < count; row++)
-      sum ^= bytes[words[lastCells[clients[row]! & (followedClients - 1)]! * wordsEach + 1]! * 8]!;
-    this.fetched = sum;
+    for (let row = 0; row < count; row++) sum ^= words[Math.max(0, places[cells[row]! & mask]! - 1) * wordsEach]!;
+    for (let row = 0; row < count; row++) {
+      const hash = cells[row]!;
+      let place = hash & mask;
+      let cell = places[place]! - 1;
+      while (cell >= 0 && words[cell * wordsEach] !== hash) cell = places[(place = (place + 1) & mask)]! - 1;
+      cells[row] = cell;
+    }
+    for (let row = 0; row < count; row++) sum ^= own[words[Math.max(0, cells[row]!) * wordsEach + 1]! * 8]!;
+    this.prefetched = sum;
   }
 
   /**
-   * `putAll` from `first` on, as long as a key holds a short value of the same length. Answers where that ends.
+   * Does the work of `putAll` from `first` on, as long as the guess is right and the key holds a short value of the same
+   * length. Returns the first row that is left.
    */
-  #overwrite(puts: Puts, first: number): number {
-    const { view, clients, starts, keyStarts, keyEnds, valueStarts, cells, count } = puts;
-    const places = this.#places;
+  #overwrite({ bytes, view, starts, keyStarts, keyEnds, valueStarts, cells, count }: Puts, first: number): number {
     const words = this.#words;
     const own = (this.#view ??= new DataView(this.#bytes.buffer));
-    const lastCells = this.#lastCells!;
-    const mask = places.length - 1;
     for (let row = first; row < count; row++) {
       const key = keyStarts[row]!;
       const keyBytes = keyEnds[row]! - key;
       const value = valueStarts[row]!;
       const valueBytes = starts[row + 1]! - value;
-      if (keyBytes < 4 || valueBytes < 4 || valueBytes > shortValue) return row;
+      const word = cells[row]! * wordsEach;
+      if (word < 0 || valueBytes < 4 || valueBytes > shortValue) return row;
+      if (words[word + 2] !== keyBytes || words[word + 3] !== valueBytes) return row;
+      const start = words[word + 1]! * 8;
+      if (
+        !(keyBytes < 4
+          ? this.#holds(cells[row]!, bytes, key, key + keyBytes)
+          : areEqual(own, start, view, key, keyBytes))
+      )
+        return row;
 
-      const client = clients[row]! & (followedClients - 1);
-      let cell = lastCells[client]!;
-      if (!hasKey(words, own, cell, view, key, keyBytes)) {
-        const hash = hashOfWords(view, key, keyBytes);
-        let place = hash & mask;
-        cell = places[place]! - 1;
-        while (cell >= 0 && words[cell * wordsEach] !== hash) cell = places[(place = (place + 1) & mask)]! - 1;
-        if (cell < 0 || !hasKey(words, own, cell, view, key, keyBytes)) return row;
-        lastCells[client] = cell;
-      }
-      const word = cell * wordsEach;
-      if (words[word + 3] !== valueBytes) return row;
-
-      const target = words[word + 1]! * 8 + keyBytes;
+      const target = start + keyBytes;
       for (let i = 0; i < valueBytes - 4; i += 4) own.setInt32(target + i, view.getInt32(value + i, true), true);
       own.setInt32(target + valueBytes - 4, view.getInt32(value + valueBytes - 4, true), true);
       words[word + 4]!++;
-      cells[row] = cell;
     }
     return count;
   }

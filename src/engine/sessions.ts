@@ -127,7 +127,7 @@ export class Sessions {
     for (let row = first; row < count; row++) {
       const client = clients[row]!;
       const session = client < places.length ? places[client]! - 1 : -1;
-      if (session < 0 || results[session] !== result || !executed.addNext(session, sequences[row]!, 1)) return row;
+      if (session < 0 || results[session] !== result || !executed.addNext(session, sequences[row]!)) return row;
     }
     return count;
   }

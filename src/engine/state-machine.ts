@@ -255,7 +255,7 @@ export class StateMachine {
     const isNew = !this.#sessions.executed(session, sequence);
     const isGet = isGetNext(reader);
     if (isNew && (isGet || isPutNext(reader))) {
-      const key = isGet ? this.#store.skipGet(reader) : this.#store.applyPut(reader, client);
+      const key = isGet ? this.#store.skipGet(reader) : this.#store.applyPut(reader);
       this.#sessions.record(session, sequence, isGet ? this.#store.get(key) : done);
       this.#applied(key, isGet, client, sequence, false);
       if (here) this.#answer(client, sequence, session, this.isWatched ? [this.#store.versionOf(key)] : none);

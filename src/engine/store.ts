@@ -33,12 +33,12 @@ export class Store {
   }
 
   /**
-   * Carries out the client's `put` that `reader` stands at, whose answer is `done`; answers its key's number. No object is made
+   * Carries out the `put` that `reader` stands at, whose answer is `done`; answers its key's number. No object is made
    * for it: most operations are one.
    */
-  applyPut(reader: Reader, client: number): number {
+  applyPut(reader: Reader): number {
     reader.skip(1);
-    const cell = this.#cells.readOf(client, reader);
+    const cell = this.#cells.read(reader);
     const length = reader.uint();
     const start = reader.skip(length);
     this.#put(cell, reader.bytes, start, length);

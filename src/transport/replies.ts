@@ -39,7 +39,7 @@ export const writeReply = (writer: Writer, { client, sequence, result, seen }: R
 };
 
 /** The three bytes behind client and sequence that say "done", little-endian: answered, ok, no value. */
-export const doneBytes = kind.answered | (1 << 8);
+const doneBytes = kind.answered | (1 << 8);
 
 /** `writeReply` of each, with the result of a `put`. */
 export const writeDone = (writer: Writer, { starts, keyStarts, count, view: requests }: Puts): void => {

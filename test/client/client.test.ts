@@ -262,24 +262,23 @@ describe("a client that gives up", () => {
   });
 });
 
-const streakOf = (operation: object, more: object) => {
-  const host = { reachable: () => true, setTimer: () => {}, send: () => {} };
-  const source = { next: () => ({ operation, shared: false }), ...more };
-  const client = new Client(7, new Route([0]), source as never, timeout, host as never);
+test("a workload's repeatedWrites is accepted, and every request is drawn with next", () => {
+  const sent: number[] = [];
+  const send = (_: number, { sequence }: { sequence: number }) => sent.push(sequence);
+  const host = { reachable: () => true, setTimer: () => {}, clearTimer: () => {}, completed: () => {}, send };
+  const drawn: number[] = [];
+  const source = {
+    next: (sequence: number) => (
+      drawn.push(sequence),
+      { operation: { type: "get", key: "a" }, shared: false } as const
+    ),
+    repeatedWrites: () => 9,
+  };
+  const client = new Client(7, new Route([0]), source, timeout, host as never);
   client.start(0);
-  return client.streak(5, 0);
-};
-
-test("a streak is as long as its workload says, and a field `repeats` is the workload's own", () => {
-  const put = { type: "put", key: "a", value: new TextEncoder().encode("7.0.....") };
-  expect(streakOf(put, { repeatedWrites: () => 9 })?.repeats).toBe(5);
-  expect(streakOf(put, { repeats: 3 })).toBeNull();
-});
-
-test.each([
-  { type: "get", key: "a" },
-  { type: "put", key: "a", value: new Uint8Array(8) },
-  { type: "put", key: "a", value: new TextEncoder().encode("7.") },
-])("a workload that repeats what is no put of a unique value is refused: %#", (operation) => {
-  expect(() => streakOf(operation, { repeatedWrites: () => 1 })).toThrow("repeatedWrites(0) returned more than 0");
+  for (const sequence of [0, 1]) client.reply(sequence, { ok: true, value: null }, 0);
+  expect([drawn, sent]).toEqual([
+    [0, 1, 2],
+    [0, 1, 2],
+  ]);
 });

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Reader, Writer } from "../../src/core/bytes.ts";
 import { writeText } from "../../src/core/text.ts";
-import { Cells } from "../../src/engine/cells.ts";
+import { Cells, hashOf } from "../../src/engine/cells.ts";
 
 const readerAt = (key: string): Reader => {
   const writer = new Writer();
@@ -27,11 +27,7 @@ test("holds what a map of keys to values holds, whatever was put and deleted bef
         const numbers = new Map<string, number>();
         for (const [key, value, by] of steps) {
           const cell =
-            by === "text"
-              ? cells.of(key)
-              : by === "bytes"
-                ? cells.read(readerAt(key))
-                : cells.readOf(by, readerAt(key));
+            by === "text" ? cells.of(key) : by === "bytes" ? cells.read(readerAt(key)) : cells.read(readerAt(key));
           if (!numbers.has(key)) numbers.set(key, numbers.size);
           expect(cell).toBe(numbers.get(key));
           if (value === null) {
@@ -67,4 +63,16 @@ test("a value that is longer or shorter each time it is put takes the room of a 
   for (let i = 0; i < 100_000; i++) cells.put(cell, new Uint8Array(100 + (i % 100)).fill(i));
   expect(cells.get(cell)).toEqual(new Uint8Array(199).fill(99_999));
   expect(cells.bytes).toBeLessThan(4096);
+});
+
+test.each([30, 600, 1020])("%i keys that differ in their last digits spread over the table", (keys) => {
+  const slots = 2 ** Math.ceil(Math.log2(2 * keys));
+  const used = new Set(
+    Array.from({ length: keys }, (_, i) => {
+      const key = Buffer.from(` client-${i}`);
+      return hashOf(key, 0, key.length) & (slots - 1);
+    }),
+  );
+  // Random slots of a table that is half full are different for 79 % of the keys.
+  expect(used.size / keys).toBeGreaterThan(0.7);
 });

@@ -72,7 +72,7 @@ const applyEncoded = (store: Store, operation: Operation): OperationResult => {
   const writer = new Writer();
   writeOperation(writer, operation);
   const reader = new Reader(writer.copy());
-  expect([isPutNext(reader), store.keyOf(store.applyPut(reader, 0)), reader.done]).toEqual([true, operation.key, true]);
+  expect([isPutNext(reader), store.keyOf(store.applyPut(reader)), reader.done]).toEqual([true, operation.key, true]);
   return done;
 };
 

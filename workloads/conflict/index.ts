@@ -34,11 +34,6 @@ class Source implements OperationSource {
   readonly #ownKeys: string[][] = [];
   /** The first of them, at hand: with many clients each list on the way to it misses the cache. */
   readonly #ownKey: string;
-  /** `repeatedWrites` has drawn ahead: before this sequence all go to the client's own key, but for `#sharedAt`. */
-  #drawn = 0;
-  #sharedAt = -1;
-  /** Of the latest draw. */
-  #isShared = false;
 
   constructor({ client, random }: ClientEnv, settings: Settings) {
     this.#client = client;
@@ -49,22 +44,11 @@ class Source implements OperationSource {
 
   next(sequence: number, slot = 0): Draw {
     const { conflict, reads, valueBytes, keysPerCommand } = this.#settings;
-    const shared = sequence < this.#drawn ? sequence === this.#sharedAt : this.#random.unit() < conflict;
-    this.#isShared = shared;
+    const shared = this.#random.unit() < conflict;
     const own = slot === 0 && keysPerCommand === 1 ? [this.#ownKey] : (this.#ownKeys[slot] ??= this.#keysOf(slot));
     const keys = shared ? ["hot", ...own.slice(1)] : own;
     if (reads > 0 && this.#random.unit() < reads) return { operation: readOf(keys), shared };
     return { operation: writeOf(keys, uniqueValue(this.#client, sequence, valueBytes)), shared };
-  }
-
-  repeatedWrites(sequence: number, most: number): number {
-    const { conflict, reads, keysPerCommand } = this.#settings;
-    if (reads > 0 || keysPerCommand > 1) return 0;
-    if (this.#isShared) return conflict === 1 ? most : 0;
-    this.#drawn = Math.max(this.#drawn, sequence + 1);
-    for (; this.#sharedAt <= sequence && this.#drawn <= sequence + most; this.#drawn++)
-      if (this.#random.unit() < conflict) this.#sharedAt = this.#drawn;
-    return Math.min(most, (this.#sharedAt > sequence ? this.#sharedAt : this.#drawn) - sequence - 1);
   }
 
   #keysOf(slot: number): string[] {

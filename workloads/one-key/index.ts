@@ -29,7 +29,6 @@ export default defineWorkload<Settings>({
           shared: true,
         };
       },
-      repeatedWrites: (_, most) => (writes === 1 ? most : 0),
     };
   },
 });
