@@ -20,14 +20,13 @@ const values = fc.oneof(fc.uint8Array({ maxLength: 24 }), fc.uint8Array({ minLen
 test("holds what a map of keys to values holds, whatever was put and deleted before", () => {
   fc.assert(
     fc.property(
-      fc.array(fc.tuple(keys, fc.option(values), fc.constantFrom("text", "bytes", 0, 1, 4096)), { maxLength: 300 }),
+      fc.array(fc.tuple(keys, fc.option(values), fc.constantFrom("text", "bytes")), { maxLength: 300 }),
       (steps) => {
         const cells = new Cells();
         const model = new Map<string, Uint8Array>();
         const numbers = new Map<string, number>();
         for (const [key, value, by] of steps) {
-          const cell =
-            by === "text" ? cells.of(key) : by === "bytes" ? cells.read(readerAt(key)) : cells.read(readerAt(key));
+          const cell = by === "text" ? cells.of(key) : cells.read(readerAt(key));
           if (!numbers.has(key)) numbers.set(key, numbers.size);
           expect(cell).toBe(numbers.get(key));
           if (value === null) {
