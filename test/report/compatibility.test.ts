@@ -5,16 +5,17 @@ import { toSvg } from "../../src/report/figures/draw.ts";
 import { csvOfTable, markdownOf } from "../../src/report/tables/table.ts";
 import { conditionTable, runTable } from "../../src/report/tables/tables.ts";
 import { compareResults } from "../../src/result/comparison.ts";
-import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
+import { exported, figuresOf, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 
 const sweepOf = (vary, runs) => sourceOf({ ...resultOf(...runs), sweep: { vary } });
 
 it("a renamed column has both names in CSV, and the new one in Markdown", () => {
-  const table = runTable([run(0, { throughputOpsPerSec: 123 })]);
+  const table = exported(runTable([run(0, { throughputOpsPerSec: 123 })]));
   const [row] = parse(csvOfTable(table), { columns: true });
   expect([row["ops/s"], row["commands/s"]]).toEqual(["123", "123"]);
   expect(row["messages per command"]).toBe(row["messages per operation"]);
-  expect(markdownOf(table)).not.toContain("commands/s");
+  expect([row["bytes per operation"], row["bytes per command"]]).toEqual(["400", "400"]);
+  expect(markdownOf(table)).not.toMatch(/commands\/s|per command/);
 });
 
 it("each panel of a sweep has findings of its own", () => {
@@ -97,5 +98,7 @@ it("an option named constructor is reported like any other", () => {
   const [{ title, findings }] = sectionsOf(sweepOf([{ key: "constructor", values: [1, 2] }], runs));
   expect(title).toMatch(/^Over constructor\b/);
   expect(findings[0].items[0]).toContain("values of constructor");
-  expect(csvOfTable(conditionTable([run(0, { options: { constructor: 1 } }), run(1)]))).not.toContain("native code");
+  expect(csvOfTable(exported(conditionTable([run(0, { options: { constructor: 1 } }), run(1)])))).not.toContain(
+    "native code",
+  );
 });

@@ -1,5 +1,5 @@
 name: client-scaling
-summary: "throughput and latency as clients are added: all protocols on five sites, simulated"
+summary: "throughput as clients are added, on five sites, simulated; nothing saturates without CPU costs: see client-saturation"
 run:
   protocol: all
   transport: sim

@@ -25,6 +25,7 @@ const columns = [
   "note",
   "remark",
   "atMost",
+  "caveats",
 ] as const;
 
 /** `reproduction.json`, and `points.csv` with a row for each value of a paper. */
@@ -41,6 +42,7 @@ export const writeReproduction = (folder: ResultFolder, file: ReproductionFile):
       readOffPlot: String(point.readOffPlot),
       atLeast: String(point.atLeast),
       atMost: String(point.atMost),
+      caveats: ["simulated", ...point.caveats].join(" · "),
       agrees: String(point.agrees ?? ""),
     })),
   );

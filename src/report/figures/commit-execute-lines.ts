@@ -1,10 +1,11 @@
 import type { TopLevelSpec } from "vega-lite";
 import type { LatencyKind } from "../../measure/latency.ts";
 import { hover, spreadText, sweptPlace } from "./hover.ts";
+import { limitedLayer } from "./limited.ts";
 import type { Measure } from "../series/measures.ts";
 import type { Series, Setting } from "../series/setting.ts";
 import { panelsOf, seriesOf, type SweepPoint, sweepPoints, titleOf, valuesOf } from "../series/sweep-points.ts";
-import { frame, muted, seriesColour, seriesLegend, seriesShape, unit } from "./theme.ts";
+import { frame, muted, pooled, seriesColour, seriesLegend, seriesShape, unit } from "./theme.ts";
 import { numericAxis, valueAxis } from "./value-axis.ts";
 
 const kinds = ["commit", "execute"] as const;
@@ -37,7 +38,7 @@ export function commitExecuteLines(key: string, setting: Setting): TopLevelSpec 
   );
   const color = { ...seriesColour(series), legend };
   return {
-    ...frame(`Latency to commit and to execution by ${titleOf(key)}`, setting),
+    ...frame(pooled(`Latency to commit and to execution by ${titleOf(key)}`, setting), setting),
     data: { values: points },
     facet: {
       field: "quantile",
@@ -73,6 +74,7 @@ export function commitExecuteLines(key: string, setting: Setting): TopLevelSpec 
           },
           encoding: { shape: { ...seriesShape(series), legend } },
         },
+        ...limitedLayer(points, { color: { value: null } }),
       ],
     },
   };

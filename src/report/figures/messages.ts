@@ -7,7 +7,7 @@ import { figure, hover, words } from "./hover.ts";
 import { frame, ink, seriesColour } from "./theme.ts";
 import { axisOver, rangeOf } from "./value-axis.ts";
 
-/** What a command costs on the network between replicas: messages, and bytes without the transport's framing. */
+/** What an operation costs on the network between replicas: messages, and bytes without the transport's framing. */
 export function messages(setting: Setting): TopLevelSpec | null {
   const panels = [messagesMeasure, bytesMeasure].map((measure, index) => panel(measure, setting, index === 0));
   if (panels.includes(null)) return null;

@@ -37,7 +37,7 @@ export function percentileAxis(points: readonly PercentilePoint[]) {
     type: "quantitative" as const,
     scale: { domain: [0, end], nice: false },
     axis: {
-      title: "percentile of commands, tail stretched",
+      title: "percentile of operations, tail stretched",
       values: ticks,
       labelExpr: percentileOf("datum.value", 9),
     },

@@ -1,32 +1,38 @@
 import type { TopLevelSpec } from "vega-lite";
+import { loadKeys } from "../../result/caveats.ts";
 import { figure, hover, spreadText, sweptPlace } from "./hover.ts";
+import { limitedLayer } from "./limited.ts";
 import { distinct } from "../list.ts";
 import { p50Measure, p99Measure, throughputMeasure } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
-import { panelsOf, seriesOf, sweepPoints, titleOf } from "../series/sweep-points.ts";
+import { panelsOf, seriesOf, sweepPoints, titleOf, valuesIn } from "../series/sweep-points.ts";
 import { number } from "../text.ts";
-import { frame, seriesColour, seriesDash, seriesLegend, seriesShape, unit } from "./theme.ts";
+import { frame, pooled, seriesColour, seriesDash, seriesLegend, seriesShape, unit } from "./theme.ts";
 import { axisOver, rangeOf } from "./value-axis.ts";
-
-/** Keys that are load. */
-const loads = ["clients", "rate"];
 
 const quantiles = [
   { name: "median", measure: p50Measure },
   { name: "99th percentile", measure: p99Measure },
 ];
 
-/** Latency over the throughput that was reached, along rising load: a panel for the median, one for the tail. */
-export function throughputLatency(key: string, setting: Setting): TopLevelSpec | null {
-  if (!loads.includes(key)) return null;
+/**
+ * Draws latency over the throughput that was reached as the load rises. The median and the tail have a column each,
+ * and each combination of the sweep's other keys has a row.
+ */
+export function throughputLatency(axis: string, setting: Setting): TopLevelSpec | null {
+  const key = [axis, ...loadKeys].find(
+    (one) =>
+      loadKeys.includes(one) &&
+      setting.runs.every(({ varied }) => Object.hasOwn(varied!, one)) &&
+      valuesIn(setting.runs, one).length > 1,
+  );
+  if (key === undefined) return null;
   const throughputs = sweepPoints(throughputMeasure, key, setting);
-  // One curve a series: with panels of their own there would be two kinds of them.
-  if (panelsOf(throughputs).length !== 1) return null;
   const points = quantiles.flatMap(({ name, measure }) =>
-    sweepPoints(measure, key, setting).map(({ series, x, median, low, high, runs }) => {
-      const reached = throughputs.find((point) => point.series === series && point.x === x)!;
+    sweepPoints(measure, key, setting).map(({ series, x, panel, median, low, high, runs, limited }) => {
+      const reached = throughputs.find((point) => point.series === series && point.x === x && point.panel === panel)!;
       return {
-        quantile: name,
+        quantile: headingOf(panel, name),
         series,
         load: x as number,
         throughput: reached.median,
@@ -36,6 +42,7 @@ export function throughputLatency(key: string, setting: Setting): TopLevelSpec |
         low,
         high,
         runs,
+        ...(limited && { limited }),
       };
     }),
   );
@@ -62,18 +69,18 @@ export function throughputLatency(key: string, setting: Setting): TopLevelSpec |
   const bar = { type: "rule" as const, strokeWidth: 1.2, opacity: 0.6 };
   return {
     ...frame(
-      `Response latency over throughput: ${number(Math.min(...steps))} to ${number(Math.max(...steps))} ${titleOf(key)}`,
+      `${pooled("Response latency", setting)} over throughput: ${number(Math.min(...steps))} to ${number(Math.max(...steps))} ${titleOf(key)}`,
       setting,
     ),
     data: { values: points },
     facet: {
       field: "quantile",
       type: "nominal",
-      sort: quantiles.map(({ name }) => name),
+      sort: panelsOf(throughputs).flatMap((panel) => quantiles.map(({ name }) => headingOf(panel, name))),
       header: { labelAnchor: "start" },
     },
     columns: 2,
-    spacing: { column: 44 },
+    spacing: { column: 44, row: 24 },
     spec: {
       width: 380,
       height: 300,
@@ -101,7 +108,10 @@ export function throughputLatency(key: string, setting: Setting): TopLevelSpec |
           mark: { type: "point", filled: true, size: 55, opacity: 1, ...tip },
           encoding: { y, shape: { ...seriesShape(series), legend } },
         },
+        ...limitedLayer(points, { y, color: { value: null } }),
       ],
     },
   };
 }
+
+const headingOf = (panel: string, quantile: string): string => (panel === "" ? quantile : `${panel}: ${quantile}`);

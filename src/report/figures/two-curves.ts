@@ -2,7 +2,7 @@ import type { TopLevelSpec } from "vega-lite";
 import { figure, hover, words } from "./hover.ts";
 import { percentileAxis, type PercentilePoint, percentileText } from "./percentile.ts";
 import type { Setting } from "../series/setting.ts";
-import { frame, muted, seriesColour, unit, wrapped } from "./theme.ts";
+import { frame, muted, pooled, seriesColour, unit, wrapped } from "./theme.ts";
 import { tailAxis } from "./value-axis.ts";
 
 /** A point of a run of a series; `CurvePair.field` tells which curve it is on. */
@@ -33,7 +33,7 @@ export const twoCurves = (
   if (points.length === 0) return null;
   const domain = setting.series.map((one) => one.label);
   return {
-    ...frame(title, setting),
+    ...frame(pooled(title, setting), setting),
     data: { values: [...points] },
     facet: { field: "series", type: "nominal", sort: domain, header: { ...wrapped(domain), labelAnchor: "start" } },
     columns: 2,

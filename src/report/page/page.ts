@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { RunResult } from "../../result/result.ts";
+import { unjudged } from "../../result/unjudged.ts";
 import type { FindingGroup } from "../findings/finding.ts";
 import { kneeFindings } from "../findings/knees.ts";
 import { verdictFinding } from "../findings/verdict.ts";
@@ -8,10 +9,11 @@ import { Html, html } from "../html.ts";
 import { distinct } from "../list.ts";
 import { kneeTable, nodeTable, openLoopTable, warningNotice } from "../tables/load.ts";
 import { saysSomething, type Section } from "./sections.ts";
+import { namedRuns } from "../series/notes.ts";
 import { namer } from "../series/setting.ts";
 import { allRuns, type Source, sourceName } from "../series/source.ts";
 import { figureStyle, style } from "./style.ts";
-import { htmlOf, withTerms, type Table } from "../tables/table.ts";
+import { type CaveatedTable, htmlOf, type Table, withCaveats } from "../tables/table.ts";
 import { catchUpTable } from "../tables/catch-ups.ts";
 import { changeTable } from "../tables/changes.ts";
 import { kindTable } from "../tables/kinds.ts";
@@ -76,7 +78,7 @@ ${withFiles(verdictTable(runs))}
     .map((outcome) => `${marks[outcome]} ${meanings[outcome]}`)
     .join(", ")}; a number: in how many of the runs.</p>
 ${violations(runs, timelines)}
-${withTerms(runs, measuredTables(sources, runs.length <= runsShown)).map(tableWithTitle)}
+${withCaveats(namedRuns(runs), measuredTables(sources, runs.length <= runsShown)).map(tableWithTitle)}
 <h2>Run it again</h2>
 ${again(runs)}
 ${
@@ -88,9 +90,9 @@ ${
 }
 
 /** Names of its tables besides those of sections. */
-export function overallTables(sources: readonly Source[]): Table[] {
+export function overallTables(sources: readonly Source[]): CaveatedTable[] {
   const runs = allRuns(sources);
-  return withTerms(runs, [verdictTable(runs), ...measuredTables(sources, true)]);
+  return withCaveats(namedRuns(runs), [verdictTable(runs), ...measuredTables(sources, true)]);
 }
 
 /** `ofRuns`: also those that have rows for each run. */
@@ -115,7 +117,9 @@ function notices(sources: readonly Source[]): Html[] {
   const cut = sources.filter(({ result }) => result.incomplete);
   const which = sources.length === 1 ? "" : ` (${cut.map(sourceName).join(", ")})`;
   const failed = checksThat("failed", runs).map(checkTitle);
-  const undecided = checksThat("unknown", runs).map(checkTitle);
+  const undecided = checksThat("unknown", runs)
+    .filter((check) => runs.some((run) => stateOf(run.checks[check]) === "unknown" && appliesTo(run, check)))
+    .map(checkTitle);
   const costs = distinct(runs.flatMap((run) => (run.costs ? [`${run.costs.name}: ${run.costs.source}`] : [])));
   const broken = runs.filter((run) => checksThat("failed", [run]).length > 0).length;
   return [
@@ -132,10 +136,16 @@ function notices(sources: readonly Source[]): Html[] {
       : []),
     ...(undecided.length > 0 ? [html`<p class="notice">? Not decided in every run: ${undecided.join(", ")}.</p>`] : []),
     ...(runs.length > 0 && broken + undecided.length === 0
-      ? [html`<p class="notice good">✓ Every check held in every run.</p>`]
+      ? [
+          html`<p class="notice good">✓ Every check ${checksThat("unknown", runs).length > 0 ? "that applies " : ""}held in every run.</p>`,
+        ]
       : []),
     ...warningNotice(runs),
   ];
+}
+
+function appliesTo(run: RunResult, check: string): boolean {
+  return unjudged(run).every((one) => one.check !== check || one.applies);
 }
 
 function saturation(sources: readonly Source[]): Html | string {
@@ -172,7 +182,7 @@ function sectionOf(section: Section, drawings: ReadonlyMap<string, string>): Htm
 <p class="small">${conditions}<br>${certainty}</p>
 ${
   saysSomething(section)
-    ? html`${findings.map(findingGroup)}<p class="small">Computed from the data. A click on a sentence shows the figures behind it.</p>`
+    ? html`${findings.map(findingGroup)}<p class="small">Computed from the data. A click on a sentence shows the numbers behind it.</p>`
     : ""
 }
 <div class="figures">

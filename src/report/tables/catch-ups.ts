@@ -5,6 +5,7 @@ import {
   type Cell,
   type Column,
   durationCell,
+  nameCell,
   noCell,
   numberCell,
   plainCell,
@@ -41,7 +42,7 @@ export function catchUpCells({ replica, fromMs, toMs, caughtUp, sent, throughput
 export function catchUpTable(runs: readonly RunResult[]): Table | null {
   const name = namer(runs);
   const rows = runs.flatMap((run) =>
-    (run.faults?.catchUps ?? []).map((each) => [plainCell(name(run)), plainCell(run.seed), ...catchUpCells(each)]),
+    (run.faults?.catchUps ?? []).map((each) => [nameCell(name(run), run), plainCell(run.seed), ...catchUpCells(each)]),
   );
   return rows.length === 0
     ? null

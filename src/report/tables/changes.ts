@@ -6,6 +6,7 @@ import {
   type Cell,
   type Column,
   durationCell,
+  nameCell,
   noCell,
   numberCell,
   plainCell,
@@ -55,7 +56,7 @@ function reducedCell({ reducedMs, throughputOpsPerSec: { before, reduced } }: Ch
 export function changeTable(runs: readonly RunResult[]): Table | null {
   const name = namer(runs);
   const rows = runs.flatMap((run) =>
-    (run.faults?.changes ?? []).map((each) => [plainCell(name(run)), plainCell(run.seed), ...changeCells(each)]),
+    (run.faults?.changes ?? []).map((each) => [nameCell(name(run), run), plainCell(run.seed), ...changeCells(each)]),
   );
   return rows.length === 0
     ? null

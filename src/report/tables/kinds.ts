@@ -2,7 +2,7 @@ import { kindColumns, kindRows } from "../../result/kinds.ts";
 import type { RunResult } from "../../result/result.ts";
 import { conditions, varying } from "../series/conditions.ts";
 import { namer } from "../series/setting.ts";
-import { numberCell, plainCell, plainColumn, type Table } from "./table.ts";
+import { nameCell, numberCell, plainCell, plainColumn, type Table } from "./table.ts";
 
 /** Null: no workload names the kinds of its operations. */
 export function kindTable(runs: readonly RunResult[]): Table | null {
@@ -10,7 +10,8 @@ export function kindTable(runs: readonly RunResult[]): Table | null {
   const keys = varying(runs.map(conditions));
   const rows = runs.flatMap((run) =>
     kindRows(run).map(({ title, values }) => [
-      ...[name(run), ...keys.map((key) => String(conditions(run)[key] ?? "–")), run.seed, title].map(plainCell),
+      nameCell(name(run), run),
+      ...[...keys.map((key) => String(conditions(run)[key] ?? "–")), run.seed, title].map(plainCell),
       ...values.map(numberCell),
     ]),
   );

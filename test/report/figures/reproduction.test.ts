@@ -22,6 +22,7 @@ const point = (changes: Partial<ReproducedPoint>): ReproducedPoint => ({
   agrees: null,
   remark: null,
   replay: [],
+  caveats: [],
   ...changes,
 });
 
@@ -39,6 +40,7 @@ const figureOf = (...points: readonly ReproducedPoint[]): ReproducedFigure => ({
   y: "latency",
   relativeTo: null,
   costs: null,
+  caveats: [],
   points,
 });
 
@@ -84,6 +86,11 @@ describe("a published figure with ours beside it", () => {
       "ours, beyond tolerance",
       "paper, at least",
     ]);
+  });
+
+  test("the caveats of our runs stand above it", () => {
+    const figure = { ...figureOf(point({ ours: 101, agrees: true })), caveats: ["non-default options: f=2"] };
+    expect(reproductionFigure(figure)!.spec.title.subtitle).toContain("non-default options: f=2");
   });
 
   test("words are cells", async () => {

@@ -38,6 +38,8 @@ describe("figures of a sweep", () => {
       "fast-path-by-conflict",
       "messages-by-conflict",
       "bytes-by-conflict",
+      "site-mean-p50-by-conflict",
+      "latency-by-site-by-conflict",
       "latency-commit-execute-by-conflict",
     ]);
     expect(pointsIn(drawn[0]!.spec).map(({ series, x }) => `${series} ${x}`)).toEqual(
@@ -102,7 +104,9 @@ describe("figures of a sweep", () => {
     const points = ["a", "b"].flatMap((mix) => [3, 5].map((replicas) => ({ mix, replicas })));
     const drawn = figuresOf(sourceOf(swept([mixes, { key: "replicas", values: [3, 5] }], points), []));
     expect(drawn.map(({ name }) => name)).toEqual(
-      ["throughput", "p50", "p99", "fast-path", "messages", "bytes"].map((name) => `${name}-by-replicas`),
+      ["throughput", "p50", "p99", "fast-path", "messages", "bytes", "site-mean-p50", "latency-by-site"].map(
+        (name) => `${name}-by-replicas`,
+      ),
     );
     expect(JSON.stringify(drawn[0]!.spec)).toContain('"type":"bar"');
     expect(drawn[0]!.spec).toMatchObject({ facet: { sort: ["mix a", "mix b"] } });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { catchUpTable } from "../../../src/report/tables/catch-ups.ts";
 import { csvOfTable } from "../../../src/report/tables/table.ts";
-import { pageOf, resultOf, run, sourceOf } from "../fixture.ts";
+import { exported, pageOf, resultOf, run, sourceOf } from "../fixture.ts";
 
 const faults = { injected: { crash: 1 }, excluded: {}, events: [], recoveredAfterMs: null };
 const catchUp = {
@@ -22,9 +22,9 @@ test("replicas that were away are a table on the page, and in CSV as numbers in 
   expect(pageOf(sourceOf(resultOf(caughtUp, run(1))))).toContain(
     "<td>2</td><td>4 s</td><td>1.5 s</td><td>2 KiB</td><td>15 B</td><td>1,000</td><td>900</td>",
   );
-  expect(csvOfTable(catchUpTable([caughtUp])!)).toBe(
-    "protocol,seed,replica,fromMs,tookMs,caughtUp,leader.bytes,others.bytes,before.opsPerSec,during.opsPerSec\n" +
-      "Protocol A,1,2,4000,1500,true,2048,15,1000,900\n",
+  expect(csvOfTable(exported(catchUpTable([caughtUp])!))).toBe(
+    "protocol,seed,replica,fromMs,tookMs,caughtUp,leader.bytes,others.bytes,before.opsPerSec,during.opsPerSec,caveats\n" +
+      "Protocol A,1,2,4000,1500,true,2048,15,1000,900,simulated\n",
   );
 });
 

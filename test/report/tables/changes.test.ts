@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { ChangeResult } from "../../../src/result/result.ts";
 import { changeTable } from "../../../src/report/tables/changes.ts";
 import { csvOfTable } from "../../../src/report/tables/table.ts";
-import { pageOf, resultOf, run, sourceOf } from "../fixture.ts";
+import { exported, pageOf, resultOf, run, sourceOf } from "../fixture.ts";
 
 const faults = { injected: { replace: 1 }, excluded: {}, events: [], recoveredAfterMs: null };
 const change: ChangeResult = {
@@ -30,9 +30,9 @@ test("a change of members is a row on the page, and in CSV numbers in full", () 
   expect(pageOf(sourceOf(resultOf(changed, run(1))))).toContain(
     "<td>0 1 2 → 0 1 3</td><td>4 s</td><td>1.5 s</td><td>40 ms</td><td>1,000</td><td>by 75 % for 1.2 s</td><td>2 KiB</td><td>15 B</td>",
   );
-  expect(csvOfTable(changeTable([changed])!)).toBe(
-    "protocol,seed,before,after,fromMs,tookMs,carriedOut,longestStallMs,before.opsPerSec,reducedMs,reduced.opsPerSec,leader.bytes,others.bytes\n" +
-      "Protocol A,1,0 1 2,0 1 3,4000,1500,true,40,1000,1200,250,2048,15\n",
+  expect(csvOfTable(exported(changeTable([changed])!))).toBe(
+    "protocol,seed,before,after,fromMs,tookMs,carriedOut,longestStallMs,before.opsPerSec,reducedMs,reduced.opsPerSec,leader.bytes,others.bytes,caveats\n" +
+      "Protocol A,1,0 1 2,0 1 3,4000,1500,true,40,1000,1200,250,2048,15,simulated\n",
   );
 });
 

@@ -1,0 +1,15 @@
+name: client-saturation
+summary: "latency over throughput up to saturation, at low and high conflict: all protocols in a LAN, simulated with CPU costs"
+run:
+  protocol: all
+  transport: sim
+  topology: lan
+  replicas: 5
+  # All protocols pay the same for a message, so the curves differ by what the protocols send. These costs allow no
+  # batches, with which the knees would come at hundreds of clients and most commands would conflict at either rate.
+  costs: even-serial
+  duration: 500ms
+  warmup: 250ms
+vary:
+  clients: [1, 2, 4, 8, 16, 32]
+  conflict: [0.02, 1]

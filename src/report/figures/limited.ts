@@ -1,0 +1,21 @@
+import { alarm } from "./theme.ts";
+
+/** Returns a layer that draws a ring around each point whose run the load generator limited, if there is one. */
+export function limitedLayer<Encoding extends object>(
+  points: readonly { readonly limited?: boolean | undefined }[],
+  encoding: Encoding,
+) {
+  if (!points.some(({ limited }) => limited)) return [];
+  const stroke = {
+    datum: "limited by the load generator: the protocol was not saturated",
+    scale: { range: [alarm] },
+    legend: { orient: "bottom" as const, symbolType: "circle", symbolSize: 160, symbolFillColor: "transparent" },
+  };
+  return [
+    {
+      transform: [{ filter: "datum.limited" }],
+      mark: { type: "point" as const, filled: false, size: 260, strokeWidth: 1.3, opacity: 1 },
+      encoding: { ...encoding, stroke },
+    },
+  ];
+}

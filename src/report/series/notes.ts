@@ -1,0 +1,25 @@
+import { caveatsOf, type NamedRuns, optionsNote } from "../../result/caveats.ts";
+import type { RunResult } from "../../result/result.ts";
+import { namer, type Setting } from "./setting.ts";
+import { toleranceKey } from "./tolerance.ts";
+
+/** A figure may show only some runs of its series, and `Setting.runs` then has only those. */
+export function namedSeries({ series, runs: shown }: Setting): NamedRuns[] {
+  const isShown = new Set(shown);
+  return series
+    .map(({ name, runs }) => ({ name, runs: runs.map(({ result }) => result).filter((run) => isShown.has(run)) }))
+    .filter(({ runs }) => runs.length > 0);
+}
+
+export function namedRuns(all: readonly RunResult[]): NamedRuns[] {
+  return [...Map.groupBy(all, namer(all))].map(([name, runs]) => ({ name, runs }));
+}
+
+/** Returns the terms that can make a comparison unequal: tolerated failures and non-default options. */
+export function termNotes(series: readonly NamedRuns[]): string[] {
+  return [...toleranceKey(series.map(({ runs }) => runs)), ...optionsNote(series)];
+}
+
+export function warningNotes(series: readonly NamedRuns[]): string[] {
+  return caveatsOf(series).map((caveat) => `Warning: ${caveat}`);
+}

@@ -1,0 +1,141 @@
+/** Tables with a row for each series at each point of a sweep, or for each series alone if nothing varies. */
+import type { RunResult, SiteResult } from "../../result/result.ts";
+import { bounded } from "../findings/words.ts";
+import { distinct, median } from "../list.ts";
+import { panelOf } from "../series/families.ts";
+import {
+  type Measure,
+  measures,
+  operationMeasures,
+  p50Measure,
+  p99Measure,
+  siteP50Measure,
+  siteP99Measure,
+  sitesDiffer,
+} from "../series/measures.ts";
+import type { Setting } from "../series/setting.ts";
+import { spread } from "../series/spread.ts";
+import { titleOf, valuesIn } from "../series/sweep-points.ts";
+import { measured, percent } from "../text.ts";
+import { withLimits } from "./limits.ts";
+import { type Cell, type Column, nameCell, noCell, numberCell, plainCell, plainColumn, type Table } from "./table.ts";
+
+interface Point {
+  /** One cell for each key that varies. */
+  readonly place: readonly Cell[];
+  readonly label: string;
+  readonly runs: readonly RunResult[];
+}
+
+/** Returns the columns of the keys that vary, and the points in the order of their values. */
+function pointsOf(setting: Setting, key: string | null): { keyColumns: Column[]; points: Point[] } {
+  const keys = key === null ? [] : [...Object.keys(panelOf(setting.series[0]!.runs[0]!, key, setting)), key];
+  const valuesOf = ({ varied }: RunResult) => keys.map((one) => varied![one]);
+  const orders = keys.map((one) => valuesIn(setting.runs, one));
+  const points = setting.series.flatMap(({ label, runs: all }) => {
+    const byPlace = Map.groupBy(
+      all.map(({ result }) => result),
+      (run) => JSON.stringify(valuesOf(run)),
+    );
+    return [...byPlace.values()].map((runs) => {
+      const values = valuesOf(runs[0]!);
+      const ranks = values.map((value, i) => orders[i]!.indexOf(value!));
+      return { place: values.map((value) => plainCell(value ?? "–")), ranks, label, runs };
+    });
+  });
+  return {
+    keyColumns: keys.map((one) => ({ title: titleOf(one), csv: [one] })),
+    points: points.toSorted((a, b) => a.ranks.map((rank, i) => rank - b.ranks[i]!).find((gap) => gap !== 0) ?? 0),
+  };
+}
+
+/** Each pooled latency has its mean of sites beside it. */
+const bySite = new Map([
+  [p50Measure, siteP50Measure],
+  [p99Measure, siteP99Measure],
+]);
+
+/** Returns the medians of all measures with their bounds. `key` is null if nothing varies. */
+export function pointTable(setting: Setting, key: string | null, ending: string): Table {
+  const told = [...measures, ...operationMeasures(setting.runs)]
+    .flatMap((measure) => (bySite.has(measure) ? [measure, bySite.get(measure)!] : [measure]))
+    .filter((measure) => setting.runs.some((run) => measure.of(run) !== null));
+  const { keyColumns, points } = pointsOf(setting, key);
+  const single = setting.runs.some(({ simulated }) => simulated) ? "Simulated" : "Measured";
+  return withLimits({
+    name: `points${ending}`,
+    title: points.some(({ runs }) => runs.length > 1) ? "Medians [bounds]" : single,
+    columns: [
+      ...keyColumns,
+      plainColumn("protocol"),
+      plainColumn("runs"),
+      ...told.map((measure) => measureColumn(measure, told)),
+    ],
+    rows: points.map(({ place, label, runs }) => [
+      ...place,
+      nameCell(label, ...runs),
+      plainCell(runs.length),
+      ...told.map((measure) => measureCell(measure, runs)),
+    ]),
+  });
+}
+
+function measureColumn(measure: Measure, told: readonly Measure[]): Column {
+  const { name, axis, share } = measure;
+  const isPooled = told.some((other) => other === bySite.get(measure));
+  return {
+    title: share ? "fast path" : isPooled ? `${name}, pooled, ms` : axis,
+    csv: [name, `${name}.low`, `${name}.high`],
+    ...([...bySite.values()].includes(measure) && { added: true }),
+  };
+}
+
+function measureCell(measure: Measure, runs: readonly RunResult[]): Cell {
+  const values = runs.flatMap((run) => measure.of(run) ?? []);
+  if (values.length === 0) return { text: "–", values: [null, null, null] };
+  const told = spread(values);
+  return { text: bounded(told, measure.share ? percent : measured), values: [told.median, told.low, told.high] };
+}
+
+/** Returns latency and throughput at each site, or null if the sites do not differ. */
+export function siteTable(setting: Setting, key: string | null, ending: string): Table | null {
+  if (!setting.runs.some(sitesDiffer)) return null;
+  const sites = distinct(setting.runs.flatMap((run) => run.sites.map(({ site }) => site)));
+  const { keyColumns, points } = pointsOf(setting, key);
+  const floors = points.map(({ runs }) => sites.map((site) => atSite(runs, site)[0]?.floorMs ?? null));
+  return {
+    name: `sites${ending}`,
+    title: "Response latency by site, ms",
+    columns: [
+      ...keyColumns,
+      plainColumn("protocol"),
+      ...sites.flatMap((site) => [plainColumn(`${site} p50`), plainColumn(`${site} p99`)]),
+      ...sites.map((site): Column => ({ ...plainColumn(`${site} ops/s`), added: true })),
+    ],
+    rows: points.flatMap(({ place, label, runs }, index) => {
+      const row = [
+        ...place,
+        nameCell(label, ...runs),
+        ...sites.flatMap((site) => [latencyCell(runs, site, "p50"), latencyCell(runs, site, "p99")]),
+        ...sites.map((site) => medianCell(atSite(runs, site).map((one) => one.throughputOpsPerSec))),
+      ];
+      // The floor has a row at the top, and another wherever a point changes it, as more replicas do.
+      if (index > 0 && String(floors[index]) === String(floors[index - 1])) return [row];
+      const floor = floors[index]!.flatMap((ms) => [ms === null ? noCell : numberCell(ms), noCell]);
+      return [[...place, plainCell("floor: nearest majority"), ...floor, ...sites.map(() => noCell)], row];
+    }),
+  };
+}
+
+function atSite(runs: readonly RunResult[], site: string): SiteResult[] {
+  return runs.flatMap(({ sites }) => sites.filter((other) => other.site === site));
+}
+
+function latencyCell(runs: readonly RunResult[], site: string, which: "p50" | "p99"): Cell {
+  const latencies = atSite(runs, site).map(({ latencyMs }) => latencyMs.response);
+  return medianCell(latencies.filter(({ count }) => count > 0).map((latency) => latency[which]));
+}
+
+function medianCell(values: readonly number[]): Cell {
+  return values.length === 0 ? noCell : numberCell(median(values));
+}

@@ -1,0 +1,174 @@
+/** Short notes that stay with every exported figure and table, because a file is read without the report around it. */
+import { readByIn, type RunResult } from "./result.ts";
+
+/** The runs that a figure or table shows under one name. */
+export interface NamedRuns {
+  readonly name: string;
+  readonly runs: readonly RunResult[];
+}
+
+/** Older results have the warning but no `limit`. */
+export const isGeneratorLimited = ({ limit, warnings }: RunResult): boolean =>
+  limit?.by === "generator" || warnings.some(({ rule }) => rule === "generator");
+
+export const loadKeys: readonly string[] = ["clients", "rate"];
+
+/** Returns true if the run is a simulated step of rising load in which neither CPUs nor links have a finite capacity. */
+export const cannotSaturate = ({ simulated, costs, links, faults, varied = {} }: RunResult): boolean =>
+  simulated &&
+  !costs &&
+  links === undefined &&
+  !faults?.injected.slow &&
+  loadKeys.some((key) => Object.hasOwn(varied, key));
+
+/** Returns one note for each reason to doubt the numbers, with the series and points that it concerns. */
+export function caveatsOf(series: readonly NamedRuns[]): string[] {
+  const runs = series.flatMap((one) => one.runs);
+  const note = (text: string, applies: (run: RunResult) => boolean): string[] => {
+    if (!runs.some(applies)) return [];
+    return [runs.every(applies) && series.length === 1 ? text : `${text}: ${scopeOf(series, applies)}`];
+  };
+  const rules = distinct(runs.flatMap(rulesOf));
+  const noise = rules.filter((rule) => noiseCauses.has(rule));
+  const detours = Map.groupBy(runs.flatMap(detoursOf), ({ text }) => text);
+  return [
+    ...note("limited by the load generator, so the protocol was not saturated", isGeneratorLimited),
+    ...note(`without CPU costs (--costs) ${unsaturable(runs)} can saturate`, cannotSaturate),
+    ...note(`noisy (${noise.map((rule) => noiseCauses.get(rule)).join(", ")})`, (run) =>
+      rulesOf(run).some((rule) => noiseCauses.has(rule)),
+    ),
+    ...rules
+      .filter((rule) => !noiseCauses.has(rule))
+      .flatMap((rule) => note(phrases.get(rule) ?? `warning "${rule}"`, (run) => rulesOf(run).includes(rule))),
+    ...[...detours].flatMap(([text, own]) => {
+      const shares = distinct(
+        own
+          .map(({ share }) => share)
+          .sort((a, b) => a - b)
+          .map(percent),
+      );
+      const share = shares.length === 1 ? shares[0] : `up to ${shares.at(-1)}`;
+      return note(`${share} of reads ${text}`, (run) => own.some((detour) => detour.run === run));
+    }),
+  ];
+}
+
+/** Older results do not say whether their links had a finite bandwidth, and a disk can limit a run that syncs. */
+const unsaturable = (runs: readonly RunResult[]): string =>
+  runs.some(({ limit, environment }) => limit === undefined || environment.durability === "fsync")
+    ? "no replica"
+    : "nothing";
+
+/** Returns the rules of the run's warnings that concern its measurements. */
+export const rulesOf = ({ warnings }: RunResult): string[] =>
+  warnings.map(({ rule }) => rule).filter((rule) => !notedElsewhere.includes(rule));
+
+/** The generator has a note of its own, and the other rules concern checks or cleanup. */
+const notedElsewhere = ["generator", "lagging", "history", "remains"];
+
+const noiseCauses = new Map([
+  ["dispersion", "throughput varied"],
+  ["unsteady", "no steady state"],
+  ["machine", "other programs"],
+  ["stolen", "other virtual machines"],
+]);
+
+const phrases = new Map([
+  ["warmup", "warm-up too short, throughput was still rising"],
+  ["silent", "no replies"],
+  ["reads", "the workload made no reads"],
+  ["behind", "throughput fell behind the offered load"],
+  ["dropped", "dropped requests are missing from the latencies"],
+  ["late", "requests were sent late"],
+  ["disk", "journals were on tmpfs, where a sync does nothing"],
+  ["errors", "the system returned errors"],
+  ["members", "membership changed during the run"],
+  ["leaderChanges", "the leader changed without a fault"],
+  ["batches", "batching added conflicts"],
+  ["profiler", "measured under a profiler"],
+]);
+
+/** Returns the share of reads for each path other than the one that the run names. */
+function detoursOf(run: RunResult) {
+  const paths = Object.entries(run.readPaths ?? {});
+  const total = paths.reduce((sum, [, count]) => sum + count, 0);
+  return paths
+    .filter(([path, count]) => path !== readByIn(run) && count > 0)
+    .map(([path, count]) => ({ run, text: `went by ${path} instead of ${readByIn(run)}`, share: count / total }));
+}
+
+/** Returns one note that lists the non-default options, without those that the points of a sweep show. */
+export function optionsNote(series: readonly NamedRuns[]): string[] {
+  const swept = sweptKeys(series.flatMap(({ runs }) => runs));
+  const optionsOf = ({ nonDefault = {}, protocol }: RunResult): Map<string, string | number | boolean> => {
+    const bare = (key: string): string => key.replace(`${protocol}.`, "").replace(/^run\./, "");
+    return new Map(Object.entries(nonDefault).filter(([key]) => !swept.map(bare).includes(bare(key))));
+  };
+  const settings = series.flatMap(({ runs }) => {
+    const all = runs.flatMap((run) => [...optionsOf(run)].map(([key, value]) => ({ run, key, value })));
+    return [...Map.groupBy(all, ({ key }) => key)].map(([key, own]) => ({
+      text: `${key}=${span(own.map(({ value }) => value))}`,
+      runs: own.map(({ run }) => run),
+    }));
+  });
+  const scoped = [...Map.groupBy(settings, ({ text }) => text)].map(([text, own]) => {
+    const having = new Set(own.flatMap(({ runs }) => runs));
+    const isCommon = series.every(({ runs }) => runs.every((run) => having.has(run)));
+    return { text, scope: isCommon ? "" : ` (${scopeOf(series, (run) => having.has(run))})` };
+  });
+  const groups = [...Map.groupBy(scoped, ({ scope }) => scope)]
+    .sort(([a], [b]) => Number(a !== "") - Number(b !== ""))
+    .map(([scope, own]) => own.map(({ text }) => text).join(", ") + scope);
+  return groups.length === 0 ? [] : [`non-default options: ${groups.join("; ")}`];
+}
+
+function span(all: readonly (string | number | boolean)[]): string {
+  const values = distinct(all);
+  const numbers = values.filter((value) => typeof value === "number");
+  return numbers.length > 2 ? `${Math.min(...numbers)} to ${Math.max(...numbers)}` : values.join(" or ");
+}
+
+/** Returns, for example, "Raft, EPaxos at clients=32, 64; Atlas". */
+function scopeOf(series: readonly NamedRuns[], applies: (run: RunResult) => boolean): string {
+  const affected = series.filter(({ runs }) => runs.some(applies));
+  return [...Map.groupBy(affected, ({ runs }) => pointsOf(runs, applies))]
+    .map(([points, own]) => {
+      if (own.length > 1 && own.length === series.length) return `all ${points === "" ? "runs" : `series${points}`}`;
+      return own.map(({ name }) => name).join(", ") + points;
+    })
+    .join("; ");
+}
+
+/** Longer lists of values are replaced by a count. */
+const mostValues = 6;
+
+/** Returns which of the runs of one series are affected, or nothing if all are. */
+function pointsOf(runs: readonly RunResult[], applies: (run: RunResult) => boolean): string {
+  const affected = runs.filter(applies);
+  if (affected.length === runs.length) return "";
+  const keys = sweptKeys(runs);
+  const points = (some: readonly RunResult[]): string[] =>
+    distinct(some.map(({ varied }) => keys.map((key) => `${key}=${varied?.[key]}`).join(" ")));
+  const [some, all] = [points(affected), points(runs)];
+  if (some.length === all.length) return ` in ${affected.length} of ${runs.length} runs`;
+  const ranges = keys.map((key) => ({ key, values: valuesOf(affected, key) }));
+  const isGrid = ranges.reduce((product, { values }) => product * values.length, 1) === some.length;
+  const partial = ranges.filter(({ key, values }) => values.length < valuesOf(runs, key).length);
+  if (isGrid && partial.length > 0 && partial.every(({ values }) => values.length <= mostValues))
+    return ` at ${partial.map(({ key, values }) => `${key}=${values.join(", ")}`).join(" with ")}`;
+  return some.length <= 2 ? ` at ${some.join(" and ")}` : ` at ${some.length} of ${all.length} points`;
+}
+
+/** Runs that differ only in their seed are repeats of one point. */
+const sweptKeys = (runs: readonly RunResult[]): string[] =>
+  distinct(runs.flatMap(({ varied = {} }) => Object.keys(varied))).filter(
+    (key) =>
+      key !== "seed" && runs.every(({ varied = {} }) => Object.hasOwn(varied, key)) && valuesOf(runs, key).length > 1,
+  );
+
+const valuesOf = (runs: readonly RunResult[], key: string) =>
+  distinct(runs.map(({ varied }) => varied![key]!)).sort((a, b) => Number(a) - Number(b) || 0);
+
+const percent = (share: number): string => `${Number((share * 100).toPrecision(3))} %`;
+
+const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];

@@ -1,0 +1,190 @@
+/** Every exported figure and table keeps the caveats of its runs. */
+import { parse } from "csv-parse/sync";
+import { describe, expect, test } from "vitest";
+import { toSvg } from "../../src/report/figures/draw.ts";
+import { overallTables } from "../../src/report/page/page.ts";
+import { csvOfTable, markdownOf } from "../../src/report/tables/table.ts";
+import { caveatsOf, optionsNote } from "../../src/result/caveats.ts";
+import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
+
+const warned = (...rules) => ({ warnings: rules.map((rule) => ({ rule, detail: "" })) });
+const limitedBy = (by) => ({ limit: { by, detail: "" } });
+const sweepOf = (vary, runs) =>
+  sourceOf({ ...resultOf(...runs), sweep: { vary: Object.entries(vary).map(([key, values]) => ({ key, values })) } });
+const tablesOf = (source) => [...sectionsOf(source).flatMap(({ tables }) => tables), ...overallTables([source])];
+const captionOf = ({ spec }) => [spec.title.text, spec.title.subtitle].flat().join(" ");
+const figureOf = (source, prefix) => figuresOf(source).find(({ name }) => name.startsWith(prefix));
+
+/** Returns the runs of a sweep over conflict and clients, with the changes for each point. */
+const grid = (id, changes = (_point) => ({})) =>
+  [0, 1].flatMap((conflict) =>
+    [1, 2, 4].map((clients) =>
+      run(id, {
+        varied: { conflict, clients },
+        clientsPerSite: clients,
+        workload: { name: "conflict", conflict },
+        ...limitedBy("latency"),
+        ...changes({ conflict, clients }),
+      }),
+    ),
+  );
+const axes = { conflict: [0, 1], clients: [1, 2, 4] };
+
+describe("no exported file lacks a caveat", () => {
+  const { response } = run(0).latencyMs;
+  const sent = [{ replica: 0, bytes: 1, leads: true }];
+  const times = { fromMs: 0, toMs: 1, sent, throughputOpsPerSec: { before: 1, during: 1, reduced: 1 } };
+  const doubtful = {
+    ...warned("machine", "warmup"),
+    ...limitedBy("generator"),
+    nonDefault: { jitter: 7 },
+    readBy: "quorum",
+    readPaths: { quorum: 3, log: 1 },
+    latencyMs: { ...run(0).latencyMs, byOperation: { read: response, write: response, scan: response } },
+    nodes: [{ node: "load 0", cpu: 1, busy: 1, pauses: { count: 0, totalMs: 0, longestMs: 0 } }],
+    openLoop: {
+      rateOpsPerSec: 9,
+      offeredOpsPerSec: 9,
+      arrived: 9,
+      dropped: 0,
+      lateMs: response,
+      coordinatedMs: response,
+    },
+    faults: {
+      injected: {},
+      excluded: {},
+      events: [],
+      recoveredAfterMs: null,
+      catchUps: [{ ...times, replica: 1, caughtUp: true }],
+      changes: [{ ...times, before: [0], after: [1], carriedOut: true, longestStallMs: 1, reducedMs: 1 }],
+    },
+  };
+  const knee = {
+    protocol: "protocol-0",
+    rateOpsPerSec: 9,
+    answeredOpsPerSec: 9,
+    responseP99Ms: 1,
+    brokeAtOpsPerSec: null,
+    broke: null,
+    rule: "",
+  };
+  const words = ["a", "b"].map((mix) => run(0, { ...doubtful, varied: { mix }, workload: { name: "ycsb", mix } }));
+  const sources = {
+    "a run": sourceOf({ ...resultOf(run(0, doubtful), run(1, doubtful)), knees: [knee] }),
+    "a sweep over numbers": sweepOf(
+      axes,
+      grid(0, () => doubtful),
+    ),
+    "a sweep over words": sweepOf({ mix: ["a", "b"] }, words),
+  };
+  const caveats = [
+    /simulated/i,
+    /noisy/,
+    /warm-up too short/,
+    /not saturated/,
+    /jitter=7/,
+    /25 % of reads went by log/,
+  ];
+
+  test.each(Object.keys(sources))("of %s", (name) => {
+    const files = [
+      ...figuresOf(sources[name]).map((figure) => [figure.name, captionOf(figure)]),
+      ...tablesOf(sources[name]).flatMap((table) => [
+        [`${table.name}.md`, markdownOf(table)],
+        [`${table.name}.csv`, csvOfTable(table)],
+      ]),
+    ];
+    expect(files.length).toBeGreaterThan(20);
+    expect(
+      files.flatMap(([file, text]) => caveats.filter((one) => !one.test(text)).map((one) => `${file} ${one}`)),
+    ).toEqual([]);
+  });
+});
+
+test("a simulated table is not headed Measured, and a live one without warnings has no caveat", () => {
+  expect(markdownOf(tablesOf(sourceOf(resultOf(run(0))))[0])).toMatch(/^## Simulated · /);
+  const live = sourceOf(resultOf(run(0, { simulated: false, transport: "tcp", nonDefault: {} })));
+  expect(markdownOf(tablesOf(live)[0])).toMatch(/^## Measured · .*\n\n\|/);
+  expect(figuresOf(live).map(captionOf).join(" ")).not.toMatch(/simulated|Warning|non-default/);
+});
+
+describe("a sweep whose highest load the generator limited", () => {
+  const source = sweepOf(axes, [
+    ...grid(0, ({ clients }) => (clients === 4 ? limitedBy("generator") : {})),
+    ...grid(1),
+  ]);
+
+  test("has the limit and the caveat in those rows alone", () => {
+    const rows = parse(csvOfTable(tablesOf(source)[0]), { columns: true });
+    const marked = rows.filter((row) => row["limited by"] === "generator");
+    expect(marked.map(({ protocol, clients }) => `${protocol} ${clients}`)).toEqual(["Protocol A 4", "Protocol A 4"]);
+    expect(rows.filter(({ caveats }) => caveats.includes("not saturated"))).toEqual(marked);
+  });
+
+  test("marks those points in latency over throughput, which has a row for each conflict rate", async () => {
+    const figure = figureOf(source, "latency-over-throughput");
+    expect(figure.spec.facet.sort).toEqual([
+      "conflict rate 0: median",
+      "conflict rate 0: 99th percentile",
+      "conflict rate 1: median",
+      "conflict rate 1: 99th percentile",
+    ]);
+    expect(figure.spec.data.values.filter(({ limited }) => limited).map(({ load }) => load)).toEqual([4, 4, 4, 4]);
+    expect(captionOf(figure)).toContain("not saturated: Protocol A at clients=4 ");
+    expect(await toSvg(figure.spec)).toContain(">limited by the load generator: the protocol was not saturated<");
+  });
+
+  test("has a figure and a table by site, and calls pooled latencies pooled", () => {
+    const tokyo = figureOf(source, "latency-by-site").spec.data.values.filter(({ panel }) => panel.endsWith("Tokyo"));
+    expect(tokyo[0]).toMatchObject({ series: "Protocol A", median: run(0).sites[3].latencyMs.response.p50 });
+    expect(tablesOf(source)[1]).toMatchObject({ name: "sites-by-conflict", rows: { length: 13 } });
+    const pooled = figuresOf(source).filter((figure) => captionOf(figure).includes("pooled"));
+    expect(pooled.map(({ name }) => name)).toEqual([
+      "latency-over-throughput-by-conflict",
+      "p50-by-conflict",
+      "p99-by-conflict",
+    ]);
+  });
+});
+
+const noisyAt = (applies) =>
+  caveatsOf([
+    { name: "A", runs: grid(0, (point) => ({ links: [], ...(applies(point) && warned("machine")) })) },
+    { name: "B", runs: grid(1, () => ({ links: [] })) },
+  ]);
+
+test.each([
+  ["A", () => true],
+  ["A at clients=2, 4", ({ clients }) => clients > 1],
+  ["A at conflict=1 with clients=4", ({ clients, conflict }) => clients === 4 && conflict === 1],
+  ["A at conflict=0 clients=2 and conflict=1 clients=1", ({ clients, conflict }) => clients + conflict === 2],
+  ["A at 5 of 6 points", ({ clients, conflict }) => clients + conflict > 1],
+])("a warning names what it concerns: %s", (scope, applies) => {
+  expect(noisyAt(applies)).toEqual([`noisy (other programs): ${scope}`]);
+});
+
+test("non-default options name their series, and leave out what the sweep varies", () => {
+  const own = [{ f: 2 }, {}].map((options, id) => ({
+    name: "AB"[id],
+    runs: grid(id, ({ conflict }) => ({ nonDefault: { ...options, conflict, think: 5 } })),
+  }));
+  expect(optionsNote(own)).toEqual(["non-default options: think=5; f=2 (A)"]);
+});
+
+test("a caption leaves out workload parameters that are off by default", () => {
+  const workload = { name: "conflict", conflict: 1, keysPerCommand: 1, reads: 0, valueBytes: 16 };
+  const caption = (changes) => captionOf(figuresOf(sourceOf(resultOf(run(0, { workload, ...changes }))))[0]);
+  expect(caption({ nonDefault: { conflict: 1 } })).toMatch(/workload \(valueBytes 16\).*options: conflict=1$/);
+  expect(caption({})).toContain("keysPerCommand 1");
+});
+
+test.each([
+  [{}, ["without CPU costs (--costs) nothing can saturate"]],
+  [{ limit: undefined }, ["without CPU costs (--costs) no replica can saturate"]],
+  [{ costs: { name: "even" } }, []],
+  [{ links: [] }, []],
+  [{ simulated: false }, []],
+  [{ varied: { conflict: 1 } }, []],
+])("rising load with %o is noted as %o", (changes, notes) => {
+  expect(caveatsOf([{ name: "A", runs: grid(0, () => changes) }])).toEqual(notes);
+});
