@@ -1,6 +1,6 @@
 /** Every exported figure and table keeps the caveats of its runs. */
 import { parse } from "csv-parse/sync";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import { overallTables } from "../../src/report/page/page.ts";
 import { csvOfTable, markdownOf } from "../../src/report/tables/table.ts";
@@ -131,7 +131,10 @@ describe("a sweep whose highest load the generator limited", () => {
     ]);
     expect(figure.spec.data.values.filter(({ limited }) => limited).map(({ load }) => load)).toEqual([4, 4, 4, 4]);
     expect(captionOf(figure)).toContain("not saturated: Protocol A at clients=4 ");
+    const warn = vi.spyOn(console, "warn");
     expect(await toSvg(figure.spec)).toContain(">limited by the load generator: the protocol was not saturated<");
+    expect(warn.mock.calls).toEqual([]);
+    warn.mockRestore();
   });
 
   test("has a figure and a table by site, and calls pooled latencies pooled", () => {

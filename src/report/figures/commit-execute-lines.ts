@@ -51,11 +51,12 @@ export function commitExecuteLines(key: string, setting: Setting): TopLevelSpec 
     spec: {
       width: 380,
       height: 260,
-      encoding: { x: numericAxis(titleOf(key), xs), y, color },
+      encoding: { x: numericAxis(titleOf(key), xs), y },
       layer: [
         {
           mark: { type: "line", strokeWidth: 2 },
           encoding: {
+            color,
             strokeDash: {
               field: "kind",
               type: "nominal",
@@ -72,9 +73,9 @@ export function commitExecuteLines(key: string, setting: Setting): TopLevelSpec 
             opacity: 1,
             ...hover(sweptPlace(titleOf(key)), `datum.kind + ' ' + ${spreadText("median", "low", "high", "ms")}`),
           },
-          encoding: { shape: { ...seriesShape(series), legend } },
+          encoding: { color, shape: { ...seriesShape(series), legend } },
         },
-        ...limitedLayer(points, { color: { value: null } }),
+        ...limitedLayer(points, {}),
       ],
     },
   };

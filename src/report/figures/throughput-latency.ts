@@ -84,31 +84,32 @@ export function throughputLatency(axis: string, setting: Setting): TopLevelSpec 
     spec: {
       width: 380,
       height: 300,
-      encoding: { x, color },
+      encoding: { x },
       layer: [
         {
           transform: repeated,
           mark: bar,
-          encoding: { y: { field: "low", type: "quantitative" }, y2: { field: "high" } },
+          encoding: { y: { field: "low", type: "quantitative" }, y2: { field: "high" }, color },
         },
         {
           transform: repeated,
           mark: bar,
-          encoding: { x: { field: "from", type: "quantitative" }, x2: { field: "to" }, y },
+          encoding: { x: { field: "from", type: "quantitative" }, x2: { field: "to" }, y, color },
         },
         {
           mark: { type: "line", strokeWidth: 2, clip: true },
           encoding: {
             y,
+            color,
             order: { field: "load", type: "quantitative" },
             strokeDash: { ...seriesDash(series), legend },
           },
         },
         {
           mark: { type: "point", filled: true, size: 55, opacity: 1, ...tip },
-          encoding: { y, shape: { ...seriesShape(series), legend } },
+          encoding: { y, color, shape: { ...seriesShape(series), legend } },
         },
-        ...limitedLayer(points, { y, color: { value: null } }),
+        ...limitedLayer(points, { y }),
       ],
     },
   };
