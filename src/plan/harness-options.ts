@@ -1,6 +1,6 @@
 import { arrivalKinds, type ArrivalKind } from "../client/arrivals.ts";
 import { millisecond } from "../core/ids.ts";
-import { milliseconds, oneOf, parseDuration, wholeNumber, type Option, type Options } from "../core/option.ts";
+import { flag, milliseconds, oneOf, parseDuration, wholeNumber, type Option, type Options } from "../core/option.ts";
 
 /** What `--set` can say about the harness itself. */
 export interface HarnessOptions {
@@ -16,6 +16,8 @@ export interface HarnessOptions {
   readonly jitter: number;
   readonly diskSync: number;
   readonly cores: number;
+  /** Absent in the sweeps of earlier versions, which were tuned. */
+  readonly tuning?: boolean;
 }
 
 /** Held in ms, and typed as a time or as a number of ms, as the other options are. */
@@ -54,4 +56,5 @@ export const harnessOptions: Options<Required<HarnessOptions>> = {
     1024,
     "sim, with --costs: cores that replicas, clients and judge share; 0: each replica has one of its own, clients are free",
   ),
+  tuning: flag(true, "live runs: nodes get V8 options and a scheduling policy that suit them; off uses the defaults"),
 };

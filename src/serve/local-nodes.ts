@@ -85,7 +85,7 @@ export class LocalNodes extends EventEmitter<NodeEvents> implements Machines {
   }
 
   #start(node: number): void {
-    const child = startNode(this.#launches.get(node)!, this.#launches.size + 1, (code, signal, tail) => {
+    const child = startNode(this.#launches.get(node)!, (code, signal, tail) => {
       if (this.#isStopping || this.#killed.has(child)) return;
       const words = tail.findLast((line) => line.startsWith("paxbench: "))?.replace("paxbench: ", "") ?? tail[0];
       this.emit("ended", node, code, code === null ? `ended by ${signal}` : (words ?? `ended with exit code ${code}`));

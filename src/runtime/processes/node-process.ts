@@ -1,7 +1,7 @@
 /** Nodes as children of this process. They end with it: the channel to their parent closes, whatever becomes of that. */
 import { fork, type ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { collectorOptions } from "./collector.ts";
+import { collectorOptions } from "../tuning/v8.ts";
 import { startedByRun } from "./config.ts";
 
 /** How a node is started: `paxbench replica …` or `paxbench load …`. */
@@ -25,11 +25,11 @@ const patience = 2000;
 
 type Ended = (code: number | null, signal: string | null, tail: readonly string[]) => void;
 
-/** `nodes`: how many share the machine. `ended` is called once the node's last words have come. */
-export const startNode = ({ file, args }: Launch, nodes: number, ended: Ended): ChildProcess => {
+/** Calls `ended` once the node has exited and all its output has arrived. */
+export const startNode = ({ file, args }: Launch, ended: Ended, tuning = true): ChildProcess => {
   const child = fork(file, args, {
     stdio: ["ignore", "ignore", "pipe", "ipc"],
-    execArgv: [...collectorOptions(nodes), ...process.execArgv],
+    execArgv: [...(tuning ? collectorOptions() : []), ...process.execArgv],
     env: { ...process.env, [startedByRun]: "1" },
   });
   let tail: string[] = [];

@@ -15,7 +15,7 @@ import type { ReplicaSettings, RunSettings } from "../node/settings.ts";
 import { Shaping } from "../node/shaping.ts";
 import type { LinkCondition } from "../../network/condition.ts";
 import { Alarm } from "../node/alarm.ts";
-import { beginWork, endWork } from "./compiler.ts";
+import { inlineMore } from "../tuning/v8.ts";
 import { addressesOf, coordinatorNode, operatorNode, type ClusterConfig } from "./config.ts";
 import { decodeOrder, encodeReport, type NodeReport, type Order } from "./control.ts";
 import { Silence, silenceLimit } from "./silence.ts";
@@ -263,8 +263,8 @@ export class ProcessPlace implements Place, EndpointListener {
     if (!this.#attached || !this.#hasResidentForRun) return;
     while (this.#entered < this.#ordered) {
       this.#entered = (this.#entered + 1) as Phase;
-      if (this.#entered === phase.start) beginWork(this.#settings!);
-      if (this.#entered === phase.stop) endWork();
+      if (this.#entered === phase.start) inlineMore(this.#settings!.tuning !== false);
+      if (this.#entered === phase.stop) inlineMore(false);
       this.#meter.enter(this.#entered);
       this.#profile?.enter(this.#entered);
       if (this.#entered === phase.stop) this.report(this.#meter.report());

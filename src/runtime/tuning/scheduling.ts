@@ -1,0 +1,46 @@
+/** Linux's batch scheduling for the processes of a run. `--set tuning=off` leaves the policy alone. */
+import { spawnSync } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { machineMeter } from "../coordinator/machine.ts";
+import { hasFewCores } from "./v8.ts";
+
+/** Of util-linux. Null where it is missing. */
+const chrt = (...args: readonly string[]): string | null =>
+  spawnSync("chrt", [...args, String(process.pid)], { encoding: "utf8" }).stdout;
+
+/** Of this process, and so of what it starts. */
+export const schedulingNow = (): "batch" | "ordinary" =>
+  chrt("--pid")?.includes("SCHED_BATCH") ? "batch" : "ordinary";
+
+/** ms for which the machine is watched, and the cores that other programs may use in that time. */
+const [look, quiet] = [200, 0.25];
+
+/** Returns whether nodes share their cores with each other alone. Batch work would wait for any other program, too. */
+export const gainsAsBatch = async (meter = machineMeter()): Promise<boolean> => {
+  if (!hasFewCores(meter().cores)) return false;
+  await sleep(look);
+  const { window, all, coordinator } = meter();
+  return all !== null && all - coordinator <= quiet * window;
+};
+
+let chosen: Promise<boolean> | undefined;
+
+/** Returns whether runs are batch work. The first answer holds for all runs of a command, so a curve has one policy. */
+export const choosesBatch = (): Promise<boolean> => (chosen ??= gainsAsBatch());
+
+/** Gives the remaining runs of a resumed sweep the policy of its earlier ones. */
+export const keepScheduling = (earlier: "batch" | "ordinary"): void => {
+  chosen = Promise.resolve(earlier === "batch");
+};
+
+/**
+ * Makes this process and its children batch work, until the returned function is called. Linux may give a process that
+ * wakes up the core of the one that wrote to it, in the middle of its turn. Batch work waits until a core is free.
+ * Returns null if `chrt` is missing or not permitted, or if the user has chosen another policy for this process.
+ */
+export const workAsBatch = (): (() => void) | null => {
+  if (chrt("--pid")?.includes("SCHED_OTHER") !== true) return null;
+  chrt("--all-tasks", "--batch", "--pid", "0");
+  if (schedulingNow() !== "batch") return null;
+  return () => void chrt("--all-tasks", "--other", "--pid", "0");
+};

@@ -1,0 +1,39 @@
+/**
+ * The V8 options of live runs. They depend on the machine and the transport alone, never on the load or the size of
+ * the cluster, so all points of a curve have the same ones. `--set tuning=off` leaves them all out.
+ */
+import { availableParallelism } from "node:os";
+import { setFlagsFromString } from "node:v8";
+
+/** Returns whether three replicas and a load generator leave no core of this machine idle. */
+export const hasFewCores = (cores = availableParallelism()): boolean => cores <= 4;
+
+/** The options with which paxbench starts the process of a node. Garbage collection is what interrupts a node most. */
+export const collectorOptions = (): readonly string[] => [
+  // A replica's garbage is mostly buffers, which lie outside V8's heap and go when the young generation is collected.
+  "--min-semi-space-size=8",
+  "--max-semi-space-size=8", // MiB
+  // With long values buffers pile up before that. V8 counts them against the small old generation, and would mark the
+  // whole heap several times a second: half of a replica's time. The second option is Node 24's.
+  "--initial-old-space-size=96",
+  ...(process.versions.v8.startsWith("13.6.") ? ["--external-memory-accounted-in-global-limit"] : []),
+  // Once V8 has seen requests live long, it allocates them in the old generation. Dead ones there keep what they refer
+  // to alive, which confirms that decision for good.
+  "--no-allocation-site-pretenuring",
+  // Helper threads shorten a pause where cores are idle. Where every core has a node to run, the pause waits for them.
+  ...(hasFewCores() ? ["--single-threaded-gc"] : []),
+];
+
+const inliningOption = (bytes: number): string => `--max-inlined-bytecode-size-cumulative=${bytes}`;
+const [usualInlining, moreInlining] = [inliningOption(920), inliningOption(3000)];
+
+/**
+ * Raises V8's inlining budget in all threads of this process, or restores it. A message passes through dozens of small
+ * functions, and the usual budget ends in the middle of them. The budget is raised only while a run lasts, because
+ * Node's compile cache is valid only for the options with which it was filled.
+ */
+export const inlineMore = (isRunning: boolean): void => setFlagsFromString(isRunning ? moreInlining : usualInlining);
+
+/** Returns what `environment.v8Options` records. `ownProcesses` says that the run starts a process for each node. */
+export const v8OptionsOf = (tuning: boolean, ownProcesses: boolean): string =>
+  tuning ? [...(ownProcesses ? collectorOptions() : []), moreInlining].join(" ") : "";
