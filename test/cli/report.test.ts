@@ -54,7 +54,7 @@ it.runIf(isLong)(
     };
     expect([schema, incomplete]).toEqual(["paxbench.report/1", true]);
     expect(findings[0]!.findings[0]!.items[0]).toBe(
-      "In the simulation, Protocol A answers the most operations, 12,000 a second: 30 % more than Protocol B.",
+      "Highest throughput: Protocol A (12,345 ops/s, 30 % above Protocol B).",
     );
     expect(files.filter((file) => !existsSync(join(folder, "report", file)))).toEqual([]);
     expect(existsSync(join(folder, "report/plots/earlier.svg"))).toBe(false);

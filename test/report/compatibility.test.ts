@@ -97,7 +97,7 @@ it("an option named constructor is reported like any other", () => {
   ]);
   const [{ title, findings }] = sectionsOf(sweepOf([{ key: "constructor", values: [1, 2] }], runs));
   expect(title).toMatch(/^Over constructor\b/);
-  expect(findings[0].items[0]).toContain("values of constructor");
+  expect(findings[0].exact[0]).toContain("At constructor 1:");
   expect(csvOfTable(exported(conditionTable([run(0, { options: { constructor: 1 } }), run(1)])))).not.toContain(
     "native code",
   );

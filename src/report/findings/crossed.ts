@@ -1,47 +1,83 @@
+import { isGeneratorLimited } from "../../result/caveats.ts";
 import { distinct } from "../list.ts";
-import type { Measure } from "../series/measures.ts";
 import { spreadName } from "../series/spread.ts";
-import { number } from "../text.ts";
 import { type Crossover, crossovers } from "./crossover.ts";
-import { sentence } from "./finding.ts";
-import type { Course } from "./course.ts";
-import { bounded, list } from "./words.ts";
+import type { Finding } from "./finding.ts";
+import { mostPanels, standings } from "./leaders.ts";
+import type { Metric } from "./metrics.ts";
+import { byPanel, type Point, valuesNamed, withPanels } from "./points.ts";
+import { contenders } from "./rank.ts";
+import { bounded, list, phrase } from "./words.ts";
 
-/** Whom a contender falls behind as what is varied rises, and where. */
-export function crossed({ places, partial }: Course, { better }: Measure): string[] {
+interface Crossing extends Crossover {
+  readonly ahead: string;
+  readonly behind: string;
+  /** False if the pair lacks a value in between, as in a ramp near a knee, where no straight line fits. */
+  readonly isInterpolated: boolean;
+}
+
+/** Says which series falls behind which as the value rises. The sentence prefers the series that lead somewhere. */
+export function crossoverFindings(metric: Metric, points: readonly Point[]): Finding[] {
+  const panels = byPanel(points);
+  if (panels.length > mostPanels) return [];
+  return panels.flatMap((own) => {
+    const { key, panel } = own[0]!;
+    const all = crossings(metric, own);
+    if (all.length === 0) return [];
+    const leading = standings(metric, own).flatMap(({ ranking }) =>
+      ranking?.others.length ? ranking.leaders.map(({ name }) => name) : [],
+    );
+    const ofLeaders = all.filter(({ ahead, behind }) => leading.includes(ahead) && leading.includes(behind));
+    const between = ({ from, to }: Crossing): string => `between ${valuesNamed(key!, `${from} and ${to}`)}`;
+    const estimate = (one: Crossing): string => (one.isInterpolated ? `near ${bounded(one.at)}` : between(one));
+    const repeats = Math.max(...all.map((one) => one.repeats));
+    const bounds = repeats > 1 ? `, with bounds from ${repeats} repeats (${spreadName(repeats)})` : "";
+    return [
+      {
+        text: `${phrase("In", metric.noun, withPanels([panel]))}, ${clauses(ofLeaders.length > 0 ? ofLeaders : all, between)}.`,
+        exact: `By linear interpolation${bounds}: ${clauses(all, estimate)}.`,
+      },
+    ];
+  });
+}
+
+/** Leaves out runs that the load generator limited, because their curves show the generator. */
+function crossings({ measure }: Metric, points: readonly Point[]): Crossing[] {
+  const places = points.map(({ x, entries }) => ({
+    x: x as number,
+    all: contenders(
+      measure,
+      entries.filter(({ runs }) => !runs.some(isGeneratorLimited)),
+    ),
+  }));
   const names = distinct(places.flatMap(({ all }) => all.map(({ name }) => name)));
   const found = names.flatMap((one, i) =>
     names.slice(i + 1).flatMap((other) => {
       const course = places.flatMap(({ x, all }) => {
-        const [a, b] = [all.find(({ name }) => name === one), all.find(({ name }) => name === other)];
-        return a === undefined || b === undefined ? [] : [{ x: x as number, a, b }];
+        const [a, b] = [one, other].map((wanted) => all.find(({ name }) => name === wanted));
+        return a === undefined || b === undefined ? [] : [{ x, a, b }];
       });
       return crossovers(course).map((crossover) => {
-        const ahead = (crossover.larger === "a") === (better === "more") ? one : other;
-        return {
-          ahead,
-          behind: ahead === one ? other : one,
-          repeats: crossover.repeats,
-          at: placeOf(crossover, partial),
-        };
+        const [ahead, behind] =
+          (crossover.larger === "a") === (measure.better === "more") ? [one, other] : [other, one];
+        const isInside = ({ x }: { x: number }): boolean => x > crossover.from && x < crossover.to;
+        const isInterpolated = places.filter(isInside).length === course.filter(isInside).length;
+        return { ...crossover, ahead, behind, isInterpolated };
       });
     }),
   );
-  if (found.length === 0) return [];
-  const told = [...Map.groupBy(found, ({ behind }) => behind)].map(([behind, own]) => {
-    const whom = [...Map.groupBy(own, ({ at }) => at)].map(
-      ([at, those]) => `${list(those.map(({ ahead }) => ahead))} ${at}`,
-    );
-    return `${behind} falls behind ${list(whom)}`;
-  });
-  const most = Math.max(...found.map(({ repeats }) => repeats));
-  const drawn = found.some(({ at }) => at.startsWith("at ")) ? "by straight lines between values; " : "";
-  const certainty = most > 1 ? `${spreadName(most)} of ${most} repeats` : "one run, so no interval";
-  return [`${told.join("; ")}. ${sentence(`${drawn}${certainty}`)}.`];
+  return found.toSorted((a, b) => a.from - b.from || a.to - b.to);
 }
 
-function placeOf({ from, to, at }: Crossover, partial: readonly (string | number)[]): string {
-  const between = `between ${number(from)} and ${number(to)}`;
-  // A ramp looks closer where each has its knee, which is where no straight line holds.
-  return partial.some((x) => Number(x) > from && Number(x) < to) ? between : `at ${bounded(at)} (${between})`;
+/** "A and B fall behind C between 0 and 0.1; …". Each named series crosses each of those that it falls behind. */
+function clauses(all: readonly Crossing[], placeOf: (crossing: Crossing) => string): string {
+  return [...Map.groupBy(all, placeOf)]
+    .flatMap(([place, there]) => {
+      const losers = [...Map.groupBy(there, ({ behind }) => behind)];
+      return [...Map.groupBy(losers, ([, own]) => list(own.map(({ ahead }) => ahead)))].map(
+        ([ahead, own]) =>
+          `${list(own.map(([name]) => name))} ${own.length === 1 ? "falls" : "fall"} behind ${ahead} ${place}`,
+      );
+    })
+    .join("; ");
 }

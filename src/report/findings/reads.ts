@@ -1,64 +1,44 @@
-import { readByIn, type RunResult } from "../../result/result.ts";
-import { median } from "../list.ts";
+import { isGeneratorLimited } from "../../result/caveats.ts";
+import { readByIn } from "../../result/result.ts";
 import { kindsCompared, type KindsCompared } from "../series/read-kinds.ts";
 import type { Setting } from "../series/setting.ts";
-import { measured, spoken } from "../text.ts";
-import { type Finding, type FindingGroup, groupOf } from "./finding.ts";
-import { notable, shownByOne } from "./rank.ts";
+import { type Finding, type FindingGroup, groupsOf } from "./finding.ts";
+import { medianLatencies, type Metric, throughput } from "./metrics.ts";
+import { type Entry, withPanels } from "./points.ts";
+import { contenders } from "./rank.ts";
+import { siteFindings } from "./sites.ts";
+import { amount, capitalized, list, phrase } from "./words.ts";
 
-const listed = new Intl.ListFormat("en-GB");
-
-/** What each kind of read takes, and what it gains over the first kind. Protocols that agree share a sentence. */
+/** Lists latency and throughput by kind of read. Latency is given only for the largest share of reads. */
 export function readFindings(setting: Setting): FindingGroup[] {
   const compared = kindsCompared(setting);
   if (compared.length === 0) return [];
-  // Where work takes no time, nothing but the simulator bounds the reads that are answered at once.
+  // Without CPU costs, only the simulator itself bounds the rate of reads that return at once.
   const isBounded = setting.runs.every(({ simulated, costs }) => !simulated || costs !== null);
-  const gains = isBounded ? compared.flatMap((each) => said(each, setting, gain)) : [];
-  const findings = [...said(compared[0]!, setting, latency), ...gains];
-  return [
-    groupOf(
-      findings,
-      setting.runs.every(({ simulated }) => simulated),
-    ),
-  ];
+  return groupsOf([
+    ...medianLatencies.flatMap((metric) => byKind(metric, compared[0]!, setting)),
+    ...(isBounded ? compared.flatMap((each) => byKind(throughput, each, setting)) : []),
+  ]);
 }
 
-/** The runs of one protocol, by kind of read. */
-type ByKind = readonly (readonly [string, readonly RunResult[]])[];
-
-function said({ panel, runs: wanted }: KindsCompared, { series }: Setting, say: (kinds: ByKind) => Finding): Finding[] {
+/** Series with the same values share a sentence. */
+function byKind(metric: Metric, { panel, runs: wanted }: KindsCompared, { series }: Setting): Finding[] {
   const own = series.flatMap(({ name, runs }) => {
     const results = runs.map(({ result }) => result).filter((result) => wanted.includes(result));
-    const kinds = [...Map.groupBy(results, readByIn)];
-    return kinds.length < 2 ? [] : [{ name, ...say(kinds) }];
+    const entries: Entry[] = [...Map.groupBy(results, readByIn)].map(([kind, those]) => ({ name: kind, runs: those }));
+    const values = contenders(metric.measure, entries).map(({ name: kind, spread }) => {
+      const isLimited =
+        metric === throughput && results.some((run) => readByIn(run) === kind && isGeneratorLimited(run));
+      return `${amount(metric.measure, [spread.median])} by ${kind}${isLimited ? " (limited by the load generator)" : ""}`;
+    });
+    if (values.length < 2) return [];
+    const named = entries.map((entry) => ({ ...entry, name: `reading by ${entry.name}` }));
+    const remarks = siteFindings(metric, [{ key: null, x: "", panel: "", entries: named }]);
+    const text = phrase(`${list(values)}.`, ...remarks.map((remark) => remark.text));
+    return [{ name, text, exact: remarks.map(({ exact }) => `${name}: ${exact}`) }];
   });
   return [...Map.groupBy(own, ({ text }) => text)].map(([text, alike]) => ({
-    text: `with ${listed.format(alike.map(({ name }) => name))}${panel === "" ? "" : `, at ${panel},`} ${text}.`,
-    exact: alike.map(({ name, exact }) => `${name}: ${exact}.`).join(" "),
+    text: `${phrase(capitalized(metric.noun), "of", list(alike.map(({ name }) => name)), withPanels([panel]))}: ${text}`,
+    exact: alike.flatMap(({ exact }) => exact).join(" "),
   }));
-}
-
-/** Each site counts once, however many reads its clients get done. */
-const atMedianSite = ({ sites }: RunResult): number =>
-  median(sites.flatMap(({ latencyMs: { byOperation } }) => (byOperation?.read.count ? [byOperation.read.p50] : [])));
-
-function latency(kinds: ByKind): Finding {
-  const told = (text: (ms: number) => string): string[] =>
-    kinds.map(([kind, runs]) => `${text(median(runs.map(atMedianSite)))} ms by ${kind}`);
-  return { text: `a read at the median site takes ${listed.format(told(spoken))}`, exact: told(measured).join(", ") };
-}
-
-function gain(kinds: ByKind): Finding {
-  const rates = kinds.map(([kind, runs]) => ({ kind, rate: median(runs.map((run) => run.throughputOpsPerSec)) }));
-  const first = rates[0]!;
-  const least = kinds[0]![1][0]!.simulated ? notable : shownByOne;
-  const told = rates.slice(1).map(({ kind, rate }) => {
-    const ratio = rate / first.rate;
-    return `${Math.abs(ratio - 1) < least ? "about the same" : `${spoken(ratio)} times as high`} by ${kind}`;
-  });
-  return {
-    text: `throughput is ${listed.format(told)}, compared with reads by ${first.kind}`,
-    exact: rates.map(({ kind, rate }) => `${measured(rate)} ops/s by ${kind}`).join(", "),
-  };
 }

@@ -1,23 +1,32 @@
 import { saysSomething, type Section } from "./sections.ts";
 import { allRuns, type Source } from "../series/source.ts";
-import type { FindingGroup } from "../findings/finding.ts";
+import { type FindingGroup, groupOf } from "../findings/finding.ts";
 import { kneeFindings } from "../findings/knees.ts";
 import { verdictFinding } from "../findings/verdict.ts";
 import { inMarkdown } from "../text.ts";
 
-/** The text of `findings.md`: below each sentence the figures behind it. */
+/** Returns the text of `findings.md`. Below each sentence are the numbers that support it. */
 export function markdownFindings(sections: readonly Section[], sources: readonly Source[]): string {
-  const told = sections
-    .filter(saysSomething)
-    .flatMap(({ title, conditions, certainty, findings }) => [
-      `## ${inMarkdown(title)}`,
-      ...findings.map(listed),
-      inMarkdown(`${conditions}. ${certainty}`),
-    ]);
   const knees = kneeFindings(sources);
-  const saturation = knees.items.length === 0 ? [] : ["## Saturation", listed(knees)];
-  const { text, exact } = verdictFinding(allRuns(sources));
-  return `${["# Findings", ...saturation, ...told, "## Correctness", listed({ items: [text], exact: [exact] })].join("\n\n")}\n`;
+  const blocks = [
+    "# Findings",
+    ...(sources.some(({ result }) => result.incomplete)
+      ? ["Incomplete: the experiment was cut short, and runs are missing."]
+      : []),
+    "## Correctness",
+    listed(groupOf([verdictFinding(allRuns(sources))])),
+    ...(knees.items.length === 0 ? [] : ["## Saturation", listed(knees)]),
+    ...sections.filter(saysSomething).flatMap(({ title, conditions, certainty, findings }) => [
+      `## ${inMarkdown(title)}`,
+      findings
+        .filter(({ items }) => items.length > 0)
+        .map(listed)
+        .join("\n"),
+      inMarkdown(`${conditions}.`),
+      inMarkdown(certainty),
+    ]),
+  ];
+  return `${blocks.join("\n\n")}\n`;
 }
 
 function listed({ items, exact }: FindingGroup): string {

@@ -1,0 +1,120 @@
+/** What a reader must know before trusting a comparison: its terms, its limits and its warnings. */
+import { readKinds } from "../../core/read-kind.ts";
+import { cannotSaturate, optionsNote } from "../../result/caveats.ts";
+import { readByIn, type RunResult } from "../../result/result.ts";
+import { distinct } from "../list.ts";
+import { sitesDiffer } from "../series/measures.ts";
+import { namedSeries } from "../series/notes.ts";
+import type { Setting } from "../series/setting.ts";
+import { percent } from "../text.ts";
+import { type Finding, type FindingGroup, groupsOf } from "./finding.ts";
+import { limitFindings } from "./limits.ts";
+import { affected, type Point, pointsOf, runsAt, where } from "./points.ts";
+import { capitalized, list, phrase } from "./words.ts";
+
+/** result.json has the warnings beyond these. */
+const mostWarnings = 6;
+
+export function caveats(setting: Setting, key: string | null): FindingGroup[] {
+  const points = pointsOf(setting, key);
+  return groupsOf([
+    ...simulated(points),
+    ...tolerance(points),
+    ...optionsNote(namedSeries(setting)).map((note) => ({ text: `${capitalized(note)}.`, exact: "" })),
+    ...[readPaths, silentSites, limitFindings, unbounded, warnings].flatMap((caveat) => caveat(points)),
+  ]);
+}
+
+function simulated(points: readonly Point[]): Finding[] {
+  const found = affected(points, (run) => run.simulated);
+  if (found === null) return [];
+  const costs = distinct(found.runs.map(({ run }) => run.costs?.name ?? null));
+  const work = costs.every((name) => name === null)
+    ? "CPU costs are not modelled"
+    : `CPU costs are modelled (${list(
+        costs.map((name) => name ?? "none"),
+        "or",
+      )})`;
+  const which = found.runs.length < runsAt(points).length ? `in ${found.count}` : "";
+  return [{ text: `${phrase("Simulated", which)}: times and rates are in virtual time, and ${work}.`, exact: "" }];
+}
+
+/** Compares within each point, since the number of replicas may change from one point to the next. */
+function tolerance(points: readonly Point[]): Finding[] {
+  const unequal = Map.groupBy(points, ({ entries }) => {
+    const known = entries.flatMap(({ name, runs }) =>
+      distinct(runs.flatMap((run) => run.toleratedFailures ?? [])).map((failures) => ({ name, failures })),
+    );
+    const groups = [...Map.groupBy(known, ({ failures }) => failures)].toSorted(([a], [b]) => a - b);
+    if (groups.length < 2) return "";
+    return groups.map(([failures, own]) => `${failures} for ${list(own.map(({ name }) => name))}`).join("; ");
+  });
+  unequal.delete("");
+  if (unequal.size === 0) return [];
+  const parts = [...unequal].map(([text, own]) =>
+    own.length === points.length ? `: ${text}.` : `, ${where(own, points)}: ${text}.`,
+  );
+  return [{ text: `The protocols tolerate different numbers of failures${parts.join(" Likewise")}`, exact: "" }];
+}
+
+/** Such a sweep says nothing about scaling, because its throughput only follows the load. */
+function unbounded(points: readonly Point[]): Finding[] {
+  if (!runsAt(points).every(cannotSaturate)) return [];
+  return [
+    {
+      text: "Without CPU costs (--costs) no replica can saturate, so this sweep shows no protocol's maximum.",
+      exact: "",
+    },
+  ];
+}
+
+function readPaths(points: readonly Point[]): Finding[] {
+  return readKinds.flatMap((named) =>
+    readKinds.flatMap((taken) => {
+      const count = (run: RunResult): number => (readByIn(run) === named ? (run.readPaths?.[taken] ?? 0) : 0);
+      const found = taken === named ? null : affected(points, (run) => count(run) > 0);
+      if (found === null) return [];
+      const shares = found.runs.map(({ run }) => count(run) / Object.values(run.readPaths!).reduce((a, b) => a + b));
+      const share = distinct([Math.min(...shares), Math.max(...shares)].map(percent)).join(" to ");
+      const text = `In ${found.count}, ${share} of the reads went by ${taken} instead of by ${named}.`;
+      return [{ text, exact: `${found.places}.` }];
+    }),
+  );
+}
+
+/** A site without replies has no latency, so the mean of the other sites makes its protocol look too good. */
+function silentSites(points: readonly Point[]): Finding[] {
+  const found = affected(
+    points,
+    (run, point) => sitesDiffer(run) && served(run) < Math.max(...runsAt([point]).map(served)),
+  );
+  if (found === null) return [];
+  return [
+    { text: `In ${found.count}, a site got no replies. The mean of sites leaves it out.`, exact: `${found.places}.` },
+  ];
+}
+
+function served({ sites }: RunResult): number {
+  return sites.filter(({ latencyMs }) => latencyMs.response.count > 0).length;
+}
+
+/** The line about the bottleneck covers the warning about the generator. */
+function warnings(points: readonly Point[]): Finding[] {
+  const rules = distinct(runsAt(points).flatMap((run) => run.warnings.map(({ rule }) => rule)));
+  return rules
+    .filter((rule) => rule !== "generator")
+    .map((rule) => {
+      const detailOf = (run: RunResult) => run.warnings.find((warning) => warning.rule === rule)?.detail;
+      const { count, runs } = affected(points, (run) => detailOf(run) !== undefined)!;
+      const brief = runs.map(({ run }) => detailOf(run)!.replace(/ \(rule: .*\)$/, ""));
+      const example = distinct(brief).length === 1 ? "" : `, for example ${runs[0]!.name}`;
+      const shown = runs.slice(0, mostWarnings).map(({ name, run }) => `${name}: ${detailOf(run)!}.`);
+      return {
+        text: `Warning in ${count}${example}: ${brief[0]!}.`,
+        exact: phrase(
+          ...shown,
+          runs.length > mostWarnings ? `result.json has ${runs.length - mostWarnings} more.` : "",
+        ),
+      };
+    });
+}

@@ -1,0 +1,128 @@
+/** Which series is best by a metric. Every number in a clause is computed from all the points that the clause names. */
+import { isGeneratorLimited } from "../../result/caveats.ts";
+import { distinct } from "../list.ts";
+import type { Measure } from "../series/measures.ts";
+import type { Finding } from "./finding.ts";
+import { type Metric, throughput } from "./metrics.ts";
+import { affected, at, byPanel, type Point, where, withPanels } from "./points.ts";
+import { type Contender, contenders, exactly, medians, ranked, type Ranking } from "./rank.ts";
+import { amount, atMost, capitalized, list, lookEqual, phrase, range } from "./words.ts";
+
+/** With more panels that differ in their leaders, one sentence covers them all. */
+export const mostPanels = 4;
+
+export interface Standing {
+  readonly point: Point;
+  readonly all: readonly Contender[];
+  /** Null if the runs are too noisy to rank. */
+  readonly ranking: Ranking | null;
+}
+
+/** Leaves out the points at which a series of the panel was not run, because that series might have been the best. */
+export function standings({ measure }: Metric, points: readonly Point[]): Standing[] {
+  return byPanel(points).flatMap((panel) => {
+    const series = distinct(panel.flatMap(({ entries }) => entries.map(({ name }) => name))).length;
+    return panel.flatMap((point) => {
+      const all = contenders(measure, point.entries);
+      return point.entries.length < series || all.length < 2 ? [] : [{ point, all, ranking: ranked(measure, all) }];
+    });
+  });
+}
+
+/** Returns one finding for each set of panels that have the same leaders at the same values. */
+export function leaderFindings(metric: Metric, points: readonly Point[]): Finding[] {
+  const all = standings(metric, points);
+  const panels = [...Map.groupBy(all, ({ point }) => point.panel).values()];
+  const alike = Map.groupBy(panels, (own) => JSON.stringify(own.map((one) => [one.point.x, winners(one)])));
+  const groups = alike.size > mostPanels ? [all] : [...alike.values()].map((own) => own.flat());
+  return groups.map((group) => {
+    const names = distinct(group.map(({ point }) => point.panel));
+    const covered = points.filter(({ panel }) => names.includes(panel));
+    const heading = phrase(metric.best, metric.noun, covered.length < points.length ? withPanels(names) : "");
+    const clauses = [...Map.groupBy(group, winners)].map(([who, own]) => {
+      const notes = details(metric.measure, own);
+      const place = where(
+        own.map(({ point }) => point),
+        covered,
+      );
+      return phrase(who, place, notes.length === 0 ? "" : `(${notes.join(", ")})`);
+    });
+    const limited = metric === throughput ? affected(covered, isGeneratorLimited) : null;
+    return {
+      text: phrase(
+        `${heading}: ${clauses.join("; ")}.`,
+        limited === null
+          ? ""
+          : `The load generator limited ${limited.count}, so those values are not the protocols' maximum.`,
+      ),
+      exact: group
+        .map((one) => located(one.point, exactly(metric.measure, group.length === 1 ? one.all : front(one))))
+        .join(" "),
+    };
+  });
+}
+
+/** Returns the leaders and the next best. The table has the others. */
+function front({ all, ranking }: Standing): readonly Contender[] {
+  return ranking === null ? all : [...ranking.leaders, ...ranking.others.slice(0, 1)];
+}
+
+/** "At conflict rate 0.1: TEXT." */
+export function located(point: Point, text: string): string {
+  return point.key === null ? `${text}.` : `${capitalized(at(point))}: ${text}.`;
+}
+
+function winners({ ranking }: Standing): string {
+  if (ranking === null) return "too noisy to rank from single runs";
+  if (ranking.others.length === 0) return "no clear winner";
+  return list(
+    ranking.leaders.map(({ name }) => name),
+    ranking.clear ? "and" : "or",
+  );
+}
+
+/** All of `own` have the same winners. */
+function details(measure: Measure, own: readonly Standing[]): string[] {
+  const rankings = own.flatMap(({ ranking }) => ranking ?? []);
+  const [first] = rankings;
+  if (first === undefined) return [];
+  const isTie = first.others.length === 0;
+  const notes =
+    own.length === 1 || measure.share
+      ? [
+          amount(
+            measure,
+            rankings.flatMap(({ leaders }) => medians(leaders)),
+          ),
+        ]
+      : closeness(measure, rankings, isTie);
+  return isTie || !first.clear || measure.share ? notes : [...notes, ...lead(measure, rankings)];
+}
+
+/** Says how far apart the leaders are at most, since a tie does not mean that their values are equal. */
+function closeness(measure: Measure, rankings: readonly Ranking[], isTie: boolean): string[] {
+  const values = rankings.map(({ leaders }) => medians(leaders));
+  if (values.every(lookEqual)) return isTie ? ["all equal"] : [];
+  const widest = Math.max(
+    ...values.map((own) => (Math.max(...own) === 0 ? 0 : Math.max(...own) / Math.min(...own) - 1)),
+  );
+  return [widest < 1 ? `within ${atMost(widest)} of each other` : amount(measure, values.flat())];
+}
+
+/** Compares each leader with the best of the others at each point. That series is named only for a single point. */
+function lead(measure: Measure, rankings: readonly Ranking[]): string[] {
+  const ratios = rankings.flatMap(({ leaders, others }) =>
+    medians(leaders).map((value) => value / others[0]!.spread.median),
+  );
+  // A percentage says nothing if one side is zero or nearly so.
+  if (ratios.some((ratio) => ratio < 0.01 || ratio === Infinity)) return [];
+  const { others } = rankings[0]!;
+  const next =
+    rankings.length > 1
+      ? "the next best"
+      : list(others.filter((one) => lookEqual(medians([one, others[0]!]))).map(({ name }) => name));
+  if (measure.better === "less") return [`${range(ratios.map((ratio) => 100 - ratio * 100))} % below ${next}`];
+  if (Math.min(...ratios) >= 2)
+    return [`${range(ratios, 0.1)} times ${rankings.length > 1 ? next : `that of ${next}`}`];
+  return [`${range(ratios.map((ratio) => ratio * 100 - 100))} % above ${next}`];
+}

@@ -1,0 +1,61 @@
+/** The measures that findings rank, and their names in a sentence. */
+import {
+  bytesMeasure,
+  type Measure,
+  measures,
+  messagesMeasure,
+  p50Measure,
+  p99Measure,
+  siteP50Measure,
+  siteP99Measure,
+  sitesDiffer,
+  throughputMeasure,
+} from "../series/measures.ts";
+import type { RunResult, SiteResult } from "../../result/result.ts";
+
+export interface Metric {
+  readonly measure: Measure;
+  /** "median latency (mean of sites)". */
+  readonly noun: string;
+  /** "Lowest". */
+  readonly best: string;
+  /** Returns the value at one site. It is absent if the measure is not split by site. */
+  readonly ofSite?: (site: SiteResult) => number | null;
+  /** The same percentile over all requests, if this one gives each site the same weight. */
+  readonly pooled?: { readonly measure: Measure; readonly noun: string };
+}
+
+export const throughput: Metric = {
+  measure: throughputMeasure,
+  noun: "throughput",
+  best: "Highest",
+  ofSite: ({ throughputOpsPerSec }) => throughputOpsPerSec,
+};
+
+/** Where sites differ only their mean is ranked, and elsewhere only the pooled percentile. */
+function latency(which: "p50" | "p99", noun: string, ofSites: Measure, pooled: Measure): Metric[] {
+  return [
+    {
+      measure: ofSites,
+      noun: `${noun} (mean of sites)`,
+      best: "Lowest",
+      ofSite: ({ latencyMs: { response } }) => (response.count === 0 ? null : response[which]),
+      pooled: { measure: pooled, noun },
+    },
+    {
+      measure: { ...pooled, of: (run: RunResult) => (sitesDiffer(run) ? null : pooled.of(run)) },
+      noun,
+      best: "Lowest",
+    },
+  ];
+}
+
+export const medianLatencies = latency("p50", "median latency", siteP50Measure, p50Measure);
+
+export const latencies = [...medianLatencies, ...latency("p99", "p99 latency", siteP99Measure, p99Measure)];
+
+export const secondary: readonly Metric[] = [
+  { measure: measures.find(({ name }) => name === "fast-path")!, noun: "share on the fast path", best: "Largest" },
+  { measure: messagesMeasure, noun: "messages per operation", best: "Fewest" },
+  { measure: bytesMeasure, noun: "bytes per operation", best: "Fewest" },
+];

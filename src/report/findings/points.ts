@@ -1,0 +1,140 @@
+/** The points at which series are compared, and the words that name a set of them. */
+import type { RunResult } from "../../result/result.ts";
+import { distinct } from "../list.ts";
+import { panelOf } from "../series/families.ts";
+import type { Setting } from "../series/setting.ts";
+import { panelName, panelsIn, titleOf, valuesIn } from "../series/sweep-points.ts";
+import { list, phrase } from "./words.ts";
+
+/** The runs of one series at one point. */
+export interface Entry {
+  readonly name: string;
+  readonly runs: readonly RunResult[];
+}
+
+export interface Point {
+  /** The key that the sweep varies, or null without a sweep. */
+  readonly key: string | null;
+  readonly x: string | number;
+  /** The values of the sweep's other keys, in words. */
+  readonly panel: string;
+  readonly entries: readonly Entry[];
+}
+
+/** Returns the points by panel and rising value. Without a key the whole setting is one point. */
+export function pointsOf(setting: Setting, key: string | null): Point[] {
+  if (key === null) {
+    const entries = setting.series.map(({ name, runs }) => ({ name, runs: runs.map(({ result }) => result) }));
+    return [{ key, x: "", panel: "", entries }];
+  }
+  const placed = setting.series.map(({ name, runs }) => ({
+    name,
+    byPanel: Map.groupBy(runs, (run) => panelName(panelOf(run, key, setting))),
+  }));
+  return panelsIn(setting, key).flatMap((panel) =>
+    valuesIn(setting.runs, key).flatMap((x) => {
+      const entries = placed.flatMap(({ name, byPanel }) => {
+        const runs = (byPanel.get(panel) ?? []).map(({ result }) => result).filter(({ varied }) => varied![key] === x);
+        return runs.length === 0 ? [] : [{ name, runs }];
+      });
+      return entries.length === 0 ? [] : [{ key, x, panel, entries }];
+    }),
+  );
+}
+
+export function runsAt(points: readonly Point[]): RunResult[] {
+  return points.flatMap(({ entries }) => entries.flatMap(({ runs }) => runs));
+}
+
+export function byPanel(points: readonly Point[]): Point[][] {
+  return [...Map.groupBy(points, ({ panel }) => panel).values()];
+}
+
+/** "conflict rate 0 to 0.1", "8 clients per site". */
+export function valuesNamed(key: string, values: string): string {
+  if (key === "clients") return `${values} ${values === "1" ? "client" : "clients"} per site`;
+  if (key === "replicas") return `${values} ${values === "1" ? "replica" : "replicas"}`;
+  return key === "rate" ? `${values} ops/s offered` : `${titleOf(key)} ${values}`;
+}
+
+/** "with 3 replicas or 5 replicas". It is empty if the sweep has one panel. */
+export function withPanels(panels: readonly string[]): string {
+  const names = panels.filter((panel) => panel !== "").map((panel) => panel.replaceAll(", ", " and "));
+  return names.length === 0 ? "" : `with ${list(names, "or")}`;
+}
+
+/** "at conflict rate 0.1 with 5 replicas". It is empty without a sweep. */
+export function at({ key, x, panel }: Point): string {
+  return key === null ? "" : phrase(`at ${valuesNamed(key, String(x))}`, withPanels([panel]));
+}
+
+/** A longer description is harder to read than a count. */
+const longest = 90;
+
+/** Names exactly the points `some` among `all`, or counts them if that would take too many words. */
+export function where(some: readonly Point[], all: readonly Point[]): string {
+  const { key } = all[0]!;
+  if (key === null) return "";
+  if (some.length === all.length) return all.length === 1 ? at(all[0]!) : "at every point";
+  const panels = byPanel(all);
+  const places = panels.flatMap((points) => {
+    const own = points.filter((point) => some.includes(point));
+    if (own.length === 0) return [];
+    const values = own.length === points.length ? "at every point" : `at ${valuesNamed(key, spans(own, points))}`;
+    return [{ values, panel: points[0]!.panel }];
+  });
+  const text = [...Map.groupBy(places, ({ values }) => values)]
+    .map(([values, own]) =>
+      own.length === panels.length ? values : phrase(values, withPanels(own.map((one) => one.panel))),
+    )
+    .join(", and ");
+  return text.length > longest ? `at ${some.length} of ${all.length} points` : text;
+}
+
+/** "0 to 0.1, 0.5 and 1": three or more consecutive numbers form a range. */
+function spans(some: readonly Point[], all: readonly Point[]): string {
+  const groups: Point[][] = [];
+  for (const point of some) {
+    const follows = typeof point.x === "number" && all[all.indexOf(point) - 1] === groups.at(-1)?.at(-1);
+    if (follows && groups.length > 0) groups.at(-1)!.push(point);
+    else groups.push([point]);
+  }
+  return list(
+    groups.flatMap((group) =>
+      group.length < 3 ? group.map(({ x }) => String(x)) : [`${group[0]!.x} to ${group.at(-1)!.x}`],
+    ),
+  );
+}
+
+/** The runs for which a condition holds. */
+export interface Affected {
+  /** "all 12 runs", "3 of 12 runs (Raft)". */
+  readonly count: string;
+  /** "Raft at conflict rate 0 to 0.1; EPaxos". A series without a place has such a run at every point. */
+  readonly places: string;
+  /** Each run with its series and point in words. */
+  readonly runs: readonly { readonly name: string; readonly run: RunResult }[];
+}
+
+/** Returns null if the condition holds for no run. */
+export function affected(points: readonly Point[], holds: (run: RunResult, point: Point) => boolean): Affected | null {
+  const found = points.flatMap((point) =>
+    point.entries.flatMap(({ name, runs }) =>
+      runs.filter((run) => holds(run, point)).map((run) => ({ name, point, run })),
+    ),
+  );
+  if (found.length === 0) return null;
+  const total = runsAt(points).length;
+  const bySeries = [...Map.groupBy(found, ({ name }) => name)];
+  const byPlace = Map.groupBy(bySeries, ([, own]) => {
+    const some = distinct(own.map(({ point }) => point));
+    return some.length === points.length ? "" : where(some, points);
+  });
+  const every = total === 1 ? "the run" : total === 2 ? "both runs" : `all ${total} runs`;
+  return {
+    count:
+      found.length === total ? every : `${found.length} of ${total} runs (${list(bySeries.map(([name]) => name))})`,
+    places: [...byPlace].map(([place, own]) => phrase(list(own.map(([name]) => name)), place)).join("; "),
+    runs: found.map(({ name, point, run }) => ({ name: phrase(name, at(point)), run })),
+  };
+}
