@@ -21,6 +21,10 @@ export const cannotSaturate = ({ simulated, costs, links, faults, varied = {} }:
   !faults?.injected.slow &&
   loadKeys.some((key) => Object.hasOwn(varied, key));
 
+/** Returns true for a live run of one of our protocols with V8 options and a scheduling policy that paxbench chose. */
+export const isTuned = ({ simulated, external, nonDefault }: RunResult): boolean =>
+  !simulated && !external && nonDefault?.["tuning"] !== false;
+
 /** Returns one note for each reason to doubt the numbers, with the series and points that it concerns. */
 export function caveatsOf(series: readonly NamedRuns[]): string[] {
   const runs = series.flatMap((one) => one.runs);
@@ -34,6 +38,7 @@ export function caveatsOf(series: readonly NamedRuns[]): string[] {
   return [
     ...note("limited by the load generator, so the protocol was not saturated", isGeneratorLimited),
     ...note(`without CPU costs (--costs) ${unsaturable(runs)} can saturate`, cannotSaturate),
+    ...unequalTuning(runs),
     ...note(`noisy (${noise.map((rule) => noiseCauses.get(rule)).join(", ")})`, (run) =>
       rulesOf(run).some((rule) => noiseCauses.has(rule)),
     ),
@@ -50,6 +55,17 @@ export function caveatsOf(series: readonly NamedRuns[]): string[] {
       const share = shares.length === 1 ? shares[0] : `up to ${shares.at(-1)}`;
       return note(`${share} of reads ${text}`, (run) => own.some((detour) => detour.run === run));
     }),
+  ];
+}
+
+/** One command tunes all its runs alike, but merged shards and reports of several results can mix them. */
+function unequalTuning(runs: readonly RunResult[]): string[] {
+  const transports = [...Map.groupBy(runs.filter(isTuned), ({ transport }) => transport).values()];
+  const differs = (key: "scheduling" | "v8Options"): boolean =>
+    transports.some((own) => distinct(own.flatMap(({ environment }) => environment[key] ?? [])).length > 1);
+  return [
+    ...(differs("scheduling") ? ["some runs had batch scheduling and others did not"] : []),
+    ...(differs("v8Options") ? ["the runs had different V8 options"] : []),
   ];
 }
 

@@ -191,3 +191,16 @@ test.each([
 ])("rising load with %o is noted as %o", (changes, notes) => {
   expect(caveatsOf([{ name: "A", runs: grid(0, () => changes) }])).toEqual(notes);
 });
+
+test.each([
+  [{ scheduling: "ordinary" }, {}, ["some runs had batch scheduling and others did not"]],
+  [{ v8Options: "" }, {}, ["the runs had different V8 options"]],
+  [{ scheduling: undefined, v8Options: undefined }, {}, []],
+  [{ v8Options: "" }, { nonDefault: { tuning: false } }, []],
+  [{ v8Options: "" }, { transport: "inproc" }, []],
+])("a live run with %o and %o beside a tuned one is noted as %o", (tuning, changes, notes) => {
+  const environment = { ...run(0).environment, scheduling: "batch", v8Options: "--some" };
+  const tuned = run(0, { simulated: false, transport: "tcp", environment });
+  const other = { ...tuned, environment: { ...environment, ...tuning }, ...changes };
+  expect(caveatsOf([{ name: "A", runs: [tuned, other] }])).toEqual(notes);
+});

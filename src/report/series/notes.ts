@@ -6,8 +6,13 @@ import { toleranceKey } from "./tolerance.ts";
 /** A figure may show only some runs of its series, and `Setting.runs` then has only those. */
 export function namedSeries({ series, runs: shown }: Setting): NamedRuns[] {
   const isShown = new Set(shown);
+  // Series that are the kinds of read of one protocol share its name, and only their labels differ.
+  const isShared = (name: string): boolean => series.filter((other) => other.name === name).length > 1;
   return series
-    .map(({ name, runs }) => ({ name, runs: runs.map(({ result }) => result).filter((run) => isShown.has(run)) }))
+    .map(({ name, label, runs }) => ({
+      name: isShared(name) ? label : name,
+      runs: runs.map(({ result }) => result).filter((run) => isShown.has(run)),
+    }))
     .filter(({ runs }) => runs.length > 0);
 }
 
