@@ -36,6 +36,13 @@ export default defineProtocol({
     if (f > most)
       throw new UsageError(`atlas: f=${f} needs ${2 * f + 1} replicas; allowed with ${replicas}: at most ${most}`);
   },
+  alwaysFast: (_replicas, { f }) =>
+    f > 1
+      ? null
+      : {
+          because: "with f=1 one report of each dependency is enough, however many replicas there are",
+          unless: { replicas: 5, options: { f: 2 } },
+        },
   closedForm({ replicas, self, quorumTrip }, { f }) {
     const { fast, slow } = quorumsOf(replicas, f);
     const log = quorumTrip(self, fast);

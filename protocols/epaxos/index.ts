@@ -26,6 +26,13 @@ export default defineProtocol({
   probes: [...Object.values(recoveryProbes), ...retentionProbes, ...snapshotProbes],
   quorumSize: majorityOf,
   needsAll: ({ fastCommit }) => fastCommit === "told",
+  alwaysFast: (replicas) =>
+    replicas > 3
+      ? null
+      : {
+          because: `with ${replicas === 1 ? "1 replica" : `${replicas} replicas`} a command needs at most one reply, and the slow path is for replies that disagree`,
+          unless: { replicas: 5 },
+        },
   closedForm({ replicas, self, quorumTrip }) {
     const log = quorumTrip(self, fastQuorumOf(replicas));
     // Of three replicas one answers, and cannot disagree with another.

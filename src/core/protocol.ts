@@ -169,6 +169,12 @@ export interface Tagged {
 export const faultKinds = ["loss", "duplicate", "reorder", "wipe", "clock"] as const;
 export type FaultKind = (typeof faultKinds)[number];
 
+/** See `Protocol.alwaysFast`. */
+export interface AlwaysFast {
+  readonly because: string;
+  readonly unless: { readonly replicas: number; readonly options?: Readonly<Record<string, OptionValue>> };
+}
+
 /** A protocol module's default export, made by `defineProtocol`. */
 export interface Protocol<M extends Tagged = Tagged, R extends Tagged = Tagged, T extends string = string, O = object> {
   /** As typed after `-p`. */
@@ -251,6 +257,12 @@ export interface Protocol<M extends Tagged = Tagged, R extends Tagged = Tagged, 
    * that these options rule out.
    */
   validate?(replicas: number, options: O, readBy?: ReadKind): void;
+  /**
+   * Says why conflicts never cause the slow path with these replicas and options, or returns null if they can. `run`
+   * prints the reason, which continues a sentence after "because", and a command with the settings of `unless`, under
+   * which they do.
+   */
+  alwaysFast?(replicas: number, options: O): AlwaysFast | null;
   /** What theory says of its latency, for `paxbench rank`, which holds simulated runs against it. */
   closedForm?(distances: Distances, options: O): ClosedForm;
   create(env: Env, effects: Effects<M, R, T>, options: O): Replica<M, R, T>;

@@ -26,7 +26,7 @@ const readPathsOf = (readBy: ReadKind, counts: Counts): Pick<Terms, "readPaths">
 };
 
 /** Only these options of the harness affect an external system. */
-const ofClients: readonly string[] = ["requestTimeout", "think", "shift", "arrivals", "outstanding"];
+const ofClients: readonly string[] = ["requestTimeout", "think", "shift", "arrivals", "outstanding", "tuning"];
 
 /**
  * Returns the options that differ from their defaults, under the names that `--set` takes. A name has its owner as a

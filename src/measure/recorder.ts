@@ -131,18 +131,12 @@ export class Recorder {
     if (isRead) (this.#latencies.read[site] ??= new Latencies()).add(latency);
     // A workload that was written without `kind` in mind may have a field of that name.
     if (kind !== undefined && drawKinds.includes(kind)) (this.#latencies[kind][site] ??= new Latencies()).add(latency);
-    if (isRead && this.#open) this.counts.reads++;
-    this.completedAlike(site, latency, shared, now, 1);
-  }
-
-  /** So many requests, as far as their kind does not matter. */
-  completedAlike(site: number, latency: Micros, shared: boolean, now: Micros, requests: number): void {
-    if (!this.#open && now - latency >= this.#closed) return;
-    if (!this.#open) return (this.#latencies.overdue[site] ??= new Latencies()).add(latency, requests);
-    (this.#latencies.response[site] ??= new Latencies()).add(latency, requests);
-    this.counts.completed += requests;
-    if (shared) this.counts.shared += requests;
-    this.#answered(now, requests);
+    if (!this.#open) return (this.#latencies.overdue[site] ??= new Latencies()).add(latency);
+    (this.#latencies.response[site] ??= new Latencies()).add(latency);
+    this.counts.completed++;
+    if (isRead) this.counts.reads++;
+    if (shared) this.counts.shared++;
+    this.#answered(now, 1);
   }
 
   /** Of an open loop: a request is sent so much after it was due. */

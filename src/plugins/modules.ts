@@ -115,6 +115,7 @@ export const loadProtocol = async (url: string): Promise<Protocol> =>
     needsAll: optional(method),
     probes: optional(listOf(text)),
     quorumSize: optional(method),
+    alwaysFast: optional(method),
     closedForm: optional(method),
     recordsVersion: optional(wholeFromOne),
     snapshots: optional(truth),

@@ -18,6 +18,13 @@ export interface MetricComparison {
   readonly verdict: "better" | "worse" | "same" | "unclear";
 }
 
+/** The values on each side; several are joined by "or". */
+export interface Difference {
+  readonly name: string;
+  readonly a: string;
+  readonly b: string;
+}
+
 export interface PointComparison {
   /** What both sides have in common: protocol, transport, load. Its wording may change. */
   readonly point: string;
@@ -25,6 +32,8 @@ export interface PointComparison {
   readonly key: string;
   readonly repeats: readonly [a: number, b: number];
   readonly metrics: readonly MetricComparison[];
+  /** Options of protocol and harness in which the two sides differ, and V8's options if those do. */
+  readonly differences: readonly Difference[];
   /** Not compared, for some runs have none: in how many of A, and of B. */
   readonly missing: readonly { readonly metric: string; readonly runs: readonly [a: number, b: number] }[];
 }
@@ -47,10 +56,42 @@ export const compareResults = (a: readonly RunResult[], b: readonly RunResult[])
             key: keyOf(runs[0]!),
             repeats: [runs.length, others.length] as const,
             ...compareMetrics(runs, others),
+            differences: optionDifferences(runs, others),
           },
         ];
   });
   return { points, unmatched: [...only("A", left, right), ...only("B", right, left)] };
+};
+
+const optionsOf = ({ options, environment: { v8Options } }: RunResult): Settings => [
+  ...Object.entries(options),
+  ...(v8Options === undefined ? [] : [["V8 options", v8Options || "none"] as const]),
+];
+
+const conditionsOf = (run: RunResult): Settings => [...new URLSearchParams(keyOf(run))];
+
+const optionDifferences = (a: readonly RunResult[], b: readonly RunResult[]): Difference[] => {
+  // An option that only one version has is no difference as long as it is at its default.
+  const changed = new Set([...a, ...b].flatMap(({ nonDefault = {} }) => Object.keys(nonDefault)));
+  return differencesOf(a.flatMap(optionsOf), b.flatMap(optionsOf)).filter(
+    (difference) => changed.has(difference.name) || (difference.a !== unset && difference.b !== unset),
+  );
+};
+
+/** Returns the conditions in which two results without a common point differ. */
+export const conditionDifferences = (a: readonly RunResult[], b: readonly RunResult[]): Difference[] =>
+  differencesOf(a.flatMap(conditionsOf), b.flatMap(conditionsOf));
+
+type Settings = readonly (readonly [name: string, value: string | number | boolean])[];
+
+const unset = "not set";
+
+const differencesOf = (a: Settings, b: Settings): Difference[] => {
+  const valuesOf = (side: Settings, name: string): string =>
+    [...new Set(side.flatMap(([each, value]) => (each === name ? [String(value)] : [])))].sort().join(" or ") || unset;
+  return [...new Set([...a, ...b].map(([name]) => name))]
+    .map((name) => ({ name, a: valuesOf(a, name), b: valuesOf(b, name) }))
+    .filter((difference) => difference.a !== difference.b);
 };
 
 type Points = ReadonlyMap<string, readonly RunResult[]>;
@@ -59,7 +100,7 @@ const only = <S extends "A" | "B">(side: S, own: Points, other: Points) =>
   [...own].filter(([point]) => !other.has(point)).map(([point, runs]) => ({ side, point, key: keyOf(runs[0]!) }));
 
 /** Repeats of one point, whatever their seeds. */
-const byPoint = (runs: readonly RunResult[]): Map<string, RunResult[]> => {
+export const byPoint = (runs: readonly RunResult[]): Map<string, RunResult[]> => {
   const points = new Map<string, RunResult[]>();
   for (const run of runs) {
     const point = nameOf(run);

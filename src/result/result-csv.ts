@@ -1,3 +1,4 @@
+import { readKinds } from "../core/read-kind.ts";
 import { latencyKinds, openLoopKinds, operationKinds, type LatencySummary } from "../measure/latency.ts";
 import { csvText } from "./csv.ts";
 import { readByIn, type Latencies, type RunResult } from "./result.ts";
@@ -58,12 +59,22 @@ const columns: readonly string[] = [
   "durability",
   "reads",
   ...operationKinds.flatMap((kind) => ["opsPerSec", ...latencyColumns].map((column) => `${kind}.${column}`)),
-  "liveness",
 ];
 
-/** The text of `runs.csv`. `varied`: keys that a sweep varies, each a column `vary.<key>` at the end. */
+/** These follow the columns of a sweep, so that every released column keeps its position. */
+const laterColumns: readonly string[] = [
+  "liveness",
+  "toleratedFailures",
+  "limit",
+  "limitDetail",
+  "nonDefault",
+  ...readKinds.map((kind) => `readPaths.${kind}`),
+  "warnings",
+];
+
+/** The text of `runs.csv`. `varied`: keys that a sweep varies, each a column `vary.<key>`. */
 export const csvOf = (runs: readonly RunResult[], varied: readonly string[]): string =>
-  csvText([...columns, ...varied.map(variedColumn)], runs.flatMap(rowsOf));
+  csvText([...columns, ...varied.map(variedColumn), ...laterColumns], runs.flatMap(rowsOf));
 
 const variedColumn = (key: string): string => `vary.${key}`;
 
@@ -91,6 +102,14 @@ const rowsOf = (run: RunResult): Row[] => {
     paxbench: run.environment.paxbench,
     git: run.environment.git,
     source: run.source ?? null,
+    // The rows of sites repeat the caveats, because a filter may keep only those rows.
+    toleratedFailures: run.toleratedFailures ?? null,
+    limit: run.limit?.by ?? null,
+    limitDetail: run.limit?.detail ?? null,
+    nonDefault: Object.entries(run.nonDefault ?? {})
+      .map(([name, value]) => `${name}=${value}`)
+      .join(" "),
+    warnings: run.warnings.map(({ rule }) => rule).join(" "),
     ...Object.fromEntries(Object.entries(run.varied ?? {}).map(([key, value]) => [variedColumn(key), value])),
   };
   const all: Row = {
@@ -110,10 +129,12 @@ const rowsOf = (run: RunResult): Row[] => {
     requestsP50: run.paths?.requestsP50 ?? null,
     messages: run.messages?.count ?? null,
     bytes: run.messages?.bytes ?? null,
+    // Despite its released name this is per operation.
     messagesPerCommand: run.messages?.perCommand ?? null,
     leaderChanges: run.leaderChanges,
     longestStallMs: run.longestStallMs,
     ...openLoop(run.openLoop),
+    ...readPaths(run),
     ...Object.fromEntries(Object.entries(run.checks).map(([check, verdict]) => [check, String(verdict)])),
   };
   const sites = run.sites.map((site): Row => ({
@@ -125,6 +146,9 @@ const rowsOf = (run: RunResult): Row[] => {
   }));
   return [all, ...sites];
 };
+
+const readPaths = ({ readPaths: paths }: RunResult): Row =>
+  paths === undefined ? {} : Object.fromEntries(readKinds.map((kind) => [`readPaths.${kind}`, paths[kind] ?? 0]));
 
 const openLoop = (values: RunResult["openLoop"]): Row => {
   if (values === null) return {};

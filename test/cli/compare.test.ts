@@ -24,6 +24,12 @@ beforeAll(() => {
   leave("slow", JSON.stringify(resultOf(...repeats(1))));
   leave("fast", JSON.stringify(resultOf(...repeats(1.5))));
   leave("once", JSON.stringify(resultOf(run(0))));
+  const tuned: Partial<RunResult> = {
+    options: { ...run(0).options, think: 200 },
+    nonDefault: { think: 200 },
+    limit: { by: "generator", detail: "busy" },
+  };
+  leave("tuned", JSON.stringify(resultOf(run(0, tuned))));
   leave("other", JSON.stringify(resultOf(run(3))));
   leave("cut", JSON.stringify(resultOf(run(0))).slice(0, 300));
   leave("old", JSON.stringify({ schema: "paxbench.result/0", runs: [] }));
@@ -45,6 +51,13 @@ describe("paxbench compare", () => {
     expect([json.schema, json.points.length]).toEqual(["paxbench.comparison/1", 1]);
   });
 
+  it("names the options in which the results differ, and keeps their caveats", async () => {
+    const { stdout } = await paxbench("compare once tuned");
+    expect(stdout).toMatch(/^options differ: think is (0|not set) in A, 200 in B$/m);
+    expect(stdout).toMatch(/^simulated: /m);
+    expect(stdout).toMatch(/^! .*not saturated: B$/m);
+  });
+
   it.runIf(isLong)("says what gives intervals where there is one run", async () => {
     const hint = /^~ not decided: .*--repeat 5/m;
     expect((await paxbench("compare once once")).stdout).toMatch(hint);
@@ -60,7 +73,10 @@ describe("paxbench compare", () => {
       ["compare slow cut", /^paxbench: .*cut\/result\.json:1:\d+: /],
       ["compare slow old", /^paxbench: .*old\/result\.json:1:\d+: schema: allowed is "paxbench\.result\/1"$/],
       ["compare slow holed", /^paxbench: .*holed\/result\.json:\d+:\d+: runs\.0\.throughputOpsPerSec: /],
-      ["compare slow other", /^paxbench: slow and other have no point in common: A: protocol-0, .*; B: protocol-3, /],
+      [
+        "compare slow other",
+        /^paxbench: slow and other have no point in common: protocol is protocol-0 in A, protocol-3 in B; paxbench report shows both$/,
+      ],
     ]),
   )("%s: one line, exit code 2", async (words, message) => {
     const { code, stdout, stderr } = await paxbench(words);

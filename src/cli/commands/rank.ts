@@ -14,9 +14,10 @@ import { bar, ProgressLine } from "../progress.ts";
 import { repeatable, runFlags } from "../run-flags.ts";
 import { checkFailed, interrupted } from "../show-results.ts";
 import { summaries } from "../summaries.ts";
-import { figure, table } from "../table.ts";
 
 interface Row extends Choice {
+  /** Null if the protocol does not declare it. */
+  readonly toleratedFailures: number | null;
   /** Both null: it was not simulated. */
   readonly simulated: Latency | null;
   readonly replay: string | null;
@@ -63,7 +64,7 @@ export default class Rank extends Command {
     const { violations } = await import("../summary.ts");
     const protocol = flags.protocol.length === 0 ? ["all"] : flags.protocol;
     const plan = await planOf({ ...runDefaults, ...flags, protocol, transport: "sim" }, process.cwd());
-    const { conflict, reads } = plan.workload.options;
+    const { reads } = plan.workload.options;
     const kinds = parseList(readBy ?? (reads === 0 ? "log" : "log,index,lease,quorum")).map((kind) =>
       oneOf("--read-by", kind, readKinds),
     );
@@ -72,11 +73,17 @@ export default class Rank extends Command {
     const results = await this.#simulate({ best, all: ranked, none: [] }[wanted].map(({ job }) => job));
     const ranking = ranked.map(({ choice, job }) => {
       const result = results.get(job.index);
-      return { ...choice, simulated: result ? measuredIn(result, choice) : null, replay: result?.replay ?? null };
+      return {
+        ...choice,
+        toleratedFailures: job.run.protocol.toleratedFailures ?? null,
+        simulated: result ? measuredIn(result, choice) : null,
+        replay: result?.replay ?? null,
+      };
     });
-    const heading = `${plan.topology!.name} · ${plan.replicas} replicas · conflict ${conflict} · reads ${reads}\nmean response over the sites, ms; –: not simulated`;
     const complaints = violations([...results.values()]);
-    this.log([heading, tableOf(ranking), ...complaints].join("\n\n"));
+    const { rankSummary } = await import("../rank-summary.ts");
+    const rows = ranking.map((row, place) => ({ ...row, result: results.get(ranked[place]!.job.index) }));
+    this.log([rankSummary(plan, rows), ...complaints].join("\n\n"));
     if (complaints.length > 0) process.exitCode ||= checkFailed;
     return { schema: "paxbench.rank/1", ranking };
   }
@@ -102,18 +109,3 @@ export default class Rank extends Command {
     return results;
   }
 }
-
-const tableOf = (ranking: readonly Row[]): string =>
-  table(
-    ["rank", "protocol", "leader", "read by", "closed form", "slowest site", "simulated"],
-    ranking.map(({ protocol, leader, readBy, theory, simulated, replay }) => [
-      String(1 + ranking.findIndex((row) => row.theory.mean === theory.mean)),
-      protocol,
-      leader ?? "none",
-      readBy,
-      figure(theory.mean),
-      figure(Math.max(...Object.values(theory.bySite))),
-      simulated ? figure(simulated.mean) : replay ? "no answers" : "–",
-    ]),
-    4,
-  );

@@ -1,0 +1,69 @@
+/** The lines above a table in the terminal: the conditions of its runs, and all that makes them unequal. */
+import { distinct } from "../report/list.ts";
+import { virtualTime } from "../report/series/simulated.ts";
+import { terms } from "../report/series/terms.ts";
+import { unlikeOptions } from "../report/series/unlike-options.ts";
+import { lines } from "../report/text.ts";
+import { optionsNote } from "../result/caveats.ts";
+import type { RunResult } from "../result/result.ts";
+import { figure } from "./table.ts";
+import { prose, terminalWidth } from "./terminal.ts";
+import { toleranceLine } from "./tolerance.ts";
+
+/** `more` has further lines for its end. */
+export const header = (runs: readonly RunResult[], more: readonly string[] = []): string =>
+  [
+    lines(conditions(runs), " · ", terminalWidth() - 2).join("\n  "),
+    terms(runs).join(" · "),
+    ...nonDefault(runs),
+    ...distinct(runs.filter(({ external }) => external).map(({ title }) => `${title}: seen by its clients alone`)),
+    ...unlikeOptions(runs),
+    ...toleranceLine(runs),
+    ...virtualTime(runs),
+    ...more,
+  ]
+    .map((line) => prose(line))
+    .join("\n");
+
+/** Where runs differ in a condition, as in a sweep, it has their range or all their names. */
+const conditions = (runs: readonly RunResult[]): string[] => {
+  const names = (of: (run: RunResult) => string, some = runs): string => distinct(some.map(of)).join(" or ");
+  const workloads = [...Map.groupBy(runs, ({ workload }) => workload.name)].map(([name, own]) => {
+    const rates = own.flatMap(({ conflictRate }) => conflictRate?.nominal ?? []);
+    return rates.length === 0 ? name : `${name} ${range(rates)}`;
+  });
+  const loops = runs.flatMap(({ openLoop }) => openLoop ?? []);
+  const rates = loops.map(({ rateOpsPerSec }) => rateOpsPerSec);
+  const arrivals = distinct(loops.map((loop) => loop.arrivals)).join(" or ");
+  const offered = loops.length === 0 ? "" : `${range(rates, figure)} ops/s, ${arrivals} arrivals, `;
+  // Protocols without a leader ignore --leader, unless their clients are sent there.
+  const led = runs.filter(({ checks, external, options }) =>
+    external ? false : checks.leaders !== "unknown" || options["ask"] === "leader",
+  );
+  return [
+    workloads.join(" or "),
+    names(({ transport, topology }) => (topology === null ? transport : `${transport} on ${topology}`)),
+    `${range(runs.map(({ replicas }) => replicas))} replicas`,
+    ...(led.length === 0 ? [] : [`leader ${names(({ leader }) => leader, led)}`]),
+    `${offered}${range(runs.map(({ clientsPerSite }) => clientsPerSite))} clients per site`,
+    ...(runs.some(({ scenario }) => scenario) ? [`scenario ${names(({ scenario }) => scenario ?? "none")}`] : []),
+    `${range(runs.map(({ durationMs }) => Number((durationMs / 1000).toPrecision(4))))} s`,
+    `seed ${range(runs.map(({ seed }) => seed))}`,
+  ];
+};
+
+const range = (values: readonly number[], text: (value: number) => string = String): string => {
+  const rising = distinct(values).sort((a, b) => a - b);
+  return rising.length <= 2 ? rising.map(text).join(" or ") : `${text(rising[0]!)} to ${text(rising.at(-1)!)}`;
+};
+
+const nonDefault = (runs: readonly RunResult[]): string[] =>
+  optionsNote(
+    [...Map.groupBy(runs.map(withoutConflict), ({ protocol }) => protocol)].map(([name, own]) => ({ name, runs: own })),
+  );
+
+/** The first line has the workload's conflict rate already. */
+const withoutConflict = (run: RunResult): RunResult => {
+  const { conflict, ...others } = run.nonDefault ?? {};
+  return conflict === run.conflictRate?.nominal ? { ...run, nonDefault: others } : run;
+};

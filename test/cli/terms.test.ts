@@ -1,0 +1,160 @@
+/** The terminal and runs.csv show everything that makes a comparison unequal. */
+import { parse } from "csv-parse/sync";
+import { describe, expect, test } from "vitest";
+import { fastPathExplainer } from "../../src/cli/fast-path.ts";
+import { rankSummary } from "../../src/cli/rank-summary.ts";
+import { saturationSummary } from "../../src/cli/saturation-summary.ts";
+import { summary } from "../../src/cli/summary.ts";
+import { sweepSummary } from "../../src/cli/sweep-summary.ts";
+import { planOf } from "../../src/plan/plan.ts";
+import { csvOf } from "../../src/result/result-csv.ts";
+import type { RunResult } from "../../src/result/result.ts";
+import { resultOf, run } from "../report/fixture.ts";
+import { flagsOf } from "../support/flags.ts";
+
+const generator = { by: "generator", detail: "load 0 was busy" } as const;
+const latency = { by: "latency", detail: "nothing was saturated" } as const;
+
+const unequal = (changes: Partial<RunResult> = {}): RunResult[] => [
+  run(0, { replicas: 5, toleratedFailures: 1, nonDefault: { think: 5, retry: 9 }, limit: generator, ...changes }),
+  run(1, { replicas: 5, toleratedFailures: 2, nonDefault: { think: 5 }, limit: latency, ...changes }),
+];
+
+const sweepOf = (key: string, values: number[], runs: RunResult[]) => ({
+  ...resultOf(...runs),
+  sweep: { vary: [{ key, values }] },
+});
+
+const swept = sweepOf(
+  "clients",
+  [1, 2, 4],
+  [1, 2, 4].flatMap((clients) => unequal({ clientsPerSite: clients, varied: { clients } })),
+);
+
+const { response } = run(0).latencyMs;
+const openLoop = {
+  rateOpsPerSec: 100,
+  arrivals: "poisson",
+  outstanding: 64,
+  arrived: 100,
+  offeredOpsPerSec: 100,
+  dropped: 0,
+  lateMs: response,
+  coordinatedMs: response,
+} as const;
+
+const ramp = {
+  ...sweepOf("rate", [100], unequal({ openLoop, varied: { rate: 100 } })),
+  knees: unequal().map(({ protocol }) => ({
+    protocol,
+    rateOpsPerSec: 100,
+    answeredOpsPerSec: 100,
+    responseP99Ms: 1,
+    brokeAtOpsPerSec: null,
+    broke: null,
+    rule: "a rule",
+    steps: [{ rateOpsPerSec: 100, broke: null }],
+  })),
+};
+
+test.each([
+  ["run", summary(unequal())],
+  ["sweep", sweepSummary(swept)],
+  ["saturate", saturationSummary(ramp)],
+])("%s names options, tolerated failures and limits", (_command, text) => {
+  const lines = text.split("\n");
+  expect(lines).toContain("non-default options: think=5; retry=9 (protocol-0)");
+  expect(lines).toContain("tolerated failures differ: f=1 (protocol-0), f=2 (protocol-1)");
+  expect(lines).toContain("simulated: all times are virtual");
+  expect(text).toMatch(/protocol-0 \(f=1\) .* load generator/);
+  expect(text).toMatch(/protocol-1 {2}.* latency/);
+});
+
+test("rank names options and tolerated failures without simulating", async () => {
+  const flags = { protocol: ["atlas", "raft"], topology: "even-20ms", set: ["think=5", "preVote=true"] };
+  const plan = await planOf(flagsOf(flags), ".");
+  const rows = plan.protocols.map(({ name, toleratedFailures = null }) => ({
+    protocol: name,
+    toleratedFailures,
+    leader: null,
+    readBy: "log" as const,
+    theory: { mean: 20, bySite: { A: 20 } },
+    simulated: null,
+    result: undefined,
+  }));
+  const text = rankSummary(plan, rows);
+  expect(text).toContain("\nnon-default options: think=5, preVote=true (raft)\n");
+  expect(text).toContain("\ntolerated failures differ: f=1 (atlas), f=2 (raft)\n");
+  expect(text).toMatch(/^1 +atlas \(f=1\) /m);
+});
+
+test("the header of a sweep has the conditions of its runs", () => {
+  expect(sweepSummary(swept)).toMatch(/^.* · sim on world · 5 replicas · leader \w+ · 1 to 4 clients per site · /);
+});
+
+test("a knee that the load generator caused says that the protocol was not saturated", () => {
+  const lines = saturationSummary(ramp).split("\n");
+  expect(lines.filter((line) => line.includes("not saturated"))).toEqual([expect.stringMatching(/^protocol-0: /)]);
+});
+
+test("tolerance gets no remark if it differs only with the number of replicas, or is unknown", () => {
+  const runs = [3, 5].flatMap((replicas) => [
+    run(0, { replicas, toleratedFailures: (replicas - 1) / 2, varied: { replicas } }),
+    run(1, { replicas, toleratedFailures: null, varied: { replicas } }),
+  ]);
+  expect(sweepSummary(sweepOf("replicas", [3, 5], runs))).not.toContain("f=");
+});
+
+test("reads that took another path are counted", () => {
+  const text = summary([
+    run(0, { readBy: "lease", readPaths: { index: 50, lease: 1950 } }),
+    run(1, { readBy: "lease", readPaths: { lease: 7 } }),
+  ]);
+  expect(text).toMatch(/^reads by path +index +lease\n.*\nprotocol-0 +50 +1,950\nprotocol-1 +0 +7$/m);
+  expect(text.split("\n").filter((line) => line.startsWith("!"))).toEqual([
+    "! protocol-0: of 2,000 lease reads, 50 (2.50 %) went by index instead",
+  ]);
+  expect(summary([run(0, { readBy: "log", readPaths: { log: 7 } })])).not.toContain("by path");
+});
+
+test("runs.csv has the caveats in every row, after all released columns", () => {
+  const [limited] = unequal({
+    varied: { clients: 1 },
+    readPaths: { log: 2, quorum: 8 },
+    warnings: [
+      { rule: "generator", detail: "" },
+      { rule: "machine", detail: "" },
+    ],
+  });
+  const rows = parse<Record<string, string>>(csvOf([limited!], ["clients"]), { columns: true });
+  const columns = Object.keys(rows[0]!);
+  expect(columns[columns.indexOf("write.max") + 1]).toBe("vary.clients");
+  expect(rows[0]).toMatchObject({ "readPaths.log": "2", "readPaths.index": "0", "readPaths.quorum": "8" });
+  const caveats = { toleratedFailures: "1", limit: "generator", nonDefault: "think=5 retry=9" };
+  for (const row of rows) expect(row).toMatchObject({ ...caveats, simulated: "true", warnings: "generator machine" });
+});
+
+const explain = async (protocol: string, replicas: number, set: string[], changes: Partial<RunResult> = {}) => {
+  const plan = await planOf(flagsOf({ protocol: [protocol], replicas: String(replicas), set }), ".");
+  const paths = { fast: 9, slow: 0, fastRate: 1 };
+  const conflictRate = { nominal: 0.3, measured: 0.3 };
+  return (await fastPathExplainer(plan))([run(0, { protocol, paths, conflictRate, ...changes })]);
+};
+
+describe("a fast path of 100 %", () => {
+  test("is explained by the protocol, with a command that leaves it", async () => {
+    expect(await explain("epaxos", 3, [])).toEqual([
+      expect.stringMatching(
+        /^epaxos: .* with 3 replicas .*: paxbench run -p epaxos --conflict 0.3 --replicas 5 [^\n]*$/,
+      ),
+    ]);
+    expect(await explain("atlas", 7, [])).toEqual([expect.stringMatching(/ with f=1 .* --replicas 5 --set f=2 /)]);
+  });
+
+  test("is not explained if it was chance, if there were no conflicts, or if a fault forced the slow path", async () => {
+    expect(await explain("epaxos", 4, [])).toEqual([]);
+    expect(await explain("atlas", 5, ["f=2"])).toEqual([]);
+    expect(await explain("epaxos", 3, [], { conflictRate: { nominal: 0, measured: 0 } })).toEqual([]);
+    expect(await explain("epaxos", 3, [], { paths: { fast: 9, slow: 1, fastRate: 0.9 } })).toEqual([]);
+  });
+});
