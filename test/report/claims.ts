@@ -1,6 +1,7 @@
 /** Reads the findings of a sweep as a reader would, and checks each claim against the sweep's table. */
 import type { RunResult } from "../../src/result/result.ts";
-import type { Section } from "../../src/report/page/sections.ts";
+import type { FindingGroup } from "../../src/report/findings/finding.ts";
+import type { Table } from "../../src/report/tables/table.ts";
 import { panelName } from "../../src/report/series/sweep-points.ts";
 
 type Row = Readonly<Record<string, string | number | null>>;
@@ -35,8 +36,8 @@ const having = (point: Point, column: string): string[] =>
 const printed = (value: number): number => (value >= 1000 ? Math.round(value) : Number(value.toPrecision(3)));
 
 /** Returns the kinds of sentence that were checked, and the claims that are false. */
-export function checkClaims(section: Section, runsOf: (row: Row) => RunResult[]) {
-  const { names, points } = read(section);
+export function checkClaims(findings: readonly FindingGroup[], table: Table, runsOf: (row: Row) => RunResult[]) {
+  const { names, points } = read(table);
   const checked: string[] = [];
   const wrong: string[] = [];
   const atSite = (point: Point, name: string, site: string, column: string): number => {
@@ -47,7 +48,7 @@ export function checkClaims(section: Section, runsOf: (row: Row) => RunResult[])
     return (values[Math.floor((values.length - 1) / 2)]! + values[Math.floor(values.length / 2)]!) / 2;
   };
   const remarked = new Map<string, Point[] | null>();
-  for (const sentence of section.findings.flatMap(({ items }) => items)) {
+  for (const sentence of findings.flatMap(({ items }) => items)) {
     const text = names
       .toSorted((a, b) => b.length - a.length)
       .reduce((rest, name) => rest.replaceAll(name, `#${names.indexOf(name)}`), sentence);
@@ -127,10 +128,10 @@ export function checkClaims(section: Section, runsOf: (row: Row) => RunResult[])
   return { checked, wrong };
 }
 
-function read({ tables: [table] }: Section): { names: string[]; points: Point[] } {
-  const header = table!.columns.flatMap(({ csv }) => csv);
+function read(table: Table): { names: string[]; points: Point[] } {
+  const header = table.columns.flatMap(({ csv }) => csv);
   const keys = header.slice(0, header.indexOf("protocol"));
-  const rows = table!.rows.map((cells): Row => {
+  const rows = table.rows.map((cells): Row => {
     const values = cells.flatMap((cell) => cell.values);
     return Object.fromEntries(header.map((name, i) => [name, values[i]!]));
   });
@@ -153,7 +154,7 @@ function named(place: string, among: readonly Point[]): Point[] {
     const ranges = [...values.matchAll(/([\d.]+) to ([\d.]+)/g)];
     const isNamed = (x: string): boolean =>
       values.includes("every point") ||
-      values.split(/,? /).includes(x) ||
+      values.split(/,? |=/).includes(x) ||
       ranges.some(([, from, to]) => +x >= +from! && +x <= +to!);
     return among.filter(({ x, panel }) => isNamed(x) && (panels?.split(/, | or /).includes(panel) ?? true));
   });

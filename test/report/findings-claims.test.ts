@@ -1,8 +1,12 @@
 import { expect, test } from "vitest";
 import type { ResultFile, RunResult } from "../../src/result/result.ts";
+import { sweptFindings } from "../../src/report/findings/swept.ts";
+import { sweptSettings } from "../../src/report/series/families.ts";
+import { cast } from "../../src/report/series/look.ts";
+import { pointTable } from "../../src/report/tables/points.ts";
 import { seeds } from "../support/tiers.ts";
 import { checkClaims } from "./claims.ts";
-import { resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
+import { resultOf, run, sourceOf } from "./fixture.ts";
 
 /** Returns a sweep whose curves tie, cross and overlap, and whose sites disagree with each other. */
 function randomSweep(seed: number): ResultFile {
@@ -63,14 +67,23 @@ test("every claim in the findings of random sweeps agrees with the table", () =>
   const kinds = new Set<string>();
   for (const seed of seeds(15, 150, [265])) {
     const result = randomSweep(seed);
-    const { checked, wrong } = checkClaims(sectionsOf(sourceOf(result, []))[0]!, (row) =>
+    const [family] = sweptSettings(
+      [sourceOf(result, [])],
+      cast(
+        result.runs.map(({ protocol }) => protocol),
+        [],
+      ),
+    );
+    const [setting] = family.settings;
+    const findings = sweptFindings(family, setting, false);
+    const { checked, wrong } = checkClaims(findings, pointTable(setting, family.key, ""), (row) =>
       result.runs.filter(
         ({ title, varied }) =>
           title === row.protocol && Object.entries(varied!).every(([key, value]) => (row[key] ?? value) === value),
       ),
     );
     expect(wrong, `seed ${seed}`).toEqual([]);
-    for (const kind of checked) kinds.add(/^other: (?:Simulated|Without CPU)/.test(kind) ? "simulated" : kind);
+    for (const kind of checked) kinds.add(kind);
   }
   // A sentence that the checker cannot read would appear here.
   expect([...kinds].sort()).toEqual([
@@ -80,7 +93,6 @@ test("every claim in the findings of random sweeps agrees with the table", () =>
     "every site",
     "pooled",
     "pooled example",
-    "simulated",
     "site example",
     "sites",
   ]);

@@ -41,10 +41,17 @@ function simulated(points: readonly Point[]): Finding[] {
 
 /** Compares within each point, since the number of replicas may change from one point to the next. */
 function tolerance(points: readonly Point[]): Finding[] {
-  const unequal = Map.groupBy(points, ({ entries }) => {
-    const known = entries.flatMap(({ name, runs }) =>
+  const all = points.map(({ entries }) =>
+    entries.flatMap(({ name, runs }) =>
       distinct(runs.flatMap((run) => run.toleratedFailures ?? [])).map((failures) => ({ name, failures })),
-    );
+    ),
+  );
+  const fullest = all.toSorted((a, b) => b.length - a.length);
+  const unequal = Map.groupBy(points, (_, index) => {
+    // A point at which some series were not run, as in a ramp, belongs with the points that have them all.
+    const known = fullest.find((others) =>
+      all[index]!.every((one) => others.some(({ name, failures }) => name === one.name && failures === one.failures)),
+    )!;
     const groups = [...Map.groupBy(known, ({ failures }) => failures)].toSorted(([a], [b]) => a - b);
     if (groups.length < 2) return "";
     return groups.map(([failures, own]) => `${failures} for ${list(own.map(({ name }) => name))}`).join("; ");

@@ -17,6 +17,6 @@ export function certainty(setting: Setting, key: string | null): string {
       : `Medians of ${least === most ? most : `${least} to ${most}`} runs [${spreadName(least)}]; overlapping intervals, or a difference below ${percent(notable)} of the larger value, are a tie.`,
     setting.runs.some(sitesDiffer)
       ? "The mean of sites averages each site's own percentile, so every site has the same weight. Pooled latency and total throughput favour the sites that send the most requests."
-      : "",
+      : "Latency percentiles are over all requests.",
   );
 }

@@ -53,7 +53,7 @@ export function leaderFindings(metric: Metric, points: readonly Point[]): Findin
         `${heading}: ${clauses.join("; ")}.`,
         limited === null
           ? ""
-          : `The load generator limited ${limited.count}, so those values are not the protocols' maximum.`,
+          : `The load generator limited ${limited.count}: there the protocol was not saturated, and the value is not its maximum.`,
       ),
       exact: group
         .map((one) => located(one.point, exactly(metric.measure, group.length === 1 ? one.all : front(one))))

@@ -50,8 +50,9 @@ export function byPanel(points: readonly Point[]): Point[][] {
   return [...Map.groupBy(points, ({ panel }) => panel).values()];
 }
 
-/** "conflict rate 0 to 0.1", "8 clients per site". */
+/** "conflict rate 0 to 0.1", "8 clients per site", "leader=CA". */
 export function valuesNamed(key: string, values: string): string {
+  if (!/^-?\d/.test(values)) return `${key}=${values}`;
   if (key === "clients") return `${values} ${values === "1" ? "client" : "clients"} per site`;
   if (key === "replicas") return `${values} ${values === "1" ? "replica" : "replicas"}`;
   return key === "rate" ? `${values} ops/s offered` : `${titleOf(key)} ${values}`;
