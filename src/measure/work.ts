@@ -72,9 +72,9 @@ export class WorkCounter {
     return { ...this.#done };
   }
 
-  received(from: number, bytes: number, messages = 1): void {
+  received(from: number, bytes: number): void {
     this.#readFrom(from);
-    this.#done.receive += messages;
+    this.#done.receive++;
     this.#done.byteIn += bytes;
   }
 
@@ -84,9 +84,9 @@ export class WorkCounter {
     this.#done.byteIn += bytes;
   }
 
-  sent(to: number, bytes: number, messages = 1): void {
+  sent(to: number, bytes: number): void {
     this.#writeTo(to);
-    this.#done.send += messages;
+    this.#done.send++;
     this.#done.byteOut += bytes;
   }
 

@@ -1,10 +1,11 @@
 /** What limited the throughput of a run. docs/load.md explains the rules. */
-import { workKinds, type Work, type WorkKind } from "../measure/work.ts";
-import type { CpuTime, Limit, RunResult } from "./result.ts";
+import { cpuPressureOf, type CpuSetup } from "./cpu-pressure.ts";
+import type { Limit, LinkResult, RunResult } from "./result.ts";
 
-export type Observed = Pick<
+type Observed = Pick<
   RunResult,
   | "completed"
+  | "durationMs"
   | "external"
   | "simulated"
   | "transport"
@@ -20,87 +21,150 @@ export type Observed = Pick<
   | "latencyMs"
   | "sites"
   | "replicas"
+  | "environment"
 >;
 
-interface Harness {
-  readonly batch: number;
-  readonly cores: number;
+export interface Setup extends CpuSetup {
+  /** Mean pause of a closed-loop client between its requests. */
+  readonly thinkMs: number;
 }
 
-const saturated = 0.9;
+/** Above this utilization a resource is saturated even if an open loop kept up. */
+const full = 0.9;
+/** Above this utilization, or this share of a client's cycle, twice the clients add less than about a third. */
+const [nearlyFull, mostOfCycle] = [0.7, 2 / 3];
+/** The share of its offered load that an open loop must answer. */
+export const answeredOfOffered = 0.95;
+/** Bytes per second that nearly fill the slowest link that a cluster is likely to have, 100 Mbit/s. */
+const mayFillLink = 10e6;
 
-export const limitOf = (run: Observed, harness: Harness): Limit | null => {
+/** Null if the measurements do not decide it. */
+export const limitOf = (run: Observed, setup: Setup): Limit | null => {
   if (run.completed === 0) return null;
-  const limit = networkLimit(run) ?? cpuLimit(run, harness) ?? diskLimit(run);
-  if (limit !== null || run.external || run.faults !== null) return limit;
-  return { by: "latency", detail: "nothing was saturated" };
+  if (run.external) return outsideLimit(run);
+  if (run.work === null && !run.simulated) return null;
+  const cycleMs = run.latencyMs.response.mean + (run.openLoop === null ? setup.thinkMs : 0);
+  const limit = networkLimit(run) ?? blockedWrites(run) ?? cpuLimit(run, setup, cycleMs) ?? syncLimit(run, cycleMs);
+  if (limit !== null) return limit;
+  // A resource may have been saturated between two faults, which means over the whole window do not show.
+  if ((run.faults?.events.length ?? 0) > 0) return null;
+  // The bandwidth between the machines of a cluster is unknown.
+  const mostBytes = Math.max(...(run.work?.replicas ?? []).map(({ done }) => done.byteOut));
+  if (!run.simulated && run.machine === null && mostBytes >= (mayFillLink * run.durationMs) / 1000) return null;
+  return { by: "latency", detail: `${headroomOf(run)}; ${adviceFor(run, setup)}` };
 };
 
-const networkLimit = ({ links = [] }: Observed): Limit | null => {
-  const link = highest(links, ({ utilization }) => utilization);
-  if (link === undefined || link.utilization < saturated) return null;
+/** An open loop answered less than was offered, and by more than the chance of its arrivals explains. */
+export const isBehind = ({
+  openLoop,
+  throughputOpsPerSec,
+}: Pick<Observed, "openLoop" | "throughputOpsPerSec">): boolean => {
+  if (openLoop === null || openLoop.arrived === 0) return false;
+  const answered = throughputOpsPerSec / openLoop.offeredOpsPerSec;
+  return answered < answeredOfOffered && openLoop.arrived * (1 - answered) > 3 * Math.sqrt(openLoop.arrived);
+};
+
+/** Then the offered rate has set the throughput, however long requests took. */
+const keptUp = (run: Observed): boolean => run.openLoop !== null && !isBehind(run);
+
+/** Of an external system only the load generator is measured. */
+const outsideLimit = ({ nodes }: Observed): Limit | null => {
+  const load = highest(nodes ?? [], ({ busy }) => busy);
+  if (load === undefined || load.busy <= full) return null;
+  return { by: "generator", detail: `${load.node} was busy ${percent(load.busy)} of the time` };
+};
+
+/** The link's queue grew far longer than requests took, so most of them did not wait for it. */
+const isBypassed = ({ utilization }: LinkResult, { durationMs, latencyMs }: Observed): boolean =>
+  (utilization - 1) * durationMs > 20 * latencyMs.response.mean;
+
+const linkName = ({ from, to }: LinkResult): string => `the link from replica ${from} to replica ${to}`;
+
+const networkLimit = (run: Observed): Limit | null => {
+  const awaited = (run.links ?? []).filter((link) => !isBypassed(link, run));
+  const link = highest(awaited, ({ utilization }) => utilization);
+  if (link === undefined || link.utilization < (keptUp(run) ? full : nearlyFull)) return null;
+  const used = percent(Math.min(1, link.utilization));
+  return { by: "network", detail: `${linkName(link)} was ${used} utilized` };
+};
+
+/** Without syncs a replica writes in its own thread, so it seems busy while it waits for a disk that is full of work. */
+const blockedWrites = ({ disks = [], work, environment }: Observed): Limit | null => {
+  const disk = highest(disks, ({ busy }) => busy);
+  const cpu = work?.replicas.find(({ replica }) => replica === disk?.replica)?.cpu ?? 1;
+  if (environment.durability !== "wal" || disk === undefined || disk.busy < nearlyFull || cpu > disk.busy / 2)
+    return null;
   return {
-    by: "network",
-    detail: `the link from replica ${link.from} to replica ${link.to} was ${percent(Math.min(1, link.utilization))} utilized`,
+    by: "disk",
+    detail: `replica ${disk.replica} waited for its disk to take writes ${percent(disk.busy)} of the time`,
   };
 };
 
-const diskLimit = ({ disks = [], latencyMs, replicas }: Observed): Limit | null => {
-  const disk = highest(disks, ({ busy }) => busy);
-  if (disk === undefined || disk.busy < 0.5 || disk.syncMs * 2 * replicas < latencyMs.response.mean) return null;
-  return { by: "disk", detail: `the disk of replica ${disk.replica} was busy ${percent(disk.busy)} of the time` };
-};
+const cpuLimit = (run: Observed, setup: Setup, cycleMs: number): Limit | null => {
+  const { work } = run;
+  const replica = highest(work?.replicas ?? [], ({ cpu }) => cpu);
+  if (work === null || replica === undefined) return null;
+  const { utilization, delay } = cpuPressureOf({ ...run, work }, setup, cycleMs);
+  if (keptUp(run) ? utilization < full : utilization < nearlyFull && delay < mostOfCycle) return null;
 
-const cpuLimit = (run: Observed, { batch, cores }: Harness): Limit | null => {
-  const { work, nodes, costs, external } = run;
-  if (external) {
-    const load = highest(nodes ?? [], ({ busy }) => busy);
-    return load === undefined || load.busy < saturated
-      ? null
-      : { by: "generator", detail: `${load.node} was busy ${percent(load.busy)} of the time` };
+  // Nodes that wait for a core or share a thread are all busy, so CPU time decides between them.
+  const nodes = work.replicas.length + work.loads.length;
+  const isShared = setup.cores < nodes;
+  const load = Math.max(0, ...work.loads.map(({ cpu }) => cpu)) + (isShared ? (work.judge?.cpu ?? 0) : 0);
+  const generator = isShared ? "the load generator and the checker" : "the load generator";
+  const shared = isShared ? `; ${nodes} nodes share ${setup.cores} ${setup.cores === 1 ? "core" : "cores"}` : "";
+  if (load > replica.cpu) {
+    const detail = `${generator} used ${percent(load)} of a core, the busiest replica ${percent(replica.cpu)}${shared}`;
+    return { by: "generator", detail };
   }
-  if (work === null) return null;
-  const fixed: Partial<Record<WorkKind, number>> =
-    costs === null
-      ? run.transport === "inproc"
-        ? { turn: 10 }
-        : { turn: 10, read: 10, write: 10 }
-      : costs.micros.inputs > 0
-        ? {}
-        : {
-            ...costs.micros,
-            request: 0,
-            execute: 0,
-            byteIn: 0,
-            byteOut: 0,
-            ...(batch === 1 && { send: 0, receive: 0, record: 0 }),
-          };
-  const own = ({ cpu, cpuMs, done }: CpuTime & { done: Work }): number =>
-    cpuMs === 0
-      ? 0
-      : cpu * Math.max(0, 1 - workKinds.reduce((sum, kind) => sum + (fixed[kind] ?? 0) * done[kind], 0) / 1000 / cpuMs);
-  const replica = highest(work.replicas, ({ cpu }) => cpu);
-  if (replica === undefined) return null;
-  const all = [...work.replicas, ...work.loads];
-  const count = run.machine?.cores ?? (run.simulated && cores > 0 ? cores : Infinity);
-  const shared = count < all.length;
-  const busy =
-    nodes === null
-      ? Math.max(replica.cpu, all.reduce((sum, { cpu }) => sum + cpu, 0) / count)
-      : Math.max(...nodes.map((node) => node.busy));
-  const part = all.reduce((sum, node) => sum + own(node), 0) / all.reduce((sum, { cpu }) => sum + cpu, 0);
-  if (!(busy * part >= 0.5)) return null;
-  const generator = Math.max(0, ...work.loads.map(({ cpu }) => cpu)) + (shared ? (work.judge?.cpu ?? 0) : 0);
-  const note = shared ? `; ${all.length} nodes share ${count} cores` : "";
-  return generator > replica.cpu
-    ? {
-        by: "generator",
-        detail: `the load generator used ${percent(generator)} of a core, the busiest replica ${percent(replica.cpu)}${note}`,
-      }
-    : { by: "replica", detail: `replica ${replica.replica} used ${percent(replica.cpu)} of a core${note}` };
+  const others = work.loads.length === 0 ? "" : `, ${generator} ${percent(load)}`;
+  const inTurn = shared === "" && replica.cpu < nearlyFull ? "; the nodes work on the same batches in turn" : "";
+  return {
+    by: "replica",
+    detail: `replica ${replica.replica} used ${percent(replica.cpu)} of a core${others}${shared}${inTurn}`,
+  };
 };
 
-const highest = <T>(items: readonly T[], of: (item: T) => number): T | undefined =>
-  items.toSorted((a, b) => of(b) - of(a))[0];
+/**
+ * Group commit keeps a disk busy at any load, so the disk is the limit only if its syncs make up most of a request's
+ * time. The median disk decides, because a quorum does not wait for the slowest.
+ */
+const syncLimit = (run: Observed, cycleMs: number): Limit | null => {
+  const { disks = [], sites, replicas, environment } = run;
+  const disk = disks.toSorted((a, b) => a.syncMs - b.syncMs)[Math.floor(disks.length / 2)];
+  if (environment.durability !== "fsync" || disk === undefined || keptUp(run)) return null;
+  const roundTripMs = sites.reduce((sum, { floorMs }) => sum + (floorMs ?? 0), 0) / sites.length;
+  // A request waits for two to four syncs in a protocol with quorums, and for up to two at each replica of a chain.
+  if (2 * disk.syncMs <= roundTripMs || (2 * replicas + 1) * disk.syncMs < cycleMs) return null;
+  const sync = `${Number(disk.syncMs.toPrecision(3))} ms`;
+  return {
+    by: "disk",
+    detail: `the disk of replica ${disk.replica} was busy ${percent(disk.busy)} of the time, with ${sync} per sync; more clients would share each sync`,
+  };
+};
 
-const percent = (share: number): string => `${Math.round(share * 100)} %`;
+const headroomOf = (run: Observed): string => {
+  const link = highest(run.links ?? [], ({ utilization }) => utilization);
+  if (link !== undefined && isBypassed(link, run))
+    return `${linkName(link)} was overloaded, but most requests did not wait for it`;
+  const replica = highest(run.work?.replicas ?? [], ({ cpu }) => cpu);
+  const batches = (replica?.cpu ?? 0) >= nearlyFull ? " on batches that can still grow" : "";
+  const cpu =
+    replica === undefined
+      ? "work takes no CPU time without --costs"
+      : `replica ${replica.replica} used ${percent(replica.cpu)} of a core${batches}`;
+  const network = link === undefined ? "" : `, the busiest link used ${percent(link.utilization)} of its bandwidth`;
+  return `nothing was saturated (${cpu}${network})`;
+};
+
+const adviceFor = ({ openLoop, ...run }: Observed, { thinkMs }: Setup): string => {
+  if (openLoop === null) return `more clients${thinkMs > 0 ? " or shorter pauses" : ""} would raise throughput`;
+  return openLoop.dropped > 0 && isBehind({ ...run, openLoop })
+    ? "more clients or a higher --set outstanding would raise throughput"
+    : "--rate set the throughput";
+};
+
+const highest = <T>(items: readonly T[], valueOf: (item: T) => number): T | undefined =>
+  items.toSorted((a, b) => valueOf(b) - valueOf(a))[0];
+
+export const percent = (share: number): string => `${Math.round(share * 100)} %`;

@@ -2,6 +2,7 @@ import type { CheckName } from "../check/violation.ts";
 import type { Command, CommandId } from "../core/command.ts";
 import { hasReplica, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { Attributes, Note } from "../core/protocol.ts";
+import type { ReadKind } from "../core/read-kind.ts";
 import type { Executed } from "../core/sequence-sets.ts";
 import type { Breach, EngineState, Observer } from "../engine/host.ts";
 import { operatorNumber } from "./operator.ts";
@@ -54,9 +55,9 @@ export class ReplicaObserver implements Observer {
     this.#world.recorder.executed(this.#self, latency, requests);
   }
 
-  read(latency: Micros, requests: number): void {
+  read(latency: Micros, requests: number, path: ReadKind): void {
     this.#turn?.work.executed(requests);
-    this.#world.recorder.read(this.#self, latency, requests);
+    this.#world.recorder.read(this.#self, latency, requests, path);
   }
 
   applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void {

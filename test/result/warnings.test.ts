@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { createRandom, type Random } from "../../src/core/random.ts";
 import { warningsOf } from "../../src/result/warnings.ts";
 import type { OpenLoopResult, RunResult } from "../../src/result/result.ts";
 import { noLatency, run } from "../report/fixture.ts";
@@ -82,6 +83,50 @@ const cases: readonly (readonly [
   ["a machine of our own", { machine: { cores: 2, usedCores: 2, ownCores: 1.8 } }, []],
   ["other programs", { machine: { cores: 2, usedCores: 2, ownCores: 1 } }, ["machine"]],
 ];
+
+const rising = (windowCount: number): Partial<RunResult> =>
+  windows(steady.map((count, i) => Math.round(10 * count * Math.min(1, 0.2 + (0.8 * i) / windowCount))));
+
+const cold = (windowCount: number) => ({ warmupMs: 0, ...windows([0, ...steady.slice(1, windowCount)]) });
+
+const warmUpWarning = (changes: Partial<RunResult> & { readonly loadMoves?: boolean }): string | undefined =>
+  warningsOf({ profiled: false, undecided: null, lagging: false, ...run(0), ...changes }).find(
+    ({ rule }) => rule === "warmup",
+  )?.detail;
+
+describe("the warning about the warm-up", () => {
+  test("names a warm-up that covers the rise", () => {
+    expect(warmUpWarning(rising(30))).toMatch(/in the first 2\.5 s it was 52 % of its later level; use --warmup 6s /);
+  });
+
+  test("names auto if the rise goes on, and a time if auto has ended too early", () => {
+    expect(warmUpWarning(rising(100))).toContain("--warmup auto");
+    const auto = { found: true, transientMs: 0, limitMs: 30_000, rule: "" };
+    expect(warmUpWarning({ ...rising(100), steady: auto })).toContain("--warmup 15s");
+  });
+
+  test("ignores a rise after a fault, and a load that moves", () => {
+    const events = [{ atMs: 0, fault: { type: "crash", replica: 0 } }] as const;
+    const faults = { injected: {}, excluded: {}, events, recoveredAfterMs: null };
+    expect(warmUpWarning({ ...rising(30), faults })).toBeUndefined();
+    expect(warmUpWarning({ ...rising(30), loadMoves: true })).toBeUndefined();
+  });
+
+  test("reports a window that begins before the first replies only if that biases it", () => {
+    expect(warmUpWarning(cold(10))).toContain("--warmup 1s");
+    expect(warmUpWarning(cold(100))).toBeUndefined();
+  });
+
+  test.each([
+    ["few Poisson arrivals", (random: Random) => Math.floor(-Math.log(1 - random.unit()))],
+    ["a noisy machine", (random: Random) => 5000 + random.below(10_000)],
+    ["replies in bursts", (random: Random) => 50 * random.below(3)],
+  ])("is rare with %s", (_, draw) => {
+    const random = createRandom(1, "timelines");
+    const timelines = Array.from({ length: 200 }, (__, i) => Array.from({ length: 10 + i }, () => draw(random)));
+    expect(timelines.filter((timeline) => warmUpWarning(windows(timeline)) !== undefined).length).toBeLessThan(2);
+  });
+});
 
 describe("warnings", () => {
   test.each(cases)("%s", (_, changes, rules) => {
