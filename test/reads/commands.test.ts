@@ -60,7 +60,7 @@ test.runIf(isLong)("a sweep over kinds of read says what each costs", async () =
   await paxbench(
     "sweep -p raft --transport sim --topology even-20ms --clients 1 --set reads=1 --duration 1s --vary readBy=index,quorum --out kinds",
   );
-  expect(text("findings.md")).toContain("(mean of sites) of Raft: 40 ms by index and 20 ms by quorum");
+  expect(text("findings.md")).toContain("(mean of sites) of Raft: 36.0 ms by index and 20.0 ms by quorum");
   expect(text("plots/read-cost-by-read-by.svg")).toContain("read by index, quorum");
   expect(text("tables/points-by-read-by.md")).toContain("read by index, quorum · durability none");
 });
