@@ -29,6 +29,8 @@ describe("paxbench reproduce", () => {
     expect([file.schema, file.incomplete, file.figures[0]!.points.length]).toEqual(["paxbench.reproduce/1", false, 11]);
     for (const point of file.figures[0]!.points) expect(Math.abs(point.offTheory!)).toBeLessThan(0.01);
     expect(file.figures[0]!.points[0]!.replay[0]).toMatch(/^paxbench run --protocol epaxos --seed 1 /);
+    expect(readFileSync(join(folder, "out/points.csv"), "utf8")).toMatch(/simulated · non-default options: .*batch=1/);
+    expect(readFileSync(join(folder, "out/plots/epaxos-fig4-3.svg"), "utf8")).toContain("non-default options: batch=1");
     for (const name of [
       "points.csv",
       "result.json",

@@ -103,7 +103,10 @@ describe("paxbench sweep", () => {
     for (const run of [1, 2]) rmSync(join(folder, `edited/runs/${run}.json`));
     appendFileSync(join(folder, "mine/log.ts"), "// changed\n");
     const again = await paxbench(mine);
-    expect([again.code, again.stderr]).toEqual([0, "paxbench: goes on: 1 of 3 runs are there\n"]);
+    expect(again.code).toBe(0);
+    expect(again.stderr).toMatch(
+      /^paxbench: goes on: 1 of 3 runs are there\npaxbench: warning: nothing can saturate .*\n$/,
+    );
     const { runs } = JSON.parse(readFileSync(join(folder, "edited/result.json"), "utf8")) as ResultFile;
     const [before, after] = [runs[0]!.source!, runs[1]!.source!];
     expect([before === after, runs[2]!.source]).toEqual([false, after]);

@@ -61,7 +61,8 @@ export function pointTable(setting: Setting, key: string | null, ending: string)
     .flatMap((measure) => (bySite.has(measure) ? [measure, bySite.get(measure)!] : [measure]))
     .filter((measure) => setting.runs.some((run) => measure.of(run) !== null));
   const { keyColumns, points } = pointsOf(setting, key);
-  const single = setting.runs.some(({ simulated }) => simulated) ? "Simulated" : "Measured";
+  const kinds = distinct(setting.runs.map(({ simulated }) => (simulated ? "Simulated" : "Measured")));
+  const single = kinds.length === 1 ? kinds[0]! : "Results";
   return withLimits({
     name: `points${ending}`,
     title: points.some(({ runs }) => runs.length > 1) ? "Medians [bounds]" : single,
