@@ -1,6 +1,7 @@
 /** What benchmarks that go round after round have in common. */
 import { UsageError } from "../../src/core/errors.ts";
 import { spread } from "../../src/report/series/spread.ts";
+import type { RunResult } from "../../src/result/result.ts";
 
 /** Throws a `UsageError`. */
 export const roundsOf = (flag: string): number => {
@@ -12,4 +13,10 @@ export const roundsOf = (flag: string): number => {
 export const spreadText = <T>(rounds: readonly T[], digits: number, figure: (round: T) => number): string => {
   const { median, low, high } = spread(rounds.map(figure));
   return `${median.toFixed(digits)} [${low.toFixed(digits)}, ${high.toFixed(digits)}]`;
+};
+
+/** Returns the CPU time of replicas, clients and checker together, in µs per operation. */
+export const cpuMicrosOf = ({ work, completed }: RunResult): number => {
+  const { replicas, loads, judge } = work!;
+  return ([...replicas, ...loads, judge].reduce((sum, node) => sum + (node?.cpuMs ?? 0), 0) * 1000) / completed;
 };
