@@ -51,6 +51,8 @@ export class Ledger {
   readonly #everyone: ReplicaSet;
   /** Nothing is kept for them. */
   #gone = noReplicas;
+  /** Gone replicas whose snapshot may end among writes that were dropped, so that their positions are unknown. */
+  #unplaced = noReplicas;
   readonly #keepAll: boolean;
   readonly #keys = new KeyNumbers();
   readonly #writes: WriteOrders;
@@ -80,6 +82,7 @@ export class Ledger {
   /** `replica` begins a new life with an empty store. */
   restart(replica: ReplicaId): void {
     this.#gone = withoutReplica(this.#gone, replica);
+    this.#unplaced = withoutReplica(this.#unplaced, replica);
     this.#executedBefore.push(this.#executed[replica]!);
     this.#executed[replica] = new SequenceSets();
     this.#written[replica] = null;
@@ -114,6 +117,7 @@ export class Ledger {
     for (const [client, intervals] of executed) sets.set(client, intervals);
     const covers = (request: number): boolean => sets.has(Math.floor(request / 2 ** 32), request % 2 ** 32);
     this.#written[replica] = null;
+    if (!this.#keepAll && hasReplica(this.#gone, replica)) this.#unplaced = withReplica(this.#unplaced, replica);
     for (let key = 0; key < this.#keys.count; key++) {
       const complain = (detail: string): void =>
         this.#violated("ledger", `key "${this.#keys.keyOf(key)}": replica ${replica} ${detail}`);
@@ -166,6 +170,7 @@ export class Ledger {
     further: boolean,
   ): void {
     if (!further && !this.#isFirst(replica, client, sequence)) this.#repeated(key, replica, client, sequence);
+    if (hasReplica(this.#unplaced, replica)) return;
     if (readOnly) this.#read(replica, key, client, sequence);
     else this.#write(replica, key, client, sequence);
   }
@@ -237,6 +242,7 @@ export class Ledger {
     if (!this.#isFirst(replica, client, sequence)) {
       this.#violated("exactlyOnce", `replica ${replica} executed scan ${requestName(request)} twice`);
     }
+    if (hasReplica(this.#unplaced, replica)) return;
     const written = (this.#written[replica] ??= this.#fingerprintOf(replica));
     const first = this.#scans.get(request);
     if (first === undefined) {

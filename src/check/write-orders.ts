@@ -104,8 +104,8 @@ export class WriteOrders {
     rows[own] = position + 1;
     // The write may have been dropped if the replica is gone.
     if (ahead < 0) return null;
-    const last = ahead === 0 ? none : rows[own + 1]! | 0;
-    const following = last === none ? rows[row + oldest]! | 0 : this.#links[last + next]! | 0;
+    const last = ahead === 0 ? none : rows[own + 1]! >>> 0;
+    const following = last === none ? rows[row + oldest]! >>> 0 : this.#links[last + next]!;
     const link = following === none ? this.#append(row, last, client * 32 + replica, sequence) : following;
     rows[own + 1] = link;
     const isSame = this.#links[link + who]! >>> 5 === client && this.#links[link + sequenceAt] === sequence;
@@ -125,8 +125,8 @@ export class WriteOrders {
       const counted = hasReplica(gone, replica) ? Math.max(position, rows[row + count]! - grace) : position;
       if (counted < passed) passed = counted;
     }
-    for (let link = rows[row + oldest]! | 0; rows[row + dropped]! + 1 < passed;) {
-      const following = links[link + next]! | 0;
+    for (let link = rows[row + oldest]! >>> 0; rows[row + dropped]! + 1 < passed;) {
+      const following = links[link + next]!;
       rows[row + dropped]!++;
       links[link + next] = this.#free;
       this.#free = link;
@@ -141,7 +141,7 @@ export class WriteOrders {
 
   #append(row: number, last: number, word: number, sequence: number): number {
     let link = this.#free;
-    if (link !== none) this.#free = this.#links[link + next]! | 0;
+    if (link !== none) this.#free = this.#links[link + next]!;
     else {
       if (this.#used === this.#links.length) this.#widen();
       link = this.#used;

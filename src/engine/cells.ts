@@ -15,15 +15,18 @@ const mixed = (hash: number, bits: number): number => {
 };
 
 /**
- * Hashes four bytes at a time, and the last four may overlap those before. The final round moves the last bytes into
- * the low bits, which choose the slot. Without it, keys that differ only in their last digits would crowd a few slots.
+ * Hashes four bytes at a time. The first, second and last word may overlap, so that all keys of 4 to 12 bytes take the
+ * same steps. The final round moves the last bytes into the low bits, which choose the slot. Without it, keys that
+ * differ only in their last digits would crowd a few slots.
  */
 export const hashOf = (bytes: Uint8Array, start: number, end: number): number => {
   let hash = 0;
   if (end - start < 4) for (let i = start; i < end; i++) hash = mixed(hash, bytes[i]!);
   else {
-    for (let i = start; i < end - 4; i += 4) hash = mixed(hash, wordAt(bytes, i));
-    hash = mixed(hash, wordAt(bytes, end - 4));
+    const last = end - 4;
+    hash = mixed(mixed(0, wordAt(bytes, start)), wordAt(bytes, Math.min(start + 4, last)));
+    for (let i = start + 8; i < last; i += 4) hash = mixed(hash, wordAt(bytes, i));
+    hash = mixed(hash, wordAt(bytes, last));
   }
   return mixed(hash, 0);
 };
@@ -32,16 +35,21 @@ const wordAt = (bytes: Uint8Array, at: number): number =>
   bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
 
 /** The same as `hashOf`, but faster, for a key of four bytes or more. */
-const hashOfWords = (view: DataView, start: number, length: number): number => {
-  let hash = 0;
-  for (let i = 0; i < length - 4; i += 4) hash = mixed(hash, view.getInt32(start + i, true));
-  return mixed(mixed(hash, view.getInt32(start + length - 4, true)), 0);
+const hashOfWords = (view: DataView, start: number, end: number): number => {
+  const last = end - 4;
+  let hash = mixed(mixed(0, view.getInt32(start, true)), view.getInt32(Math.min(start + 4, last), true));
+  for (let i = start + 8; i < last; i += 4) hash = mixed(hash, view.getInt32(i, true));
+  return mixed(mixed(hash, view.getInt32(last, true)), 0);
 };
 
-/** Compares two ranges of four bytes or more. */
+/** Compares two ranges of four bytes or more, by the same words as `hashOf`. */
 const areEqual = (a: DataView, atA: number, b: DataView, atB: number, length: number): boolean => {
-  let differs = a.getInt32(atA + length - 4, true) ^ b.getInt32(atB + length - 4, true);
-  for (let i = 0; i < length - 4; i += 4) differs |= a.getInt32(atA + i, true) ^ b.getInt32(atB + i, true);
+  const last = length - 4;
+  const second = Math.min(4, last);
+  let differs = a.getInt32(atA, true) ^ b.getInt32(atB, true);
+  differs |= a.getInt32(atA + second, true) ^ b.getInt32(atB + second, true);
+  differs |= a.getInt32(atA + last, true) ^ b.getInt32(atB + last, true);
+  for (let i = 8; i < last; i += 4) differs |= a.getInt32(atA + i, true) ^ b.getInt32(atB + i, true);
   return differs === 0;
 };
 
@@ -206,7 +214,7 @@ export class Cells {
     for (let row = 0; row < count; row++) {
       const start = keyStarts[row]!;
       const end = keyEnds[row]!;
-      cells[row] = end - start < 4 ? hashOf(bytes, start, end) : hashOfWords(view, start, end - start);
+      cells[row] = end - start < 4 ? hashOf(bytes, start, end) : hashOfWords(view, start, end);
     }
     let sum = 0;
     for (let row = 0; row < count; row++) sum ^= words[Math.max(0, places[cells[row]! & mask]! - 1) * wordsEach]!;

@@ -69,7 +69,8 @@ const timed = ({ load, transport, clients }: Load): number[] => {
   const args = [
     ...`sweep -p ${flags.protocol} --transport ${transport} --clients ${clients}`.split(" "),
     ...`--vary conflict=${rates.join()} --repeat ${roundsOf(flags.rounds)} --no-report --json`.split(" "),
-    ...["--warmup", flags.warmup, "--duration", flags.duration, ...settings, "--out", "result"],
+    ...`--warmup ${flags.warmup} --duration ${flags.duration} --out result`.split(" "),
+    ...settings,
   ];
   const command = [join(import.meta.dirname, "../../bin/run.js"), ...args];
   const { runs } = JSON.parse(

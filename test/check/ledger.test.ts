@@ -301,3 +301,15 @@ test("members change in one order everywhere, in each life anew", () => {
     { check: "ledger", detail: "change 1 of members: to 1 2 at replica 2, but to 0 1 at replica 0" },
   ]);
 });
+
+test("a gone replica whose late snapshot ends among dropped writes raises no false alarm", () => {
+  const ledger = new Ledger(3, { restarts: false });
+  ledger.gone(2);
+  for (let sequence = 0; sequence < 200; sequence++)
+    for (const replica of [0, 1]) ledger.executed(replica, "a", false, 0, sequence);
+  ledger.installed(2, new Map([[0, [0, 4]]]));
+  ledger.executed(2, "a", false, 0, 5);
+  expect(ledger.violations).toEqual([]);
+  ledger.executed(2, "a", false, 0, 5);
+  expect(ledger.violations.map(({ check }) => check)).toEqual(["exactlyOnce"]);
+});

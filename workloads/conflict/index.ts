@@ -26,34 +26,39 @@ interface Settings {
   readonly valueBytes: number;
 }
 
+const sharedKey = "hot";
+
 class Source implements OperationSource {
   readonly #client: number;
   readonly #random: Random;
   readonly #settings: Settings;
-  /** By slot. */
-  readonly #ownKeys: string[][] = [];
-  /** The first of them, at hand: with many clients each list on the way to it misses the cache. */
+  /** By slot: the keys of a command without a conflict, and of one with a conflict. */
+  readonly #keys: (readonly [own: string[], shared: string[]])[] = [];
+  /** Kept beside `#keys` for the usual case, because with many clients each list on the way to it misses the cache. */
   readonly #ownKey: string;
 
   constructor({ client, random }: ClientEnv, settings: Settings) {
     this.#client = client;
     this.#random = random;
     this.#settings = settings;
-    this.#ownKey = this.#keysOf(0)[0]!;
+    this.#ownKey = this.#keysOf(0)[0][0]!;
   }
 
   next(sequence: number, slot = 0): Draw {
     const { conflict, reads, valueBytes, keysPerCommand } = this.#settings;
     const shared = this.#random.unit() < conflict;
-    const own = slot === 0 && keysPerCommand === 1 ? [this.#ownKey] : (this.#ownKeys[slot] ??= this.#keysOf(slot));
-    const keys = shared ? ["hot", ...own.slice(1)] : own;
+    const keys =
+      slot === 0 && keysPerCommand === 1
+        ? [shared ? sharedKey : this.#ownKey]
+        : (this.#keys[slot] ??= this.#keysOf(slot))[shared ? 1 : 0];
     if (reads > 0 && this.#random.unit() < reads) return { operation: readOf(keys), shared };
     return { operation: writeOf(keys, uniqueValue(this.#client, sequence, valueBytes)), shared };
   }
 
-  #keysOf(slot: number): string[] {
+  #keysOf(slot: number): readonly [own: string[], shared: string[]] {
     const name = `client-${this.#client}${slot === 0 ? "" : `/${slot}`}`;
-    return Array.from({ length: this.#settings.keysPerCommand }, (_, i) => `${name}${i === 0 ? "" : `.${i}`}`);
+    const own = Array.from({ length: this.#settings.keysPerCommand }, (_, i) => `${name}${i === 0 ? "" : `.${i}`}`);
+    return [own, own.with(0, sharedKey)];
   }
 }
 
