@@ -112,7 +112,7 @@ const cpuLimit = (run: Observed, setup: Setup, cycleMs: number): Limit | null =>
   const isShared = setup.cores < nodes;
   const load = Math.max(0, ...work.loads.map(({ cpu }) => cpu)) + (isShared ? (work.judge?.cpu ?? 0) : 0);
   const generator = isShared ? "the load generator and the checker" : "the load generator";
-  const shared = isShared ? `; ${nodes} nodes share ${setup.cores} ${setup.cores === 1 ? "core" : "cores"}` : "";
+  const shared = sharingOf(run, nodes, setup.cores);
   if (load > replica.cpu) {
     const detail = `${generator} used ${percent(load)} of a core, the busiest replica ${percent(replica.cpu)}${shared}`;
     return { by: "generator", detail };
@@ -123,6 +123,14 @@ const cpuLimit = (run: Observed, setup: Setup, cycleMs: number): Limit | null =>
     by: "replica",
     detail: `replica ${replica.replica} used ${percent(replica.cpu)} of a core${others}${shared}${inTurn}`,
   };
+};
+
+/** Explains why a node that used little of a core can be the limit. Empty if the nodes had enough cores. */
+const sharingOf = ({ machine }: Observed, nodes: number, cores: number): string => {
+  const others = machine === null ? 0 : (machine.usedCores ?? 0) - machine.ownCores + (machine.stolenCores ?? 0);
+  const isContended = others > cores / 4;
+  if (cores >= nodes && !isContended) return "";
+  return `; ${nodes} nodes share ${cores} ${cores === 1 ? "core" : "cores"}${isContended ? " with other programs" : ""}`;
 };
 
 /**

@@ -108,6 +108,8 @@ describe("the limit of a run", () => {
     expect(limit(fullTurns)?.detail).toBe(
       "replica 1 used 70 % of a core, the load generator and the checker 60 %; 4 nodes share 2 cores",
     );
+    const machine = { cores: 2, usedCores: 2, ownCores: 0.5 };
+    expect(limit({ ...fullTurns, machine })?.detail).toMatch(/share 2 cores with other programs$/);
     expect(limit(link(0.96))?.detail).toBe("the link from replica 0 to replica 2 was 96 % utilized");
   });
 });
