@@ -6,14 +6,22 @@ const readOf = (key: Key): Command => ({ ...noop, keys: [key] });
  * A read of one key collects dependencies like a command, but is no dependency itself and leaves no trace (§4). Several
  * such reads may share a command, so the positions are one vector of dependencies for each key, in the order of the keys.
  */
-export const writeLogOf = ({ log, interference }: InstanceSpace<InstanceProposal>): WriteLog => ({
-  written: ({ keys }) => keys.flatMap((key) => interference.attributesOf(readOf(key)).deps),
-  hasExecuted: ({ keys }, positions) =>
-    keys.every((key, place) => {
-      const first = place * log.executed.length;
-      // A write depends on all earlier ones of its key and coordinator, so the last one stands for them. It says nothing
-      // about writes of other keys.
-      const last = interference.executedFor(readOf(key));
-      return last.every((number, q) => positions[first + q]! <= Math.max(number, log.executed[q]!));
-    }),
-});
+export const writeLogOf = ({ log, interference }: InstanceSpace<InstanceProposal>): WriteLog => {
+  /** The index of each read's first key that was not ready. Earlier keys stay ready, and are not checked again. */
+  const blocked = new WeakMap<Command, number>();
+  return {
+    written: ({ keys }) => keys.flatMap((key) => interference.attributesOf(readOf(key)).deps),
+    hasExecuted(read, positions) {
+      for (let place = blocked.get(read) ?? 0; place < read.keys.length; place++) {
+        const first = place * log.executed.length;
+        // A write depends on all earlier ones of its key and coordinator, so the last one stands for them. It says nothing
+        // about writes of other keys.
+        const last = interference.executedFor(readOf(read.keys[place]!));
+        if (last.every((number, q) => positions[first + q]! <= Math.max(number, log.executed[q]!))) continue;
+        blocked.set(read, place);
+        return false;
+      }
+      return true;
+    },
+  };
+};

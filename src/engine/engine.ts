@@ -352,7 +352,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   install(snapshot: Uint8Array): void {
     this.#machine.install(snapshot);
     if (this.#hasStarted) this.#observer.reached?.("snapshot installed");
-    this.#reads.executed(this.#env.now);
+    this.#reads.installed(this.#env.now);
     // Commands that other replicas executed meanwhile are not executed here any more.
     for (const [id, { command }] of this.#waiting) {
       if (!this.#machine.hasExecutedAllOf(command)) continue;

@@ -101,6 +101,12 @@ export class OpenReads {
     this.#open.delete(id);
   }
 
+  /** A snapshot may cover reads that the protocol has ordered, and those are never executed here. Their clients retry. */
+  installed(now: Micros): void {
+    for (const id of this.#open.keys()) this.reject(id);
+    this.executed(now);
+  }
+
   /** More is executed. */
   executed(now: Micros): void {
     if (this.#machine.executedCommands >= this.#awaited) this.#answerEarly(now);

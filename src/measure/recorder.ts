@@ -120,8 +120,8 @@ export class Recorder {
   }
 
   /** So many reads were answered beside the log: nothing is decided for them, and both latencies end with the answer. */
-  read(site: number, latency: Micros, requests: number, path?: ReadKind): void {
-    if (this.#open && path !== undefined) this.counts[path] += requests;
+  read(site: number, latency: Micros, requests: number, path: ReadKind): void {
+    if (this.#open) this.counts[path] += requests;
     this.committed(site, latency, requests);
     this.executed(site, latency, requests);
   }

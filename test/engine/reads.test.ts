@@ -48,6 +48,15 @@ test("a local read waits for what its client has seen, be it executed or install
   expect(inStep(other, () => other.effects.install!(one.effects.snapshot!()))).toContain("respond 2.-1 ok [9]");
 });
 
+test("an open read is rejected when a snapshot is installed, which may cover it", () => {
+  const puppet = started();
+  puppet.requests(0, read(1, "index"));
+  puppet.take();
+  expect(inStep(puppet, () => puppet.effects.install!(started().effects.snapshot!()))).toContain(
+    "respond 1.-1 rejected",
+  );
+});
+
 test("the version of a deleted key goes with a snapshot", () => {
   const [cells, other, writer] = [new Cells(), new Cells(), new Writer()];
   cells.written(cells.of("k"));

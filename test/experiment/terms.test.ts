@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import raft from "../../protocols/raft/index.ts";
 import { toleratedFailuresOf, type Protocol } from "../../src/core/protocol.ts";
+import { jobsOf, runExperiment } from "../../src/experiment/experiment.ts";
 import { nonDefaultOf } from "../../src/experiment/terms.ts";
 import { runDefaults, type RunFlags } from "../../src/plan/flags.ts";
 import { planOf, type Plan } from "../../src/plan/plan.ts";
@@ -88,4 +89,20 @@ test("a plan that an earlier version stored gets its terms when it is renewed", 
   const resumed = await renewed(JSON.parse(stored));
   expect(nonDefault(resumed)).toEqual([{ retry: 50 }]);
   expect(resumed.protocols[0]!.toleratedFailures).toBe(1);
+});
+
+test("a simulated run counts batched quorum reads as quorum reads, and reads of two keys as ordered ones", async () => {
+  const flags = { "read-by": "quorum", costs: "even", warmup: "0s", duration: "20ms" };
+  const plans = await Promise.all(
+    [1, 2].map((keys) => planWith("atlas", ["reads=1", `keysPerCommand=${keys}`], flags)),
+  );
+  const jobs = plans.map((plan, index) => ({ ...jobsOf(plan)[0]!, index }));
+  const paths: string[][] = [];
+  await runExperiment(
+    jobs,
+    folder,
+    { finished: ({ index }, { readPaths }) => void (paths[index] = Object.keys(readPaths!)) },
+    new AbortController().signal,
+  );
+  expect(paths).toEqual([["quorum"], ["log"]]);
 });

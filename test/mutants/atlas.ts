@@ -143,8 +143,8 @@ export const atlas: readonly Mutant[] = [
     edits: [
       {
         file: "protocols/atlas/reads.ts",
-        find: "interference.executedFor(readOf(key))",
-        replace: "interference.executedFor({ ...noop, keys })",
+        find: "interference.executedFor(readOf(read.keys[place]!))",
+        replace: "interference.executedFor(read)",
       },
     ],
     judges: ["reads", "linearizable"],
