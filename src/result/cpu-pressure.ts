@@ -86,7 +86,7 @@ interface EmptyTurn {
   readonly mostMicros: number;
 }
 
-const turnInThreads: EmptyTurn = { items: 25, mostMicros: 100 };
+const turnInThreads: EmptyTurn = { items: 40, mostMicros: 100 };
 const turnOverTcp: EmptyTurn = { items: 128, mostMicros: 500 };
 
 /** The same share of a live node. It is an estimate, because the kernel only reports the sum of all work. */
