@@ -43,6 +43,7 @@ export default defineProtocol({
     ...handoverProbes,
   ],
   changesMembers: true,
+  ignoresKeys: true,
   reads: { index: true, lease: true, quorum: true, local: true },
   drift: ({ drift }: Options) => drift,
   options,

@@ -13,6 +13,8 @@ export interface Write {
 const [who, sequenceAt, next, linkWords] = [0, 1, 2, 3];
 /** No link begins here. */
 const none = 0;
+/** The `next` of a link that is not in use. No link begins there either. */
+const unused = 1;
 
 /**
  * A key's row has its oldest link, the number of writes that were dropped before that one, and the number of all its
@@ -33,10 +35,11 @@ export class WriteOrders {
   readonly #rowWords: number;
   #rows = new Float64Array(0);
   #keys = 0;
-  #links = new Uint32Array(16 * linkWords);
-  #used = linkWords;
-  /** The first of a list of links that were dropped. */
-  #free = none;
+  /** At most three quarters of the links are in use. */
+  #links = new Uint32Array(16 * linkWords).fill(unused).fill(none, 0, linkWords);
+  #used = 1;
+  /** Links are reused in a circle. Replicas then read them in rising order, however the keys are mixed. */
+  #cursor = none;
 
   constructor(replicas: number) {
     this.#replicas = replicas;
@@ -128,8 +131,8 @@ export class WriteOrders {
     for (let link = rows[row + oldest]! >>> 0; rows[row + dropped]! + 1 < passed;) {
       const following = links[link + next]!;
       rows[row + dropped]!++;
-      links[link + next] = this.#free;
-      this.#free = link;
+      links[link + next] = unused;
+      this.#used--;
       rows[row + oldest] = link = following;
     }
   }
@@ -140,14 +143,12 @@ export class WriteOrders {
   }
 
   #append(row: number, last: number, word: number, sequence: number): number {
-    let link = this.#free;
-    if (link !== none) this.#free = this.#links[link + next]!;
-    else {
-      if (this.#used === this.#links.length) this.#widen();
-      link = this.#used;
-      this.#used += linkWords;
-    }
+    if (4 * linkWords * ++this.#used > 3 * this.#links.length) this.#widen();
     const links = this.#links;
+    let link = this.#cursor;
+    do link = link + linkWords === links.length ? linkWords : link + linkWords;
+    while (links[link + next] !== unused);
+    this.#cursor = link;
     links[link + who] = word;
     links[link + sequenceAt] = sequence;
     links[link + next] = none;
@@ -158,7 +159,7 @@ export class WriteOrders {
   }
 
   #widen(): void {
-    const links = new Uint32Array(2 * this.#links.length);
+    const links = new Uint32Array(2 * this.#links.length).fill(unused);
     links.set(this.#links);
     this.#links = links;
   }

@@ -226,6 +226,11 @@ export interface Protocol<M extends Tagged = Tagged, R extends Tagged = Tagged, 
    */
   readonly commutative?: boolean;
   /**
+   * True if the protocol needs a command's keys only for reads beside the log. Unless its clients make such reads, a
+   * command of several requests then has `everyKey`, and its size and cost do not depend on how many keys differ.
+   */
+  readonly ignoresKeys?: boolean;
+  /**
    * True: the members of a cluster can change. A command may then say which replicas are to be the members from now on
    * (`wantedMembers`): the protocol executes it when that is so, or rejects it. Numbers and sizes in `Env` are those of
    * all replicas there are, members or not, and a number is never given to another replica. A text says why they cannot,

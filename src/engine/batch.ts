@@ -19,14 +19,18 @@ const mostBytes = 2 ** 16;
 /** Requests that are to share a command: its keys are the union of theirs, its payload they themselves, in order. */
 export class Batch {
   readonly #most: number;
+  readonly #ignoresKeys: boolean;
   readonly #payload = new Writer();
   readonly #footprint = new Footprint();
   #arrivals: Arrival[] = []; // mostly of one: a list that is made with it takes no more room
   #requests = 0;
+  /** A request is from a client that reads beside the log, so the command needs its keys. */
+  #isWatched = false;
 
-  /** Takes `most` requests. */
-  constructor(most: number) {
+  /** Takes `most` requests. See `Protocol.ignoresKeys`. */
+  constructor(most: number, ignoresKeys = false) {
     this.#most = most;
+    this.#ignoresKeys = ignoresKeys;
   }
 
   /** Requests. */
@@ -39,6 +43,7 @@ export class Batch {
   }
 
   add(request: Request, now: Micros): void {
+    this.#isWatched ||= request.watched === true;
     this.#footprint.add(request.operation);
     writeRequest(this.#payload, request);
     this.#arrived(now);
@@ -60,7 +65,9 @@ export class Batch {
     const full = start + mostBytes - (this.#payload.length - this.#payload.start);
     const most = Math.min(end, first + this.#most - this.#requests);
     let next = first;
-    while (next < most && puts.starts[next]! < full) this.#footprint.touch(puts.keyOf(next++), false);
+    while (next < most && puts.starts[next]! < full) next++;
+    if (this.#ignoresKeys) this.#footprint.touchEveryKey(false);
+    else for (let row = first; row < next; row++) this.#footprint.touch(puts.keyOf(row), false);
     this.#payload.raw(puts.bytes, puts.starts[next]! - start, start);
     this.#arrived(now, next - first);
     return next;
@@ -68,11 +75,13 @@ export class Batch {
 
   /** What there is, as a command of this name; nothing is left. */
   take(id: CommandId): { readonly command: Command; readonly arrivals: readonly Arrival[] } {
+    if (this.#ignoresKeys && !this.#isWatched && this.#requests > 1) this.#footprint.touchEveryKey(true);
     const { readOnly, keys } = this.#footprint.take();
     const command = { id, readOnly, keys, payload: this.#payload.take() }; // in the order of the codec: one shape
     const arrivals = this.#arrivals;
     this.#arrivals = [];
     this.#requests = 0;
+    this.#isWatched = false;
     return { command, arrivals };
   }
 

@@ -95,7 +95,11 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#observer = observer;
     this.#env = new MutableEnv(settings);
     this.#contention = protocol.commutative === true ? new Contention((key) => this.keyOf(key)) : null;
-    this.#gathering = new Gathering(settings.batch, this.#contention);
+    this.#gathering = new Gathering(
+      settings.batch,
+      this.#contention,
+      protocol.ignoresKeys === true && this.#contention === null,
+    );
     this.#machine = new StateMachine(settings.replicas, host, observer, this.#contention);
     this.#intake = new Intake(this.#machine, this.#gathering, this, observer, (batch) => this.#propose(batch));
     this.#own = new OwnMessages(protocol.name, settings.self, () => this.executedCommands);

@@ -23,9 +23,9 @@ export class Gathering implements Touched {
   #readOnly = true;
 
   /** `most`: requests in a command. */
-  constructor(most: number, contention: Contention | null) {
+  constructor(most: number, contention: Contention | null, ignoresKeys: boolean) {
     this.#contention = most === 1 ? null : contention;
-    this.batches = Array.from({ length: this.#contention === null ? 1 : 4 }, () => new Batch(most));
+    this.batches = Array.from({ length: this.#contention === null ? 1 : 4 }, () => new Batch(most, ignoresKeys));
   }
 
   /** Requests that wait to be proposed. */

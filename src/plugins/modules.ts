@@ -110,6 +110,7 @@ export const loadProtocol = async (url: string): Promise<Protocol> =>
     witnesses: optional(method),
     readsBy: optional(readPath),
     commutative: optional(truth),
+    ignoresKeys: optional(truth),
     reads: optional(kindsOfRead),
     drift: optional(method),
     needsAll: optional(method),

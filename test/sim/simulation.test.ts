@@ -116,7 +116,7 @@ describe("a protocol that breaks the rules is caught", () => {
     const violation = firstOf("swaps pairs", { conflict: 1 });
     expect(violation?.check).toBe("ledger");
     expect(violation?.detail).toMatch(
-      /^key "hot" position \d+: replica \d executed \d+\.\d+, but replica \d executed \d+\.\d+ there before$/,
+      /^key "shared-key" position \d+: replica \d executed \d+\.\d+, but replica \d executed \d+\.\d+ there before$/,
     );
     expect(violation?.detail).toContain("replica 2");
   });
@@ -140,7 +140,7 @@ describe("a protocol that breaks the rules is caught", () => {
   test("a write left out: by the next one of its key", () => {
     const violation = firstOf("executes one too few", { conflict: 1 });
     expect(violation?.check).toBe("ledger");
-    expect(violation?.detail).toMatch(/^key "hot" position 9: replica 2 executed .* but replica \d executed/);
+    expect(violation?.detail).toMatch(/^key "shared-key" position 9: replica 2 executed .* but replica \d executed/);
   });
 
   test("a decision that is another than others': by position and the two commands, though all execute the same", () => {

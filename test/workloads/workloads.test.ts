@@ -4,7 +4,6 @@ import {
   isReadOnly,
   keysOf,
   parseOptions,
-  uniqueValue,
   type ClientEnv,
   type Draw,
   type Operation,
@@ -89,14 +88,16 @@ describe("keys of a command", () => {
   it("conflict: the first is shared or the client's own, the others are the client's own", () => {
     const all = drawsOf(conflict, 1, 5000, { conflict: 0.3, keysPerCommand: 3 });
     expect(countOf(all.map((draw) => keyed(draw).join(" "))).size).toBe(2);
-    expect(all.every((draw) => draw.shared === keyed(draw).includes("hot") && keyed(draw).length === 3)).toBe(true);
+    expect(all.every((draw) => draw.shared === keyed(draw).includes("shared-key") && keyed(draw).length === 3)).toBe(
+      true,
+    );
     expectShare(all.filter(({ shared }) => shared).length, 0.3, 5000);
     const others = new Set(drawsOf(conflict, 2, 100, { conflict: 0.3, keysPerCommand: 3 }).flatMap(keyed));
     expect(
       all
         .flatMap(keyed)
         .filter((key) => others.has(key))
-        .every((key) => key === "hot"),
+        .every((key) => key === "shared-key"),
     ).toBe(true);
   });
 

@@ -1,7 +1,7 @@
 /**
  * Conflicts as fantoch draws them (Enes, Baquero, Rezende, Gotsman, Perrin, Sutra: "State-Machine Replication for
  * Planet-Scale Systems", EuroSys'20; fantoch/src/client, key generator ConflictPool): with probability `conflict` a key
- * is one of a pool that all clients share, each as likely; otherwise the client's own. The keys of a command are drawn
+ * is one of a pool that all clients share, each as likely; otherwise the client's own. The keys of an operation are drawn
  * one by one and are distinct: one that is drawn again is drawn anew. Where that would never end, and fantoch refuses
  * or hangs, it is a further key of the client's own. In an open loop a client has a key of its own for each request it
  * has open.
@@ -59,8 +59,8 @@ export default defineWorkload<Settings>({
   options: {
     conflict: share(0.02, "probability that a key is of the pool"),
     pool: wholeNumber(1, 1, 1_000_000, "shared keys, equally likely"),
-    keysPerCommand: wholeNumber(1, 1, 2, "distinct keys of a command, each drawn like this"),
-    reads: share(0, "share of commands that only read"),
+    keysPerCommand: wholeNumber(1, 1, 2, "distinct keys of an operation, each drawn like this"),
+    reads: share(0, "share of operations that only read"),
     valueBytes: wholeNumber(100, 1, 1_048_576, "length of each written value, bytes"),
   },
   create,

@@ -26,13 +26,14 @@ interface Settings {
   readonly valueBytes: number;
 }
 
-const sharedKey = "hot";
+/** As long as a client's own key, so that the conflict rate does not change the size of requests. */
+const sharedKey = "shared-key";
 
 class Source implements OperationSource {
   readonly #client: number;
   readonly #random: Random;
   readonly #settings: Settings;
-  /** By slot: the keys of a command without a conflict, and of one with a conflict. */
+  /** By slot: the keys of an operation without a conflict, and of one with a conflict. */
   readonly #keys: (readonly [own: string[], shared: string[]])[] = [];
   /** Kept beside `#keys` for the usual case, because with many clients each list on the way to it misses the cache. */
   readonly #ownKey: string;
@@ -68,8 +69,8 @@ export default defineWorkload<Settings>({
     "writes, or reads as well; a share of them to one key that all clients use, the rest to a key of the client's own",
   source: "Moraru, Andersen, Kaminsky: There Is More Consensus in Egalitarian Parliaments, SOSP 2013, §7",
   options: {
-    conflict: share(0.02, "probability that a command goes to the shared key"),
-    keysPerCommand: wholeNumber(1, 1, 1000, "keys of a command, all but the first the client's own"),
+    conflict: share(0.02, "probability that an operation goes to the shared key"),
+    keysPerCommand: wholeNumber(1, 1, 1000, "keys of an operation, all but the first the client's own"),
     reads: share(0, "share of reads; the rest writes"),
     valueBytes: wholeNumber(16, 1, 1_048_576, "length of each written value, bytes"),
   },

@@ -58,7 +58,7 @@ export default defineWorkload<Settings>({
   options: {
     keys: wholeNumber(1_000_000, 1, 1_000_000_000_000_000, "how many keys"),
     exponent: number(0.99, 0, 100, "of Zipf's law: the higher, the more goes to few keys; 0: to all alike"),
-    keysPerCommand: wholeNumber(1, 1, 1000, "distinct keys of a command"),
+    keysPerCommand: wholeNumber(1, 1, 1000, "distinct keys of an operation"),
     writes: share(0.5, "share of writes; the rest reads"),
     valueBytes: wholeNumber(16, 1, 1_048_576, "length of each written value, bytes"),
   },

@@ -8,6 +8,7 @@ export default defineProtocol({
   summary: "replicates to a majority and orders nothing: what consensus costs is what it costs above this",
   papers: [],
   orders: false,
+  ignoresKeys: true,
   messages,
   records,
   timers: ["retry"],

@@ -1,0 +1,41 @@
+import { commandIdOf, everyKey, keyOf } from "paxbench";
+import { expect, test } from "vitest";
+import { Reader, Writer } from "../../src/core/bytes.ts";
+import { Batch } from "../../src/engine/batch.ts";
+import { Puts } from "../../src/engine/puts.ts";
+import { writeRequest, type Request } from "../../src/engine/requests.ts";
+import { get, put } from "./puppet.ts";
+
+const take = (batch: Batch) => batch.take(commandIdOf(1, 0)).command;
+
+const commandOf = (requests: readonly Request[], batch = new Batch(16, true)) => {
+  for (const request of requests) batch.add(request, 0);
+  return take(batch);
+};
+
+const keysOf = (...names: string[]) => names.map(keyOf).toSorted((a, b) => a - b);
+
+test("for a protocol that ignores keys, a command of several requests has every key", () => {
+  expect(commandOf([put(1, 0, "a", 1), put(2, 0, "b", 1)])).toMatchObject({ keys: [everyKey], readOnly: false });
+  expect(commandOf([get(1, 0, "a"), get(2, 0, "b")])).toMatchObject({ keys: [everyKey], readOnly: true });
+  expect(commandOf([put(1, 0, "a", 1)]).keys).toEqual(keysOf("a"));
+});
+
+test("writes of clients that read beside the log keep their keys, in that command alone", () => {
+  const batch = new Batch(16, true);
+  expect(commandOf([{ ...put(1, 0, "a", 1), watched: true }, put(2, 0, "b", 1)], batch).keys).toEqual(keysOf("a", "b"));
+  expect(commandOf([put(1, 1, "a", 1), put(2, 1, "b", 1)], batch).keys).toEqual([everyKey]);
+});
+
+test.each([
+  [true, [everyKey]],
+  [false, keysOf("k0", "k1")],
+])("a table of puts with ignoresKeys %s", (ignoresKeys, keys) => {
+  const writer = new Writer();
+  for (let client = 0; client < 64; client++) writeRequest(writer, put(client, 0, `k${client % 2}`, 1));
+  const puts = new Puts();
+  expect(puts.read(new Reader(writer.copy()))).toBe(true);
+  const batch = new Batch(1024, ignoresKeys);
+  batch.addPuts(puts, 0, puts.count, 0);
+  expect(take(batch)).toMatchObject({ keys, readOnly: false });
+});
