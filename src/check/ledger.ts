@@ -48,6 +48,8 @@ interface Fingerprint {
 
 export class Ledger {
   readonly violations: Violation[] = [];
+  /** The number of violations of each check. */
+  readonly #reported: Partial<Record<Violation["check"], number>> = { ledger: 0 };
   readonly #everyone: ReplicaSet;
   /** Nothing is kept for them. */
   #gone = noReplicas;
@@ -307,7 +309,8 @@ export class Ledger {
     const written = this.#written[replica] as Fingerprint | null;
     if (written !== null) addWrites(written, key, 1);
     const other = this.#writes.advance(key, replica, client, sequence, this.#keepAll ? null : this.#gone);
-    if (other !== null) this.#diverged(replica, key, { client, sequence }, other);
+    // Replicas that order nothing differ at most writes of a shared key, and wording each difference would slow them.
+    if (other !== null && this.#reported.ledger !== reported) this.#diverged(replica, key, { client, sequence }, other);
   }
 
   #diverged(replica: ReplicaId, key: number, own: Pick<Write, "client" | "sequence">, other: Write): void {
@@ -326,7 +329,7 @@ export class Ledger {
       if (!hasReplica(this.#gone, replica)) reads.add(row, key, client, sequence, position, replica);
       return;
     }
-    if (reads.position(row) !== position >>> 0) {
+    if (reads.position(row) !== position >>> 0 && this.#reported.ledger !== reported) {
       this.#violated(
         "ledger",
         `key "${this.#keys.keyOf(key)}": replica ${replica} executed read ${client}.${sequence} after ${position} writes, ` +
@@ -337,8 +340,10 @@ export class Ledger {
   }
 
   #violated(check: Violation["check"], detail: string): void {
-    if (this.violations.filter((other) => other.check === check).length < reported)
-      this.violations.push({ check, detail });
+    const before = this.#reported[check] ?? 0;
+    if (before === reported) return;
+    this.#reported[check] = before + 1;
+    this.violations.push({ check, detail });
   }
 }
 

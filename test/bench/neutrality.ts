@@ -2,22 +2,21 @@
  * Whether the harness costs the same at every conflict rate: `npm run bench -- neutrality`. The protocols here ignore
  * conflicts, so their lowest throughput over all rates must be at least 0.9 of their highest. Exits with 1 if it is not.
  *
- * `--instructions` counts machine instructions per operation with valgrind instead, in one thread and without a
- * transport. That count holds on a noisy machine, but does not include cache misses.
+ * By default each rate has runs of its own. Where the machine's speed drifts by more than a few percent, use
+ * `--paired`: one run then changes its rate every 50 ms, so all rates meet the same machine.
  */
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { getPriority, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { UsageError } from "../../src/core/errors.ts";
 import { resolvePlugin } from "../../src/plugins/modules.ts";
 import { spread } from "../../src/report/series/spread.ts";
 import type { ResultFile, RunResult } from "../../src/result/result.ts";
-import { memoryCluster, type MemoryCluster } from "../support/memory-cluster.ts";
+import { rates, roundsFile } from "../support/alternating-conflicts.ts";
 import { cpuMicrosOf, roundsOf } from "../support/rounds.ts";
 
-const rates = [0, 0.02, 0.1, 0.3, 0.5, 1];
 const leastRatio = 0.9;
 
 const { values: flags } = parseArgs({
@@ -27,11 +26,9 @@ const { values: flags } = parseArgs({
     loads: { type: "string", default: "inproc:10,inproc:200,tcp:340" },
     rounds: { type: "string", default: "5" },
     warmup: { type: "string", default: "2s" },
-    duration: { type: "string", default: "2s" },
+    duration: { type: "string" },
     set: { type: "string", multiple: true, default: [] },
-    instructions: { type: "boolean", default: false },
-    /** Marks the process that valgrind runs. */
-    counted: { type: "boolean", default: false },
+    paired: { type: "boolean", default: false },
   },
 });
 const protocols = flags.protocol.split(",");
@@ -42,14 +39,22 @@ const loads = flags.loads.split(",").map((load) => {
   return { load, transport: transport!, clients };
 });
 type Load = (typeof loads)[number];
-const settings = flags.set.flatMap((setting) => ["--set", setting]);
 
-const inScratch = <T>(work: (folder: string) => T): T => {
-  const folder = mkdtempSync(join(tmpdir(), "paxbench-bench-"));
+/** Runs paxbench in a scratch folder, and passes its result and that folder to `read`. */
+const paxbench = <T>(words: readonly string[], load: Load, read: (result: ResultFile, folder: string) => T): T => {
+  const cwd = mkdtempSync(join(tmpdir(), "paxbench-bench-"));
+  const args = [
+    join(import.meta.dirname, "../../bin/run.js"),
+    ...words,
+    ...`--transport ${load.transport} --clients ${load.clients} --no-report --json --out result`.split(" "),
+    ...`--warmup ${flags.warmup} --duration ${flags.duration ?? (flags.paired ? "30s" : "2s")}`.split(" "),
+    ...flags.set.flatMap((setting) => ["--set", setting]),
+  ];
   try {
-    return work(folder);
+    const printed = execFileSync(process.execPath, args, { cwd, encoding: "utf8", maxBuffer: 2 ** 28 });
+    return read(JSON.parse(printed) as ResultFile, cwd);
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(cwd, { recursive: true });
   }
 };
 
@@ -65,19 +70,11 @@ const printHeading = (title: string): void =>
   console.log(`\n${title.padEnd(30)}${[...rates, "min/max"].map((cell) => String(cell).padStart(9)).join("")}`);
 
 /** A sweep runs all its points once before it repeats one, so the rounds are interleaved. */
-const timed = ({ load, transport, clients }: Load): number[] => {
-  const args = [
-    ...`sweep -p ${flags.protocol} --transport ${transport} --clients ${clients}`.split(" "),
-    ...`--vary conflict=${rates.join()} --repeat ${roundsOf(flags.rounds)} --no-report --json`.split(" "),
-    ...`--warmup ${flags.warmup} --duration ${flags.duration} --out result`.split(" "),
-    ...settings,
-  ];
-  const command = [join(import.meta.dirname, "../../bin/run.js"), ...args];
-  const { runs } = JSON.parse(
-    inScratch((cwd) => execFileSync(process.execPath, command, { cwd, encoding: "utf8", maxBuffer: 2 ** 28 })),
-  ) as ResultFile;
+const separate = (load: Load): number[] => {
+  const sweep = `sweep -p ${flags.protocol} --vary conflict=${rates.join()} --repeat ${roundsOf(flags.rounds)}`;
+  const runs = paxbench(sweep.split(" "), load, (result) => result.runs);
   const noisy = runs.filter(({ warnings }) => warnings.some(({ detail }) => detail.startsWith("noisy")));
-  printHeading(`${load}, ${noisy.length} of ${runs.length} noisy`);
+  printHeading(`${load.load}, ${noisy.length} of ${runs.length} noisy`);
   return protocols.map((name) => {
     const own = runs.filter(({ protocol }) => protocol === name);
     const medians = (figure: (run: RunResult) => number): number[] =>
@@ -89,67 +86,26 @@ const timed = ({ load, transport, clients }: Load): number[] => {
   });
 };
 
-/** Operations at each rate, before and during the count. */
-const [warmUp, counted] = [30_000, 8192];
-/** V8 compiles or collects during some counts, so each rate has the lowest of several. */
-const passes = 3;
-
-/** Valgrind writes its count and starts a new one at each call of `getPriority`. */
-const runCounted = async (protocol: string, { clients }: Load): Promise<void> => {
-  const options = Object.fromEntries(flags.set.map((setting) => setting.split("="))) as Record<string, string>;
-  const clusters: MemoryCluster[] = [];
-  for (const rate of rates) {
-    // The clock ticks with each turn, so that timers fire equally often however slowly valgrind runs.
-    let now = 0;
-    const shape = { protocol, replicas: 3, clients: 3 * Number(clients), options: { ...options, conflict: `${rate}` } };
-    const cluster = await memoryCluster(shape, () => (now += 10));
-    cluster.serve(warmUp);
-    cluster.measure();
-    clusters.push(cluster);
-  }
-  for (const cluster of clusters) cluster.serve(warmUp);
-  // Counting is ten times slower than running under valgrind, so it starts only now.
-  execFileSync("vgdb", [`--pid=${process.pid}`, "instrumentation", "on"], { stdio: "ignore" });
-  const operations = Array.from({ length: passes * rates.length }, (_, i) => {
-    const cluster = clusters[i % rates.length]!;
-    const before = cluster.completed;
-    getPriority();
-    cluster.serve(counted);
-    return cluster.completed - before;
+const paired = (load: Load): number[] => {
+  printHeading(load.load);
+  const workload = join(import.meta.dirname, "../support/alternating-conflicts.ts");
+  return protocols.map((name) => {
+    const lines = paxbench(["run", "-p", name, "--workload", workload], load, (_, folder) =>
+      readFileSync(join(folder, roundsFile), "utf8").trim().split("\n"),
+    );
+    // The first tenth of the rounds includes the warm-up.
+    const rounds = lines.slice(Math.ceil(lines.length / 10)).map((line) => JSON.parse(line) as number[]);
+    const meanOf = (round: number[]): number => round.reduce((sum, value) => sum + value) / round.length;
+    const typical = spread(rounds.map(meanOf)).median / 1000;
+    const shares = rates.map((_, rate) => spread(rounds.map((round) => round[rate]! / meanOf(round))).median);
+    return printRow(
+      `${name}, 1,000 ops/s`,
+      shares.map((share) => share * typical),
+      0,
+    );
   });
-  getPriority();
-  console.log(JSON.stringify(operations));
 };
 
-const count = (load: Load): number[] => {
-  printHeading(`${load.clients} clients per site`);
-  return protocols.map((name) =>
-    inScratch((folder) => {
-      const callgrind = "--tool=callgrind --instr-atstart=no --dump-before=uv_os_getpriority --smc-check=all-non-file";
-      const args = [
-        ...callgrind.split(" "),
-        `--callgrind-out-file=${join(folder, "count")}`,
-        process.execPath,
-        ..."--single-threaded --min-semi-space-size=8".split(" "),
-        import.meta.filename,
-        ...`--counted -p ${name} --loads ${load.load}`.split(" "),
-        ...settings,
-      ];
-      const operations = JSON.parse(execFileSync("valgrind", args, { encoding: "utf8", stdio: "pipe" })) as number[];
-      const instructions = (i: number): number =>
-        Number(/^summary: (\d+)/m.exec(readFileSync(join(folder, `count.${i + 2}`), "utf8"))![1]);
-      const perOperation = operations.map((done, i) => instructions(i) / done);
-      const lowest = rates.map((_, rate) => Math.min(...perOperation.filter((_, i) => i % rates.length === rate)));
-      return printRow(`${name}, instructions/op`, lowest, 0);
-    }),
-  );
-};
-
-if (flags.counted) await runCounted(protocols[0]!, loads[0]!);
-else {
-  if (flags.instructions && spawnSync("valgrind", ["--version"]).error !== undefined)
-    throw new UsageError("--instructions: valgrind is not on the path (Debian: apt-get install valgrind)");
-  const lowest = Math.min(...loads.flatMap(flags.instructions ? count : timed));
-  console.log(`\nlowest ratio: ${lowest.toFixed(3)}; required: ${leastRatio}`);
-  if (lowest < leastRatio) process.exitCode = 1;
-}
+const lowest = Math.min(...loads.flatMap(flags.paired ? paired : separate));
+console.log(`\nlowest ratio: ${lowest.toFixed(3)}; required: ${leastRatio}`);
+if (lowest < leastRatio) process.exitCode = 1;

@@ -80,7 +80,7 @@ export const batching: readonly Mutant[] = [
     id: "BA-7",
     protocol: "epaxos",
     what: "a table's puts count as reads in the batch's keys",
-    edits: [{ file: batch, find: "puts.keyOf(next++), false)", replace: "puts.keyOf(next++), true)" }],
+    edits: [{ file: batch, find: "puts.keyOf(row), false)", replace: "puts.keyOf(row), true)" }],
     judges: wrongData,
     bound: 500,
     limits,
