@@ -86,6 +86,8 @@ const separate = (load: Load): number[] => {
   });
 };
 
+const meanOf = (round: number[]): number => round.reduce((sum, value) => sum + value) / round.length;
+
 const paired = (load: Load): number[] => {
   printHeading(load.load);
   const workload = join(import.meta.dirname, "../support/alternating-conflicts.ts");
@@ -95,7 +97,6 @@ const paired = (load: Load): number[] => {
     );
     // The first tenth of the rounds includes the warm-up.
     const rounds = lines.slice(Math.ceil(lines.length / 10)).map((line) => JSON.parse(line) as number[]);
-    const meanOf = (round: number[]): number => round.reduce((sum, value) => sum + value) / round.length;
     const typical = spread(rounds.map(meanOf)).median / 1000;
     const shares = rates.map((_, rate) => spread(rounds.map((round) => round[rate]! / meanOf(round))).median);
     return printRow(
