@@ -94,7 +94,9 @@ describe.skipIf(process.platform !== "linux")("a program that is taken for etcd"
     );
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toMatch(/^etcd 3\.4\.99 \(external, fsync\): seen by its clients alone$/m);
-    expect(stdout).toMatch(/^etcd \(external\) +[\d,.]+ +[\d.]+ ms +[\d.]+ ms +– +– +– +[\d.]+ % +– +–$/m);
+    expect(stdout).toMatch(
+      /^etcd \(external\) +[\d,.]+ +[\d.]+ ms +[\d.]+ ms +– +– +– +[\d.]+ % +– +–( +(load generator|–))?$/m,
+    );
     expect(readFileSync(join(folder, "own/report.html"), "utf8")).toContain("etcd 3.4.99 (external, fsync)");
     expect([members(), readdirSync(join(folder, "own")).includes("cluster")]).toEqual([[], false]);
   });
