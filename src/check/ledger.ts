@@ -309,7 +309,7 @@ export class Ledger {
     const written = this.#written[replica] as Fingerprint | null;
     if (written !== null) addWrites(written, key, 1);
     const other = this.#writes.advance(key, replica, client, sequence, this.#keepAll ? null : this.#gone);
-    // Replicas that order nothing differ at most writes of a shared key, and wording each difference would slow them.
+    // Without an order, most writes of a shared key differ, and formatting a message for each would slow the run.
     if (other !== null && this.#reported.ledger !== reported) this.#diverged(replica, key, { client, sequence }, other);
   }
 

@@ -1,4 +1,4 @@
-/** What `rank` shows in the terminal. */
+/** Formats the terminal output of `rank`. */
 import type { Choice, Latency } from "../experiment/rank.ts";
 import { nonDefaultOf } from "../experiment/terms.ts";
 import type { Plan } from "../plan/plan.ts";

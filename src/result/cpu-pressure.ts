@@ -1,5 +1,5 @@
 /**
- * How close the CPUs of a run were to saturation. Utilization does not show that: a node that batches is busy at any
+ * Estimates how close the CPUs were to saturation. Utilization does not show that: a node that batches is busy at any
  * load, and serves more clients with longer turns. Only the work that grows with the number of requests can saturate.
  */
 import type { Work } from "../measure/work.ts";
@@ -77,7 +77,7 @@ const simulatedShare = ({ done, cpuMs }: Node, costs: Costs, commandsGrow: boole
 };
 
 /**
- * What an empty turn of a live node costs. `items` is the number of requests, messages or kilobytes that cost as much
+ * Describes the cost of an empty turn of a live node. `items` is the number of requests, messages or kilobytes that cost as much
  * in the built-in protocols; this ratio depends little on the machine. `mostMicros` is a bound for a slow machine, by
  * which a protocol that spends much more on a request is recognized.
  */

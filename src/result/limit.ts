@@ -38,7 +38,7 @@ export const answeredOfOffered = 0.95;
 /** Bytes per second that nearly fill the slowest link that a cluster is likely to have, 100 Mbit/s. */
 const mayFillLink = 10e6;
 
-/** Null if the measurements do not decide it. */
+/** Returns the bottleneck of a run, or null if the measurements do not identify one. */
 export const limitOf = (run: Observed, setup: Setup): Limit | null => {
   if (run.completed === 0) return null;
   if (run.external) return outsideLimit(run);
@@ -67,7 +67,7 @@ export const isBehind = ({
 /** Then the offered rate has set the throughput, however long requests took. */
 const keptUp = (run: Observed): boolean => run.openLoop !== null && !isBehind(run);
 
-/** Of an external system only the load generator is measured. */
+/** Checks only the load generator, because paxbench cannot measure an external system's resources. */
 const outsideLimit = ({ nodes }: Observed): Limit | null => {
   const load = highest(nodes ?? [], ({ busy }) => busy);
   if (load === undefined || load.busy <= full) return null;

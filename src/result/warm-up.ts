@@ -1,4 +1,4 @@
-/** Whether the warm-up of a run was too short, as its timeline shows. docs/load.md explains the rule. */
+/** Detects a warm-up that was too short from the run's timeline. docs/load.md explains the rule. */
 import type { RunResult } from "./result.ts";
 
 type Observed = Pick<RunResult, "timeline" | "latencyMs" | "faults" | "warmupMs" | "simulated">;
@@ -21,7 +21,7 @@ const [usualChance, coldChance] = [4, 1.5];
 const coldMs = 1000;
 const [fewestBlocks, mostBlocks] = [8, 20];
 
-/** Null if throughput did not rise, or by no more than chance explains. Only the time before the first fault counts. */
+/** Returns the initial rise in throughput before the first fault, or null if there is none beyond random variation. */
 export const riseOf = (run: Observed): Rise | null => {
   const { windowMs, completed } = run.timeline;
   const firstFaultMs = Math.min(...(run.faults?.events ?? []).map(({ atMs }) => atMs));

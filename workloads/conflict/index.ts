@@ -33,7 +33,7 @@ class Source implements OperationSource {
   readonly #client: number;
   readonly #random: Random;
   readonly #settings: Settings;
-  /** By slot: the keys of an operation without a conflict, and of one with a conflict. */
+  /** Holds, for each slot, the keys of an operation without a conflict and those of one with a conflict. */
   readonly #keys: (readonly [own: string[], shared: string[]])[] = [];
   /** Kept beside `#keys` for the usual case, because with many clients each list on the way to it misses the cache. */
   readonly #ownKey: string;

@@ -16,7 +16,7 @@ import { checkFailed, interrupted } from "../show-results.ts";
 import { summaries } from "../summaries.ts";
 
 interface Row extends Choice {
-  /** Null if the protocol does not declare it. */
+  /** The number of replicas that may fail, or null if the protocol does not declare its quorums. */
   readonly toleratedFailures: number | null;
   /** Both null: it was not simulated. */
   readonly simulated: Latency | null;
