@@ -10,6 +10,7 @@ import { optionsNote, type NamedRuns } from "../result/caveats.ts";
 import { detectionNote } from "../result/failure-detection.ts";
 import { leaderTitle } from "../result/leaders.ts";
 import type { RunResult } from "../result/result.ts";
+import { placementLines, type Placement } from "./placement.ts";
 import { figure } from "./table.ts";
 import { prose, terminalWidth } from "./terminal.ts";
 import { toleranceLine } from "./tolerance.ts";
@@ -18,6 +19,7 @@ import { toleranceLine } from "./tolerance.ts";
 export const header = (runs: readonly RunResult[], more: readonly string[] = []): string =>
   [
     lines(conditions(runs), " · ", terminalWidth() - 2).join("\n  "),
+    ...placementLines(runs.flatMap(placementOf)),
     terms(runs).join(" · "),
     ...optionsNote(byProtocol(runs.map(withoutConflict))),
     ...distinct(runs.filter(({ external }) => external).map(({ title }) => `${title}: seen by its clients alone`)),
@@ -55,6 +57,13 @@ const conditions = (runs: readonly RunResult[]): string[] => {
     `${range(runs.map(({ durationMs }) => Number((durationMs / 1000).toPrecision(4))))} s`,
     `seed ${range(runs.map(({ seed }) => seed))}`,
   ];
+};
+
+const placementOf = ({ topology, sites, replicas, clientSites }: RunResult): Placement[] => {
+  const names = sites.flatMap(({ site, replica }) => (replica === null ? [] : [site]));
+  return topology === null
+    ? []
+    : [{ replicas: names.slice(0, replicas), spares: names.slice(replicas), clients: clientSites }];
 };
 
 const range = (values: readonly number[], text: (value: number) => string = String): string => {

@@ -57,7 +57,7 @@ export const refuseUnfit = async (externals: readonly SubjectUse[], { url, optio
 };
 
 const subjectOf = async (
-  { endpoints, transport, topology, scenario, replicas }: RunFlags,
+  { endpoints, transport, topology, sites, scenario, replicas }: RunFlags,
   url: string,
   spec: string,
 ): Promise<SubjectUse> => {
@@ -67,6 +67,8 @@ const subjectOf = async (
     refuse(`--transport ${transport}: ${name} is external and has its own processes and sockets`, "with it is tcp");
   if (topology !== undefined)
     refuse(`--topology ${topology}: ${name} is external, paxbench delays no messages of its members`, "without it");
+  if (sites !== undefined)
+    refuse(`--sites ${sites}: ${name} is external, paxbench delays no messages of its members`, "without it");
   if (scenario !== undefined && endpoints !== undefined)
     refuse(`--scenario ${scenario}: the members at --endpoints are not paxbench's to harm`, "without --endpoints");
   const members = endpoints === undefined ? null : endpointsOf(endpoints);

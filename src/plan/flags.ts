@@ -12,6 +12,8 @@ export interface RunFlags {
   readonly transport?: string | undefined;
   readonly endpoints?: string | undefined;
   readonly topology?: string | undefined;
+  /** The sites that get a replica, separated by commas or plus signs. */
+  readonly sites?: string | undefined;
   readonly leader: string;
   readonly duration: string;
   readonly warmup: string;

@@ -18,6 +18,7 @@ export const replayOf = ({ typed, protocols, workload }: Plan, { protocol, seed 
   for (const name of [
     "transport",
     "topology",
+    "sites",
     "replicas",
     "spares",
     "leader",

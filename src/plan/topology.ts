@@ -1,22 +1,43 @@
-/** Resolves `--topology` to the sites, delays and number of replicas of a run. */
+/** Resolves `--topology` and `--sites` to the sites, delays and number of replicas of a run. */
 import { existsSync } from "node:fs";
 import { UsageError } from "../core/errors.ts";
 import { maxReplicas } from "../core/ids.ts";
+import { spelled } from "../core/spelling.ts";
 import { evenTopology, type Topology } from "../network/topology.ts";
 import { builtIn, fileOf } from "./catalog.ts";
 import { matrixOf, readTopology, type TopologyFile } from "./distances/topology-file.ts";
 import { lan } from "./flags.ts";
 import { replicaNamed } from "./replica-name.ts";
+import { builtInWith, chosenSites, cloudOf, similarSite, siteList } from "./sites.ts";
 
 /** The round trip between two machines in one data centre: the mean of the LAN model in A. Charapko's ppm. */
 const lanRttMs = 0.427;
+
+/** A run's topology, and how many of its first sites have a replica that is no spare. */
+export interface Placement {
+  readonly topology: Topology;
+  readonly replicas: number;
+}
 
 /** Returns the built-in names, with `lan` first. */
 export const topologyNames = (): string[] => [lan, ...builtIn("topologies").keys()];
 
 /** Loads a built-in topology other than `lan` by name, or a file. May throw a `UsageError`. */
-export const loadTopology = (spec: string): TopologyFile =>
-  readTopology(fileOf("--topology", spec, builtIn("topologies"), [lan]));
+export const loadTopology = (spec: string): TopologyFile => {
+  const isUnknown = !existsSync(spec) && spelled(spec, topologyNames()) === undefined;
+  if (isUnknown && siteList(spec).some((name) => builtInWith([name]) !== undefined))
+    throw new UsageError(
+      `--topology ${spec}: no such name or file (did you mean --sites ${spec}?); allowed is a file, or a name from paxbench list topologies`,
+    );
+  return readTopology(fileOf("--topology", spec, builtIn("topologies"), [lan]));
+};
+
+/** Returns whether `spec` is a built-in topology that has none of the sites that `--sites` names. */
+export const lacksSites = (spec: string, typed: string): boolean => {
+  if (!builtIn("topologies").has(spec)) return spec === lan;
+  const { sites } = loadTopology(spec);
+  return siteList(typed).every((name) => !sites.some((site) => site.toLowerCase() === name.toLowerCase()));
+};
 
 /** Handles `NAME@A+B`, which means that only the sites A and B have clients. */
 const withClients = (spec: string): TopologyFile => {
@@ -28,51 +49,85 @@ const withClients = (spec: string): TopologyFile => {
     );
   const topology = loadTopology(file);
   const { name, sites } = topology;
-  const clients = named!.split(/[+,]/).map((text) => {
-    const site = replicaNamed(text.trim(), sites);
-    if (site === undefined) throw new UsageError(`--topology ${spec}: no site "${text}"; allowed: ${sites.join(", ")}`);
-    return sites[site]!;
+  const clients = siteList(named!, sites).map((text) => {
+    const site = replicaNamed(text, sites);
+    if (site !== undefined) return sites[site]!;
+    throw new UsageError(
+      `--topology ${spec}: no site "${text}"${similarSite(text, sites)}; allowed: ${sites.join(", ")}`,
+    );
   });
   return { ...topology, name: `${name}@${named}`, clients: [...new Set(clients)] };
 };
 
 /**
- * Returns the topology of a run and its number of replicas. If that is not `given`, there is one per replica site of
+ * Places the replicas at the first sites of a topology. If their number is not `given`, there is one per replica site of
  * the file, or 3 for `lan`. Spares take the sites after those of the replicas. May throw a `UsageError`.
  */
-export const topologyFor = (
-  spec: string,
-  given: number | null,
-  spares = 0,
-): { topology: Topology; replicas: number } => {
+export const topologyFor = (spec: string, given: number | null, spares = 0): Placement => {
   if (spec.toLowerCase() === lan) {
     const replicas = given ?? 3;
     return { topology: { ...evenTopology(replicas + spares, lanRttMs), name: lan }, replicas };
   }
-  const { name, sites, replicas: replicaSites = sites, clients, rttMs, mbps } = withClients(spec);
+  const file = withClients(spec);
+  const { name, sites, replicas: replicaSites = sites } = file;
   const replicas = given ?? Math.max(1, replicaSites.length - spares);
   const all = replicas + spares;
   if (all > maxReplicas)
     throw new UsageError(
-      `--topology ${spec}: ${all} sites for replicas; allowed are ${maxReplicas}, or fewer --replicas`,
+      `--topology ${spec}: ${all} sites for replicas; allowed are ${maxReplicas}: choose them with --sites, or the first with --replicas`,
     );
   if (all > replicaSites.length) {
     throw new UsageError(
       `--replicas ${replicas}${spares > 0 ? ` --spares ${spares}` : ""}: topology ${name} has ${replicaSites.length} sites for them, and a replica has one of its own`,
     );
   }
-  // The run uses the first replica sites and the sites with clients, and no others.
-  const withReplica = replicaSites.slice(0, all);
+  return { topology: restricted(file, replicaSites.slice(0, all)), replicas };
+};
+
+/**
+ * Places a replica at each site that `--sites` names, and spares at the last of them. Without `spec` the sites are
+ * cloud regions. May throw a `UsageError`.
+ */
+export const topologyAt = (
+  typed: string,
+  spec: string | undefined,
+  given: number | null,
+  spares: number,
+): Placement => {
+  const refuse = (why: string): never => {
+    throw new UsageError(`--sites ${typed}: ${why}`);
+  };
+  if (spec?.toLowerCase() === lan)
+    refuse(`topology ${lan} has no sites of its own; allowed with another topology, or with none for cloud regions`);
+  const file = spec === undefined ? cloudOf(typed) : withClients(spec);
+  const sites = chosenSites(typed, file);
+  const replicas = sites.length - spares;
+  const count = `${sites.length} ${sites.length === 1 ? "site" : "sites"}`;
+  const withSpares = spares > 0 ? ` and --spares ${spares}` : "";
+  if (sites.length > maxReplicas) refuse(`${count}; allowed are at most ${maxReplicas}`);
+  if (given !== null && given !== replicas)
+    refuse(`${count} for --replicas ${given}${withSpares}; allowed are ${given + spares} sites, or no --replicas`);
+  // A user who names one region most likely expects a whole cluster in it.
+  if (given === null && replicas < 2)
+    refuse(
+      spares > 0
+        ? `${count}${withSpares}, but each spare takes one of the sites; allowed are ${spares + 2} sites or more`
+        : `one site gets one replica; allowed are two sites or more, or --topology ${lan} for one data centre`,
+    );
+  return { topology: restricted(file, sites), replicas };
+};
+
+/** Keeps the sites with a replica, followed by those that have only clients. */
+const restricted = ({ name, sites, clients, rttMs, mbps }: TopologyFile, withReplica: readonly string[]): Topology => {
   const used = [...withReplica, ...(clients ?? []).filter((site) => !withReplica.includes(site))];
   const rows = used.map((site) => sites.indexOf(site));
   const among = (matrix: readonly (readonly number[])[]): number[][] =>
     rows.map((a) => rows.map((b) => matrix[a]![b]!));
-  const topology = {
+  return {
     name,
     sites: used,
     rttMs: among(rttMs),
     ...(clients === undefined ? {} : { clients: clients.map((site) => used.indexOf(site)) }),
     ...(mbps === undefined ? {} : { mbps: among(matrixOf(mbps, sites.length)) }),
   };
-  return { topology, replicas };
 };

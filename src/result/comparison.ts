@@ -126,7 +126,7 @@ const nameOf = (run: RunResult): string => {
   return [
     protocol,
     topology === null ? transport : `${transport} on ${topology}${distances === undefined ? "" : ` (${distances})`}`,
-    `${replicas} replicas`,
+    `${replicas} replicas${run.replicaSites ? ` at ${run.replicaSites.join("+")}` : ""}`,
     ...(topology === null ? [] : [`leader ${leader}`]),
     `${clientsPerSite} clients per site`,
     ...(openLoop === null
@@ -153,6 +153,7 @@ const keyOf = (run: RunResult): string => {
     protocol: run.protocol,
     transport: run.transport,
     ...(topology !== null && { topology, distances: run.distances, leader: run.leader }),
+    sites: run.replicaSites?.join("+"),
     replicas: run.replicas,
     clients: run.clientsPerSite,
     rate: openLoop?.rateOpsPerSec,

@@ -72,6 +72,7 @@ const laterColumns: readonly string[] = [
   ...readKinds.map((kind) => `readPaths.${kind}`),
   "warnings",
   "lastLeader",
+  "replicaSites",
 ];
 
 /** Returns the text of `runs.csv`. Each key in `varied` gets a column `vary.<key>`. */
@@ -91,6 +92,7 @@ const rowsOf = (run: RunResult): Row[] => {
     costs: run.costs?.name ?? null,
     topology: run.topology,
     replicas: run.replicas,
+    replicaSites: run.replicaSites?.join("+") ?? null,
     leader: run.leader,
     lastLeader: run.leaders?.at(-1)?.site ?? null,
     workload: run.workload.name,

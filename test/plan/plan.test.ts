@@ -212,7 +212,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
           ),
         ),
       },
-      /^--topology .*many\.json: 32 sites for replicas; allowed are 31, or fewer --replicas$/,
+      /^--topology .*many\.json: 32 sites for replicas; allowed are 31: choose them with --sites, or the first with --replicas$/,
     ],
     [
       "a topology of something else",
