@@ -26,6 +26,8 @@ beforeAll(() => {
   leaveResult(join(folder, "results/a/1"), resultOf(run(0)));
   leaveResult(join(folder, "results/b/2"), { ...resultOf(run(1)), incomplete: true });
   leaveResult(join(folder, "results/none/3"), { ...resultOf(), incomplete: true });
+  leaveResult(join(folder, "three"), resultOf(run(0), run(1), run(2)));
+  writeFileSync(join(folder, "three/report.html"), "all three");
   symlinkSync("a/1", join(folder, "results/latest"));
   mkdirSync(join(folder, "report/plots"), { recursive: true });
   for (const file of ["report.html", "plots/earlier.svg"]) writeFileSync(join(folder, "report", file), "");
@@ -63,7 +65,21 @@ it.runIf(isLong)(
   },
 );
 
+it.runIf(isLong)("-p and --label write a report of their own, and leave the result's report alone", async () => {
+  const label = `Ω (f=2), "50 %" & <b>`;
+  const words = ["report", "-p", "protocol-1,protocol-2", "--label", `protocol-1=${label}`, "three", "--json"];
+  const { code, stdout } = await runNode([launcher, ...words], folder);
+  const report = JSON.parse(stdout);
+  expect([code, report.folder]).toEqual([0, expect.stringMatching(/^results\/report\//)]);
+  expect(read("three/report.html")).toBe("all three");
+  expect(report.findings[0].findings[0].items[0]).toContain(`Highest throughput: ${label} (`);
+  expect(read(`${report.folder}/plots/throughput.svg`)).toContain(`>Ω (f=2), "50 %" &amp; &lt;b&gt;<`);
+  const naming = report.files.filter((file) => read(`${report.folder}/${file}`).includes("Protocol A"));
+  expect(naming).toEqual(["report.html", "findings.md"]);
+});
+
 it.each<readonly [string, RegExp]>([
+  ["report three -p protocol-0 --out three", /^paxbench: --out three: the folder is not empty; allowed /],
   ["report nowhere", /^paxbench: nowhere: no such folder; allowed is a result folder$/],
   ["report results/a/1 results/latest --out twice", /^paxbench: results\/latest: is given twice; allowed /],
   ["report results/none/3", /^paxbench: results\/none\/3: no runs to report on; allowed /],

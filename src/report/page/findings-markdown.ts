@@ -1,9 +1,9 @@
 /** Formats a report's findings as Markdown. */
 import { saysSomething, type Section } from "./sections.ts";
-import { allRuns, type Source } from "../series/source.ts";
-import { type FindingGroup, groupOf } from "../findings/finding.ts";
+import type { Source } from "../series/source.ts";
+import type { FindingGroup } from "../findings/finding.ts";
 import { kneeFindings } from "../findings/knees.ts";
-import { verdictFinding } from "../findings/verdict.ts";
+import { notices } from "../findings/verdict.ts";
 import { inMarkdown } from "../text.ts";
 
 /** Returns the text of `findings.md`. Below each sentence are the numbers that support it. */
@@ -11,11 +11,7 @@ export function markdownFindings(sections: readonly Section[], sources: readonly
   const knees = kneeFindings(sources);
   const blocks = [
     "# Findings",
-    ...(sources.some(({ result }) => result.incomplete)
-      ? ["Incomplete: the experiment was cut short, and runs are missing."]
-      : []),
-    "## Correctness",
-    listed(groupOf([verdictFinding(allRuns(sources))])),
+    ...notices(sources).map(({ text }) => inMarkdown(text)),
     ...(knees.items.length === 0 ? [] : ["## Saturation", listed(knees)]),
     ...sections.filter(saysSomething).flatMap(({ title, conditions, certainty, findings }) => [
       `## ${inMarkdown(title)}`,

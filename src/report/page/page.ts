@@ -1,10 +1,9 @@
 /** Builds `report.html` from the sections, their rendered figures, and the tables about all runs. */
 import { readFileSync } from "node:fs";
 import type { RunResult } from "../../result/result.ts";
-import { skippedChecks } from "../../result/skipped-checks.ts";
 import type { FindingGroup } from "../findings/finding.ts";
 import { kneeFindings } from "../findings/knees.ts";
-import { verdictFinding } from "../findings/verdict.ts";
+import { notices } from "../findings/verdict.ts";
 import { type Figure, metaOf } from "../figures/figures.ts";
 import { Html, html } from "../html.ts";
 import { distinct } from "../list.ts";
@@ -20,13 +19,11 @@ import { changeTable } from "../tables/changes.ts";
 import { leaderTable } from "../tables/leaders.ts";
 import { maintenanceTable } from "../tables/maintenance.ts";
 import { kindTable } from "../tables/kinds.ts";
-import { conditionTable, faultTable, marks, runTable, verdictTable } from "../tables/tables.ts";
+import { conditionTable, faultTable, runTable, verdictTable } from "../tables/tables.ts";
 import { number, plural } from "../text.ts";
-import { checksThat, checkTitle, type CheckState, stateOf } from "../verdict.ts";
+import { checksThat, checkTitle } from "../verdict.ts";
 
 const script = readFileSync(new URL("script.js", import.meta.url), "utf8");
-
-const meanings: Readonly<Record<CheckState, string>> = { held: "held", failed: "broken", unknown: "not checked" };
 
 /** The page shows at most this many of each, and counts the rest. The files beside it have all of them. */
 const violationsShown = 10;
@@ -61,7 +58,10 @@ export function page({ sources, sections, drawings, timelines }: Content): strin
 </head>
 <body>
 <h1>paxbench: ${protocols}</h1>
-${notices(sources)}
+${notices(sources).map(
+  ({ tone, text }) => html`<p class="notice ${tone}">${text}</p>
+`,
+)}${warningNotice(runs)}
 ${runs.length === 0 ? "" : body({ sources, sections, drawings, timelines }, runs)}
 ${drawings.size === 0 ? "" : html`<script type="module">${new Html(script)}</script>`}
 </body>
@@ -70,16 +70,12 @@ ${drawings.size === 0 ? "" : html`<script type="module">${new Html(script)}</scr
 }
 
 function body({ sources, sections, drawings, timelines }: Content, runs: readonly RunResult[]): Html {
-  const verdict = verdictFinding(runs);
   return html`${saturation(sources)}
 ${protocolList(sections)}
 ${sections.map((section) => sectionOf(section, drawings))}
 <h2>Checks</h2>
-${findingGroup({ items: [verdict.text], exact: [verdict.exact] })}
 ${withFiles(verdictTable(runs))}
-<p class="small">${distinct(runs.flatMap((run) => Object.values(run.checks).map(stateOf)))
-    .map((outcome) => `${marks[outcome]} ${meanings[outcome]}`)
-    .join(", ")}; a number: in how many of the runs.</p>
+<p class="small">✓ passed, ${checksThat("failed", runs).length > 0 ? "✗ failed, " : ""}? not checked, – does not apply. A number says in how many of the runs.</p>
 ${violations(runs, timelines)}
 ${withCaveats(namedRuns(runs), measuredTables(sources, runs.length <= runsShown)).map(tableWithTitle)}
 <h2>Run it again</h2>
@@ -114,43 +110,6 @@ function measuredTables(sources: readonly Source[], ofRuns: boolean): (Table | n
     conditionTable(runs),
     ofRuns ? nodeTable(runs) : null,
   ];
-}
-
-/** Returns the notices that a reader must see before any number. */
-function notices(sources: readonly Source[]): Html[] {
-  const runs = allRuns(sources);
-  const cut = sources.filter(({ result }) => result.incomplete);
-  const which = sources.length === 1 ? "" : ` (${cut.map(sourceName).join(", ")})`;
-  const failed = checksThat("failed", runs).map(checkTitle);
-  const undecided = checksThat("unknown", runs)
-    .filter((check) => runs.some((run) => stateOf(run.checks[check]) === "unknown" && appliesTo(run, check)))
-    .map(checkTitle);
-  const costs = distinct(runs.flatMap((run) => (run.costs ? [`${run.costs.name}: ${run.costs.source}`] : [])));
-  const broken = runs.filter((run) => checksThat("failed", [run]).length > 0).length;
-  return [
-    ...(cut.length > 0
-      ? [html`<p class="notice bad">Incomplete: the experiment was cut short, and runs are missing${which}.</p>`]
-      : []),
-    ...(runs.some((run) => run.simulated)
-      ? [
-          html`<p class="notice">Simulated${runs.every((run) => run.simulated) ? "" : ", where so marked"}: times and rates are in virtual time, not this machine's.${costs.map((cost) => html` CPU costs ${cost}.`)}</p>`,
-        ]
-      : []),
-    ...(broken > 0
-      ? [html`<p class="notice bad">✗ Failed in ${broken} of ${plural(runs.length, "run")}: ${failed.join(", ")}.</p>`]
-      : []),
-    ...(undecided.length > 0 ? [html`<p class="notice">? Not decided in every run: ${undecided.join(", ")}.</p>`] : []),
-    ...(runs.length > 0 && broken + undecided.length === 0
-      ? [
-          html`<p class="notice good">✓ Every check ${checksThat("unknown", runs).length > 0 ? "that applies " : ""}held in every run.</p>`,
-        ]
-      : []),
-    ...warningNotice(runs),
-  ];
-}
-
-function appliesTo(run: RunResult, check: string): boolean {
-  return skippedChecks(run).every((one) => one.check !== check || one.applies);
 }
 
 function saturation(sources: readonly Source[]): Html | string {

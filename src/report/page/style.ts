@@ -17,7 +17,8 @@ h2 { font-size: 1.15rem; margin: 2.2rem 0 .7rem; }
 h3 { font-size: 1rem; margin: 1.2rem 0 .3rem; }
 .notice { margin: .4rem 0; padding: .4rem .8rem; border-left: 4px solid #8a8a8a; background: var(--shade); }
 .bad { border-color: var(--bad); color: var(--bad); font-weight: 600; }
-.good { border-color: var(--good); }
+.good { border-color: var(--good); color: var(--good); font-weight: 600; }
+.minor { margin: .1rem 0; padding: 0 .8rem; border-color: transparent; background: none; color: var(--muted); font-size: 13px; }
 .wide { overflow-x: auto; }
 table { border-collapse: collapse; font-size: 13px; font-variant-numeric: tabular-nums; }
 th, td { padding: .35rem .4rem; border-bottom: 1px solid var(--line); text-align: right; vertical-align: bottom; }

@@ -4,6 +4,7 @@
  */
 import { readByIn, type RunResult } from "../../result/result.ts";
 import { distinct } from "../list.ts";
+import { isLabelled } from "./selection.ts";
 
 export function terms(runs: readonly RunResult[]): string[] {
   // A protocol that reads differently from the others is named.
@@ -11,9 +12,10 @@ export function terms(runs: readonly RunResult[]): string[] {
   const byKind = [...Map.groupBy(runs, readByIn)];
   const unusual = byKind
     .filter(([kind]) => !usual.includes(kind))
-    .map(([kind, own]) =>
-      byKind.length === 1 ? kind : `${kind} (${distinct(own.map(({ protocol }) => protocol)).join(", ")})`,
-    );
+    .map(([kind, own]) => {
+      const names = distinct(own.map((run) => (isLabelled(run) ? run.title : run.protocol)));
+      return byKind.length === 1 ? kind : `${kind} (${names.join(", ")})`;
+    });
   return [
     `read by ${[...distinct(usual), ...unusual].join(", ")}`,
     `durability ${distinct(runs.map((run) => run.environment.durability)).join(", ")}`,

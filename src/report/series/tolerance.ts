@@ -1,6 +1,7 @@
 /** Shows how many failures each series tolerates, where that makes a comparison unequal. */
 import type { RunResult } from "../../result/result.ts";
 import { distinct } from "../list.ts";
+import { isLabelled } from "./selection.ts";
 
 export type Tolerant = Pick<RunResult, "protocol" | "replicas" | "toleratedFailures">;
 
@@ -34,10 +35,16 @@ export function toleranceRemarks(series: readonly (readonly RunResult[])[]): (st
   return series.map((runs) => (unusual.has(runs[0]!.title) ? `f=${toleranceOf(runs) ?? "?"}` : null));
 }
 
-/** Explains the remarks, and gives the number for the series that have none. */
+/** Explains the remarks, gives the number for the series that have none, and adds those that a user's label omits. */
 export function toleranceKey(series: readonly (readonly RunResult[])[]): string[] {
   const remarks = toleranceRemarks(series);
   if (remarks.every((remark) => remark === null)) return [];
   const usual = toleranceOf(series.filter((_, index) => remarks[index] === null).flat());
-  return [`f: failures tolerated${usual === null ? "" : `, ${usual} unless stated`}`];
+  const omitted = series.flatMap(([run], index) => {
+    const remark = remarks[index] ?? null;
+    return remark !== null && isLabelled(run!) && !run!.title.includes(`(${remark})`)
+      ? [`; ${remark} for ${run!.title}`]
+      : [];
+  });
+  return [`f: failures tolerated${usual === null ? "" : `, ${usual} unless stated`}${distinct(omitted).join("")}`];
 }

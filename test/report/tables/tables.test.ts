@@ -43,11 +43,11 @@ test("sites, the floor first", () => {
 });
 
 test("of several verdicts the worst, and how many there are of it", () => {
-  const broken = { ...run(0).checks, ledger: false, agreement: "unknown" } as const;
+  const broken = { ...run(0).checks, ledger: false, converged: "unknown" } as const;
   const table = verdictTable([run(0), run(0, { checks: broken, repeat: 1 }), run(1)]);
   const cell = (row: number, check: string) =>
     table.rows[row]![table.columns.findIndex(({ title }) => title === check)]!.text;
-  expect([cell(0, "ledger"), cell(0, "agreement"), cell(0, "durable"), cell(1, "ledger")]).toEqual([
+  expect([cell(0, "ledger"), cell(0, "converged"), cell(0, "durable"), cell(1, "ledger")]).toEqual([
     "✗ 1",
     "? 1",
     "✓",

@@ -1,0 +1,55 @@
+import { expect, test } from "vitest";
+import { selected } from "../../src/cli/report-selection.ts";
+import { UsageError } from "../../src/core/errors.ts";
+import { measuredRuns } from "../../src/report/series/source.ts";
+import { resultOf, run, sectionsOf, sourceOf } from "../report/fixture.ts";
+
+const runs = [
+  run(0, { protocol: "omnipaxos", title: "Omni-Paxos", toleratedFailures: 2 }),
+  run(1, { protocol: "atlas", title: "Atlas", toleratedFailures: 1 }),
+  run(2, { protocol: "atlas2", title: "atlas2", toleratedFailures: 2 }),
+];
+const source = sourceOf({ ...resultOf(...runs), knees: runs.map(({ protocol }) => ({ protocol })) });
+
+test.each([
+  [["atlas2"], ["atlas2"]],
+  [["atlas2=atlas"], ["atlas2"]],
+  [
+    ["atlas2, Omni-Paxos,", "atlas2"],
+    ["omnipaxos", "atlas2"],
+  ],
+  [["all"], ["omnipaxos", "atlas"]],
+])("-p %j keeps the runs, knees and curves of %j", async (protocol, names) => {
+  const [shown] = await selected([source], { protocol });
+  expect(measuredRuns(shown).map(({ result, curves }) => [result.protocol, curves.response.points])).toEqual(
+    measuredRuns(source)
+      .filter(({ result }) => names.includes(result.protocol))
+      .map(({ result, curves }) => [result.protocol, curves.response.points]),
+  );
+  expect(shown.result.knees.map((knee) => knee.protocol)).toEqual(names);
+});
+
+test.each([
+  ["Atlas (f=1)", "f: failures tolerated, 2 unless stated"],
+  ["A, b", "f: failures tolerated, 2 unless stated; f=1 for A, b"],
+])("the label %s is printed as it is, and the caption keeps the unequal tolerance", async (text, note) => {
+  const [{ tables }] = sectionsOf(...(await selected([source], { label: [`atlas=${text}`, "atlas2=Atlas (f=2)"] })));
+  expect(tables[0].rows.map(([name]) => name.text)).toEqual([text, "Atlas (f=2)", "Omni-Paxos"]);
+  expect(tables[0].notes).toContain(note);
+});
+
+test.each([
+  [{ protocol: ["raft"] }, '--protocol: no runs of "raft"; the result has omnipaxos, atlas, atlas2'],
+  [{ protocol: ["atlas,omnipaxso"] }, '"omnipaxso" (did you mean omnipaxos?)'],
+  [{ protocol: [","] }, "the result has"],
+  [{ label: ["raft=R"] }, '--label raft=R: no runs of "raft"; the result has'],
+  [{ label: ["atlas"] }, "allowed is NAME=TEXT"],
+  [{ label: ["atlas= "] }, "allowed is NAME=TEXT"],
+  [{ label: [`atlas=${"x".repeat(101)}`] }, "1 to 100 characters"],
+  [{ label: ["atlas=A", "Atlas=B"] }, "atlas already has a label"],
+  [{ label: ["atlas=A", "atlas2=A"] }, "atlas2 has the same label"],
+  [{ label: ["atlas2=Atlas (f=1)"] }, "atlas has the same label"],
+])("%j is refused", async (flags, message) => {
+  const error = await selected([source], flags).catch((thrown) => thrown);
+  expect([error instanceof UsageError, error.message]).toEqual([true, expect.stringContaining(message)]);
+});
