@@ -1,20 +1,17 @@
-/** What the manual says of links, files, commands, flags, names and formats is true of the product. */
+/** Checks the manual's links, file names, options and formats against the product. */
 import { existsSync, globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { UsageError } from "paxbench";
-import commands from "../../src/cli/commands/index.ts";
-import { loadPlan, planNames, runFields } from "../../src/experiment/sweep/plan-file.ts";
-import { parseAxis, variedFlags } from "../../src/experiment/sweep/vary.ts";
+import type { UsageError } from "paxbench";
+import { loadPlan, runFields } from "../../src/experiment/sweep/plan-file.ts";
+import { variedFlags } from "../../src/experiment/sweep/vary.ts";
 import { harnessOptions } from "../../src/plan/harness-options.ts";
 import { costKinds } from "../../src/plan/cost-file.ts";
-import { costNames, loadCosts } from "../../src/plan/load-costs.ts";
-import { loadScenario, scenarioNames } from "../../src/plan/scenario.ts";
-import { topologyNames } from "../../src/plan/topology.ts";
+import { loadCosts } from "../../src/plan/load-costs.ts";
+import { loadScenario } from "../../src/plan/scenario.ts";
 import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../src/plugins/modules.ts";
 import { metrics } from "../../src/result/metric.ts";
-import { parseThreshold } from "../../src/result/threshold.ts";
 import packageJson from "../../package.json" with { type: "json" };
 import { brokenRules } from "../support/layers.ts";
 import {
@@ -43,73 +40,10 @@ for (const kind of ["protocol", "yardstick"] as const) {
     for (const key of Object.keys((await loadProtocol(resolvePlugin(kind, name, "."))).options)) optionNames.add(key);
 }
 
-/** Files that the pages speak of, but that readers make. */
-const isReaders = (value: string): boolean => /[./]/.test(value) || /^[A-Z]/.test(value);
-const oneOf =
-  (names: readonly string[]) =>
-  (value: string): boolean =>
-    isReaders(value) || names.includes(value);
 const keyIsKnown = (key: string): boolean => optionNames.has(key) || /^[A-Z]/.test(key);
-const accepted =
-  (parse: (text: string) => unknown) =>
-  (value: string): boolean => {
-    if (/^[A-Z]/.test(value)) return true;
-    try {
-      parse(value);
-      return true;
-    } catch (error) {
-      if (error instanceof UsageError) return false;
-      throw error;
-    }
-  };
 
-const protocols = [...listPlugins("protocol"), ...listPlugins("yardstick"), "all", "etcd"];
-const values: Readonly<Record<string, (value: string) => boolean>> = {
-  protocol: (value) => value.split(",").every((part) => oneOf(protocols)(part.replace(/^\w+=/, ""))),
-  workload: oneOf(listPlugins("workload")),
-  topology: oneOf(topologyNames()),
-  scenario: oneOf(scenarioNames()),
-  costs: oneOf(costNames()),
-  plan: oneOf(planNames()),
-  set: (value) => keyIsKnown(value.split("=")[0]!.replace(/^\w+\./, "")),
-  threshold: accepted(parseThreshold),
-  vary: accepted((value) => {
-    const { key } = parseAxis(value);
-    if (key !== "protocol" && !variedFlags.some((flag) => flag === key) && !optionNames.has(key))
-      throw new UsageError(key);
-  }),
-};
-
-/** Returns what is wrong with a `paxbench …` command, or null. */
-const problemOf = ([name = "--help", ...words]: readonly string[]): string | null => {
-  if (name.startsWith("-") || name === "COMMAND" || name === "…") return null;
-  if (!Object.hasOwn(commands, name)) return `no command ${name}`;
-  const { flags, baseFlags } = commands[name as keyof typeof commands];
-  const known: Readonly<Record<string, { readonly type: string; readonly char?: string }>> = {
-    ...baseFlags,
-    ...flags,
-    json: { type: "boolean" },
-    help: { type: "boolean" },
-  };
-  for (const [place, word] of words.entries()) {
-    const [, long, short] = /^--([\w-]+)|^-(\w)$/.exec(word) ?? [];
-    if (long === undefined && short === undefined) continue;
-    const flag = long ?? Object.keys(known).find((each) => known[each]!.char === short);
-    if (flag === undefined || !Object.hasOwn(known, flag)) return `${name} has no ${word}`;
-    const value = words[place + 1];
-    if (known[flag]!.type !== "option" || value === undefined || value === "…") continue;
-    if (values[flag]?.(value) === false) return `${word} ${value}`;
-  }
-  return null;
-};
-
-/** Returns the words after `paxbench`, however it is started, or null for another program. */
-const afterPaxbench = (words: readonly string[]): readonly string[] | null => {
-  const rest = words[0] === "npx" ? words.slice(1) : words;
-  return rest[0] === "paxbench" ? rest.slice(1) : null;
-};
-
-const problemOfOther = (words: readonly string[]): string | null => {
+/** Returns what is wrong with a command of npm, Node or vitest, or null. commands.test.ts covers paxbench's own. */
+const problemOf = (words: readonly string[]): string | null => {
   const [program, ...rest] = words[0] === "npx" ? words.slice(1) : words;
   if (program === "npm" && rest[0] === "run") {
     const [, script = "", , bench] = rest;
@@ -144,14 +78,11 @@ describe.each(pages.map((page) => [page.path, page] as const))("%s", (path, page
     expect(named.filter((file) => !existsSync(root + file) && !existsSync(`${root}test/${file}`))).toEqual([]);
   });
 
-  it("has commands with flags, names and options that exist", () => {
+  it("names scripts and benchmarks that exist", () => {
     const inSentences = inlineCode(page)
-      .filter((code) => /^(?:npx |npm run |paxbench )/.test(code))
+      .filter((code) => /^(?:npx |npm run )/.test(code))
       .map(wordsOf);
-    const problems = [...commandsOf(page), ...inSentences].map((words) => {
-      const ours = afterPaxbench(words);
-      return ours === null ? problemOfOther(words) : problemOf(ours);
-    });
+    const problems = [...commandsOf(page), ...inSentences].map(problemOf);
     expect(problems.filter((problem) => problem !== null)).toEqual([]);
   });
 
@@ -165,20 +96,10 @@ describe.each(pages.map((page) => [page.path, page] as const))("%s", (path, page
 
 describe("the checks notice", () => {
   it.each([
-    ["paxbench rnu", "no command rnu"],
-    ["npx paxbench check h.jsonl --seeds 3", "check has no --seeds"],
-    ["paxbench run -p raft,rfat", "-p raft,rfat"],
-    ["paxbench run --topology mars --clients 3", "--topology mars"],
-    ["paxbench run --set nosuch=1", "--set nosuch=1"],
-    ["paxbench run --threshold 'speed<1'", "--threshold speed<1"],
-    ["paxbench sweep --vary nosuch=1,2", "--vary nosuch=1,2"],
-  ])("%s", (line, problem) => expect(problemOf(afterPaxbench(wordsOf(line))!)).toBe(problem));
-
-  it.each([
     ["npm run nosuch", "no script nosuch"],
     ["npm run bench -- nosuch", "no benchmark nosuch"],
     ["npx node test/nosuch.ts", "no file test/nosuch.ts"],
-  ])("%s", (line, problem) => expect(problemOfOther(wordsOf(line))).toBe(problem));
+  ])("%s", (line, problem) => expect(problemOf(wordsOf(line))).toBe(problem));
 });
 
 /** Words that stand as code in the first column of a page's tables. */
@@ -198,7 +119,7 @@ describe("formats", () => {
   };
 
   it.each(Object.keys(load) as (keyof typeof load)[])("examples of %s files load", (kind) => {
-    const own = examples.filter(({ info }) => info === `yaml ${kind}`);
+    const own = examples.filter(({ info }) => info.split(" ", 2).join(" ") === `yaml ${kind}`);
     expect(own.length).toBeGreaterThan(0);
     for (const { text } of own) {
       const file = join(scratch, `${kind}.yaml`);
