@@ -14,7 +14,7 @@
  *       execute(command)            the host applies it to the state machine and replies to the client
  *
  * The type parameters are the same throughout: `M` is a message, `R` a journal record, `T` the name of a timer, and `O`
- * the protocol's options. docs/tutorial.md builds a protocol step by step.
+ * the protocol's options. docs/guides/write-a-protocol.md builds a protocol step by step.
  */
 import type { ClosedForm, Distances } from "./closed-form.ts";
 import type { Codec } from "./codec.ts";

@@ -37,7 +37,7 @@ beforeAll(() => {
   mkdirSync(installed, { recursive: true });
   for (const name of ["package.json", ...files]) cpSync(join(root, name), join(installed, name), { recursive: true });
   symlinkSync(join(root, "node_modules"), join(installed, "node_modules"));
-  const synod = codeBlocks("tutorial.md").filter(({ file }) => file === "synod.ts");
+  const synod = codeBlocks("guides/write-a-protocol.md").filter(({ file }) => file === "synod.ts");
   writeFileSync(join(folder, "synod.ts"), synod.map(({ text }) => text).join("\n"));
   writeFileSync(join(folder, "package.json"), '{ "type": "commonjs" }'); // as npm init has it
   mkdirSync(join(folder, "elsewhere"));

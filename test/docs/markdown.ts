@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 export const root = fileURLToPath(new URL("../../", import.meta.url));
 
 export interface Page {
-  /** From the project's root. */
+  /** The path is relative to the project's root. */
   readonly path: string;
   readonly text: string;
 }
@@ -13,14 +13,23 @@ export interface Page {
 export const pageAt = (path: string): Page => ({ path, text: readFileSync(`${root}${path}`, "utf8") });
 
 export const pages: readonly Page[] = globSync(
-  ["*.md", "docs/**/*.md", "src/*.md", "results/README.md", "protocols/**/*.md"],
+  [
+    "*.md",
+    "docs/**/*.md",
+    "src/**/*.md",
+    "results/README.md",
+    "protocols/**/*.md",
+    "deploy/*.md",
+    "test/README.md",
+    "test/mutants/DESIGN.md",
+  ],
   { cwd: root },
 )
   .sort()
   .map(pageAt);
 
 export interface Block {
-  /** All that stands behind the first three back quotes. */
+  /** This is the text after the opening fence: the language, and perhaps a kind or a file name. */
   readonly info: string;
   readonly text: string;
 }
@@ -32,11 +41,11 @@ export const blocksOf = ({ text }: Page): Block[] =>
 
 export const proseOf = ({ text }: Page): string => text.replaceAll(fence, "");
 
-/** Code within sentences and tables. */
+/** Returns the code spans in sentences and tables. */
 export const inlineCode = (page: Page): string[] =>
   [...proseOf(page).matchAll(/`([^`\n]+)`/g)].map(([, code]) => code!);
 
-/** Anchors as GitHub makes them of headings. */
+/** Returns the anchors that GitHub derives from the headings. */
 export const anchorsOf = (page: Page): string[] =>
   [...proseOf(page).matchAll(/^#+ (.*)$/gm)].map(([, heading]) =>
     heading!
@@ -47,7 +56,7 @@ export const anchorsOf = (page: Page): string[] =>
       .replaceAll(" ", "-"),
   );
 
-/** The words of each command in blocks of shell: continued lines are joined, comments left out, quotes removed. */
+/** Returns the words of each command in shell blocks, with continued lines joined and without comments or quotes. */
 export const commandsOf = (page: Page): string[][] =>
   blocksOf(page)
     .filter(({ info }) => info === "sh")

@@ -35,7 +35,10 @@ beforeAll(() => {
   // What the package depends on lies above it, as if npm had put it there.
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
 
-  const files = Map.groupBy([...codeBlocks("tutorial.md"), ...codeBlocks("histories.md")], ({ file }) => file);
+  const files = Map.groupBy(
+    ["guides/write-a-protocol.md", "histories.md", "external.md"].flatMap(codeBlocks),
+    ({ file }) => file,
+  );
   files.delete("");
   for (const [file, blocks] of files) writeFileSync(join(project, file), blocks.map(({ text }) => text).join("\n"));
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
@@ -60,7 +63,7 @@ const bundled = { module: "esnext", moduleResolution: "bundler", target: "es2022
 it("has every file that its pages link to", () => {
   const own = join(project, "node_modules/paxbench");
   const pages = globSync("**/*.md", { cwd: own });
-  expect(pages).toContain("docs/tutorial.md");
+  expect(pages).toContain("docs/guides/write-a-protocol.md");
   const dead = pages.flatMap((page) =>
     [...readFileSync(join(own, page), "utf8").matchAll(/\]\((?!https?:)([^)\s#]+)/g)]
       .filter(([, link]) => !existsSync(join(own, dirname(page), link!)))
@@ -78,7 +81,7 @@ it.each([
   expect(await runNode([join(root, "node_modules/typescript/bin/tsc"), "-p", project], project)).toEqual(succeeded);
 });
 
-it.each(["queue.ts", "store.ts"])("runs the example %s", async (file) => {
+it("runs the example of a model", async () => {
   const options = ["--disable-warning=ExperimentalWarning", "--import", "paxbench/register"];
-  expect(await runNode([...options, file], project)).toEqual(succeeded);
+  expect(await runNode([...options, "queue.ts"], project)).toEqual(succeeded);
 });

@@ -1,19 +1,18 @@
-/** docs/tutorial.md, done as it says: files written, edits made, commands run, output compared. */
+/** Follows two guides as a reader would: writes their files, makes their edits, runs their commands, and compares the output. */
 import assert from "node:assert/strict";
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { codeBlocks } from "../support/code-blocks.ts";
 import { runNode, type Ended } from "../support/command.ts";
+import { root } from "./markdown.ts";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-tutorial-")));
 afterAll(() => rmSync(folder, { recursive: true }));
 writeFileSync(join(folder, "package.json"), '{ "type": "commonjs" }'); // as npm init has it
-
-const blocks = codeBlocks("tutorial.md");
+mkdirSync(join(folder, "node_modules"));
+symlinkSync(root, join(folder, "node_modules/paxbench"));
 
 let output = "";
 
@@ -23,7 +22,7 @@ const write = (file: string, text: string): void => {
   writeFileSync(join(folder, file), text);
 };
 
-/** Lines with - become those with +. */
+/** Replaces the lines that begin with - by those that begin with +. */
 const edit = (lines: readonly string[]): void => {
   const side = (sign: string): string =>
     lines
@@ -35,58 +34,62 @@ const edit = (lines: readonly string[]): void => {
   write("synod.ts", source.replace(side("-"), side("+")));
 };
 
-/**
- * A seed's faults may change with paxbench: what is run again is the seed that fuzz named last, not the one in print.
- */
+/** A seed's faults may change between versions, so a command with `--seed` is replaced by the last replay command. */
 const run = (line: string): Promise<Ended> => {
-  const command = line.includes("--seed ") ? /replay: (.*)$/m.exec(output)![1]! : line;
-  const [name, ...words] = command.replaceAll("~/paxbench/", root).split(" ");
+  const command = line.includes("--seed ") ? /replay: (.*)$/m.exec(output)![1]! : line.replace(/^npx /, "");
+  const [name, ...words] = command.split(" ");
   return runNode(name === "node" ? words : [join(root, "bin/run.js"), ...words], folder);
 };
 
-/** What of a line does not hang on numbers; … stands for anything. */
-const patternOf = (line: string): RegExp => {
+/** In the returned pattern, … stands for any text, and the numbers that match `varying` for any number. */
+const patternOf = (line: string, varying: RegExp): RegExp => {
   const literal = line.trim().replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
-  const flexible = literal.replaceAll(/\s+/g, String.raw`\s+`).replaceAll(/[\d.\\]*\d/g, String.raw`[\d.,]+`);
+  const flexible = literal.replaceAll(/\s+/g, String.raw`\s+`).replaceAll(varying, String.raw`[\d.,]+`);
   return new RegExp(flexible.replaceAll("…", ".*"), "m");
 };
 
-const step = async (place: number): Promise<void> => {
-  const { language, file, text } = blocks[place]!;
-  const lines = text.trimEnd().split("\n");
-  switch (language) {
-    case "ts":
-      return write(file, `${written.get(file) ?? ""}${written.has(file) ? "\n" : ""}${text}`);
-    case "diff":
-      return edit(lines);
-    case "text":
-      return lines.forEach((line) => assert.match(output, patternOf(line)));
-    case "sh": {
-      const shown = blocks[place + 1];
-      const expected = shown?.language === "text" && shown.text.includes("✗") ? 1 : 0;
-      const ended: Ended[] = [];
-      output = "";
-      for (const line of lines) {
-        ended.push(await run(line));
-        output += ended.at(-1)!.stdout;
-      }
-      assert.deepEqual(
-        ended.map(({ code, stderr }) => [code, stderr]),
-        lines.map(() => [expected, ""]),
-        output,
-      );
-      return;
-    }
-    default:
-      throw new Error(`nobody knows what to do with ${language}`);
-  }
-};
+describe.each([
+  ["guides/write-a-protocol.md", /[\d.\\]*\d/g], // Seeds and measurements vary.
+  ["guides/check-a-history.md", /\d+\\\.\d/g], // Only the elapsed time varies.
+])("%s", (page, varying) => {
+  const blocks = codeBlocks(page);
 
-describe("the tutorial", () => {
-  it.each(blocks.map(({ language, file }, place) => [place, language, file] as const))(
+  const step = async (index: number): Promise<void> => {
+    const { language, file, text } = blocks[index]!;
+    const lines = text.trimEnd().split("\n");
+    switch (language) {
+      case "ts":
+      case "json":
+        return write(file, `${written.get(file) ?? ""}${written.has(file) ? "\n" : ""}${text}`);
+      case "diff":
+        return edit(lines);
+      case "text":
+        return lines.forEach((line) => assert.match(output, patternOf(line, varying)));
+      case "sh": {
+        const shown = blocks[index + 1];
+        const expected = shown?.language === "text" && /✗|^not /.test(shown.text) ? 1 : 0;
+        const ended: Ended[] = [];
+        output = "";
+        for (const line of lines) {
+          ended.push(await run(line));
+          output += ended.at(-1)!.stdout;
+        }
+        assert.deepEqual(
+          ended.map(({ code, stderr }) => [code, stderr]),
+          lines.map(() => [expected, ""]),
+          output,
+        );
+        return;
+      }
+      default:
+        throw new Error(`unknown language ${language}`);
+    }
+  };
+
+  it.each(blocks.map(({ language, file }, index) => [index, language, file] as const))(
     "block %i: %s %s",
-    async (place) => {
-      await expect(step(place)).resolves.toBeUndefined();
+    async (index) => {
+      await expect(step(index)).resolves.toBeUndefined();
     },
   );
 });

@@ -1,6 +1,6 @@
 /**
  * Unary gRPC over node:http2. @grpc/grpc-js takes more than twice the CPU time per call, which would count against
- * etcd.
+ * etcd. It also brings an install script, which pnpm refuses to run without approval.
  */
 import { connect, constants, type ClientHttp2Session, type IncomingHttpHeaders } from "node:http2";
 import { unescape } from "node:querystring";

@@ -5,7 +5,7 @@ import { maxReplicas } from "../../core/ids.ts";
 /**
  * The command that lets every replica drop its dependencies from the log once it has executed them, even if other
  * replicas lack them. It writes a key of its own, so all replicas execute these commands, and compact their logs, in
- * the same order. docs/instances.md explains why that matters. No client's command has its origin or its key.
+ * the same order. README.md explains why that matters. No client's command has its origin or its key.
  */
 export const compactCommand: Command = {
   ...noop,

@@ -1,4 +1,4 @@
-// What "paxbench" exports for leaderless protocols that order commands by dependencies (docs/instances.md).
+// What "paxbench" exports for leaderless protocols that order commands by dependencies (see README.md).
 import type { Backoff } from "./backoff.ts";
 import type * as interference from "./interference.ts";
 import type * as leadership from "./leadership.ts";

@@ -24,7 +24,7 @@ interface Parts<P extends Proposal> {
 }
 
 /**
- * Reacts to failures: it decides which instances this replica recovers, and when (docs/instances.md, "Failures"). The
+ * Reacts to failures: it decides which instances this replica recovers, and when (README.md, "Failures"). The
  * protocol does the recovery itself, and its ballots keep it safe even if this class decides wrongly.
  */
 export class RecoveryScheduler<P extends Proposal> {
