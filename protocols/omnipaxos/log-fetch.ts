@@ -91,7 +91,8 @@ export class LogFetch {
     const { agreed } = this;
     this.#parts = joined(this.#parts.filter((part) => part.end > agreed));
     const [first] = this.#parts;
-    const isFetched = first?.commands && first.from <= agreed && first.end >= end;
+    // Decided slots or a snapshot may have moved `agreed` past `end`, and then no part is needed.
+    const isFetched = agreed < end && first?.commands && first.from <= agreed && first.end >= end;
     if (agreed < end && !isFetched) {
       this.#ask(end, offers);
       return null;

@@ -1,6 +1,8 @@
 /** A new leader that lacks much of the log to adopt fetches it from several followers at once. */
 import { commandName, second, type Command, type ReplicaId } from "paxbench";
 import { expect, test } from "vitest";
+import omnipaxos from "../../../protocols/omnipaxos/index.ts";
+import { around, outside, Stage, types } from "../stage.ts";
 import {
   inFlight,
   ledBy,
@@ -232,6 +234,34 @@ test("what all others have trimmed comes with the state of one", () => {
   expect([...senders]).toEqual([1]);
   expect(ledBy(cluster, 4)).toHaveLength(1);
   expect(cluster.executed(4)).toEqual(names(commands));
+});
+
+test("fetched slots are not adopted twice when a snapshot has passed the start of a promise's suffix", () => {
+  const cluster = new Stage(omnipaxos, 5, { keep: "0.01", trim: "1", promise: "2" });
+  const write = (count, bytes, ...lost) => {
+    for (let i = 0; i < count; i++) {
+      cluster.request(0, 1, { bytes });
+      cluster.settleLosing(around(4), ...lost);
+    }
+  };
+  write(10, 2000);
+  write(2, 0, types("executed"));
+  write(3, 0, types("executed", "decide"));
+  write(10, 0, outside(0, 2));
+  expect([0, 1, 2].map((replica) => cluster.statusOf(replica))).toMatchObject([
+    { decided: 15 },
+    { trimmed: 10, decided: 12, log: 15 },
+    { trimmed: 10, decided: 12, log: 25 },
+  ]);
+
+  // Replica 4 wants the log of replica 2. It gets a snapshot of 12 slots, and the next three, from replica 1.
+  cluster.incarnations[4].replica.onMessage(0, { type: "succeed", ballot: cluster.statusOf(4).promised });
+  cluster.settleLosing(around(0), ({ to, message }) => to === 2 && message.type === "fetch");
+  expect(cluster.statusOf(4)).toMatchObject({ phase: "prepare", decided: 12 });
+  // The next best promise has a suffix that starts at slot 10.
+  part(cluster, 4, 2);
+  cluster.settleLosing(around(0, 2));
+  expect(cluster.executed(4)).toEqual(cluster.executed(0));
 });
 
 test("commands wait meanwhile", () => {
