@@ -68,11 +68,13 @@ export class Log implements SnapshotLog {
   }
 
   /**
-   * No decided slot was chosen in a later round than this, and a quorum has promised it. A server must not follow the
-   * leader of an earlier round, which would take the server's decided index for a fact about its own log.
+   * No decided slot was chosen in a later round than this, and a quorum has left all earlier rounds. A server must not
+   * follow the leader of an earlier round, which would take the server's decided index for a fact about its own log.
    */
   get decidedRound(): Ballot {
-    return this.#decidedRound;
+    // A removed server may execute a StopSign without knowing its round, which is below all of the next configuration.
+    const lowest = lowestBallotOf(this.#configuration.number);
+    return this.#decidedRound > lowest ? this.#decidedRound : lowest;
   }
 
   /** Called before this server learns of slots that were chosen in rounds up to `ballot`. */
@@ -210,7 +212,7 @@ export class Log implements SnapshotLog {
     if (from < this.start) return this.snapshots.offer(to);
     // The requester has only estimated the size, so a part that is somewhat larger is not split.
     const commands = this.#commands.part(from, end - from, 2 * bytes);
-    this.#effects.send(to, { type: "part", ballot, from, commands, decidedRound: this.#decidedRound });
+    this.#effects.send(to, { type: "part", ballot, from, commands, decidedRound: this.decidedRound });
   }
 
   /** Stores and executes decided slots from another server. */
@@ -228,7 +230,7 @@ export class Log implements SnapshotLog {
   takeSnapshot(to: ReplicaId): Snapshot {
     const { number, members } = this.#configuration;
     this.retention.keepAfterSnapshot(to, [this.#decided]);
-    return { metadata: [this.#decided, number, members, this.#decidedRound], state: this.#effects.snapshot() };
+    return { metadata: [this.#decided, number, members, this.decidedRound], state: this.#effects.snapshot() };
   }
 
   /** The accepted slots that follow the snapshot stay in the log. */

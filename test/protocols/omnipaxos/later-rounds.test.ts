@@ -49,6 +49,40 @@ test("a preparing leader gives up its round when it installs a snapshot of a lat
   expect(cluster.orders.map((order) => order.at(-1))).toEqual([chosen]);
 });
 
+test("a preparing leader gives up its round when a removed replica sends a snapshot of the next configuration", () => {
+  const cluster = new Stage(omnipaxos, 7, { keep: "0.01", trim: "1", promise: "1" });
+  for (let i = 0; i < 10; i++) {
+    cluster.request(0, 1, { bytes: 2000 });
+    cluster.settleLosing(around(3));
+  }
+  const lost = cluster.request(0, 1);
+  cluster.drop();
+
+  elect(cluster, 3);
+  cluster.settle(outside(0, 3, 4, 5), types("fetch"));
+  const fetches = cluster.takeOut(types("fetch"));
+  cluster.drop();
+
+  // A later round chooses a StopSign for the slot of `lost`. Replica 4 executes it without having entered that round.
+  const quorum = [1, 2, 5, 6];
+  elect(cluster, 5);
+  cluster.settleLosing(outside(...quorum));
+  const change = cluster.change(5, replicaSetOf(quorum));
+  cluster.settle(outside(...quorum), types("prepare"));
+  cluster.drop({ to: 4 });
+  cluster.fire(4, "round");
+  cluster.settle(outside(4, 5));
+  cluster.settleLosing(outside(...quorum));
+  cluster.fire(4, "round");
+  cluster.settleLosing(outside(4, 5));
+  expect(cluster.executed(4).slice(10)).toEqual(namesOf(change));
+
+  cluster.inFlight.push(...fetches);
+  cluster.settleLosing(outside(0, 3, 4));
+  expect(cluster.executed(3).slice(10)).toEqual(namesOf(change));
+  expect(cluster.executed(0)).not.toContain(namesOf(lost)[0]);
+});
+
 test("a replica that has migrated promises no earlier round after a restart", () => {
   const cluster = new Stage(omnipaxos, 5, {}, 4);
   const change = cluster.change(0, firstReplicas(5));
