@@ -1,6 +1,9 @@
 /**
  * Checks reads online, from the versions and positions in response headers. It keeps no history and does no search. It
  * runs next to the clients, and compares the responses that it sees in one order.
+ *
+ * It does not notice a key that a scan lacks, and learns no version from a response that a session repeats. The check of
+ * a whole history covers both. The mutants RD-1 to RD-10 test this checker.
  */
 import { isReadOnly, keysOf, keysSeen, type Operation, type OperationResult } from "../core/operation.ts";
 import type { ReadKind, ResponseHeader } from "../core/read-kind.ts";

@@ -215,7 +215,10 @@ export class Injector {
     }
   }
 
-  /** Returns every replica in one group. A word such as `leader` takes its replica out of a group that has its number. */
+  /**
+   * Returns every replica in one group. A word such as `leader` takes its replica out of a group that has its number.
+   * If two words mean the same replica, the first one counts.
+   */
   #groups(named: readonly (readonly Target[])[]): ReplicaId[][] {
     const sides = new Map<ReplicaId, number>();
     for (const kind of ["string", "number"])

@@ -1,6 +1,10 @@
 /**
  * Leader leases (D. Ongaro, thesis, 2014, §6.4.1). Followers promise not to vote for a while, so that the leader can
  * serve reads without asking them. `Lease` is the leader's side, and `Grant` the follower's. Only `Reads` uses them.
+ *
+ * Each read must be checked against a time that was taken after the read arrived, because the process may have been
+ * stopped in between. A follower that has ever granted a lease withholds its vote for one lease length after a restart,
+ * because it has forgotten the last grant.
  */
 import { uint, union, type Infer } from "../core/codec.ts";
 import { noReplicas, withoutReplica, withReplica, type Micros, type ReplicaId } from "../core/ids.ts";

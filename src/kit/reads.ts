@@ -9,6 +9,10 @@
  *   Quorum Reads in Paxos", HotStorage 2019).
  *
  * Requests and replies do not wait for the journal. They promise nothing, and memory has all that the journal has.
+ *
+ * To use `Reads` without `LeaderServices`, a protocol adds `readMessages`, `readRecords`, `readOptions` and a timer
+ * `reads` to its definition, and describes its log in a `ReplicatedLog`. It passes on reads, these messages, the record
+ * and the timer. It calls `afterStep` after each message, and `withholdsVote` before each vote.
  */
 import { list, uint, union, type Infer } from "../core/codec.ts";
 import { everyKey, touchesEveryKey, type Command, type Key } from "../core/command.ts";

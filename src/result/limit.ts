@@ -1,4 +1,4 @@
-/** Determines what limited the throughput of a run. docs/load.md explains the rules. */
+/** Determines what limited the throughput of a run. docs/load.md explains the verdicts. */
 import { cpuPressureOf, type CpuSetup } from "./cpu-pressure.ts";
 import type { Limit, LinkResult, RunResult } from "./result.ts";
 

@@ -1,4 +1,4 @@
-/** Detects a warm-up that was too short from the run's timeline. docs/load.md explains the rule. */
+/** Detects a warm-up that was too short from the run's timeline. */
 import type { RunResult } from "./result.ts";
 
 type Observed = Pick<RunResult, "timeline" | "latencyMs" | "faults" | "warmupMs" | "simulated">;

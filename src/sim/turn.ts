@@ -21,7 +21,10 @@ interface OutgoingReply {
   readonly header: ResponseHeader | undefined;
 }
 
-/** Charges a node's CPU time turn by turn, and holds back the turn's frames and replies until that time has passed. */
+/**
+ * Charges a node's CPU time turn by turn, and holds back the turn's frames and replies until that time has passed. A
+ * crash within the turn loses those, but not the decisions that the turn made or the records of an instant disk.
+ */
 export class Turn {
   readonly work: WorkCounter;
   readonly #costs: Costs;

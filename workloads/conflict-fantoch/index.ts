@@ -54,15 +54,15 @@ const create = ({ client, random }: ClientEnv, settings: Settings): OperationSou
 
 export default defineWorkload<Settings>({
   name: "conflict-fantoch",
-  summary: "fantoch's conflicts: a key is one of a pool that all clients share, or the client's own",
+  summary: "writes to a pool of shared keys or to the client's own key, as in fantoch",
   source:
     "Enes et al.: State-Machine Replication for Planet-Scale Systems, EuroSys 2020; github.com/vitorenesduarte/fantoch, fantoch/src/client",
   options: {
-    conflict: share(0.02, "probability that a key is of the pool"),
-    pool: wholeNumber(1, 1, 1_000_000, "shared keys, equally likely"),
-    keysPerCommand: wholeNumber(1, 1, 2, "distinct keys of an operation, each drawn like this"),
-    reads: share(0, "share of operations that only read"),
-    valueBytes: wholeNumber(100, 1, 1_048_576, "length of each written value, bytes"),
+    conflict: share(0.02, "probability that a key comes from the shared pool"),
+    pool: wholeNumber(1, 1, 1_000_000, "number of shared keys, which are equally likely"),
+    keysPerCommand: wholeNumber(1, 1, 2, "number of distinct keys per operation; each may come from the pool"),
+    reads: share(0, "fraction of operations that are reads; the others are writes"),
+    valueBytes: wholeNumber(100, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create,
 });

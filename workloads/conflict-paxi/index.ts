@@ -37,14 +37,14 @@ const create = ({ client, random }: ClientEnv, { conflict, keys, writes, valueBy
 
 export default defineWorkload<Settings>({
   name: "conflict-paxi",
-  summary: "Paxi's conflicts: reads and writes of one key that all clients share, or of the client's own keys in turn",
+  summary: "reads and writes of one shared key or of the client's own keys, as in Paxi",
   source:
     "Ailijiang, Charapko, Demirbas: Dissecting the Performance of Strongly-Consistent Replication Protocols, SIGMOD 2019; github.com/ailidani/paxi, benchmark.go",
   options: {
-    conflict: share(0.02, "probability that an operation goes to the shared key"),
-    keys: wholeNumber(1000, 1, 1_000_000_000, "the client's own keys (K)"),
-    writes: share(0.5, "share of writes (W); the rest reads"),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "length of each written value, bytes"),
+    conflict: share(0.02, "probability that an operation uses the shared key"),
+    keys: wholeNumber(1000, 1, 1_000_000_000, "number of each client's own keys, which it uses round-robin (Paxi's K)"),
+    writes: share(0.5, "fraction of operations that are writes (Paxi's W); the others are reads"),
+    valueBytes: wholeNumber(16, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create,
 });

@@ -32,13 +32,13 @@ const create = ({ client, random }: ClientEnv, { conflict, writes, valueBytes }:
 
 export default defineWorkload<Settings>({
   name: "conflict-revisited",
-  summary: "the conflicts of EPaxos Revisited: one key that all clients share, or one never used before",
+  summary: "writes to one shared key or to a new key, as in EPaxos Revisited",
   source:
     "Tollman, Park, Ousterhout: EPaxos Revisited, NSDI 2021; github.com/PlatformLab/epaxos-revisited, src/client/client.go",
   options: {
-    conflict: share(0.02, "probability that an operation goes to the shared key"),
-    writes: share(1, "share of writes; the rest reads"),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "length of each written value, bytes"),
+    conflict: share(0.02, "probability that an operation uses the shared key"),
+    writes: share(1, "fraction of operations that are writes; the others are reads"),
+    valueBytes: wholeNumber(16, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create,
 });

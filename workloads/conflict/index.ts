@@ -65,14 +65,13 @@ class Source implements OperationSource {
 
 export default defineWorkload<Settings>({
   name: "conflict",
-  summary:
-    "writes, or reads as well; a share of them to one key that all clients use, the rest to a key of the client's own",
+  summary: "writes to one key that all clients share, or to the client's own key",
   source: "Moraru, Andersen, Kaminsky: There Is More Consensus in Egalitarian Parliaments, SOSP 2013, §7",
   options: {
-    conflict: share(0.02, "probability that an operation goes to the shared key"),
-    keysPerCommand: wholeNumber(1, 1, 1000, "keys of an operation, all but the first the client's own"),
-    reads: share(0, "share of reads; the rest writes"),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "length of each written value, bytes"),
+    conflict: share(0.02, "probability that an operation uses the shared key"),
+    keysPerCommand: wholeNumber(1, 1, 1000, "number of keys per operation; only the first can be the shared key"),
+    reads: share(0, "fraction of operations that are reads; the others are writes"),
+    valueBytes: wholeNumber(16, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create: (env, settings) => new Source(env, settings),
 });

@@ -44,17 +44,17 @@ const create = (env: ClientEnv, settings: Settings): OperationSource => {
 
 export default defineWorkload<Settings>({
   name: "hotspot",
-  summary: "reads and writes; a hot spot of a few keys at each site, which moves on",
+  summary: "reads and writes of a small, moving range of keys at each site",
   source:
-    "after Ailijiang, Charapko, Demirbas: Dissecting the Performance of Strongly-Consistent Replication Protocols, SIGMOD 2019, §4",
+    "based on Ailijiang, Charapko, Demirbas: Dissecting the Performance of Strongly-Consistent Replication Protocols, SIGMOD 2019, §4",
   options: {
-    keys: wholeNumber(1000, 1, 1_000_000_000, "how many keys, in equal parts by site"),
-    hot: wholeNumber(10, 1, 1_000_000, "keys in a hot spot"),
-    hotShare: share(0.9, "share of operations on it; the rest anywhere in the same part"),
-    every: wholeNumber(100, 1, 1_000_000_000, "operations of a client until it moves on"),
-    locality: share(1, "probability that a client's part is that of its site; else it is any site's"),
-    writes: share(0.5, "share of writes; the rest reads"),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "length of each written value, bytes"),
+    keys: wholeNumber(1000, 1, 1_000_000_000, "number of keys, divided equally among the sites"),
+    hot: wholeNumber(10, 1, 1_000_000, "number of keys in a hot spot"),
+    hotShare: share(0.9, "fraction of operations on the hot spot; the others use any key of that site"),
+    every: wholeNumber(100, 1, 1_000_000_000, "number of operations per client before the hot spot moves"),
+    locality: share(1, "probability that a client uses its own site's keys; otherwise it picks a random site"),
+    writes: share(0.5, "fraction of operations that are writes; the others are reads"),
+    valueBytes: wholeNumber(16, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create,
 });

@@ -75,14 +75,14 @@ const create = (env: ClientEnv, { keys, reads, scans, txns, registers }: Setting
 
 export default defineWorkload<Settings>({
   name: "mixed",
-  summary: "reads, writes, swaps, appends, deletes, compare-and-swaps on a few shared keys, scans and transactions",
-  source: "paxbench: made for finding bugs, not for measuring",
+  summary: "every kind of operation, including scans and transactions, on a few shared keys",
+  source: "designed for finding bugs, not for measuring",
   options: {
-    keys: wholeNumber(3, 1, 1_000_000, "how many keys"),
-    reads: share(0.4, "share of reads among operations on one key; the rest writes in some way"),
-    scans: share(0.05, "share of scans"),
-    txns: share(0.1, "share of transactions, of two or three operations on one key"),
-    registers: flag(false, "only reads, writes and deletes, each of one key"),
+    keys: wholeNumber(3, 1, 1_000_000, "number of keys"),
+    reads: share(0.4, "fraction of single-key operations that are reads; the others modify the key"),
+    scans: share(0.05, "fraction of operations that are scans"),
+    txns: share(0.1, "fraction of operations that are transactions of two or three single-key operations"),
+    registers: flag(false, "use only single-key reads, writes and deletes, as ABD requires"),
   },
   create,
 });

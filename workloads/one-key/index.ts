@@ -13,11 +13,11 @@ const keys = ["object"];
 
 export default defineWorkload<Settings>({
   name: "one-key",
-  summary: "reads of one key that all clients use, and writes evenly spaced among them",
+  summary: "reads of one shared key, with evenly spaced writes",
   source: "Terrace, Freedman: Object Storage on CRAQ, USENIX ATC 2009, §6",
   options: {
-    writes: share(0.1, "share of writes; the rest reads"),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "length of each written value, bytes"),
+    writes: share(0.1, "fraction of operations that are writes; the others are reads"),
+    valueBytes: wholeNumber(16, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create: ({ client }, { writes, valueBytes }) => {
     let drawn = 0;

@@ -53,11 +53,11 @@ const sharesOf = ({ operations, processes }: Recording, clients: number): Record
 
 export default defineWorkload<Settings>({
   name: "trace",
-  summary: "replays a recorded trace: a history, or a plain list of operations",
-  source: "the file; its form is that of docs/histories.md, after Jepsen's operation maps",
+  summary: "replays a recorded history or a plain list of operations",
+  source: "docs/workloads.md describes the format, which is based on Jepsen's operation maps",
   options: {
-    file: file("the trace", readRecording),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "length of values that were not recorded, bytes"),
+    file: file("the trace to replay", readRecording),
+    valueBytes: wholeNumber(16, 1, 1_048_576, "size of the value for writes that have none in the trace, in bytes"),
   },
   create,
 });

@@ -94,14 +94,14 @@ const create = (env: ClientEnv, settings: Settings): OperationSource => {
 
   return {
     next(sequence) {
-      let lot = random.unit() - mix.insert;
-      const record = lot < 0 ? known++ : drawRecord(known);
+      let draw = random.unit() - mix.insert;
+      const record = draw < 0 ? known++ : drawRecord(known);
       const shared = record < records;
       const key = keyOf(shared ? record : records + client + (record - records) * clients);
-      if (lot < 0) return { operation: put(key, sequence), shared, kind: "insert" };
-      if ((lot -= mix.read) < 0) return { operation: { type: "get", key }, shared, kind: "get" };
-      if ((lot -= mix.update) < 0) return { operation: put(key, sequence), shared, kind: "update" };
-      if (lot < mix.scan) return { operation: { type: "scan", key, limit: scanLength(random) }, shared, kind: "scan" };
+      if (draw < 0) return { operation: put(key, sequence), shared, kind: "insert" };
+      if ((draw -= mix.read) < 0) return { operation: { type: "get", key }, shared, kind: "get" };
+      if ((draw -= mix.update) < 0) return { operation: put(key, sequence), shared, kind: "update" };
+      if (draw < mix.scan) return { operation: { type: "scan", key, limit: scanLength(random) }, shared, kind: "scan" };
       const operations = [{ type: "get", key } as const, put(key, sequence)];
       return { operation: { type: "txn", operations }, shared, kind: "readModifyWrite" };
     },
@@ -110,7 +110,7 @@ const create = (env: ClientEnv, settings: Settings): OperationSource => {
 
 export default defineWorkload<Settings>({
   name: "ycsb",
-  summary: "the core workloads A to F of YCSB, or its workload files and properties: --set file=FILE",
+  summary: "YCSB's core workloads A to F, or a YCSB workload file with --set file=FILE",
   source:
     "Cooper et al.: Benchmarking Cloud Serving Systems with YCSB, SoCC 2010; github.com/brianfrankcooper/YCSB, workloads/",
   options,

@@ -31,15 +31,15 @@ export type Settings = Common & Partial<Rare>;
 
 const lengths = ["constant", "uniform", "zipfian"] as const;
 const rare: Options<Rare> = {
-  fieldlengthdistribution: oneOf("constant", lengths, "of the lengths of fields, up to fieldlength"),
-  minfieldlength: wholeNumber(1, 1, 65_536, "shortest field where lengths differ, bytes"),
-  scanlengthdistribution: oneOf("uniform", lengths, "of the lengths of scans"),
-  minscanlength: wholeNumber(1, 1, 10_000, "shortest scan, records"),
-  insertorder: oneOf("hashed", ["hashed", "ordered"], "whether keys rise with the numbers of records"),
-  hotspotdatafraction: share(0.2, "hotspot: share of the records that are hot"),
-  hotspotopnfraction: share(0.8, "hotspot: share of the operations that are on them"),
-  "exponential.percentile": number(95, 0.001, 99.999, "exponential: this percentage of the operations …"),
-  "exponential.frac": number(0.8571428571, 1e-9, 1, "… are on this share of the records, the newest"),
+  fieldlengthdistribution: oneOf("constant", lengths, "distribution of field sizes, up to fieldlength"),
+  minfieldlength: wholeNumber(1, 1, 65_536, "minimum size of a field if sizes vary, in bytes"),
+  scanlengthdistribution: oneOf("uniform", lengths, "distribution of scan lengths"),
+  minscanlength: wholeNumber(1, 1, 10_000, "minimum number of records per scan"),
+  insertorder: oneOf("hashed", ["hashed", "ordered"], "whether keys are hashed or sort by record number"),
+  hotspotdatafraction: share(0.2, "hotspot: fraction of records that are hot"),
+  hotspotopnfraction: share(0.8, "hotspot: fraction of operations that use hot records"),
+  "exponential.percentile": number(95, 0.001, 99.999, "exponential: percentage of operations on the newest records"),
+  "exponential.frac": number(0.8571428571, 1e-9, 1, "exponential: fraction of records that count as the newest"),
 };
 
 export const rareDefaults = parseOptions("ycsb", rare, new Map());
@@ -56,24 +56,26 @@ const longestScan = 1000;
 
 export const properties: Properties<Settings> = {
   options: {
-    ...Object.fromEntries(kinds.map((kind) => [proportionOf(kind), number(proportions[kind], 0, 1e6, "a weight")])),
+    ...Object.fromEntries(
+      kinds.map((kind) => [proportionOf(kind), number(proportions[kind], 0, 1e6, "relative weight")]),
+    ),
     ...Object.fromEntries(Object.entries(renamed).map(([name, own]) => [name, options[own]])),
-    requestdistribution: oneOf("uniform", requests, "which record an operation is on"),
+    requestdistribution: oneOf("uniform", requests, "distribution of requests over records"),
     ...rare,
     workload: {
       default: "",
-      doc: "YCSB's class",
+      doc: "YCSB's workload class",
       allowed: "CoreWorkload",
       parse: (text) => /(?:^|\.)core(?:workload)?$/i.exec(text)?.[0],
     },
-    readallfields: flag(true, "a record is read whole in any case"),
-    writeallfields: flag(false, "a record is written whole in any case"),
+    readallfields: flag(true, "ignored, because records are always read whole"),
+    writeallfields: flag(false, "ignored, because records are always written whole"),
   },
   unused: {
     operationcount: "a run lasts for --duration",
     maxexecutiontime: "a run lasts for --duration",
-    threadcount: "--clients says how many clients a site has",
-    target: "--rate says how many operations arrive in a second",
+    threadcount: "--clients sets the number of clients per site",
+    target: "--rate sets the operations per second",
     insertstart: "all records are loaded",
     insertcount: "all records are loaded",
   },

@@ -39,7 +39,7 @@ export const nameOf = (mix: Mix): string =>
 
 const mix: Option<string> = {
   default: "a",
-  doc: "which of the core workloads",
+  doc: "the core workload, or the weight of each kind of operation",
   allowed: `${letters.allowed}, or weights such as read:9+scan:1`,
   parse(text) {
     const found = mixOf(text);
@@ -58,9 +58,13 @@ export interface Common {
 
 export const options: Options<Common> = {
   mix,
-  request: oneOf("mix", ["mix", ...requests], "which record an operation is on; mix: as the core workload has it"),
-  records: wholeNumber(1000, 1, 100_000_000, "how many records are loaded first"),
-  fields: wholeNumber(10, 1, 1000, "fields of a record"),
-  fieldBytes: wholeNumber(100, 1, 65_536, "length of a field, bytes"),
-  maxScan: wholeNumber(100, 1, 10_000, "longest scan, records; lengths are uniform"),
+  request: oneOf(
+    "mix",
+    ["mix", ...requests],
+    "distribution of requests over records; mix uses that of the core workload",
+  ),
+  records: wholeNumber(1000, 1, 100_000_000, "number of records that are loaded before the run"),
+  fields: wholeNumber(10, 1, 1000, "number of fields per record"),
+  fieldBytes: wholeNumber(100, 1, 65_536, "size of each field, in bytes"),
+  maxScan: wholeNumber(100, 1, 10_000, "maximum number of records per scan"),
 };

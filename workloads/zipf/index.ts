@@ -54,14 +54,14 @@ const create = (
 
 export default defineWorkload<Settings>({
   name: "zipf",
-  summary: "reads and writes; keys after Zipf's law, shared by all clients",
+  summary: "reads and writes of shared keys with a Zipf distribution",
   source: "Tollman, Park, Ousterhout: EPaxos Revisited, NSDI 2021, §6",
   options: {
-    keys: wholeNumber(1_000_000, 1, 1_000_000_000_000_000, "how many keys"),
-    exponent: number(0.99, 0, 100, "of Zipf's law: the higher, the more goes to few keys; 0: to all alike"),
-    keysPerCommand: wholeNumber(1, 1, 1000, "distinct keys of an operation"),
-    writes: share(0.5, "share of writes; the rest reads"),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "length of each written value, bytes"),
+    keys: wholeNumber(1_000_000, 1, 1_000_000_000_000_000, "number of keys"),
+    exponent: number(0.99, 0, 100, "Zipf exponent; 0 is uniform, and higher values favour a few keys more"),
+    keysPerCommand: wholeNumber(1, 1, 1000, "number of distinct keys per operation"),
+    writes: share(0.5, "fraction of operations that are writes; the others are reads"),
+    valueBytes: wholeNumber(16, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create,
 });

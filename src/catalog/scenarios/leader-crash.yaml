@@ -1,5 +1,5 @@
 name: leader-crash
-summary: "the leader dies at 1 s and comes back with its disk at 5 s; leaderless: the replica asked to lead"
+summary: "the leader crashes at 1 s and restarts from its journal at 5 s; without a leader, the replica that --leader names"
 # Times count from the end of the warm-up.
 steps:
   - { at: 1s, crash: leader }

@@ -1,4 +1,4 @@
 name: replace-one
-summary: "of five replicas one that does not lead is replaced at 2 s; needs --replicas 5 --spares 1"
+summary: "one follower of five replicas is replaced at 2 s; needs --replicas 5 --spares 1"
 steps:
   - { at: 2s, replace: { old: follower, new: 5 } }

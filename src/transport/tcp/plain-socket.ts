@@ -12,7 +12,10 @@ interface WithHandle {
   [handleName]?: Handle;
 }
 
-/** The most bytes of one read, and the size of a buffer that many reads share. */
+/**
+ * The most bytes of one read, and the size of a buffer that many reads share. Such a buffer stays in memory for as long
+ * as the node keeps any command or message from it.
+ */
 const [maxRead, sharedBytes] = [2 ** 18, 2 ** 18];
 
 /** All sockets read into this buffer. */
