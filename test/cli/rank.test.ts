@@ -3,7 +3,12 @@ import { launcher, runNode } from "../support/command.ts";
 import { folderWith } from "../support/saved.ts";
 import { everyNth, isLong } from "../support/tiers.ts";
 
-const folder = () => folderWith({ "line.csv": ",A,B,C\nA,0,10,100\nB,10,0,90\nC,100,90,0\n" });
+const folder = () =>
+  folderWith({
+    "line.csv": ",A,B,C\nA,0,10,100\nB,10,0,90\nC,100,90,0\n",
+    "five.csv":
+      ",Alder,Birch,Cedar,Dune,Elm\nAlder,0\nBirch,80,0\nCedar,140,95,0\nDune,200,150,60,0\nElm,33,70,120,45,0\n",
+  });
 const paxbench = (words: string) => runNode([launcher, ...words.split(" ")], folder());
 const ranking = async (words: string) => JSON.parse((await paxbench(`rank --json ${words}`)).stdout).ranking;
 
@@ -36,6 +41,19 @@ test("each kind of read takes what its closed form says", async () => {
   expect(rows).toHaveLength(3 * 3 + 1 + 2 + 2);
   expect(rows[0]).toMatchObject({ leader: "C", readBy: "lease", theory: { mean: 0 } });
   for (const { theory, simulated } of rows) expect(simulated.mean).toBeCloseTo(theory.mean, 0);
+});
+
+test("--sites chooses among the sites of a user's matrix", async () => {
+  const rows = await ranking("--topology five.csv --sites Birch,Dune,Elm -p raft --simulate none");
+  expect(rows).toMatchObject([{ leader: "Elm", theory: { mean: 83.333 } }, { leader: "Dune" }, { leader: "Birch" }]);
+});
+
+test.runIf(isLong)("the simulation decides the order where it contradicts the closed form", async () => {
+  const words = "rank --topology epaxos5-aws-2020 --conflict 0.5 -p omnipaxos,atlas --duration 2s";
+  const { stdout } = await paxbench(words);
+  expect(stdout).toMatch(/^1 +omnipaxos +CA +2 +127 +201 +201$/m);
+  expect(stdout).toMatch(/^\d +atlas +none +1 +\*1\d\d /m);
+  expect(stdout).toContain("the closed form, which is 88.4 for atlas");
 });
 
 test.each(

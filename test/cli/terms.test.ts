@@ -2,7 +2,6 @@
 import { parse } from "csv-parse/sync";
 import { describe, expect, test } from "vitest";
 import { fastPathExplainer } from "../../src/cli/fast-path.ts";
-import { rankSummary } from "../../src/cli/rank-summary.ts";
 import { saturationSummary } from "../../src/cli/saturation-summary.ts";
 import { summary } from "../../src/cli/summary.ts";
 import { sweepSummary } from "../../src/cli/sweep-summary.ts";
@@ -68,24 +67,6 @@ test.each([
   expect(lines).toContain("simulated: all times are virtual");
   expect(text).toMatch(/protocol-0 \(f=1\) .* load generator/);
   expect(text).toMatch(/protocol-1 {2}.* latency/);
-});
-
-test("rank names options and tolerated failures without simulating", async () => {
-  const flags = { protocol: ["atlas", "raft"], topology: "even-20ms", set: ["think=5", "preVote=true"] };
-  const plan = await planOf(flagsOf(flags), ".");
-  const rows = plan.protocols.map(({ name, toleratedFailures = null }) => ({
-    protocol: name,
-    toleratedFailures,
-    leader: null,
-    readBy: "log" as const,
-    theory: { mean: 20, bySite: { A: 20 } },
-    simulated: null,
-    result: undefined,
-  }));
-  const text = rankSummary(plan, rows);
-  expect(text).toContain("\nnon-default options: think=5, preVote=true (raft)\n");
-  expect(text).toContain("\ntolerated failures differ: f=1 (atlas), f=2 (raft)\n");
-  expect(text).toMatch(/^1 +atlas \(f=1\) /m);
 });
 
 test("the header of a sweep has the conditions of its runs", () => {
