@@ -38,10 +38,6 @@ export function spoken(value: number): string {
   return rough(value);
 }
 
-export function spokenDuration(ms: number): string {
-  return ms < 1000 ? `${spoken(ms)} ms` : `${spoken(ms / 1000)} s`;
-}
-
 export function percent(share: number): string {
   return `${number(share * 100)} %`;
 }

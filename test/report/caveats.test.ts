@@ -126,10 +126,10 @@ describe("a sweep whose highest load the generator limited", () => {
   test("marks those points in latency over throughput, which has a row for each conflict rate", async () => {
     const figure = figureOf(source, "latency-over-throughput");
     expect(figure.spec.facet.sort).toEqual([
-      "conflict rate 0: median",
-      "conflict rate 0: 99th percentile",
-      "conflict rate 1: median",
-      "conflict rate 1: 99th percentile",
+      "conflict rate 0 %: median",
+      "conflict rate 0 %: 99th percentile",
+      "conflict rate 100 %: median",
+      "conflict rate 100 %: 99th percentile",
     ]);
     expect(figure.spec.data.values.filter(({ limited }) => limited).map(({ load }) => load)).toEqual([4, 4, 4, 4]);
     expect(captionOf(figure)).toContain("not saturated: Protocol A at clients=4 ");

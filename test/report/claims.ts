@@ -1,153 +1,202 @@
-/** Reads the findings of a sweep as a reader would, and checks each claim against the sweep's table. */
+/** Reads findings.md as a person would, and checks each claim against the runs. It uses no code of the report. */
 import type { RunResult } from "../../src/result/result.ts";
-import type { FindingGroup } from "../../src/report/findings/finding.ts";
-import type { Table } from "../../src/report/tables/table.ts";
-import { panelName } from "../../src/report/series/sweep-points.ts";
-
-type Row = Readonly<Record<string, string | number | null>>;
 
 interface Point {
+  /** The varied value as it is printed, or "" without a sweep. */
   readonly x: string;
   readonly panel: string;
-  /** By the series' token: `#0`, `#1` and so on. */
-  readonly rows: ReadonlyMap<string, Row>;
+  /** The runs of each ranked series, by its token: `#0`, `#1` and so on. */
+  readonly runs: ReadonlyMap<string, readonly RunResult[]>;
 }
 
-const columns: Readonly<Record<string, string>> = {
-  throughput: "throughput",
-  "median latency": "p50",
-  "p99 latency": "p99",
-  "median latency (mean of sites)": "site-mean-p50",
-  "p99 latency (mean of sites)": "site-mean-p99",
-  "share on the fast path": "fast-path",
-  "messages per operation": "messages",
-  "bytes per operation": "bytes",
+const ofSites = (which: "p50" | "p99") => (run: RunResult) =>
+  run.sites.reduce((sum, { latencyMs }) => sum + latencyMs.response[which], 0) / run.sites.length;
+const measures: Readonly<Record<string, (run: RunResult) => number>> = {
+  "median latency (mean of sites)": ofSites("p50"),
+  "p99 latency (mean of sites)": ofSites("p99"),
+  "median latency": (run) => run.latencyMs.response.p50,
+  "p99 latency": (run) => run.latencyMs.response.p99,
+  throughput: (run) => run.throughputOpsPerSec,
+  "longest stall": (run) => run.longestStallMs,
 };
-const noun = `(${Object.keys(columns).toReversed().join("|").replaceAll(/[()]/g, "\\$&")})`;
+const noun = `(${Object.keys(measures).join("|").replaceAll(/[()]/g, "\\$&")})`;
 
 const tokens = (text: string): string[] => text.match(/#\d+/g) ?? [];
 const numberOf = (text: string): number => Number(text.replaceAll(",", ""));
-const valueOf = (point: Point, name: string, column: string) => point.rows.get(name)?.[column] as number;
+const printed = (value: number): number => (value >= 1000 ? Math.round(value) : Number(value.toPrecision(3)));
+const middle = (values: readonly number[]): number => {
+  const sorted = values.toSorted((a, b) => a - b);
+  return (sorted[Math.floor((sorted.length - 1) / 2)]! + sorted[Math.floor(sorted.length / 2)]!) / 2;
+};
+const valuesOf = (point: Point, name: string, column: string) => point.runs.get(name)!.map(measures[column]!);
+const valueOf = (point: Point, name: string, column: string): number => middle(valuesOf(point, name, column));
 /** Returns the value with the sign that makes less better. */
 const cost = (point: Point, name: string, column: string): number =>
-  valueOf(point, name, column) * (["throughput", "fast-path"].includes(column) ? -1 : 1);
-const having = (point: Point, column: string): string[] =>
-  [...point.rows.keys()].filter((name) => valueOf(point, name, column) !== null);
-const printed = (value: number): number => (value >= 1000 ? Math.round(value) : Number(value.toPrecision(3)));
+  valueOf(point, name, column) * (column === "throughput" ? -1 : 1);
+const costAt = (point: Point, name: string, site: string, column: string): number =>
+  middle(
+    point.runs
+      .get(name)!
+      .map(({ sites }) => sites.find((one) => one.site === site)!)
+      .map((one) =>
+        column === "throughput"
+          ? -one.throughputOpsPerSec
+          : one.latencyMs.response[column.startsWith("median") ? "p50" : "p99"],
+      ),
+  );
 
-/** Returns the kinds of sentence that were checked, and the claims that are false. */
-export function checkClaims(findings: readonly FindingGroup[], table: Table, runsOf: (row: Row) => RunResult[]) {
-  const { names, points } = read(table);
+/**
+ * Returns the kinds of claim that were checked, and the claims that are false. `runs` are those that may be ranked, so
+ * a claim about any other series is false. `key` is null without a sweep.
+ */
+export function checkClaims(markdown: string, runs: readonly RunResult[], key: string | null) {
+  const names = [...new Set(runs.map(({ title }) => title))];
+  const points = pointsOf(runs, key, names);
+  const complete = points.filter((point) => point.runs.size === names.length);
   const checked: string[] = [];
   const wrong: string[] = [];
-  const atSite = (point: Point, name: string, site: string, column: string): number => {
-    const values = runsOf(point.rows.get(name)!)
-      .flatMap(({ sites }) => sites.filter((one) => one.site === site))
-      .map((one) => (column === "throughput" ? -one.throughputOpsPerSec : one.latencyMs.response[column as "p50"]))
-      .toSorted((a, b) => a - b);
-    return (values[Math.floor((values.length - 1) / 2)]! + values[Math.floor(values.length / 2)]!) / 2;
-  };
-  const remarked = new Map<string, Point[] | null>();
-  for (const sentence of findings.flatMap(({ items }) => items)) {
-    const text = names
-      .toSorted((a, b) => b.length - a.length)
-      .reduce((rest, name) => rest.replaceAll(name, `#${names.indexOf(name)}`), sentence);
+  const covered = new Map<string, Point[] | null>();
+  let measure = "";
+  const lines = names
+    .reduce(
+      (rest, name, index) => rest.replaceAll(name, `#${index}`),
+      markdown.split("## Under the same")[key ? 0 : 1]!,
+    )
+    .split("\n");
+  const header = cellsOf(lines.find((line) => line.startsWith("| measure")) ?? "");
+  for (const line of lines) {
     const claim = (kind: string, holds: boolean): void => {
       checked.push(kind);
-      if (!holds) wrong.push(`${kind}: ${sentence}`);
+      if (!holds) wrong.push(`${kind}: ${line}`);
     };
     /** A place that only counts points claims that at least so many have the property. */
-    const atAll = (kind: string, place: string, among: readonly Point[], holds: (point: Point) => boolean): void => {
-      const [, count, total] = /^at (\d+) of (\d+) points$/i.exec(place) ?? [];
-      if (count !== undefined) claim("count", among.filter(holds).length >= +count && among.length === +total!);
-      else claim(kind, named(place, among).length > 0 && named(place, among).every(holds));
+    const atAll = (kind: string, column: string, place: string, holds: (point: Point) => boolean): void => {
+      const [, count, total] = /(\d+) of (\d+) points$/.exec(place) ?? [];
+      const [id, own] = [`${kind}: ${column}`, named(place, points)];
+      covered.set(id, count !== undefined || covered.get(id) === null ? null : [...(covered.get(id) ?? []), ...own]);
+      if (count !== undefined) claim("count", points.filter(holds).length >= +count && points.length === +total!);
+      else claim(kind, own.length > 0 && own.every(holds));
+    };
+    const best = (kind: string, column: string, place: string, who: string, margin: string): void => {
+      const [notes, limit] = margin.split(/(?:, )?the load generator limited /);
+      const isLimited = (point: Point): boolean => [...point.runs.values()].flat().some((run) => run.limit);
+      if (column === "throughput" && !place.endsWith(" points"))
+        claim("limit", named(place, points).some(isLimited) === (limit !== undefined));
+      atAll(kind, column, place, (point) => isBest(point, column, who, notes!));
+    };
+    /** A row of the table has the interval in brackets, and may leave the panel to its other cells. */
+    const crossing = (kind: string, column: string, text: string, place = ""): void => {
+      const [, losers, winners] = /^(.*) falls? behind (.*?) (?:between|near|\()/.exec(text)!;
+      const [, from, to] = (/between \D*([\d.]+) and ([\d.]+)/.exec(text) ?? /\(([\d.]+) to ([\d.]+)/.exec(text))!;
+      const [, low, high = low] = /near ([\d.,]+)(?: to ([\d.,]+))?/.exec(text) ?? [];
+      const [panel = ""] = / with batch \d+/.exec(text) ?? / with batch \d+/.exec(place) ?? [];
+      const between = named(`at ${from} to ${to}${panel}`, points);
+      for (const a of tokens(losers!))
+        for (const b of tokens(winners!)) {
+          claim(kind, isAhead(between[0]!, a, b, column) && isAhead(between.at(-1)!, b, a, column));
+          if (low === undefined) continue;
+          const [x, ends] = [interpolated(between, a, b, column), [low, high!].map(numberOf)];
+          // Two digits are within 5 % of the value.
+          claim("near", ends[0]! >= +from! && ends[1]! <= +to! && x >= ends[0]! * 0.95 && x <= ends[1]! * 1.05);
+        }
     };
 
-    const best = new RegExp(`^(?:Highest|Lowest|Largest|Fewest) ${noun}( with .*?)?: (.*?)\\.(?: The load .*)?$`).exec(
-      text,
+    if (/^\| (?!measure|---)/.test(line)) {
+      const row = Object.fromEntries(cellsOf(line).map((cell, index) => [header[index], cell]));
+      measure = row.measure || measure;
+      if (row.ahead === undefined) {
+        const values = points.map((point) => printed(valueOf(point, "#0", measure)));
+        const ends = [...new Set([Math.min(...values), Math.max(...values)])];
+        claim("values", String(row["#0"].match(/[\d.,]+/g).map(numberOf)) === String(ends));
+        continue;
+      }
+      const place = row[header[1]!] === row.ahead ? "" : row[header[1]!];
+      best("row", measure, place, row.ahead, row.margin ?? "");
+      for (const text of row.crossing ? row.crossing.split("; ") : [])
+        crossing("crossing in a row", measure, text, place);
+    }
+    if (!line.startsWith("- ")) continue;
+    const sentence = line.slice(2, -1);
+    const read = (pattern: string) => new RegExp(`^${pattern}$`, "i").exec(sentence)?.slice(1);
+    const lead = read(`(?:Highest|Lowest) ${noun}(.*?): (.*?)(?: \\((.*)\\))?`);
+    if (lead) best("best", lead[0]!, lead[1]!, lead[2]!, lead[3] ?? "");
+    const change = read(`In ${noun}, (.*)`);
+    if (change) crossing("crossing", change[0]!, change[1]!);
+
+    const pooled = read(`(?:(At .*), )?pooled ${noun} gives a different order than the mean of sites(?:: (.*))?`);
+    if (pooled) {
+      const [place = "", column, example] = pooled;
+      atAll("pooled", column, place, (point) => isReordered(point, column, false));
+      const [point] = named(place, points) as [Point];
+      const [a, b] = tokens(example ?? "") as [string, string];
+      if (example !== undefined) {
+        const values = [column, meanOf(column)].flatMap((one) => [a, b].map((name) => valueOf(point, name, one)));
+        claim(
+          "pooled example",
+          String(example.match(/[\d,.]+(?= ms)/g)!.map(numberOf)) === String(values.map(printed)),
+        );
+      }
+      for (const { site } of example?.endsWith("every site") ? runs[0]!.sites : [])
+        claim("every site", printed(costAt(point, a, site, column)) <= printed(costAt(point, b, site, column)));
+    }
+
+    const sites = read(
+      `(?:(At .*), )?the order by ${noun} is different at some sites(?::|\\. For example, (at .*?)) (#\\d+) is ahead of (.*) at (.*)`,
     );
-    for (const clause of best?.[3]!.split("; ") ?? []) {
-      const [, who, place, notes = ""] = /^(.*?) (at .*?)(?: \((.*)\))?$/.exec(clause)!;
-      if (who!.startsWith("too noisy")) continue;
-      const among = named(`at every point${best![2] ?? ""}`, points);
-      atAll("best", place!, among, (point) => isBest(point, columns[best![1]!]!, who!, notes));
-    }
-
-    const crossing = new RegExp(`^In ${noun}( with .*?)?, (#.*)\\.$`).exec(text);
-    for (const clause of crossing?.[3]!.split("; ") ?? []) {
-      const [, losers, winners, from, to] = /^(.*) falls? behind (.*) between \D*([\d.]+) and ([\d.]+)/.exec(clause)!;
-      const [before, after] = [from, to].map((x) => named(`at ${x}${crossing![2] ?? ""}`, points)[0]!);
-      const column = columns[crossing![1]!]!;
-      for (const a of tokens(losers!))
-        for (const b of tokens(winners!))
-          claim("crossover", isAhead(before!, a, b, column) && isAhead(after!, b, a, column));
-    }
-
-    const pooled = new RegExp(`^(At .*?), pooled ${noun} gives .*?sites(?::|\\. For example, (at .*?)) (#.*)\\.$`).exec(
-      text,
-    );
-    if (pooled !== null) {
-      const column = columns[pooled[2]!]!;
-      atAll("pooled", pooled[1]!, points, (point) => isReordered(point, column, false));
-      remarked.set(column, pooled[1]!.endsWith("points") ? null : named(pooled[1]!, points));
-      const [point] = named(pooled[3] ?? pooled[1]!, points) as [Point];
-      const [a, b] = tokens(pooled[4]!) as [string, string];
-      const values = [column, `site-mean-${column}`].flatMap((one) => [a, b].map((name) => valueOf(point, name, one)));
-      const quoted = pooled[4]!.match(/[\d,.]+(?= ms)/g)!.map(numberOf);
-      claim("pooled example", String(quoted) === String(values.map(printed)));
-      if (pooled[4]!.endsWith("every site"))
-        for (const { site } of runsOf(point.rows.get(a)!)[0]!.sites)
-          claim("every site", printed(atSite(point, a, site, column)) <= printed(atSite(point, b, site, column)));
-    }
-
-    const sites = new RegExp(
-      `^(At .*?), the order by ${noun} is .*?sites(?::|\\. For example, (at .*?)) (#\\d+) is ahead of (#\\d+) at (.*)\\.$`,
-    ).exec(text);
-    if (sites !== null) {
-      const column = columns[sites[2]!]!;
-      const overall = column === "throughput" ? column : `site-mean-${column}`;
+    if (sites) {
+      const [place = "", column, example = place, ahead, behind, where] = sites;
+      const overall = column === "throughput" ? column : meanOf(column);
       const differs = (point: Point, a: string, b: string, site: string): boolean =>
         cost(point, a, overall) >= cost(point, b, overall) &&
-        atSite(point, a, site, column) < atSite(point, b, site, column);
-      atAll("sites", sites[1]!, points, (point) =>
-        pairs(having(point, overall)).some(([a, b]) =>
-          runsOf(point.rows.get(a)!)[0]!.sites.some(({ site }) => differs(point, a, b, site)),
-        ),
+        costAt(point, a, site, column) < costAt(point, b, site, column);
+      atAll("sites", column, place, (point) =>
+        pairs([...point.runs.keys()]).some(([a, b]) => runs[0]!.sites.some(({ site }) => differs(point, a, b, site))),
       );
-      const [point] = named(sites[3] ?? sites[1]!, points) as [Point];
-      for (const site of sites[6]!.split(/, | and /)) claim("site example", differs(point, sites[4]!, sites[5]!, site));
+      for (const site of where.split(/, | and /))
+        claim("site example", differs(named(example, points)[0]!, ahead, behind, site));
     }
-    if (!best && !crossing && !pooled && !sites) checked.push(`other: ${sentence}`);
+    if (!lead && !change && !pooled && !sites && !unranked.test(sentence)) checked.push(`unread: ${sentence}`);
   }
-  // A clear reversal at a point where every series ran must not go unmentioned.
-  for (const column of ["p50", "p99"]) {
-    const told = remarked.get(column);
-    const missed = points.filter((point) => point.rows.size === names.length && isReordered(point, column, true));
-    if (told !== null && missed.some((point) => !told?.includes(point))) wrong.push(`no remark on pooled ${column}`);
-  }
+
+  // Every point at which all series ran has exactly one row and one sentence, and no clear reversal goes unmentioned.
+  const hasSites = runs[0]!.sites[0]!.floorMs !== null;
+  const latencies = ["median latency", "p99 latency"];
+  const require = (id: string, wanted: readonly Point[]): void => {
+    const told = covered.has(id) ? covered.get(id)! : [];
+    if (told !== null && wanted.some((point) => told.filter((one) => one === point).length !== 1))
+      wrong.push(`${id}: a point is missing, or is named twice`);
+  };
+  for (const column of names.length < 2 ? [] : ["throughput", ...(hasSites ? latencies.map(meanOf) : latencies)])
+    for (const kind of ["row", "best"]) require(`${kind}: ${column}`, complete);
+  for (const column of hasSites ? latencies : [])
+    require(`pooled: ${column}`, complete.filter((point) => isReordered(point, column, true)));
   return { checked, wrong };
 }
 
-function read(table: Table): { names: string[]; points: Point[] } {
-  const header = table.columns.flatMap(({ csv }) => csv);
-  const keys = header.slice(0, header.indexOf("protocol"));
-  const rows = table.rows.map((cells): Row => {
-    const values = cells.flatMap((cell) => cell.values);
-    return Object.fromEntries(header.map((name, i) => [name, values[i]!]));
-  });
-  const names = [...new Set(rows.map(({ protocol }) => String(protocol)))];
-  const points = [...Map.groupBy(rows, (row) => JSON.stringify(keys.map((key) => row[key]))).values()].map((own) => ({
-    x: String(own[0]![keys.at(-1)!]),
-    panel: panelName(Object.fromEntries(keys.slice(0, -1).map((key) => [key, own[0]![key]!]))).replaceAll(
-      ", ",
-      " and ",
-    ),
-    rows: new Map(own.map((row) => [`#${names.indexOf(String(row.protocol))}`, row])),
-  }));
-  return { names, points };
+/** These sentences compare no series, and have tests of their own. */
+const unranked = /^(?:Simulated|Bottleneck|Without CPU costs|Longest time|Execution lags|The control is a control)/;
+
+const cellsOf = (line: string): string[] =>
+  line
+    .split("|")
+    .slice(1, -1)
+    .map((cell) => cell.trim());
+const meanOf = (column: string): string => `${column} (mean of sites)`;
+
+function pointsOf(runs: readonly RunResult[], key: string | null, names: readonly string[]): Point[] {
+  return [...Map.groupBy(runs, ({ varied }) => JSON.stringify(varied)).values()]
+    .map((own) => {
+      const { varied } = own[0]!;
+      return {
+        x: key === null ? "" : String(key === "conflict" ? Math.round(Number(varied![key]) * 100) : varied![key]),
+        panel: `batch ${varied?.batch}`,
+        runs: Map.groupBy(own, ({ title }) => `#${names.indexOf(title)}`),
+      };
+    })
+    .toSorted((a, b) => +a.x - +b.x || 0);
 }
 
-/** Returns the points that a phrase such as "at conflict rate 0 to 0.1 with 3 replicas" names. */
+/** Returns the points that a phrase such as "at conflict rate 0 to 10 % with batch 2" names. */
 function named(place: string, among: readonly Point[]): Point[] {
   return place.split(", and ").flatMap((part) => {
     const [values, panels] = part.split(" with ") as [string, string?];
@@ -160,33 +209,45 @@ function named(place: string, among: readonly Point[]): Point[] {
   });
 }
 
+/** Returns where straight lines between the points first cross, as the median over the repeats. */
+function interpolated(points: readonly Point[], a: string, b: string, column: string): number {
+  const both = points.filter(({ runs }) => [a, b].every((name) => runs.get(name)?.every((run) => !run.limit)));
+  return middle(
+    both[0]!.runs.get(a)!.map((_, repeat) => {
+      const gaps = both.map((point) => valuesOf(point, a, column)[repeat]! - valuesOf(point, b, column)[repeat]!);
+      const i = gaps.findIndex((gap) => gap * gaps[0]! <= 0);
+      return +both[i - 1]!.x + ((+both[i]!.x - +both[i - 1]!.x) * gaps[i - 1]!) / (gaps[i - 1]! - gaps[i]!);
+    }),
+  );
+}
+
 function pairs(names: readonly string[]): [string, string][] {
   return names.flatMap((a) => names.filter((b) => b !== a).map((b): [string, string] => [a, b]));
 }
 
-/** `a` is better by at least `share`, and the intervals do not overlap. */
+/** `a` is better by at least `share`, and the ranges of their repeats do not overlap. */
 function isAhead(point: Point, a: string, b: string, column: string, share = 0.05): boolean {
-  const of = (name: string, end = ""): number => valueOf(point, name, column + end);
-  const isApart = of(a, ".high") < of(b, ".low") || of(b, ".high") < of(a, ".low");
-  return isApart && cost(point, b, column) - cost(point, a, column) >= share * Math.max(of(a), of(b));
+  const [ours, theirs] = [valuesOf(point, a, column), valuesOf(point, b, column)];
+  const isApart = Math.max(...ours) < Math.min(...theirs) || Math.max(...theirs) < Math.min(...ours);
+  return isApart && cost(point, b, column) - cost(point, a, column) >= share * Math.max(middle(ours), middle(theirs));
 }
 
 function isReordered(point: Point, column: string, clearly: boolean): boolean {
-  const mean = `site-mean-${column}`;
+  const mean = meanOf(column);
   const order = (a: string, b: string, one: string): number =>
     Math.sign(printed(valueOf(point, a, one)) - printed(valueOf(point, b, one)));
-  return pairs(having(point, mean).filter((name) => valueOf(point, name, mean) !== undefined)).some(([a, b]) =>
+  return pairs([...point.runs.keys()]).some(([a, b]) =>
     clearly ? isAhead(point, a, b, mean, 0.2) && order(a, b, column) >= 0 : order(a, b, mean) !== order(a, b, column),
   );
 }
 
 function isBest(point: Point, column: string, who: string, notes: string): boolean {
-  const all = having(point, column).toSorted((a, b) => cost(point, a, column) - cost(point, b, column));
+  const all = [...point.runs.keys()].toSorted((a, b) => cost(point, a, column) - cost(point, b, column));
   const isTie = who === "no clear winner";
   const winners = isTie ? all : tokens(who);
   const rest = all.filter((name) => !winners.includes(name));
+  if (!winners.every((name) => all.includes(name)) || /control/.test(who + notes)) return false;
   const values = winners.map((name) => valueOf(point, name, column));
-  if (!winners.every((name) => all.includes(name))) return false;
   if (pairs(winners).some(([a, b]) => isAhead(point, a, b, column, 0.2))) return false;
   if (!values.includes(valueOf(point, all[0]!, column))) return false;
   if (!who.includes(" or ") && !winners.every((a) => rest.every((b) => isAhead(point, a, b, column)))) return false;
@@ -198,14 +259,9 @@ function isBest(point: Point, column: string, who: string, notes: string): boole
     if (note === "all equal") return new Set(values.map(printed)).size === 1;
     const within = /^within ([\d,]+) % of each other$/.exec(note);
     if (within) return Math.max(...values) <= Math.min(...values) * (1 + numberOf(within[1]!) / 100) + 1e-9;
-    const [, from, to = from, unit, next] = /^([\d.,]+)(?:(?: %)? to ([\d.,]+))? (% above|% below|times|\S+)(.*)$/.exec(
-      note,
-    )!;
+    const [, from, to = from, unit, next] = /^([\d.,]+)(?: to ([\d.,]+))? (% above|% below|times|\S+)(.*)$/.exec(note)!;
     const [low, high] = [from!, to!].map(numberOf) as [number, number];
-    if (next === "")
-      return values.every((value) =>
-        ((shown) => shown >= low && shown <= high)(printed(unit === "%" ? value * 100 : value)),
-      );
+    if (next === "") return Math.min(...values.map(printed)) >= low && Math.max(...values.map(printed)) <= high;
     const second = valueOf(point, rest[0]!, column);
     if (!tokens(next!).every((name) => printed(valueOf(point, name, column)) === printed(second))) return false;
     // A single number is rounded to its last digit. A range has to contain every value.

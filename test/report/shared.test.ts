@@ -63,7 +63,7 @@ test.runIf(isLong)(
     expect(
       texts(/md$/)
         .join("")
-        .match(/(?<!\\)(?:\| row|<img|\]\()/g),
+        .match(/(?<!\\)(?:\| row|<img|\]\((?!plots\/))/g),
     ).toBeNull();
     expect(
       texts(/html$|svg$/)

@@ -1,49 +1,52 @@
-/** Findings about the points of a sweep at which one series overtakes another. */
+/** Finds the points of a sweep at which one series falls behind another, and puts them into words. */
 import { isGeneratorLimited } from "../../result/caveats.ts";
 import { distinct } from "../list.ts";
-import { spreadName } from "../series/spread.ts";
+import { scaled } from "../series/sweep-points.ts";
+import { number, spoken } from "../text.ts";
 import { type Crossover, crossovers } from "./crossover.ts";
-import type { Finding } from "./finding.ts";
 import { maxPanels, standings } from "./leaders.ts";
 import type { Metric } from "./metrics.ts";
-import { byPanel, type Point, valuesNamed, withPanels } from "./points.ts";
+import { byPanel, type Point, valuesNamed, withPanels, withUnit } from "./points.ts";
 import { contenders } from "./rank.ts";
-import { bounded, list, phrase } from "./words.ts";
+import { list, phrase } from "./words.ts";
 
-interface Crossing extends Crossover {
+export interface Crossing extends Crossover {
   readonly ahead: string;
   readonly behind: string;
-  /** False if the pair lacks a value in between, as in a ramp near a knee, where no straight line fits. */
+  /** This is false if the pair lacks a value in between, as in a ramp near a knee, where no straight line fits. */
   readonly isInterpolated: boolean;
 }
 
-/** Says which series falls behind which as the value rises. The sentence prefers the series that lead somewhere. */
-export function crossoverFindings(metric: Metric, points: readonly Point[]): Finding[] {
+/** Some series that each fall behind all of some others, between the same two points. */
+export interface Change {
+  /** The last point at which the series that fall behind are clearly ahead. */
+  readonly from: Point;
+  /** For example, "A falls behind B and C between conflict rate 2 and 30 %, near 11 %". */
+  readonly text: string;
+  /** The same for a table whose column names the key, as in "A falls behind B and C near 11 % (2 to 30 %)". */
+  readonly brief: string;
+}
+
+/** Returns the changes from a series that was the best to one that will be. The table of crossings has all others. */
+export function changes(metric: Metric, points: readonly Point[]): Change[] {
   const panels = byPanel(points);
   if (panels.length > maxPanels) return [];
   return panels.flatMap((own) => {
-    const { key, panel } = own[0]!;
     const all = crossings(metric, own);
-    if (all.length === 0) return [];
-    const leading = standings(metric, own).flatMap(({ ranking }) =>
-      ranking?.others.length ? ranking.leaders.map(({ name }) => name) : [],
+    const ranks = standings(metric, own).filter(({ ranking }) => ranking?.others.length);
+    const leads = (name: string, isAmong: (x: number) => boolean): boolean =>
+      ranks.some(
+        ({ point, ranking }) => isAmong(point.x as number) && ranking!.leaders.some((one) => one.name === name),
+      );
+    const major = all.filter(
+      ({ ahead, behind, from, to }) => leads(behind, (x) => x <= from) && leads(ahead, (x) => x >= to),
     );
-    const ofLeaders = all.filter(({ ahead, behind }) => leading.includes(ahead) && leading.includes(behind));
-    const between = ({ from, to }: Crossing): string => `between ${valuesNamed(key!, `${from} and ${to}`)}`;
-    const estimate = (one: Crossing): string => (one.isInterpolated ? `near ${bounded(one.at)}` : between(one));
-    const repeats = Math.max(...all.map((one) => one.repeats));
-    const bounds = repeats > 1 ? `, with bounds from ${repeats} repeats (${spreadName(repeats)})` : "";
-    return [
-      {
-        text: `${phrase("In", metric.noun, withPanels([panel]))}, ${clauses(ofLeaders.length > 0 ? ofLeaders : all, between)}.`,
-        exact: `By linear interpolation${bounds}: ${clauses(all, estimate)}.`,
-      },
-    ];
+    return grouped(major, own);
   });
 }
 
-/** Leaves out runs that the load generator limited, because their curves show the generator. */
-function crossings({ measure }: Metric, points: readonly Point[]): Crossing[] {
+/** `points` are those of one panel. Runs that the load generator limited are left out, because they measure it. */
+export function crossings({ measure }: Metric, points: readonly Point[]): Crossing[] {
   const samples = points.map(({ x, entries }) => ({
     x: x as number,
     all: contenders(
@@ -70,17 +73,35 @@ function crossings({ measure }: Metric, points: readonly Point[]): Crossing[] {
   return found.toSorted((a, b) => a.from - b.from || a.to - b.to);
 }
 
-/**
- * Returns "A and B fall behind C between 0 and 0.1; …". Each named series crosses each of those that it falls behind.
- */
-function clauses(all: readonly Crossing[], locationOf: (crossing: Crossing) => string): string {
-  return [...Map.groupBy(all, locationOf)]
-    .flatMap(([location, there]) => {
-      const losers = [...Map.groupBy(there, ({ behind }) => behind)];
-      return [...Map.groupBy(losers, ([, own]) => list(own.map(({ ahead }) => ahead)))].map(
-        ([ahead, own]) =>
-          `${list(own.map(([name]) => name))} ${own.length === 1 ? "falls" : "fall"} behind ${ahead} ${location}`,
-      );
-    })
-    .join("; ");
+function grouped(all: readonly Crossing[], points: readonly Point[]): Change[] {
+  const { key, panel } = points[0]!;
+  const byLoser = Map.groupBy(all, ({ from, to, behind }) => JSON.stringify([from, to, behind]));
+  const alike = Map.groupBy(byLoser.values(), (own) =>
+    JSON.stringify([own[0]!.from, own[0]!.to, own.map(({ ahead }) => ahead)]),
+  );
+  return [...alike.values()].map((groups) => {
+    const own = groups.flat();
+    const { from, to } = own[0]!;
+    const [losers, winners] = [groups.map(([first]) => first!.behind), groups[0]!.map(({ ahead }) => ahead)];
+    const ends = [from, to].map((x) => scaled(key!, x));
+    const near = own.every(({ isInterpolated }) => isInterpolated) ? `near ${estimate(key!, own)}` : "";
+    const head = `${list(losers)} ${losers.length === 1 ? "falls" : "fall"} behind ${list(winners)}`;
+    const between = phrase("between", valuesNamed(key!, ends.join(" and ")), withPanels([panel]));
+    return {
+      from: points.find(({ x }) => x === from)!,
+      text: `${head} ${between}${near && `, ${near}`}`,
+      brief: phrase(head, near, `(${withUnit(key!, ends.join(" to "))})`),
+    };
+  });
+}
+
+/** An interpolation deserves two digits. It gets more only if two would put it outside its interval. */
+function estimate(key: string, all: readonly Crossing[]): string {
+  const [from, to] = [all[0]!.from, all[0]!.to].map((x) => scaled(key, x)) as [number, number];
+  const values = all.map(({ at }) => scaled(key, at.median));
+  const ends = [Math.min(...values), Math.max(...values)].map((value) => {
+    const rounded = Number(value.toPrecision(2));
+    return rounded > from && rounded < to ? spoken(value) : number(value);
+  });
+  return withUnit(key, distinct(ends).join(" to "));
 }

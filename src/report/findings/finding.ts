@@ -8,6 +8,8 @@ export interface FindingGroup {
   readonly items: readonly string[];
   /** The numbers that support each item. */
   readonly exact: readonly string[];
+  /** This is set if the opening table of the section says the same, so that the items need no prominent place. */
+  readonly repeatsTable?: true;
 }
 
 export function groupOf(findings: readonly Finding[]): FindingGroup {

@@ -1,17 +1,17 @@
 /**
- * Findings about which series is best by a metric. Every number in a clause is computed from all the points that the
- * clause names.
+ * Findings about which series is best by a metric. Every number in a sentence is computed from all the points that
+ * the sentence names.
  */
 import { isGeneratorLimited } from "../../result/caveats.ts";
 import { distinct } from "../list.ts";
 import type { Measure } from "../series/measures.ts";
 import type { Finding } from "./finding.ts";
 import { type Metric, throughput } from "./metrics.ts";
-import { affected, at, byPanel, type Point, where, withPanels } from "./points.ts";
+import { affected, at, byPanel, type Point, where, withUnit } from "./points.ts";
 import { type Contender, contenders, exactly, medians, ranked, type Ranking } from "./rank.ts";
 import { amount, atMost, capitalized, list, lookEqual, phrase, range } from "./words.ts";
 
-/** With more panels that differ in their leaders, one sentence covers them all. */
+/** With more panels that differ in their leaders, a sentence covers points of any panels, and may only count them. */
 export const maxPanels = 4;
 
 export interface Standing {
@@ -32,37 +32,50 @@ export function standings({ measure }: Metric, points: readonly Point[]): Standi
   });
 }
 
-/** Returns one finding for each set of panels that have the same leaders at the same values. */
-export function leaderFindings(metric: Metric, points: readonly Point[]): Finding[] {
+/** The points at which the same series are the best. It is one row of the opening table, and one sentence. */
+export interface Lead {
+  readonly points: readonly Point[];
+  /** For example, "at 1 to 4 clients per site". It is empty without a sweep. */
+  readonly location: string;
+  /** The same for a table whose column names the key, as in "1 to 4". */
+  readonly values: string;
+  readonly who: string;
+  /** The value or the lead over the next best, and whether the load generator was the limit. It may be empty. */
+  readonly margin: string;
+  readonly exact: string;
+}
+
+/** Panels that have the same leaders at the same values share their leads. */
+export function leads(metric: Metric, points: readonly Point[]): Lead[] {
   const all = standings(metric, points);
   const panels = [...Map.groupBy(all, ({ point }) => point.panel).values()];
   const alike = Map.groupBy(panels, (own) => JSON.stringify(own.map((one) => [one.point.x, winners(one)])));
-  const groups = alike.size > maxPanels ? [all] : [...alike.values()].map((own) => own.flat());
-  return groups.map((group) => {
-    const names = distinct(group.map(({ point }) => point.panel));
-    const covered = points.filter(({ panel }) => names.includes(panel));
-    const heading = phrase(metric.best, metric.noun, covered.length < points.length ? withPanels(names) : "");
-    const clauses = [...Map.groupBy(group, winners)].map(([who, own]) => {
-      const notes = details(metric.measure, own);
-      const location = where(
-        own.map(({ point }) => point),
-        covered,
-      );
-      return phrase(who, location, notes.length === 0 ? "" : `(${notes.join(", ")})`);
-    });
-    const limited = metric === throughput ? affected(covered, isGeneratorLimited) : null;
-    return {
-      text: phrase(
-        `${heading}: ${clauses.join("; ")}.`,
-        limited === null
-          ? ""
-          : `The load generator limited ${limited.count}: there the protocol was not saturated, and the value is not its maximum.`,
-      ),
-      exact: group
-        .map((one) => located(one.point, exactly(metric.measure, group.length === 1 ? one.all : front(one))))
-        .join(" "),
-    };
-  });
+  const isCrowded = alike.size > maxPanels;
+  const longest = isCrowded ? undefined : Infinity;
+  return (isCrowded ? [all] : [...alike.values()].map((own) => own.flat())).flatMap((group) =>
+    [...Map.groupBy(group, winners)].map(([who, own]) => {
+      const covered = own.map(({ point }) => point);
+      const limited = metric === throughput ? affected(covered, isGeneratorLimited) : null;
+      const limit = limited === null ? [] : [`the load generator limited ${limited.count}`];
+      return {
+        points: covered,
+        location: where(covered, points, longest),
+        values: where(covered, points, longest, withUnit).replace(/^at /, ""),
+        who,
+        margin: [...details(metric.measure, own), ...limit].join(", "),
+        exact: own
+          .map((one) => located(one.point, exactly(metric.measure, own.length === 1 ? one.all : front(one))))
+          .join(" "),
+      };
+    }),
+  );
+}
+
+export function leaderFindings(metric: Metric, points: readonly Point[]): Finding[] {
+  return leads(metric, points).map(({ location, who, margin, exact }) => ({
+    text: `${phrase(metric.best, metric.noun, location)}: ${phrase(who, margin && `(${margin})`)}.`,
+    exact,
+  }));
 }
 
 /** Returns the leaders and the next best. The table has the others. */
@@ -70,7 +83,7 @@ function front({ all, ranking }: Standing): readonly Contender[] {
   return ranking === null ? all : [...ranking.leaders, ...ranking.others.slice(0, 1)];
 }
 
-/** Returns, for example, "At conflict rate 0.1: TEXT." */
+/** Returns, for example, "At 5 replicas: TEXT." */
 export function located(point: Point, text: string): string {
   return point.key === null ? `${text}.` : `${capitalized(at(point))}: ${text}.`;
 }
@@ -90,16 +103,8 @@ function details(measure: Measure, own: readonly Standing[]): string[] {
   const [first] = rankings;
   if (first === undefined) return [];
   const isTie = first.others.length === 0;
-  const notes =
-    own.length === 1 || measure.share
-      ? [
-          amount(
-            measure,
-            rankings.flatMap(({ leaders }) => medians(leaders)),
-          ),
-        ]
-      : closeness(measure, rankings, isTie);
-  return isTie || !first.clear || measure.share ? notes : [...notes, ...lead(measure, rankings)];
+  const notes = own.length === 1 ? [amount(measure, medians(first.leaders))] : closeness(measure, rankings, isTie);
+  return isTie || !first.clear ? notes : [...notes, ...lead(measure, rankings)];
 }
 
 /** Says how far apart the leaders are at most, since a tie does not mean that their values are equal. */

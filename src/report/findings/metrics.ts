@@ -1,9 +1,6 @@
 /** The measures that findings rank, and their names in a sentence. */
 import {
-  bytesMeasure,
   type Measure,
-  measures,
-  messagesMeasure,
   p50Measure,
   p99Measure,
   siteP50Measure,
@@ -54,8 +51,9 @@ export const medianLatencies = latency("p50", "median latency", siteP50Measure, 
 
 export const latencies = [...medianLatencies, ...latency("p99", "p99 latency", siteP99Measure, p99Measure)];
 
-export const secondary: readonly Metric[] = [
-  { measure: measures.find(({ name }) => name === "fast-path")!, noun: "share on the fast path", best: "Largest" },
-  { measure: messagesMeasure, noun: "messages per operation", best: "Fewest" },
-  { measure: bytesMeasure, noun: "bytes per operation", best: "Fewest" },
-];
+/** The longest time without a reply to any client. It is ranked only in runs with faults. */
+export const stall: Metric = {
+  measure: { ...p50Measure, name: "stall", pooled: false, of: (run) => run.longestStallMs },
+  noun: "longest stall",
+  best: "Lowest",
+};

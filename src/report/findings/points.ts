@@ -3,11 +3,13 @@ import type { RunResult } from "../../result/result.ts";
 import { distinct } from "../list.ts";
 import { panelOf } from "../series/families.ts";
 import type { Setting } from "../series/setting.ts";
-import { panelName, panelsIn, titleOf, valuesIn } from "../series/sweep-points.ts";
+import { isInPercent, panelName, panelsIn, scaled, titleOf, valuesIn } from "../series/sweep-points.ts";
+import { isControl } from "../verdict.ts";
 import { list, phrase } from "./words.ts";
 
 /** The runs of one series at one point. */
 export interface Entry {
+  /** The label of the series, so that a winner that failed a check says so. */
   readonly name: string;
   readonly runs: readonly RunResult[];
 }
@@ -24,11 +26,11 @@ export interface Point {
 /** Returns the points by panel and rising value. Without a key the whole setting is one point. */
 export function pointsOf(setting: Setting, key: string | null): Point[] {
   if (key === null) {
-    const entries = setting.series.map(({ name, runs }) => ({ name, runs: runs.map(({ result }) => result) }));
+    const entries = setting.series.map(({ label, runs }) => ({ name: label, runs: runs.map(({ result }) => result) }));
     return [{ key, x: "", panel: "", entries }];
   }
-  const placed = setting.series.map(({ name, runs }) => ({
-    name,
+  const placed = setting.series.map(({ label, runs }) => ({
+    name: label,
     byPanel: Map.groupBy(runs, (run) => panelName(panelOf(run, key, setting))),
   }));
   return panelsIn(setting, key).flatMap((panel) =>
@@ -42,6 +44,13 @@ export function pointsOf(setting: Setting, key: string | null): Point[] {
   );
 }
 
+/** Keeps the series that may be ranked. */
+export function withoutControls(points: readonly Point[]): Point[] {
+  return points
+    .map((point) => ({ ...point, entries: point.entries.filter(({ runs }) => !runs.some(isControl)) }))
+    .filter(({ entries }) => entries.length > 0);
+}
+
 export function runsAt(points: readonly Point[]): RunResult[] {
   return points.flatMap(({ entries }) => entries.flatMap(({ runs }) => runs));
 }
@@ -50,12 +59,20 @@ export function byPanel(points: readonly Point[]): Point[][] {
   return [...Map.groupBy(points, ({ panel }) => panel).values()];
 }
 
-/** Returns, for example, "conflict rate 0 to 0.1", "8 clients per site" or "leader=CA". */
+/** Returns, for example, "conflict rate 0 to 10 %", "8 clients per site" or "leader=CA". Numbers are `scaled`. */
 export function valuesNamed(key: string, values: string): string {
   if (!/^-?\d/.test(values)) return `${key}=${values}`;
   if (key === "clients") return `${values} ${values === "1" ? "client" : "clients"} per site`;
   if (key === "replicas") return `${values} ${values === "1" ? "replica" : "replicas"}`;
-  return key === "rate" ? `${values} ops/s offered` : `${titleOf(key)} ${values}`;
+  return key === "rate" ? `${values} ops/s offered` : `${titleOf(key)} ${withUnit(key, values)}`;
+}
+
+export function withUnit(key: string, values: string): string {
+  return isInPercent(key) ? `${values} %` : values;
+}
+
+function shown({ key, x }: Point): string {
+  return String(typeof x === "number" ? scaled(key!, x) : x);
 }
 
 /** Returns, for example, "with 3 replicas or 5 replicas", or "" if the sweep has one panel. */
@@ -64,16 +81,13 @@ export function withPanels(panels: readonly string[]): string {
   return names.length === 0 ? "" : `with ${list(names, "or")}`;
 }
 
-/** Returns, for example, "at conflict rate 0.1 with 5 replicas", or "" without a sweep. */
-export function at({ key, x, panel }: Point): string {
-  return key === null ? "" : phrase(`at ${valuesNamed(key, String(x))}`, withPanels([panel]));
+/** Returns, for example, "at conflict rate 10 % with 5 replicas", or "" without a sweep. */
+export function at(point: Point): string {
+  return point.key === null ? "" : phrase(`at ${valuesNamed(point.key, shown(point))}`, withPanels([point.panel]));
 }
 
-/** A longer description is harder to read than a count. */
-const longest = 90;
-
-/** Names exactly the points `some` among `all`, or counts them if that would take too many words. */
-export function where(some: readonly Point[], all: readonly Point[]): string {
+/** Names exactly the points `some` among `all`, or counts them if that would take more than `longest` characters. */
+export function where(some: readonly Point[], all: readonly Point[], longest = 90, name = valuesNamed): string {
   const { key } = all[0]!;
   if (key === null) return "";
   if (some.length === all.length) return all.length === 1 ? at(all[0]!) : "at every point";
@@ -81,7 +95,7 @@ export function where(some: readonly Point[], all: readonly Point[]): string {
   const locations = panels.flatMap((points) => {
     const own = points.filter((point) => some.includes(point));
     if (own.length === 0) return [];
-    const values = own.length === points.length ? "at every point" : `at ${valuesNamed(key, spans(own, points))}`;
+    const values = own.length === points.length ? "at every point" : `at ${name(key, spans(own, points))}`;
     return [{ values, panel: points[0]!.panel }];
   });
   const text = [...Map.groupBy(locations, ({ values }) => values)]
@@ -102,7 +116,7 @@ function spans(some: readonly Point[], all: readonly Point[]): string {
   }
   return list(
     groups.flatMap((group) =>
-      group.length < 3 ? group.map(({ x }) => String(x)) : [`${group[0]!.x} to ${group.at(-1)!.x}`],
+      group.length < 3 ? group.map(shown) : [`${shown(group[0]!)} to ${shown(group.at(-1)!)}`],
     ),
   );
 }
@@ -111,7 +125,7 @@ function spans(some: readonly Point[], all: readonly Point[]): string {
 export interface Affected {
   /** For example, "all 12 runs" or "3 of 12 runs (Raft)". */
   readonly count: string;
-  /** For example, "Raft at conflict rate 0 to 0.1; EPaxos". A series without a location is affected at every point. */
+  /** For example, "Raft at 1 to 4 replicas; EPaxos". A series without a location is affected at every point. */
   readonly locations: string;
   /** Each run with its series and point in words. */
   readonly runs: readonly { readonly name: string; readonly run: RunResult }[];

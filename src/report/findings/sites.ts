@@ -8,7 +8,7 @@ import { at, type Point, runsAt, where } from "./points.ts";
 import { type Contender, contenders, exactly, isAhead, isBetter, medians } from "./rank.ts";
 import { amount, capitalized, list, lookEqual } from "./words.ts";
 
-/** A case at one point. The one with the highest `weight` is the example in the sentence. */
+/** A case at one point. The one with the highest `weight` stands for its point. */
 interface Case extends Finding {
   readonly point: Point;
   readonly weight: number;
@@ -20,20 +20,21 @@ export function siteFindings(metric: Metric, points: readonly Point[]): Finding[
   const sites = all.flatMap((standing) => heaviest(siteCases(metric, standing)));
   const noun = metric.pooled?.noun ?? metric.noun;
   return [
-    ...remark(`pooled ${noun} gives a different order than the mean of sites`, pooled, points),
-    ...remark(`the order by ${noun} is different at some sites`, sites, points),
+    ...remark(`pooled ${noun} gives a different order than the mean of sites`, pooled, points, false),
+    ...remark(`the order by ${noun} is different at some sites`, sites, points, true),
   ];
 }
 
-function remark(claim: string, cases: readonly Case[], points: readonly Point[]): Finding[] {
+/** With several cases, only one that `isShort` becomes an example. The numbers behind the sentence show them all. */
+function remark(claim: string, cases: readonly Case[], points: readonly Point[], isShort: boolean): Finding[] {
   return heaviest(cases).map(({ point, text }) => {
     const location = where(
       cases.map((one) => one.point),
       points,
     );
-    const example = cases.length === 1 ? ":" : `. For example, ${at(point)}`;
+    const example = cases.length === 1 ? `: ${text}` : isShort ? `. For example, ${at(point)} ${text}` : "";
     return {
-      text: `${capitalized(location === "" ? claim : `${location}, ${claim}`)}${example} ${text}.`,
+      text: `${capitalized(location === "" ? claim : `${location}, ${claim}`)}${example}.`,
       exact: cases.map((one) => located(one.point, one.exact)).join(" "),
     };
   });

@@ -1,33 +1,49 @@
 /** Formats a report's findings as Markdown. */
-import { saysSomething, type Section } from "./sections.ts";
-import type { Source } from "../series/source.ts";
+import { metaOf } from "../figures/figures.ts";
 import type { FindingGroup } from "../findings/finding.ts";
-import { kneeFindings } from "../findings/knees.ts";
 import { notices } from "../findings/verdict.ts";
+import type { Source } from "../series/source.ts";
+import type { Answer } from "../tables/answer.ts";
+import { kneeAnswer } from "../tables/knees.ts";
+import { markdownTable } from "../tables/table.ts";
 import { inMarkdown } from "../text.ts";
+import { hasFindings, type Section } from "./sections.ts";
 
-/** Returns the text of `findings.md`. Below each sentence are the numbers that support it. */
+/** Returns the text of `findings.md`, in the order of the page. Below each sentence are the numbers that support it. */
 export function markdownFindings(sections: readonly Section[], sources: readonly Source[]): string {
-  const knees = kneeFindings(sources);
+  const knees = kneeAnswer(sources);
   const blocks = [
     "# Findings",
     ...notices(sources).map(({ text }) => inMarkdown(text)),
-    ...(knees.items.length === 0 ? [] : ["## Saturation", listed(knees)]),
-    ...sections.filter(saysSomething).flatMap(({ title, conditions, certainty, findings }) => [
-      `## ${inMarkdown(title)}`,
-      findings
-        .filter(({ items }) => items.length > 0)
-        .map(listed)
-        .join("\n"),
-      inMarkdown(`${conditions}.`),
-      inMarkdown(certainty),
-    ]),
+    ...(knees === null ? [] : ["## Saturation", ...answerBlocks(knees)]),
+    ...sections.filter((section) => section.answer !== null || hasFindings(section)).flatMap(sectionBlocks),
   ];
-  return `${blocks.join("\n\n")}\n`;
+  return `${blocks.filter((block) => block !== "").join("\n\n")}\n`;
 }
 
-function listed({ items, exact }: FindingGroup): string {
-  return items
-    .flatMap((item, index) => [`- ${inMarkdown(item)}`, ...(exact[index] ? [`  - ${inMarkdown(exact[index])}`] : [])])
-    .join("\n");
+function sectionBlocks({ title, answer, figures: [figure], findings, conditions, certainty }: Section): string[] {
+  const path = (name: string): string => encodeURIComponent(name).replaceAll("(", "%28").replaceAll(")", "%29");
+  const alt = (text: string): string => inMarkdown(text.replaceAll(/[[\]]/g, ""));
+  return [
+    `## ${inMarkdown(title)}`,
+    ...(answer === null ? [] : answerBlocks(answer)),
+    figure === undefined ? "" : `![${alt(metaOf(figure).title)}](plots/${path(figure.name)}.svg)`,
+    findings.flatMap((group) => (group.repeatsTable ? [] : listed(group))).join("\n"),
+    inMarkdown(`${conditions}.`),
+    inMarkdown(certainty),
+    ...findings.flatMap((group) =>
+      group.repeatsTable ? ["### The table in sentences", listed(group).join("\n")] : [],
+    ),
+  ];
+}
+
+function answerBlocks(answer: Answer): string[] {
+  return [markdownTable(answer), inMarkdown(answer.notes.join(" · "))];
+}
+
+function listed({ items, exact }: FindingGroup): string[] {
+  return items.flatMap((item, index) => [
+    `- ${inMarkdown(item)}`,
+    ...(exact[index] ? [`  - ${inMarkdown(exact[index])}`] : []),
+  ]);
 }

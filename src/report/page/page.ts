@@ -2,13 +2,14 @@
 import { readFileSync } from "node:fs";
 import type { RunResult } from "../../result/result.ts";
 import type { FindingGroup } from "../findings/finding.ts";
-import { kneeFindings } from "../findings/knees.ts";
 import { notices } from "../findings/verdict.ts";
 import { type Figure, metaOf } from "../figures/figures.ts";
 import { Html, html } from "../html.ts";
 import { distinct } from "../list.ts";
 import { kneeTable, nodeTable, openLoopTable, warningNotice } from "../tables/load.ts";
-import { saysSomething, type Section } from "./sections.ts";
+import type { Answer } from "../tables/answer.ts";
+import { kneeAnswer } from "../tables/knees.ts";
+import type { Section } from "./sections.ts";
 import { namedRuns } from "../series/notes.ts";
 import { namer } from "../series/setting.ts";
 import { allRuns, type Source, sourceName } from "../series/source.ts";
@@ -70,9 +71,9 @@ ${drawings.size === 0 ? "" : html`<script type="module">${new Html(script)}</scr
 }
 
 function body({ sources, sections, drawings, timelines }: Content, runs: readonly RunResult[]): Html {
-  return html`${saturation(sources)}
-${protocolList(sections)}
-${sections.map((section) => sectionOf(section, drawings))}
+  const knees = kneeAnswer(sources);
+  return html`${knees === null ? "" : html`<h2>Saturation</h2>${answerOf(knees)}`}
+${sections.map((section, index) => sectionOf(section, drawings, index === 0 ? protocolList(sections) : ""))}
 <h2>Checks</h2>
 ${withFiles(verdictTable(runs))}
 <p class="small">✓ passed, ${checksThat("failed", runs).length > 0 ? "✗ failed, " : ""}? not checked, – does not apply. A number says in how many of the runs.</p>
@@ -112,18 +113,19 @@ function measuredTables(sources: readonly Source[], ofRuns: boolean): (Table | n
   ];
 }
 
-function saturation(sources: readonly Source[]): Html | string {
-  const knees = kneeFindings(sources);
-  return knees.items.length === 0 ? "" : html`<h2>Saturation</h2>${findingGroup(knees)}`;
+function answerOf(answer: Answer): Html {
+  return html`<div class="answer">${htmlOf(answer)}<p class="small">${answer.notes.join(" · ")}</p></div>
+`;
 }
 
-function findingGroup({ items, exact }: FindingGroup): Html {
-  return html`<ul class="findings">${items.map((item, index) =>
+function findingGroup({ items, exact, repeatsTable }: FindingGroup): Html {
+  const list = html`<ul class="findings">${items.map((item, index) =>
     exact[index]
       ? html`<li><details><summary>${item}</summary><p class="small">${exact[index]}</p></details></li>`
       : html`<li>${item}</li>`,
   )}</ul>
 `;
+  return repeatsTable ? html`<details class="more"><summary>The table in sentences</summary>${list}</details>` : list;
 }
 
 /** Returns the checkboxes that the page's script reveals. A protocol's labels may differ from section to section. */
@@ -139,19 +141,18 @@ ${names.map(
 )}</div>`;
 }
 
-/** Shows a section's findings, and then the figures and tables that support them. */
-function sectionOf(section: Section, drawings: ReadonlyMap<string, string>): Html {
-  const { title, conditions, certainty, findings, figures, tables } = section;
-  return html`<section><h2>${title}</h2>
-<p class="small">${conditions}<br>${certainty}</p>
-${
-  saysSomething(section)
-    ? html`${findings.map(findingGroup)}<p class="small">Computed from the data. A click on a sentence shows the numbers behind it.</p>`
-    : ""
-}
+/** Shows the answer and its figure first, then the findings, and then all other figures and tables. */
+function sectionOf(section: Section, drawings: ReadonlyMap<string, string>, protocols: Html | string): Html {
+  const { title, answer, conditions, certainty, findings, figures, tables } = section;
+  const [first = "", ...others] = figures.map((figure) => figureOf(figure, drawings.get(figure.name)!));
+  return html`<h2>${title}</h2>
+${answer === null ? "" : answerOf(answer)}${protocols}
 <div class="figures">
-${figures.map((figure) => figureOf(figure, drawings.get(figure.name)!))}</div>
-${tables.map(tableWithTitle)}</section>
+${first}<div class="prose">${findings.map(findingGroup)}<p class="small">${conditions}<br>${certainty}</p></div>
+</div>
+<div class="figures">
+${others}</div>
+${tables.map(tableWithTitle)}
 `;
 }
 
@@ -164,7 +165,7 @@ function figureOf(figure: Figure, svg: string): Html {
   const width = Number(/width="(\d+)"/.exec(svg)?.[1] ?? 0);
   return html`<figure id="${name}" class="${width > widest ? "whole" : ""}" style="--width:${width}px"><h3>${metaOf(figure).title}</h3>
 ${new Html(own)}
-<figcaption>${links("plots", name, { svg: "SVG", png: "PNG", "vl.json": "Vega-Lite" })}</figcaption></figure>
+<figcaption>With title and conditions<span class="all">, and also the protocols hidden here (<code>paxbench report -p</code> leaves them out)</span>: ${links("plots", name, { svg: "SVG", png: "PNG", "vl.json": "Vega-Lite" })}</figcaption></figure>
 `;
 }
 

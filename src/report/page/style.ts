@@ -15,7 +15,7 @@ body { margin: 2rem auto; padding: 0 1.5rem; max-width: 84rem; color: var(--ink)
 h1 { font-size: 1.6rem; line-height: 1.25; margin: 0 0 1rem; overflow-wrap: anywhere; }
 h2 { font-size: 1.15rem; margin: 2.2rem 0 .7rem; }
 h3 { font-size: 1rem; margin: 1.2rem 0 .3rem; }
-.notice { margin: .4rem 0; padding: .4rem .8rem; border-left: 4px solid #8a8a8a; background: var(--shade); }
+.notice { overflow-wrap: anywhere; margin: .4rem 0; padding: .4rem .8rem; border-left: 4px solid #8a8a8a; background: var(--shade); }
 .bad { border-color: var(--bad); color: var(--bad); font-weight: 600; }
 .good { border-color: var(--good); color: var(--good); font-weight: 600; }
 .minor { margin: .1rem 0; padding: 0 .8rem; border-color: transparent; background: none; color: var(--muted); font-size: 13px; }
@@ -36,7 +36,6 @@ ul { margin: .2rem 0 .8rem; padding-left: 1.3rem; }
 summary { cursor: pointer; }
 .small, .files, figcaption { color: var(--muted); font-size: 13px; }
 .files { margin: .3rem 0 1.2rem; }
-section { margin-bottom: 1rem; }
 a { color: var(--link); }
 figure { margin: 0 0 1.5rem; break-inside: avoid; }
 svg { max-width: 100%; height: auto; }
@@ -51,7 +50,7 @@ pre { padding: .8rem; background: var(--shade); font-size: 13px; white-space: pr
   table { font-size: 9px; }
   th, td { padding: .2rem .35rem; }
   h2, h3, h4 { break-after: avoid; }
-  li, tr, section > h3 + p { break-inside: avoid; }
+  li, tr, h3 + p { break-inside: avoid; }
   thead { display: table-header-group; }
   .files, figcaption { display: none; }
 }
@@ -66,6 +65,19 @@ export const figureStyle = `
 .figures .whole { grid-column: 1 / -1; }
 .figures svg { display: block; min-width: calc(.8 * var(--width)); }
 .figures h3 { margin-top: .3rem; }
+.prose { min-width: 0; overflow-wrap: anywhere; }
+.whole + .prose { grid-column: 1 / -1; }
+.findings li { margin-bottom: .25rem; }
+.more { margin-bottom: .5rem; }
+.more > ul { margin-left: 1rem; }
+.all { display: none; }
+body:has(.protocols input:not(:checked)) .all { display: inline; }
+.answer table { font-size: 14px; }
+.answer th, .answer td { padding: .3rem 1.2rem .3rem 0; overflow-wrap: break-word; }
+.answer td { border-bottom: 0; }
+.answer tr:has(td:first-child:not(:empty)) { border-top: 1px solid var(--line); }
+.answer td:first-child { font-weight: 600; }
+.answer p { margin: .3rem 0; }
 .protocols { position: sticky; top: 0; z-index: 1; display: flex; flex-wrap: wrap; gap: .1rem 1.2rem; margin: 1rem 0 0;
   padding: .3rem .8rem; border: 1px solid var(--line); background: var(--paper); font-size: 13px; }
 .protocols[hidden], .tip[hidden], .spot[hidden] { display: none; }
@@ -79,6 +91,11 @@ export const figureStyle = `
 .tip i { color: var(--muted); }
 .spot { position: fixed; width: 14px; height: 14px; margin: -7px; border: 2px solid #1a1a1a; border-radius: 50%;
   pointer-events: none; }
+@media screen and (max-width: 600px) {
+  h1 { font-size: 1.15rem; }
+  h2 { margin-top: 1.2rem; }
+  .protocols { position: static; gap: .1rem .8rem; }
+}
 @media print {
   .protocols, .tip, .spot { display: none; }
   .figures { display: block; }

@@ -15,7 +15,7 @@ import {
 } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
 import { spread } from "../series/spread.ts";
-import { titleOf, valuesIn } from "../series/sweep-points.ts";
+import { titleOf, valuesIn, valueText } from "../series/sweep-points.ts";
 import { measured, percent } from "../text.ts";
 import { withLimits } from "./limits.ts";
 import { type Cell, type Column, nameCell, noCell, numberCell, plainCell, plainColumn, type Table } from "./table.ts";
@@ -40,7 +40,8 @@ function pointsOf(setting: Setting, key: string | null): { keyColumns: Column[];
     return [...byValues.values()].map((runs) => {
       const values = valuesOf(runs[0]!);
       const ranks = values.map((value, i) => orders[i]!.indexOf(value!));
-      return { keyCells: values.map((value) => plainCell(value ?? "–")), ranks, label, runs };
+      const keyCells = values.map((value = "–", i) => ({ text: valueText(keys[i]!, value), values: [value] }));
+      return { keyCells, ranks, label, runs };
     });
   });
   return {

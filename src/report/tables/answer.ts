@@ -1,0 +1,71 @@
+/** The small table that opens a section: which series is ahead where, and where that changes. */
+import { changes } from "../findings/crossed.ts";
+import { leads } from "../findings/leaders.ts";
+import { latencies, type Metric, stall, throughput } from "../findings/metrics.ts";
+import { byPanel, type Point, pointsOf, withoutControls, withPanels } from "../findings/points.ts";
+import { contenders, medians } from "../findings/rank.ts";
+import { amount, phrase } from "../findings/words.ts";
+import { namedSeries, warningNotes } from "../series/notes.ts";
+import type { Setting } from "../series/setting.ts";
+import type { SweepAxis } from "../series/sweep.ts";
+import { titleOf } from "../series/sweep-points.ts";
+import { toleranceKey } from "../series/tolerance.ts";
+import { plainCell, plainColumn, type Table } from "./table.ts";
+
+export interface Answer extends Pick<Table, "columns" | "rows" | "words"> {
+  /** The remarks without which the table would mislead. */
+  readonly notes: readonly string[];
+}
+
+/** Builds a table of words. It leaves out the columns that are empty in every row. */
+export function answerOf(titles: readonly string[], rows: readonly string[][], notes: readonly string[]): Answer {
+  const isUsed = (_: string, column: number): boolean => rows.some((row) => row[column] !== "");
+  return {
+    columns: titles.filter(isUsed).map(plainColumn),
+    rows: rows.map((row) => row.filter(isUsed).map(plainCell)),
+    words: true,
+    notes,
+  };
+}
+
+/** `axis` is null if nothing varies. If there is nothing to rank, the table has the values of each series. */
+export function answerTable(setting: Setting, axis: SweepAxis | null): Answer {
+  const all = pointsOf(setting, axis?.key ?? null);
+  const points = withoutControls(all);
+  const metrics = [...(setting.runs.some(({ faults }) => faults) ? [stall] : []), throughput, ...latencies];
+  const series = namedSeries(setting);
+  const notes = [...toleranceKey(series.map(({ runs }) => runs)), ...warningNotes(series)];
+  const rows = metrics.flatMap((metric) => {
+    const crossings = axis?.kind === "lines" ? changes(metric, points) : [];
+    return leads(metric, points).map((lead, index) => [
+      index === 0 ? metric.noun : "",
+      lead.values,
+      lead.who,
+      lead.margin,
+      crossings
+        .filter(({ from }) => lead.points.includes(from))
+        .map(({ from, brief }) => phrase(brief, byPanel(lead.points).length > 1 ? withPanels([from.panel]) : ""))
+        .join("; "),
+    ]);
+  });
+  if (rows.length === 0) return values(metrics, all, setting, notes);
+  const hasCrossing = rows.some((row) => row.at(-1) !== "");
+  return answerOf(["measure", titleOf(axis?.key ?? ""), "ahead", "margin", "crossing"], rows, [
+    ...(hasCrossing ? ["a crossing is interpolated linearly, and lies between the measured points in brackets"] : []),
+    ...notes,
+  ]);
+}
+
+function values(metrics: readonly Metric[], points: readonly Point[], { series }: Setting, notes: string[]): Answer {
+  const names = series.map(({ label }) => label);
+  const rows = metrics.flatMap(({ measure, noun }) => {
+    const found = points.flatMap(({ entries }) => contenders(measure, entries));
+    const cells = names.map((name) => {
+      const own = found.filter((one) => one.name === name);
+      return own.length === 0 ? "–" : amount(measure, medians(own));
+    });
+    return found.length === 0 ? [] : [[noun, ...cells]];
+  });
+  const span = points.length > 1 ? [`lowest to highest of ${points.length} points`] : [];
+  return answerOf(["measure", ...names], rows, [...span, ...notes]);
+}

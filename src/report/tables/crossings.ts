@@ -1,0 +1,44 @@
+/** The table of all points of a sweep at which one series falls behind another. */
+import { crossings } from "../findings/crossed.ts";
+import { latencies, throughput } from "../findings/metrics.ts";
+import { byPanel, pointsOf, withoutControls } from "../findings/points.ts";
+import { bounded } from "../findings/words.ts";
+import type { Setting } from "../series/setting.ts";
+import { titleOf, valueText } from "../series/sweep-points.ts";
+import { type Cell, nameCell, plainCell, plainColumn, type Table } from "./table.ts";
+
+/** `key` must have numeric values. Returns null if no lines cross. */
+export function crossingTable(setting: Setting, key: string, ending: string): Table | null {
+  const panels = byPanel(withoutControls(pointsOf(setting, key)));
+  const valueCell = (x: number): Cell => ({ text: valueText(key, x), values: [x] });
+  const rounded = (x: number): string => valueText(key, Number(x.toPrecision(3)));
+  const rows = [throughput, ...latencies].flatMap((metric) =>
+    panels.flatMap((points) =>
+      crossings(metric, points).map(({ behind, ahead, from, to, at, isInterpolated }) => {
+        const runs = points
+          .filter(({ x }) => Number(x) >= from && Number(x) <= to)
+          .flatMap(({ entries }) => entries.filter(({ name }) => name === behind || name === ahead))
+          .flatMap((entry) => entry.runs);
+        return [
+          plainCell(metric.noun),
+          ...(panels.length > 1 ? [plainCell(points[0]!.panel)] : []),
+          nameCell(behind, ...runs),
+          plainCell(ahead),
+          valueCell(from),
+          valueCell(to),
+          isInterpolated
+            ? { text: bounded(at, rounded), values: [at.median, at.low, at.high] }
+            : { text: "–", values: [null, null, null] },
+        ];
+      }),
+    ),
+  );
+  if (rows.length === 0) return null;
+  const titles = ["measure", ...(panels.length > 1 ? ["with"] : []), "protocol", "falls behind", "from", "to"];
+  return {
+    name: `crossings${ending}`,
+    title: `Crossings by ${titleOf(key)}`,
+    columns: [...titles.map(plainColumn), { title: "interpolated", csv: ["at", "at.low", "at.high"] }],
+    rows,
+  };
+}

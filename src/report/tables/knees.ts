@@ -1,0 +1,54 @@
+/** The small table that opens the report of a ramp: the highest rate that each protocol sustained. */
+import { isGeneratorLimited } from "../../result/caveats.ts";
+import { shownByOne } from "../findings/rank.ts";
+import { distinct } from "../list.ts";
+import { namedRuns } from "../series/notes.ts";
+import { namer } from "../series/setting.ts";
+import { allRuns, type Source, sourceName } from "../series/source.ts";
+import { toleranceKey } from "../series/tolerance.ts";
+import { duration, measured, percent } from "../text.ts";
+import { checksThat, isControl } from "../verdict.ts";
+import { type Answer, answerOf } from "./answer.ts";
+
+/** Lists the knees from the highest, with controls last. Returns null if no result is a ramp. */
+export function kneeAnswer(sources: readonly Source[]): Answer | null {
+  const ramps = sources.filter(({ result }) => result.knees?.length);
+  if (ramps.length === 0) return null;
+  const all = allRuns(ramps);
+  const nameOf = namer(all);
+  const rows = ramps.flatMap((source) =>
+    source.result.knees!.map(({ protocol, rateOpsPerSec: rate, responseP99Ms: p99, brokeAtOpsPerSec, broke }) => {
+      const runs = source.result.runs.filter((run) => run.protocol === protocol);
+      const isLimited = runs.some((run) => run.openLoop?.rateOpsPerSec === brokeAtOpsPerSec && isGeneratorLimited(run));
+      const control = runs.some(isControl);
+      const remarks = [
+        ...(control ? ["control"] : []),
+        ...(checksThat("failed", runs).length > 0 ? ["✗ failed a check"] : []),
+        ...(ramps.length > 1 ? [sourceName(source)] : []),
+        ...(runs.some(({ simulated }) => simulated) && all.some(({ simulated }) => !simulated) ? ["simulated"] : []),
+      ];
+      const next =
+        brokeAtOpsPerSec === null
+          ? "no higher rate was tried"
+          : `at ${measured(brokeAtOpsPerSec)} ops/s ${isLimited ? "the load generator reached its limit" : (broke ?? "the rule was broken")}`;
+      const cells = [
+        `${runs[0] === undefined ? protocol : nameOf(runs[0])}${remarks.length > 0 ? ` (${remarks.join(", ")})` : ""}`,
+        rate === null ? "none" : `${isLimited || brokeAtOpsPerSec === null ? "at least " : ""}${measured(rate)} ops/s`,
+        p99 === null ? "–" : duration(p99),
+        next,
+      ];
+      return { cells, rank: control ? -1 : (rate ?? 0) };
+    }),
+  );
+  const series = namedRuns(all);
+  const isNoisy = rows.length > 1 && all.some(({ simulated }) => !simulated);
+  return answerOf(
+    ["protocol", "highest sustained rate", "p99 there (pooled)", "next step"],
+    rows.toSorted((a, b) => b.rank - a.rank).map(({ cells }) => cells),
+    [
+      ...distinct(ramps.flatMap(({ result }) => result.knees!.map(({ rule }) => `sustained: ${rule}`))),
+      ...(isNoisy ? [`each is one live ramp, so a difference below ${percent(shownByOne)} may be noise`] : []),
+      ...toleranceKey(series.map(({ runs }) => runs)),
+    ],
+  );
+}
