@@ -59,6 +59,10 @@ const files: Readonly<Record<string, string>> = {
   "no-default.js": "export const a = 1;",
   "number.js": "export default 7;",
   "bad-option.js": workload("bad-option").replace("options: {}", "options: { a: 5 }"),
+  "proto-option.js": workload("proto-option").replace(
+    "options: {}",
+    "options: { ['__proto__']: { default: 1, doc: 'a', allowed: 'b', parse: Number } }",
+  ),
   "incomplete.js": "export default { name: 'x', summary: 'y', source: 'z', options: {} };",
 };
 for (const [path, text] of Object.entries(files)) {
@@ -146,6 +150,7 @@ describe("loading", () => {
       "bad-option.js",
       /^the default export of .*bad-option\.js is no workload: "options" has to be an object of options, each with default, doc, allowed and parse$/,
     ],
+    ["proto-option.js", /proto-option\.js: has an option named __proto__; allowed is any other name$/],
     ["incomplete.js", /^the default export of .*incomplete\.js is no workload: "create" has to be a function$/],
   ])("refuses %s", async (path, message) => {
     const loading = loadWorkload(urlOf(path));

@@ -90,15 +90,16 @@ it.each(["then", "constructor", "__proto__"])("a protocol and a site named %s ar
     expect(await toSvg(figures.find((figure) => figure.name === kind).spec)).toContain(`>${name}<`);
 });
 
-it("an option named constructor is reported like any other", () => {
+it.each(["constructor", "__proto__"])("an option named %s is reported like any other", async (key) => {
   const runs = [1, 2].flatMap((value) => [
-    run(0, { varied: { constructor: value }, options: { constructor: value }, throughputOpsPerSec: 1 }),
-    run(1, { varied: { constructor: value }, throughputOpsPerSec: 9 }),
+    run(0, { varied: { [key]: value }, options: { [key]: value }, throughputOpsPerSec: 1 }),
+    run(1, { varied: { [key]: value }, throughputOpsPerSec: 9 }),
   ]);
-  const [{ title, findings }] = sectionsOf(sweepOf([{ key: "constructor", values: [1, 2] }], runs));
-  expect(title).toMatch(/^Over constructor\b/);
-  expect(findings[0].exact[0]).toContain("At constructor 1:");
-  expect(csvOfTable(exported(conditionTable([run(0, { options: { constructor: 1 } }), run(1)])))).not.toContain(
-    "native code",
+  const [{ title, findings, figures }] = sectionsOf(sweepOf([{ key, values: [1, 2] }], runs));
+  expect(title).toBe(`Over ${key}, simulated`);
+  expect(findings[0].exact[0]).toContain(`At ${key} 1:`);
+  expect(await toSvg(figures[0].spec)).toContain(`>${key}<`);
+  expect(csvOfTable(exported(conditionTable([run(0, { options: { [key]: 1 } }), run(1)])))).not.toMatch(
+    /native code|object Object/,
   );
 });
