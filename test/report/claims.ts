@@ -79,7 +79,6 @@ export function checkClaims(markdown: string, runs: readonly RunResult[], key: s
     };
     const best = (kind: string, column: string, place: string, who: string, margin: string): void => {
       const [notes, limit] = margin.split(/(?:, )?the load generator limited /);
-      const isLimited = (point: Point): boolean => [...point.runs.values()].flat().some((run) => run.limit);
       if (column === "throughput" && !place.endsWith(" points"))
         claim("limit", named(place, points).some(isLimited) === (limit !== undefined));
       atAll(kind, column, place, (point) => isBest(point, column, who, notes!));
@@ -181,6 +180,7 @@ const cellsOf = (line: string): string[] =>
     .split("|")
     .slice(1, -1)
     .map((cell) => cell.trim());
+const isLimited = (point: Point): boolean => [...point.runs.values()].flat().some((run) => run.limit);
 const meanOf = (column: string): string => `${column} (mean of sites)`;
 
 function pointsOf(runs: readonly RunResult[], key: string | null, names: readonly string[]): Point[] {

@@ -1,5 +1,5 @@
 /** Formats a report's findings as Markdown. */
-import { metaOf } from "../figures/figures.ts";
+import { type Figure, metaOf } from "../figures/figures.ts";
 import type { FindingGroup } from "../findings/finding.ts";
 import { notices } from "../findings/verdict.ts";
 import type { Source } from "../series/source.ts";
@@ -22,12 +22,10 @@ export function markdownFindings(sections: readonly Section[], sources: readonly
 }
 
 function sectionBlocks({ title, answer, figures: [figure], findings, conditions, certainty }: Section): string[] {
-  const path = (name: string): string => encodeURIComponent(name).replaceAll("(", "%28").replaceAll(")", "%29");
-  const alt = (text: string): string => inMarkdown(text.replaceAll(/[[\]]/g, ""));
   return [
     `## ${inMarkdown(title)}`,
     ...(answer === null ? [] : answerBlocks(answer)),
-    figure === undefined ? "" : `![${alt(metaOf(figure).title)}](plots/${path(figure.name)}.svg)`,
+    figure === undefined ? "" : image(figure),
     findings.flatMap((group) => (group.repeatsTable ? [] : listed(group))).join("\n"),
     inMarkdown(`${conditions}.`),
     inMarkdown(certainty),
@@ -35,6 +33,11 @@ function sectionBlocks({ title, answer, figures: [figure], findings, conditions,
       group.repeatsTable ? ["### The table in sentences", listed(group).join("\n")] : [],
     ),
   ];
+}
+
+function image(figure: Figure): string {
+  const path = encodeURIComponent(figure.name).replaceAll("(", "%28").replaceAll(")", "%29");
+  return `![${inMarkdown(metaOf(figure).title.replaceAll(/[[\]]/g, ""))}](plots/${path}.svg)`;
 }
 
 function answerBlocks(answer: Answer): string[] {
