@@ -22,7 +22,7 @@ registerHooks({
   load(url, context, next) {
     // Node does not strip types below node_modules.
     if (installed && url.startsWith(home) && url.endsWith(".ts"))
-      return { format: "module", source: stripTypeScriptTypes(textOf(url)), shortCircuit: true };
+      return { format: "module", source: withoutTypes(textOf(url)), shortCircuit: true };
     return next(url, isMistakenForCommonJs(url, context.format) ? { ...context, format: formatOf(url) } : context);
   },
 });
@@ -45,6 +45,17 @@ function isMistakenForCommonJs(url, format) {
     (format ?? "commonjs").startsWith("commonjs") &&
     /^(?:import|export)\b(?!\s*[(.])/m.test(textOf(url))
   );
+}
+
+/** Node would print an ExperimentalWarning about a function that the user's program has not called. */
+function withoutTypes(source) {
+  const { emitWarning } = process;
+  process.emitWarning = () => {};
+  try {
+    return stripTypeScriptTypes(source);
+  } finally {
+    process.emitWarning = emitWarning;
+  }
 }
 
 function formatOf(url) {

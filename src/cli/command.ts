@@ -1,7 +1,6 @@
 /** The base class of all commands. It adapts oclif's output and errors to paxbench's conventions. */
 import { Command as OclifCommand } from "@oclif/core/command";
 import { CLIError } from "@oclif/core/errors";
-import { didYouMean } from "../text/did-you-mean.ts";
 import { UsageError } from "../core/errors.ts";
 
 /**
@@ -23,32 +22,35 @@ export abstract class Command extends OclifCommand {
 
   /** Rethrows errors for `main` to report. oclif would print them as part of the JSON. */
   protected override async catch(error: Error): Promise<never> {
+    if (error instanceof UsageError && ["run", "sweep"].includes(this.id!))
+      error.message = (await import("./hints.ts")).withListHint(error.message, this.id!, this.argv);
     if (!(error instanceof CLIError)) throw error;
     // oclif does not export the classes of these errors.
     const { flags, args } = error as { flags?: readonly string[]; args?: readonly unknown[] };
-    if (flags !== undefined) throw this.#unknownFlag(flags.map((flag) => flag.replace(/=.*$/s, "")));
+    if (flags !== undefined) throw await this.#unknownFlag(flags.map((flag) => flag.replace(/=.*$/s, "")));
     if (args === undefined) throw error;
     const words = args.filter((arg) => typeof arg === "string");
     throw words.length > 0 ? await this.#unexpected(words) : this.#missing();
   }
 
-  #unknownFlag(flags: readonly string[]): UsageError {
-    const { baseFlags, flags: own, enableJsonFlag } = this.ctor;
-    const names = Object.keys({ ...baseFlags, ...own, ...(enableJsonFlag && { json: true }), help: true });
-    const allowed = names.map((name) => `--${name}`).sort();
+  get #flags() {
+    const { flags, enableJsonFlag } = this.ctor;
+    return { ...flags, ...(enableJsonFlag && { json: { type: "boolean" } }), help: { type: "boolean" } };
+  }
+
+  async #unknownFlag(typed: readonly string[]): Promise<UsageError> {
+    const hint = await (await import("./hints.ts")).flagHint(typed[0]!, this.#flags, this.argv);
+    const names = Object.keys(this.#flags).map((name) => `--${name}`);
     return new UsageError(
-      `no flag ${flags.join(", ")}${didYouMean(flags[0]!, allowed)}: ${this.id} takes ${allowed.join(", ")}`,
+      hint === ""
+        ? `no flag ${typed.join(", ")}: ${this.id} takes ${names.sort().join(", ")}`
+        : `no flag ${typed[0]}${hint}; see paxbench ${this.id} --help`,
     );
   }
 
-  /** An unexpected argument is most often a protocol's name without `-p`. */
   async #unexpected(words: readonly string[]): Promise<UsageError> {
-    const { listPlugins } = await import("../plugins/modules.ts");
-    const protocols = ["all", ...listPlugins("protocol")];
-    const meant = "protocol" in { ...this.ctor.flags } && words.every((word) => protocols.includes(word));
-    return new UsageError(
-      `${this.id}: unexpected ${words.join(" ")}${meant ? ` (did you mean -p ${words.join(",")}?)` : ""}; paxbench ${this.id} --help says what it takes`,
-    );
+    const hint = (await import("./hints.ts")).argumentHint(words, this.#flags);
+    return new UsageError(`${this.id}: unexpected ${words.join(" ")}${hint}; see paxbench ${this.id} --help`);
   }
 
   #missing(): UsageError {

@@ -66,11 +66,11 @@ export const showFuzz = (
   if (violations.length > 0 && unrepeatable) {
     command.log(
       prose(
-        `\n! the replay of seed ${violations[0]!.seed} finds nothing: the same seed does not always give the same run. What may be wrong: paxbench test`,
+        `\n! the replay of seed ${violations[0]!.seed} finds nothing: the same seed does not always give the same run. paxbench test can find the cause`,
       ),
     );
   }
-  if (underWay !== null) command.log(`- interrupted; under way: seed ${underWay.join(", ") || "none"}`);
+  if (underWay !== null) command.log(`- interrupted; still running: seed ${underWay.join(", ") || "none"}`);
   else if (seeds < asked) command.log(`- stopped: ${asked - seeds} of ${asked} seeds were not run`);
   else if (violations.length === 0 && result.undecided === 0) command.log("✓ nothing found");
   if (result.undecided > 0) command.log(`? linearizability of ${result.undecided} histories was not decided`);

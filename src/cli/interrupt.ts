@@ -16,5 +16,11 @@ export const onInterrupt = (): AbortSignal => {
   process.on("SIGINT", abort);
   process.on("SIGTERM", abort);
   process.on("SIGHUP", abort);
+  // "paxbench/run" closes stdin instead of sending a signal, which would kill a process that is still starting.
+  if (process.env["PAXBENCH_ENDS_WITH_STDIN"] !== undefined)
+    process.stdin
+      .on("end", () => controller.abort())
+      .resume()
+      .unref();
   return controller.signal;
 };

@@ -23,13 +23,10 @@ export const intoFolder = async (
     } else {
       process.exitCode = interrupted;
       const { runs, sweep } = folder.result;
-      if (runs.length > 0 || sweep !== undefined) {
-        folder.writeResults(); // a sweep can resume from here
-      } else {
-        folder.discard();
-        line.clear();
-        command.logToStderr("paxbench: interrupted before there was a result: nothing is kept");
-      }
+      line.clear();
+      // A script may pass the folder that it has named to --resume.
+      if (runs.length > 0 || (sweep !== undefined && folder.isNamed)) folder.writeResults();
+      else discardInterrupted(command, folder);
     }
   } catch (error) {
     line.clear();
@@ -47,4 +44,9 @@ export const intoFolder = async (
     folder.writeResults();
   }
   line.clear();
+};
+
+export const discardInterrupted = (command: Command, folder: ResultFolder): void => {
+  folder.discard();
+  command.logToStderr("paxbench: interrupted before there was a result: nothing is kept");
 };

@@ -8,7 +8,18 @@ export const runCommand = async (name: string, args: string[]): Promise<void> =>
   settings.enableAutoTranspile = false; // oclif would look for a TypeScript loader; Node needs none
   await import(import.meta.resolve("paxbench/register")); // our modules load faster with its hooks
   await run(
-    [name, ...args],
+    [name, ...joinLists(args)],
     await Config.load({ root: import.meta.dirname, ignoreManifest: true, userPlugins: false }),
   );
+};
+
+/** Rejoins a flag's list that the shell has split because it was typed with spaces, as in `--vary clients=1, 2, 4`. */
+export const joinLists = (args: readonly string[]): string[] => {
+  const joined: string[] = [];
+  for (const word of args) {
+    const [flag, value] = [joined.at(-2), joined.at(-1)];
+    const continues = flag?.startsWith("-") && (value!.endsWith(",") || word.startsWith(",")) && !/^-|=/.test(word);
+    joined.push(continues === true ? joined.pop()! + word : word);
+  }
+  return joined;
 };

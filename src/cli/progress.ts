@@ -3,20 +3,26 @@
 /** The minimum time between two updates, in ms. */
 const inTerminal = 100;
 const inPipe = 10_000;
+/** In a pipe, a command that takes less than this many ms prints no progress at all. */
+const firstInPipe = 1000;
 
 /** In a terminal this is one line that overwrites itself. In a pipe it is an occasional new line. */
 export class ProgressLine {
   readonly #stream = process.stderr;
-  /** In a pipe, a short command prints no progress at all. */
-  #last = this.#stream.isTTY ? -Infinity : performance.now();
+  /** The earliest time of the next update. */
+  #due: number;
   #shown = false;
   /** The time and the progress from which the remaining time is extrapolated. */
   #from = { at: 0, done: Infinity };
 
+  constructor({ quiet }: { readonly quiet: boolean }) {
+    this.#due = quiet ? Infinity : this.#stream.isTTY ? 0 : performance.now() + firstInPipe;
+  }
+
   show(text: string): void {
     const now = performance.now();
-    if (now - this.#last < (this.#stream.isTTY ? inTerminal : inPipe)) return;
-    this.#last = now;
+    if (now < this.#due) return;
+    this.#due = now + (this.#stream.isTTY ? inTerminal : inPipe);
     this.#shown = true;
     this.#stream.write(
       this.#stream.isTTY ? `\r\u001b[K${text.slice(0, (this.#stream.columns || 80) - 1)}` : `${text}\n`,

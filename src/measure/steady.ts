@@ -8,8 +8,8 @@ const batch = 5;
 const fewest = 10;
 
 export const steadyRule =
-  "MSER-5 over answers in windows of 40 ms: the truncation point that leaves the smallest error of the mean lies in the first half of at least 2 s, " +
-  "and the means of the two halves of what it leaves differ by at most a tenth, or three times what chance makes of Poisson arrivals";
+  "MSER-5 over replies in windows of 40 ms: the truncation point that leaves the smallest error of the mean lies in the first half of at least 2 s, " +
+  "and the means of the two halves of what it leaves differ by at most a tenth, or by three standard deviations of Poisson arrivals";
 
 /**
  * Implements MSER-5 (White, Cobb, Spratt, "A comparison of five steady-state truncation heuristics for simulation", WSC

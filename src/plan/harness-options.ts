@@ -44,7 +44,7 @@ const time = (value: number, max: number, doc: string): Option<number> => ({
 
 export const harnessOptions: Options<Required<HarnessOptions>> = {
   batch: wholeNumber(1024, 1, 65_536, "maximum requests per command; those that arrive together share one"),
-  requestTimeout: milliseconds(2000, 1, 600_000, "a client without a reply turns to the next replica after this time"),
+  requestTimeout: milliseconds(2000, 1, 600_000, "a client tries the next replica after this time without a reply"),
   timeoutScale: number(1, 0.01, 100, "multiplies the timeouts and heartbeats of all protocols, and requestTimeout"),
   think: time(0, 60_000, "without --rate: each client pauses before its next request, exponentially with this mean"),
   shift: time(0, 3_600_000, "without --rate: the load moves; each site's clients are active in turn for this long"),
@@ -53,12 +53,12 @@ export const harnessOptions: Options<Required<HarnessOptions>> = {
     ["nearest", "leader"],
     "the replica that clients ask first: the nearest, or the one that --leader names",
   ),
-  arrivals: oneOf("poisson", arrivalKinds, "with --rate: gaps between requests are exponential, or all the same"),
+  arrivals: oneOf("poisson", arrivalKinds, "with --rate: the gaps between requests are exponential or constant"),
   outstanding: wholeNumber(
     64,
     1,
     10_000,
-    "with --rate: maximum open requests per client; what arrives beyond them is dropped and counted",
+    "with --rate: maximum open requests per client; further ones are dropped and counted",
   ),
   jitter: wholeNumber(0, 0, 10_000_000, "sim: each message is late by up to this much, uniformly, µs"),
   diskSync: wholeNumber(200, 1, 10_000_000, "sim, with --durability fsync: time to make records durable, µs"),

@@ -31,7 +31,7 @@ export interface LoadedProtocol extends Named, Loaded {
 
 /** Expands comma-separated lists and `all`. May throw a `UsageError`. */
 export const namedProtocols = async (typed: readonly string[], cwd: string): Promise<Named[]> => {
-  const specs = typed.flatMap(parseList);
+  const specs = typed.flatMap(parseList).filter((spec) => spec !== "");
   const ofAll = (name: string): Named => {
     // A package may have taken the name.
     const url = builtInPlugin("protocol", name);

@@ -65,7 +65,7 @@ const builtInUrlOf = (kind: "protocol" | "workload", { spec, url }: PluginUse): 
 export const askedFor = ({ typed, protocols, workload, topology, scenario, costs }: Plan): string => {
   const defaults: Readonly<Record<string, unknown>> = runDefaults;
   const flags = Object.entries(typed satisfies RunFlags).filter(
-    ([name, value]) => !isEmpty(value) && value !== defaults[name],
+    ([name, value]) => name !== "json" && !isEmpty(value) && value !== defaults[name],
   );
   const plugins = protocols.filter((use) => builtInUrlOf("protocol", use) === undefined);
   const modules = [...plugins, workload].map(({ spec, name, url }) =>

@@ -7,6 +7,21 @@ import { parametersOf, type RunResult } from "./result.ts";
 /** The metrics that `compare` uses. Each is positive in a run with any load. */
 export const compared = ["throughput", "response.p50", "response.p99", "commit.p50", "execute.p50"] as const;
 
+/**
+ * Percentiles in which each site has the same weight. In a closed loop the pooled ones favour the sites with the lowest
+ * latency, so they can put a protocol ahead that is behind at every site.
+ */
+export const siteMeans: readonly Metric[] = (["p50", "p99"] as const).map((point) => ({
+  name: `siteMean.${point}`,
+  unit: "ms",
+  better: "less",
+  of: (run) => {
+    const pooled = metrics.find(({ name }) => name === `response.${point}`)!.of(run);
+    const latencies = run.sites.map(({ latencyMs }) => latencyMs.response).filter(({ count }) => count > 0);
+    return pooled === null ? null : mean(latencies.map((latency) => latency[point]));
+  },
+}));
+
 export interface MetricComparison {
   readonly metric: string;
   readonly unit: string;
@@ -41,36 +56,80 @@ export interface PointComparison {
 }
 
 export interface Comparison {
+  /**
+   * The setting in which the sides differ, followed by those that change with it. It is empty if the sides have points
+   * with equal conditions. Names and keys of points omit these settings.
+   */
+  readonly differences: readonly Difference[];
   readonly points: readonly PointComparison[];
   /** Points that only one side has. */
   readonly unmatched: readonly { readonly side: "A" | "B"; readonly point: string; readonly key: string }[];
 }
 
+/** Compares the points with equal conditions. If there are none, it lets the two sides differ in one setting. */
 export const compareResults = (a: readonly RunResult[], b: readonly RunResult[]): Comparison => {
-  const [left, right] = [byPoint(a), byPoint(b)];
-  const points = [...left].flatMap(([point, runs]) => {
-    const others = right.get(point);
-    return others === undefined
-      ? []
-      : [
-          {
-            point,
-            key: keyOf(runs[0]!),
-            repeats: [runs.length, others.length] as const,
-            ...compareMetrics(runs, others),
-            differences: optionDifferences(runs, others),
-          },
-        ];
-  });
-  return { points, unmatched: [...only("A", left, right), ...only("B", right, left)] };
+  const equal = compareDespite([], a, b);
+  if (equal.points.length > 0) return equal;
+  // A setting with several values on one side tells its points apart, so it cannot be ignored.
+  const isFixed = (name: string): boolean =>
+    [a, b].every((runs) => new Set(runs.map((run) => new Map(conditionsOf(run)).get(name))).size === 1);
+  const fixed = allDifferences(a, b).filter(({ name }) => isFixed(name));
+  for (const setting of fixed) {
+    const comparison = compareDespite([setting, ...fixed.filter((other) => follows(other, setting))], a, b);
+    if (comparison.points.length > 0) return comparison;
+  }
+  return equal;
 };
+
+/** The conditions that change with a setting although the user has changed only that. */
+const dependents: Readonly<Record<string, RegExp>> = {
+  protocol: /^(?:leader|readBy)$/,
+  transport: /^(?:topology|distances|leader|costs)$/,
+  topology: /^(?:distances|sites|leader|replicas)$/,
+  distances: /^(?:sites|leader|replicas)$/,
+  sites: /^(?:leader|replicas)$/,
+  rate: /^(?:arrivals|outstanding)$/,
+  workload: /^workload\./,
+  scenario: /^steps$/,
+};
+
+const follows = (other: Difference, { name }: Difference): boolean => dependents[name]?.test(other.name) ?? false;
+
+const compareDespite = (
+  differences: readonly Difference[],
+  a: readonly RunResult[],
+  b: readonly RunResult[],
+): Comparison => {
+  const [left, right] = [byPoint(a, differences), byPoint(b, differences)];
+  const keyOfPoint = ([run]: readonly RunResult[]): string => keyOf(run!, differences);
+  const points = [...left].flatMap(([point, runs]): PointComparison[] => {
+    const others = right.get(point);
+    if (others === undefined) return [];
+    const bySite = differences.length > 0 && [...runs, ...others].some(isWideArea);
+    return [
+      {
+        point,
+        key: keyOfPoint(runs),
+        repeats: [runs.length, others.length],
+        ...compareMetrics(runs, others, bySite ? siteMeans : []),
+        differences: optionDifferences(runs, others),
+      },
+    ];
+  });
+  const only = (side: "A" | "B", own: typeof left, other: typeof left) =>
+    [...own].filter(([point]) => !other.has(point)).map(([point, runs]) => ({ side, point, key: keyOfPoint(runs) }));
+  return { differences, points, unmatched: [...only("A", left, right), ...only("B", right, left)] };
+};
+
+/** A round trip of less than 1 ms means that all replicas are in one data centre. */
+const isWideArea = ({ sites }: RunResult): boolean => sites.some(({ floorMs }) => (floorMs ?? 0) >= 1);
 
 const optionsOf = ({ options, environment: { v8Options } }: RunResult): Settings => [
   ...Object.entries(options),
   ...(v8Options === undefined ? [] : [["V8 options", v8Options || "none"] as const]),
 ];
 
-const conditionsOf = (run: RunResult): Settings => [...new URLSearchParams(keyOf(run))];
+const conditionsOf = (run: RunResult): Settings => [...new URLSearchParams(keyOf(run, []))];
 
 const optionDifferences = (a: readonly RunResult[], b: readonly RunResult[]): Difference[] => {
   // An option that only one version has is no difference as long as it is at its default.
@@ -80,74 +139,72 @@ const optionDifferences = (a: readonly RunResult[], b: readonly RunResult[]): Di
   );
 };
 
-/** Returns the conditions in which two results without a common point differ. */
-export const conditionDifferences = (a: readonly RunResult[], b: readonly RunResult[]): Difference[] =>
+const allDifferences = (a: readonly RunResult[], b: readonly RunResult[]): Difference[] =>
   differencesOf(a.flatMap(conditionsOf), b.flatMap(conditionsOf));
+
+/** Returns the settings in which two results without a common point differ, without those that change with another. */
+export const conditionDifferences = (a: readonly RunResult[], b: readonly RunResult[]): Difference[] =>
+  allDifferences(a, b).filter((difference, _, all) => !all.some((other) => follows(difference, other)));
 
 type Settings = readonly (readonly [name: string, value: string | number | boolean])[];
 
 const unset = "not set";
 
+/** Keys omit these conditions at their defaults. */
+const omitted: Readonly<Record<string, string>> = {
+  readBy: "log",
+  durability: "none",
+  costs: "none",
+  scenario: "none",
+};
+
 const differencesOf = (a: Settings, b: Settings): Difference[] => {
   const valuesOf = (side: Settings, name: string): string =>
-    [...new Set(side.flatMap(([each, value]) => (each === name ? [String(value)] : [])))].sort().join(" or ") || unset;
+    [...new Set(side.flatMap(([each, value]) => (each === name ? [String(value)] : [])))].sort().join(" or ") ||
+    (Object.hasOwn(omitted, name) ? omitted[name]! : unset);
   return [...new Set([...a, ...b].map(([name]) => name))]
     .map((name) => ({ name, a: valuesOf(a, name), b: valuesOf(b, name) }))
     .filter((difference) => difference.a !== difference.b);
 };
 
-type Points = ReadonlyMap<string, readonly RunResult[]>;
-
-const only = <S extends "A" | "B">(side: S, own: Points, other: Points) =>
-  [...own].filter(([point]) => !other.has(point)).map(([point, runs]) => ({ side, point, key: keyOf(runs[0]!) }));
-
-/** Groups runs that are repeats of one point, whatever their seeds. */
-export const byPoint = (runs: readonly RunResult[]): Map<string, RunResult[]> => {
-  const points = new Map<string, RunResult[]>();
-  for (const run of runs) {
-    const point = nameOf(run);
-    const repeats = points.get(point);
-    if (repeats === undefined) points.set(point, [run]);
-    else repeats.push(run);
-  }
-  return points;
-};
+/** Groups runs that are repeats of one point, whatever their seeds and their values of the `ignored` settings. */
+export const byPoint = (runs: readonly RunResult[], ignored: readonly Difference[]): Map<string, RunResult[]> =>
+  Map.groupBy(runs, (run) => nameOf(run, ignored));
 
 /**
  * Names all conditions of a point except its options, because users compare results to see what an option does. Options
  * that a sweep varies are included.
  */
-const nameOf = (run: RunResult): string => {
-  const { protocol, transport, topology, distances, replicas, leader, clientsPerSite, openLoop, workload } = run;
-  const { costs, scenario, steps, durationMs, environment } = run;
-  const load = Object.entries(parametersOf(workload)).map(([option, value]) => `${option}=${value}`);
-  const swept = sweptOptions(run).map(([key, value]) => `${key}=${value}`);
-  const readBy = unusualReads(run);
+const nameOf = (run: RunResult, ignored: readonly Difference[]): string => {
+  const conditions = new URLSearchParams(keyOf(run, ignored));
+  const part = (name: string, before = "", after = ""): string =>
+    conditions.has(name) ? before + conditions.get(name)! + after : "";
+  const options = (owner: string, entries: readonly [string, unknown][]): string[] =>
+    entries.map(([name]) => part(`${owner}.${name}`, `${name}=`));
   return [
-    protocol,
-    topology === null ? transport : `${transport} on ${topology}${distances === undefined ? "" : ` (${distances})`}`,
-    `${replicas} replicas${run.replicaSites ? ` at ${run.replicaSites.join("+")}` : ""}`,
-    ...(topology === null ? [] : [`leader ${leader}`]),
-    `${clientsPerSite} clients per site`,
-    ...(openLoop === null
-      ? []
-      : [`${openLoop.rateOpsPerSec} ops/s, ${openLoop.arrivals}, ${openLoop.outstanding} outstanding`]),
-    [workload.name, ...load].join(" "),
-    ...swept,
-    ...(costs === null ? [] : [`costs ${costs.name}`]),
-    ...(scenario === undefined || scenario === null
-      ? []
-      : [`scenario ${scenario}${steps === undefined ? "" : ` (${steps})`}`]),
-    `${durationMs / 1000} s`,
-    ...(readBy === null ? [] : [`read by ${readBy}`]),
-    ...(environment.durability === "none" ? [] : [environment.durability]),
-  ].join(", ");
+    part("protocol"),
+    part("transport") + part("topology", " on ") + part("distances", " (", ")"),
+    part("replicas", "", " replicas") + part("sites", " at "),
+    part("leader", "leader "),
+    part("clients", "", " clients per site"),
+    part("rate", "", " ops/s"),
+    part("arrivals"),
+    part("outstanding", "", " outstanding"),
+    [part("workload"), ...options("workload", Object.entries(parametersOf(run.workload)))].filter(Boolean).join(" "),
+    ...options("options", sweptOptions(run)),
+    part("costs", "costs "),
+    part("scenario", "scenario ") + part("steps", " (", ")"),
+    conditions.has("durationMs") ? `${run.durationMs / 1000} s` : "",
+    part("readBy", "read by "),
+    part("durability"),
+  ]
+    .map((text) => text.trim())
+    .filter(Boolean)
+    .join(", ");
 };
 
-/**
- * This has the same conditions as `nameOf`. A new condition must be omitted at its default, so that keys stay stable.
- */
-const keyOf = (run: RunResult): string => {
+/** A new condition needs a part in `nameOf`, and must be omitted at its default, so that keys stay stable. */
+const keyOf = (run: RunResult, ignored: readonly Difference[]): string => {
   const { topology, openLoop, environment } = run;
   const conditions = {
     protocol: run.protocol,
@@ -169,7 +226,9 @@ const keyOf = (run: RunResult): string => {
     readBy: unusualReads(run),
     durability: environment.durability === "none" ? null : environment.durability,
   };
-  const given = Object.entries(conditions).filter(([, value]) => value !== undefined && value !== null);
+  const given = Object.entries(conditions).filter(
+    ([name, value]) => value !== undefined && value !== null && !ignored.some((each) => each.name === name),
+  );
   return new URLSearchParams(given.map(([name, value]): [string, string] => [name, String(value)])).toString();
 };
 
@@ -193,11 +252,10 @@ const unusualReads = ({ readBy = "log", external }: RunResult): string | null =>
 const compareMetrics = (
   a: readonly RunResult[],
   b: readonly RunResult[],
+  more: readonly Metric[],
 ): Pick<PointComparison, "metrics" | "missing"> => {
-  const taken = compared.map((name) => {
-    const metric = metrics.find((each) => each.name === name)!;
-    return { metric, left: samplesOf(metric, a), right: samplesOf(metric, b) };
-  });
+  const all = [...compared.map((name) => metrics.find((each) => each.name === name)!), ...more];
+  const taken = all.map((metric) => ({ metric, left: samplesOf(metric, a), right: samplesOf(metric, b) }));
   const measured = taken.filter(({ left, right }) => left.length + right.length > 0); // external systems have no commit latency
   const isWhole = ({ left, right }: (typeof taken)[number]): boolean =>
     left.length === a.length && right.length === b.length;

@@ -1,6 +1,12 @@
-/** Returns " (did you mean raft?)" if `word` is close to one of `names` or is a prefix of one, and otherwise "". */
+/**
+ * Returns " (did you mean raft?)" if `word` is close to one of `names`, begins one or ends a few, and otherwise "".
+ */
 export const didYouMean = (word: string, names: readonly string[]): string => {
   const typed = word.slice(0, 100).toLowerCase();
+  // The word may name a family. The shortest member is last, because the user would have typed a few more letters.
+  const family = names.filter((name) => name.toLowerCase().endsWith(typed)).sort((a, b) => b.length - a.length);
+  if (typed.length > 3 && [2, 3].includes(family.length) && family.at(-1)!.length > typed.length)
+    return ` (did you mean ${family.slice(0, -1).join(", ")} or ${family.at(-1)}?)`;
   const distances = names.map((name) =>
     typed.length > 1 && name.startsWith(typed) ? 1 : editDistance(typed, name.toLowerCase()),
   );

@@ -30,7 +30,9 @@ beforeAll(() => {
     limit: { by: "generator", detail: "busy" },
   };
   leave("tuned", JSON.stringify(resultOf(run(0, tuned))));
-  leave("other", JSON.stringify(resultOf(run(3))));
+  leave("other", JSON.stringify(resultOf(run(3, { clientsPerSite: 20 }))));
+  const broken = run(2, { violations: [{ check: "ledger", detail: "key hot" }] });
+  leave("three", JSON.stringify(resultOf(run(0), run(1), broken)));
   leave("cut", JSON.stringify(resultOf(run(0))).slice(0, 300));
   leave("old", JSON.stringify({ schema: "paxbench.result/0", runs: [] }));
   leave("holed", JSON.stringify(resultOf({ ...run(0), throughputOpsPerSec: "much" as unknown as number }), null, 2));
@@ -58,6 +60,16 @@ describe("paxbench compare", () => {
     expect(stdout).toMatch(/^! .*not saturated: B$/m);
   });
 
+  it("compares two protocols of one result, and shows a failed check", async () => {
+    const { code, stdout } = await paxbench("compare -p protocol-0,protocol-2 three");
+    expect(code).toBe(0);
+    expect(stdout).toMatch(/^protocol is protocol-0 in A, protocol-2 in B\n\nsim on world, /);
+    expect(stdout).toMatch(/^ +protocol-0 +protocol-2 +protocol-2 \/ protocol-0 /m);
+    expect(stdout).toMatch(/^throughput, ops\/s +12,345 +7,716 +0\.625 /m);
+    expect(stdout).toMatch(/^siteMean\.p50, ms .* 1\.600 /m);
+    expect(stdout).toMatch(/^✗ checks failed in protocol-2: ledger$/m);
+  });
+
   it.runIf(isLong)("says what gives intervals where there is one run", async () => {
     const hint = /^~ not decided: .*--repeat 5/m;
     expect((await paxbench("compare once once")).stdout).toMatch(hint);
@@ -66,8 +78,10 @@ describe("paxbench compare", () => {
 
   it.each<readonly [string, RegExp]>(
     everyNth(3, [
-      ["compare", /^paxbench: compare needs two results, as in: paxbench compare results\/before results\/latest$/],
+      ["compare", /^paxbench: compare needs two results, as in: paxbench compare results\/before results\/latest, /],
       ["compare slow", /^paxbench: compare needs two results, /],
+      ["compare three", /^paxbench: three has protocol-0, protocol-1, protocol-2: choose two, as in -p /],
+      ["compare three -p protocol-0,raft", /^paxbench: -p raft: three has no such protocol; allowed: protocol-0, /],
       ["compare slow nowhere", /^paxbench: nowhere: no such result; allowed is a result folder or its result\.json$/],
       ["compare slow empty", /^paxbench: cannot read .*empty\/result\.json: there is no such file$/],
       ["compare slow cut", /^paxbench: .*cut\/result\.json:1:\d+: /],
@@ -75,7 +89,7 @@ describe("paxbench compare", () => {
       ["compare slow holed", /^paxbench: .*holed\/result\.json:\d+:\d+: runs\.0\.throughputOpsPerSec: /],
       [
         "compare slow other",
-        /^paxbench: slow and other have no point in common: protocol is protocol-0 in A, protocol-3 in B; paxbench report shows both$/,
+        /^paxbench: slow and other cannot be compared: protocol is protocol-0 in A, protocol-3 in B; clients is 10 in A, 20 in B; .*paxbench report slow other shows both$/,
       ],
     ]),
   )("%s: one line, exit code 2", async (words, message) => {

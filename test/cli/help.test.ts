@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { loadWorkload, builtInPlugin } from "../../src/plugins/modules.ts";
 import { summaries } from "../../src/cli/summaries.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { everyNth } from "../support/tiers.ts";
@@ -38,8 +39,12 @@ it.each(["-v", "version"])("%s is the version, too", async (word) => {
   expect(stdout).toMatch(/^paxbench\/\d/);
 });
 
-it("no flag has an empty default", async () => {
+it("the help of run groups its flags, and shows their true defaults", async () => {
   const { stdout } = await paxbench("run", "--help");
+  const groups = ["PROTOCOL", "CLUSTER", "LOAD", "MEASUREMENT", "FAULT AND CHECK", "OUTPUT", "DASHBOARD"];
+  expect(stdout.match(/^[A-Z ]*FLAGS$/gm)).toEqual(groups.map((group) => `${group} FLAGS`));
+  const { options } = await loadWorkload(builtInPlugin("workload", "conflict"));
+  expect(/--conflict=\S+\s+\[default: (.*?)\]/.exec(stdout)![1]).toBe(String(options.conflict.default));
   expect(stdout).toContain("[default: 10]");
   expect(stdout).not.toMatch(/default: *\]/);
 });

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { summary } from "../../src/cli/summary.ts";
 import type { RunResult } from "../../src/result/result.ts";
-import { run } from "../report/fixture.ts";
+import { run, silent } from "../report/fixture.ts";
 
 const held = run(0).checks;
 const without = (...checks: (keyof RunResult["checks"])[]): Partial<RunResult> => ({
@@ -158,6 +158,53 @@ test("a change of members has a row: how long it took, and what that cost", () =
 test("a warning that several runs have is told once", () => {
   const noisy = { warnings: [{ rule: "machine", detail: "noisy: other programs" }] } as const;
   expect(linesOf(run(0, noisy), run(1), run(2, noisy)).filter((line) => line.startsWith("!"))).toEqual([
-    "! protocol-0: noisy: other programs; likewise protocol-2",
+    "! protocol-0: noisy: other programs; also in protocol-2",
   ]);
+});
+
+const repeated = (protocol: number, ...throughputs: number[]): RunResult[] =>
+  throughputs.map((throughputOpsPerSec, repeat) => run(protocol, { repeat, throughputOpsPerSec }));
+
+test("repeats are one row, with the median, its range and the speed relative to the fastest protocol", () => {
+  const lines = linesOf(...repeated(0, 100, 400, 110), ...repeated(1, 500, 440, 430), ...repeated(2, 431, 396, 300));
+  expect(lines).toContain("medians of 3 runs [smallest to largest]");
+  const from = lines.findIndex((line) => line.startsWith("protocol "));
+  expect(lines.slice(from + 2, from + 5).map((line) => cells(line).slice(0, 3))).toEqual([
+    ["protocol-0", "110 [100, 400]", "0.25"],
+    ["protocol-1", "440 [430, 500]", "1.00"],
+    ["protocol-2", "396 [300, 431]", "~0.90"],
+  ]);
+  expect(lines[from + 5]).toMatch(/^relative: throughput as a ratio to protocol-1; ~ /);
+  expect(lines.join()).not.toContain("#");
+});
+
+test("an open loop compares latency, because the user has set its throughput", () => {
+  const { response } = run(0).latencyMs;
+  const openLoop = {
+    rateOpsPerSec: 9,
+    offeredOpsPerSec: 9,
+    arrived: 90,
+    dropped: 0,
+    lateMs: response,
+    coordinatedMs: response,
+  };
+  const runs = [...repeated(0, 8, 8), ...repeated(2, 9, 9)].map((each) => ({ ...each, openLoop }) as RunResult);
+  const rows = linesOf(...runs).filter((line) => /^protocol-\d/.test(line));
+  expect(rows.slice(0, 2).map((line) => cells(line)[2])).toEqual(["1.00", (1 / 1.6).toFixed(2)]);
+});
+
+test("a repeat without replies is not left out of the median latency", () => {
+  const row = linesOf(...repeated(0, 100, 100), { ...silent(0), repeat: 2 }).find((line) =>
+    line.startsWith("protocol-0"),
+  );
+  expect(cells(row).slice(1, 4)).toEqual(["100 [0.00, 100]", "–", "–"]);
+});
+
+test("a commit latency above the response latency is explained, unless reads account for it", () => {
+  const { response } = run(0).latencyMs;
+  const commit = { ...response, p50: 1.1 * response.p50 };
+  const latencyMs = { response, commit, execute: commit };
+  expect(summary([run(0, { latencyMs }), run(1)])).toMatch(/^protocol-0: commit p50 is above response p50, because/m);
+  const byOperation = { read: response, write: commit };
+  expect(summary([run(0, { latencyMs: { ...latencyMs, byOperation } })])).not.toContain("commit p50 is above");
 });

@@ -66,7 +66,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "arrivals in a closed loop",
       { set: ["arrivals=fixed"] },
-      /^--set arrivals=fixed: of an open loop; allowed with --rate$/,
+      /^--set arrivals=fixed: this is an option of the open loop; allowed with --rate$/,
     ],
     [
       "too many open requests",
@@ -233,12 +233,12 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "costs in real time",
       { transport: "tcp", costs: "ppm" },
-      /^--costs ppm: in tcp work takes what it takes; allowed with --transport sim$/,
+      /^--costs ppm: tcp runs use real CPU time; allowed with --transport sim$/,
     ],
     [
       "cores for work that takes none",
       { set: ["cores=2"] },
-      /^--set cores=2: without costs work takes no core; allowed with --costs$/,
+      /^--set cores=2: without costs, work uses no cores; allowed with --costs$/,
     ],
     ["unknown costs", { costs: "free" }, /^--costs free: no such name or file; allowed: .*ppm, or a file$/],
     [

@@ -45,17 +45,38 @@ describe("a point's repeats give a ratio with an interval", () => {
 });
 
 test.each([
-  { leader: "Ohio" },
-  { distances: "1a2b" },
-  { scenario: "leader-crash" },
-  { openLoop: { rateOpsPerSec: 200 } as never },
-  { costs: { name: "ppm" } as never },
-  { options: { heartbeat: 50 }, varied: { heartbeat: 50 } },
-])("what was run under other conditions is no such point: %j", (other) => {
-  expect(compareResults([run(0)], [run(0, other)])).toMatchObject({
-    points: [],
-    unmatched: [{ side: "A" }, { side: "B" }],
+  ["leader", { leader: "Ohio" }],
+  ["distances", { distances: "1a2b" }],
+  ["scenario", { scenario: "leader-crash" }],
+  ["rate", { openLoop: { rateOpsPerSec: 200, arrivals: "poisson", outstanding: 64 } as never }],
+  ["costs", { costs: { name: "ppm" } as never }],
+  ["options.heartbeat", { options: { heartbeat: 50 }, varied: { heartbeat: 50 } }],
+  ["workload.conflict", { workload: { name: "conflict", conflict: 1 } }],
+  ["workload", { workload: { name: "ycsb", records: 1000 } }],
+  ["protocol", { protocol: "other", readBy: "lease" as const }],
+  ["topology", { topology: "europe", siteCount: 3, leader: "Paris" }],
+])("a difference in %s is named, and such runs are never taken for repeats", (name, other) => {
+  const { points, differences } = compareResults([run(0)], [run(0, other)]);
+  expect([points.length, differences[0]!.name]).toEqual([1, name]);
+  expect(compareResults([run(0)], [run(0), run(0, other)])).toMatchObject({
+    differences: [],
+    points: [{ repeats: [1, 1] }],
+    unmatched: [{ side: "B" }],
   });
+  expect(compareResults([run(0)], [run(0, { ...other, clientsPerSite: 20 })]).points).toEqual([]);
+});
+
+const atClients = (protocol: number, ...counts: number[]): RunResult[] =>
+  counts.map((clientsPerSite) => run(protocol, { clientsPerSite }));
+
+test("sweeps of two protocols are compared point by point", () => {
+  const { points, unmatched } = compareResults(atClients(0, 1, 2), atClients(1, 2, 1, 4));
+  expect(points.map(({ key, repeats }) => [new URLSearchParams(key).get("clients"), ...repeats])).toEqual([
+    ["1", 1, 1],
+    ["2", 1, 1],
+  ]);
+  expect(unmatched).toMatchObject([{ side: "B", point: expect.stringContaining("4 clients") }]);
+  expect(compareResults(atClients(0, 1, 2), atClients(0, 4)).points).toEqual([]);
 });
 
 test("points are matched by what they have in common; what only one side has is said", () => {
@@ -82,5 +103,5 @@ test("a run from before its workload had a flag is compared with one that has it
   const [old, off, on] = [{}, { flag: false }, { flag: true }].map((more) => [
     run(0, { workload: { name: "some", ...more } }),
   ]);
-  expect([off!, on!].map((other) => compareResults(old!, other).points.length)).toEqual([1, 0]);
+  expect([off!, on!].map((other) => compareResults(old!, other).differences.length)).toEqual([0, 1]);
 });

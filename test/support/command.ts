@@ -10,8 +10,8 @@ export interface Ended {
   readonly stderr: string;
 }
 
-/** Told by the clock, every ten seconds: on a busy machine there are some, on an idle one none. */
-const progress = /^ *\d+ %.*\n/gm;
+/** Lines of progress depend on the clock: a busy machine prints some, and an idle one none. */
+const progress = /^(?: *\d+ %.*|reading .*: \d+ lines|waiting for the members .*)\n/gm;
 
 export const withoutProgress = (stderr: string): string => stderr.replaceAll(progress, "");
 

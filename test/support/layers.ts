@@ -82,6 +82,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "text",
     "transport",
   ],
+  run: ["core", "result"],
   cli: [
     "core",
     "check",
@@ -156,7 +157,7 @@ export const deadFiles = (files: Files, entries: readonly string[]): string[] =>
     const text = files.get(file);
     if (text === undefined || reached.has(file)) continue;
     reached.add(file);
-    for (const [, path] of text.matchAll(/"(\.[^"]+\.ts)"/g)) todo.push(target(file, path!));
+    for (const [, path] of text.matchAll(/"(\.[^"]+\.[jt]s)"/g)) todo.push(target(file, path!));
   }
   return [...files.keys()].filter((file) => file.startsWith("src/") && !reached.has(file));
 };

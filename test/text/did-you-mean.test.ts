@@ -13,6 +13,12 @@ test.each([
   expect(didYouMean(word, ["epaxos", "multipaxos", "omnipaxos", "raft"])).toBe(` (did you mean ${name}?)`);
 });
 
+test("a word that ends several names suggests them all", () => {
+  expect(didYouMean("Paxos", ["epaxos", "multipaxos", "omnipaxos", "raft"])).toBe(
+    " (did you mean multipaxos, omnipaxos or epaxos?)",
+  );
+});
+
 test.each(["", "r", "viewstamped", "tarf", "paxi"])("nobody knows what '%s' means", (word) => {
   expect(didYouMean(word, ["epaxos", "multipaxos", "omnipaxos", "raft"])).toBe("");
 });

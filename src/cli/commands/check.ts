@@ -13,6 +13,7 @@ import { parseDuration } from "../../core/option.ts";
 import { parseWhole } from "../../core/spelling.ts";
 import { Command } from "../command.ts";
 import { bar, ProgressLine } from "../progress.ts";
+import { byDefault, inGroup, quietFlags } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
 
 const checkFailed = 1;
@@ -48,8 +49,9 @@ interface SequentialResult extends Pick<
 
 export default class Check extends Command {
   static override summary = summaries.check;
-  static override description =
-    "FILE holds one JSON object a line, in real-time order: process, type (invoke, ok, fail, info), f (read, write, cas, append, swap, delete, scan, txn), key, value, time. Histories of Jepsen, Maelstrom, Knossos, Porcupine and etcd are read as they are; several files are the logs of one history. Exit code 0: it has the consistency, 1: not, 3: not decided within the limits.";
+  static override description = `FILE has one JSON object per line, in real-time order, with the fields process, type (invoke, ok, fail, info), f (read, write, cas, append, swap, delete, scan, txn), key, value and time. Histories of Jepsen, Maelstrom, Knossos, Porcupine and etcd need no conversion. Several files are merged into one history.
+
+The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the time or memory limit was reached.`;
   static override examples = [
     "paxbench check results/latest/history.jsonl",
     "paxbench check history.jsonl --html why.html",
@@ -59,31 +61,40 @@ export default class Check extends Command {
   static override enableJsonFlag = true;
   static override strict = false;
   static override args = {
-    file: Args.string({ required: true, description: "history, or a folder that has one; or a log of each client" }),
+    file: Args.string({ required: true, description: "a history, a folder that contains one, or one log per client" }),
   };
   static override flags = {
-    model: Flags.string({
-      default: "kv",
-      options: ["kv"],
-      description: "what the operations are on: a key-value store",
+    ...inGroup("check", {
+      consistency: Flags.string({
+        default: "linearizable",
+        options: ["linearizable", "sequential"],
+        description: "consistency model to check",
+      }),
+      model: Flags.string({ default: "kv", options: ["kv"], description: "data type; kv is a key-value store" }),
+      timeout: Flags.string({ default: "60s", helpValue: "TIME", description: "time limit" }),
+      memory: Flags.string({ default: "1024", helpValue: "MIB", description: "memory limit of the search, in MiB" }),
     }),
-    consistency: Flags.string({
-      default: "linearizable",
-      options: ["linearizable", "sequential"],
-      description: "the model to check: an order that respects real time, or each client's own order",
+    ...inGroup("input", {
+      initial: Flags.string({
+        ...byDefault("null"),
+        helpValue: "VALUE",
+        description: 'value that a read of an absent key returns, such as "" or 0',
+      }),
+      nil: Flags.option({
+        ...byDefault("absent"),
+        options: ["absent", "any"] as const,
+        description: "whether a read of nil means an absent key, or matches any state as in Knossos",
+      })(),
+      order: Flags.option({
+        ...byDefault("lines; time for concatenated logs"),
+        options: ["lines", "time"] as const,
+        description: "order events by their position in the file, or by their timestamps",
+      })(),
     }),
-    initial: Flags.string({ helpValue: "VALUE", description: 'what an absent key reads as, such as "" or 0' }),
-    nil: Flags.option({
-      options: ["absent", "any"] as const,
-      description: "what a read of nil says: that the key was absent (default), or nothing, as to Knossos",
-    })(),
-    order: Flags.option({
-      options: ["lines", "time"] as const,
-      description: "what says which event came first; default: lines, unless they are logs that were put together",
-    })(),
-    html: Flags.string({ helpValue: "FILE", description: "where to draw a refutation as a timeline" }),
-    timeout: Flags.string({ default: "60s", helpValue: "TIME", description: "when to give up" }),
-    memory: Flags.string({ default: "1024", helpValue: "MIB", description: "memory limit of the search" }),
+    ...inGroup("output", {
+      html: Flags.string({ helpValue: "FILE", description: "draw a violation as a timeline in this file" }),
+      ...quietFlags,
+    }),
   };
 
   async run(): Promise<CheckResult | SequentialResult> {
@@ -107,7 +118,7 @@ export default class Check extends Command {
     const { historiesAt, readHistories } = await import("../history-files.ts");
     const started = clock();
     const deadline = started + timeout / millisecond;
-    const line = new ProgressLine();
+    const line = new ProgressLine(flags);
     const files = [...new Set((argv as string[]).flatMap(historiesAt))];
     const reader = new HistoryReader();
     const unread = readHistories(reader, files, deadline, line);

@@ -15,7 +15,7 @@ export default class Completion extends Command {
   ];
   static override needs = `a shell: ${shells.join(", ")}`;
   static override args = {
-    shell: Args.string({ required: true, options: shells, description: "the shell whose script is printed" }),
+    shell: Args.string({ required: true, options: shells, description: "shell to print the script for" }),
   };
 
   async run(): Promise<void> {
@@ -27,24 +27,10 @@ export default class Completion extends Command {
 /** Collects the words to complete from the commands' flags and the folders of built-in plug-ins and files. */
 const completed = async (): Promise<Completed[]> => {
   const { default: commands } = await import("./index.ts");
-  const { listPlugins } = await import("../../plugins/modules.ts");
-  const { topologyNames } = await import("../../plan/topology.ts");
-  const { scenarioNames } = await import("../../plan/scenario.ts");
-  const { costNames } = await import("../../plan/load-costs.ts");
-  const { planNames } = await import("../../experiment/sweep/plan-file.ts");
+  const { listedNames, valuesOfFlag } = await import("../built-in-names.ts");
   const { publishedIds } = await import("../../experiment/reproduce/published.ts");
-  const flagValues: Readonly<Record<string, readonly string[]>> = {
-    protocol: [...listPlugins("protocol"), ...listPlugins("external system"), "all"],
-    workload: listPlugins("workload"),
-    topology: topologyNames(),
-    scenario: scenarioNames(),
-    costs: costNames(),
-    plan: planNames(),
-  };
   const argumentValues: Readonly<Record<string, readonly string[]>> = {
-    list: Object.values(flagValues)
-      .flat()
-      .filter((name) => name !== "all"),
+    list: listedNames(),
     reproduce: ["all", ...publishedIds()],
     completion: shells,
   };
@@ -57,13 +43,10 @@ const completed = async (): Promise<Completed[]> => {
         name,
         char,
         description,
-        values: type === "boolean" ? null : (flagValues[name] ?? wordsOf(String(helpValue))),
+        values: type === "boolean" ? null : valuesOfFlag(name, helpValue),
       })),
       ...(enableJsonFlag ? [{ name: "json", char: undefined, description: "print JSON", values: null }] : []),
       { name: "help", char: "h", description: "print help", values: null },
     ],
   }));
 };
-
-/** The help value lists the choices if a flag takes one of a few words, as in inproc|tcp|sim. */
-const wordsOf = (helpValue: string): string[] => (/^[a-z]+(\|[a-z]+)+$/.test(helpValue) ? helpValue.split("|") : []);

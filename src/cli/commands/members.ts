@@ -6,6 +6,7 @@ import { replicaSetOf } from "../../core/ids.ts";
 import type { RunningReplica } from "../../runtime/processes/running-members.ts";
 import { Command } from "../command.ts";
 import { ProgressLine } from "../progress.ts";
+import { quietFlags } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
 
 export default class Members extends Command {
@@ -18,14 +19,15 @@ export default class Members extends Command {
   static override strict = false;
   static override args = {
     change: Args.string({
-      description: "add 3, remove 2, replace 2 3, or all members to be, such as 0,1,3; default: list, which shows them",
+      description: "list (the default), add 3, remove 2, replace 2 3, or all new members, such as 0,1,3",
     }),
   };
   static override flags = {
-    cluster: Flags.string({ required: true, helpValue: "FILE", description: "the cluster, as its nodes have it" }),
+    cluster: Flags.string({ required: true, helpValue: "FILE", description: "cluster file that the nodes use" }),
     force: Flags.boolean({
-      description: "ask for the change even without a reachable quorum; it then waits for the missing replicas",
+      description: "request the change even if no quorum is reachable, and wait for the missing replicas",
     }),
+    ...quietFlags,
   };
 
   async run(): Promise<{ readonly replicas: readonly RunningReplica[] }> {
@@ -47,7 +49,7 @@ export default class Members extends Command {
         if (missing !== null && !flags.force)
           throw new UsageError(`${typed}: ${missing}; allowed is a change with both quorums reachable, or --force`);
         if (missing !== null) this.logToStderr(`paxbench: ${typed}: forced, although ${missing}`);
-        await waiting(running.change(replicaSetOf(wanted)), wanted.join(","));
+        await waiting(running.change(replicaSetOf(wanted)), wanted.join(","), new ProgressLine(flags));
         replicas = await running.look();
       }
       const { table } = await import("../table.ts");
@@ -76,9 +78,8 @@ const refuseAbsent = (typed: string, wanted: readonly number[], replicas: readon
 };
 
 /** Shows progress, because transferring a large state to a new member takes time. */
-const waiting = async (change: Promise<void>, typed: string): Promise<void> => {
-  const line = new ProgressLine();
-  const timer = setInterval(() => line.show(`the members are not ${typed} yet`), 200);
+const waiting = async (change: Promise<void>, typed: string, line: ProgressLine): Promise<void> => {
+  const timer = setInterval(() => line.show(`waiting for the members to become ${typed}`), 200);
   try {
     await change;
   } finally {

@@ -12,7 +12,7 @@ import type { RunResult } from "../../result/result.ts";
 import { Command } from "../command.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { bar, ProgressLine } from "../progress.ts";
-import { repeatable, runFlags } from "../run-flags.ts";
+import { byDefault, inGroup, quietFlags, repeatable, runFlags } from "../run-flags.ts";
 import { checkFailed, interrupted } from "../show-results.ts";
 import { summaries } from "../summaries.ts";
 
@@ -33,28 +33,42 @@ export default class Rank extends Command {
   ];
   static override enableJsonFlag = true;
   static override flags = {
-    topology: Flags.string({ helpValue: "NAME|FILE", description: "sites and the round trips between them" }),
-    sites: runFlags.sites,
-    protocol: Flags.string({ char: "p", ...repeatable, helpValue: "NAME", description: "as for run; default: all" }),
-    replicas: runFlags.replicas,
+    ...inGroup("cluster", {
+      sites: runFlags.sites,
+      topology: Flags.string({ helpValue: "NAME|FILE", description: "sites and the round-trip times between them" }),
+      replicas: runFlags.replicas,
+    }),
+    ...inGroup("protocol", {
+      protocol: Flags.string({
+        char: "p",
+        ...repeatable,
+        ...byDefault("all"),
+        helpValue: "NAME",
+        description: "protocols to rank, separated by commas",
+      }),
+      "read-by": Flags.string({
+        ...byDefault("all but local"),
+        helpValue: "KIND,…",
+        description: "kinds of read to rank: log, index, lease, quorum, local",
+      }),
+      set: runFlags.set,
+    }),
     conflict: runFlags.conflict,
-    "read-by": Flags.string({
-      helpValue: "KIND,…",
-      description: "kinds of read to rank; default: all that are linearizable, which local ones are not",
-    }),
-    set: runFlags.set,
-    simulate: Flags.string({
-      default: "best",
-      helpValue: "best|all|none",
-      description: "rows that are also simulated; best: the first of each protocol",
-    }),
     clients: runFlags.clients,
-    duration: runFlags.duration,
-    seed: runFlags.seed,
+    ...inGroup("simulation", {
+      simulate: Flags.string({
+        default: "best",
+        helpValue: "best|all|none",
+        description: "rows to simulate: the best of each protocol, all or none",
+      }),
+      duration: runFlags.duration,
+      seed: runFlags.seed,
+    }),
+    ...quietFlags,
   };
 
   async run(): Promise<RankFile> {
-    const { simulate, "read-by": readBy, ...flags } = (await this.parse(Rank)).flags;
+    const { simulate, quiet, "read-by": readBy, ...flags } = (await this.parse(Rank)).flags;
     if (flags.topology === undefined && flags.sites === undefined)
       throw new UsageError(
         "--sites or --topology is missing: allowed are cloud regions, as in --sites us-east-1,eu-west-1,ap-northeast-1, or --topology NAME|FILE",
@@ -70,7 +84,7 @@ export default class Rank extends Command {
     );
     let signal: AbortSignal | undefined;
     const ranking = await rank(plan, [...new Set(kinds)], wanted, (jobs, results) =>
-      this.#simulate(jobs, results, (signal ??= onInterrupt())),
+      this.#simulate(jobs, results, (signal ??= onInterrupt()), new ProgressLine({ quiet })),
     );
     const { rankSummary } = await import("../rank-summary.ts");
     const { text, advice } = rankSummary(plan, ranking);
@@ -79,9 +93,13 @@ export default class Rank extends Command {
     return { schema: "paxbench.rank/1", topology: plan.topology!.name, ranking: ranking.rows, advice };
   }
 
-  async #simulate(jobs: readonly Job[], results: Map<number, RunResult>, signal: AbortSignal): Promise<boolean> {
+  async #simulate(
+    jobs: readonly Job[],
+    results: Map<number, RunResult>,
+    signal: AbortSignal,
+    line: ProgressLine,
+  ): Promise<boolean> {
     const { runExperiment, RunFailure } = await import("../../experiment/experiment.ts");
-    const line = new ProgressLine();
     const hooks = {
       progress: (doing: string, done: number) => line.show(`${bar(done)}${line.left(done)}  ${doing}`),
       finished: ({ index }: Job, result: RunResult) => void results.set(index, result),

@@ -3,7 +3,7 @@ import { relative } from "node:path";
 import * as Flags from "@oclif/core/flags";
 import { Command } from "../command.ts";
 import { onInterrupt } from "../interrupt.ts";
-import { listenFlags, repeatable } from "../run-flags.ts";
+import { byDefault, inGroup, listenFlags, repeatable } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
 
 export default class Serve extends Command {
@@ -14,35 +14,51 @@ export default class Serve extends Command {
     "paxbench serve --cluster cluster.yaml --id 0",
   ];
   static override flags = {
-    protocol: Flags.string({ char: "p", helpValue: "NAME", description: "built-in name, path or package" }),
-    replicas: Flags.string({ helpValue: "N", description: "default: 3" }),
-    spares: Flags.string({
-      helpValue: "N",
-      description: "further replicas, which stand by; default: 1 if the protocol's members can change",
+    ...inGroup("new cluster", {
+      protocol: Flags.string({
+        char: "p",
+        helpValue: "NAME",
+        description: "protocol: a built-in name, a path or a package",
+      }),
+      set: Flags.string({
+        ...repeatable,
+        helpValue: "KEY=VALUE",
+        description: "set an option of the protocol; repeatable",
+      }),
+      replicas: Flags.string({ ...byDefault("3"), helpValue: "N", description: "number of replicas" }),
+      spares: Flags.string({
+        ...byDefault("1 if the protocol can change members"),
+        helpValue: "N",
+        description: "standby replicas that can become members",
+      }),
+      durability: Flags.string({
+        ...byDefault("fsync"),
+        helpValue: "none|wal|fsync",
+        description: "before a reply, write nothing, write the log, or write and sync it",
+      }),
+      data: Flags.string({
+        ...byDefault("results/serve/NAME"),
+        helpValue: "DIR",
+        description: "folder for the journals and the cluster file; a restart continues from it",
+      }),
     }),
-    durability: Flags.string({
-      helpValue: "none|wal|fsync",
-      description: "what must be on disk before an answer; default: fsync",
+    ...inGroup("existing cluster", {
+      cluster: Flags.string({ helpValue: "FILE", description: "serve the cluster that this file describes" }),
+      id: Flags.string({
+        ...byDefault("none"),
+        helpValue: "N,…|all",
+        description: "replicas of that cluster to start on this machine",
+      }),
     }),
-    data: Flags.string({
-      helpValue: "DIR",
-      description: "journals and the cluster's file; a later start continues from them; default: results/serve/NAME",
+    ...inGroup("API", {
+      "read-by": Flags.string({
+        ...byDefault("log, or the protocol's own"),
+        helpValue: "log|index|lease|quorum",
+        description: "how linearizable reads are served",
+      }),
+      timeout: Flags.string({ default: "10s", helpValue: "TIME", description: "how long to retry a request" }),
+      ...listenFlags("127.0.0.1:7379"),
     }),
-    set: Flags.string({ ...repeatable, helpValue: "KEY=VALUE", description: "an option of the protocol" }),
-    cluster: Flags.string({
-      helpValue: "FILE",
-      description: "serves this cluster, on any machines: replaces the flags above",
-    }),
-    id: Flags.string({
-      helpValue: "N,…|all",
-      description: "with --cluster: replicas that are started here; default: none, they run already",
-    }),
-    "read-by": Flags.string({
-      helpValue: "log|index|lease|quorum",
-      description: "how linearizable reads are answered; default: log, or the protocol's own way",
-    }),
-    timeout: Flags.string({ default: "10s", helpValue: "TIME", description: "how long a request is retried" }),
-    ...listenFlags("127.0.0.1:7379"),
   };
 
   async run(): Promise<void> {

@@ -3,7 +3,7 @@ import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../core/errors.ts";
 import { parseSettings, wholeNumber } from "../../core/option.ts";
 import { Command } from "../command.ts";
-import { repeatable } from "../run-flags.ts";
+import { quietFlags, repeatable } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
 import { failure } from "../terminal.ts";
 
@@ -25,7 +25,7 @@ interface TestResult {
 export default class Test extends Command {
   static override summary = summaries.test;
   static override description =
-    "The same cases that paxbench/testing hands to a test runner. Exit code 1: a case failed. A step that never returns stops it: paxbench fuzz says at which seed.";
+    "The tests cover codecs, crashes, partitions, slow disks, determinism and random faults. paxbench/testing exports the same cases for your own test runner. The exit code is 1 if a case fails. If the command hangs, paxbench fuzz finds the seed that causes it.";
   static override examples = [
     "paxbench test -p ./my-protocol",
     "paxbench test -p ./my-protocol --only 'a leader that dies'",
@@ -36,15 +36,16 @@ export default class Test extends Command {
       char: "p",
       required: true,
       helpValue: "NAME",
-      description: "built-in name, path or package",
+      description: "protocol to test: a built-in name, a path or a package",
     }),
-    only: Flags.string({ default: "", helpValue: "TEXT", description: "the cases with this in their name" }),
-    seeds: Flags.string({ default: "50", helpValue: "N", description: "runs under random faults" }),
+    only: Flags.string({ default: "", helpValue: "TEXT", description: "run only the cases whose name contains TEXT" }),
+    seeds: Flags.string({ default: "50", helpValue: "N", description: "number of runs under random faults" }),
     set: Flags.string({
       ...repeatable,
       helpValue: "KEY=VALUE",
-      description: "an option of the protocol",
+      description: "set an option of the protocol; repeatable",
     }),
+    quiet: { ...quietFlags.quiet, description: "do not list the cases that pass" },
   };
 
   async run(): Promise<TestResult> {
@@ -67,7 +68,9 @@ export default class Test extends Command {
     for (const { name, run } of chosen) {
       const detail = await run().then(() => null, messageOf);
       const remarks = pending.splice(0);
-      this.log(detail === null ? `${remarks.length === 0 ? "✓" : "!"} ${name}` : failure(detail));
+      if (detail !== null) this.log(failure(detail));
+      else if (remarks.length > 0) this.log(`! ${name}`);
+      else if (!flags.quiet) this.log(`✓ ${name}`);
       for (const remark of remarks) this.log(`  ${remark}`);
       cases.push({ name, passed: detail === null, detail, ...(remarks.length > 0 && { remarks }) });
     }

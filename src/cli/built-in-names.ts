@@ -1,0 +1,24 @@
+/** The built-in names that flags take, for shell completion and for hints in error messages. */
+import { planNames } from "../experiment/sweep/plan-file.ts";
+import { costNames } from "../plan/load-costs.ts";
+import { scenarioNames } from "../plan/scenario.ts";
+import { topologyNames } from "../plan/topology.ts";
+import { listPlugins } from "../plugins/modules.ts";
+
+const builtInNames: Readonly<Record<string, readonly string[]>> = {
+  protocol: [...listPlugins("protocol"), ...listPlugins("external system"), "all"],
+  workload: listPlugins("workload"),
+  topology: topologyNames(),
+  scenario: scenarioNames(),
+  costs: costNames(),
+  plan: planNames(),
+};
+
+/** Returns the names of protocols, workloads and so on, which `paxbench list` takes. */
+export const listedNames = (): string[] => Object.values(builtInNames).flatMap((names) => names.filter(isNotAll));
+
+const isNotAll = (name: string): boolean => name !== "all";
+
+/** Returns the known values of a flag. Its help value lists them if it takes one of a few words, as in inproc|tcp|sim. */
+export const valuesOfFlag = (name: string, helpValue: unknown): readonly string[] =>
+  builtInNames[name] ?? (/^[a-z]+(\|[a-z]+)+$/.test(String(helpValue)) ? String(helpValue).split("|") : []);

@@ -1,0 +1,93 @@
+/** Guesses what a user meant by a wrong command line. This module is loaded only after an error. */
+import { parseList } from "../core/spelling.ts";
+import { variedFlags } from "../experiment/sweep/vary.ts";
+import { harnessOptions } from "../plan/harness-options.ts";
+import { builtInPlugin, listPlugins, loadProtocol, loadWorkload } from "../plugins/modules.ts";
+import { didYouMean } from "../text/did-you-mean.ts";
+import { quoted } from "../text/shell.ts";
+import { valuesOfFlag } from "./built-in-names.ts";
+
+type Flags = Readonly<Record<string, { readonly type: string; readonly helpValue?: unknown }>>;
+
+/** The names that other benchmark tools have for our flags. */
+const synonyms: Readonly<Record<string, readonly string[]>> = {
+  replicas: ["n", "nodes", "servers", "size"],
+  clients: ["c", "concurrency", "connections", "threads", "users"],
+  rate: ["qps", "rps", "throughput"],
+  duration: ["d", "t", "time"],
+  repeat: ["count", "iterations", "runs"],
+  sites: ["regions"],
+  scenario: ["faults", "nemesis"],
+  out: ["o", "output"],
+  quiet: ["q", "silent", "no-progress"],
+};
+
+const meant = (words: string): string => ` (did you mean ${words}?)`;
+
+const spelling = (flag: string): string => (flag === "protocol" ? "-p" : `--${flag}`);
+
+/** Returns a hint for a flag that the command does not have, or "". `argv` has the words after the command's name. */
+export async function flagHint(typed: string, flags: Flags, argv: readonly string[]): Promise<string> {
+  const name = typed.replace(/^-+/, "");
+  const words = argv.flatMap((word) => (word.startsWith(`${typed}=`) ? [typed, word.slice(typed.length + 1)] : word));
+  const next = words[words.indexOf(typed) + 1];
+  const value = next === undefined || next.startsWith("-") ? "VALUE" : quoted(next);
+
+  const synonym = Object.keys(flags).find((flag) => Object.hasOwn(synonyms, flag) && synonyms[flag]!.includes(name));
+  if (synonym !== undefined) return meant(`--${synonym}`);
+  const choice = name.replace(/^simulat\w+$/, "sim");
+  const chooser = flagWithValues([choice], flags);
+  if (chooser !== undefined) return meant(`${spelling(chooser)} ${choice}`);
+  if ("set" in flags && (await optionNames()).includes(name)) return meant(`--set ${name}=${value}`);
+  if ("duration" in flags && ["vary", "plan", "resume"].includes(name)) return meant(`paxbench sweep ${typed}`);
+  return didYouMean(
+    `--${name}`,
+    Object.keys(flags).map((flag) => `--${flag}`),
+  );
+}
+
+/** Returns a hint for arguments that lack their flag, or "". */
+export function argumentHint(words: readonly string[], flags: Flags): string {
+  const items = words.flatMap(parseList);
+  const flag = flagWithValues(items, flags);
+  if (flag !== undefined) return meant(`${spelling(flag)} ${items.join(",")}`);
+  if (valuesOfFlag("plan", "").includes(words[0]!)) return meant(`paxbench sweep --plan ${words[0]}`);
+  const [, key, value] = /^([\w.-]+)=(.+)$/.exec(words[0]!) ?? [];
+  if (key === undefined || value === undefined) return "";
+  if ("vary" in flags && isList(value)) return meant(`--vary ${quoted(words[0]!)}`);
+  if (Object.hasOwn(flags, key)) return meant(`${spelling(key)} ${quoted(value)}`);
+  return "set" in flags ? meant(`--set ${quoted(words[0]!)}`) : "";
+}
+
+/** Adds a pointer to `--vary` to an error that is about a list where one value is expected. */
+export function withListHint(message: string, command: string, argv: readonly string[]): string {
+  if (/did you mean|--sites/.test(message)) return message;
+  const words = argv.flatMap((word) => /^(--[\w-]+)=(.*)$/s.exec(word)?.slice(1) ?? word);
+  const settings = words.flatMap((word, at) => {
+    const flag = words[at - 1]?.slice(2);
+    if (flag === "set") return [/^([^=]+)=(.*)$/s.exec(word)?.slice(1) ?? []];
+    return variedFlags.some((varied) => varied === flag) ? [[flag!, word]] : [];
+  });
+  const [key, list] = settings.find(([, value = ""]) => isList(value) && message.includes(value)) ?? [];
+  if (key === undefined || list === undefined) return message;
+  // "0,5" may also be a decimal comma, so the advice on punctuation stays for it.
+  const problem = /^\d+,\d+$/.test(list) ? message : message.replace(/ \(one value, [^)]*\)/, "");
+  const vary = `${command === "sweep" ? "" : "paxbench sweep "}--vary ${quoted(`${key}=${list}`)}`;
+  return `${problem}; for several values, use ${vary}`;
+}
+
+/** A part with a leading zero, as in 0,02 or 10,000, belongs to one number. */
+const isList = (text: string): boolean => /,|\d\.\.\d/.test(text) && !/,0\d|=/.test(text);
+
+const flagWithValues = (values: readonly string[], flags: Flags): string | undefined =>
+  Object.keys(flags).find((flag) =>
+    values.every((value) => valuesOfFlag(flag, flags[flag]!.helpValue).includes(value)),
+  );
+
+async function optionNames(): Promise<string[]> {
+  const modules = await Promise.all([
+    ...listPlugins("protocol").map((name) => loadProtocol(builtInPlugin("protocol", name))),
+    ...listPlugins("workload").map((name) => loadWorkload(builtInPlugin("workload", name))),
+  ]);
+  return [harnessOptions, ...modules.map(({ options }) => options)].flatMap((options) => Object.keys(options));
+}

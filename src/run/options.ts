@@ -1,0 +1,79 @@
+/** The options of "paxbench/run". They are the flags of the commands, and have the same defaults. */
+
+type Value = string | number | boolean;
+type OneOrMore<T> = T | readonly T[];
+type Optional<T> = { readonly [K in keyof T]?: T[K] | undefined };
+
+/** The flags that `run` and `sweep` share. Times are strings with a unit, such as "500ms" or "10s". */
+interface SharedFlags {
+  /** Built-in names, "all", paths or packages. `ALIAS=NAME` runs a protocol under another name. */
+  protocol: OneOrMore<string>;
+  /** Options of the protocols, the workload and the harness, such as `{ reads: 0.9 }`. */
+  set: Readonly<Record<string, Value>>;
+  "read-by": "log" | "index" | "lease" | "quorum" | "local";
+  durability: "none" | "wal" | "fsync";
+  transport: "inproc" | "tcp" | "sim";
+  /** A built-in name or a file. */
+  topology: string;
+  /** The sites that get a replica. */
+  sites: OneOrMore<string>;
+  replicas: number;
+  /** The site or the number of the initial leader. */
+  leader: string | number;
+  /** CPU costs for the simulator: a built-in name or a file. */
+  costs: string;
+  /** The file of a running cluster. */
+  cluster: string;
+  /** The addresses of a running external system. */
+  endpoints: OneOrMore<string>;
+  /** A built-in name, a path or a package. */
+  workload: string;
+  /** The conflict rate, 0 … 1. */
+  conflict: number;
+  /** The number of clients per site. */
+  clients: number;
+  /** Operations per second in an open loop. Without it the loop is closed. */
+  rate: number;
+  duration: string;
+  /** A time, "auto" or "auto:TIME". */
+  warmup: string;
+  repeat: number;
+  seed: number;
+  /** The faults to inject: a built-in name or a file. */
+  scenario: string;
+  spares: number;
+  /** Checks linearizability on all operations, not on a sample. */
+  history: boolean;
+  /** Bounds such as "response.p99<50ms". Each run has their verdicts in `thresholds`. */
+  threshold: OneOrMore<string>;
+  /** The result folder, which must be new or empty. The default is a new folder in `results/`. */
+  out: string;
+  /** Writes only the data, which saves the seconds that figures take. */
+  "no-report": boolean;
+  /** Aborts the experiment. Finished runs stay in the result folder. */
+  signal: AbortSignal;
+}
+
+interface RunFlags extends SharedFlags {
+  /** The folder for CPU profiles. */
+  "cpu-prof": string;
+}
+
+interface SweepFlags extends SharedFlags {
+  /** The values of each flag or option that varies, such as `{ conflict: [0, 0.1, 1], clients: "1..8" }`. */
+  vary: Readonly<Record<string, OneOrMore<Value>>>;
+  /** A predefined sweep: a built-in name or a file. */
+  plan: string;
+  /** Runs only a part of the sweep, such as "3/16". */
+  shard: string;
+  /** The result folder of an interrupted sweep. */
+  resume: string;
+}
+
+type CamelCase<S> = S extends `${infer First}-${infer Rest}` ? `${First}${Capitalize<Rest>}` : S;
+
+/** A flag such as `--read-by` may be written as `"read-by"` or as `readBy`. */
+type OptionsOf<Flags> = Optional<Flags & { [K in keyof Flags as CamelCase<K> & string]: Flags[K] }>;
+
+export type RunOptions = OptionsOf<RunFlags>;
+export type SweepOptions = OptionsOf<SweepFlags>;

@@ -1,0 +1,76 @@
+import { expect, test } from "vitest";
+import commands from "../../src/cli/commands/index.ts";
+import { argumentHint, flagHint, withListHint } from "../../src/cli/hints.ts";
+import { joinLists } from "../../src/cli/oclif.ts";
+import { planOf } from "../../src/plan/plan.ts";
+import { flagsOf } from "../support/flags.ts";
+
+const parsed = (line: string) => {
+  const [name, ...words] = line.split(" ");
+  return { name: name!, flags: commands[name as "run"].flags, words };
+};
+
+test.each([
+  ["run --reads 0.9", "--set reads=0.9"],
+  ["run --batch=1", "--set batch=1"],
+  ["run --preVote --json", "--set preVote=VALUE"],
+  ["run --nodes 5", "--replicas"],
+  ["fuzz -n 5", "--replicas"],
+  ["run --sim", "--transport sim"],
+  ["sweep --simulated", "--transport sim"],
+  ["run --fsync", "--durability fsync"],
+  ["run --raft", "-p raft"],
+  ["run --vary conflict=0,1", "paxbench sweep --vary"],
+  ["rank --sim", "--simulate"],
+  ["run --duraton 3s", "--duration"],
+])("%s suggests %s", async (line, meant) => {
+  const { flags, words } = parsed(line);
+  expect(await flagHint(words[0]!.split("=")[0]!, flags, words)).toBe(` (did you mean ${meant}?)`);
+});
+
+test.each(["check --reads 0.9", "check --servers 5", "run --constructor"])("%s suggests nothing", async (line) => {
+  const { flags, words } = parsed(line);
+  expect(await flagHint(words[0]!, flags, words)).toBe("");
+});
+
+test.each([
+  ["sweep conflict-rate", "--plan conflict-rate"],
+  ["run conflict-rate", "paxbench sweep --plan conflict-rate"],
+  ["run raft,epaxos", "-p raft,epaxos"],
+  ["run leader-crash", "--scenario leader-crash"],
+  ["run tcp", "--transport tcp"],
+  ["sweep conflict=0,1", "--vary conflict=0,1"],
+  ["run clients=4", "--clients 4"],
+  ["run reads=0.9", "--set reads=0.9"],
+])("%s suggests %s", (line, meant) => {
+  const { flags, words } = parsed(line);
+  expect(argumentHint(words, flags)).toBe(` (did you mean ${meant}?)`);
+});
+
+test.each([
+  ["run --conflict 0,0.1,1", /0\.\.1; for several values, use paxbench sweep --vary conflict=0,0\.1,1$/],
+  ["run --clients 1..8", /sweep --vary clients=1\.\.8$/],
+  ["sweep --transport sim,tcp", /use --vary transport=sim,tcp$/],
+  ["run --set batch=1,64", /sweep --vary batch=1,64$/],
+  ["run --conflict 0,3", /a point before decimals.*--vary conflict=0,3$/],
+  ["run --conflict 0,02", /between thousands\)$/],
+  ["run --rate 10,000", /between thousands\)$/],
+])("%s ends with %s", async (line, ending) => {
+  const { name, words } = parsed(line);
+  const given = { [words[0]!.slice(2)]: words[0] === "--set" ? [words[1]] : words[1] };
+  const message = await planOf(flagsOf(given), ".").then(String, (error: Error) => error.message);
+  expect(withListHint(message, name, words)).toMatch(ending);
+});
+
+test.each([
+  ["-p omnipaxos, epaxos, raft --json", "-p omnipaxos,epaxos,raft --json"],
+  ["--vary clients=1 , 2 ,4", "--vary clients=1,2,4"],
+  ["--set a=x, b=y", "--set a=x, b=y"],
+  ["-p raft, --json", "-p raft, --json"],
+  ["one, two", "one, two"],
+])("%s is read as %s", (typed, read) => expect(joinLists(typed.split(" "))).toEqual(read.split(" ")));
+
+test("a comma at the end of a list of protocols is ignored", async () => {
+  const { protocols } = await planOf(flagsOf({ protocol: ["raft,", "other=raft"] }), ".");
+  expect(protocols.map(({ name }) => name)).toEqual(["raft", "other"]);
+});
