@@ -12,7 +12,7 @@ import { violations, warnings } from "./summary.ts";
 import { figure, table } from "./table.ts";
 import { prose, terminalWidth } from "./terminal.ts";
 
-/** Beyond this many lines, the table has only those that were simulated. */
+/** Beyond this many lines, the table has only the best of each protocol and those that were simulated. */
 const maxLines = 20;
 
 export const rankSummary = (
@@ -22,9 +22,12 @@ export const rankSummary = (
 ): { text: string; advice: string[] } => {
   const { rows, results, isComplete } = ranking;
   const groups = groupsOf(rows);
-  const shown = groups.filter(({ row }, index) => index < maxLines || row.replay !== null);
+  const firsts = plan.protocols.map(({ name }) => groups.find(({ protocols }) => protocols.includes(name)));
+  const shown = groups.filter(
+    (group, index) => index < maxLines || group.row.replay !== null || firsts.includes(group),
+  );
   const failures = violations(results);
-  const advice = isComplete && failures.length === 0 ? adviceOn(groups) : [];
+  const advice = isComplete && failures.length === 0 ? adviceOn(shown) : [];
   const omitted = groups.length - shown.length;
   const { drawn, abbreviations } = fittedTable(plan, ranking, shown, width);
   const notes = [

@@ -87,6 +87,8 @@ const checkTable = ({ rows }: Ranking, lines: Record<string, string>[], sites: r
   const shown = lines.flatMap((line) => combinationsOf(line, sites).map((name) => ({ name, line })));
   expect(new Set(shown.map(({ name }) => name)).size).toBe(shown.length);
   expect(shown.length < rows.length).toBe(text.includes("not shown"));
+  const protocols = new Set(lines.flatMap((line) => line["protocol"]!.split(", ")));
+  expect(protocols).toEqual(new Set(rows.map(({ protocol }) => protocol)));
   const byName = new Map(rows.map((row) => [nameOf(row), row]));
   const untrue = shown.filter(({ name, line }) => {
     const { simulated, theory, toleratedFailures } = byName.get(name)!;
