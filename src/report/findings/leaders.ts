@@ -42,6 +42,8 @@ export interface Lead {
   readonly who: string;
   /** The value or the lead over the next best, and whether the load generator was the limit. It may be empty. */
   readonly margin: string;
+  /** The margin without values or names, if the lead over the next best can stand for it. */
+  readonly briefMargin: string;
   readonly exact: string;
 }
 
@@ -62,7 +64,8 @@ export function leads(metric: Metric, points: readonly Point[]): Lead[] {
         location: where(covered, points, longest),
         values: where(covered, points, longest, withUnit).replace(/^at /, ""),
         who,
-        margin: [...details(metric.measure, own), ...limit].join(", "),
+        margin: [...details(metric.measure, own, false), ...limit].join(", "),
+        briefMargin: [...details(metric.measure, own, true), ...limit].join(", "),
         exact: own
           .map((one) => located(one.point, exactly(metric.measure, own.length === 1 ? one.all : front(one))))
           .join(" "),
@@ -98,13 +101,14 @@ function winners({ ranking }: Standing): string {
 }
 
 /** All of `own` have the same winners. */
-function details(measure: Measure, own: readonly Standing[]): string[] {
+function details(measure: Measure, own: readonly Standing[], isBrief: boolean): string[] {
   const rankings = own.flatMap(({ ranking }) => ranking ?? []);
   const [first] = rankings;
   if (first === undefined) return [];
   const isTie = first.others.length === 0;
   const notes = own.length === 1 ? [amount(measure, medians(first.leaders))] : closeness(measure, rankings, isTie);
-  return isTie || !first.clear ? notes : [...notes, ...lead(measure, rankings)];
+  const ahead = isTie || !first.clear ? [] : lead(measure, rankings, !isBrief && rankings.length === 1);
+  return isBrief && ahead.length > 0 ? ahead : [...notes, ...ahead];
 }
 
 /** Says how far apart the leaders are at most, since a tie does not mean that their values are equal. */
@@ -117,20 +121,19 @@ function closeness(measure: Measure, rankings: readonly Ranking[], isTie: boolea
   return [widest < 1 ? `within ${atMost(widest)} of each other` : amount(measure, values.flat())];
 }
 
-/** Compares each leader with the best of the others at each point. That series is named only for a single point. */
-function lead(measure: Measure, rankings: readonly Ranking[]): string[] {
+/** Compares each leader with the best of the others at each point. That series can be named for a single point. */
+function lead(measure: Measure, rankings: readonly Ranking[], isNamed: boolean): string[] {
   const ratios = rankings.flatMap(({ leaders, others }) =>
     medians(leaders).map((value) => value / others[0]!.spread.median),
   );
   // A percentage says nothing if one side is zero or nearly so.
   if (ratios.some((ratio) => ratio < 0.01 || ratio === Infinity)) return [];
   const { others } = rankings[0]!;
-  const next =
-    rankings.length > 1
-      ? "the next best"
-      : list(others.filter((one) => lookEqual(medians([one, others[0]!]))).map(({ name }) => name));
+  const next = isNamed
+    ? list(others.filter((one) => lookEqual(medians([one, others[0]!]))).map(({ name }) => name))
+    : "the next best";
   if (measure.better === "less") return [`${range(ratios.map((ratio) => 100 - ratio * 100))} % below ${next}`];
   if (Math.min(...ratios) >= 2)
-    return [`${range(ratios, 0.1)} times ${rankings.length > 1 ? next : `that of ${next}`}`];
+    return [`${range(ratios, 0.1)} times ${isNamed ? `that of ${next}` : next}`];
   return [`${range(ratios.map((ratio) => ratio * 100 - 100))} % above ${next}`];
 }

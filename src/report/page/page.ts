@@ -114,7 +114,8 @@ function measuredTables(sources: readonly Source[], ofRuns: boolean): (Table | n
 }
 
 function answerOf(answer: Answer): Html {
-  return html`<div class="answer">${htmlOf(answer)}<p class="small">${answer.notes.join(" · ")}</p></div>
+  const rows = answer.rows.map((row) => row.map((cell) => ({ ...cell, text: cell.text.replaceAll(" %", "\u00a0%") })));
+  return html`<div class="answer${answer.isSwept ? " swept" : ""}">${htmlOf({ ...answer, rows })}<p class="small">${answer.notes.join(" · ")}</p></div>
 `;
 }
 
@@ -145,10 +146,11 @@ ${names.map(
 function sectionOf(section: Section, drawings: ReadonlyMap<string, string>, protocols: Html | string): Html {
   const { title, answer, conditions, certainty, findings, figures, tables } = section;
   const [first = "", ...others] = figures.map((figure) => figureOf(figure, drawings.get(figure.name)!));
+  const groups = findings.toSorted((a, b) => Number(a.repeatsTable ?? 0) - Number(b.repeatsTable ?? 0));
   return html`<h2>${title}</h2>
 ${answer === null ? "" : answerOf(answer)}${protocols}
 <div class="figures">
-${first}<div class="prose">${findings.map(findingGroup)}<p class="small">${conditions}<br>${certainty}</p></div>
+${first}<div class="prose">${groups.map(findingGroup)}<p class="small">${conditions}<br>${certainty}</p></div>
 </div>
 <div class="figures">
 ${others}</div>

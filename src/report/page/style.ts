@@ -31,8 +31,8 @@ th:first-child, td:first-child { text-align: left; white-space: normal; min-widt
 .unknown { color: var(--muted); }
 h4 { font-size: .9rem; margin: .7rem 0 .1rem; }
 ul { margin: .2rem 0 .8rem; padding-left: 1.3rem; }
-.findings { padding: 0; list-style-position: inside; }
 .findings li:has(details) { list-style: none; }
+.findings summary { list-style-position: outside; }
 summary { cursor: pointer; }
 .small, .files, figcaption { color: var(--muted); font-size: 13px; }
 .files { margin: .3rem 0 1.2rem; }
@@ -65,20 +65,20 @@ export const figureStyle = `
 .figures .whole { grid-column: 1 / -1; }
 .figures svg { display: block; min-width: calc(.8 * var(--width)); }
 .figures h3 { margin-top: .3rem; }
-.prose { min-width: 0; overflow-wrap: anywhere; }
+.prose { min-width: 0; margin: .3rem 0 1rem; font-size: 14px; overflow-wrap: anywhere; }
 .whole + .prose { grid-column: 1 / -1; }
 .findings li { margin-bottom: .25rem; }
 .more { margin-bottom: .5rem; }
-.more > ul { margin-left: 1rem; }
 .all { display: none; }
 body:has(.protocols input:not(:checked)) .all { display: inline; }
-.answer table { font-size: 14px; }
-.answer th, .answer td { padding: .3rem 1.2rem .3rem 0; overflow-wrap: break-word; }
+.answer th, .answer td { min-width: 0; padding: .25rem 1rem .25rem 0; overflow-wrap: break-word; }
 .answer td { border-bottom: 0; }
 .answer tr:has(td:first-child:not(:empty)) { border-top: 1px solid var(--line); }
-.answer td:first-child { font-weight: 600; }
+.answer td:first-child { min-width: 0; font-weight: 600; }
+.answer th:first-child { min-width: 0; }
+.answer table { font-size: 13.5px; }
 .answer p { margin: .3rem 0; }
-.protocols { position: sticky; top: 0; z-index: 1; display: flex; flex-wrap: wrap; gap: .1rem 1.2rem; margin: 1rem 0 0;
+.protocols { position: sticky; top: 0; z-index: 1; display: flex; flex-wrap: wrap; gap: .1rem .9rem; margin: .8rem 0 .4rem;
   padding: .3rem .8rem; border: 1px solid var(--line); background: var(--paper); font-size: 13px; }
 .protocols[hidden], .tip[hidden], .spot[hidden] { display: none; }
 .protocols b { display: inline-block; width: .8em; height: .8em; margin: 0 .4em; }
@@ -94,7 +94,16 @@ body:has(.protocols input:not(:checked)) .all { display: inline; }
 @media screen and (max-width: 600px) {
   h1 { font-size: 1.15rem; }
   h2 { margin-top: 1.2rem; }
-  .protocols { position: static; gap: .1rem .8rem; }
+  .protocols { position: static; padding: .3rem; }
+  .protocols button { display: none; }
+  .answer th, .answer td { padding-right: .5rem; }
+  .swept table, .swept thead, .swept tbody { display: block; }
+  .swept tr { display: grid; grid-template-columns: 6.5rem 1fr; padding: .2rem 0; }
+  .swept th, .swept td { padding-block: 0; border: 0; }
+  .swept td:first-child { grid-column: 1 / -1; }
+  .swept td:nth-child(2) { grid-row: span 3; }
+  .swept td:nth-child(n + 4) { color: var(--muted); }
+  .swept td:empty, .swept th:first-child, .swept th:nth-child(n + 4) { display: none; }
 }
 @media print {
   .protocols, .tip, .spot { display: none; }

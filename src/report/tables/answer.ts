@@ -15,6 +15,8 @@ import { plainCell, plainColumn, type Table } from "./table.ts";
 export interface Answer extends Pick<Table, "columns" | "rows" | "words"> {
   /** The remarks without which the table would mislead. */
   readonly notes: readonly string[];
+  /** This is set if the second column has values of a sweep. A narrow screen then stacks the cells that follow it. */
+  readonly isSwept?: boolean;
 }
 
 /** Builds a table of words. It leaves out the columns that are empty in every row. */
@@ -41,7 +43,7 @@ export function answerTable(setting: Setting, axis: SweepAxis | null): Answer {
       index === 0 ? metric.noun : "",
       lead.values,
       lead.who,
-      lead.margin,
+      axis === null ? lead.margin : lead.briefMargin,
       crossings
         .filter(({ from }) => lead.points.includes(from))
         .map(({ from, brief }) => phrase(brief, byPanel(lead.points).length > 1 ? withPanels([from.panel]) : ""))
@@ -49,11 +51,11 @@ export function answerTable(setting: Setting, axis: SweepAxis | null): Answer {
     ]);
   });
   if (rows.length === 0) return values(metrics, all, setting, notes);
-  const hasCrossing = rows.some((row) => row.at(-1) !== "");
-  return answerOf(["measure", titleOf(axis?.key ?? ""), "ahead", "margin", "crossing"], rows, [
-    ...(hasCrossing ? ["a crossing is interpolated linearly, and lies between the measured points in brackets"] : []),
-    ...notes,
-  ]);
+  const titles = ["measure", titleOf(axis?.key ?? ""), "ahead", "margin", "crossing"];
+  const crossing = rows.some((row) => row.at(-1) !== "")
+    ? ["a crossing is interpolated linearly, and lies between the measured points in brackets"]
+    : [];
+  return { ...answerOf(titles, rows, [...crossing, ...notes]), isSwept: axis !== null };
 }
 
 function values(metrics: readonly Metric[], points: readonly Point[], { series }: Setting, notes: string[]): Answer {
