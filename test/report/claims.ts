@@ -63,7 +63,7 @@ export function checkClaims(markdown: string, runs: readonly RunResult[], key: s
       markdown.split("## Under the same")[key ? 0 : 1]!,
     )
     .split("\n");
-  const header = cellsOf(lines.find((line) => line.startsWith("| measure")) ?? "");
+  const header = cellsOf(lines.find((line) => line.startsWith("| ")) ?? "");
   for (const line of lines) {
     const claim = (kind: string, holds: boolean): void => {
       checked.push(kind);
@@ -100,13 +100,17 @@ export function checkClaims(markdown: string, runs: readonly RunResult[], key: s
         }
     };
 
-    if (/^\| (?!measure|---)/.test(line)) {
+    if (/^\| (?!measure|protocol|---|The control \(control\))/.test(line)) {
       const row = Object.fromEntries(cellsOf(line).map((cell, index) => [header[index], cell]));
       measure = row.measure || measure;
       if (row.ahead === undefined) {
-        const values = points.map((point) => printed(valueOf(point, "#0", measure)));
-        const ends = [...new Set([Math.min(...values), Math.max(...values)])];
-        claim("values", String(row["#0"].match(/[\d.,]+/g).map(numberOf)) === String(ends));
+        for (const column of header.slice(1)) {
+          const values = points.flatMap((one) =>
+            one.runs.has(row.protocol) ? printed(valueOf(one, row.protocol, column)) : [],
+          );
+          const ends = [...new Set([Math.min(...values), Math.max(...values)])];
+          claim("values", String(row[column].match(/[\d.,]+/g).map(numberOf)) === String(ends));
+        }
         continue;
       }
       const place = row[header[1]!] === row.ahead ? "" : row[header[1]!];

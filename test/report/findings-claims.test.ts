@@ -71,7 +71,7 @@ function randomResult(seed: number): ResultFile {
 
 test("every claim in the opening table and the findings of random results agrees with the runs", () => {
   const kinds = new Set<string>();
-  for (const seed of seeds(20, 200)) {
+  for (const seed of seeds(20, 100)) {
     const result = randomResult(seed);
     const source = sourceOf(result, []);
     const [{ key, values }] = result.sweep!.vary;

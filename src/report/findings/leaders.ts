@@ -14,6 +14,8 @@ import { amount, atMost, capitalized, list, lookEqual, phrase, range } from "./w
 /** With more panels that differ in their leaders, a sentence covers points of any panels, and may only count them. */
 export const maxPanels = 4;
 
+export const tooNoisy = "too noisy to rank from single runs";
+
 export interface Standing {
   readonly point: Point;
   readonly all: readonly Contender[];
@@ -92,7 +94,7 @@ export function located(point: Point, text: string): string {
 }
 
 function winners({ ranking }: Standing): string {
-  if (ranking === null) return "too noisy to rank from single runs";
+  if (ranking === null) return tooNoisy;
   if (ranking.others.length === 0) return "no clear winner";
   return list(
     ranking.leaders.map(({ name }) => name),
@@ -133,7 +135,6 @@ function lead(measure: Measure, rankings: readonly Ranking[], isNamed: boolean):
     ? list(others.filter((one) => lookEqual(medians([one, others[0]!]))).map(({ name }) => name))
     : "the next best";
   if (measure.better === "less") return [`${range(ratios.map((ratio) => 100 - ratio * 100))} % below ${next}`];
-  if (Math.min(...ratios) >= 2)
-    return [`${range(ratios, 0.1)} times ${isNamed ? `that of ${next}` : next}`];
+  if (Math.min(...ratios) >= 2) return [`${range(ratios, 0.1)} times ${isNamed ? `that of ${next}` : next}`];
   return [`${range(ratios.map((ratio) => ratio * 100 - 100))} % above ${next}`];
 }

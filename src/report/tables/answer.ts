@@ -1,6 +1,6 @@
 /** The small table that opens a section: which series is ahead where, and where that changes. */
 import { changes } from "../findings/crossed.ts";
-import { leads } from "../findings/leaders.ts";
+import { leads, tooNoisy } from "../findings/leaders.ts";
 import { latencies, type Metric, stall, throughput } from "../findings/metrics.ts";
 import { byPanel, type Point, pointsOf, withoutControls, withPanels } from "../findings/points.ts";
 import { contenders, medians } from "../findings/rank.ts";
@@ -10,6 +10,7 @@ import type { Setting } from "../series/setting.ts";
 import type { SweepAxis } from "../series/sweep.ts";
 import { titleOf } from "../series/sweep-points.ts";
 import { toleranceKey } from "../series/tolerance.ts";
+import { isControl } from "../verdict.ts";
 import { plainCell, plainColumn, type Table } from "./table.ts";
 
 export interface Answer extends Pick<Table, "columns" | "rows" | "words"> {
@@ -30,7 +31,7 @@ export function answerOf(titles: readonly string[], rows: readonly string[][], n
   };
 }
 
-/** `axis` is null if nothing varies. If there is nothing to rank, the table has the values of each series. */
+/** `axis` is null if nothing varies. If nothing can be ranked, the table has the values of each series. */
 export function answerTable(setting: Setting, axis: SweepAxis | null): Answer {
   const all = pointsOf(setting, axis?.key ?? null);
   const points = withoutControls(all);
@@ -50,7 +51,8 @@ export function answerTable(setting: Setting, axis: SweepAxis | null): Answer {
         .join("; "),
     ]);
   });
-  if (rows.length === 0) return values(metrics, all, setting, notes);
+  if (rows.length === 0) return values(metrics, all, notes);
+  if (rows.every((row) => row[2] === tooNoisy)) return values(metrics, all, [tooNoisy, ...notes]);
   const titles = ["measure", titleOf(axis?.key ?? ""), "ahead", "margin", "crossing"];
   const crossing = rows.some((row) => row.at(-1) !== "")
     ? ["a crossing is interpolated linearly, and lies between the measured points in brackets"]
@@ -58,16 +60,18 @@ export function answerTable(setting: Setting, axis: SweepAxis | null): Answer {
   return { ...answerOf(titles, rows, [...crossing, ...notes]), isSwept: axis !== null };
 }
 
-function values(metrics: readonly Metric[], points: readonly Point[], { series }: Setting, notes: string[]): Answer {
-  const names = series.map(({ label }) => label);
-  const rows = metrics.flatMap(({ measure, noun }) => {
-    const found = points.flatMap(({ entries }) => contenders(measure, entries));
-    const cells = names.map((name) => {
-      const own = found.filter((one) => one.name === name);
-      return own.length === 0 ? "–" : amount(measure, medians(own));
-    });
-    return found.length === 0 ? [] : [[noun, ...cells]];
-  });
+function values(metrics: readonly Metric[], points: readonly Point[], notes: readonly string[]): Answer {
+  const bySeries = Map.groupBy(
+    points.flatMap(({ entries }) => entries),
+    ({ name }) => name,
+  );
+  const rows = [...bySeries].map(([name, entries]) => [
+    entries.some(({ runs }) => runs.some(isControl)) ? `${name} (control)` : name,
+    ...metrics.map(({ measure }) => {
+      const found = medians(contenders(measure, entries));
+      return found.length === 0 ? "" : amount(measure, found);
+    }),
+  ]);
   const span = points.length > 1 ? [`lowest to highest of ${points.length} points`] : [];
-  return answerOf(["measure", ...names], rows, [...span, ...notes]);
+  return answerOf(["protocol", ...metrics.map(({ noun }) => noun)], rows, [...span, ...notes]);
 }
