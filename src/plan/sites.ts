@@ -73,8 +73,12 @@ export const chosenSites = (typed: string, { name, sites }: TopologyFile): strin
     if (each.includes("@"))
       throw refusal(typed, "only replicas are placed here; allowed is --topology NAME@A+B for clients");
     const hint = (builtIn("topologies").has(name) ? otherFlagHint(names) : "") || similarSite(each, sites);
+    const own = Object.values(clouds).includes(name) ? ", or your own round trips with --topology FILE" : "";
     const allowed = sites.length <= 30 ? sites : [...sites.slice(0, 30), `and ${sites.length - 30} more`];
-    throw refusal(typed, `topology ${name} has no site "${excerpt(each)}"${hint}; allowed: ${allowed.join(", ")}`);
+    throw refusal(
+      typed,
+      `topology ${name} has no site "${excerpt(each)}"${hint}; allowed: ${allowed.join(", ")}${own}`,
+    );
   });
   const twice = chosen.find((site, index) => chosen.indexOf(site) < index);
   if (twice !== undefined) throw refusal(typed, `${twice} is named twice; allowed is one replica per site`);
