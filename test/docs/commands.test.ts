@@ -8,6 +8,7 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, wr
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { isLong } from "../support/tiers.ts";
 import { blocksOf, commandsOf, inlineCode, pages, root, wordsOf, type Page } from "./markdown.ts";
 import { refusalOf } from "./planner.ts";
 
@@ -71,6 +72,16 @@ const argumentsOf = (words: readonly string[]): string[] | null => {
 const examples: Readonly<Record<string, string>> = { "-p NAME": "raft", "--cluster FILE": "cluster.yaml" };
 const placeholder = /\b(?:NAME|FILE|DIR|KEY|LIST|RESULT|TIME|ID|KIND|N)\b|…/;
 
+/** Planning takes some ms per run, so the quick tier shortens the commands that plan hundreds. */
+const shortened = (words: readonly string[]): string[] =>
+  words.map((word, index) => {
+    if (words[index - 1] === "reproduce" && word === "all") return "swiftpaxos-fig7a";
+    return words[index - 1] === "--vary" ? word.replace(/=[\d.,]+,(?=[\d.]+$)/, "=") : word;
+  });
+
+/** These commands were planned without a refusal. They name no file, so the result holds for every page. */
+const accepted = new Set<string>();
+
 /** Returns what is wrong with each command of the page. A command with a placeholder is only parsed. */
 const problemsOf = async (page: Page): Promise<string[]> => {
   const inSentences = inlineCode(page).filter((code) => /^(?:npx )?paxbench /.test(code));
@@ -83,15 +94,18 @@ const problemsOf = async (page: Page): Promise<string[]> => {
   for (const { words, mayBePartial } of found) {
     const given = argumentsOf(words)?.map((word, index, all) => examples[`${all[index - 1]} ${word}`] ?? word);
     if (given === undefined || /^(?:-|COMMAND$|…$|$)/.test(given[0] ?? "")) continue;
+    const line = given.join(" ");
+    if (accepted.has(line)) continue;
     folder ??= folderFor(page);
     const parseOnly = given.some((word) => placeholder.test(word)) || (mayBePartial && given.length === 1);
     const refusal = await refusalOf(
-      given.filter((word, index) => word !== "…" || given[index - 1]!.startsWith("-")),
+      (isLong ? given : shortened(given)).filter((word, index) => word !== "…" || given[index - 1]!.startsWith("-")),
       folder,
       parseOnly,
     );
     const isPartial = mayBePartial && /is missing|Missing required|expects a value|^\w+ needs /.test(refusal ?? "");
-    if (refusal !== null && !isPartial) problems.push(`paxbench ${given.join(" ")}: ${refusal}`);
+    if (refusal !== null && !isPartial) problems.push(`paxbench ${line}: ${refusal}`);
+    if (refusal === null && !parseOnly && !/\.[a-z]|\//.test(line)) accepted.add(line);
   }
   return problems;
 };
