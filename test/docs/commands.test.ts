@@ -72,12 +72,8 @@ const argumentsOf = (words: readonly string[]): string[] | null => {
 const examples: Readonly<Record<string, string>> = { "-p NAME": "raft", "--cluster FILE": "cluster.yaml" };
 const placeholder = /\b(?:NAME|FILE|DIR|KEY|LIST|RESULT|TIME|ID|KIND|N)\b|…/;
 
-/** Planning takes some ms per run, so the quick tier shortens the commands that plan hundreds. */
-const shortened = (words: readonly string[]): string[] =>
-  words.map((word, index) => {
-    if (words[index - 1] === "reproduce" && word === "all") return "swiftpaxos-fig7a";
-    return words[index - 1] === "--vary" ? word.replace(/=[\d.,]+,(?=[\d.]+$)/, "=") : word;
-  });
+/** Such a command plans hundreds of built-in runs and adds nothing of its own, so only the long tier plans it. */
+const isBuiltIn = (line: string): boolean => /^(?:sweep --plan [\w-]+|reproduce \S+|calibrate)$/.test(line);
 
 /** These commands were planned without a refusal. They name no file, so the result holds for every page. */
 const accepted = new Set<string>();
@@ -97,9 +93,9 @@ const problemsOf = async (page: Page): Promise<string[]> => {
     const line = given.join(" ");
     if (accepted.has(line)) continue;
     folder ??= folderFor(page);
-    const parseOnly = given.some((word) => placeholder.test(word)) || (mayBePartial && given.length === 1);
+    const parseOnly = placeholder.test(line) || (!isLong && isBuiltIn(line)) || (mayBePartial && given.length === 1);
     const refusal = await refusalOf(
-      (isLong ? given : shortened(given)).filter((word, index) => word !== "…" || given[index - 1]!.startsWith("-")),
+      given.filter((word, index) => word !== "…" || given[index - 1]!.startsWith("-")),
       folder,
       parseOnly,
     );
