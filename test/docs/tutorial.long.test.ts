@@ -15,6 +15,7 @@ mkdirSync(join(folder, "node_modules"));
 symlinkSync(root, join(folder, "node_modules/paxbench"));
 
 let output = "";
+let replay = "";
 
 const written = new Map<string, string>();
 const write = (file: string, text: string): void => {
@@ -34,9 +35,9 @@ const edit = (lines: readonly string[]): void => {
   write("synod.ts", source.replace(side("-"), side("+")));
 };
 
-/** A seed's faults may change between versions, so a command with `--seed` is replaced by the last replay command. */
+/** A seed's faults may change between versions, so a command with `--seed` is replaced by the one that `fuzz` has printed. */
 const run = (line: string): Promise<Ended> => {
-  const command = line.includes("--seed ") ? /replay: (.*)$/m.exec(output)![1]! : line.replace(/^npx /, "");
+  const command = line.includes("--seed ") ? replay : line.replace(/^npx /, "");
   const [name, ...words] = command.split(" ");
   return runNode(name === "node" ? words : [join(root, "bin/run.js"), ...words], folder);
 };
@@ -74,6 +75,7 @@ describe.each([
           ended.push(await run(line));
           output += ended.at(-1)!.stdout;
         }
+        replay = /replay: (.*)$/m.exec(output)?.[1] ?? replay;
         assert.deepEqual(
           ended.map(({ code, stderr }) => [code, stderr]),
           lines.map(() => [expected, ""]),
