@@ -64,3 +64,7 @@ export function inMarkdown(text: string): string {
     (sign) => `\\${sign.trim()}`,
   );
 }
+
+/** Names a character that a font lacks, so that it is not lost without notice. */
+export const codePointOf = (character: string): string =>
+  `(U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0")})`;

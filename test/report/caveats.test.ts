@@ -140,7 +140,8 @@ describe("a sweep whose highest load the generator limited", () => {
   });
 
   test("has a figure and a table by site, and calls pooled latencies pooled", () => {
-    const tokyo = figureOf(source, "latency-by-site").spec.data.values.filter(({ panel }) => panel.endsWith("Tokyo"));
+    const tokyo = figureOf(source, "latency-by-site").spec.data.values.filter(({ x }) => x === "Tokyo");
+    expect(tokyo).toHaveLength(12);
     expect(tokyo[0]).toMatchObject({ series: "Protocol A", median: run(0).sites[3].latencyMs.response.p50 });
     expect(tablesOf(source)[1]).toMatchObject({ name: "sites-by-conflict", rows: { length: 13 } });
     const pooled = figuresOf(source).filter((figure) => captionOf(figure).includes("pooled"));

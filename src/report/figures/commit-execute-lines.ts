@@ -6,8 +6,12 @@ import { limitedLayer } from "./limited.ts";
 import type { Measure } from "../series/measures.ts";
 import type { Series, Setting } from "../series/setting.ts";
 import { panelsOf, seriesOf, type SweepPoint, sweepPoints, titleOf, valuesOf } from "../series/sweep-points.ts";
-import { frame, muted, pooled, seriesColour, seriesLegend, seriesShape, unit } from "./theme.ts";
-import { numericAxis, valueAxis } from "./value-axis.ts";
+import { legendOf } from "./labels.ts";
+import { lineLayer, markLayer, sideBySide, coincidenceNote } from "./lines.ts";
+import type { Medium } from "./medium.ts";
+import { panels } from "./panels.ts";
+import { twoKinds, frame, pooled, unit } from "./theme.ts";
+import { axisOver, fractionOf, numericAxis, rangeOf } from "./value-axis.ts";
 
 const kinds = ["commit", "execute"] as const;
 const quantiles = [
@@ -19,7 +23,7 @@ const quantiles = [
 const later = 1.02;
 
 /** Shows only the protocols that execute noticeably later than they commit. */
-export function commitExecuteLines(key: string, setting: Setting): TopLevelSpec | null {
+export function commitExecuteLines(key: string, setting: Setting, medium: Medium): TopLevelSpec | null {
   const all = quantiles.flatMap(({ name, at }) =>
     kinds.flatMap((kind) =>
       sweepPoints(measureOf(kind, at), key, setting).map((point) => ({ ...point, kind, quantile: name })),
@@ -31,55 +35,33 @@ export function commitExecuteLines(key: string, setting: Setting): TopLevelSpec 
   const points = all.filter((point) => series.some(({ label }) => label === point.series));
   const xs = valuesOf(points) as number[];
   if (xs.length < 2) return null;
-  const legend = seriesLegend(series);
-  const y = valueAxis(
-    "median",
-    unit("latency, ms", setting),
-    points.map((point) => point.median),
+  const legend = legendOf(
+    series.map(({ label, style }) => ({ label, symbol: style.shape })),
+    medium,
   );
-  const color = { ...seriesColour(series), legend };
-  return {
-    ...frame(pooled(`Latency to commit and to execution by ${titleOf(key)}`, setting), setting),
-    data: { values: points },
-    facet: {
-      field: "quantile",
-      type: "nominal",
-      sort: quantiles.map(({ name }) => name),
-      header: { labelAnchor: "start" },
-    },
-    columns: 2,
-    spacing: { column: 44 },
-    spec: {
-      width: 380,
-      height: 260,
-      encoding: { x: numericAxis(titleOf(key), xs), y },
-      layer: [
-        {
-          mark: { type: "line", strokeWidth: 2 },
-          encoding: {
-            color,
-            strokeDash: {
-              field: "kind",
-              type: "nominal",
-              scale: { domain: [...kinds], range: [[3, 3], []] },
-              legend: { symbolType: "stroke", symbolSize: 700, symbolStrokeColor: muted, orient: "top" },
-            },
-          },
-        },
-        {
-          mark: {
-            type: "point",
-            filled: true,
-            size: 50,
-            opacity: 1,
-            ...hover(sweptPosition(titleOf(key)), `datum.kind + ' ' + ${spreadText("median", "low", "high", "ms")}`),
-          },
-          encoding: { color, shape: { ...seriesShape(series), legend } },
-        },
-        ...limitedLayer(points, {}),
-      ],
-    },
-  };
+  const [width, height] = medium.paper ? [medium.width, 115] : [380, 260];
+  const range = rangeOf(points.map((point) => point.median));
+  const rows = sideBySide(points, ({ quantile, kind, series: label, x, median }) => ({
+    panel: `${quantile} ${kind}`,
+    line: label,
+    x: (width * xs.indexOf(x as number)) / xs.length,
+    y: height * fractionOf(range, median),
+  }));
+  const names = quantiles.map(({ name }) => name);
+  const axis = axisOver("median", unit("latency, ms", setting, medium), range);
+  const tip = hover(sweptPosition(key), `datum.kind + ' ' + ${spreadText("median", "low", "high", "ms")}`);
+  const grid = { field: "quantile", names, columns: medium.paper ? 1 : 2, width, height, y: axis };
+  const { body } = panels(rows, grid, medium, (y) => ({
+    encoding: { x: numericAxis(key, xs), y },
+    layer: [
+      lineLayer(series, legend, twoKinds("kind", "execute", "commit", medium)),
+      markLayer(series, legend, tip),
+      ...limitedLayer(points, {}, medium),
+    ],
+  }));
+  const title = pooled(`Latency to commit and to execution by ${titleOf(key)}`, setting);
+  const notes = ["Only protocols that execute later than they commit are shown.", ...coincidenceNote(rows)];
+  return { ...body, ...frame(title, setting, medium, { notes }) };
 }
 
 function measureOf(kind: LatencyKind, at: "p50" | "p99"): Measure {

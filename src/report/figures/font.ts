@@ -1,6 +1,6 @@
 /** Loads the figures' font and measures text with it. */
 import { createRequire } from "node:module";
-import { openSync } from "fontkit";
+import { type Font, openSync } from "fontkit";
 
 const { resolve } = createRequire(import.meta.url);
 const regular = resolve("@expo-google-fonts/inter/400Regular/Inter_400Regular.ttf");
@@ -14,12 +14,20 @@ export const fontFiles = [regular, semibold];
  */
 type Advance = (text: string, size: number) => number;
 
-export const advance: Advance = advanceOf(regular);
-export const boldAdvance: Advance = advanceOf(semibold);
+const regularFont = open(regular);
 
-function advanceOf(file: string): Advance {
+export const advance: Advance = advanceOf(regularFont);
+export const boldAdvance: Advance = advanceOf(open(semibold));
+
+export const hasGlyph = (character: string): boolean => regularFont.hasGlyphForCodePoint(character.codePointAt(0)!);
+
+function open(file: string): Font {
   const font = openSync(file);
   if (!("layout" in font)) throw new Error(`${file}: a collection of fonts, not one`);
+  return font;
+}
+
+function advanceOf(font: Font): Advance {
   /** A cache of widths at size 1, because a drawing measures each text many times. */
   const known = new Map<string, number>();
   return (text, size) => {

@@ -1,4 +1,5 @@
 /** Builds the Vega expressions for the tooltips of a figure's marks. */
+import { isInPercent, titleOf } from "../series/sweep-points.ts";
 
 /** Returns a tooltip with the mark's position on the first line and its value on the second. */
 export function hover(position: string, value: string) {
@@ -24,6 +25,8 @@ export function spreadText(median: string, low: string, high: string, unit: stri
 }
 
 /** Formats the position of a sweep's point: the varied value, and the panel. */
-export function sweptPosition(title: string, field = "x"): string {
-  return `${words(`${title} `)} + datum[${words(field)}] + (datum.panel ? ', ' + datum.panel : '')`;
+export function sweptPosition(key: string, field = "x"): string {
+  const value = `datum[${words(field)}]`;
+  const text = isInPercent(key) ? `format(100 * ${value}, '.6~r') + ' %'` : value;
+  return `${words(`${titleOf(key)} `)} + ${text} + (datum.panel ? ', ' + datum.panel : '')`;
 }

@@ -1,125 +1,104 @@
-/** The figure of response latency at each site, beside the lowest latency that the network allows. */
+/** The figures of latency at each site: a bar for the median, a whisker to the p99, and the network's lower bound. */
 import type { TopLevelSpec } from "vega-lite";
-import type { SiteResult } from "../../result/result.ts";
-import { figure, hover, words } from "./hover.ts";
-import { tailAxis } from "./value-axis.ts";
+import type { LatencySummary } from "../../measure/latency.ts";
+import type { RunResult, SiteResult } from "../../result/result.ts";
 import { distinct, median } from "../list.ts";
-import type { Series, Setting } from "../series/setting.ts";
-import { frame, ink, unit, wrapped } from "./theme.ts";
+import { panelOf } from "../series/families.ts";
+import { sitesDiffer } from "../series/measures.ts";
+import type { Setting } from "../series/setting.ts";
+import { panelName, panelsIn, titleOf, valuesIn } from "../series/sweep-points.ts";
+import { groupedBars } from "./grouped-bars.ts";
+import { figure, hover, words } from "./hover.ts";
+import type { Medium } from "./medium.ts";
+import { frame, unit } from "./theme.ts";
+import { tailAxis, valueAxis } from "./value-axis.ts";
 
-/** The height in px of a series at one site, and of the gap between sites. */
-const rowHeight = 17;
-const gapHeight = 16;
+export interface SitePanel {
+  /** The name is "" for the only panel. */
+  readonly name: string;
+  readonly runs: readonly RunResult[];
+  readonly latencyAt: (site: SiteResult) => LatencySummary | undefined;
+}
 
-export function latencyBySite(setting: Setting): TopLevelSpec | null {
-  const { series, runs } = setting;
-  const rows = series.flatMap(siteRows);
-  if (rows.length === 0) return null;
+/** If the whiskers are this many times as high as the highest bar, a linear axis would leave nothing of the bars. */
+const longTail = 6;
 
-  const sites = distinct(rows.map((row) => row.site));
-  const floors = sites.flatMap((site) =>
-    floorOf(
-      site,
-      runs.flatMap((run) => run.sites),
-    ),
+const whisker = "M-.12,1.3V-1.06H-.8V-1.3H.8V-1.06H.12V1.3Z";
+const level = "M-1.2,-.16H1.2V.16H-1.2Z";
+
+const response = ({ latencyMs }: SiteResult): LatencySummary => latencyMs.response;
+
+export function latencyBySite(setting: Setting, medium: Medium): TopLevelSpec | null {
+  return siteBars("Response latency by site", [{ name: "", runs: setting.runs, latencyAt: response }], setting, medium);
+}
+
+/** Draws a panel for each point of a sweep over `key`. Returns null if the sites do not differ. */
+export function latencyBySiteOver(key: string, setting: Setting, medium: Medium): TopLevelSpec | null {
+  if (!setting.runs.some(sitesDiffer)) return null;
+  const all = setting.series.flatMap(({ runs }) => runs);
+  const byPanel = Map.groupBy(all, (run) => panelName(panelOf(run, key, setting)));
+  const points = panelsIn(setting, key).flatMap((panel) =>
+    valuesIn(setting.runs, key).map((value) => ({
+      name: [...(panel === "" ? [] : [panel]), panelName({ [key]: value })].join(", "),
+      runs: byPanel.get(panel)!.flatMap(({ result }) => (result.varied![key] === value ? [result] : [])),
+      latencyAt: response,
+    })),
   );
-  const shown = [...rows.flatMap((row) => [row.p50, row.p99]), ...floors.map((one) => one.floor)];
+  return siteBars(`Response latency by site and ${titleOf(key)}`, points, setting, medium);
+}
 
-  const labels = series.map((one) => one.label);
-  // One legend covers all marks: those of the series, and then the two that all series share.
-  const legend = [
-    ...series.map((one) => ({ label: one.label, colour: one.style.colour, shape: one.style.shape })),
-    { label: "to the 99th percentile", colour: "#a6a6a6", shape: "M-1,-.12H.76V-.6H1V.6H.76V.12H-1Z" },
-    ...(floors.length > 0
-      ? [{ label: "floor: nearest-majority round trip", colour: ink, shape: "M-.12,-1H.12V1H-.12Z" }]
-      : []),
-  ];
-  const domain = legend.map((entry) => entry.label);
-  const colour = {
-    field: "series",
-    type: "nominal",
-    scale: { domain, range: legend.map((entry) => entry.colour) },
-    legend: { ...wrapped(domain), orient: "top", columns: 2 },
-  } as const;
-  const shape = {
-    field: "series",
-    type: "nominal",
-    scale: { domain, range: legend.map((entry) => entry.shape) },
-    legend: { ...wrapped(domain), orient: "top", columns: 2 },
-  } as const;
-  const band = series.length * rowHeight + gapHeight;
-  const y = {
-    field: "site",
-    type: "nominal",
-    sort: sites,
-    scale: { padding: gapHeight / band },
-    axis: { title: null, domain: false, ticks: false, labelPadding: 10, labelFontSize: 13 },
-  } as const;
-  const yOffset = { field: "series", type: "nominal", sort: labels, scale: { domain: labels } } as const;
-
-  return {
-    ...frame(
-      `Median response latency by site${runs.length > series.length ? ", the median of all runs" : ""}`,
-      setting,
+export function siteBars(
+  title: string,
+  panels: readonly SitePanel[],
+  setting: Setting,
+  medium: Medium,
+): TopLevelSpec | null {
+  const bars = panels.flatMap((panel) => barsOf(panel, setting));
+  if (bars.length === 0) return null;
+  const sites = distinct(bars.map(({ x }) => x));
+  const floors = bars.flatMap(({ floor }) => floor ?? []);
+  const [medians, tails] = [bars.map((bar) => bar.median), bars.map(({ high }) => high)];
+  const axis = Math.max(...tails) > longTail * Math.max(...medians) ? tailAxis : valueAxis;
+  const y = axis("median", unit("response latency, ms", setting, medium), [...medians, ...tails, ...floors]);
+  const chart = {
+    series: setting.series,
+    groups: sites,
+    labels: sites,
+    title: null,
+    y,
+    tip: hover(
+      "datum.x + (trim(datum.panel) ? ', ' + datum.panel : '')",
+      `'median ' + ${figure("median")} + ${words(" ms, p99 ")} + ${figure("high")} + ' ms'`,
     ),
-    width: 470,
-    height: sites.length * band,
-    data: { values: rows },
-    encoding: { y },
-    layer: [
-      {
-        data: { values: floors },
-        mark: {
-          type: "tick",
-          orient: "vertical",
-          height: { band: 1 },
-          thickness: 2.5,
-          color: ink,
-          opacity: 1,
-          ...hover("datum.site", `'floor ' + ${figure("floor")} + ' ms'`),
-        },
-        encoding: { x: { field: "floor", type: "quantitative" } },
-      },
-      {
-        mark: { type: "rule", strokeWidth: 2, opacity: 0.45 },
-        encoding: { x: { field: "p50", type: "quantitative" }, x2: { field: "p99" }, yOffset, color: colour },
-      },
-      {
-        mark: { type: "tick", orient: "vertical", height: 9, thickness: 2, opacity: 0.45 },
-        encoding: { x: { field: "p99", type: "quantitative" }, yOffset, color: colour },
-      },
-      {
-        mark: {
-          type: "point",
-          filled: true,
-          size: 75,
-          opacity: 1,
-          ...hover("datum.site", `${figure("p50")} + ${words(" ms, 99th percentile ")} + ${figure("p99")} + ' ms'`),
-        },
-        encoding: {
-          x: tailAxis("p50", unit("response latency, ms", setting), shown),
-          yOffset,
-          color: colour,
-          shape,
-        },
-      },
+    extras: [
+      { label: "median to p99", symbol: whisker },
+      ...(floors.length > 0 ? [{ label: "majority RTT", symbol: level }] : []),
     ],
   };
+  const { body, parts } = groupedBars(bars, chart, medium);
+  const notes = [
+    `${y.scale.type === "log" ? "Marks" : "Bars"} show the median, and whiskers reach the 99th percentile.`,
+    ...(floors.length > 0 ? ["The line across a site is the round trip to its nearest majority."] : []),
+  ];
+  const repeated = bars.some(({ runs }) => runs > 1) ? ", the median of all runs" : "";
+  return { ...body, ...frame(title + repeated, setting, medium, { notes, parts }) };
 }
 
-/** Returns a row per site, with the median over the series' runs. */
-function siteRows({ label, runs }: Series) {
-  const sites = runs.flatMap((run) => run.result.sites).filter((site) => site.latencyMs.response.count > 0);
-  return [...Map.groupBy(sites, (site) => site.site)].map(([site, results]) => ({
-    site,
-    series: label,
-    p50: median(results.map((one) => one.latencyMs.response.p50)),
-    p99: median(results.map((one) => one.latencyMs.response.p99)),
-  }));
-}
-
-/** The floor depends only on the network, so it is the same for every protocol. */
-function floorOf(site: string, results: readonly SiteResult[]): { site: string; floor: number }[] {
-  const floors = results.flatMap((one) => (one.site === site && one.floorMs !== null ? [one.floorMs] : []));
-  return floors.slice(0, 1).map((floor) => ({ site, floor }));
+/** Returns a bar per series and site, with the median over the series' runs. */
+function barsOf({ name, runs: wanted, latencyAt }: SitePanel, { series }: Setting) {
+  const isWanted = new Set(wanted);
+  // The floor depends only on the network, so it is the same for every protocol.
+  const floors = new Map(
+    wanted.flatMap((run) => run.sites.flatMap(({ site, floorMs }) => (floorMs === null ? [] : [[site, floorMs]]))),
+  );
+  return series.flatMap(({ label, runs }) => {
+    const sites = runs
+      .flatMap(({ result }) => (isWanted.has(result) ? result.sites : []))
+      .filter((site) => latencyAt(site)?.count);
+    return [...Map.groupBy(sites, ({ site }) => site)].map(([site, results]) => {
+      const [p50, p99] = (["p50", "p99"] as const).map((at) => median(results.map((one) => latencyAt(one)![at])));
+      const floor = floors.get(site) ?? null;
+      return { panel: name, series: label, x: site, median: p50!, low: p50!, high: p99!, floor, runs: results.length };
+    });
+  });
 }

@@ -5,20 +5,25 @@ import { bytesMeasure, type Measure, messagesMeasure } from "../series/measures.
 import type { Setting } from "../series/setting.ts";
 import { measured } from "../text.ts";
 import { figure, hover, words } from "./hover.ts";
-import { frame, ink, seriesColour } from "./theme.ts";
+import { nameRows } from "./labels.ts";
+import type { Medium } from "./medium.ts";
+import { frame, seriesColour, unit } from "./theme.ts";
 import { axisOver, rangeOf } from "./value-axis.ts";
 
-export function messages(setting: Setting): TopLevelSpec | null {
-  const panels = [messagesMeasure, bytesMeasure].map((measure, index) => panel(measure, setting, index === 0));
-  if (panels.includes(null)) return null;
+export function messages(setting: Setting, medium: Medium): TopLevelSpec | null {
+  const all = [messagesMeasure, bytesMeasure].map((measure, i) =>
+    panel(measure, setting, medium, medium.paper || i === 0),
+  );
+  const panels = all.filter((one) => one !== null);
+  if (panels.length < all.length) return null;
   return {
-    ...frame("Messages and bytes between replicas", setting),
-    spacing: 50,
-    hconcat: panels.filter((one) => one !== null),
+    ...frame("Messages and bytes between replicas", setting, medium),
+    ...(medium.paper ? { spacing: 10, vconcat: panels } : { spacing: 50, hconcat: panels }),
   };
 }
 
-function panel(measure: Measure, { series }: Setting, named: boolean) {
+function panel(measure: Measure, setting: Setting, medium: Medium, named: boolean) {
+  const { series } = setting;
   const rows = series.flatMap(({ label, runs }) => {
     const values = runs.flatMap(({ result }) => measure.of(result) ?? []);
     return values.length === 0 ? [] : [{ series: label, value: median(values), text: measured(median(values)) }];
@@ -26,23 +31,16 @@ function panel(measure: Measure, { series }: Setting, named: boolean) {
   if (rows.every(({ value }) => value === 0)) return null;
   const domain = series.map((one) => one.label).filter((label) => rows.some((row) => row.series === label));
   const range = rangeOf(rows.map((row) => row.value));
-  const x = axisOver("value", measure.axis, {
+  const x = axisOver("value", unit(measure.axis, setting, medium, false), {
     logarithmic: false,
     ticks: range.logarithmic ? [0, Math.max(...rows.map((row) => row.value))] : range.ticks,
   });
+  const { y, height } = nameRows(domain, medium);
   return {
-    width: 185,
-    height: { step: 34 },
+    width: medium.paper ? medium.width - 60 : 185,
+    height,
     data: { values: rows },
-    encoding: {
-      y: {
-        field: "series",
-        type: "nominal" as const,
-        sort: domain,
-        axis: named ? { title: null, domain: false, ticks: false, labelPadding: 10, labelFontSize: 13 } : null,
-      },
-      x,
-    },
+    encoding: { y: named ? y : { ...y, axis: null }, x },
     layer: [
       {
         mark: {
@@ -57,9 +55,7 @@ function panel(measure: Measure, { series }: Setting, named: boolean) {
           type: "text" as const,
           align: "left" as const,
           dx: 6,
-          fontSize: 13,
           fontWeight: 600 as const,
-          color: ink,
         },
         encoding: { text: { field: "text" } },
       },

@@ -27,7 +27,7 @@ const percentileOf = (nines: string, digits: number): string =>
 export const percentileText = `'percentile ' + ${percentileOf("datum.nines", 5)}`;
 
 /** Returns the horizontal axis, wide enough for the longest curve. */
-export function percentileAxis(points: readonly PercentilePoint[]) {
+export function percentileAxis(points: readonly PercentilePoint[], narrow = false) {
   const most = points.reduce((high, point) => Math.max(high, point.nines), 1);
   // Round away floating-point error, or a whole number of nines would lose its tick.
   const end = Math.abs(most - Math.round(most)) < 1e-9 ? Math.round(most) : most;
@@ -38,7 +38,8 @@ export function percentileAxis(points: readonly PercentilePoint[]) {
     type: "quantitative" as const,
     scale: { domain: [0, end], nice: false },
     axis: {
-      title: "percentile of operations, tail stretched",
+      title: narrow ? "percentile" : "percentile of operations, tail stretched",
+      labelOverlap: "greedy" as const,
       values: ticks,
       labelExpr: percentileOf("datum.value", 9),
     },

@@ -8,8 +8,16 @@ import { p50Measure, p99Measure, throughputMeasure } from "../series/measures.ts
 import type { Setting } from "../series/setting.ts";
 import { panelsOf, seriesOf, sweepPoints, titleOf, valuesIn } from "../series/sweep-points.ts";
 import { number } from "../text.ts";
-import { frame, pooled, seriesColour, seriesDash, seriesLegend, seriesShape, unit } from "./theme.ts";
-import { axisOver, rangeOf } from "./value-axis.ts";
+import { lineLegend } from "./labels.ts";
+import { boundsLayer, lineLayer, markLayer, nested, coincidenceNote } from "./lines.ts";
+import type { Medium } from "./medium.ts";
+import { panels } from "./panels.ts";
+import { boundsNote } from "./sweep-lines.ts";
+import { frame, pooled, unit } from "./theme.ts";
+import { axisOver, fractionOf, rangeOf } from "./value-axis.ts";
+
+/** If saturation multiplies the latency by more than this, a linear axis would hide the latencies before it. */
+const wideLatencies = 15;
 
 const quantiles = [
   { name: "median", measure: p50Measure },
@@ -17,10 +25,10 @@ const quantiles = [
 ];
 
 /**
- * Draws latency over the throughput that was reached as the load rises. The median and the tail have a column each,
- * and each combination of the sweep's other keys has a row.
+ * Draws latency over the throughput that was reached as the load rises. The median and the tail have a panel each
+ * for each combination of the sweep's other keys.
  */
-export function throughputLatency(axis: string, setting: Setting): TopLevelSpec | null {
+export function throughputLatency(axis: string, setting: Setting, medium: Medium): TopLevelSpec | null {
   const key = [axis, ...loadKeys].find(
     (one) =>
       loadKeys.includes(one) &&
@@ -50,70 +58,46 @@ export function throughputLatency(axis: string, setting: Setting): TopLevelSpec 
   const steps = distinct(points.map((point) => point.load));
   if (steps.length < 2) return null;
   const series = seriesOf(throughputs, setting);
-  const legend = seriesLegend(series);
-  const color = { ...seriesColour(series), legend };
-  const x = axisOver(
-    "throughput",
-    unit("operations per second", setting),
-    rangeOf(points.flatMap(({ throughput, to }) => [throughput, to])),
+  const legend = lineLegend(series, medium);
+  const [width, height] = medium.paper ? [medium.width, 115] : [380, 300];
+  const across = rangeOf(points.flatMap(({ throughput, to }) => [throughput, to]));
+  const up = rangeOf(
+    points.flatMap(({ latency, low, high }) => [latency, low, high]),
+    wideLatencies,
   );
-  const y = axisOver(
-    "latency",
-    unit("response latency, ms", setting),
-    rangeOf(points.flatMap(({ latency, low, high }) => [latency, low, high])),
-  );
+  const rows = nested(points, ({ quantile, series: line, throughput, latency }) => ({
+    panel: quantile,
+    line,
+    x: width * fractionOf(across, throughput),
+    y: -height * fractionOf(up, latency),
+  }));
+  const x = axisOver("throughput", unit("operations per second", setting, medium), across);
   const tip = hover(
-    sweptPosition(titleOf(key), "load"),
+    sweptPosition(key, "load"),
     `${figure("throughput")} + ' ops/s, ' + ${spreadText("latency", "low", "high", "ms")}`,
   );
-  const repeated = [{ filter: "datum.runs > 1" }];
-  const bar = { type: "rule" as const, strokeWidth: 1.2, opacity: 0.6 };
-  return {
-    ...frame(
-      `${pooled("Response latency", setting)} over throughput: ${number(Math.min(...steps))} to ${number(Math.max(...steps))} ${titleOf(key)}`,
-      setting,
-    ),
-    data: { values: points },
-    facet: {
-      field: "quantile",
-      type: "nominal",
-      sort: panelsOf(throughputs).flatMap((panel) => quantiles.map(({ name }) => headingOf(panel, name))),
-      header: { labelAnchor: "start" },
-    },
-    columns: 2,
-    spacing: { column: 44, row: 24 },
-    spec: {
-      width: 380,
-      height: 300,
-      encoding: { x },
-      layer: [
-        {
-          transform: repeated,
-          mark: bar,
-          encoding: { y: { field: "low", type: "quantitative" }, y2: { field: "high" }, color },
-        },
-        {
-          transform: repeated,
-          mark: bar,
-          encoding: { x: { field: "from", type: "quantitative" }, x2: { field: "to" }, y, color },
-        },
-        {
-          mark: { type: "line", strokeWidth: 2, clip: true },
-          encoding: {
-            y,
-            color,
-            order: { field: "load", type: "quantitative" },
-            strokeDash: { ...seriesDash(series), legend },
-          },
-        },
-        {
-          mark: { type: "point", filled: true, size: 55, opacity: 1, ...tip },
-          encoding: { y, color, shape: { ...seriesShape(series), legend } },
-        },
-        ...limitedLayer(points, { y }),
-      ],
-    },
+  const grid = {
+    field: "quantile",
+    names: panelsOf(throughputs).flatMap((panel) => quantiles.map(({ name }) => headingOf(panel, name))),
+    columns: medium.paper ? 1 : 2,
+    width,
+    height,
+    y: axisOver("latency", unit("response latency, ms", setting, medium), up),
   };
+  const { body, parts } = panels(rows, grid, medium, (y) => ({
+    encoding: { x, y },
+    layer: [
+      lineLayer(series, legend, { order: { field: "load", type: "quantitative" } }),
+      boundsLayer(series, legend),
+      boundsLayer(series, legend, { x: { field: "from", type: "quantitative" }, x2: { field: "to" } }),
+      markLayer(series, legend, tip),
+      ...limitedLayer(points, {}, medium),
+    ],
+  }));
+  const loads = `${number(Math.min(...steps))} to ${number(Math.max(...steps))} ${titleOf(key)}`;
+  const notes = [...boundsNote(Math.max(...points.map(({ runs }) => runs))), ...coincidenceNote(rows)];
+  const title = `${pooled("Response latency", setting)} over throughput: ${loads}`;
+  return { ...body, ...frame(title, setting, medium, { notes, parts }) };
 }
 
 const headingOf = (panel: string, quantile: string): string => (panel === "" ? quantile : `${panel}: ${quantile}`);

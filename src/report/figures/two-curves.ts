@@ -3,7 +3,9 @@ import type { TopLevelSpec } from "vega-lite";
 import { figure, hover, words } from "./hover.ts";
 import { percentileAxis, type PercentilePoint, percentileText } from "./percentile.ts";
 import type { Setting } from "../series/setting.ts";
-import { frame, muted, pooled, seriesColour, unit, wrapped } from "./theme.ts";
+import type { Medium } from "./medium.ts";
+import { panels, widthAmong } from "./panels.ts";
+import { twoKinds, frame, pooled, seriesColour, unit } from "./theme.ts";
 import { tailAxis } from "./value-axis.ts";
 
 /** A point of one run of a series. The field that `CurvePair.field` names says which curve it is on. */
@@ -18,8 +20,9 @@ export interface CurvePair {
   readonly latency: string;
   /** The field of the points that names their curve. */
   readonly field: string;
-  /** The dash pattern of each curve. */
-  readonly curves: Readonly<Record<string, readonly number[]>>;
+  /** The names of the two curves. */
+  readonly solid: string;
+  readonly dotted: string;
 }
 
 /**
@@ -28,42 +31,32 @@ export interface CurvePair {
  */
 export const twoCurves = (
   setting: Setting,
+  medium: Medium,
   points: readonly CurveDatum[],
-  { title, latency, field, curves }: CurvePair,
+  { title, latency, field, solid, dotted }: CurvePair,
 ): TopLevelSpec | null => {
   if (points.length === 0) return null;
-  const domain = setting.series.map((one) => one.label);
-  return {
-    ...frame(pooled(title, setting), setting),
-    data: { values: [...points] },
-    facet: { field: "series", type: "nominal", sort: domain, header: { ...wrapped(domain), labelAnchor: "start" } },
-    columns: 2,
-    spacing: { column: 40, row: 24 },
-    spec: {
-      width: 215,
-      height: 160,
-      mark: {
-        type: "line",
-        clip: true,
-        strokeWidth: 2,
-        ...hover(percentileText, `datum[${words(field)}] + ' ' + ${figure("ms")} + ' ms'`),
-      },
-      encoding: {
-        x: percentileAxis(points),
-        y: tailAxis(
-          "ms",
-          unit(latency, setting),
-          points.map((point) => point.ms),
-        ),
-        color: { ...seriesColour(setting.series), legend: null },
-        strokeDash: {
-          field,
-          type: "nominal",
-          scale: { domain: Object.keys(curves), range: Object.values(curves).map((dash) => [...dash]) },
-          legend: { symbolType: "stroke", symbolSize: 700, symbolStrokeColor: muted, orient: "top" },
-        },
-        detail: { field: "run", type: "nominal" },
-      },
+  const names = setting.series.map((one) => one.label).filter((label) => points.some(({ series }) => series === label));
+  const axis = tailAxis(
+    "ms",
+    unit(latency, setting, medium),
+    points.map((point) => point.ms),
+  );
+  const width = widthAmong(Math.min(2, names.length), medium);
+  const grid = { field: "series", names, columns: 2, width, height: medium.paper ? 90 : 160, y: axis };
+  const { body, parts } = panels(points, grid, medium, (y) => ({
+    mark: {
+      type: "line",
+      strokeJoin: "round",
+      ...hover(percentileText, `datum[${words(field)}] + ' ' + ${figure("ms")} + ' ms'`),
     },
-  };
+    encoding: {
+      x: percentileAxis(points, true),
+      y,
+      color: { ...seriesColour(setting.series), legend: null },
+      ...twoKinds(field, solid, dotted, medium),
+      detail: { field: "run", type: "nominal" },
+    },
+  }));
+  return { ...body, ...frame(pooled(title, setting), setting, medium, { parts }) };
 };

@@ -1,10 +1,17 @@
 /** Chooses the scales and ticks of the figures' numeric axes. */
+import { isInPercent, titleOf } from "../series/sweep-points.ts";
 
 /** Above this ratio of largest to smallest value, a linear axis would squeeze the small values into its origin. */
 const logarithmicFrom = 100;
 
 /** If the varied values span this ratio or more, their axis is logarithmic with base 2. */
 const doublingFrom = 16;
+
+/** If the first step between shares is a smaller part of their range than this, their axis is a square root. */
+const crowdedFrom = 12;
+
+/** The room in px at both ends of a varied key's axis, for marks that stand side by side. */
+const endRoom = 12;
 
 /** The maximum number of steps on a linear axis, which ends on a step. */
 const maxSteps = 7;
@@ -15,15 +22,15 @@ export interface Range {
   readonly ticks: readonly number[];
 }
 
-/** Returns a range that covers `values`: linear from zero, or logarithmic if they span too much. */
-export function rangeOf(values: Iterable<number>): Range {
+/** Returns a range that covers `values`: linear from zero, or logarithmic if their ratio exceeds `most`. */
+export function rangeOf(values: Iterable<number>, most = logarithmicFrom): Range {
   let low = Infinity;
   let high = 0;
   for (const value of values) {
     if (value > 0) low = Math.min(low, value);
     high = Math.max(high, value);
   }
-  return high / low > logarithmicFrom
+  return high / low > most
     ? { logarithmic: true, ticks: decades(low, high) }
     : { logarithmic: false, ticks: even(high || 1) };
 }
@@ -63,6 +70,7 @@ export function axisOver(field: string, title: string | string[], { logarithmic,
       title: logarithmic ? [first, "logarithmic", ...more] : title,
       values: [...ticks],
       tickCount: ticks.length,
+      labelOverlap: logarithmic ? ("greedy" as const) : ("parity" as const),
       labelExpr: labelled(format),
     },
     // A logarithmic axis has no zero, so zeros are clamped to its lower end.
@@ -76,25 +84,33 @@ export function axisOver(field: string, title: string | string[], { logarithmic,
 }
 
 /** Returns the axis of the varied key, with a tick at each value if there are few. `xs` must be ascending. */
-export function numericAxis(title: string, xs: readonly number[]) {
+export function numericAxis(key: string, xs: readonly number[]) {
   const [low, high] = [xs[0]!, xs.at(-1)!];
-  const doubling = low > 0 && high / low >= doublingFrom;
+  const isShare = isInPercent(key);
+  const doubling = !isShare && low > 0 && high / low >= doublingFrom;
+  // A square root gives low rates room and, unlike a logarithm, has a place for zero.
+  const crowded = isShare && xs[1]! - low < (high - low) / crowdedFrom && xs[1]! < high / 2;
   const axis = {
-    title: doubling ? `${title}, logarithmic` : title,
-    labelExpr: labelled(",~r"),
+    title: titleOf(key) + (doubling ? ", logarithmic" : crowded ? ", square-root scale" : ""),
+    labelExpr: isShare ? "datum.value === 0 ? '0' : format(100 * datum.value, '.6~r') + ' %'" : labelled(",~r"),
     labelOverlap: "greedy" as const,
-    labelSeparation: 8,
+    labelSeparation: 4,
     ...(xs.length <= 12 ? { values: [...xs] } : {}),
   };
   const scale = doubling
-    ? { type: "log" as const, base: 2, nice: false }
-    : { type: "linear" as const, zero: false, nice: false };
-  return { field: "x", type: "quantitative" as const, axis, scale: { ...scale, domain: [low, high] } };
+    ? { type: "log" as const, base: 2 }
+    : { type: crowded ? ("sqrt" as const) : ("linear" as const), zero: false };
+  return {
+    field: "x",
+    type: "quantitative" as const,
+    axis,
+    scale: { ...scale, nice: false, domain: [low, high], padding: endRoom },
+  };
 }
 
 /** Prints every digit of a tick. Vega's own format rounds to the step between ticks, and turns 0.75 into 0.8. */
 function labelled(format: string): string {
-  return `format(datum.value, '${format}')`;
+  return `replace(format(datum.value, '${format}'), '%', ' %')`;
 }
 
 /** Returns ticks from zero in steps of 1, 2 or 5 times a power of ten, up to the first that is at least `high`. */

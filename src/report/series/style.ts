@@ -1,4 +1,5 @@
 /** Assigns each protocol its colour, mark and dash pattern. */
+import { readFileSync } from "node:fs";
 import { distinct } from "../list.ts";
 
 /** The style of a series, which is the same in every figure and on every page. */
@@ -8,61 +9,77 @@ export interface SeriesStyle {
   readonly dash: readonly number[];
 }
 
-// Okabe and Ito's palette for all kinds of colour vision, two of Tol's colours, and four that are at least as far from
-// all of these. Okabe and Ito's black is reserved for the theoretical floor, and their yellow is too faint on white
-// paper.
+/**
+ * The protocols that have the first styles, in their order. The first three are compared most often, so their styles
+ * differ most. A protocol that is added to paxbench needs no entry, and therefore shifts none of these.
+ */
+export const styledProtocols = JSON.parse(
+  readFileSync(new URL("../../catalog/styles.json", import.meta.url), "utf8"),
+) as readonly string[];
+
+// All colours differ for every kind of colour vision. For print in grey, the protocols with a leader are dark, the
+// second colour is medium and the third light, and the two chains differ in lightness. Black is reserved for the floor.
 const colours = [
-  "#0072B2",
+  "#12357F",
   "#D55E00",
-  "#009E73",
-  "#CC79A7",
-  "#E69F00",
-  "#56B4E9",
+  "#5FCFAA",
   "#882255",
-  "#332288",
   "#554400",
-  "#AABB66",
+  "#BE79A7",
+  "#1F78C8",
+  "#E6B422",
   "#AA66FF",
-  "#DD0044",
+  "#117733",
+  "#8DB6FF",
+  "#777769",
 ];
 
-const star = "M0,-1.3L.32,-.44L1.24,-.4L.52,.17L.76,1.05L0,.55L-.76,1.05L-.52,.17L-1.24,-.4L-.32,-.44Z";
-const saltire = "M-1,-.6L-.6,-1L0,-.4L.6,-1L1,-.6L.4,0L1,.6L.6,1L0,.4L-.6,1L-1,.6L-.4,0Z";
+// Marks are SVG paths of about the same area, so that a legend can combine them with a piece of line.
+const circle = "M-1,0A1,1 0 1 1 1,0A1,1 0 1 1 -1,0Z";
+const square = "M-.85,-.85H.85V.85H-.85Z";
+const triangleUp = "M0,-1.25L1.2,.85H-1.2Z";
+const diamond = "M0,-1.25L1.2,0L0,1.25L-1.2,0Z";
+const saltire = "M-1,-.55L-.55,-1L0,-.45L.55,-1L1,-.55L.45,0L1,.55L.55,1L0,.45L-.55,1L-1,.55L-.45,0Z";
+const triangleDown = "M0,1.25L-1.2,-.85H1.2Z";
+const cross = "M-.36,-1.15H.36V-.36H1.15V.36H.36V1.15H-.36V.36H-1.15V-.36H-.36Z";
+const star = "M0,-1.4L.38,-.52L1.33,-.43L.62,.2L.82,1.13L0,.65L-.82,1.13L-.62,.2L-1.33,-.43L-.38,-.52Z";
+const hollowSquare = "M-1,-1H1V1H-1ZM-.5,-.5V.5H.5V-.5Z";
 const hourglass = "M-1,-1H1L.15,0L1,1H-1L-.15,0Z";
-const hollowSquare = "M-1,-1H1V1H-1ZM-.55,-.55V.55H.55V-.55Z";
-const hollowDiamond = "M0,-1.3L1.3,0L0,1.3L-1.3,0ZM0,-.7L-.7,0L0,.7L.7,0Z";
+const ring = "M-1.15,0A1.15,1.15 0 1 1 1.15,0A1.15,1.15 0 1 1 -1.15,0ZM-.6,0A.6,.6 0 1 0 .6,0A.6,.6 0 1 0 -.6,0Z";
+const hollowDiamond = "M0,-1.35L1.35,0L0,1.35L-1.35,0ZM0,-.6L-.6,0L0,.6L.6,0Z";
+const triangleLeft = "M-1.25,0L.85,-1.2V1.2Z";
 
 // There is one more shape and dash pattern than there are colours, so a colour repeats with another mark. Each also
-// distinguishes the series by itself, for print without colour.
+// distinguishes the series by itself, for print without colour. No line has more gap than ink.
 const shapes = [
-  "circle",
-  "square",
-  "triangle-up",
-  "diamond",
-  "cross",
-  "triangle-down",
-  "triangle-right",
-  star,
+  circle,
+  square,
+  triangleUp,
+  diamond,
   saltire,
+  triangleDown,
+  cross,
+  star,
+  ring,
+  hollowDiamond,
   hourglass,
   hollowSquare,
-  hollowDiamond,
-  "triangle-left",
+  triangleLeft,
 ];
 const dashes = [
   [],
-  [7, 3],
+  [5.5, 2],
+  [14, 2],
+  [7, 2, 2, 2],
   [2, 2],
-  [9, 3, 2, 3],
-  [4, 2],
-  [14, 3],
-  [9, 3, 2, 3, 2, 3],
-  [2, 5],
-  [6, 7],
-  [13, 2, 5, 2],
-  [2, 2, 2, 7],
-  [5, 2, 5, 7],
-  [18, 2, 2, 2],
+  [5, 4],
+  [9, 4],
+  [3, 3],
+  [9, 1.5, 2, 1.5],
+  [10, 2, 4, 2],
+  [4, 1.5],
+  [4, 2, 4, 5],
+  [16, 2, 2, 2],
 ];
 const styleCount = colours.length * shapes.length;
 
@@ -70,9 +87,9 @@ const styleCount = colours.length * shapes.length;
 export type StyleAssignment = ReadonlyMap<string, number>;
 
 /**
- * `known` lists the built-in protocols in a stable order, and they get the first styles on every page. A plug-in's
- * style follows from a hash of its name, among the colours that no built-in protocol has, or is the next of those if
- * another plug-in on the page has it. After that come the colours of protocols that are not on the page, and only then
+ * The `known` protocols get the first styles on every page. Another protocol's
+ * style follows from a hash of its name, among the colours that no known protocol has, or is the next of those if
+ * another protocol on the page has it. After that come the colours of protocols that are not on the page, and only then
  * does a colour repeat.
  */
 export function assignStyles(protocols: Iterable<string>, known: readonly string[]): StyleAssignment {
@@ -84,7 +101,9 @@ export function assignStyles(protocols: Iterable<string>, known: readonly string
     if (taken.has(protocol)) continue;
     const used = new Set(shown.map((other) => taken.get(other)));
     const own = hash(protocol);
-    const wanted = [...spare.map((_, step) => at(spare, own + step)), ...all];
+    // The first half of the spare colours is the stronger one, and a user's own protocol should stand out.
+    const first = own % Math.ceil(spare.length / 2);
+    const wanted = [...spare.map((_, step) => at(spare, first + step)), ...all];
     taken.set(protocol, wanted.find((index) => !used.has(index)) ?? own % styleCount);
   }
   return taken;

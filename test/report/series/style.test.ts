@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
-import { assignStyles, styleOf } from "../../../src/report/series/style.ts";
-import { distance, visions } from "./vision.ts";
+import { listPlugins } from "../../../src/plugins/modules.ts";
+import { assignStyles, styledProtocols, styleOf } from "../../../src/report/series/style.ts";
+import { distance, grey, visions } from "./vision.ts";
 
 const known = ["a", "b", "c"];
 
@@ -55,4 +56,21 @@ test("several sets of options of one protocol differ in colour, mark and dash", 
   const variants = [0, 1, 2].map((variant) => styleOf(0, variant));
   for (const property of ["colour", "shape", "dash"] as const)
     expect(new Set(variants.map((one) => JSON.stringify(one[property]))).size).toBe(3);
+});
+
+test("the protocols that are compared most differ in lightness, and so do the two chains", () => {
+  const styles = assignStyles([], styledProtocols);
+  const lightness = (name) => distance("#000000", styleOf(styles.get(name)).colour, grey);
+  for (const leader of ["omnipaxos", "raft", "multipaxos"])
+    expect(lightness("epaxos") - lightness(leader)).toBeGreaterThan(20);
+  expect(lightness("atlas") - lightness("epaxos")).toBeGreaterThan(20);
+  expect(lightness("craq") - lightness("chain")).toBeGreaterThan(20);
+  expect(styleOf(styles.get("omnipaxos")).dash).toEqual([]);
+});
+
+test("the catalog names existing protocols, and further ones do not shift them", () => {
+  expect(listPlugins("protocol")).toEqual(expect.arrayContaining(styledProtocols));
+  const more = assignStyles([...styledProtocols, "pbft", "swiftpaxos", "tempo"], styledProtocols);
+  expect(styledProtocols.map((name) => more.get(name))).toEqual([...styledProtocols.keys()]);
+  expect(new Set([...more.values()].map((place) => styleOf(place).colour)).size).toBe(more.size);
 });

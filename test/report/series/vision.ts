@@ -25,6 +25,9 @@ export const visions = {
   ],
 } satisfies Record<string, Matrix>;
 
+/** Print without colour keeps only the luminance. */
+export const grey: Matrix = [0, 1, 2].map(() => [0.213, 0.715, 0.072]);
+
 /** As shares of white. */
 const toXyz = [
   [0.433, 0.377, 0.19],

@@ -1,0 +1,121 @@
+/** Fits the labels and legends of figures into the room that they have. */
+import type { Series } from "../series/setting.ts";
+import type { SeriesStyle } from "../series/style.ts";
+import { advance } from "./font.ts";
+import { columnWidth, type Medium, smallestText } from "./medium.ts";
+import { alarm, ink } from "./theme.ts";
+
+/** Bold text, and text on screen, is at most this much wider than `wrap` measures it. */
+export const boldRatio = 1.15;
+
+const widthOf = (text: string): number => advance(text, smallestText);
+
+/** Breaks a text into lines of at most `width` px: at spaces if possible, and otherwise within a word. */
+export function wrap(text: string, width: number): string[] {
+  const lines: string[] = [];
+  for (const word of text.split(" ")) {
+    const longer = `${lines.at(-1)} ${word}`;
+    if (lines.length > 0 && widthOf(longer) <= width) {
+      lines[lines.length - 1] = longer;
+      continue;
+    }
+    lines.push("");
+    for (const character of word) {
+      if (widthOf(lines.at(-1) + character) > width) lines.push("");
+      lines[lines.length - 1] += character;
+    }
+  }
+  return lines;
+}
+
+/** Returns an expression that gives each of `values` its own result. */
+export function lookUp(values: readonly unknown[], results: readonly unknown[]): string {
+  // Vega refuses an object with a key such as "then" or "constructor", so the results are looked up by their index.
+  return `${JSON.stringify(results)}[indexof(${JSON.stringify(values)}, datum.value)]`;
+}
+
+/** Returns the vertical axis and the height of a chart with a horizontal bar for each label. */
+export function nameRows(labels: readonly string[], { paper }: Medium) {
+  const texts = labels.map((label) => wrap(label, paper ? 120 : 300));
+  const axis = {
+    title: null,
+    domain: false,
+    ticks: false,
+    labelPadding: 6,
+    labelExpr: lookUp(labels, texts),
+    // Vega centres only the first line of a label.
+    labelOffset: {
+      expr: lookUp(
+        labels,
+        texts.map(({ length }) => -7 * (length - 1)),
+      ),
+    },
+    labelColor: { condition: { test: "indexof(datum.value, '✗') >= 0", value: alarm }, value: ink },
+  };
+  const step = (paper ? 4 : 18) + 14 * Math.max(...texts.map(({ length }) => length));
+  return { y: { field: "series", type: "nominal" as const, sort: [...labels], axis }, height: { step } };
+}
+
+export interface LegendEntry {
+  readonly label: string;
+  /** An SVG path, in which a mark reaches from -1 to 1. */
+  readonly symbol: string;
+}
+
+/** The size in px of a unit of a legend's symbols, and half the length of its lines in these units. */
+const symbolUnit = 4;
+const halfLine = 3.5;
+
+/** Returns a legend above the figure, with as many columns as fit. `line` is true if its symbols have lines. */
+export function legendOf(entries: readonly LegendEntry[], { paper, width }: Medium, line = false) {
+  const labels = entries.map(({ label }) => label);
+  const half = symbolUnit * (line ? halfLine : 1.2);
+  const columnPadding = paper ? 7 : 14;
+  const room = paper ? columnWidth - 4 : width + 40;
+  const texts = labels.map((label) => wrap(label, 280));
+  const widths = texts.map((lines) => 2 * half + 4 + Math.max(...lines.map(widthOf)) * (paper ? 1 : 13 / smallestText));
+  const needs = (columns: number): number =>
+    Array.from({ length: columns }, (_, column) => Math.max(...widths.filter((_width, i) => i % columns === column)))
+      .map((one) => one + columnPadding)
+      .reduce((sum, one) => sum + one, -columnPadding);
+  // Trying the numbers of rows, rather than of columns, gives rows of about the same length.
+  const columns = labels.map((_, rows) => Math.ceil(labels.length / (rows + 1))).find((one) => needs(one) <= room) ?? 1;
+  return {
+    orient: "top" as const,
+    columns,
+    columnPadding,
+    gridAlign: "each" as const,
+    labelExpr: lookUp(labels, texts),
+    labelOffset: half - symbolUnit + 3,
+    symbolType: {
+      expr: lookUp(
+        labels,
+        entries.map(({ symbol }) => symbol),
+      ),
+    },
+    symbolSize: (2 * symbolUnit) ** 2,
+    symbolStrokeWidth: 0,
+  };
+}
+
+/** Returns a legend that shows each series' mark on a piece of its line. */
+export function lineLegend(series: readonly Series[], medium: Medium) {
+  return legendOf(
+    series.map(({ label, style }) => ({ label, symbol: markOnLine(style) })),
+    medium,
+    true,
+  );
+}
+
+/** A legend's symbol is one filled path, so the dashes are rectangles. The pattern is shrunk to fit twice. */
+function markOnLine({ shape, dash }: SeriesStyle): string {
+  const start = dash.length === 0 ? 0.9 : 1.3;
+  const pattern = dash.length === 0 ? [Infinity] : dash.map((px) => (0.6 * px) / symbolUnit);
+  let path = `${shape}M${-halfLine},0M${halfLine},0`;
+  for (let at = start, i = 0; at < halfLine; at += pattern[i++ % pattern.length]!) {
+    if (i % 2 === 1) continue;
+    const [from, to] = [at, Math.min(halfLine, at + pattern[i % pattern.length]!)].map((x) => x.toFixed(2));
+    path += `M${from},-.25H${to}V.25H${from}ZM-${to},-.25H-${from}V.25H-${to}Z`;
+  }
+  return path;
+}

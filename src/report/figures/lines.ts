@@ -1,0 +1,131 @@
+/** The layers that draw each series as a line with marks, so that series which coincide all remain visible. */
+import type { Series } from "../series/setting.ts";
+import type { hover } from "./hover.ts";
+import type { lineLegend } from "./labels.ts";
+import { seriesColour, seriesStyle } from "./theme.ts";
+
+/** The place of a point in px, and the line that it is on. */
+export interface Place {
+  readonly panel: string;
+  readonly line: string;
+  readonly x: number;
+  readonly y: number;
+}
+
+/** Marks that are nearer than this, in px, cover each other. */
+const near = 4.5;
+/** The distance of marks that stand side by side, and the most that all of them take together. */
+const step = 8.5;
+const widest = 34;
+/** A line is flat up to this slope. */
+const flat = 0.15;
+const markWidth = 7.5;
+
+/**
+ * Gives the marks that would cover each other a horizontal offset `dx` in px, which sets them side by side. Their
+ * heights and the lines stay true. This suits an axis of chosen values. The points of a line must be in order.
+ */
+export function sideBySide<T extends object>(
+  points: readonly T[],
+  placeOf: (point: T) => Place,
+): (T & { dx?: number })[] {
+  const places = points.map(placeOf);
+  const isSteep = (place: Place): boolean => {
+    const line = places.filter((other) => other.panel === place.panel && other.line === place.line);
+    const [from = place, to = place] = [line[line.indexOf(place) - 1], line[line.indexOf(place) + 1]];
+    return Math.abs(to.y - from.y) > flat * (to.x - from.x);
+  };
+  const offsets = new Map<Place, { dx: number }>();
+  for (const cluster of clustersOf(places)) {
+    let middle = (cluster.length - 1) / 2;
+    // A mark would leave a steep line, so it stays where it is if that line crosses flat ones.
+    const steep = cluster.filter(isSteep);
+    if (steep.length === 1) {
+      middle = Math.floor(middle);
+      cluster.splice(middle, 0, ...cluster.splice(cluster.indexOf(steep[0]!), 1));
+    }
+    const distance = Math.min(step, widest / (cluster.length - 1));
+    for (const [i, place] of cluster.entries()) offsets.set(place, { dx: tenths((i - middle) * distance) });
+  }
+  return points.map((point, index) => ({ ...point, ...offsets.get(places[index]!) }));
+}
+
+/**
+ * Gives the marks that would cover each other decreasing widths in px, so that one lies within the other. This suits
+ * points of which both coordinates are results, and which therefore must not move.
+ */
+export function nested<T extends object>(
+  points: readonly T[],
+  placeOf: (point: T) => Place,
+): (T & { width?: number })[] {
+  const places = points.map(placeOf);
+  const widths = new Map(
+    clustersOf(places).flatMap((cluster) =>
+      cluster.map((place, i) => {
+        const width = 6 + (cluster.length - 1 - i) * Math.min(4, 8 / (cluster.length - 1));
+        return [place, { width: tenths(width) }] as const;
+      }),
+    ),
+  );
+  return points.map((point, index) => ({ ...point, ...widths.get(places[index]!) }));
+}
+
+/** Returns the groups of points of different lines that cover each other. */
+function clustersOf(places: readonly Place[]): Place[][] {
+  const clusters: Place[][] = [];
+  for (const place of places) {
+    const cluster = clusters.find(
+      (others) =>
+        others.every(({ panel, line }) => panel === place.panel && line !== place.line) &&
+        others.some(({ x, y }) => Math.hypot(x - place.x, y - place.y) < near),
+    );
+    if (cluster === undefined) clusters.push([place]);
+    else cluster.push(place);
+  }
+  return clusters.filter(({ length }) => length > 1);
+}
+
+const tenths = (px: number): number => Math.round(px * 10) / 10;
+
+/** Returns the sentence for a caption that explains the offsets or the widths, if there are any. */
+export function coincidenceNote(points: readonly { readonly dx?: number; readonly width?: number }[]): string[] {
+  if (points.some(({ dx }) => dx !== undefined)) return ["Where series coincide, their marks stand side by side."];
+  return points.some(({ width }) => width !== undefined) ? ["Where series coincide, their marks are nested."] : [];
+}
+
+const xOffset = { expr: "datum.dx || 0" };
+
+type Legend = ReturnType<typeof lineLegend> | null;
+
+export function lineLayer(series: readonly Series[], legend: Legend, encoding: object = {}, tip = {}) {
+  return {
+    mark: { type: "line" as const, strokeWidth: 2, strokeJoin: "round" as const, ...tip },
+    encoding: { color: { ...seriesColour(series), legend }, strokeDash: seriesStyle(series, "dash"), ...encoding },
+  };
+}
+
+export function markLayer(series: readonly Series[], legend: Legend, tip?: ReturnType<typeof hover>) {
+  return {
+    mark: { type: "point" as const, filled: true, opacity: 1, xOffset, ...tip },
+    encoding: {
+      color: { ...seriesColour(series), legend },
+      shape: seriesStyle(series, "shape"),
+      size: { value: { expr: `pow(datum.width || ${markWidth}, 2)` } },
+      stroke: { value: { expr: "datum.width ? 'white' : null" } },
+      strokeWidth: { value: 0.6 },
+    },
+  };
+}
+
+/** Draws the bounds of repeated runs, which are the fields `low` and `high` unless `encoding` says otherwise. */
+export function boundsLayer(
+  series: readonly Series[],
+  legend: Legend,
+  encoding: object = { y: { field: "low", type: "quantitative" }, y2: { field: "high" } },
+) {
+  return {
+    transform: [{ filter: "datum.runs > 1" }],
+    mark: { type: "rule" as const, strokeWidth: 1.3, xOffset },
+    encoding: { color: { ...seriesColour(series), legend }, ...encoding },
+  };
+}

@@ -1,0 +1,76 @@
+/** Lays out a figure as a single plot, or as a grid of panels that share their scales. */
+import type { TopLevelSpec } from "vega-lite";
+import { boldRatio, lookUp, wrap } from "./labels.ts";
+import { type Medium, partOf } from "./medium.ts";
+import type { axisOver } from "./value-axis.ts";
+
+type Axis = ReturnType<typeof axisOver>;
+
+export interface Grid {
+  /** The field of a row that names its panel, and all names in their order. A single name "" gives a plain plot. */
+  readonly field: string;
+  readonly names: readonly string[];
+  /** The headings of the panels, if they differ from their names. */
+  readonly headings?: readonly string[];
+  readonly columns: number;
+  /** The size of a panel in px. */
+  readonly width: number;
+  readonly height: number;
+  /** The vertical axis, whose title appears once for all panels. */
+  readonly y: Axis;
+  /** If this is set, each panel has a horizontal axis of its own, which takes this many px. */
+  readonly ownAxis?: number;
+}
+
+const gap = { column: 16, row: 10 };
+
+/** Returns the width of each of several panels that together are as wide as a single plot. */
+export const widthAmong = (columns: number, { width }: Medium): number =>
+  Math.floor((width - gap.column * (columns - 1)) / columns);
+
+/** Returns the body of a figure, in which `plot` draws a panel with the given vertical axis. */
+export function panels(rows: readonly object[], grid: Grid, medium: Medium, plot: (y: Axis) => object) {
+  const { field, names, headings = names, width, height, y, ownAxis } = grid;
+  if (names.length === 1 && names[0] === "") {
+    const body = { width, height, data: { values: rows }, ...plot(fitted(y, titleLines(y, height, medium), height)) };
+    return { body: body as TopLevelSpec, parts: 1 };
+  }
+  const columns = Math.min(grid.columns, names.length);
+  const { shown, parts } = partOf(names, height + gap.row + 20 + (ownAxis ?? 0), medium, columns);
+  const texts = headings.map((heading) => wrap(heading, width / boldRatio));
+  const body = {
+    data: { values: rows.filter((row) => shown.includes((row as Record<string, string>)[field]!)) },
+    facet: {
+      field,
+      type: "nominal",
+      sort: shown,
+      title: titleLines(y, Math.ceil(shown.length / columns) * (height + 20), medium),
+      header: { labelAnchor: "start", labelExpr: lookUp(names, texts), titleOrient: "left" },
+    },
+    columns,
+    spacing: medium.paper ? gap : { column: 30, row: 16 },
+    spec: { width, height, ...plot(fitted(y, [], height)) },
+    // A shared axis would also be drawn below the empty places of the last row.
+    ...(ownAxis === undefined
+      ? shown.length % columns !== 0 && { resolve: { axis: { x: "independent" } } }
+      : { resolve: { scale: { x: "independent" } } }),
+  };
+  return { body: body as TopLevelSpec, parts };
+}
+
+/** Breaks the title of a vertical axis into lines that are hardly longer than `length`. */
+function titleLines({ axis }: Axis, length: number, { paper }: Medium): string[] {
+  const lines = [axis.title].flat();
+  if (!paper) return lines.flatMap((line) => wrap(line, length + 24));
+  return wrap(
+    lines.join(", ").replace(/\)?, logarithmic/, (end) => `,\u00a0log\u00a0scale${end.startsWith(")") ? ")" : ""}`),
+    length + 24,
+  );
+}
+
+/** Returns the axis with this title. If it is logarithmic and its labels would touch, it keeps the powers of ten. */
+function fitted(y: Axis, title: string[], height: number): Axis {
+  const powers = y.axis.values.filter((value) => Number.isInteger(Math.log10(value)));
+  const isCrowded = y.scale.type === "log" && height / (y.axis.values.length - 1) < 16 && powers.length > 1;
+  return { ...y, axis: { ...y.axis, title, ...(isCrowded && { values: powers }) } };
+}

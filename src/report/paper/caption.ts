@@ -1,0 +1,48 @@
+/** Writes the captions of a paper, which hold everything that its figures and tables leave out. */
+import type { RunResult } from "../../result/result.ts";
+import { distinct } from "../list.ts";
+import { namedSeries, warningNotes } from "../series/notes.ts";
+import type { Setting } from "../series/setting.ts";
+import { conditionsOf } from "../series/subtitle.ts";
+import { toleranceKey, toleranceOf } from "../series/tolerance.ts";
+import { checksThat, checkTitle } from "../verdict.ts";
+import { inLatex } from "./latex.ts";
+
+/** Returns the sentences that state how the runs of a setting were made, and every reason to doubt them. */
+export function aboutSetting(setting: Setting): string[] {
+  const series = namedSeries(setting);
+  const tolerated = toleranceOf(setting.runs);
+  // The conditions state the tolerated failures only if the series differ in them.
+  const isEqual = tolerated !== null && toleranceKey(series.map(({ runs }) => runs)).length === 0;
+  const conditions = [...conditionsOf(setting), ...(isEqual ? [`failures tolerated: ${tolerated}`] : [])];
+  return [
+    ...origin(setting.runs),
+    `Conditions: ${conditions.join("; ")}.`,
+    ...warningNotes(series),
+    ...series.flatMap(({ name, runs }) => failures(name, runs)),
+  ];
+}
+
+/** Says whether the runs were simulated or measured. */
+export function origin(runs: readonly RunResult[]): string[] {
+  const live = runs.filter(({ simulated }) => !simulated);
+  const machines = distinct(live.map(({ environment: { cpu, cores } }) => `${cpu} (${cores} cores)`));
+  const work = runs.some(({ costs }) => costs) ? "CPU costs are modelled" : "work takes no CPU time";
+  return [
+    ...(live.length === runs.length
+      ? []
+      : [`${live.length === 0 ? "Simulated" : "Partly simulated"}: time is virtual, and ${work}.`]),
+    ...(live.length === 0 ? [] : [`Measured on ${machines.join(" and ")}.`]),
+  ];
+}
+
+export function failures(name: string, runs: readonly RunResult[]): string[] {
+  const failed = checksThat("failed", runs).map(checkTitle);
+  return failed.length === 0 ? [] : [`Warning: ${name} failed checks: ${failed.join(", ")}.`];
+}
+
+/** Returns the LaTeX of a caption and its label, with one sentence on a line so that it is easy to edit. */
+export function captionOf(sentences: readonly string[], label: string): string {
+  const lines = sentences.map((sentence) => inLatex(sentence.endsWith(".") ? sentence : `${sentence}.`));
+  return `\\caption{${lines.join("\n  ")}}\n\\label{${label}}\n`;
+}

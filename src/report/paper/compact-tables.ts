@@ -1,0 +1,64 @@
+/** The small tables that a paper has room for: throughput, median and p99, with a row for each series. */
+import type { RunResult } from "../../result/result.ts";
+import { endingOf } from "../figures/figures.ts";
+import { pooled } from "../figures/theme.ts";
+import { median } from "../list.ts";
+import { mainMeasures, type Measure, siteP50Measure, siteP99Measure } from "../series/measures.ts";
+import { type Setting, suffix } from "../series/setting.ts";
+import { panelsOf, seriesOf, sweepPoints, titleOf, valuesOf, valueText } from "../series/sweep-points.ts";
+import { nameCell, noCell, numberCell, plainCell, plainColumn, type Table } from "../tables/table.ts";
+
+const mostRows = 30;
+
+/** Returns a table per measure with a column for each value of `key`, or one table of all measures if nothing varies. */
+export function compactTables(setting: Setting, key: string | null): Table[] {
+  const shown = [...mainMeasures, siteP50Measure, siteP99Measure].filter((measure) =>
+    setting.runs.some((run) => measure.of(run) !== null),
+  );
+  return key === null ? [mainTable(shown, setting)] : shown.flatMap((measure) => sweptTables(measure, key, setting));
+}
+
+function mainTable(measures: readonly Measure[], setting: Setting): Table {
+  return {
+    name: `main${suffix(setting)}`,
+    title: `Throughput and response latency${setting.runs.length > setting.series.length ? ": medians of the runs" : ""}`,
+    columns: ["protocol", ...measures.map(headingOf)].map(plainColumn),
+    rows: setting.series.map(({ label, runs }) => {
+      const results = runs.map(({ result }) => result);
+      return [nameCell(label, ...results), ...measures.map((measure) => cell(measure, results))];
+    }),
+  };
+}
+
+const cell = (measure: Measure, runs: readonly RunResult[]) => {
+  const values = runs.flatMap((run) => measure.of(run) ?? []);
+  return values.length === 0 ? noCell : numberCell(median(values));
+};
+
+const headingOf = ({ name, axis, unit, pooled: isPooled }: Measure): string =>
+  unit === "ops/s" ? unit : isPooled ? `${name}, ${unit}` : axis;
+
+/** Each panel has a row with its name above its series. Many panels are divided among several tables. */
+function sweptTables(measure: Measure, key: string, setting: Setting): Table[] {
+  const points = sweepPoints(measure, key, setting);
+  const [xs, series] = [valuesOf(points), seriesOf(points, setting)];
+  const title = `${measure.title} in ${measure.unit}, by ${titleOf(key)}`;
+  const repeats = points.some(({ runs }) => runs > 1) ? ": medians of the runs" : "";
+  const rowsOf = (panel: string) => [
+    ...(panel === "" ? [] : [[`${panel}:`, ...xs.map(() => "")].map(plainCell)]),
+    ...series.map(({ label }) => [
+      nameCell(label),
+      ...xs.map((x) => {
+        const point = points.find((one) => one.panel === panel && one.series === label && one.x === x);
+        return point === undefined ? noCell : numberCell(point.median);
+      }),
+    ]),
+  ];
+  const together = Math.max(1, Math.floor(mostRows / (series.length + 1)));
+  return [...Map.groupBy(panelsOf(points), (_, index) => Math.floor(index / together)).values()].map((panels) => ({
+    name: measure.name + endingOf({ key }) + suffix(setting),
+    title: (measure.pooled ? pooled(title, setting) : title) + repeats,
+    columns: [titleOf(key), ...xs.map((x) => valueText(key, x))].map(plainColumn),
+    rows: panels.flatMap(rowsOf),
+  }));
+}

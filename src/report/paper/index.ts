@@ -1,0 +1,96 @@
+/** The entry point of `report --paper`: writes PDF figures, their captions, LaTeX tables and a sample document. */
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { inColumn } from "../figures/column.ts";
+import { endingOf } from "../figures/figures.ts";
+import { overallTables } from "../page/page.ts";
+import type { Section } from "../page/sections.ts";
+import { namedRuns } from "../series/notes.ts";
+import { suffix } from "../series/setting.ts";
+import { allRuns, type Source } from "../series/source.ts";
+import type { Table } from "../tables/table.ts";
+import { aboutSetting, captionOf, failures, origin } from "./caption.ts";
+import { compactTables } from "./compact-tables.ts";
+import { toPdf } from "./pdf.ts";
+import { filesOf, sampleOf } from "./sample.ts";
+import { latexOf } from "./tabular.ts";
+
+/**
+ * Writes the folder `paper/` of a report, and returns its files relative to the report's folder. The files of an
+ * earlier call are replaced, and all others are kept. `progress` gets the finished fraction, 0 … 1.
+ */
+export async function renderPaper(
+  sources: readonly Source[],
+  sections: readonly Section[],
+  folder: string,
+  progress?: (done: number) => void,
+): Promise<string[]> {
+  const incomplete = sources.some(({ result }) => result.incomplete)
+    ? ["Warning: the experiment is incomplete, and runs are missing."]
+    : [];
+  const files = new Map<string, string | Uint8Array>();
+  const nameOf = namer();
+
+  const figures: string[] = [];
+  const all = sections.flatMap((section) => section.figures);
+  for (const [index, figure] of all.entries()) {
+    progress?.(index / all.length);
+    for (const [part, { svg, title, notes, setting, parts }] of (await inColumn(figure)).entries()) {
+      const name = nameOf(part === 0 ? figure.name : `${figure.name}-part-${part + 1}`);
+      const heading = parts === 1 ? title : `${title} (part ${part + 1} of ${parts})`;
+      files.set(`${name}.pdf`, await toPdf(svg));
+      files.set(
+        `${name}-caption.tex`,
+        captionOf([heading, ...notes, ...aboutSetting(setting), ...incomplete], `fig:${name}`),
+      );
+      figures.push(name);
+    }
+  }
+
+  const tables: string[] = [];
+  const addTable = (table: Table, sentences: readonly string[]): void => {
+    if (table.rows.length === 0) return;
+    const name = nameOf(`table-${table.name}`);
+    files.set(`${name}.tex`, latexOf(table, name.replace("table-", ""), [...sentences, ...incomplete]));
+    tables.push(name);
+  };
+  for (const { setting, key, answer, tables: own } of sections) {
+    if (answer !== null) {
+      const name = `best${key === null ? "" : endingOf({ key })}${suffix(setting)}`;
+      addTable({ ...answer, name, title: "" }, ["The best protocols", ...answer.notes, ...aboutSetting(setting)]);
+    }
+    // The conditions include the terms that follow the title of a report's table.
+    for (const table of [...compactTables(setting, key), ...own])
+      addTable(table, [table.title.split(" · ")[0]!, ...aboutSetting(setting)]);
+  }
+  const runs = allRuns(sources);
+  const failed = namedRuns(runs).flatMap(({ name, runs: own }) => failures(name, own));
+  for (const table of overallTables(sources)) {
+    const [title, ...terms] = table.title.split(" · ");
+    const [warnings, notes] = [true, false].map((is) => table.notes.filter((one) => one.startsWith("Warning") === is));
+    const conditions = [...terms.filter((term) => !term.endsWith("simulated")), ...notes!].join("; ");
+    addTable(table, [title!, ...origin(runs), `Conditions: ${conditions}`, ...warnings!, ...failed]);
+  }
+  files.set("sample.tex", sampleOf(figures, tables));
+
+  const paper = join(folder, "paper");
+  await mkdir(paper, { recursive: true });
+  const earlier = await readFile(join(paper, "sample.tex"), "utf8").catch(() => "");
+  for (const file of filesOf(earlier)) await rm(join(paper, file), { force: true });
+  for (const [file, content] of files) await writeFile(join(paper, file), content);
+  return [...files.keys()].map((file) => join("paper", file));
+}
+
+/** Returns a function that makes unique names without the signs that LaTeX would misread in a file name or label. */
+function namer(): (name: string) => string {
+  const taken = new Set(["sample"]);
+  return (name) => {
+    const plain = decodeURIComponent(name)
+      .replaceAll(/[^A-Za-z\d]+/g, "-")
+      .slice(0, 200);
+    let unique = plain;
+    for (let count = 2; taken.has(unique.toLowerCase()); count++) unique = `${plain}-${count}`;
+    taken.add(unique.toLowerCase());
+    return unique;
+  };
+}

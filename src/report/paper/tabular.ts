@@ -1,0 +1,167 @@
+/** Sets a table in LaTeX with booktabs: in one column if it fits, else across both, and else in several parts. */
+import type { Cell, Table } from "../tables/table.ts";
+import { captionOf } from "./caption.ts";
+import { inLatex } from "./latex.ts";
+
+/** The widths in pt of a column and of the text in LaTeX's article class, which are narrower than publishers' are. */
+const columnWidth = 229;
+const textWidth = 469;
+/** The space in pt on each side of a cell. */
+const padding = 3;
+/** Wider cells are broken into lines. */
+const widestCell = 130;
+/** The number of lines that fit on a page below a long caption. */
+const linesPerPart = 48;
+
+/** If such a column has one value, the caption states it. */
+const constants = ["runs", "seed", "limited by"];
+
+const outcomes = { held: "passed", failed: "FAILED", unknown: "not checked" };
+
+interface Column {
+  readonly title: string;
+  readonly texts: readonly string[];
+  /** The width in pt, without the padding. */
+  readonly width: number;
+}
+
+/** Returns one or more floats. The first of `sentences` is the title, and `name` is part of the label. */
+export function latexOf(table: Table, name: string, sentences: readonly string[]): string {
+  const all = table.columns.map(({ title }, index) =>
+    columnOf(
+      title,
+      table.rows.map((row) => textOf(row[index]!)),
+      table.words && index > 0 ? (textWidth - widestCell) / (table.columns.length - 1) - 2 * padding : widestCell,
+    ),
+  );
+  const same = all.filter(({ title, texts }) => constants.includes(title) && new Set(texts).size === 1);
+  const columns = all.filter((column) => !same.includes(column));
+  const common = same.map(({ title, texts }) => `${title}: ${texts[0]!}`).join("; ");
+  // The columns up to the protocol's name say what a row is about, so each part repeats them.
+  const named = table.rows.map((row) => row.findIndex((cell) => cell.runs !== undefined));
+  const keyCount = Math.max(columns.indexOf(all[Math.max(0, ...named)]!) + 1, keysOf(columns));
+  const parts = across(columns, keyCount).flatMap((own) => down(own).map((rows) => ({ own, rows })));
+  const [title, ...rest] = sentences;
+  return parts
+    .map(({ own, rows }, index) => {
+      const float = totalWidth(own) <= columnWidth ? "table" : "table*";
+      const caption = captionOf(
+        [
+          parts.length === 1 ? title! : `${title!} (part ${index + 1} of ${parts.length})`,
+          ...(common === "" ? [] : [`In all rows, ${common}`]),
+          ...rest,
+        ],
+        `tab:${name}${index === 0 ? "" : `-${index + 1}`}`,
+      );
+      return `\\begin{${float}}[tp]\n${caption}${tabular(own, rows)}\\end{${float}}\n`;
+    })
+    .join("\n");
+}
+
+/** Returns how many of the first columns it takes to distinguish all rows, if a few do. */
+function keysOf(columns: readonly Column[]): number {
+  const distinguishes = (count: number): boolean => {
+    const rows = columns[0]!.texts.map((_, row) =>
+      JSON.stringify(columns.slice(0, count).map(({ texts }) => texts[row])),
+    );
+    return new Set(rows).size === rows.length;
+  };
+  return [1, 2, 3, 4].find(distinguishes) ?? 1;
+}
+
+function textOf({ text, outcome }: Cell): string {
+  if (outcome === undefined) return text;
+  const [, count] = text.split(" ");
+  return count === undefined ? outcomes[outcome] : `${outcomes[outcome]} in ${count}`;
+}
+
+function columnOf(title: string, texts: readonly string[], widest: number): Column {
+  // A heading is broken into about three lines at most.
+  const widths = [...texts.map(widthOf), ...wordsOf(title).map((word) => widthOf(word.trim())), widthOf(title) / 2.5];
+  return { title, texts, width: Math.min(widest, Math.max(...widths)) };
+}
+
+/** Returns an upper bound of a text's width in pt, in Computer Modern at 8 pt. Times and Libertine are narrower. */
+function widthOf(text: string): number {
+  return Array.from(text).reduce((sum, sign) => {
+    if (/[.,:;[\]il']/.test(sign)) return sum + 2.4;
+    if (/[ ()\-fjrst]/.test(sign)) return sum + 3.4;
+    if (/[\d/acegoz]/.test(sign)) return sum + 4.3;
+    if (/[MW]/.test(sign)) return sum + 8.8;
+    if (/[a-ln-vxy]/.test(sign)) return sum + 4.8;
+    return sum + (/[ -~]/.test(sign) ? 7.1 : inLatex(sign).includes("U+") ? 48 : 8.6);
+  }, 0);
+}
+
+/** Splits a text after its spaces, but keeps a number with its per cent sign. */
+const wordsOf = (text: string): string[] => text.split(/(?<= )(?!%)/);
+
+/** Breaks a text into lines of at most `width` pt. */
+function linesOf(text: string, width: number): string[] {
+  const lines = [""];
+  for (const word of wordsOf(text)) {
+    if (lines.at(-1) !== "" && widthOf((lines.at(-1) + word).trim()) > width) lines.push("");
+    for (const sign of word) {
+      if (sign !== " " && widthOf(lines.at(-1) + sign) > width) lines.push("");
+      lines[lines.length - 1] += sign;
+    }
+  }
+  return lines.map((line) => line.trim());
+}
+
+const totalWidth = (columns: readonly Column[]): number =>
+  columns.reduce((sum, { width }) => sum + width + 2 * padding, -2 * padding);
+
+/** Divides the columns into as few parts as fit the width of the text. */
+function across(columns: readonly Column[], keyCount: number): Column[][] {
+  const keys = columns.slice(0, keyCount).filter((_, i) => totalWidth(columns.slice(0, i + 1)) < 0.7 * textWidth);
+  const parts = [[...keys]];
+  for (const column of columns.slice(keys.length)) {
+    if (parts.at(-1)!.length > keys.length && totalWidth([...parts.at(-1)!, column]) > textWidth) parts.push([...keys]);
+    parts.at(-1)!.push(column);
+  }
+  return parts;
+}
+
+/** Divides the indexes of the rows into parts that fit the height of a page. */
+function down(columns: readonly Column[]): number[][] {
+  const heights = columns[0]!.texts.map((_, row) =>
+    Math.max(...columns.map(({ texts, width }) => linesOf(texts[row]!, width).length)),
+  );
+  const total = heights.reduce((sum, height) => sum + height, 0);
+  // The caption of a narrow table has twice as many lines.
+  const limit = total / Math.ceil(total / (totalWidth(columns) <= columnWidth ? linesPerPart - 14 : linesPerPart));
+  let above = 0;
+  return [...Map.groupBy(heights.keys(), (row) => Math.floor(((above += heights[row]!) - 0.5) / limit)).values()];
+}
+
+function tabular(columns: readonly Column[], rows: readonly number[]): string {
+  const sides = columns.map(({ texts }) => (texts.every((text) => /^(?:[\d–]|$)/.test(text)) ? "r" : "l"));
+  const line = (texts: readonly string[], base: "t" | "b"): string => {
+    const cells = texts.map((text, i) => {
+      const lines = linesOf(text, columns[i]!.width).map(inLatex);
+      if (lines.length === 1) return lines[0]!;
+      return `\\begin{tabular}[${base}]{@{}${sides[i]!}@{}}${lines.join("\\\\")}\\end{tabular}`;
+    });
+    // A parenthesis after a rule would be its argument.
+    return `${cells.join(" & ").replace(/^\(/, "{(}")} \\\\`;
+  };
+  return [
+    `\\centering\\footnotesize\\setlength{\\tabcolsep}{${padding}pt}`,
+    `\\begin{tabular}{@{}${sides.join("")}@{}}`,
+    "\\toprule",
+    line(
+      columns.map(({ title }) => title),
+      "b",
+    ),
+    "\\midrule",
+    ...rows.map((row) =>
+      line(
+        columns.map(({ texts }) => texts[row]!),
+        "t",
+      ),
+    ),
+    "\\bottomrule",
+    "\\end{tabular}\n",
+  ].join("\n");
+}

@@ -1,0 +1,68 @@
+/** Checks the drawn figures for what makes them readable: room for low rates, and marks that are not hidden. */
+import { expect, test } from "vitest";
+import { toSvg } from "../../../src/report/figures/draw.ts";
+import { nested, sideBySide } from "../../../src/report/figures/lines.ts";
+import { numericAxis } from "../../../src/report/figures/value-axis.ts";
+import { figuresOf, resultOf, run, sourceOf } from "../fixture.ts";
+
+const values = [0, 0.02, 0.1, 1];
+const runs = values.flatMap((conflict) =>
+  [0, 1, 2].map((id) => run(id, { varied: { conflict }, throughputOpsPerSec: 500 })),
+);
+const figures = figuresOf(sourceOf({ ...resultOf(...runs), sweep: { vary: [{ key: "conflict", values }] } }, []));
+const specOf = (name) => figures.find((figure) => figure.name === name).spec;
+
+test("low conflict rates have room and labels in per cent, and equal series have their marks side by side", async () => {
+  const svg = await toSvg(specOf("throughput-by-conflict"));
+  const ticks = [
+    ...svg.matchAll(/<text text-anchor="middle" transform="translate\(([\d.]+),[^>]*opacity="1">([\d %]+)</g),
+  ];
+  expect(ticks.map(([, , text]) => text)).toEqual(["0", "2 %", "10 %", "100 %"]);
+  expect(ticks[1][1] - ticks[0][1]).toBeGreaterThan(50);
+  const marks = [...svg.matchAll(/<path[^>]*data-tip="conflict rate 2 %[^>]*>/g)].map(([mark]) =>
+    /translate\(([\d.]+),([\d.]+)\)/.exec(mark).slice(1).map(Number),
+  );
+  expect(marks.map(([x, y]) => [Math.round(2 * (x - marks[1][0])) / 2, y])).toEqual(
+    [-8.5, 0, 8.5].map((dx) => [dx, marks[1][1]]),
+  );
+});
+
+test.each([
+  ["conflict", [0, 0.25, 0.5, 1], "linear", "conflict rate"],
+  ["conflict", [0, 0.02, 1], "sqrt", "conflict rate, square-root scale"],
+  ["clients", [1, 4, 64], "log", "clients per site, logarithmic"],
+])("the axis of %s over %j is %s, and says so", (key, xs, type, title) => {
+  expect(numericAxis(key, xs)).toMatchObject({ scale: { type }, axis: { title } });
+});
+
+const placed = (line, ...ys) => ys.map((y, i) => ({ panel: "", line, x: 50 * i, y }));
+
+test("a line that crosses a flat one keeps its mark in place", () => {
+  const points = sideBySide([...placed("flat", 50, 50, 50), ...placed("steep", 0, 51, 100)], (place) => place);
+  expect(points.map(({ dx }) => dx)).toEqual([undefined, 8.5, undefined, undefined, 0, undefined]);
+});
+
+test("nested marks get smaller towards the top, and other panels do not count", () => {
+  const points = [...placed("a", 0), ...placed("b", 1), { ...placed("c", 0)[0], panel: "other" }];
+  expect(nested(points, (place) => place).map(({ width }) => width)).toEqual([10, 6, undefined]);
+});
+
+test("a sweep has bars by site for each point, and no axis without a panel", async () => {
+  const svg = await toSvg(specOf("latency-by-site-by-conflict"));
+  expect(svg.match(/aria-roledescription="bar"/g)).toHaveLength(4 * 3 * 5);
+  expect(svg.match(/>Tokyo</g)).toHaveLength(4);
+});
+
+test("bars by site give way to marks on a logarithmic axis if the tails would dwarf them", () => {
+  const sites = run(0).sites.map((site) => ({
+    ...site,
+    latencyMs: { ...site.latencyMs, response: { ...site.latencyMs.response, p99: 5000 } },
+  }));
+  const [usual, tailed] = [run(0), run(0, { sites })].map((one) =>
+    JSON.stringify(figuresOf(sourceOf(resultOf(one)))[0]),
+  );
+  expect([usual, tailed].map((spec) => [spec.includes('"bar"'), spec.includes("logarithmic")])).toEqual([
+    [true, false],
+    [false, true],
+  ]);
+});

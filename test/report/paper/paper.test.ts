@@ -1,0 +1,116 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { inColumn, sizeOf } from "../../../src/report/figures/column.ts";
+import { aboutSetting } from "../../../src/report/paper/caption.ts";
+import { compactTables } from "../../../src/report/paper/compact-tables.ts";
+import { renderPaper } from "../../../src/report/paper/index.ts";
+import { inLatex } from "../../../src/report/paper/latex.ts";
+import { toPdf } from "../../../src/report/paper/pdf.ts";
+import { latexOf } from "../../../src/report/paper/tabular.ts";
+import { plainCell, plainColumn } from "../../../src/report/tables/table.ts";
+import { byTier } from "../../support/tiers.ts";
+import { figuresOf, resultOf, run, sectionsOf, sourceOf, world } from "../fixture.ts";
+import { oddRun, sweepOf } from "./sources.ts";
+
+const first = (source, count) => figuresOf(source).slice(0, count);
+
+test.each(
+  byTier(
+    [["a run", first(sourceOf(world), 1)]],
+    [
+      ["odd names", figuresOf(oddRun)],
+      ["two axes", first(sweepOf(8, { clients: [1, 4, 16], conflict: [0, 0.02, 1] }), 2)],
+      ["words", first(sweepOf(3, { mix: ["a", "read-mostly"], seed: [1, 2] }), 1)],
+    ],
+  ),
+)("the figures of %s are 3.33 in wide, with text of at least 8 pt and no title", async (_, figures) => {
+  const warn = vi.spyOn(console, "warn");
+  onTestFinished(() => warn.mockRestore());
+  for (const figure of figures) {
+    const [{ svg, title }] = await inColumn(figure);
+    const pdf = Buffer.from(await toPdf(svg)).toString("latin1");
+    const [width, height] = /MediaBox \[0 0 (\S+) (\S+)\]/.exec(pdf).slice(1).map(Number);
+    const points = height / (sizeOf(svg).height + 2);
+    const smallest = Math.min(...Array.from(svg.matchAll(/font-size="([\d.]+)px"/g), ([, size]) => Number(size)));
+    expect(width).toBeCloseTo(3.33 * 72);
+    expect(sizeOf(svg).width * points).toBeLessThanOrEqual(width);
+    expect(smallest * points).toBeGreaterThanOrEqual(8);
+    expect(svg).toContain("simulated");
+    for (const text of [`>${title}`, "warm-up"]) expect(svg).not.toContain(text);
+    expect(pdf).toContain("/FontFile2");
+  }
+  expect(warn.mock.calls).toEqual([]);
+});
+
+test("the parts of a tall figure have each panel once", () => {
+  const [figure] = figuresOf(sweepOf(1, { conflict: [0, 1], keys: [1, 2, 3, 4, 5, 6, 7, 8, 9] }));
+  const parts = [0, 1, 2].map((part) => figure.drawFor({ paper: true, width: 280, part }));
+  expect(parts[0].usermeta.parts).toBe(3);
+  expect(parts.flatMap(({ data }) => data.values)).toEqual(figure.spec.data.values);
+});
+
+test.each([
+  ["50 % & $5 #1 a_b {c}", String.raw`50~\% \& \ensuremath{\mathdollar}5 \#1 a\_b \{c\}`],
+  [String.raw`\x ~ ^`, String.raw`\textbackslash{}x \textasciitilde{} \textasciicircum{}`],
+  ["--set a–b [c]", "-{}-set a{--}b {[}c{]}"],
+  ["São µs ω\n\nΔ", String.raw`S\~{a}o \ensuremath{\mu}s \ensuremath{\omega} \ensuremath{\Delta}`],
+  ["日", String.raw`\allowbreak{}(U+65E5)`],
+])("%j is escaped", (text, latex) => expect(inLatex(text)).toBe(latex));
+
+const tolerant = (id, toleratedFailures) => run(id, { toleratedFailures });
+
+const captionOf = (...runs) => aboutSetting(sectionsOf(sourceOf(resultOf(...runs)))[0].setting).join(" ");
+
+test("a caption says whether its runs were simulated, and how many failures they tolerate", () => {
+  expect(captionOf(tolerant(0, 2), tolerant(1, 2))).toMatch(/^Simulated: .* 5 replicas.*failures tolerated: 2\.$/);
+  expect(captionOf(tolerant(0, 1), tolerant(1, 2))).toContain("f: failures tolerated, 2 unless stated");
+  expect(captionOf(run(0, { simulated: false, transport: "tcp" }))).toMatch(/^Measured on A processor \(2 cores\)/);
+});
+
+test("a sweep has a small table for each measure, with a column for each value", () => {
+  const [{ setting, key }] = sectionsOf(sweepOf(2, { conflict: [0, 0.02] }));
+  const latex = latexOf(compactTables(setting, key)[0], "x", ["Title"]);
+  expect(latex).toMatch(/^\\begin\{table\}/);
+  expect(latex).toContain("conflict rate & 0~\\% & 2~\\% \\\\\n\\midrule\nProtocol 0 (f=1) & 12,345 & 12,345 \\\\\n");
+});
+
+test("a large table is divided, and keeps each cell once and each row's name in every part", () => {
+  const rows = Array.from({ length: 60 }, (_, row) => [
+    `row${row}`,
+    ...Array.from({ length: 20 }, (_no, i) => `${row}.${i}.00`),
+  ]);
+  const table = { columns: rows[0].map(() => plainColumn("x")), rows: rows.map((row) => row.map(plainCell)) };
+  const latex = latexOf(table, "x", ["Title"]);
+  expect(latex.match(/\\begin\{table\*\}/g)).toHaveLength(4);
+  expect(latex.match(/\d+\.\d+\.00/g).sort()).toEqual(rows.flatMap((row) => row.slice(1)).sort());
+  expect(latex.match(/^row59 /gm)).toHaveLength(2);
+});
+
+test("every file has the caveats, the bytes repeat, and only files of an earlier call are removed", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "paxbench-paper-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const rendered = async (wanted) => {
+    const sections = sectionsOf(oddRun).map((one) => ({
+      ...one,
+      figures: one.figures.filter(({ name }) => name === wanted),
+    }));
+    const files = await renderPaper([oddRun], sections, folder);
+    return new Map(files.map((file) => [file, readFileSync(join(folder, file), "latin1")]));
+  };
+  const files = await rendered("throughput");
+  const captions = [...files].filter(([file]) => /-caption|table-/.test(file));
+  expect(captions.length).toBeGreaterThan(5);
+  for (const [, text] of captions)
+    for (const caveat of ["Simulated", "noisy", "not saturated", "failed checks: ledger", "incomplete"])
+      expect(text).toContain(caveat);
+  expect(await rendered("throughput")).toEqual(files);
+
+  writeFileSync(join(folder, "paper/mine.tex"), "");
+  await rendered("none");
+  expect(readdirSync(join(folder, "paper")).filter((file) => !file.startsWith("table-"))).toEqual([
+    "mine.tex",
+    "sample.tex",
+  ]);
+});
