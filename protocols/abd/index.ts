@@ -19,7 +19,12 @@ export default defineProtocol({
   timers: ["retry"],
   changesMembers: "to agree on them would take consensus",
   options: {
-    retry: milliseconds(500, 1, 600_000, "replicas that have not answered are asked again after this time, ms"),
+    retry: milliseconds(
+      500,
+      1,
+      600_000,
+      "time after which a request is sent again to replicas that have not replied, ms",
+    ),
   },
   probes: ["replicas disagree about a register", "phase repeated for silent replicas"],
   failureDetection: () => "none",

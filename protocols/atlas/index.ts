@@ -16,7 +16,7 @@ import { AtlasReplica } from "./replica.ts";
 export default defineProtocol({
   name: "atlas",
   title: "Atlas",
-  summary: "no leader: small quorums where only f replicas fail at a time; with f=1 always one round trip",
+  summary: "leaderless, with small quorums that tolerate f failures; with f=1 every command commits in one round trip",
   papers: [
     "V. Enes, C. Baquero, T. F. Rezende, A. Gotsman, M. Perrin, P. Sutra: State-Machine Replication for Planet-Scale Systems, EuroSys 2020",
   ],

@@ -11,10 +11,10 @@ import {
 
 export const options = {
   f: {
-    ...wholeNumber(1, 1, 15, "replicas that may be down at a time; with more the fast quorum grows"),
+    ...wholeNumber(1, 1, 15, "number of tolerated failures; a larger f needs a larger fast quorum"),
     tries: [2, 3],
   },
-  retry: milliseconds(1000, 1, 600_000, "silence after which a coordinator gives up its fast quorum, ms"),
+  retry: milliseconds(1000, 1, 600_000, "timeout after which a coordinator stops waiting for its fast quorum, ms"),
   ...retentionOptions,
   ...snapshotOptions,
 };

@@ -5,7 +5,7 @@ export default definitionOf(
   {
     name: "chain",
     title: "Chain Replication",
-    summary: "updates pass all replicas in a row, and the last one answers them and all reads",
+    summary: "writes pass through all replicas from head to tail; the tail replies and serves all reads",
     papers: [
       "R. van Renesse, F. Schneider: Chain Replication for Supporting High Throughput and Availability, OSDI 2004",
     ],

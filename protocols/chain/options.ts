@@ -24,7 +24,7 @@ const order: Option<string> = {
 export const options = {
   order,
   heartbeat: milliseconds(100, 1, 60_000, "time between two heartbeats of a replica, ms"),
-  suspect: milliseconds(1000, 4, 600_000, "silence after which the master takes a replica out of the chain, ms"),
+  suspect: milliseconds(1000, 4, 600_000, "timeout after which the master removes a silent replica from the chain, ms"),
   keep: retentionOptions.keep,
   ...snapshotOptions,
   ...readOptions,

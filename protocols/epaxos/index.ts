@@ -8,7 +8,7 @@ import { EPaxosReplica } from "./replica.ts";
 export default defineProtocol({
   name: "epaxos",
   title: "EPaxos",
-  summary: "no leader: every replica commits its own clients' commands, in one round trip where they do not interfere",
+  summary: "leaderless: every replica commits its own clients' commands, in one round trip unless they conflict",
   papers: ["I. Moraru, D. Andersen, M. Kaminsky: There Is More Consensus in Egalitarian Parliaments, SOSP 2013"],
   messages,
   records,

@@ -6,7 +6,7 @@ export const options = {
     1000,
     1,
     600_000,
-    "timeout after which a command leader resends, also beyond the fast quorum, ms",
+    "timeout after which a command leader resends to all replicas, not only its fast quorum, ms",
   ),
   ...retentionOptions,
   ...snapshotOptions,
@@ -14,7 +14,7 @@ export const options = {
     ...oneOf(
       "durable",
       ["durable", "told"],
-      "when others hear of a commit on the fast path: once it is on disk, or at once, as in the paper",
+      "when a fast-path commit is announced: once it is on disk (durable), or at once as in the paper (told)",
     ),
     tries: ["told"] as const,
   },

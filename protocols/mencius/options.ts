@@ -10,11 +10,14 @@ import {
 
 export const options = {
   outOfOrder: {
-    ...flag(false, "execute a command before earlier ones that are open, if it commutes with them"),
+    ...flag(false, "execute a command before earlier undecided ones if it commutes with them"),
     tries: [true],
   },
-  suspect: milliseconds(1000, 10, 600_000, "silence after which a replica's slots are revoked, ms"),
-  skipDelay: { ...milliseconds(5, 1, 600_000, "how long skips wait for a message to ride on, ms"), scales: false },
+  suspect: milliseconds(1000, 10, 600_000, "timeout after which a silent replica's slots are revoked, ms"),
+  skipDelay: {
+    ...milliseconds(5, 1, 600_000, "how long a skip waits to be piggybacked on another message, ms"),
+    scales: false,
+  },
   ...retentionOptions,
   ...snapshotOptions,
 };

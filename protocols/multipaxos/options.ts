@@ -16,11 +16,14 @@ export const options = {
     1000,
     2,
     600_000,
-    "shortest silence after which a replica campaigns, ms; each timeout is random, up to twice that",
+    "minimum election timeout, ms; each timeout is random, up to twice this value",
   ),
-  preVote: { ...flag(true, "ask whether a campaign could be won before raising the ballot"), tries: [false] },
+  preVote: { ...flag(true, "PreVote: ask whether an election could be won before raising the ballot"), tries: [false] },
   checkQuorum: {
-    ...flag(true, "a leader that no phase-2 quorum answers steps down; while it leads, others get no promises"),
+    ...flag(
+      true,
+      "a leader steps down without replies from a phase-2 quorum; its followers promise no other candidate",
+    ),
     tries: [false],
   },
   phase2Quorum: { ...quorumOptions.phase2Quorum, tries: [1, 2, 3] },

@@ -21,7 +21,7 @@ import { OmniPaxosReplica } from "./replica.ts";
 
 const donors: Option<string> = {
   default: "all",
-  doc: "replicas from which a new member fetches the log, as 0,1, for as long as one of them is a member",
+  doc: "replicas from which a new member fetches the log, such as 0,1; ignored once none of them is a member",
   allowed: "all, or numbers of replicas with commas between them",
   parse: (text) => (/^(all|\d+(,\d+)*)$/.test(text) ? text : undefined),
 };
@@ -56,7 +56,7 @@ export default defineProtocol({
       1000,
       2,
       600_000,
-      "one round of heartbeats, ms; must exceed the round trip to a majority",
+      "length of a heartbeat round, ms; must exceed the round trip to a majority",
     ),
     ...retentionOptions,
     ...snapshotOptions,

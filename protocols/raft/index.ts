@@ -53,18 +53,23 @@ export default defineProtocol({
   }),
   options: {
     heartbeat: milliseconds(100, 1, 60_000, "interval of the leader's heartbeats, ms"),
-    electionTimeout: milliseconds(1000, 2, 600_000, "shortest silence after which a replica campaigns, ms"),
+    electionTimeout: milliseconds(
+      1000,
+      2,
+      600_000,
+      "minimum time without a leader before a replica starts an election, ms",
+    ),
     electionSpread: number(1, 0, 100, "largest random addition to electionTimeout, as a fraction of it"),
-    preVote: { ...flag(false, "ask whether an election could be won before raising the term"), tries: [true] },
+    preVote: { ...flag(false, "PreVote: ask whether an election could be won before raising the term"), tries: [true] },
     checkQuorum: {
-      ...flag(false, "a leader without answers from a majority steps down; while it leads, others get no votes"),
+      ...flag(false, "a leader steps down without replies from a majority; its followers vote for no other candidate"),
       tries: [true],
     },
     change: {
       ...oneOf(
         "single",
         ["single", "joint"],
-        "how a single server is added or removed: by one entry, or by joint consensus, which several always need",
+        "how a single server is added or removed: by one entry, or by joint consensus; larger changes are always joint",
       ),
       tries: ["joint"] as const,
     },

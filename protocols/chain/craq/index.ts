@@ -5,8 +5,7 @@ export default definitionOf(
   {
     name: "craq",
     title: "CRAQ",
-    summary:
-      "Chain Replication in which any replica answers reads, and asks the last one only while a key is being written",
+    summary: "Chain Replication in which any replica serves reads, and asks the tail only while a key is being written",
     papers: [
       "J. Terrace, M. Freedman: Object Storage on CRAQ: High-Throughput Chain Replication for Read-Mostly Workloads, USENIX ATC 2009",
     ],

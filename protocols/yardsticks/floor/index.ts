@@ -6,7 +6,7 @@ import { FloorReplica, type Options } from "./replica.ts";
 export default defineProtocol({
   name: "floor",
   title: "Floor",
-  summary: "replicates to a majority and orders nothing: what consensus costs is what it costs above this",
+  summary: "replicates to a majority and orders nothing, as a baseline for the cost of consensus",
   papers: [],
   orders: false,
   ignoresKeys: true,

@@ -1,5 +1,5 @@
 name: flexible-paxos
-summary: "Flexible Paxos: MultiPaxos, with 2b to all too, Raft and Omni-Paxos as 1 to 5 of five replicas decide; simulated"
+summary: "Flexible Paxos with phase-2 quorums of 1 to 5: MultiPaxos (also with 2b to all), Raft and Omni-Paxos; simulated"
 run:
   protocol: [multipaxos, paxos-2b=multipaxos, raft, omnipaxos]
   transport: sim

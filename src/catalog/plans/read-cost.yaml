@@ -1,5 +1,5 @@
 name: read-cost
-summary: "what a read costs: five kinds × five sites, nothing but reads; the protocols with a leader, simulated"
+summary: "latency of five kinds of read at five sites, under a read-only load; the protocols with a leader, simulated"
 run:
   protocol: [multipaxos, raft, omnipaxos]
   transport: sim

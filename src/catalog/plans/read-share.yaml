@@ -1,5 +1,5 @@
 name: read-share
-summary: "throughput by share of reads and kind of read: five replicas whose CPUs are the limit; Raft, simulated"
+summary: "throughput by share of reads and kind of read, on five CPU-bound replicas; Raft, simulated"
 run:
   protocol: raft
   transport: sim
@@ -8,7 +8,7 @@ run:
   clients: 20
   warmup: 1s
   duration: 2s
-  # Else clients that march in step share commands, and how well they keep step decides.
+  # With batches, the result would depend on how well the clients stay in lockstep and share commands.
   set: { batch: 1 }
 vary:
   reads: [0, 0.5, 0.75, 0.9, 0.95, 1]

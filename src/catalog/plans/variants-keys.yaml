@@ -1,5 +1,5 @@
 name: variants-keys
-summary: "the protocols of the plan variants as commands touch more keys; simulated"
+summary: "latency as commands touch more keys, for the protocols of the plan variants; simulated"
 run:
   protocol: [all, atlas-f2=atlas, mencius-ooo=mencius, paxos-2b=multipaxos, paxos-flexible=multipaxos]
   transport: sim

@@ -1,5 +1,5 @@
 name: variants
-summary: "as conflict-rate, and Atlas with f=2, Mencius out of order, 2b to all and Flexible Paxos; simulated"
+summary: "the plan conflict-rate, plus Atlas with f=2, out-of-order Mencius, 2b to all and Flexible Paxos; simulated"
 run:
   protocol: [all, atlas-f2=atlas, mencius-ooo=mencius, paxos-2b=multipaxos, paxos-flexible=multipaxos]
   transport: sim

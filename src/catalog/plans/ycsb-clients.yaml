@@ -1,5 +1,5 @@
 name: ycsb-clients
-summary: "course matrix: YCSB-A on 1 and 5 replicas × 1 to 30 clients at each; all protocols in threads, real time"
+summary: "YCSB A with 1 and 5 replicas and 1 to 30 clients per site; all protocols, live in threads"
 run:
   protocol: all
   workload: ycsb

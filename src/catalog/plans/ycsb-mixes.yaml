@@ -1,5 +1,5 @@
 name: ycsb-mixes
-summary: "course matrix: YCSB A to F × 1, 3 and 5 replicas, 10 clients at each; all protocols in threads, real time"
+summary: "YCSB A to F with 1, 3 and 5 replicas and 10 clients per site; all protocols, live in threads"
 run:
   protocol: all
   workload: ycsb

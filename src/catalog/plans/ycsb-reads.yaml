@@ -1,5 +1,5 @@
 name: ycsb-reads
-summary: "YCSB B and C × five kinds of read; the protocols with a leader, over TCP with fsync, real time"
+summary: "YCSB B and C with five kinds of read; the protocols with a leader, live over TCP with fsync"
 run:
   protocol: [multipaxos, raft, omnipaxos]
   workload: ycsb
