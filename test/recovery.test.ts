@@ -1,6 +1,8 @@
 /**
  * Crashes, power cuts, pauses and laggards: every protocol serves its clients again within a bounded number of election
- * timeouts, T, and all replicas end with the same state. docs/studies/scenarios.md says what was measured.
+ * timeouts, T, and all replicas end with the same state. The bound applies to the longest of three times: from the last
+ * heal to the next reply, from the end of the load until all states are equal, and without any reply while a majority
+ * is up.
  */
 import { createRandom, millisecond, type Random } from "paxbench";
 import { evenTopology, simulateProtocol } from "paxbench/testing";

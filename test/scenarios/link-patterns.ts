@@ -1,4 +1,4 @@
-/** The runs behind the table of link patterns in docs/studies/scenarios.md, and behind its test. */
+/** Runs a protocol under every pattern of broken links, for link-patterns.long.test.ts. */
 import { linkPatterns, patternText, serviceUnder, type Service } from "paxbench/testing";
 import { majorityOf } from "../../src/core/ids.ts";
 import { parseOptions } from "../../src/core/option.ts";

@@ -1,7 +1,7 @@
 /**
  * Partial connectivity, over 20 seeds in the long tier: what theory and the Omni-Paxos paper expect of each protocol. C
  * is the leader at first, A the replica that comes to have the only majority (here: 0 and 1).
- * docs/studies/scenarios.md has the whole table.
+ * docs/studies/scenarios.md explains the outcomes.
  */
 import { describe, expect, test } from "vitest";
 import { Reader } from "../../src/core/bytes.ts";

@@ -3,8 +3,8 @@ paper: "V. Enes, C. Baquero, T. Rezende, A. Gotsman, M. Perrin, P. Sutra: State-
 figure: "Figure 4"
 setup: "3, 5 and 7 sites for f = 1, 2 and 3; one closed-loop client beside each replica; a share of commands on one key, 100 B"
 inferred:
-  - "regions and round trips: the first of those of Figure 5"
-tolerance: { share: 0.1, why: "which commands meet depends on round trips, and those are inferred" }
+  - "regions and round trips: the first 3, 5 or 7 regions of Figure 5"
+tolerance: { share: 0.1, why: "which commands are concurrent depends on the round trips, which are inferred" }
 unit: "%"
 x: commands on one key, %
 y: fast path

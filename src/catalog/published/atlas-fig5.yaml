@@ -2,15 +2,15 @@ title: "Atlas, EuroSys 2020, Fig. 5: mean latency over 13 sites, 3 to 13 of them
 paper: "V. Enes, C. Baquero, T. Rezende, A. Gotsman, M. Perrin, P. Sutra: State-Machine Replication for Planet-Scale Systems, EuroSys 2020"
 figure: "Figure 5, scale-out from 3 to 13 sites"
 setup: >-
-  1000 closed-loop clients spread evenly over 13 Google Cloud regions, each asking the closest replica, those of FPaxos the leader;
+  1000 closed-loop clients spread evenly over 13 Google Cloud regions, each using the closest replica, or in FPaxos the leader;
   2 % of commands on one key, 100 B
 inferred:
-  - "which regions, and in what order they get replicas: the paper names none. The authors' fantoch_bote has a list of its composition, whose closed-form optimum is the published one within 1 % at all six sizes"
+  - "which regions, and in what order they get replicas: the paper names none. The authors' fantoch_bote has a list of regions whose closed-form optimum is within 1 % of the published one at all six sizes"
   - "round trips: the authors' measurements of 2019, published with fantoch"
-  - "the leader of FPaxos, southamerica-east1: the paper has the site with the least standard deviation; this one fits 9 of 11 points within 1 %"
+  - "the leader of FPaxos, southamerica-east1: the paper has the site with the least standard deviation; this one fits 9 of 11 points within 1 %. The two at 7 sites are 10 % off, so the regions or the leader may differ there"
 differs:
   - "77 clients per site, 1001 in all"
-tolerance: { share: 0.1, why: "round trips of another day; processing is not simulated" }
+tolerance: { share: 0.1, why: "the round trips were measured on another day; processing is not simulated" }
 unit: ms
 x: sites with a replica
 y: mean response latency

@@ -3,12 +3,14 @@ paper: "R. van Renesse, F. Schneider: Chain Replication for Supporting High Thro
 figure: "Figure 4, the curve of the chain; itself a simulation"
 setup: >-
   25 closed-loop clients; a message takes 1 ms, a query 5 ms at the tail, an update 50 ms at the head and 20 ms at each other
-  server. With a share u of updates the head allows 1000 / 50u requests a second, and the tail 1000 / (5(1 − u) + 20u); the closed
+  server. With a share u of updates the head allows 1000 / 50u requests per second, and the tail 1000 / (5(1 − u) + 20u); the closed
   form is the smaller one
 differs:
   - "three servers; the paper has one curve for 2, 3 and 10"
-  - "heartbeats are a minute apart, for the paper has none: they would wait behind a second of updates, and each brings a record"
-tolerance: { share: 0.02, why: "all constants are printed; which requests are updates is chance" }
+  - "heartbeats are a minute apart, because the paper has none; they would wait behind a second of updates, and each writes a record"
+  - "the seed may draw slightly more queries than their share, so throughput can exceed the closed form although the head is the bottleneck"
+  - "the curves of primary/backup and of the weak variants are not run"
+tolerance: { share: 0.02, why: "all constants are printed; which requests are updates is random" }
 unit: ops/s
 x: updates, %
 y: throughput

@@ -1,11 +1,11 @@
 title: "EPaxos, SOSP 2013, §7.2: median execution latency where every command conflicts"
 paper: "I. Moraru, D. Andersen, M. Kaminsky: There Is More Consensus in Egalitarian Parliaments, SOSP 2013"
 figure: "text of Section 7.2"
-setup: "as in Figure 4, 10 closed-loop clients per site, all commands on one key: the least and the largest median of all sites"
+setup: "as in Figure 4, 10 closed-loop clients per site, all commands on one key: the smallest and the largest median of all sites"
 inferred:
   - "round trips are those that Figure 4 prints; VA-OR, VA-JP and OR-EU are not printed, see epaxos-fig4-5"
 differs:
-  - "when a client sends its next command, on commit or on execution, the paper does not say; here on execution"
+  - "a client sends its next command after execution; the paper does not say whether it waits for commit or for execution"
 tolerance: { share: 0.1, why: "as for epaxos-fig4-5" }
 unit: ms
 x: sites

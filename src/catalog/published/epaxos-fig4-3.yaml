@@ -7,9 +7,9 @@ setup: >-
 inferred:
   - "round trips are those that the figure prints"
   - "Mencius executes out of order, without conflicts; what the paper calls its commit is the response here"
-  - "how soon an idle replica of Mencius tells its skips: where that matters, ours is a range over it"
+  - "how soon an idle Mencius replica announces its skips (skipDelay): where that matters, our result is a range from 5 ms to 1 s, and may agree at only one end"
 differs:
-  - "Generalized Paxos is not here"
+  - "Generalized Paxos is not implemented"
   - "Mencius imbalanced: EU has no clients, where the paper has half the rate; so its bar is left out"
 tolerance: { share: 0.1, why: "the paper's own talk shows another run of this setup that is off by up to 25 ms; processing is not simulated" }
 unit: ms

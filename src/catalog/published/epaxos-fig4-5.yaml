@@ -6,11 +6,11 @@ setup: >-
   labelled
 inferred:
   - "round trips are those that the figure prints"
-  - "VA-OR (81 ms), VA-JP (190 ms) and OR-EU (172 ms) are not printed: read from bars of the same figure, of protocols whose latency is one round trip. That of EPaxos at OR and JP is then no test of its own"
+  - "VA-OR (81 ms), VA-JP (190 ms) and OR-EU (172 ms) are not printed: they are read from the figure's bars of protocols that take one round trip. So EPaxos at OR and JP is not an independent test"
   - "Mencius executes out of order, without conflicts; what the paper calls its commit is the response here"
-  - "how soon an idle replica of Mencius tells its skips: where that matters, ours is a range over it"
+  - "how soon an idle Mencius replica announces its skips (skipDelay): where that matters, our result is a range from 5 ms to 1 s, and may agree at only one end"
 differs:
-  - "Generalized Paxos is not here"
+  - "Generalized Paxos is not implemented"
 tolerance: { share: 0.1, why: "the paper's own talk shows another run of this setup that is off by up to 25 ms; processing is not simulated" }
 unit: ms
 x: site

@@ -2,14 +2,14 @@ title: "EPaxos, SOSP 2013, Fig. 5: throughput by conflict rate, 5 replicas"
 paper: "I. Moraru, D. Andersen, M. Kaminsky: There Is More Consensus in Egalitarian Parliaments, SOSP 2013"
 figure: "Figure 5, 16 B commands"
 setup: >-
-  5 replicas in one EC2 cluster (0.4 ms round trip), open loop up to the highest throughput, no batching between replicas, answers
+  5 replicas in one EC2 cluster (0.4 ms round trip), open loop up to the highest throughput, no batching between replicas, replies
   after execution
 inferred:
-  - "CPU: what a message costs is not printed. Here the same for both protocols, which in the paper share their code; sample values of A. Charapko's model for Paxos (costs even). Ratios depend on which share of the work is receiving messages, not on how fast the machine is"
+  - "CPU: what a message costs is not printed. Here it is the same for both protocols, which share their code in the paper: the sample values of A. Charapko's model for Paxos (costs even). Ratios depend on which share of the work is receiving messages, not on how fast the machine is"
 differs:
   - "closed loop with enough clients that no replica is idle"
-  - "here, the leader of Multi-Paxos sends to all replicas, in the paper to no more than it needs (thrifty): by these costs such a leader would do 0.61 of EPaxos 0 %"
-  - "what it takes to find dependencies and to order their graph is not in the costs"
+  - "the Multi-Paxos leader sends to all replicas, and in the paper only to a majority (thrifty); with these costs a thrifty leader would reach 0.61 of EPaxos 0 %"
+  - "the costs do not include finding dependencies and ordering their graph"
 tolerance: { share: 0.15, why: "read off plots; CPU is a model of four numbers" }
 unit: ops/s
 x: replicas

@@ -4,6 +4,7 @@ figure: "Figure 4, and its text"
 setup: "3 sites, 50 ms one way and 20 Mbit/s between any two; values of 4,000 B; as many clients as saturate the links"
 differs:
   - "links carry no headers of TCP and IP, so the ratio is compared"
+  - "300 clients per site; half as many do not fill the links, and give a lower ratio"
 tolerance: { share: 0.1, why: "the paper's runs use 83 to 86 % of the links" }
 unit: ops/s
 x: values of

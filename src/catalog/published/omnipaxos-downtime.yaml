@@ -1,14 +1,14 @@
 title: "Omni-Paxos, EuroSys 2023: time without service under partial partitions"
 paper: "H. Ng, S. Haridi, P. Carbone: Omni-Paxos: Breaking the Barriers of Partial Connectivity, EuroSys 2023"
-figure: "Figure 7 and that of quorum-loss, as stored in the notebook of the artifact (haraldng/omnipaxos-artifacts)"
+figure: "Figure 7 and the figure for quorum-loss, as stored in the notebook of the artifact (haraldng/omnipaxos-artifacts)"
 setup: >-
   5 servers on a LAN, 500 proposals in flight from one client linked to all of them, election timeouts of 50 ms, 500 ms and 5 s, means
-  of 10 runs; from the first cut to the first reply to what was proposed after the last one
+  of 10 runs; from the first cut to the first reply to a request made after the last one
 inferred:
   - "values in election timeouts: the means of those at 500 ms and 5 s, which agree within 10 %"
 differs:
   - "one client per site, not one that is linked to all servers; medians of 20 runs; simulated links of 20 ms round trip with 3 ms jitter, election timeout 1 s"
-tolerance: { share: 0.25, why: "medians of 20 runs beside means of 10 with wide intervals; who times out first is chance" }
+tolerance: { share: 0.25, why: "medians of 20 runs beside means of 10 with wide intervals; which replica times out first is random" }
 unit: T
 x: scenario
 y: election timeouts without service

@@ -5,12 +5,15 @@ setup: >-
   5 servers of 8 in one region of Google Cloud, e2-standard-8; each begins with a log of 5,000,000 entries of 8 bytes; 500 or 50,000
   proposals in flight from one client; throughput in windows of 5 s; one server, or three, replaced at once
 inferred:
-  - "bandwidth between two servers is not printed: ours is a range from 100 Mbit/s to 10 Gbit/s"
-  - "CPU: what work takes is not printed; here the sample values of A. Charapko's model for Paxos (costs even)"
+  - "bandwidth between two servers is not printed: our result is a range from 100 Mbit/s to 10 Gbit/s"
+  - "CPU: the costs are not printed; here they are the sample values of A. Charapko's model for Paxos (costs even)"
 differs:
-  - "new members get what all have executed as a snapshot, not entry by entry: 40 MB, as much as 5,000,000 entries of 8 bytes"
-  - "500 closed-loop clients that read: a read goes through the log like a write, and the state keeps its size. The first leader stays"
+  - "new members get the executed state as a snapshot, not entry by entry: 40 MB, as much as 5,000,000 entries of 8 bytes"
+  - "500 closed-loop clients that read: a read goes through the log like a write, and the state keeps its size. The first leader is not replaced"
   - "throughput in windows of 0.1 s: reduced as long as it is below nine tenths of what it was"
+  - "with a snapshot Raft stays far below the paper's bounds, so they say little about it. Over fast links the snapshot arrives sooner, but meanwhile the leader has less CPU time for clients"
+  - "Omni-Paxos' new members get the state from followers, which have CPU time to spare. A snapshot comes over one link, so a change is not up to 8 times faster than in Raft, as it is in the paper"
+  - "over 100 Mbit/s Omni-Paxos changes its leader before the measured time, so the majority that is replaced includes the leader"
 tolerance: { share: 0, why: "the paper has bounds" }
 unit: s
 x: replaced

@@ -1,4 +1,4 @@
-title: "Omni-Paxos, EuroSys 2023, Table 1: who survives which partial partition"
+title: "Omni-Paxos, EuroSys 2023, Table 1: progress under three partial partitions"
 paper: "H. Ng, S. Haridi, P. Carbone: Omni-Paxos: Breaking the Barriers of Partial Connectivity, EuroSys 2023"
 figure: "Table 1"
 setup: >-
@@ -7,9 +7,9 @@ setup: >-
 inferred:
   - "when a run counts as stable progress: here, if in each of 20 runs some client is served within 5 election timeouts of the first cut, and the leader changes at most once"
 differs:
-  - "VR and Zab are not here"
+  - "VR and Zab are not implemented"
   - "one client per site, not one that is linked to all servers"
-tolerance: { share: 0, why: "outcomes are the same or not" }
+tolerance: { share: 0, why: "outcomes are compared in words" }
 unit: ""
 x: scenario
 y: outcome

@@ -3,10 +3,10 @@ paper: "D. Ongaro, J. Ousterhout: In Search of an Understandable Consensus Algor
 figure: "Figure 15, and text of Section 9.3 (Figure 16 of the extended version)"
 setup: >-
   5 servers with logs of different length, so that some cannot win; the leader crashes at a random moment of its heartbeat interval,
-  half of the least election timeout, after a heartbeat to all at once; broadcast time about 15 ms; 1000 trials per line, 100 of
+  half of the minimum election timeout, after a heartbeat to all at once; broadcast time about 15 ms; 1000 trials per line, 100 of
   150-150
 inferred:
-  - "how the broadcast time of 15 ms divides between network and disks, and between request and answer: not printed, and it decides how many votes are split. So ours is a range: from a network of 0.427 ms to one of 15 ms a round trip"
+  - "how the broadcast time of 15 ms divides between network and disks, and between request and answer: not printed, and it decides how many votes are split. So our result is a range, for round trips from 0.427 ms to 15 ms"
   - "how long each log was: here the followers crash one after the other under load, come back at once, and the crash of the leader is counted from a random moment of the heartbeat interval after that"
 differs: []
 tolerance: { share: 0.1, why: "beyond the range" }

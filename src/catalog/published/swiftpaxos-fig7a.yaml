@@ -2,14 +2,14 @@ title: "SwiftPaxos, NSDI 2024, Fig. 7a: mean latency over 10 regions, 5 of 13 wi
 paper: "F. Ryabinin, A. Gotsman, P. Sutra: SwiftPaxos: Fast Geo-Replicated State Machines, NSDI 2024"
 figure: "Figure 7(a), and text of Section 5.1"
 setup: >-
-  5 replicas, clients in 10 AWS regions, 8 of them without a replica; 100 closed-loop clients a region, 1 KB values, leader
+  5 replicas, clients in 10 AWS regions, 8 of them without a replica; 100 closed-loop clients per region, 1 KB values, leader
   us-west-1; round trips as printed in Fig. 16, placement as in Fig. 17
 inferred:
-  - "the mean over regions is taken as one of the regions' means: fast regions have no more weight for asking more often"
-  - "how soon an idle replica of Mencius tells its skips: where that matters, ours is a range over it"
+  - "the mean is taken over the regions' own means, so fast regions do not weigh more for sending more requests"
+  - "how soon an idle Mencius replica announces its skips (skipDelay): where that matters, our result is a range from 5 ms to 1 s, and may agree at only one end"
 differs:
-  - "10 clients a region, not 100: without CPU and conflicts their number changes nothing in a simulator"
-  - "SwiftPaxos, FastPaxos+, CURP+ and GPaxos are not here"
+  - "10 clients per region, not 100: without CPU and conflicts their number changes nothing in a simulator"
+  - "SwiftPaxos, FastPaxos+, CURP+ and GPaxos are not implemented"
   - "N2Paxos: a request reaches the leader through the client's nearest replica, in the paper directly"
 tolerance: { share: 0.05, why: "a day's drift of wide-area round trips; processing is not simulated" }
 unit: ms

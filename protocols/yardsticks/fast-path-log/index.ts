@@ -1,12 +1,4 @@
-/**
- * A log with a fast path around its leader, as far as it must go to be measured while nobody fails: one leader for
- * ever, no journal, no recovery. After CURP (Park, Ousterhout, NSDI'19) and Fast Paxos: the replica that takes a
- * command in asks all at once. Each that has nothing under way that interferes takes the command into a set and says
- * so. With ⌈3n/4⌉ who do, the leader among them, it is executed there; its place in the log follows. Otherwise it is
- * executed when the log says so. Commands of one origin do not disturb each other: links keep order, so all take them
- * in the same one (as in Generalized Paxos); without that a client would be in the way of its own last command, which
- * the others' sets still have.
- */
+/** A prototype of a log with a fast path around its leader, for runs without faults. README.md explains it. */
 import {
   bool,
   command,
@@ -25,24 +17,24 @@ import {
 } from "paxbench";
 
 const messages = union({
-  /** To all, from whom took it in. */
+  /** The replica that received the command sends it to all. */
   propose: { command },
-  /** `free`: nothing of another origin that interferes with it is under way here. */
+  /** `free` means that the sender has no conflicting command of another origin in progress. */
   answer: { id: uint, free: bool },
   /** The leader's order. */
   accept: { slot: uint, command },
   accepted: { slot: uint },
-  /** Slots below are decided. */
+  /** The slots below `upTo` are decided. */
   decide: { upTo: uint },
 });
 type Message = Infer<typeof messages>;
 type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;
 
-/** Never written. */
+/** The prototype writes no journal. */
 const records = union({ nothing: { of: uint } });
 type JournalRecord = Infer<typeof records>;
 
-/** A command that was taken in here and is not executed yet. */
+/** A command of this replica's clients that is not executed yet. */
 interface Open {
   readonly command: Command;
   free: number;
@@ -55,15 +47,15 @@ class FastPathLog implements Replica<Message, JournalRecord, never> {
   readonly #leader: ReplicaId;
   readonly #fastQuorum: number;
   readonly #log: Command[] = [];
-  /** Slots that are executed here. */
+  /** The number of slots that are executed here. */
   #executed = 0;
-  /** At the leader: slots that are ordered, and by replica how many of them are accepted. */
+  /** The leader counts the slots that it has ordered, and how many of them each replica has accepted. */
   #ordered = 0;
   readonly #accepted: number[];
-  /** Known and not executed by the log yet: what a new command may interfere with. */
+  /** The known commands that the log has not executed yet. A new command may conflict with them. */
   readonly #underWay = new Map<number, Command>();
   readonly #open = new Map<number, Open>();
-  /** Executed before their slot. */
+  /** The commands that were executed before their slot. */
   readonly #early = new Set<number>();
 
   constructor(env: Env, effects: Effects<Message, JournalRecord, never>) {
@@ -107,7 +99,7 @@ class FastPathLog implements Replica<Message, JournalRecord, never> {
     const free = ![...this.#underWay.values()].some(
       (other) => originOf(other.id) !== from && conflicts(other, proposed),
     );
-    // Who could not take it says so, and need not remember it; the leader has ordered it all the same.
+    // A follower that found a conflict need not remember the command. The leader orders it in either case.
     if (free || leads) this.#underWay.set(proposed.id, proposed);
     if (leads)
       this.#effects.broadcast(this.#env.everyone, { type: "accept", slot: this.#ordered++, command: proposed });
@@ -115,9 +107,9 @@ class FastPathLog implements Replica<Message, JournalRecord, never> {
   }
 
   /**
-   * The leader found nothing of others that interferes: all that does, and was ordered before, is decided, and the word
-   * of that came over the same link before this answer. So it is executed here already, as what was taken in here must
-   * be, too.
+   * If the leader found no conflict, every conflicting command that it ordered earlier is decided. That decision came
+   * over the same link before this reply, so those commands are already executed here. Earlier conflicting commands of
+   * this replica must be executed, too.
    */
   #onAnswer(from: ReplicaId, { id, free }: MessageOf<"answer">): void {
     const open = this.#open.get(id);
@@ -138,7 +130,7 @@ class FastPathLog implements Replica<Message, JournalRecord, never> {
     this.#effects.send(this.#leader, { type: "accepted", slot });
   }
 
-  /** Links keep order: who has accepted a slot has accepted those before. */
+  /** Links keep order, so a replica that has accepted a slot has accepted all earlier ones. */
   #onAccepted(from: ReplicaId, { slot }: MessageOf<"accepted">): void {
     this.#accepted[from] = slot + 1;
     const upTo = this.#accepted.toSorted((a, b) => b - a)[majorityOf(this.#env.replicas) - 1]!;
@@ -163,9 +155,9 @@ class FastPathLog implements Replica<Message, JournalRecord, never> {
 }
 
 export default defineProtocol({
-  name: "fast-path",
-  title: "log with a fast path (prototype)",
-  summary: "a leader's log, and a fast path around it for commands that commute; no fault is tolerated",
+  name: "fast-path-log",
+  title: "Fast-path log",
+  summary: "a prototype without a journal or fault tolerance, in which commuting commands bypass the leader's log",
   papers: ["Park, Ousterhout: Exploiting Commutativity For Practical Fast Replication, NSDI 2019"],
   messages,
   records,

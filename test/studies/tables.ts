@@ -1,0 +1,74 @@
+/** Fills the Markdown tables of docs/studies from results. The rows and their labels stay as the page has them. */
+import type { ReproductionFile } from "../../src/experiment/reproduce/reproduction.ts";
+import { median } from "../../src/report/list.ts";
+import type { ResultFile, RunResult } from "../../src/result/result.ts";
+
+/** Returns a cell for the repeats of one protocol at one point. */
+type Cell = (runs: readonly RunResult[]) => string;
+
+const medianOf =
+  (valueOf: (run: RunResult) => number): Cell =>
+  (runs) =>
+    Math.round(median(runs.map(valueOf))).toLocaleString("en");
+
+/** Returns the longest stall of any repeat in seconds, and the most leader changes. */
+const outage: Cell = (runs) => {
+  const stall = Math.max(...runs.map(({ longestStallMs }) => longestStallMs));
+  const changes = Math.max(...runs.map(({ leaderChanges }) => leaderChanges!));
+  // The scenarios have cut their last link after 1.5 s, and the last replies come just after that.
+  if (stall > runs[0]!.durationMs - 2000) return "never";
+  return (stall / 1000).toFixed(1) + (changes === 0 ? "" : ` (${changes})`);
+};
+
+const cells: Readonly<Record<string, Cell>> = {
+  throughput: medianOf((run) => run.throughputOpsPerSec),
+  mean: medianOf((run) => run.latencyMs.response.mean),
+  stall: medianOf((run) => run.longestStallMs),
+  outage,
+};
+
+const rowsOf = (table: string): string[][] =>
+  table
+    .trimEnd()
+    .split("\n")
+    .map((line) => line.slice(2, -2).split(" | "));
+
+const tableOf = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
+  [head, head.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |\n`).join("");
+
+const nameIn = (label: string): string | undefined => /^`(.+?)`/.exec(label)?.[1];
+
+const pointOf = ({ varied }: RunResult, keys: readonly string[]): string =>
+  keys
+    .map((key) => [key, varied![key]] as const)
+    .map(([key, value]) => (["conflict", "reads"].includes(key) ? `${Math.round(100 * Number(value))} %` : value))
+    .join(", ");
+
+export const sweepTable = (table: string, measure: string, { runs, sweep, incomplete }: ResultFile): string => {
+  const cell = cells[measure];
+  if (cell === undefined) throw new Error(`no measure ${measure}; allowed: ${Object.keys(cells).join(", ")}`);
+  if (incomplete || runs.some(({ violations }) => violations.length > 0)) throw new Error("incomplete or failed runs");
+  const [head, , ...rows] = rowsOf(table);
+  const keys = sweep!.vary.filter(({ values }) => values.length > 1).map(({ key }) => key);
+  const points = [...Map.groupBy(runs, (run) => pointOf(run, keys))];
+  const filled = rows.map(([label = ""]) => [
+    label,
+    ...points.map(([point, all]) => {
+      const own = all.filter(({ protocol }) => protocol === nameIn(label));
+      if (own.length === 0) throw new Error(`the sweep has no run of ${label} at ${point}`);
+      return cell(own);
+    }),
+  ]);
+  return tableOf([head![0]!, ...points.map(([point]) => point)], filled);
+};
+
+/** Writes into the last column how many of each figure's values are within its tolerance. */
+export const agreementTable = (table: string, { figures, incomplete }: ReproductionFile): string => {
+  if (incomplete) throw new Error("incomplete runs");
+  const [head, , ...rows] = rowsOf(table);
+  const filled = rows.map((row) => {
+    const { points } = figures.find(({ id }) => id === nameIn(row[0]!))!;
+    return [...row.slice(0, -1), `${points.filter(({ agrees }) => agrees).length}/${points.length}`];
+  });
+  return tableOf(head!, filled);
+};
