@@ -25,6 +25,19 @@ const project = join(folder, "project");
 const succeeded = { code: 0, stdout: "", stderr: "" };
 afterAll(() => rmSync(folder, { recursive: true }));
 
+const typedRun = `
+import { run, sweep, UsageError, type ResultFile, type RunOptions, type SweepOptions } from "paxbench/run";
+const options: RunOptions = { protocol: ["raft"], readBy: "lease", "no-report": true, signal: AbortSignal.timeout(1) };
+const varied: SweepOptions = { vary: { conflict: [0, 1], clients: "1..8" } };
+export const results: ResultFile[] = [await run(options), await sweep(varied)];
+export const error: Error = new UsageError("a message");
+// @ts-expect-error -- There is no such transport.
+await run({ transport: "udp" });
+// @ts-expect-error -- Only a sweep varies settings.
+await run({ vary: {} });
+// @ts-expect-error -- The result has a type.
+(await run({})).rnus;`;
+
 beforeAll(() => {
   const packages = join(project, "node_modules");
   mkdirSync(packages, { recursive: true });
@@ -36,12 +49,13 @@ beforeAll(() => {
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
 
   const files = Map.groupBy(
-    ["guides/write-a-protocol.md", "histories.md", "external.md"].flatMap(codeBlocks),
+    ["guides/write-a-protocol.md", "histories.md", "external.md", "api.md"].flatMap(codeBlocks),
     ({ file }) => file,
   );
   files.delete("");
   for (const [file, blocks] of files) writeFileSync(join(project, file), blocks.map(({ text }) => text).join("\n"));
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
+  writeFileSync(join(project, "typed-run.ts"), typedRun);
 }, 120_000);
 
 /** As `tsc --init` writes them. */
@@ -77,11 +91,17 @@ it.each([
   ["the usual options", usual, "synod.ts"],
   ["a bundler's, declarations checked too", { ...usual, ...bundled, allowImportingTsExtensions: true }, "*.ts"],
 ])("has types for a strict compiler: %s", async (_, compilerOptions, files) => {
-  writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions, include: [files] }));
+  writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions, include: [files, "typed-run.ts"] }));
   expect(await runNode([join(root, "node_modules/typescript/bin/tsc"), "-p", project], project)).toEqual(succeeded);
 });
 
 it("runs the example of a model", async () => {
-  const options = ["--disable-warning=ExperimentalWarning", "--import", "paxbench/register"];
+  const options = ["--import", "paxbench/register"];
   expect(await runNode([...options, "queue.ts"], project)).toEqual(succeeded);
+});
+
+it("runs the example of docs/api.md without any option of Node", async () => {
+  const { code, stdout, stderr } = await runNode(["experiment.mjs"], project);
+  expect([code, stderr]).toEqual([0, ""]);
+  expect(stdout).toMatch(/^true\nomnipaxos 0 [\d.]+\nepaxos 0 [\d.]+\nomnipaxos 1 [\d.]+\nepaxos 1 [\d.]+\n$/);
 });
