@@ -58,12 +58,12 @@ export const shortestOf = (replicas: number, { witnesses }: Options): number =>
 export const validate = (name: string, replicas: number, chosen: Options): void => {
   const { heartbeat, suspect, witnesses } = chosen;
   if (suspect < 4 * heartbeat)
-    throw new UsageError(`${name}: suspect=${suspect}: allowed is four times heartbeat=${heartbeat}, or more`);
+    throw new UsageError(`${name}: suspect=${suspect}: allowed: four times heartbeat=${heartbeat}, or more`);
   const max = replicas - majorityOf(replicas);
   if (witnesses > max)
-    throw new UsageError(`${name}: witnesses=${witnesses}: with ${replicas} replicas allowed are at most ${max}`);
+    throw new UsageError(`${name}: witnesses=${witnesses}: with ${replicas} replicas allowed: at most ${max}`);
   const servers = replicas - witnesses;
   const sorted = firstOrderOf(replicas, chosen).sort((a, b) => a - b);
   if (sorted.length !== servers || sorted.some((replica, index) => replica !== index))
-    throw new UsageError(`${name}: order=${chosen.order}: allowed is each of the replicas 0 to ${servers - 1}, once`);
+    throw new UsageError(`${name}: order=${chosen.order}: allowed: each of the replicas 0 to ${servers - 1}, once`);
 };

@@ -51,7 +51,7 @@ export default defineProtocol({
   validate(replicas, { heartbeat, electionTimeout, phase2Quorum }: Options) {
     validateQuorums("multipaxos", replicas, phase2Quorum);
     if (electionTimeout > heartbeat) return;
-    throw new UsageError(`multipaxos: electionTimeout=${electionTimeout}: allowed is more than heartbeat=${heartbeat}`);
+    throw new UsageError(`multipaxos: electionTimeout=${electionTimeout}: allowed: more than heartbeat=${heartbeat}`);
   },
   closedForm(distances, chosen: Options) {
     const form = closedFormWithLeader(distances, chosen);

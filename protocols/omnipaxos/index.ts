@@ -90,7 +90,7 @@ export default defineProtocol({
     const unknown = donorsOf(options)?.find((donor) => donor >= replicas);
     if (unknown === undefined) return;
     throw new UsageError(
-      `omnipaxos: donors=${options.donors}: there is no replica ${unknown}; allowed is 0 to ${replicas - 1}`,
+      `omnipaxos: donors=${options.donors}: there is no replica ${unknown}; allowed: 0 to ${replicas - 1}`,
     );
   },
   create: (env, effects, options: Options) => new OmniPaxosReplica(env, effects, options),

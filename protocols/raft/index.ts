@@ -84,7 +84,7 @@ export default defineProtocol({
   validate(replicas, { heartbeat, electionTimeout, phase2Quorum }: Options) {
     validateQuorums("raft", replicas, phase2Quorum);
     if (electionTimeout > heartbeat) return;
-    throw new UsageError(`raft: electionTimeout=${electionTimeout}: allowed is more than heartbeat=${heartbeat}`);
+    throw new UsageError(`raft: electionTimeout=${electionTimeout}: allowed: more than heartbeat=${heartbeat}`);
   },
   create: (env, effects, options: Options) => new RaftReplica(env, effects, options),
 });

@@ -125,17 +125,16 @@ export class HistoryReader {
   /** Finishes the history. The default `order` is by line, unless logs were concatenated. May throw a `UsageError`. */
   end(order?: "lines" | "time"): void {
     if (this.#forms.size === 0)
-      throw new UsageError(`${this.#file}: empty; allowed is a history, one JSON object a line`);
+      throw new UsageError(`${this.#file}: empty; allowed: a history, one JSON object a line`);
     if (order === "lines" && this.#needsTimes)
-      throw new UsageError("--order lines: several files, or records with call and return, have none; allowed is time");
+      throw new UsageError("--order lines: several files, or records with call and return, have none; allowed: time");
     const { remarks } = this.#events;
     const back = order === undefined && !this.#needsTimes ? this.#times.stepBack : null;
     const isJoined = back?.isSeam === true && this.#untimed === null;
     if (isJoined) remarks.add(`logs put together, the second from line ${back.line} on (or --order lines)`);
     else if (back !== null) remarks.add(`time goes back by ${back.by / 1e6} ms on line ${back.line} (or --order time)`);
     if (order !== "time" && !this.#needsTimes && !isJoined) return void remarks.add("in the order of lines");
-    if (this.#untimed !== null)
-      throw new UsageError(`${this.#untimed}; allowed in the order of times are times that rise`);
+    if (this.#untimed !== null) throw new UsageError(`${this.#untimed}; allowed with --order time: rising times`);
     remarks.add("in the order of times");
     this.operations = orderedByTime(this.operations);
   }
@@ -159,7 +158,7 @@ export class HistoryReader {
   /** Numbers a process. It keeps its own number, or the one at the end of its name, unless that is taken. */
   #newClient(name: unknown): number {
     if (typeof name !== "string" && typeof name !== "bigint" && !Number.isSafeInteger(name))
-      reject(`process is ${json(name)}; allowed is a whole number or a name; "nemesis" is skipped`);
+      reject(`process is ${json(name)}; allowed: a whole number or a name; "nemesis" is skipped`);
     let client = typeof name === "number" ? name : Number(/\d{1,15}$/.exec(String(name))?.[0] ?? -1);
     while (client < 0 || this.#taken.has(client)) client = this.#nextFree++;
     if (!String(name).endsWith(String(client))) this.#events.remarks.add("processes are numbered anew");
@@ -170,12 +169,12 @@ export class HistoryReader {
 
   /** Returns null for a transaction. */
   #keyOf(f: HistoryOperation["f"], key: string | null): string | null {
-    if (f === "txn") return key === null ? null : reject(`key of txn is ${json(key)}; allowed is null`);
-    if (f === "scan") return key ?? reject("key of scan is missing; allowed is a string");
+    if (f === "txn") return key === null ? null : reject(`key of txn is ${json(key)}; allowed: null`);
+    if (f === "scan") return key ?? reject("key of scan is missing; allowed: a string");
     this.#hasKeys ??= key !== null;
     if (this.#hasKeys !== (key !== null))
       reject(
-        `key is ${json(key ?? undefined)}, those before are ${this.#hasKeys ? "not" : "missing"}; allowed is a key in all operations, or in none`,
+        `key is ${json(key ?? undefined)}, those before are ${this.#hasKeys ? "not" : "missing"}; allowed: a key in all operations, or in none`,
       );
     return key ?? "";
   }
@@ -184,7 +183,7 @@ export class HistoryReader {
     const before = this.#open.get(client);
     if (before !== undefined)
       reject(
-        `process ${client} invokes ${f} while its ${before.f} of line ${callLine(before)} is open; allowed is one at a time`,
+        `process ${client} invokes ${f} while its ${before.f} of line ${callLine(before)} is open; allowed: one at a time`,
       );
     this.invoked++;
     const asked =
@@ -223,10 +222,10 @@ export class HistoryReader {
     position: unknown,
   ): void {
     const operation =
-      this.#open.get(client) ?? reject(`${type} of process ${client}, which has nothing open; allowed is invoke`);
+      this.#open.get(client) ?? reject(`${type} of process ${client}, which has nothing open; allowed: invoke`);
     if (operation.f !== f || operation.key !== key) {
       reject(
-        `${type} of ${f} ${json(key)} for process ${client}; allowed is what it invoked on line ${callLine(operation)}: ${operation.f} ${json(operation.key)}`,
+        `${type} of ${f} ${json(key)} for process ${client}; allowed: what it invoked on line ${callLine(operation)}: ${operation.f} ${json(operation.key)}`,
       );
     }
     this.#open.delete(client);
@@ -263,7 +262,7 @@ export class HistoryReader {
     else if (value !== null && typeof value !== "string") first.other ||= line;
     if (first.append !== 0 && first.other !== 0) {
       throw new ParseError(
-        `append to key ${json(key)}, where line ${first.other} puts a value that is no string; allowed on such a key are strings`,
+        `append to key ${json(key)}, where line ${first.other} puts a value that is not a string; such a key takes only strings`,
         first.append,
       );
     }
@@ -302,7 +301,7 @@ const timeOf = (time: unknown): number | null => {
         : time;
   return Number.isFinite(number)
     ? (number as number)
-    : reject(`time is ${json(time)}; allowed is a number of nanoseconds, or a date like 2024-01-31T10:00:00.123456Z`);
+    : reject(`time is ${json(time)}; allowed: a number of nanoseconds, or a date like 2024-01-31T10:00:00.123456Z`);
 };
 
 const sizeOf = (value: unknown): number => (typeof value === "string" ? 2 * value.length : 0);

@@ -16,14 +16,14 @@ export const askedOf = (f: Access["f"], value: unknown): Pick<Access, "value" | 
     case "delete":
       // Knossos completes histories, so the call of a read may already carry its result.
       if (f === "delete" && value !== null && value !== undefined)
-        reject(`invoke of ${f} has value ${json(value)}; allowed is null`);
+        reject(`invoke of ${f} has value ${json(value)}; allowed: null`);
       return { value: null, expected: null };
     case "cas":
       if (!Array.isArray(value) || value.length !== 2)
-        return reject(`cas has value ${json(value)}; allowed is [expected, new]`);
+        return reject(`cas has value ${json(value)}; allowed: [expected, new]`);
       return { expected: scalar(f, value[0]), value: scalar(f, value[1]) };
     case "append":
-      if (typeof value !== "string") return reject(`append has value ${json(value)}; allowed is a string`);
+      if (typeof value !== "string") return reject(`append has value ${json(value)}; allowed: a string`);
       return { value, expected: null };
     default:
       return { value: scalar(f, value), expected: null };
@@ -39,9 +39,7 @@ export const answeredOf = (asked: Access, value: unknown, line: number): Value =
   if (f === "read" || f === "swap") return scalar(`ok of ${f}`, value);
   const repeated = argumentOf(asked);
   if (value !== null && value !== undefined && value !== repeated && textOf(value) !== textOf(repeated)) {
-    reject(
-      `ok of ${f} has value ${json(value)}; allowed is what it invoked on line ${line}, ${json(repeated)}, or null`,
-    );
+    reject(`ok of ${f} has value ${json(value)}; allowed: what it invoked on line ${line}, ${json(repeated)}, or null`);
   }
   return null;
 };
@@ -49,26 +47,26 @@ export const answeredOf = (asked: Access, value: unknown, line: number): Value =
 export const limitOf = (value: unknown): number =>
   Number.isSafeInteger(value) && (value as number) >= 0
     ? (value as number)
-    : reject(`scan has value ${json(value)}; allowed is how many keys at most`);
+    : reject(`scan has value ${json(value)}; allowed: how many keys at most`);
 
 export const entriesOf = (value: unknown): NonNullable<ScanOperation["result"]> => {
-  const allowed = "allowed is a list of [key, value]";
+  const allowed = "allowed: a list of [key, value]";
   if (!Array.isArray(value)) return reject(`ok of scan has value ${json(value)}; ${allowed}`);
   return value.map((entry: unknown) => {
     if (!Array.isArray(entry) || entry.length !== 2 || typeof entry[0] !== "string")
       return reject(`ok of scan has ${json(entry)}; ${allowed}`);
-    if (entry[1] === null) return reject(`ok of scan has ${json(entry)}; allowed are keys that are there`);
+    if (entry[1] === null) return reject(`ok of scan has ${json(entry)}; allowed: keys that are there`);
     return [entry[0], scalar("ok of scan", entry[1])] as const;
   });
 };
 
 /** Parses the value of a transaction's call, a list of micro-operations `[f, key, value]`. */
 export const accessesOf = (value: unknown): Access[] => {
-  if (!Array.isArray(value)) return reject(`txn has value ${json(value)}; allowed is a list of [f, key, value]`);
+  if (!Array.isArray(value)) return reject(`txn has value ${json(value)}; allowed: a list of [f, key, value]`);
   return value.map((micro: unknown) => {
     const [name, key, argument] = microOf("txn", micro);
     const f = oneOf("f in txn", name, keyFunctions);
-    if (typeof key !== "string") return reject(`key in txn is ${json(key)}; allowed is a string`);
+    if (typeof key !== "string") return reject(`key in txn is ${json(key)}; allowed: a string`);
     return { f, key, ...askedOf(f, argument), result: null };
   });
 };
@@ -77,14 +75,14 @@ export const accessesOf = (value: unknown): Access[] => {
 export const answeredAccesses = (asked: readonly Access[], value: unknown, line: number): Access[] => {
   if (!Array.isArray(value) || value.length !== asked.length) {
     return reject(
-      `ok of txn has value ${json(value)}; allowed is what it invoked on line ${line}, with what its reads saw`,
+      `ok of txn has value ${json(value)}; allowed: what it invoked on line ${line}, with what its reads saw`,
     );
   }
   return asked.map((access, i) => {
     const [name, key, answer] = microOf("ok of txn", value[i]);
     if (oneOf("f in txn", name, keyFunctions) !== access.f || key !== access.key) {
       return reject(
-        `ok of txn has ${json(value[i])}; allowed is what it invoked on line ${line}: ${json(microJson(access, false))}`,
+        `ok of txn has ${json(value[i])}; allowed: what it invoked on line ${line}: ${json(microJson(access, false))}`,
       );
     }
     return { ...access, result: answeredOf(access, answer, line) };
@@ -94,15 +92,15 @@ export const answeredAccesses = (asked: readonly Access[], value: unknown, line:
 const microOf = (of: string, micro: unknown): readonly unknown[] =>
   Array.isArray(micro) && (micro.length === 2 || micro.length === 3)
     ? micro
-    : reject(`${of} has ${json(micro)}; allowed are [f, key, value]`);
+    : reject(`${of} has ${json(micro)}; allowed: [f, key, value]`);
 
 const scalar = (of: string, value: unknown): Value => {
   if (value === null || typeof value === "string" || typeof value === "boolean") return value;
   if (typeof value !== "number")
-    return reject(`${of} has value ${json(value)}; allowed is a string, a number, true, false or null`);
+    return reject(`${of} has value ${json(value)}; allowed: a string, a number, true, false or null`);
   // Beyond 2^53, JSON.parse maps different integers to the same number.
   if (!Number.isFinite(value) || (Number.isInteger(value) && !Number.isSafeInteger(value))) {
-    return reject(`${of} has value ${value}; allowed are whole numbers up to 2^53 - 1, beyond them strings`);
+    return reject(`${of} has value ${value}; allowed: whole numbers up to 2^53 - 1, beyond them strings`);
   }
   return value;
 };

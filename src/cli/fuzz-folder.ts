@@ -31,7 +31,7 @@ export interface FuzzShard extends Omit<ShardFolder, "path"> {
 const count = z.number().int().min(0);
 const counts = z.record(z.string().regex(/^\w+$/), count);
 const line = z.string().transform(onOneLine);
-const fileName = z.string().regex(/^[^/\\\p{Cc}]+$/u, "allowed is a file in the shard's folder");
+const fileName = z.string().regex(/^[^/\\\p{Cc}]+$/u, "allowed: a file in the shard's folder");
 const violation = z.object({
   seed: count,
   kind: line,
@@ -44,7 +44,7 @@ const shape = z.object({
   schema: z.literal("paxbench.fuzz-shard/1"),
   shard: z
     .object({ part: count.min(1), of: count.max(maxShards) })
-    .refine(({ part, of }) => part <= of, "allowed is a part in 1..of"),
+    .refine(({ part, of }) => part <= of, "allowed: a part in 1..of"),
   campaign: z.string(),
   protocol: line,
   asked: count,
@@ -68,10 +68,10 @@ const shape = z.object({
 /** Validates the folder before a campaign starts. A repeated campaign replaces its files. May throw a `UsageError`. */
 export const prepareFuzzFolder = (folder: string): void => {
   writableFolder("--out", folder);
-  if (!statSync(folder).isDirectory()) throw new UsageError(`--out ${folder}: is a file; allowed is a folder`);
+  if (!statSync(folder).isDirectory()) throw new UsageError(`--out ${folder}: is a file; allowed: a folder`);
   const other = readdirSync(folder).find((name) => !/^(?:fuzz\.json|shard\.json|.+-\d+\.(?:html|json))$/.test(name));
   if (other !== undefined)
-    throw new UsageError(`--out ${folder}: the folder has ${other}; allowed is an absent or empty one, or one of fuzz`);
+    throw new UsageError(`--out ${folder}: the folder has ${other}; allowed: an absent or empty one, or one of fuzz`);
 };
 
 /** Files in the folder are stored by name alone, so that the folder can be moved. */
@@ -108,7 +108,7 @@ export const mergeFuzz = (paths: readonly string[], out: string | undefined): Me
   const { protocol, asked } = shards[0]!;
   const folder = out ?? join("results", "fuzz", protocol.replaceAll(/[^\w+-]/g, "_"));
   if (existsSync(join(folder, shardFile)))
-    throw new UsageError(`--out ${folder}: is the folder of a shard; allowed is another one`);
+    throw new UsageError(`--out ${folder}: is the folder of a shard; allowed: another one`);
   prepareFuzzFolder(folder);
   const ranges = mergeRanges(shards.flatMap((shard) => shard.stretches as readonly SeedRange<FuzzViolation>[]));
   const violations = failuresOf(ranges);
@@ -130,5 +130,5 @@ export const mergeFuzz = (paths: readonly string[], out: string | undefined): Me
 
 const readShard = (path: string): z.infer<typeof shape> => {
   if (existsSync(join(path, shardFile))) return readShaped(join(path, shardFile), shape);
-  throw new UsageError(`${path}: has no ${shardFile}; allowed beside folders of fuzz are those of fuzz --shard alone`);
+  throw new UsageError(`${path}: has no ${shardFile}; allowed: only folders of fuzz --shard`);
 };

@@ -20,8 +20,7 @@ export const historiesAt = (path: string): string[] => {
       .sort()
       .map((name) => join(path, name));
   const ours = inside("*history.jsonl");
-  if (ours.length > 1)
-    throw new UsageError(`${path} has ${ours.length} histories; allowed is one of ${ours.join(", ")}`);
+  if (ours.length > 1) throw new UsageError(`${path} has ${ours.length} histories; allowed: one of ${ours.join(", ")}`);
   const found = [ours, ...["history.edn", "history.txt", "client-*/operations.json"].map(inside)].find(
     ({ length }) => length > 0,
   );

@@ -51,10 +51,10 @@ const labelsOf = (typed: readonly string[], names: readonly string[]): Map<strin
     const [, word, rest = ""] = /^([^=]+)=(.*)$/s.exec(pair) ?? [];
     const text = onOneLine(rest).trim().replaceAll(/ +/g, " ");
     if (word === undefined || text === "" || text.length > inputLimits.name)
-      throw new UsageError(`${flag}: allowed is NAME=TEXT, with a text of 1 to ${inputLimits.name} characters`);
+      throw new UsageError(`${flag}: allowed: NAME=TEXT, with a text of 1 to ${inputLimits.name} characters`);
     const name = spelled(word, names);
     if (name === undefined) throw absent(flag, word, names);
-    if (labels.has(name)) throw new UsageError(`${flag}: ${name} already has a label; allowed is one per protocol`);
+    if (labels.has(name)) throw new UsageError(`${flag}: ${name} already has a label; allowed: one per protocol`);
     labels.set(name, text);
   }
   return labels;
@@ -68,7 +68,7 @@ const refuseEqualLabels = (sources: readonly Source[], labels: ReadonlyMap<strin
     const other = runs.find((run) => run.protocol !== name && [run.title, nameOf(run)].includes(text));
     if (other !== undefined && runs.some(({ protocol }) => protocol === name))
       throw new UsageError(
-        `--label ${name}=${text}: ${other.protocol} has the same label; allowed is a different text for each protocol`,
+        `--label ${name}=${text}: ${other.protocol} has the same label; allowed: a different text for each protocol`,
       );
   }
 };

@@ -224,7 +224,7 @@ export class Client extends Session {
     const draw = this.#source.next(this.requests);
     if (!isOperation(draw?.operation))
       throw new UsageError(
-        `the workload's next(${this.requests}) returned ${JSON.stringify(draw)}; allowed is { operation, shared }, a txn with operations`,
+        `the workload's next(${this.requests}) returned ${JSON.stringify(draw)}; allowed: { operation, shared }, a txn with operations`,
       );
     this.#begin(draw.operation, draw.shared, now, due, draw.kind);
   }

@@ -129,7 +129,7 @@ export const parseSettings = (set: readonly string[]): Map<string, string> => {
   const settings = new Map<string, string>();
   for (const setting of set) {
     const [, name, text] = /^([^=]+)=(.*)$/.exec(setting)?.map((part) => part.trim()) ?? [];
-    if (name === undefined || text === undefined) throw new UsageError(`--set ${setting}: allowed is name=value`);
+    if (name === undefined || text === undefined) throw new UsageError(`--set ${setting}: allowed: name=value`);
     if (settings.has(name)) throw new UsageError(`--set ${setting}: ${name} is given twice`);
     settings.set(name, text);
   }
@@ -148,7 +148,7 @@ export const parseOptions = <O>(owner: string, options: Options<O>, given: Reado
     const text = given.get(name);
     const value = text === undefined ? option.default : option.parse(text);
     if (value === undefined)
-      throw new UsageError(`${owner}: ${name}=${text}: allowed is ${option.allowed}${punctuationHint(text!)}`);
+      throw new UsageError(`${owner}: ${name}=${text}: allowed: ${option.allowed}${punctuationHint(text!)}`);
     values[name] = value;
   }
   return values as O;

@@ -299,7 +299,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   }
 
   forward(to: ReplicaId, command: Command): void {
-    if (to === this.#env.self) throw new RangeError(`forward to ${to}, which is this replica: allowed are others`);
+    if (to === this.#env.self) throw new RangeError(`forward to ${to}, which is this replica: allowed: others`);
     this.#executor.confChanges.passed(command.id);
     this.#transmitTo(to, this.#encodeOwn(forwardTag, command));
   }
@@ -351,7 +351,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   read({ id }: Command, path?: ReadPath): void {
     if (!isOfReads(id) || originOf(id) !== this.#env.self)
-      throw new RangeError(`read of command ${commandName(id)}: allowed is one that onRead got at this replica`);
+      throw new RangeError(`read of command ${commandName(id)}: allowed: one that onRead got at this replica`);
     this.#reads.answer(id, this.#env.now, path);
   }
 

@@ -21,6 +21,6 @@ export const replicaOf = (
   if (missing !== undefined) throw new TypeError(`${name}: what create returns has no method ${missing}`);
   const later = needed.find((method) => replica[method]!.constructor.name === "AsyncFunction");
   if (later !== undefined)
-    throw new TypeError(`${name}: ${later} makes a promise; allowed is a method that runs to its end`);
+    throw new TypeError(`${name}: ${later} makes a promise; allowed: a method that runs to its end`);
   return replica;
 };

@@ -133,6 +133,6 @@ const validateAnswer = ({ type }: Operation, answer: Answer | undefined): void =
   const parts: unknown = list === null ? [answer] : (answer as Partial<Record<string, unknown>> | undefined)?.[list];
   if (typeof answer?.ok === "boolean" && Array.isArray(parts) && parts.every(hasValue)) return;
   throw new UsageError(
-    `its adapter's answer to a ${type} is none; allowed is { ok, ${list ?? "value"} }, each value bytes or null`,
+    `its adapter's answer to a ${type} is none; allowed: { ok, ${list ?? "value"} }, each value bytes or null`,
   );
 };

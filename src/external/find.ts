@@ -97,7 +97,7 @@ export const refuseBeyond = async (
   const refusal = refusals.find((each) => each !== null);
   if (refusal === undefined) return;
   throw new UsageError(
-    `operations of the workload have up to ${demand.keys} keys and ${demand.bytes} bytes, too much for ${name}: ${refusal}; allowed are smaller ones`,
+    `operations of the workload have up to ${demand.keys} keys and ${demand.bytes} bytes, too much for ${name}: ${refusal}; allowed: smaller ones`,
   );
 };
 
@@ -113,7 +113,7 @@ const askEach = <T>(
       try {
         return await within(callTimeout, () => ask(member));
       } catch (error) {
-        const silent = `no ${system.name} answers there (${reasonOf(error)}); allowed are members of a running cluster`;
+        const silent = `no ${system.name} answers there (${reasonOf(error)}); allowed: members of a running cluster`;
         throw new UsageError(`${where}: ${error instanceof UsageError ? error.message : silent}`);
       } finally {
         member.close?.();

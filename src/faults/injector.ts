@@ -172,7 +172,7 @@ export class Injector {
   }
 
   #change(members: ReplicaSet): void {
-    if (members === noReplicas) throw new UsageError("a step removes the last member: allowed is to replace it");
+    if (members === noReplicas) throw new UsageError("a step removes the last member: allowed: replacing it");
     this.#host.changeMembers(members);
   }
 

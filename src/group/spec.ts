@@ -55,6 +55,6 @@ export const replicasOn = (placement: Placement, nodes: readonly NodeId[]): Repl
 export const groupOf = (operation: Operation, groups: number): GroupId => {
   const [group, ...others] = new Set(keysOf(operation)?.map((key) => keyOf(key) % groups));
   if (operation.type === "scan" || others.length > 0)
-    throw new RangeError(`a ${operation.type} spans several groups; allowed are operations on the keys of one`);
+    throw new RangeError(`a ${operation.type} spans several groups; allowed: operations on the keys of one`);
   return group ?? 0;
 };

@@ -91,7 +91,7 @@ export class Events {
     const text = isString ? key : textOf(key);
     if (isString && !/^(?:[-\d[{]|true$|false$)/.test(text)) return text;
     if (this.#isString.get(text) === !isString)
-      reject(`key ${json(key)} was ${isString ? "without" : "in"} quotes before; allowed is one spelling a key`);
+      reject(`key ${json(key)} was ${isString ? "without" : "in"} quotes before; allowed: one spelling a key`);
     this.#isString.set(text, isString);
     return text;
   }
@@ -111,7 +111,7 @@ const exact = (value: unknown): unknown =>
 export const parseErrorOf = (error: unknown): ParseError => {
   if (error instanceof ParseError) return error;
   // This is a stack overflow: JSON.parse accepts deeper nesting than the code that walks its result.
-  if (error instanceof RangeError) return new ParseError("nested too deep; allowed are values, and lists of them");
+  if (error instanceof RangeError) return new ParseError("nested too deep; allowed: values, and lists of them");
   throw error;
 };
 

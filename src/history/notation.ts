@@ -85,7 +85,7 @@ export class Notation {
 
   /** `isJson` is true inside a mapping in JSON syntax, where an unquoted word is an error. */
   #value(depth: number, isJson: boolean): unknown {
-    if (depth > inputLimits.depth) this.#refuse(`nested too deep; allowed are ${inputLimits.depth} levels`);
+    if (depth > inputLimits.depth) this.#refuse(`nested too deep; allowed: ${inputLimits.depth} levels`);
     const first = this.peek() ?? this.#cutOff();
     if (first === '"' || first === "'") return this.#string(first);
     const pattern = first === "#" && !isJson ? this.#match(regularExpression) : undefined;
@@ -107,10 +107,10 @@ export class Notation {
       return Number.isSafeInteger(Number(digits)) ? Number(digits) : BigInt(digits);
     }
     if (/^[+-]?\d+(?:\.\d*)?(?:e[+-]?\d+)?M?$/i.test(token)) return Number.parseFloat(token);
-    if ("“”„‘".includes(first)) this.#refuse('curly quotes; allowed are straight ones, "…"');
+    if ("“”„‘".includes(first)) this.#refuse('curly quotes; allowed: straight ones, "…"');
     if (isJson && this.rest === "" && !"}])".includes(first)) this.#cutOff();
     if (isJson || "}])".includes(first))
-      this.#refuse(`${excerpt(token)} where a value must stand; allowed is JSON or EDN`);
+      this.#refuse(`${excerpt(token)} where a value must stand; allowed: JSON or EDN`);
     return /^#[^#']/.test(token) ? this.#value(depth + 1, false) : token;
   }
 
@@ -122,9 +122,9 @@ export class Notation {
       if (first === "{" && (isJson || depth === 1)) this.#cutOff(); // the next record has begun
       const key = this.#value(depth, isJson);
       const hasColon = !this.isEdn && (first === '"' || first === "'") && this.#match(colon) !== undefined;
-      if (isJson && !hasColon) this.#refuse("a colon or a quote is missing; allowed is JSON or EDN");
+      if (isJson && !hasColon) this.#refuse("a colon or a quote is missing; allowed: JSON or EDN");
       if (!this.isEdn && first !== '"' && typeof key === "string" && /^\w+:/.test(key))
-        this.#refuse(`${excerpt(key)} has no quotes; allowed is JSON or EDN`);
+        this.#refuse(`${excerpt(key)} has no quotes; allowed: JSON or EDN`);
       isJson = hasColon;
       const value = this.#value(depth, isJson);
       if (key !== "__proto__") mapping[typeof key === "string" ? key : textOf(key)] = value;
@@ -152,7 +152,7 @@ export class Notation {
     if (!inner.includes("\\")) return inner;
     return inner.replaceAll(/\\(?:u[\da-fA-F]{4}|.)/g, (escape) => {
       if (/^\\(?:u.|["\\/bfnrt])/.test(escape)) return JSON.parse(`"${escape}"`) as string;
-      return escape === "\\'" ? "'" : this.#refuse(`${escape} in a text; allowed is a backslash that is doubled`);
+      return escape === "\\'" ? "'" : this.#refuse(`${escape} in a text; allowed: a backslash that is doubled`);
     });
   }
 
@@ -162,7 +162,7 @@ export class Notation {
   }
 
   #cutOff(): never {
-    throw new ParseError("what begins on this line is cut off; allowed are whole records", this.#start);
+    throw new ParseError("what begins on this line is cut off; allowed: whole records", this.#start);
   }
 
   #refuse(what: string): never {

@@ -20,7 +20,7 @@ export function* linesIn(text: string): Generator<string, void> {
 /** Matches `3 :ok :read 7`, as in history.txt, or in jepsen.log after the logger's name. */
 const logged = /(?:^|jepsen\.(?:util|print)[\s:-]+)(\d+|:[\w-]+)\s+:(invoke|ok|fail|info)\s+:(\S+)(.*)$/;
 
-const allowed = "allowed are operations as JSON objects or EDN maps, or Jepsen's log";
+const allowed = "allowed: operations as JSON objects or EDN maps, or Jepsen's log";
 
 export class Records implements Iterable<Fields> {
   /** The line on which the last record starts. */
@@ -62,15 +62,16 @@ export class Records implements Iterable<Fields> {
         continue;
       }
       const isDiscarded = next === "#" && notation.rest.startsWith("#_");
-      if (next !== "{" && next !== "#") throw new ParseError(`${excerpt(notation.rest)} is no operation; ${allowed}`);
+      if (next !== "{" && next !== "#")
+        throw new ParseError(`${excerpt(notation.rest)} is not an operation; ${allowed}`);
       const record = notation.read();
       if (isDiscarded) continue;
-      if (!isMapping(record)) throw new ParseError(`${json(record)} is no operation; ${allowed}`);
+      if (!isMapping(record)) throw new ParseError(`${json(record)} is not an operation; ${allowed}`);
       const inner = "f" in record ? undefined : (record["history"] ?? record["events"] ?? record["operations"]);
       if (Array.isArray(inner) && inner.every(isMapping)) yield* inner;
       else yield record;
     }
-    if (list > 0) throw new ParseError("the list that begins on this line is cut off; allowed is a whole one", list);
+    if (list > 0) throw new ParseError("the list that begins on this line is cut off; allowed: a whole one", list);
   }
 
   *#logLines(): Generator<Fields, void> {
@@ -90,7 +91,7 @@ export class Records implements Iterable<Fields> {
       taken++;
       yield { process: client, type, f, value: hasValue ? notation.read() : null };
     }
-    if (taken === 0) throw new ParseError(`${excerpt(beginning)} is no operation; ${allowed}`, first);
+    if (taken === 0) throw new ParseError(`${excerpt(beginning)} is not an operation; ${allowed}`, first);
     this.#form = `Jepsen's log${others === 0 ? "" : `, of which ${others} other lines are passed over`}`;
   }
 }

@@ -31,7 +31,7 @@ export const quorumSizeOf = (members: number, { phase2Quorum }: { readonly phase
 /** Throws a `UsageError` if the option `phase2Quorum` is too large. Call it from `Protocol.validate`. */
 export const validateQuorums = (protocol: string, replicas: number, option: number): void => {
   if (option > replicas)
-    throw new UsageError(`${protocol}: phase2Quorum=${option}: allowed are at most the ${replicas} replicas`);
+    throw new UsageError(`${protocol}: phase2Quorum=${option}: allowed: at most the ${replicas} replicas`);
 };
 
 /**

@@ -24,22 +24,22 @@ export const externalsOf = async (
   for (const each of named) {
     const { alias, spec } = each;
     if (alias !== null && listPlugins("external system").includes(alias))
-      refuse(`--protocol ${alias}=${spec}: ${alias} is an external system`, "is another alias");
+      refuse(`--protocol ${alias}=${spec}: ${alias} is an external system`, "allowed: another alias");
     const url = await adapterAt(spec, cwd);
     if (url === null) ours.push(each);
     else if (alias === null) specs.set(url, spec);
-    else refuse(`--protocol ${alias}=${spec}: ${spec} is external and keeps its name`, `is ${spec}`);
+    else refuse(`--protocol ${alias}=${spec}: ${spec} is external and keeps its name`, `allowed: ${spec}`);
   }
   if (flags.endpoints !== undefined && specs.size !== 1) {
     const which = specs.size === 0 ? "no external system is" : `${specs.size} external systems are`;
-    refuse(`--endpoints ${flags.endpoints}: ${which} named`, "with one, such as -p etcd");
+    refuse(`--endpoints ${flags.endpoints}: ${which} named`, "allowed with one, such as -p etcd");
   }
   const externals: SubjectUse[] = [];
   for (const [url, spec] of specs) {
     const subject = await subjectOf(flags, url, spec);
     const namesake = externals.find(({ name }) => name === subject.name);
     if (namesake !== undefined)
-      refuse(`--protocol: ${namesake.spec} and ${spec} are both named "${subject.name}"`, "is one of them");
+      refuse(`--protocol: ${namesake.spec} and ${spec} are both named "${subject.name}"`, "allowed: one of them");
     externals.push(subject);
   }
   return { externals, ours };
@@ -64,23 +64,26 @@ const subjectOf = async (
   const system = await loadExternal(url);
   const { name } = system;
   if (transport !== undefined && transport.toLowerCase() !== "tcp")
-    refuse(`--transport ${transport}: ${name} is external and has its own processes and sockets`, "with it is tcp");
+    refuse(`--transport ${transport}: ${name} is external and has its own processes and sockets`, "allowed: tcp");
   if (topology !== undefined)
-    refuse(`--topology ${topology}: ${name} is external, paxbench delays no messages of its members`, "without it");
+    refuse(`--topology ${topology}: ${name} is external, so paxbench cannot delay its messages`, "allowed without it");
   if (sites !== undefined)
-    refuse(`--sites ${sites}: ${name} is external, paxbench delays no messages of its members`, "without it");
+    refuse(`--sites ${sites}: ${name} is external, so paxbench cannot delay its messages`, "allowed without it");
   if (scenario !== undefined && endpoints !== undefined)
-    refuse(`--scenario ${scenario}: the members at --endpoints are not paxbench's to harm`, "without --endpoints");
+    refuse(
+      `--scenario ${scenario}: paxbench injects no faults into the members at --endpoints`,
+      "allowed without --endpoints",
+    );
   const members = endpoints === undefined ? null : endpointsOf(endpoints);
   if (members !== null && replicas !== undefined && parseWhole(replicas) !== members.length)
-    refuse(`--replicas ${replicas}: --endpoints names ${members.length}`, `is ${members.length}`);
+    refuse(`--replicas ${replicas}: --endpoints names ${members.length}`, `allowed: ${members.length}`);
   const external = members === null ? installed(system) : await runningAt(system, members);
   const title = externalTitle(name, external.version, external.durability);
   return { spec, name, title, url, source: null, options: {}, external, orders: true };
 };
 
 const refuse = (what: string, allowed: string): never => {
-  throw new UsageError(`${what}; allowed ${allowed}`);
+  throw new UsageError(`${what}; ${allowed}`);
 };
 
 const endpointsOf = (typed: string): readonly string[] => {
@@ -88,5 +91,5 @@ const endpointsOf = (typed: string): readonly string[] => {
   const twice = endpoints.find((endpoint, i) => endpoints.indexOf(endpoint) < i);
   if (twice !== undefined) throw new UsageError(`--endpoints ${twice}: it is named twice`);
   if (endpoints.length <= maxReplicas) return endpoints;
-  throw new UsageError(`--endpoints: ${endpoints.length} are named; allowed are at most ${maxReplicas}`);
+  throw new UsageError(`--endpoints: ${endpoints.length} are named; allowed: at most ${maxReplicas}`);
 };

@@ -26,7 +26,7 @@ export const fitted = (uses: readonly SubjectUse[], load: PluginUse, typed: bool
       if (other === undefined) return { ...use, registers };
       const hint = "registers" in load.options ? ", as with --set registers=true" : "";
       throw new UsageError(
-        `--workload ${load.spec}: ${use.name} has registers and no ${other.type}; allowed are get, put and delete${hint}`,
+        `--workload ${load.spec}: ${use.name} has registers and no ${other.type}; allowed: get, put and delete${hint}`,
       );
     }),
   );

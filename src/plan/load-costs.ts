@@ -5,12 +5,12 @@ import { builtIn, fileOf } from "./catalog.ts";
 import { fields, nameField, readShaped } from "../text/shaped.ts";
 
 const micros = z
-  .number({ error: "allowed is a number of µs" })
+  .number({ error: "allowed: a number of µs" })
   .min(0, { error: "a cost is at least 0 µs" })
   .max(1e6, { error: "a cost is at most a second, 1000000 µs" });
 const inputs = z
-  .int({ error: "allowed is a whole number of inputs, 0 for all that wait" })
-  .min(0, { error: "allowed is a whole number of inputs, 0 for all that wait" });
+  .int({ error: "allowed: a whole number of inputs, 0 for all that wait" })
+  .min(0, { error: "allowed: a whole number of inputs, 0 for all that wait" });
 const costs = fields({
   ...(Object.fromEntries(costKinds.map((kind) => [kind, micros.exactOptional()])) as Record<
     (typeof costKinds)[number],
@@ -18,12 +18,12 @@ const costs = fields({
   >),
   inputs: inputs.exactOptional(),
 });
-const text = z.string({ error: "allowed is a text" }).min(1, { error: "allowed is a text" });
+const text = z.string({ error: "allowed: a text" }).min(1, { error: "allowed: a text" });
 const shape = fields({
   name: nameField,
   source: text,
   costs,
-  protocols: z.record(z.string(), costs, { error: "is no mapping of protocols to costs" }).default({}),
+  protocols: z.record(z.string(), costs, { error: "is not a mapping of protocols to costs" }).default({}),
   load: costs.default({}),
   checker: costs.optional(),
   /** The released name of `checker`. Results and the files that `calibrate` writes still use it. */

@@ -73,7 +73,7 @@ export const loadProtocols = async (
     const namesake = [...loaded.slice(0, index), ...externals].find((other) => other.name === name);
     if (namesake === undefined) continue;
     throw new UsageError(
-      `--protocol: ${namesake.spec} and ${spec} are both named "${name}", and results go by names; allowed is an alias, such as other=${spec}`,
+      `--protocol: ${namesake.spec} and ${spec} are both named "${name}", and results go by names; allowed: an alias, such as other=${spec}`,
     );
   }
   return loaded;

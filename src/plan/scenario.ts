@@ -23,19 +23,19 @@ const typedAs = (given: unknown): string =>
 const duration = z.unknown().transform((given, context): Micros => {
   const micros = parseDuration(typedAs(given));
   if (micros !== undefined) return micros;
-  const what = given === undefined ? "missing" : `${JSON.stringify(given)} is no time`;
-  context.addIssue({ code: "custom", message: `${what}: allowed is a number with us, ms, s or m` });
+  const what = given === undefined ? "missing" : `${JSON.stringify(given)} is not a time`;
+  context.addIssue({ code: "custom", message: `${what}: allowed: a number with us, ms, s or m` });
   return z.NEVER;
 });
 
 const numberIn = (min: number, max: number) => {
-  const error = `allowed is a number in ${min}..${max}`;
+  const error = `allowed: a number in ${min}..${max}`;
   return z.number({ error }).min(min, { error }).max(max, { error });
 };
 
 type Word = Exclude<Target, ReplicaId>;
 
-const unsynced = z.enum(["lost", "kept", "torn"], { error: "allowed is lost, kept or torn" });
+const unsynced = z.enum(["lost", "kept", "torn"], { error: "allowed: lost, kept or torn" });
 
 /** Accepts a word or a mapping. Unlike a union, it reports the errors of the form that was meant. */
 const either = <A, B>(word: z.ZodType<A>, mapping: z.ZodType<B>) =>
@@ -64,11 +64,11 @@ const faultsAt = (sites: readonly string[]) => {
     });
   const target = replicaOr<Word>(["leader", "asked", "follower"], followers);
   const end = replicaOr<Word | "all">(["all", "leader", "asked", "follower"], followers);
-  const link = z.tuple([end, end], { error: "allowed is [from, to]" });
+  const link = z.tuple([end, end], { error: "allowed: [from, to]" });
   const site = replicaOr<never>([]);
-  const members = "allowed is a list of replicas";
-  const pairs = "allowed is a list of pairs: [[replica, replica], …]";
-  const groups = "allowed is a list of groups of replicas: [[0, 1], [2, 3, 4]]";
+  const members = "allowed: a list of replicas";
+  const pairs = "allowed: a list of pairs: [[replica, replica], …]";
+  const groups = "allowed: a list of groups of replicas: [[0, 1], [2, 3, 4]]";
   const share = fields({
     from: end,
     to: end,
@@ -81,7 +81,7 @@ const faultsAt = (sites: readonly string[]) => {
     crash: either(crashed, withFate).transform((given): Fault => ({ type: "crash", ...given })),
     restart: replicaOr(["all"]).transform((replica): Fault => ({ type: "restart", replica })),
     crashBeforeSync: alone.transform((given): Fault => ({ type: "crashBeforeSync", ...given })),
-    crashNewLeader: z.literal(true, { error: "allowed is true" }).transform((): Fault => ({ type: "crashNewLeader" })),
+    crashNewLeader: z.literal(true, { error: "allowed: true" }).transform((): Fault => ({ type: "crashNewLeader" })),
     wipe: alone.transform((given): Fault => ({ type: "wipe", ...given })),
     damage: alone.transform((given): Fault => ({ type: "damage", ...given })),
     pause: fields({ replica: target, for: duration }).transform((given): Fault => ({ type: "pause", ...given })),
@@ -114,7 +114,7 @@ const faultsAt = (sites: readonly string[]) => {
     remove: alone.transform((given): Fault => ({ type: "remove", ...given })),
     replace: fields({ old: target, new: site }).transform((given): Fault => ({ type: "replace", ...given })),
     heal: either(
-      z.literal("all", { error: "allowed is all or [from, to]" }).transform((): Fault => ({ type: "heal" })),
+      z.literal("all", { error: "allowed: all or [from, to]" }).transform((): Fault => ({ type: "heal" })),
       link.transform(([from, to]): Fault => ({ type: "heal", from, to })),
     ),
   };
@@ -125,7 +125,7 @@ const refuseRepeated = (groups: readonly (readonly Target[])[], context: z.Refin
   const repeated = named.find(({ replica }, index) => named.findIndex((other) => other.replica === replica) < index);
   if (repeated === undefined) return;
   const name = typeof repeated.replica === "number" ? `replica ${repeated.replica}` : repeated.replica;
-  const message = `${name} is named twice: allowed is each replica once`;
+  const message = `${name} is named twice: allowed: each replica once`;
   context.addIssue({ code: "custom", path: repeated.path, message });
 };
 
@@ -149,8 +149,8 @@ const shapeFor = (sites: readonly string[]): z.ZodType<Scenario> => {
   const step = fields({ at: duration, ...z.object(faults).partial().shape }).transform(
     ({ at, ...given }, context): Step => ({ at, fault: onlyFault(given, faults, context) }),
   );
-  const text = z.string({ error: "allowed is a text" });
-  const steps = z.array(step, { error: "allowed is a list of steps, each a time and a fault" }).max(inputLimits.steps);
+  const text = z.string({ error: "allowed: a text" });
+  const steps = z.array(step, { error: "allowed: a list of steps, each a time and a fault" }).max(inputLimits.steps);
   return fields({ name: nameField, summary: text.default(""), steps });
 };
 

@@ -84,7 +84,7 @@ const fitFor = async (
   flags: ServeFlags,
 ): Promise<ReadKind> => {
   if (orders === false)
-    throw new UsageError(`${name}: orders no commands, and revisions need an order; allowed is a protocol that does`);
+    throw new UsageError(`${name}: orders no commands, and revisions need an order; allowed: a protocol that does`);
   if (flags["read-by"]?.toLowerCase() === "local")
     throw new UsageError(
       "--read-by local: a request asks for that with consistency=sequential; allowed: log, index, lease, quorum",
@@ -110,7 +110,7 @@ const ownCluster = async (flags: ServeFlags, cwd: string): Promise<string> => {
   }
   if (earlier !== null && !earlier.name.startsWith(namePrefix))
     throw new UsageError(
-      `--data ${data}: ${file} is not that of a service; allowed is another folder, or --cluster ${file}`,
+      `--data ${data}: ${file} is not that of a service; allowed: another folder, or --cluster ${file}`,
     );
   const url = typedUrl ?? resolvePlugin("protocol", earlier!.protocol, folder);
   const protocol = await loadProtocol(url);
@@ -133,7 +133,7 @@ const ownCluster = async (flags: ServeFlags, cwd: string): Promise<string> => {
   const standBy = defaults?.spares ?? (capabilitiesOf(protocol).changesMembers && replicas < maxReplicas ? 1 : 0);
   const spares = wholeNumber("--spares", flags.spares ?? String(standBy), 0, maxReplicas - replicas);
   if (spares > 0 && !capabilitiesOf(protocol).changesMembers)
-    throw new UsageError(`--spares ${spares}: the members of ${protocol.name} do not change; allowed is 0`);
+    throw new UsageError(`--spares ${spares}: the members of ${protocol.name} do not change; allowed: 0`);
   const durability = oneOf("--durability", flags.durability ?? defaults?.durability ?? "fsync", durabilities);
   const { options, chosen } = optionsOf(protocol, defaults?.options ?? {}, flags.set);
   const now = { protocol: protocol.name, replicas, spares, durability, set: settingsText(chosen) };
@@ -199,7 +199,7 @@ const refuseOther = (data: string, before: Values, now: Values): void => {
   if (differs === undefined) return;
   const had = before[differs] === "" ? `no --${differs}` : `--${differs} ${before[differs]}`;
   throw new UsageError(
-    `--${differs} ${now[differs]}: the data in ${data} were written with ${had}; allowed is that, or another --data`,
+    `--${differs} ${now[differs]}: the data in ${data} were written with ${had}; allowed: that, or another --data`,
   );
 };
 
@@ -208,12 +208,12 @@ const writing = (data: string, what: "made" | "written", write: () => void): voi
     write();
   } catch (error) {
     throw new UsageError(
-      `--data ${data}: cannot be ${what} (${(error as NodeJS.ErrnoException).code}); allowed is a folder that can be written`,
+      `--data ${data}: cannot be ${what} (${(error as NodeJS.ErrnoException).code}); allowed: a folder that can be written`,
     );
   }
 };
 
 const takeFolder = async (data: string, folder: string): Promise<void> => {
   writing(data, "made", () => mkdirSync(folder, { recursive: true }));
-  await lockFolder(folder, `--data ${data}: another service runs there; allowed is a folder for each`);
+  await lockFolder(folder, `--data ${data}: another service runs there; allowed: a folder for each`);
 };

@@ -48,19 +48,16 @@ export const cloudOf = (typed: string): TopologyFile => {
     const hint = spelled(stranger, topology.sites) === undefined ? "" : didYouMean(stranger, topology.sites);
     throw refusal(
       typed,
-      `${exact[0]!} is a region of ${cloud} and ${stranger} one of ${other!.cloud}${hint}; allowed are regions of one cloud, or your own round trips with --topology FILE`,
+      `${exact[0]!} is a region of ${cloud} and ${stranger} one of ${other!.cloud}${hint}; allowed: regions of one cloud, or your own round trips with --topology FILE`,
     );
   }
   if (similar.length === 0)
     throw refusal(
       typed,
-      `these are not regions of ${Object.keys(clouds).join(" or ")}${otherFlagHint(names)}; allowed are regions such as us-east-1,eu-west-1,ap-northeast-1, or the sites of --topology NAME|FILE`,
+      `these are not regions of ${Object.keys(clouds).join(" or ")}${otherFlagHint(names)}; allowed: regions such as us-east-1,eu-west-1,ap-northeast-1, or the sites of --topology NAME|FILE`,
     );
   if (clients !== undefined)
-    throw refusal(
-      typed,
-      `only replicas are placed here; allowed is --topology ${topology.name}@${clients} for clients`,
-    );
+    throw refusal(typed, `only replicas are placed here; allowed: --topology ${topology.name}@${clients} for clients`);
   return topology;
 };
 
@@ -71,7 +68,7 @@ export const chosenSites = (typed: string, { name, sites }: TopologyFile): strin
     const site = spelled(each, sites);
     if (site !== undefined) return site;
     if (each.includes("@"))
-      throw refusal(typed, "only replicas are placed here; allowed is --topology NAME@A+B for clients");
+      throw refusal(typed, "only replicas are placed here; allowed: --topology NAME@A+B for clients");
     const hint = (builtIn("topologies").has(name) ? otherFlagHint(names) : "") || similarSite(each, sites);
     const own = Object.values(clouds).includes(name) ? ", or your own round trips with --topology FILE" : "";
     const allowed = sites.length <= 30 ? sites : [...sites.slice(0, 30), `and ${sites.length - 30} more`];
@@ -81,7 +78,7 @@ export const chosenSites = (typed: string, { name, sites }: TopologyFile): strin
     );
   });
   const twice = chosen.find((site, index) => chosen.indexOf(site) < index);
-  if (twice !== undefined) throw refusal(typed, `${twice} is named twice; allowed is one replica per site`);
+  if (twice !== undefined) throw refusal(typed, `${twice} is named twice; allowed: one replica per site`);
   return chosen;
 };
 

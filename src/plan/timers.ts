@@ -29,7 +29,7 @@ export const withTimeoutScale = (
   const scaled = unset.map(([name, timer]) => {
     const text = scaledText(timer, scale);
     if (timer.parse(text) !== undefined) return [name, text] as const;
-    throw new UsageError(`--set timeoutScale=${scale}: gives ${owner} ${name}=${text}; allowed is ${timer.allowed}`);
+    throw new UsageError(`--set timeoutScale=${scale}: gives ${owner} ${name}=${text}; allowed: ${timer.allowed}`);
   });
   return new Map([...settings, ...scaled]);
 };

@@ -27,7 +27,7 @@ export const loadTopology = (spec: string): TopologyFile => {
   const isUnknown = !existsSync(spec) && spelled(spec, topologyNames()) === undefined;
   if (isUnknown && siteList(spec).some((name) => builtInWith([name]) !== undefined))
     throw new UsageError(
-      `--topology ${spec}: no such name or file (did you mean --sites ${spec}?); allowed is a file, or a name from paxbench list topologies`,
+      `--topology ${spec}: no such name or file (did you mean --sites ${spec}?); allowed: a file, or a name from paxbench list topologies`,
     );
   return readTopology(fileOf("--topology", spec, builtIn("topologies"), [lan]));
 };
@@ -44,9 +44,7 @@ const withClients = (spec: string): TopologyFile => {
   const [, file, named] = (existsSync(spec) ? null : /^(.+)@([^/]*)$/.exec(spec)) ?? [];
   if (file === undefined) return loadTopology(spec);
   if (file.toLowerCase() === lan)
-    throw new UsageError(
-      `--topology ${spec}: ${lan} has no sites of its own; allowed is another topology before the @`,
-    );
+    throw new UsageError(`--topology ${spec}: ${lan} has no sites of its own; allowed: another topology before the @`);
   const topology = loadTopology(file);
   const { name, sites } = topology;
   const clients = siteList(named!, sites).map((text) => {
@@ -74,7 +72,7 @@ export const topologyFor = (spec: string, given: number | null, spares = 0): Pla
   const all = replicas + spares;
   if (all > maxReplicas)
     throw new UsageError(
-      `--topology ${spec}: ${all} sites for replicas; allowed are ${maxReplicas}: choose them with --sites, or the first with --replicas`,
+      `--topology ${spec}: ${all} sites for replicas; allowed: ${maxReplicas}: choose them with --sites, or the first with --replicas`,
     );
   if (all > replicaSites.length) {
     throw new UsageError(
@@ -104,15 +102,15 @@ export const topologyAt = (
   const replicas = sites.length - spares;
   const count = `${sites.length} ${sites.length === 1 ? "site" : "sites"}`;
   const withSpares = spares > 0 ? ` and --spares ${spares}` : "";
-  if (sites.length > maxReplicas) refuse(`${count}; allowed are at most ${maxReplicas}`);
+  if (sites.length > maxReplicas) refuse(`${count}; allowed: at most ${maxReplicas}`);
   if (given !== null && given !== replicas)
-    refuse(`${count} for --replicas ${given}${withSpares}; allowed are ${given + spares} sites, or no --replicas`);
+    refuse(`${count} for --replicas ${given}${withSpares}; allowed: ${given + spares} sites, or no --replicas`);
   // A user who names one region most likely expects a whole cluster in it.
   if (given === null && replicas < 2)
     refuse(
       spares > 0
-        ? `${count}${withSpares}, but each spare takes one of the sites; allowed are ${spares + 2} sites or more`
-        : `one site gets one replica; allowed are two sites or more, or --topology ${lan} for one data centre`,
+        ? `${count}${withSpares}, but each spare takes one of the sites; allowed: ${spares + 2} sites or more`
+        : `one site gets one replica; allowed: two sites or more, or --topology ${lan} for one data centre`,
     );
   return { topology: restricted(file, sites), replicas };
 };

@@ -28,22 +28,22 @@ export const wantedMembersOf = async (
   const { changesMembers, fixedMembersReason } = capabilitiesOf(module);
   if (!changesMembers) {
     const reason = fixedMembersReason === null ? "" : `, because ${fixedMembersReason}`;
-    throw refusal(`those of ${module.name} do not change${reason}; allowed is list`);
+    throw refusal(`those of ${module.name} do not change${reason}; allowed: list`);
   }
   const named = typed.map((id) => (/^\d+$/.test(id) ? Number(id) : Infinity));
   if (!named.every((id, index) => id < replicas.length && named.indexOf(id) === index))
-    throw refusal(`allowed are replicas in 0..${replicas.length - 1}, each once`);
+    throw refusal(`allowed: replicas in 0..${replicas.length - 1}, each once`);
   if (verb === null) return () => named;
 
   const leaving = named.slice(0, { add: 0, remove: named.length, replace: 1 }[verb]);
   const joining = named.slice(leaving.length);
   return (members) => {
     const nonMember = leaving.find((id) => !members.includes(id));
-    if (nonMember !== undefined) throw refusal(`replica ${nonMember} is no member; allowed: ${members.join(", ")}`);
+    if (nonMember !== undefined) throw refusal(`replica ${nonMember} is not a member; allowed: ${members.join(", ")}`);
     const member = joining.find((id) => members.includes(id));
-    if (member !== undefined) throw refusal(`replica ${member} is a member already; allowed is one that stands by`);
+    if (member !== undefined) throw refusal(`replica ${member} is a member already; allowed: one that stands by`);
     const wanted = [...members.filter((id) => !leaving.includes(id)), ...joining];
-    if (wanted.length === 0) throw refusal("no member would be left; allowed is to keep one");
+    if (wanted.length === 0) throw refusal("no member would be left; allowed: at least one member");
     return wanted;
   };
 };

@@ -39,7 +39,7 @@ export const workloadOf = async (
   const overridden = overriddenOptions("workload", loaded, all, given);
   const settings = without(given, overridden);
   if (isFile && settings.has("file"))
-    throw new UsageError(`--set file: --workload ${spec} is one already; allowed is one file`);
+    throw new UsageError(`--set file: --workload ${spec} is one already; allowed: one file`);
   const plain = useOf(isFile ? workload.name : spec, url, { ...workload, title: workload.name }, settings);
   const file = isFile ? spec : settings.get("file");
   const { properties } = workload;
@@ -78,9 +78,7 @@ const withProperties = async (
   if (typed.length === 0 && file === undefined) return use;
   const filed = file === undefined ? [] : (await import("../text/properties.ts")).readProperties(file);
   if (file !== undefined && !filed.some(isKnown))
-    throw new UsageError(
-      `${file}: has no property of ${use.name}; allowed are lines name=value, of ${known.join(", ")}`,
-    );
+    throw new UsageError(`${file}: has no property of ${use.name}; allowed: lines name=value, of ${known.join(", ")}`);
   const unknown = filed.filter((property) => !isKnown(property)).map(({ name }) => name);
   const named = unknown.slice(0, 20).map((name) => excerpt(name) + didYouMean(name, known));
   if (named.length > 0)
@@ -92,7 +90,7 @@ const withProperties = async (
   const twice = own.find(([name]) => Object.hasOwn(properties.resolve(ofFlags, false), name));
   if (twice !== undefined)
     throw new UsageError(
-      `--set ${twice[0]}: is given twice, by ${Object.keys(ofFlags).join(" or ")} too; allowed is one of them`,
+      `--set ${twice[0]}: is given twice, by ${Object.keys(ofFlags).join(" or ")} too; allowed: one of them`,
     );
   const options = { ...use.options, ...resolved, ...Object.fromEntries(own) };
   return { ...use, options, properties: ["file", ...typed.map(({ name }) => name)] };
@@ -108,7 +106,7 @@ const valuesOf = (given: readonly Property[], { options, unused }: Properties<ob
     else if (value !== undefined) values[folded(name)] = value;
     else
       throw new UsageError(
-        `${location}: ${name}=${excerpt(text, 60)}: allowed is ${option.allowed}${punctuationHint(text)}`,
+        `${location}: ${name}=${excerpt(text, 60)}: allowed: ${option.allowed}${punctuationHint(text)}`,
       );
   }
   return values;

@@ -15,11 +15,11 @@ export const aliased = (typed: string): Aliased => {
   const [, alias, spec] = /^([^=/\\:]*)=(.*)$/s.exec(typed) ?? [];
   if (alias === undefined || spec === undefined) return { alias: null, spec: typed };
   if (!fileName.holds(alias))
-    throw new UsageError(`--protocol ${typed}: "${alias}" is no alias; allowed is ${fileName.allowed}`);
+    throw new UsageError(`--protocol ${typed}: "${alias}" is not an alias; allowed: ${fileName.allowed}`);
   if ([...listPlugins("protocol"), ...listPlugins("yardstick"), "all"].includes(alias))
-    throw new UsageError(`--protocol ${typed}: ${alias} is built in; allowed is another alias`);
+    throw new UsageError(`--protocol ${typed}: ${alias} is built in; allowed: another alias`);
   if (spec === "")
-    throw new UsageError(`--protocol ${typed}: the alias stands for nothing; allowed is ${alias}=PROTOCOL`);
+    throw new UsageError(`--protocol ${typed}: the alias stands for nothing; allowed: ${alias}=PROTOCOL`);
   return { alias, spec };
 };
 

@@ -253,11 +253,11 @@ export const loadDefault = async (
   if (found === undefined) throw new UsageError(`${where} has no default export: a ${kind} is one`);
   for (const [name, { allowed, holds }] of Object.entries(shape)) {
     if (isObject(found) && holds(found[name])) continue;
-    throw new UsageError(`the default export of ${where} is no ${kind}: "${name}" has to be ${allowed}`);
+    throw new UsageError(`the default export of ${where} is not a valid ${kind}: "${name}" has to be ${allowed}`);
   }
   // Plain objects and the readers of results drop this key, so such an option would never get its value.
   if (isObject(found) && isObject(found["options"]) && Object.hasOwn(found["options"], "__proto__"))
-    throw new UsageError(`${where}: has an option named __proto__; allowed is any other name`);
+    throw new UsageError(`${where}: has an option named __proto__; allowed: any other name`);
   return found;
 };
 

@@ -54,9 +54,9 @@ const verdicts = [0, 1, 3];
  */
 async function execute(command, options) {
   if (!isRecord(options))
-    throw new UsageError(`${command}(): expected an object of options, such as { protocol: "all" }`);
+    throw new UsageError(`${command}(): allowed: an object of options, such as { protocol: "all" }`);
   const { signal, ...flags } = options;
-  if (signal !== undefined && !(signal instanceof AbortSignal)) throw new UsageError("signal: expected an AbortSignal");
+  if (signal !== undefined && !(signal instanceof AbortSignal)) throw new UsageError("signal: allowed: an AbortSignal");
   signal?.throwIfAborted();
   const args = Object.entries({ ...flags, json: true, quiet: true }).flatMap(argumentsOf);
   // The command ends cleanly when its stdin closes (see onInterrupt), which also happens if this process is killed.
@@ -93,7 +93,7 @@ function argumentsOf([key, value]) {
   const name = key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   if (value === undefined || (value === false && switches.includes(name))) return [];
   if (value === true) return [`--${name}`];
-  if (switches.includes(name)) throw new UsageError(`${key}: expected true or false`);
+  if (switches.includes(name)) throw new UsageError(`${key}: allowed: true or false`);
   if (!repeatable.includes(name)) return [`--${name}=${listOf(key, value)}`];
   const items = isRecord(value)
     ? Object.entries(value).flatMap(([own, its]) => (its === undefined ? [] : `${own}=${listOf(`${key}.${own}`, its)}`))
@@ -108,7 +108,7 @@ function argumentsOf([key, value]) {
 function listOf(key, value) {
   const items = [value].flat();
   if (items.every((item) => ["string", "number", "boolean"].includes(typeof item))) return items.join(",");
-  throw new UsageError(`${key}: expected a string, a number, a boolean or an array of them`);
+  throw new UsageError(`${key}: allowed: a string, a number, a boolean or an array of them`);
 }
 
 /**

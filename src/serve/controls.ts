@@ -171,10 +171,9 @@ export class Controls {
   #refuseUnsafe(members: ReplicaSet, wanted: ReplicaSet): void {
     if (this.isChanging) throw new Forceable("another change of members is under way", "wait for its end");
     const absent = membersOf(wanted).find((each) => !hasReplica(members, each) && !this.#links.isResponsive(each));
-    if (absent !== undefined)
-      throw new Forceable(`replica ${absent} does not answer`, "allowed are new members that run");
+    if (absent !== undefined) throw new Forceable(`replica ${absent} does not answer`, "allowed: new members that run");
     const missing = missingQuorum(this.#quorums, members, wanted, this.#reaches());
-    if (missing !== null) throw new NoQuorum(missing, "allowed is a change with both quorums reachable");
+    if (missing !== null) throw new NoQuorum(missing, "allowed: a change with both quorums reachable");
   }
 
   /** Returns the links that replicas report, less the faults of this service that their reports may not show yet. */
@@ -190,10 +189,7 @@ export class Controls {
     const meant = typeof named === "number" ? [named] : this.#links.replicas;
     if (meant.every((replica) => this.#nodes.processOf(replica) !== null)) return;
     const own = this.#links.replicas.filter((replica) => this.#nodes.processOf(replica) !== null);
-    throw new Refusal(
-      "conflict",
-      `${named}: allowed are the replicas that this service has started: ${own.join(", ")}`,
-    );
+    throw new Refusal("conflict", `${named}: allowed: the replicas that this service has started: ${own.join(", ")}`);
   }
 
   #whyNot(fault: Fault): string {

@@ -60,7 +60,7 @@ export const expectOwner = (file: Buffer, { identity, replica, isFormer }: Owner
     throw new DamageError("no journal of paxbench, or damaged at byte 0");
   const found = file.readUInt32LE(8);
   if (found < 1 || found > version)
-    throw new DamageError(`a journal of version ${found}; allowed are versions 1 to ${version}`);
+    throw new DamageError(`a journal of version ${found}; allowed: versions 1 to ${version}`);
   const length = headerLength(file);
   if (length > file.length || checksumOf(file.subarray(0, length)) !== seedOf(file)) {
     throw new DamageError("damaged at byte 0: the checksum of its header is wrong");
@@ -74,11 +74,11 @@ export const expectOwner = (file: Buffer, { identity, replica, isFormer }: Owner
   }
   const number = file.readUInt32LE(12);
   if (number !== replica)
-    throw new DamageError(`the journal of replica ${number}; allowed is that of replica ${replica}`);
+    throw new DamageError(`the journal of replica ${number}; allowed: that of replica ${replica}`);
 };
 
 const changedSince1 =
-  "the cluster's file has changed since paxbench 0.2.0 wrote it: allowed are the same name, protocol, options, leader, seed, batch, durability and number of replicas and loads";
+  "the cluster's file has changed since paxbench 0.2.0 wrote it: allowed: the same name, protocol, options, leader, seed, batch, durability and number of replicas and loads";
 
 const version2Bytes = (identity: number): number =>
   Math.ceil((identityAt + identity + checksumBytes) / alignment) * alignment;

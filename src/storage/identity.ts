@@ -30,12 +30,12 @@ export interface Identity {
 export const differenceOf = (journal: Identity, cluster: Identity): string | null => {
   for (const [key, name] of Object.entries(names)) {
     const [was = 0, is = 0] = [journal[key as keyof typeof names], cluster[key as keyof typeof names]];
-    if (was !== is) return `its ${name} is ${was}; allowed is ${is}`;
+    if (was !== is) return `its ${name} is ${was}; allowed: ${is}`;
   }
   for (const [option, was] of Object.entries(journal.options)) {
     const is = cluster.options[option];
     const byDefault = !journal.chosen.includes(option) && !cluster.chosen.includes(option);
-    if (is !== undefined && is !== was && !byDefault) return `its option ${option} is ${was}; allowed is ${is}`;
+    if (is !== undefined && is !== was && !byDefault) return `its option ${option} is ${was}; allowed: ${is}`;
   }
   return null;
 };

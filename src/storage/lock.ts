@@ -19,7 +19,7 @@ import { makeFolder } from "./journal.ts";
  */
 export const lockFolder = async (
   folder: string,
-  taken = `${folder}: another replica that runs has its journal there; allowed is a folder for each`,
+  taken = `${folder}: another replica that runs has its journal there; allowed: a folder for each`,
 ): Promise<void> => {
   if (process.platform !== "linux") return;
   try {

@@ -50,24 +50,24 @@ export const documentOf = (file: string, text: string): Document => {
 };
 
 const parsed = (text: string): Parsed | SyntaxProblem => {
-  if (text.trim() === "") return { offset: 0, what: "the file is empty; allowed is JSON or YAML" };
+  if (text.trim() === "") return { offset: 0, what: "the file is empty; allowed: JSON or YAML" };
   try {
     const json = /^\s*(?:[{[]|\/[/*])/.test(text) ? parsedJson(text) : null;
     if (json !== null && !("what" in json)) return json;
     const curly = text.search(/[“”„‘][^“”’\n]{0,200}[“”’] ?[:,}\]]/);
-    if (curly >= 0 && json !== null) return { offset: curly, what: 'curly quotes; allowed are straight ones, "…"' };
+    if (curly >= 0 && json !== null) return { offset: curly, what: 'curly quotes; allowed: straight ones, "…"' };
     // YAML accepts more than JSON: unquoted keys, single quotes and # comments.
     const yaml = parsedYaml(text);
     return "what" in yaml ? (json ?? yaml) : yaml;
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return { offset: 0, what: `nested too deep; allowed are ${inputLimits.depth} levels` };
+    return { offset: 0, what: `nested too deep; allowed: ${inputLimits.depth} levels` };
   }
 };
 
 const twice = (offset: number, key: string): SyntaxProblem => ({
   offset,
-  what: `${excerpt(key)} stands there twice; allowed is each field once`,
+  what: `${excerpt(key)} is given twice; allowed: each field once`,
 });
 
 const jsonErrors: Partial<Record<ReturnType<typeof printParseErrorCode>, string>> = {
@@ -89,8 +89,8 @@ const parsedJson = (text: string): Parsed | SyntaxProblem => {
   if (errors.length > 0) {
     const { error, offset, length } = errors[0]!;
     const cause =
-      jsonErrors[printParseErrorCode(error)] ?? `${excerpt(text.slice(offset, offset + length))} is no value`;
-    return { offset, what: `${offset === text.length ? "the file is cut off" : cause}; allowed is JSON or YAML` };
+      jsonErrors[printParseErrorCode(error)] ?? `${excerpt(text.slice(offset, offset + length))} is not a value`;
+    return { offset, what: `${offset === text.length ? "the file is cut off" : cause}; allowed: JSON or YAML` };
   }
   let duplicate: SyntaxProblem | undefined;
   const keys: Set<string>[] = [];
@@ -106,21 +106,21 @@ const parsedJson = (text: string): Parsed | SyntaxProblem => {
   return duplicate ?? { content: structuredClone(getNodeValue(tree!)), offsetOf }; // the clone has ordinary objects
 };
 
-const indented = "allowed is to indent all fields of a mapping alike";
+const indented = "allowed: the same indentation for all fields of a mapping";
 const yamlErrors: Partial<Record<Yaml.ErrorCode, string>> = {
-  TAB_AS_INDENT: "a tab indents this line; allowed are spaces",
+  TAB_AS_INDENT: "a tab indents this line; allowed: spaces",
   BAD_INDENT: `the line is out of line, or a bracket before it is not closed; ${indented}`,
-  BLOCK_AS_IMPLICIT_KEY: `a second colon, or the next line is indented too far; allowed is a text in quotes`,
-  MULTILINE_IMPLICIT_KEY: 'the line has no colon and space behind its name; allowed are "name: value" and # comments',
-  MISSING_CHAR: `a quote, comma, colon, space or dash is missing here; allowed is JSON or YAML`,
-  BAD_DQ_ESCAPE: "a backslash between double quotes is not doubled; allowed is \\\\, or single quotes",
-  BAD_SCALAR_START: "a value begins with a sign that YAML keeps for itself; allowed is the value in quotes",
-  MULTIPLE_DOCS: "a second document begins here; allowed is one a file",
+  BLOCK_AS_IMPLICIT_KEY: `a second colon, or the next line is indented too far; allowed: a text in quotes`,
+  MULTILINE_IMPLICIT_KEY: 'the line has no colon and space behind its name; allowed: "name: value" and # comments',
+  MISSING_CHAR: `a quote, comma, colon, space or dash is missing here; allowed: JSON or YAML`,
+  BAD_DQ_ESCAPE: "a backslash between double quotes is not doubled; allowed: \\\\, or single quotes",
+  BAD_SCALAR_START: "a value begins with a sign that YAML keeps for itself; allowed: the value in quotes",
+  MULTIPLE_DOCS: "a second document begins here; allowed: one a file",
 };
 
 const parsedYaml = (text: string): Parsed | SyntaxProblem => {
   if (text.split(/[,[\n]/, inputLimits.yaml + 1).length > inputLimits.yaml)
-    return { offset: 0, what: `too many values and lines for YAML; allowed are ${inputLimits.yaml}, or more as JSON` };
+    return { offset: 0, what: `too many values and lines for YAML; allowed: ${inputLimits.yaml}, or more as JSON` };
   // YAML is loaded lazily. It would add an eighth to a node's start-up, and a run gives its nodes JSON.
   const { parseDocument, visit } = createRequire(import.meta.url)("yaml") as typeof Yaml;
   // The parser's own check for duplicate keys is quadratic.
@@ -129,7 +129,7 @@ const parsedYaml = (text: string): Parsed | SyntaxProblem => {
   if (document.errors.length > 0) {
     const { code, pos } = document.errors[0]!;
     const there = excerpt(text.slice(pos[0]).split("\n", 1)[0]!);
-    return { offset: pos[0], what: yamlErrors[code] ?? `"${there}" cannot stand here; allowed is JSON or YAML` };
+    return { offset: pos[0], what: yamlErrors[code] ?? `"${there}" cannot stand here; allowed: JSON or YAML` };
   }
   let duplicate: SyntaxProblem | undefined;
   visit(document, {
@@ -144,7 +144,7 @@ const parsedYaml = (text: string): Parsed | SyntaxProblem => {
   try {
     return duplicate ?? { content: document.toJS(), offsetOf: (path) => startOf(document.getIn(path, true)) };
   } catch {
-    const what = "an alias (*name) has no anchor (&name) before it, or aliases multiply; allowed are 100 uses";
+    const what = "an alias (*name) has no anchor (&name) before it, or aliases multiply; allowed: 100 uses";
     return { offset: Math.max(0, text.search(/\*\w/)), what };
   }
 };

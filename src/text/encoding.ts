@@ -6,16 +6,16 @@ import { notice } from "./notices.ts";
 
 /** The first bytes, as Latin-1, of files that users mistake for text. */
 const noText: readonly (readonly [string, string])[] = [
-  ["\x1f\x8b", "compressed with gzip; allowed is the text in it"],
-  ["\x28\xb5\x2f\xfd", "compressed with zstd; allowed is the text in it"],
-  ["\xfd7zXZ", "compressed with xz; allowed is the text in it"],
-  ["PK\x03\x04", "a ZIP archive, as .xlsx and .ods are; allowed is text, such as a sheet saved as CSV"],
-  ["\xd0\xcf\x11\xe0", "an Office document; allowed is text, such as a sheet saved as CSV"],
-  ["%PDF", "a PDF; allowed is plain text"],
-  ["{\\rtf", "rich text (RTF); allowed is plain text"],
-  ["\xff\xfe\0\0", "in UTF-32; allowed are UTF-8 and UTF-16"],
-  ["\0\0\xfe\xff", "in UTF-32; allowed are UTF-8 and UTF-16"],
-  ["version https://git-lfs", "a pointer of Git LFS; allowed is the file itself, which git lfs pull fetches"],
+  ["\x1f\x8b", "compressed with gzip; allowed: the text in it"],
+  ["\x28\xb5\x2f\xfd", "compressed with zstd; allowed: the text in it"],
+  ["\xfd7zXZ", "compressed with xz; allowed: the text in it"],
+  ["PK\x03\x04", "a ZIP archive, as .xlsx and .ods are; allowed: text, such as a sheet saved as CSV"],
+  ["\xd0\xcf\x11\xe0", "an Office document; allowed: text, such as a sheet saved as CSV"],
+  ["%PDF", "a PDF; allowed: plain text"],
+  ["{\\rtf", "rich text (RTF); allowed: plain text"],
+  ["\xff\xfe\0\0", "in UTF-32; allowed: UTF-8 and UTF-16"],
+  ["\0\0\xfe\xff", "in UTF-32; allowed: UTF-8 and UTF-16"],
+  ["version https://git-lfs", "a pointer of Git LFS; allowed: the file itself, which git lfs pull fetches"],
 ];
 
 /** Returns the file's UTF-16 byte order, or null if it is not UTF-16. Throws a `UsageError` if it is not text. */
@@ -26,7 +26,7 @@ export const utf16Of = (file: string, first: Buffer): "utf-16le" | "utf-16be" | 
   // A byte order mark is not needed, because every format starts with characters whose upper byte is zero.
   if (/^(?:\xff\xfe|(?:[^\0]\0){2})/.test(start)) return "utf-16le";
   if (/^(?:\xfe\xff|(?:\0[^\0]){2})/.test(start)) return "utf-16be";
-  if (start.includes("\0")) throw new UsageError(`${file}: has zero bytes; allowed is text, in UTF-8 or UTF-16`);
+  if (start.includes("\0")) throw new UsageError(`${file}: has zero bytes; allowed: text, in UTF-8 or UTF-16`);
   return null;
 };
 
@@ -66,6 +66,6 @@ export class LineDecoder {
     }
     if (isValid === this.#isUtf8) return text;
     const [bad, good] = isValid ? [this.#decidedBy, line] : [line, this.#decidedBy];
-    throw new UsageError(`${this.#file}:${bad}: not UTF-8, though line ${good} is; allowed is one encoding a file`);
+    throw new UsageError(`${this.#file}:${bad}: not UTF-8, though line ${good} is; allowed: one encoding a file`);
   }
 }

@@ -66,7 +66,7 @@ function* withoutUtf16(file: string, chunks: Generator<Buffer, void>): Generator
     try {
       return Buffer.from(decoder!.decode(chunk, { stream: chunk !== undefined }));
     } catch {
-      throw new UsageError(`${file}: begins as UTF-16, and is cut off or goes on otherwise; allowed is one encoding`);
+      throw new UsageError(`${file}: begins as UTF-16, and is cut off or goes on otherwise; allowed: one encoding`);
     }
   };
   for (const chunk of chunks) {
@@ -97,11 +97,11 @@ function* chunksOf(file: string, maxBytes: number): Generator<Buffer, void> {
 }
 
 const tooLarge = (what: string, maxBytes: number): UsageError =>
-  new UsageError(`${what} is too large; allowed are ${maxBytes / mebibyte} MiB`);
+  new UsageError(`${what} is too large; allowed: ${maxBytes / mebibyte} MiB`);
 
 const causes: Readonly<Record<string, string>> = {
   ENOENT: "there is no such file",
-  EISDIR: "it is a folder; allowed is a file",
+  EISDIR: "it is a folder; allowed: a file",
   EACCES: "this user may not read it",
 };
 

@@ -52,7 +52,7 @@ const respell = (content: unknown, issue: z.core.$ZodIssue): void => {
 };
 
 const error = ({ input }: { readonly input?: unknown }): string =>
-  `${input === undefined ? "is missing: " : ""}allowed is a text of 1 to ${inputLimits.name} characters`;
+  `${input === undefined ? "is missing: " : ""}allowed: a text of 1 to ${inputLimits.name} characters`;
 /** A name that tables and figures can show. */
 export const nameField = z.string({ error }).min(1, { error }).max(inputLimits.name, { error }).transform(onOneLine);
 
@@ -63,7 +63,7 @@ export const fields = <const S extends z.ZodRawShape>(shape: S) =>
       const allowed = `allowed: ${Object.keys(shape).join(", ")}`;
       return issue.code === "unrecognized_keys"
         ? `no field ${excerpt(issue.keys.join(", "))} here${didYouMean(issue.keys[0]!, Object.keys(shape))}; ${allowed}`
-        : `is no mapping of fields; ${allowed}`;
+        : `is not a mapping of fields; ${allowed}`;
     },
   });
 
@@ -72,13 +72,13 @@ const allowedInstead = (issue: z.core.$ZodRawIssue): string | undefined => {
   const missing = issue.input === undefined ? "missing: " : "";
   switch (issue.code) {
     case "invalid_type":
-      return `${missing}allowed is ${kinds[issue.expected] ?? issue.expected}`;
+      return `${missing}allowed: ${kinds[issue.expected] ?? issue.expected}`;
     case "invalid_value":
       return `${missing}allowed: ${issue.values.join(", ")}`;
     case "too_small":
-      return `allowed is ${sizes[issue.origin] ?? ""}${issue.minimum} or more`;
+      return `allowed: ${sizes[issue.origin] ?? ""}${issue.minimum} or more`;
     case "too_big":
-      return `allowed is ${sizes[issue.origin] ?? ""}${issue.maximum} or less`;
+      return `allowed: ${sizes[issue.origin] ?? ""}${issue.maximum} or less`;
     default:
       return undefined;
   }

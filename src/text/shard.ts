@@ -17,7 +17,7 @@ export const parseShard = (text: string): Shard => {
   const part = of === undefined ? undefined : parseWhole(first, 0, of);
   if (of === undefined || part === undefined || more.length > 0)
     throw new UsageError(
-      `--shard ${text}: allowed is K/N such as 3/16, with N in 1..${maxShards} and K in 1..N, or 0 for N`,
+      `--shard ${text}: allowed: K/N such as 3/16, with N in 1..${maxShards} and K in 1..N, or 0 for N`,
     );
   return { part: part === 0 ? of : part, of };
 };
@@ -46,11 +46,11 @@ export const missingShards = (folders: readonly ShardFolder[]): string | null =>
   for (const { path, shard, campaign } of folders) {
     if (campaign !== first.campaign || shard.of !== first.shard.of)
       throw new UsageError(
-        `${path}: is a shard of another campaign than ${first.path}; allowed are shards of one command that differ in the K of --shard K/N alone`,
+        `${path}: is a shard of another campaign than ${first.path}; allowed: shards of one command that differ in the K of --shard K/N alone`,
       );
     const same = paths.get(shard.part);
     if (same !== undefined)
-      throw new UsageError(`${path}: is shard ${shardText(shard)}, as ${same} is; allowed is each shard once`);
+      throw new UsageError(`${path}: is shard ${shardText(shard)}, as ${same} is; allowed: each shard once`);
     paths.set(shard.part, path);
   }
   const missing = Array.from({ length: first.shard.of }, (_, index) => index + 1).filter((part) => !paths.has(part));

@@ -82,7 +82,7 @@ const rowsOf = (file: string, text: string, delimiter: string): Row[] => {
   } catch (error) {
     if (!(error instanceof CsvError)) throw error;
     throw new UsageError(
-      `${file}:${(rows.at(-1)?.line ?? 0) + 1}: a quote is not closed; allowed are cells with both, or none`,
+      `${file}:${(rows.at(-1)?.line ?? 0) + 1}: a quote is not closed; allowed: cells with both, or none`,
     );
   }
 };

@@ -35,7 +35,7 @@ const protocols = flags.protocol.split(",");
 for (const name of protocols) resolvePlugin("protocol", name, ".");
 const loads = flags.loads.split(",").map((load) => {
   const [, transport, clients] = /^(inproc|tcp):([1-9]\d*)$/.exec(load) ?? [];
-  if (clients === undefined) throw new UsageError(`--loads "${load}": allowed are inproc:CLIENTS and tcp:CLIENTS`);
+  if (clients === undefined) throw new UsageError(`--loads "${load}": allowed: inproc:CLIENTS and tcp:CLIENTS`);
   return { load, transport: transport!, clients };
 });
 type Load = (typeof loads)[number];

@@ -20,7 +20,7 @@ const { values: flags, positionals } = parseArgs({
 });
 const [clone = ""] = positionals;
 if (positionals.length !== 1 || !["bin/run.js", "node_modules"].every((part) => existsSync(join(clone, part))))
-  throw new UsageError(`release "${positionals.join(" ")}": allowed is one clone of paxbench that has had its npm ci`);
+  throw new UsageError(`release "${positionals.join(" ")}": allowed: one clone of paxbench that has had its npm ci`);
 const rounds = roundsOf(flags.rounds);
 const [own, other] = [resolve(import.meta.dirname, "../.."), resolve(clone)];
 

@@ -235,6 +235,6 @@ test.each([
   [inTurn(["read", "[1 nil]"], ["read", '["1" nil]']), /^h:3: key "1" was without quotes before/],
   ["{:type :invoke :f}", /^h:1: } where a value must stand/],
   ["{“type”: “invoke”}", /curly quotes/],
-  ["process,type,f\n0,invoke,read", /^h:1: process,type,f is no operation; allowed are/],
+  ["process,type,f\n0,invoke,read", /^h:1: process,type,f is not an operation; allowed:/],
   [operation(0, 1, {}, {}), /Input has no Op/],
 ])("a mistake is named: %#", (text, message) => expect(() => read(text)).toThrow(message));

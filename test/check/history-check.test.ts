@@ -259,7 +259,7 @@ test.each(
   everyNth(3, [
     ["no such file", [join(folder, "none")], /^paxbench: cannot read \S+: there is no such file\n$/],
     ["a folder without a history", [folder], /^paxbench: \S+ has no history: paxbench run --history records one\n$/],
-    ["an empty file", [file("empty", "")], /^paxbench: \S+: empty; allowed is a history, one JSON object a line\n$/],
+    ["an empty file", [file("empty", "")], /^paxbench: \S+: empty; allowed: a history, one JSON object a line\n$/],
     [
       "a file cut off",
       [file("cut", answer(2).join("\n").slice(0, -9))],
@@ -268,26 +268,22 @@ test.each(
     [
       "many empty lines",
       [file("newlines", "\n".repeat(1e6))],
-      /^paxbench: \S+: empty; allowed is a history, one JSON object a line\n$/,
+      /^paxbench: \S+: empty; allowed: a history, one JSON object a line\n$/,
     ],
-    ["a file of zeros", [vast("vast")], /^paxbench: \S+: has zero bytes; allowed is text, in UTF-8 or UTF-16\n$/],
+    ["a file of zeros", [vast("vast")], /^paxbench: \S+: has zero bytes; allowed: text, in UTF-8 or UTF-16\n$/],
     ["another model", [good, "--model", "queue"], /^paxbench: .*--model.*kv\n$/],
     [
       "a time without unit",
       [good, "--timeout", "5"],
-      /^paxbench: --timeout 5: allowed is a number with us, ms, s or m, like 60s\n$/,
+      /^paxbench: --timeout 5: allowed: a number with us, ms, s or m, like 60s\n$/,
     ],
     [
       "a page in no folder",
       [stale, "--html", join(folder, "none", "a.html")],
-      /^paxbench: --html \S+: cannot write there \(ENOENT\); allowed is .*\n$/,
+      /^paxbench: --html \S+: cannot write there \(ENOENT\); allowed: .*\n$/,
     ],
-    ["a page that is a folder", [stale, "--html", folder], /^paxbench: --html \S+: a folder; allowed is a file\n$/],
-    [
-      "no memory",
-      [good, "--memory", "0"],
-      /^paxbench: --memory 0: allowed is a whole number of MiB in 1\.\.9999999\n$/,
-    ],
+    ["a page that is a folder", [stale, "--html", folder], /^paxbench: --html \S+: a folder; allowed: a file\n$/],
+    ["no memory", [good, "--memory", "0"], /^paxbench: --memory 0: allowed: a whole number of MiB in 1\.\.9999999\n$/],
   ]),
 )("%s is refused in one line", (_, args, message) => {
   const { code, out, err } = check(...args);

@@ -182,17 +182,17 @@ describe("operations", () => {
 
 describe("what is wrong, where, and what is allowed", () => {
   const cases: readonly (readonly [string, readonly string[], string])[] = [
-    ["no line", [], "h.jsonl: empty; allowed is a history, one JSON object a line"],
-    ["zeros", ["\0\0"], String.raw`h.jsonl:1: \u0000\u0000 is no operation; allowed are`],
-    ["not JSON", ["hello"], "h.jsonl:1: hello is no operation; allowed are"],
+    ["no line", [], "h.jsonl: empty; allowed: a history, one JSON object a line"],
+    ["zeros", ["\0\0"], String.raw`h.jsonl:1: \u0000\u0000 is not an operation; allowed:`],
+    ["not JSON", ["hello"], "h.jsonl:1: hello is not an operation; allowed:"],
     [
       "a line cut off",
       [invoke("read"), ok("read", "value").slice(0, -3)],
       "h.jsonl:2: what begins on this line is cut off",
     ],
     ["a line cut off after a comma", ['{"process":0,'], "h.jsonl:1: what begins on this line is cut off"],
-    ["an array", ["[1]"], "h.jsonl:1: 1] is no operation"],
-    ["null", ["null"], "h.jsonl:1: null is no operation"],
+    ["an array", ["[1]"], "h.jsonl:1: 1] is not an operation"],
+    ["null", ["null"], "h.jsonl:1: null is not an operation"],
     [
       "a type that does not exist",
       [invoke("read", null, { type: "call" })],
@@ -205,26 +205,22 @@ describe("what is wrong, where, and what is allowed", () => {
       'h.jsonl:1: f is "push"; allowed: read, write, cas, append, swap, delete, scan, txn',
     ],
     ["an f of an object's own", [invoke("constructor")], 'h.jsonl:1: f is "constructor"; allowed: read'],
-    [
-      "half a process",
-      [invoke("read", null, { process: 0.5 })],
-      "h.jsonl:1: process is 0.5; allowed is a whole number",
-    ],
+    ["half a process", [invoke("read", null, { process: 0.5 })], "h.jsonl:1: process is 0.5; allowed: a whole number"],
     [
       "a key suddenly missing",
       [invoke("read"), ok("read"), invoke("read", null, { key: undefined })],
-      "h.jsonl:3: key is missing, those before are not; allowed is a key in all operations, or in none",
+      "h.jsonl:3: key is missing, those before are not; allowed: a key in all operations, or in none",
     ],
-    ["a transaction on a key", [invoke("txn", [])], 'h.jsonl:1: key of txn is "k"; allowed is null'],
+    ["a transaction on a key", [invoke("txn", [])], 'h.jsonl:1: key of txn is "k"; allowed: null'],
     [
       "a transaction of no list",
       [invoke("txn", "r", { key: null })],
-      'h.jsonl:1: txn has value "r"; allowed is a list of [f, key, value]',
+      'h.jsonl:1: txn has value "r"; allowed: a list of [f, key, value]',
     ],
     [
       "a transaction of no lists",
       [invoke("txn", ["r"], { key: null })],
-      'h.jsonl:1: txn has "r"; allowed are [f, key, value]',
+      'h.jsonl:1: txn has "r"; allowed: [f, key, value]',
     ],
     [
       "a scan in a transaction",
@@ -234,22 +230,22 @@ describe("what is wrong, where, and what is allowed", () => {
     [
       "a transaction on no key",
       [invoke("txn", [["r", null, null]], { key: null })],
-      "h.jsonl:1: key in txn is null; allowed is a string",
+      "h.jsonl:1: key in txn is null; allowed: a string",
     ],
     [
       "a transaction that asks and is answered another",
       [invoke("txn", [["w", "x", 1]], { key: null }), ok("txn", [["w", "y", 1]], { key: null })],
-      'h.jsonl:2: ok of txn has ["write","y",1]; allowed is what it invoked on line 1: ["w","x",1]',
+      'h.jsonl:2: ok of txn has ["write","y",1]; allowed: what it invoked on line 1: ["w","x",1]',
     ],
     [
       "one that wrote something else",
       [invoke("txn", [["w", "x", 1]], { key: null }), ok("txn", [["w", "x", 2]], { key: null })],
-      "h.jsonl:2: ok of write has value 2; allowed is what it invoked on line 1, 1, or null",
+      "h.jsonl:2: ok of write has value 2; allowed: what it invoked on line 1, 1, or null",
     ],
     [
       "one without results",
       [invoke("txn", [["r", "x", null]], { key: null }), ok("txn", null, { key: null })],
-      "h.jsonl:2: ok of txn has value null; allowed is what it invoked on line 1, with what its reads saw",
+      "h.jsonl:2: ok of txn has value null; allowed: what it invoked on line 1, with what its reads saw",
     ],
     [
       "an append in a transaction to a number",
@@ -265,53 +261,49 @@ describe("what is wrong, where, and what is allowed", () => {
       ],
       'h.jsonl:1: append to key "x", where line 1 puts',
     ],
-    [
-      "a scan from nowhere",
-      [invoke("scan", 1, { key: null })],
-      "h.jsonl:1: key of scan is missing; allowed is a string",
-    ],
-    ["a scan without limit", [invoke("scan")], "h.jsonl:1: scan has value null; allowed is how many keys at most"],
-    ["a scan of half a key", [invoke("scan", 0.5)], "h.jsonl:1: scan has value 0.5; allowed is how many keys at most"],
+    ["a scan from nowhere", [invoke("scan", 1, { key: null })], "h.jsonl:1: key of scan is missing; allowed: a string"],
+    ["a scan without limit", [invoke("scan")], "h.jsonl:1: scan has value null; allowed: how many keys at most"],
+    ["a scan of half a key", [invoke("scan", 0.5)], "h.jsonl:1: scan has value 0.5; allowed: how many keys at most"],
     [
       "a scan without result",
       [invoke("scan", 1), ok("scan")],
-      "h.jsonl:2: ok of scan has value null; allowed is a list of [key, value]",
+      "h.jsonl:2: ok of scan has value null; allowed: a list of [key, value]",
     ],
     [
       "a scan of keys alone",
       [invoke("scan", 1), ok("scan", ["k"])],
-      'h.jsonl:2: ok of scan has "k"; allowed is a list of [key, value]',
+      'h.jsonl:2: ok of scan has "k"; allowed: a list of [key, value]',
     ],
     [
       "a scan of what is not there",
       [invoke("scan", 1), ok("scan", [["k", null]])],
-      'h.jsonl:2: ok of scan has ["k",null]; allowed are keys that are there',
+      'h.jsonl:2: ok of scan has ["k",null]; allowed: keys that are there',
     ],
     [
       "a time of day",
       [invoke("read", null, { time: "noon" })],
-      'h.jsonl:1: time is "noon"; allowed is a number of nanoseconds',
+      'h.jsonl:1: time is "noon"; allowed: a number of nanoseconds',
     ],
-    ["an ok without invoke", [ok("read")], "h.jsonl:1: ok of process 0, which has nothing open; allowed is invoke"],
+    ["an ok without invoke", [ok("read")], "h.jsonl:1: ok of process 0, which has nothing open; allowed: invoke"],
     [
       "an ok after info",
       [invoke("read"), line({ type: "info", f: "read" }), ok("read")],
-      "h.jsonl:3: ok of process 0, which has nothing open; allowed is invoke",
+      "h.jsonl:3: ok of process 0, which has nothing open; allowed: invoke",
     ],
     [
       "two open operations",
       [invoke("write", 1), invoke("read")],
-      "h.jsonl:2: process 0 invokes read while its write of line 1 is open; allowed is one at a time",
+      "h.jsonl:2: process 0 invokes read while its write of line 1 is open; allowed: one at a time",
     ],
     [
       "another f",
       [invoke("write", 1), ok("read", 1)],
-      'h.jsonl:2: ok of read "k" for process 0; allowed is what it invoked on line 1: write "k"',
+      'h.jsonl:2: ok of read "k" for process 0; allowed: what it invoked on line 1: write "k"',
     ],
     [
       "another key",
       [invoke("read"), ok("read", 1, { key: "l" })],
-      'h.jsonl:2: ok of read "l" for process 0; allowed is what it invoked on line 1: read "k"',
+      'h.jsonl:2: ok of read "l" for process 0; allowed: what it invoked on line 1: read "k"',
     ],
     [
       "another key at info",
@@ -321,37 +313,37 @@ describe("what is wrong, where, and what is allowed", () => {
     [
       "another value",
       [invoke("write", 1), ok("write", 2)],
-      "h.jsonl:2: ok of write has value 2; allowed is what it invoked on line 1, 1, or null",
+      "h.jsonl:2: ok of write has value 2; allowed: what it invoked on line 1, 1, or null",
     ],
-    ["a delete of a value", [invoke("delete", 1)], "h.jsonl:1: invoke of delete has value 1; allowed is null"],
+    ["a delete of a value", [invoke("delete", 1)], "h.jsonl:1: invoke of delete has value 1; allowed: null"],
     [
       "a read without result",
       [invoke("read"), line({ type: "ok", f: "read" })],
-      "h.jsonl:2: ok of read has value missing; allowed is a string, a number, true, false or null",
+      "h.jsonl:2: ok of read has value missing; allowed: a string, a number, true, false or null",
     ],
     [
       "a write of a list",
       [invoke("write", [1])],
-      "h.jsonl:1: write has value [1]; allowed is a string, a number, true, false or null",
+      "h.jsonl:1: write has value [1]; allowed: a string, a number, true, false or null",
     ],
     [
       "a write of nothing",
       ['{"process":0,"type":"invoke","f":"write","key":"k"}'],
-      "h.jsonl:1: write has value missing; allowed is a string",
+      "h.jsonl:1: write has value missing; allowed: a string",
     ],
-    ["a cas of one value", [invoke("cas", 1)], "h.jsonl:1: cas has value 1; allowed is [expected, new]"],
-    ["a cas of three", [invoke("cas", [1, 2, 3])], "h.jsonl:1: cas has value [1,2,3]; allowed is [expected, new]"],
-    ["a cas of an object", [invoke("cas", [{}, 2])], "h.jsonl:1: cas has value {}; allowed is a string"],
-    ["an append of a number", [invoke("append", 1)], "h.jsonl:1: append has value 1; allowed is a string"],
+    ["a cas of one value", [invoke("cas", 1)], "h.jsonl:1: cas has value 1; allowed: [expected, new]"],
+    ["a cas of three", [invoke("cas", [1, 2, 3])], "h.jsonl:1: cas has value [1,2,3]; allowed: [expected, new]"],
+    ["a cas of an object", [invoke("cas", [{}, 2])], "h.jsonl:1: cas has value {}; allowed: a string"],
+    ["an append of a number", [invoke("append", 1)], "h.jsonl:1: append has value 1; allowed: a string"],
     [
       "a number beyond all",
       [invoke("write").replace("null", "1e999")],
-      "h.jsonl:1: write has value Infinity; allowed are whole numbers",
+      "h.jsonl:1: write has value Infinity; allowed: whole numbers",
     ],
     [
       "an append to a number",
       [invoke("write", 1), ok("write"), invoke("append", "a"), ok("append")],
-      'h.jsonl:3: append to key "k", where line 1 puts a value that is no string; allowed on such a key are strings',
+      'h.jsonl:3: append to key "k", where line 1 puts a value that is not a string; such a key takes only strings',
     ],
     [
       "a number where somebody appends",
@@ -361,9 +353,9 @@ describe("what is wrong, where, and what is allowed", () => {
     [
       "endless nesting",
       [`{"type":${"[".repeat(1e5)}${"]".repeat(1e5)}}`],
-      "h.jsonl:1: nested too deep; allowed are 64 levels",
+      "h.jsonl:1: nested too deep; allowed: 64 levels",
     ],
-    ["a long line, shown in part", ["x".repeat(1000)], `h.jsonl:1: ${"x".repeat(40)}… is no operation; allowed are`],
+    ["a long line, shown in part", ["x".repeat(1000)], `h.jsonl:1: ${"x".repeat(40)}… is not an operation; allowed:`],
   ];
 
   test.each(cases)("%s", (_, lines, message) => {

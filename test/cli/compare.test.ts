@@ -82,10 +82,10 @@ describe("paxbench compare", () => {
       ["compare slow", /^paxbench: compare needs two results, /],
       ["compare three", /^paxbench: three has protocol-0, protocol-1, protocol-2: choose two, as in -p /],
       ["compare three -p protocol-0,raft", /^paxbench: -p raft: three has no such protocol; allowed: protocol-0, /],
-      ["compare slow nowhere", /^paxbench: nowhere: no such result; allowed is a result folder or its result\.json$/],
+      ["compare slow nowhere", /^paxbench: nowhere: no such result; allowed: a result folder or its result\.json$/],
       ["compare slow empty", /^paxbench: cannot read .*empty\/result\.json: there is no such file$/],
       ["compare slow cut", /^paxbench: .*cut\/result\.json:1:\d+: /],
-      ["compare slow old", /^paxbench: .*old\/result\.json:1:\d+: schema: allowed is "paxbench\.result\/1"$/],
+      ["compare slow old", /^paxbench: .*old\/result\.json:1:\d+: schema: allowed: "paxbench\.result\/1"$/],
       ["compare slow holed", /^paxbench: .*holed\/result\.json:\d+:\d+: runs\.0\.throughputOpsPerSec: /],
       [
         "compare slow other",

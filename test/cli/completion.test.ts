@@ -44,5 +44,5 @@ it("in zsh by the same function", async () => {
 it("in fish with a description of each flag", async () => {
   const lines = (await scriptFor("fish")).split("\n");
   const flag = lines.find((line) => line.includes("from run'") && line.includes("-l transport "));
-  expect(flag).toMatch(/^complete -c paxbench -n .* -l transport -r -a 'inproc tcp sim' -d 'inproc: worker threads, /);
+  expect(flag).toMatch(/^complete -c paxbench -n .* -l transport -r -a 'inproc tcp sim' -d 'run replicas in threads, /);
 });

@@ -107,10 +107,10 @@ export default { ...sound, name: "moody", create };`,
 
   it.each(
     everyNth(3, [
-      ["--faults 99", /^paxbench: --faults 99: seed 1 has \d+ faults; allowed are indexes below that, or none\n$/],
+      ["--faults 99", /^paxbench: --faults 99: seed 1 has \d+ faults; allowed: indexes below that, or none\n$/],
       ["--mode wild", /^paxbench: --mode wild: allowed: time, steps, both\n$/],
       ["--mode steps --duration 3s", /^paxbench: --duration: allowed with --mode time, because/],
-      ["--commands 0", /^paxbench: --commands 0: allowed is a whole number/],
+      ["--commands 0", /^paxbench: --commands 0: allowed: a whole number/],
       ["--diagram hearsay.mjs/x.html", /^paxbench: --diagram hearsay\.mjs\/x\.html: cannot write there/],
     ]),
   )("says in a line what is wrong with %s", (flags, line) => {

@@ -27,7 +27,7 @@ test("the command refuses to remove a live member while another is dead, unless 
   expect(await members("remove", "1")).toEqual({
     code: 2,
     stdout: "",
-    stderr: `paxbench: members remove 1: ${noQuorum} does not answer; allowed is a change with both quorums reachable, or --force\n`,
+    stderr: `paxbench: members remove 1: ${noQuorum} does not answer; allowed: a change with both quorums reachable, or --force\n`,
   });
   const forced = spawn(process.execPath, [launcher, "members", "--cluster", file, "remove", "1", "--force"]);
   onTestFinished(() => void forced.kill());

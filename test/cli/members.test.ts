@@ -61,9 +61,9 @@ describe("a cluster of two, and two that stand by", () => {
 
   it.each(
     everyNth(2, [
-      ["add 1", "replica 1 is a member already; allowed is one that stands by"],
-      ["replace 2 3", "replica 2 is no member; allowed: 0, 1"],
-      ["remove 0 1", "no member would be left; allowed is to keep one"],
+      ["add 1", "replica 1 is a member already; allowed: one that stands by"],
+      ["replace 2 3", "replica 2 is not a member; allowed: 0, 1"],
+      ["remove 0 1", "no member would be left; allowed: at least one member"],
     ]),
   )("refuses %s", async (words, reason) => {
     const { code, stderr } = await paxbench("members", "--cluster", file, ...words.split(" "));
@@ -125,7 +125,7 @@ describe("a cluster of two, and two that stand by", () => {
     expect([code, stdout, stderr]).toEqual([
       2,
       "",
-      `paxbench: members 1,2,3: replica 1 at ${cluster.replicas[1]} is not reached: ECONNREFUSED; allowed are new members that run\n`,
+      `paxbench: members 1,2,3: replica 1 at ${cluster.replicas[1]} is not reached: ECONNREFUSED; allowed: new members that run\n`,
     ]);
   });
 });
@@ -133,13 +133,13 @@ describe("a cluster of two, and two that stand by", () => {
 describe("a mistake is one line", () => {
   it.each(
     everyNth(3, [
-      ["0,4", "raft", "members 0,4: allowed are replicas in 0..2, each once"],
-      ["0,0", "raft", "members 0,0: allowed are replicas in 0..2, each once"],
-      ["", "raft", "members : allowed are replicas in 0..2, each once"],
+      ["0,4", "raft", "members 0,4: allowed: replicas in 0..2, each once"],
+      ["0,0", "raft", "members 0,0: allowed: replicas in 0..2, each once"],
+      ["", "raft", "members : allowed: replicas in 0..2, each once"],
       [
         "0,1",
         "epaxos",
-        "members 0,1: those of epaxos do not change, because every replica leads instances, and counts their quorums before they are ordered among others; allowed is list",
+        "members 0,1: those of epaxos do not change, because every replica leads instances, and counts their quorums before they are ordered among others; allowed: list",
       ],
       [
         "replace",

@@ -79,11 +79,11 @@ it.runIf(isLong)("-p and --label write a report of their own, and leave the resu
 });
 
 it.each<readonly [string, RegExp]>([
-  ["report three -p protocol-0 --out three", /^paxbench: --out three: the folder is not empty; allowed /],
-  ["report nowhere", /^paxbench: nowhere: no such folder; allowed is a result folder$/],
-  ["report results/a/1 results/latest --out twice", /^paxbench: results\/latest: is given twice; allowed /],
-  ["report results/none/3", /^paxbench: results\/none\/3: no runs to report on; allowed /],
-  ["report results/latest --out full", /^paxbench: --out full: the folder is not empty; allowed /],
+  ["report three -p protocol-0 --out three", /^paxbench: --out three: the folder is not empty; allowed: /],
+  ["report nowhere", /^paxbench: nowhere: no such folder; allowed: a result folder$/],
+  ["report results/a/1 results/latest --out twice", /^paxbench: results\/latest: is given twice; allowed: /],
+  ["report results/none/3", /^paxbench: results\/none\/3: no runs to report on; allowed: /],
+  ["report results/latest --out full", /^paxbench: --out full: the folder is not empty; allowed: /],
 ])("%s: one line, exit code 2", async (words, message) => {
   const { code, stdout, stderr } = await paxbench(words);
   expect([code, stdout]).toEqual([2, ""]);

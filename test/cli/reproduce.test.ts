@@ -45,7 +45,7 @@ describe("paxbench reproduce", () => {
   it.each<[string, RegExp]>(
     everyNth(3, [
       ["fig0", /^paxbench: no published figure fig0: allowed: atlas-fig4, .*, all$/],
-      ["epaxos-fig4-3 --seed x", /^paxbench: --seed x: allowed is a whole number$/],
+      ["epaxos-fig4-3 --seed x", /^paxbench: --seed x: allowed: a whole number$/],
       ["epaxos-fig4-3 --out out", /^paxbench: --out out: the folder is not empty; allowed/],
     ]),
   )("%s: one line, exit code 2", async (words, message) => {

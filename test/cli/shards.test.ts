@@ -35,7 +35,7 @@ describe("--shard", () => {
   });
 
   it.each(["3", "17/16", "-1/4", "1/0", "1/2/3", "1.5/4", "a/b", ""])("refuses %j", (text) => {
-    expect(() => parseShard(text)).toThrow(/allowed is K\/N/);
+    expect(() => parseShard(text)).toThrow(/allowed: K\/N/);
   });
 });
 

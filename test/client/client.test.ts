@@ -93,7 +93,7 @@ test.each([
   const client = new Client(0, [new Route([0])], { next: () => draw as never }, timeout, {} as never);
   expect(() => client.start(0)).toThrow(
     new UsageError(
-      `the workload's next(0) returned ${JSON.stringify(draw)}; allowed is { operation, shared }, a txn with operations`,
+      `the workload's next(0) returned ${JSON.stringify(draw)}; allowed: { operation, shared }, a txn with operations`,
     ),
   );
 });

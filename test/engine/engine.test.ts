@@ -298,7 +298,7 @@ describe("the contract", () => {
   test("a command is not forwarded to oneself, and a message goes to a set of replicas", () => {
     const { effects } = started();
     expect(() => effects.forward(0, noop)).toThrow(
-      new RangeError("forward to 0, which is this replica: allowed are others"),
+      new RangeError("forward to 0, which is this replica: allowed: others"),
     );
     expect(() => effects.broadcast([1, 2] as never, word(1))).toThrow(
       /^no set of replicas: 1,2; replicaSetOf makes one$/,

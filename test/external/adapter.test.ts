@@ -58,8 +58,8 @@ test.each(
     [adapter, "--workload mixed", /the workload asks for .*; allowed with map: get, put/],
     [adapter, "--set valueBytes=200", /too much for map: it takes 1 keys and 100 bytes/],
     [adapter, "--read-by local", /map has no such reads/],
-    [adapter.replace("ok: true,", ""), "--json", /answer to a put is none; allowed is \{ ok, value \}/],
-    [adapter.replace('summary: "a Map",', ""), "--json", /is no external system: "summary" has to be/],
+    [adapter.replace("ok: true,", ""), "--json", /answer to a put is none; allowed: \{ ok, value \}/],
+    [adapter.replace('summary: "a Map",', ""), "--json", /is not a valid external system: "summary" has to be/],
   ]),
 )("a mistake is one line: %#", async (text, more, message) => {
   const { code, stderr } = await run(text, more);

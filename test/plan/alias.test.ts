@@ -54,9 +54,7 @@ describe("an alias", () => {
   });
 
   it("names the protocol in what the cases say, and its options", async () => {
-    await expect(protocolSuite("new=raft", { options: { "new.keep": "x" } })).rejects.toThrow(
-      /^new: keep=x: allowed is/,
-    );
+    await expect(protocolSuite("new=raft", { options: { "new.keep": "x" } })).rejects.toThrow(/^new: keep=x: allowed:/);
     await expect(protocolSuite("new=raft", { options: { "old.keep": "7" } })).rejects.toThrow(
       /^new has no option old\.keep: allowed: /,
     );
@@ -65,18 +63,18 @@ describe("an alias", () => {
 
 describe("one line tells of", () => {
   const cases: readonly (readonly [string, string, RegExp])[] = [
-    ["no alias", "=./raft.ts", /^--protocol =\.\/raft\.ts: "" is no alias; allowed is a word of letters/],
-    ["an alias with a space", "x y=raft", /^--protocol x y=raft: "x y" is no alias/],
+    ["no alias", "=./raft.ts", /^--protocol =\.\/raft\.ts: "" is not an alias; allowed: a word of letters/],
+    ["an alias with a space", "x y=raft", /^--protocol x y=raft: "x y" is not an alias/],
     ["an alias that is given twice", "a=./raft.ts,a=./a=b.ts", /^--protocol: .* are both named "a", /],
     ["a comma", "a,b=raft", /^unknown protocol "a": allowed: /],
     ["a built-in protocol's name", "epaxos=./raft.ts", /^--protocol epaxos=\.\/raft\.ts: epaxos is built in; /],
     ["an external system's name", "etcd=./raft.ts", /^--protocol etcd=\.\/raft\.ts: etcd is an external system; /],
     ["an external system with an alias", "x=etcd", /^--protocol x=etcd: etcd is external and keeps its name; /],
-    ["an alias of nothing", "x=", /^--protocol x=: the alias stands for nothing; allowed is x=PROTOCOL$/],
+    ["an alias of nothing", "x=", /^--protocol x=: the alias stands for nothing; allowed: x=PROTOCOL$/],
     [
       "two variants without an alias",
       "./a=b.ts,./raft.ts",
-      /are both named "raft", .*; allowed is an alias, such as other=/,
+      /are both named "raft", .*; allowed: an alias, such as other=/,
     ],
   ];
   it.each(cases)("%s", async (_, protocol, message) => {

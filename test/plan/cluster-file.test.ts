@@ -95,18 +95,18 @@ describe("mistakes", () => {
     [
       "no host",
       changed({ replicas: "replicas: [':7000']" }),
-      /:3:12: replicas\.0: :7000 is no address; allowed is host:port, with a port in 1\.\.65535$/,
+      /:3:12: replicas\.0: :7000 is not an address; allowed: host:port, with a port in 1\.\.65535$/,
     ],
     [
       "no port",
       changed({ replicas: "replicas: [127.0.0.1:7000, 127.0.0.1]" }),
-      /:3:28: replicas\.1: 127\.0\.0\.1 is no address/,
+      /:3:28: replicas\.1: 127\.0\.0\.1 is not an address/,
     ],
-    ["port 0", changed({ loads: "loads: ['127.0.0.1:0']" }), /:4:9: loads\.0: 127\.0\.0\.1:0 is no address/],
+    ["port 0", changed({ loads: "loads: ['127.0.0.1:0']" }), /:4:9: loads\.0: 127\.0\.0\.1:0 is not an address/],
     [
       "a port past the last",
       changed({ loads: "loads: [127.0.0.1:65536]" }),
-      /:4:9: loads\.0: 127\.0\.0\.1:65536 is no address/,
+      /:4:9: loads\.0: 127\.0\.0\.1:65536 is not an address/,
     ],
     ["no replicas", changed({ replicas: "" }), /:1:1: replicas: /],
     ["an empty list of replicas", changed({ replicas: "replicas: []" }), /:3:11: replicas: /],
@@ -122,11 +122,11 @@ describe("mistakes", () => {
       /:5:\d+: tls: no field crl here; allowed: ca, cert, key$/,
     ],
     ["a batch of nothing", changed({}, "batch: 0"), /:5:8: batch: /],
-    ["a leader nobody is", changed({}, "leader: 3"), /: leader 3: allowed is a replica in 0\.\.2$/],
+    ["a leader nobody is", changed({}, "leader: 3"), /: leader 3: allowed: a replica in 0\.\.2$/],
     [
       "one address twice",
       changed({ loads: "loads: [127.0.0.1:7002]" }),
-      /: 127\.0\.0\.1:7002 stands there twice; allowed is one node an address$/,
+      /: 127\.0\.0\.1:7002 is given twice; allowed: one node an address$/,
     ],
     [
       "a protocol that there is not",
@@ -139,11 +139,7 @@ describe("mistakes", () => {
       changed({}, "options: { colour: red }"),
       /: options: raft has no colour; allowed: .*heartbeat/,
     ],
-    [
-      "an option's value",
-      changed({}, "options: { heartbeat: soon }"),
-      /: raft: heartbeat=soon: allowed is milliseconds/,
-    ],
+    ["an option's value", changed({}, "options: { heartbeat: soon }"), /: raft: heartbeat=soon: allowed: milliseconds/],
     [
       "a TLS file that is not there",
       changed({}, "tls: { ca: ca.pem, cert: node.pem, key: node.key }"),
@@ -174,6 +170,6 @@ describe("mistakes", () => {
     const { replicas } = await read(sound);
     expect(memberOf("2", replicas)).toBe(2);
     for (const id of ["3", "-1", "one", ""])
-      expect(() => memberOf(id, replicas)).toThrow(`--id ${id}: allowed is a whole number in 0..2`);
+      expect(() => memberOf(id, replicas)).toThrow(`--id ${id}: allowed: a whole number in 0..2`);
   });
 });

@@ -106,23 +106,23 @@ test("a folder of ping files has the averages; one file alone is a row", () => {
     ],
   });
   expect(readTopology(join(folder, "a.dat"))).toEqual(readTopology(folder));
-  expect(() => readTopology(saved("39/40/43/0.8:b", "a.dat"))).toThrow(/the pings of one site; allowed is a folder/);
+  expect(() => readTopology(saved("39/40/43/0.8:b", "a.dat"))).toThrow(/the pings of one site; allowed: a folder/);
 });
 
 test.each([
-  [",A,B\nA,0,40500\nB,40500,0", /as if they were in µs; allowed is to name the unit/],
+  [",A,B\nA,0,40500\nB,40500,0", /as if they were in µs; allowed: a unit such as/],
   [";A;B\nA;0;1,234\nB;1,234;0", /file:2: the comma of 1,234 may part thousands or decimals/],
-  [",A,B\nA,0,40,5\nB,40,5,0", /file:2: 4 cells in this row; allowed are 3; a comma within a number/],
+  [",A,B\nA,0,40,5\nB,40,5,0", /file:2: 4 cells in this row; allowed: 3; a comma within a number/],
   [",A,B,C\nA,0,1,2\nB,1,3\nC,2,3,0", /file:3: 3 cells in this row/],
-  [",A,B\nA,0,far\nB,1,0", /file:2: A to B: "far" is no delay/],
+  [",A,B\nA,0,far\nB,1,0", /file:2: A to B: "far" is not a delay/],
   [",A,B\nA,0,1\nB,1,0\nC,1,1", /file:4: C has a row and no column/],
   ["A,B,1\nA,C,2", /no delay between B and C/],
   ["A,B,1\nA,B,2", /file:2: A to B: .*file:1 has another delay/],
   ["from,to,p90,p99\nA,B,1,2", /which of from, to, p90, p99 is the delay/],
-  [`A,${"B".repeat(10_000)},1`, /B…"; allowed is a name of 1 to 100 characters$/],
+  [`A,${"B".repeat(10_000)},1`, /B…"; allowed: a name of 1 to 100 characters$/],
   [
     JSON.stringify({ sites: Array.from({ length: 1000 }, (_, i) => `s${i}`), rttMs: [] }),
-    /too many sites; allowed are 300$/,
+    /too many sites; allowed: 300$/,
   ],
 ])("what is in doubt is refused with its cause: %#", (text, message) =>
   expect(() => readTopology(saved(text))).toThrow(message),

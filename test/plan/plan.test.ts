@@ -39,30 +39,30 @@ describe("a mistake is told in one line that says what, where, and what is allow
       /^unknown protocol "nope": allowed: abd, atlas, .*, a path or a package$/,
     ],
     ["unknown workload", { workload: "nope" }, /^unknown workload "nope": allowed: conflict/],
-    ["conflict above 1", { conflict: "1.5" }, /^--conflict 1\.5: allowed is a number in 0\.\.1$/],
+    ["conflict above 1", { conflict: "1.5" }, /^--conflict 1\.5: allowed: a number in 0\.\.1$/],
     ["conflict not a number", { conflict: "much" }, /^--conflict much: allowed/],
     ["no conflict", { conflict: "" }, /^--conflict : allowed/],
-    ["0 replicas", { replicas: "0" }, /^--replicas 0: allowed is a whole number in 1\.\.31$/],
+    ["0 replicas", { replicas: "0" }, /^--replicas 0: allowed: a whole number in 1\.\.31$/],
     ["half a replica", { replicas: "2.5" }, /^--replicas 2\.5: allowed/],
     ["32 replicas", { replicas: "32" }, /^--replicas 32: allowed/],
     ["no clients", { clients: "0" }, /^--clients 0: allowed/],
     ["unknown transport", { transport: "carrier-pigeon" }, /^--transport carrier-pigeon: allowed: inproc, tcp, sim$/],
-    ["a duration without unit", { duration: "10" }, /^--duration 10: allowed is a time such as/],
+    ["a duration without unit", { duration: "10" }, /^--duration 10: allowed: a time such as/],
     ["no duration", { duration: "0s" }, /^--duration 0s: .*above 0/],
     [
       "a warm-up of no time",
       { warmup: "soon" },
-      /^--warmup soon: allowed is a time such as 500ms, 10s or 1m30s, at most a day, or auto, or auto:TIME$/,
+      /^--warmup soon: allowed: a time such as 500ms, 10s or 1m30s, at most a day, or auto, or auto:TIME$/,
     ],
-    ["a warm-up with a limit of no time", { warmup: "auto:0s" }, /^--warmup auto: 0s: allowed is a time/],
+    ["a warm-up with a limit of no time", { warmup: "auto:0s" }, /^--warmup auto: 0s: allowed: a time/],
     [
       "a rate that is text",
       { rate: "abc" },
-      /^--rate abc: allowed is a number of operations per second over all clients, above 0, at most 10000000$/,
+      /^--rate abc: allowed: a number of operations per second over all clients, above 0, at most 10000000$/,
     ],
     ["a rate of 0", { rate: "0" }, /^--rate 0: allowed/],
     ["an infinite rate", { rate: "Infinity" }, /^--rate Infinity: allowed/],
-    ["unknown arrivals", { rate: "10", set: ["arrivals=bursts"] }, /^run: arrivals=bursts: allowed is poisson, fixed$/],
+    ["unknown arrivals", { rate: "10", set: ["arrivals=bursts"] }, /^run: arrivals=bursts: allowed: poisson, fixed$/],
     [
       "arrivals in a closed loop",
       { set: ["arrivals=fixed"] },
@@ -71,7 +71,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "too many open requests",
       { rate: "10", clients: "100000" },
-      /^--rate 10: 300000 clients with up to 64 open requests each; allowed are 1048576 in all/,
+      /^--rate 10: 300000 clients with up to 64 open requests each; allowed: 1048576 in all/,
     ],
     ["a negative seed", { seed: "-1" }, /^--seed -1: allowed/],
     [
@@ -87,9 +87,9 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "an option's value",
       { set: ["heartbeat=soon"] },
-      /^raft: heartbeat=soon: allowed is milliseconds, a whole number in 1\.\./,
+      /^raft: heartbeat=soon: allowed: milliseconds, a whole number in 1\.\./,
     ],
-    ["an option without value", { set: ["heartbeat"] }, /^--set heartbeat: allowed is name=value$/],
+    ["an option without value", { set: ["heartbeat"] }, /^--set heartbeat: allowed: name=value$/],
     ["an option given twice", { set: ["batch=1", "batch=2"] }, /^--set batch=2: batch is given twice$/],
     ["options that contradict each other", { set: ["heartbeat=500", "electionTimeout=400"] }, /electionTimeout/],
     [
@@ -169,7 +169,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
           ),
         ),
       },
-      /twice\.json:1:\d+: sites\.2: site A stands there twice$/,
+      /twice\.json:1:\d+: sites\.2: site A is given twice$/,
     ],
     [
       "a replica nowhere",
@@ -179,12 +179,12 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "clients twice",
       { topology: placed("clients.json", { clients: ["A", "A"] }) },
-      /clients\.json:1:\d+: clients\.1: site A stands there twice$/,
+      /clients\.json:1:\d+: clients\.1: site A is given twice$/,
     ],
     [
       "a site for nothing",
       { topology: placed("idle.json", { replicas: ["A"], clients: ["B"] }) },
-      /idle\.json:1:\d+: sites\.2: site C has neither a replica nor clients; allowed is/,
+      /idle\.json:1:\d+: sites\.2: site C has neither a replica nor clients; allowed:/,
     ],
     [
       "more replicas than sites for them",
@@ -212,21 +212,21 @@ describe("a mistake is told in one line that says what, where, and what is allow
           ),
         ),
       },
-      /^--topology .*many\.json: 32 sites for replicas; allowed are 31: choose them with --sites, or the first with --replicas$/,
+      /^--topology .*many\.json: 32 sites for replicas; allowed: 31: choose them with --sites, or the first with --replicas$/,
     ],
     [
       "a topology of something else",
       { topology: file("other.json", '{"name": "x", "foo": 1}') },
-      /other\.json:1:\d+: no delays here; allowed is a topology, a matrix/,
+      /other\.json:1:\d+: no delays here; allowed: a topology, a matrix/,
     ],
     ["an empty topology", { topology: file("empty.json", "") }, /empty\.json:1:1: the file is empty/],
     [
       "a topology without a site",
       { topology: file("none.json", topology([], [])) },
-      /none\.json:1:\d+: sites: allowed is a list whose length is 1 or more$/,
+      /none\.json:1:\d+: sites: allowed: a list whose length is 1 or more$/,
     ],
     [
-      "a topology that is no JSON",
+      "a topology that is not JSON",
       { topology: file("broken.json", '{"name": "x",\n "sites": [') },
       /broken\.json:\d+:\d+: /,
     ],
@@ -249,7 +249,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "half an input",
       { costs: file("half.yaml", "name: x\nsource: y\ncosts: { inputs: 0.5 }\n") },
-      /half\.yaml:3:\d+: costs\.inputs: allowed is a whole number of inputs, 0 for all that wait$/,
+      /half\.yaml:3:\d+: costs\.inputs: allowed: a whole number of inputs, 0 for all that wait$/,
     ],
     [
       "a cost of something else",
@@ -259,12 +259,12 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "a protocol's cost that is text",
       { costs: file("words.yaml", "name: x\nsource: y\ncosts: {}\nprotocols: { raft: { send: much } }\n") },
-      /words\.yaml:4:\d+: protocols\.raft\.send: allowed is a number of µs$/,
+      /words\.yaml:4:\d+: protocols\.raft\.send: allowed: a number of µs$/,
     ],
     [
       "costs from nowhere",
       { costs: file("nowhere.yaml", "name: x\ncosts: {}\n") },
-      /nowhere\.yaml:1:1: source: allowed is a text$/,
+      /nowhere\.yaml:1:1: source: allowed: a text$/,
     ],
     [
       "a scenario that begins when all is over",
@@ -284,7 +284,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "a scenario with a time of no unit",
       { scenario: file("time.yaml", "name: x\nsteps:\n  - { at: 1, crash: 0 }\n") },
-      /time\.yaml:3:\d+: steps\.0\.at: 1 is no time/,
+      /time\.yaml:3:\d+: steps\.0\.at: 1 is not a time/,
     ],
     [
       "a scenario with an unknown fault",

@@ -202,7 +202,7 @@ describe("timers that were not set", () => {
 
   it("do not hide timers that contradict each other", async () => {
     await expect(planned("all heartbeat=600 suspect=1000")).rejects.toThrow(
-      /^chain: suspect=1000: allowed is four times/,
+      /^chain: suspect=1000: allowed: four times/,
     );
   });
 });

@@ -59,7 +59,7 @@ test.each(["0, 0.1, 1", "0,.1,1", "0,1e-1,1.0", "0%,10%,100%"])("conflict=%s are
 
 test("100,000 values in a plan are refused", async () => {
   const file = saved(JSON.stringify({ name: "x", vary: { seed: Array.from({ length: 100_000 }, (_, i) => i) } }));
-  await expect(sweep([], file)).rejects.toThrow(/vary\.seed: too many values; allowed are 10000$/);
+  await expect(sweep([], file)).rejects.toThrow(/vary\.seed: too many values; allowed: 10000$/);
 });
 
 describe("YCSB's properties", () => {
@@ -98,10 +98,10 @@ describe("YCSB's properties", () => {
   });
 
   test.each([
-    ["\nreadproportion=0,9", /file:2: readproportion=0,9: allowed is a number.*point before decimals/],
-    ["workload=site.ycsb.workloads.TimeSeriesWorkload", /allowed is CoreWorkload/],
+    ["\nreadproportion=0,9", /file:2: readproportion=0,9: allowed: a number.*point before decimals/],
+    ["workload=site.ycsb.workloads.TimeSeriesWorkload", /allowed: CoreWorkload/],
     ["readproportion=0\nupdateproportion=0", /all proportions are 0/],
-    ["recordcount=100000000", /allowed are 4096 MiB in all/],
+    ["recordcount=100000000", /allowed: 4096 MiB in all/],
     ["minscanlength=200", /at most 100, the longest scan/],
     ['{"f": "read"}', /has no property of ycsb/],
   ])("%s is refused", (content, message) => expect(ycsb(`file=${saved(content)}`)).rejects.toThrow(message));

@@ -87,18 +87,18 @@ describe("an external system in a plan", () => {
       { path: "nowhere" },
       /^etcd is not installed, no program etcd is on the PATH; allowed: apt install etcd-server \(Debian\), or --endpoints/,
     ],
-    ["that is too old", { path: "3.3.25" }, /3\.3\.25\/etcd: version 3\.3\.25 of etcd; allowed is 3\.4 or newer/],
-    ["in the simulator", { transport: "sim" }, /^--transport sim: etcd is external .*; allowed with it is tcp$/],
+    ["that is too old", { path: "3.3.25" }, /3\.3\.25\/etcd: version 3\.3\.25 of etcd; allowed: 3\.4 or newer/],
+    ["in the simulator", { transport: "sim" }, /^--transport sim: etcd is external .*; allowed: tcp$/],
     ["in threads", { transport: "inproc" }, /^--transport inproc: etcd is external/],
     [
       "at a distance",
       { topology: "epaxos5-aws-2020" },
-      /^--topology epaxos5-aws-2020: etcd is external, paxbench delays no messages of its members; allowed without it$/,
+      /^--topology epaxos5-aws-2020: etcd is external, so paxbench cannot delay its messages; allowed without it$/,
     ],
     [
       "that somebody else runs, under faults",
       { endpoints: "http://127.0.0.1:1", scenario: "leader-crash" },
-      /^--scenario leader-crash: the members at --endpoints are not paxbench's to harm/,
+      /^--scenario leader-crash: paxbench injects no faults into the members at --endpoints/,
     ],
     [
       "whose links are to be cut",
@@ -113,19 +113,19 @@ describe("an external system in a plan", () => {
     [
       "at endpoints that are no URLs",
       { endpoints: "ftp://a:1" },
-      /^--endpoints ftp:\/\/a:1: allowed is http:\/\/HOST:PORT/,
+      /^--endpoints ftp:\/\/a:1: allowed: http:\/\/HOST:PORT/,
     ],
-    ["at endpoints with TLS", { endpoints: "https://localhost" }, /^--endpoints https:\/\/localhost: allowed is http:/],
+    ["at endpoints with TLS", { endpoints: "https://localhost" }, /^--endpoints https:\/\/localhost: allowed: http:/],
     ["at one endpoint twice", { endpoints: "http://a:1,http://a:1/" }, /^--endpoints http:\/\/a:1: it is named twice$/],
     [
       "with another number of replicas than endpoints",
       { endpoints: "http://a:1", replicas: "3" },
-      /^--replicas 3: --endpoints names 1; allowed is 1$/,
+      /^--replicas 3: --endpoints names 1; allowed: 1$/,
     ],
     [
       "where nobody answers",
       { endpoints: "http://127.0.0.1:1" },
-      /^--endpoints http:\/\/127\.0\.0\.1:1: no etcd answers there \(.+\); allowed are members of a running cluster/,
+      /^--endpoints http:\/\/127\.0\.0\.1:1: no etcd answers there \(.+\); allowed: members of a running cluster/,
     ],
     [
       "that is not named, but its endpoints are",
@@ -147,7 +147,7 @@ describe("an external system in a plan", () => {
 
   it("at an endpoint of an old version: one line", async () => {
     await expect(planFor({ endpoints: old.endpoint })).rejects.toThrow(
-      /^--endpoints http.*: version 3\.3\.25 of etcd; allowed is 3\.4 or newer/,
+      /^--endpoints http.*: version 3\.3\.25 of etcd; allowed: 3\.4 or newer/,
     );
   });
 });

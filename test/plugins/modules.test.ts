@@ -145,13 +145,16 @@ describe("loading", () => {
     ["throws-text.js", /^cannot load workload .*throws-text\.js: just text$/],
     ["missing-import.js", /^cannot load workload .*missing-import\.js: Error: Cannot find module .*gone\.js/],
     ["no-default.js", /no-default\.js has no default export: a workload is one$/],
-    ["number.js", /^the default export of .*number\.js is no workload: "name" has to be a line of text$/],
+    ["number.js", /^the default export of .*number\.js is not a valid workload: "name" has to be a line of text$/],
     [
       "bad-option.js",
-      /^the default export of .*bad-option\.js is no workload: "options" has to be an object of options, each with default, doc, allowed and parse$/,
+      /^the default export of .*bad-option\.js is not a valid workload: "options" has to be an object of options, each with default, doc, allowed and parse$/,
     ],
-    ["proto-option.js", /proto-option\.js: has an option named __proto__; allowed is any other name$/],
-    ["incomplete.js", /^the default export of .*incomplete\.js is no workload: "create" has to be a function$/],
+    ["proto-option.js", /proto-option\.js: has an option named __proto__; allowed: any other name$/],
+    [
+      "incomplete.js",
+      /^the default export of .*incomplete\.js is not a valid workload: "create" has to be a function$/,
+    ],
   ])("refuses %s", async (path, message) => {
     const loading = loadWorkload(urlOf(path));
     await expect(loading).rejects.toThrow(UsageError);
@@ -159,9 +162,11 @@ describe("loading", () => {
   });
 
   test("does not take a workload for a protocol, nor the other way round", async () => {
-    await expect(loadProtocol(urlOf("plain.js"))).rejects.toThrow('is no protocol: "title" has to be a line of text');
+    await expect(loadProtocol(urlOf("plain.js"))).rejects.toThrow(
+      'is not a valid protocol: "title" has to be a line of text',
+    );
     const protocol = builtIn("test/runtime/fixtures/primary.ts");
-    await expect(loadWorkload(protocol)).rejects.toThrow('is no workload: "source" has to be a line of text');
+    await expect(loadWorkload(protocol)).rejects.toThrow('is not a valid workload: "source" has to be a line of text');
     expect((await loadProtocol(protocol)).name).toBe("primary");
   });
 });

@@ -46,7 +46,7 @@ test.runIf(isLong)(
     expect(readFolder(at("moved"), ".").result.runs).toEqual(before.result.runs);
 
     writeFileSync(at("moved/result.json"), text.replace(/"commit": "/, "$&../"));
-    expect(() => readFolder(at("moved"), ".")).toThrow(/allowed is a file within the result's folder/);
+    expect(() => readFolder(at("moved"), ".")).toThrow(/allowed: a file within the result's folder/);
 
     const kept = /^(?:paxbench\.result\/1|unknown|log|crash|heal|restart|records)$|\.hgrm$/;
     const harmed = JSON.stringify(JSON.parse(text), (_, value) =>

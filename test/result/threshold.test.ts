@@ -37,16 +37,16 @@ test("a response that never came is longer than any bound", () => {
 
 describe("a mistake is one line that says what is allowed", () => {
   test.each<readonly [string, RegExp]>([
-    ["", /^--threshold : allowed is a metric, one of < <= > >=, and a value/],
-    ["response.p99", /^--threshold response\.p99: allowed is a metric/],
-    ["response.p99=5ms", /allowed is a metric, one of/],
+    ["", /^--threshold : allowed: a metric, one of < <= > >=, and a value/],
+    ["response.p99", /^--threshold response\.p99: allowed: a metric/],
+    ["response.p99=5ms", /allowed: a metric, one of/],
     [
       "response.p98<5ms",
       /no metric response\.p98 \(did you mean response\.p9\d\?\); allowed: throughput, commit\.mean, /,
     ],
-    ["response.p99<5", /5 is no time; allowed for response\.p99 is a number with us, ms, s or m$/],
-    ["throughput>5k", /5k is no number; throughput has the unit ops\/s, which is left out$/],
-    ["fastRate>many", /many is no number; fastRate has no unit$/],
+    ["response.p99<5", /5 is not a time; allowed for response\.p99: a number with us, ms, s or m$/],
+    ["throughput>5k", /5k is not a number; throughput has the unit ops\/s, which is left out$/],
+    ["fastRate>many", /many is not a number; fastRate has no unit$/],
   ])("%s", (text, message) => {
     expect(() => parseThreshold(text)).toThrow(UsageError);
     expect(() => parseThreshold(text)).toThrow(message);

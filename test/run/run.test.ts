@@ -32,10 +32,10 @@ test.runIf(isLong)("sweep takes lists and ranges", async () => {
 });
 
 test.each([
-  [undefined, /^run\(\): expected an object/],
-  [{ protocol: {} }, /^protocol: expected a string/],
-  [{ history: "yes" }, /^history: expected true or false$/],
-  [{ signal: true }, /^signal: expected an AbortSignal$/],
+  [undefined, /^run\(\): allowed: an object/],
+  [{ protocol: {} }, /^protocol: allowed: a string/],
+  [{ history: "yes" }, /^history: allowed: true or false$/],
+  [{ signal: true }, /^signal: allowed: an AbortSignal$/],
   ...(isLong
     ? [
         [{ protocol: "rfat" }, /^unknown protocol "rfat" \(did you mean raft\?\)[^\n]*$/],

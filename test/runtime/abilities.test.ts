@@ -49,11 +49,11 @@ test("registers are checked by the history alone", async () => {
 test.each([
   [
     { workload: "mixed" },
-    /^--workload mixed: abd has registers and no \w+; allowed are .*, as with --set registers=true$/,
+    /^--workload mixed: abd has registers and no \w+; allowed: .*, as with --set registers=true$/,
   ],
   [
     { workload: "ycsb", set: ["mix=e"] },
-    /^--workload ycsb: abd has registers and no scan; allowed are get, put and delete$/,
+    /^--workload ycsb: abd has registers and no scan; allowed: get, put and delete$/,
   ],
 ])("registers refuse %j", async (flags, message) => {
   await expect(planFor({ protocol: ["abd"], ...flags })).rejects.toThrow(message);

@@ -139,7 +139,7 @@ describe.runIf(isLong)("over TCP", () => {
     expect(violations).toEqual([{ check: "leaders", detail: expect.stringMatching(/^group 1: /) }]);
 
     await expect(run(settingsFor(secondGroup(usurper, [1, 2, 0]), [], second))).rejects.toThrow(
-      /group-1.journal: the journal of another cluster: its list of nodes is 2, 0, 1; allowed is 1, 2, 0/,
+      /group-1.journal: the journal of another cluster: its list of nodes is 2, 0, 1; allowed: 1, 2, 0/,
     );
   });
 });

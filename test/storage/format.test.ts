@@ -165,15 +165,15 @@ describe("what is no journal of this replica is refused", () => {
     ["nothing", Buffer.alloc(0), {}, /^no journal of paxbench, or damaged at byte 0$/],
     ["half a header", file.subarray(0, 30), {}, /^no journal of paxbench/],
     ["something else", text(100), {}, /^no journal of paxbench/],
-    ["a later version's", withByte(file, 8, 3), {}, /^a journal of version 3; allowed are versions 1 to 2$/],
+    ["a later version's", withByte(file, 8, 3), {}, /^a journal of version 3; allowed: versions 1 to 2$/],
     ["a changed header's", withByte(file, 40, 0), {}, /^damaged at byte 0: the checksum of its header is wrong$/],
     [
       "another cluster's",
       file,
       { identity: { ...identity, cluster: "mine" } },
-      /^the journal of another cluster: its name is lab; allowed is mine$/,
+      /^the journal of another cluster: its name is lab; allowed: mine$/,
     ],
-    ["another replica's", file, { replica: 2 }, /^the journal of replica 1; allowed is that of replica 2$/],
+    ["another replica's", file, { replica: 2 }, /^the journal of replica 1; allowed: that of replica 2$/],
   ])("%s", (_, bytes, other, message) => {
     expect(() => readContents(bytes, { ...owner, ...other })).toThrow(message);
   });

@@ -255,9 +255,9 @@ describe("is refused in one line", () => {
 
   test("when it is another's", () => {
     look();
-    expect(line({ replica: 2 })).toBe("FILE: the journal of replica 1; allowed is that of replica 2");
+    expect(line({ replica: 2 })).toBe("FILE: the journal of replica 1; allowed: that of replica 2");
     expect(line({ identity: { ...identity, protocol: "mine" } })).toBe(
-      "FILE: the journal of another cluster: its protocol is primary; allowed is mine",
+      "FILE: the journal of another cluster: its protocol is primary; allowed: mine",
     );
   });
 

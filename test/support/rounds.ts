@@ -5,7 +5,7 @@ import type { RunResult } from "../../src/result/result.ts";
 
 /** Throws a `UsageError`. */
 export const roundsOf = (flag: string): number => {
-  if (!/^[1-9]\d*$/.test(flag)) throw new UsageError(`--rounds "${flag}": allowed is a whole number from 1 on`);
+  if (!/^[1-9]\d*$/.test(flag)) throw new UsageError(`--rounds "${flag}": allowed: a whole number from 1 on`);
   return Number(flag);
 };
 

@@ -161,9 +161,9 @@ describe("a suite", () => {
     ],
     [
       "options that go with no number of replicas",
-      sequencer({ more: "validate() { throw new UsageError('pace: allowed is less'); }," }),
+      sequencer({ more: "validate() { throw new UsageError('pace: allowed: less'); }," }),
       {},
-      "pace: allowed is less",
+      "pace: allowed: less",
     ],
   ])("refuses %s", async (_, source, options, message) => {
     await expect(suiteOf(source, options)).rejects.toThrow(message);

@@ -34,7 +34,7 @@ test.each([
 test("the size is looked at before a byte is read", () => {
   const file = saved("");
   truncateSync(file, 2 ** 30);
-  expect(() => readText(file)).toThrow(/too large; allowed are 8 MiB$/);
+  expect(() => readText(file)).toThrow(/too large; allowed: 8 MiB$/);
 });
 
 const shape = fields({ name: z.string(), count: z.number(), on: z.boolean(), kind: z.enum(["wal"]) });
@@ -49,7 +49,7 @@ test.each([
   ['{\n"name": "a"\n"count": 1}', /file:3:1: a comma is missing/],
   ['{"name": "a", "count": [1,', /the file is cut off/],
   ["{“name”: “a”}", /file:1:2: curly quotes/],
-  ['{"name": "a",\n"name": "b"}', /file:2:1: name stands there twice/],
+  ['{"name": "a",\n"name": "b"}', /file:2:1: name is given twice/],
   ["name: a\ncount:1\non: true", /file:2:1: the line has no colon and space/],
   ["Name: a", /no field Name here \(did you mean name\?\)/],
   ["[".repeat(100_000), /nested too deep/],

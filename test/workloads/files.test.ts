@@ -24,7 +24,7 @@ test("a history of Jepsen is a trace", () => {
 
 test("a value of 15 MB in a trace is refused", () => {
   const line = JSON.stringify({ f: "write", key: "k", value: "x".repeat(15e6) });
-  expect(() => readRecording(line)).toThrow("line 1: a value of 15000000 characters; allowed are 1048576");
+  expect(() => readRecording(line)).toThrow("line 1: a value of 15000000 characters; allowed: 1048576");
 });
 
 const drawn = (given: Record<string, string | number>) => {

@@ -75,8 +75,8 @@ describe("a mistake is told with its line", () => {
   it.each<[string, RegExp]>([
     ["", /^has no operation; allowed/],
     ['{"f": "read", "key": "k"}\n\n{"f": "red", "key": "k"}', /^line 3: f is "red"; allowed: read, .*txn$/],
-    ["nonsense", /^line 1: nonsense is no operation; allowed/],
-    ["[1]", /^line 1: 1\] is no operation/],
+    ["nonsense", /^line 1: nonsense is not an operation; allowed/],
+    ["[1]", /^line 1: 1\] is not an operation/],
     ['{"type": "invok", "f": "read", "key": "k"}', /^line 1: type is "invok"; allowed: invoke/],
     ['{"f": "cas", "key": "k", "value": 1}', /^line 1: cas has value 1; allowed/],
     ['{"f": "scan", "key": "k"}', /^line 1: scan has value missing; allowed/],

@@ -45,7 +45,7 @@ export const readRecording = (text: string): Recording => {
     operations.push({ process, operation, lacksValue, shared: true });
   });
   if (operations.length === 0)
-    throw new UsageError('has no operation; allowed is a line for each, such as {"f": "read", "key": "k"}');
+    throw new UsageError('has no operation; allowed: a line for each, such as {"f": "read", "key": "k"}');
   for (const each of operations)
     each.shared = keysOf(each.operation)?.some((key) => users.get(key) === several) ?? true;
   return {
@@ -79,23 +79,23 @@ const names: Readonly<Record<string, KeyOperation["type"]>> = {
 
 const operationOf = ({ f, key, value }: RecordedEvent): Operation => {
   const { length } = typeof value === "string" ? value : textOf(value ?? null);
-  if (length > inputLimits.value) reject(`a value of ${length} characters; allowed are ${inputLimits.value}`);
+  if (length > inputLimits.value) reject(`a value of ${length} characters; allowed: ${inputLimits.value}`);
   if (f === "scan") {
     const limit =
       Number.isSafeInteger(value) && (value as number) >= 0
         ? (value as number)
-        : reject(`scan has value ${describe(value)}; allowed is how many keys at most`);
+        : reject(`scan has value ${describe(value)}; allowed: how many keys at most`);
     return { type: "scan", key: keyOf(key), limit };
   }
   if (f !== "txn") return keyOperationOf(f, key, value);
   if (!Array.isArray(value) || value.length === 0)
-    return reject(`txn has value ${describe(value)}; allowed is a list of [f, key, value]`);
+    return reject(`txn has value ${describe(value)}; allowed: a list of [f, key, value]`);
   return {
     type: "txn",
     operations: value.map((micro: unknown) =>
       Array.isArray(micro)
         ? keyOperationOf(micro[0], micro[1], micro[2])
-        : reject(`txn has ${describe(micro)}; allowed is [f, key, value]`),
+        : reject(`txn has ${describe(micro)}; allowed: [f, key, value]`),
     ),
   };
 };
@@ -112,18 +112,18 @@ const keyOperationOf = (f: unknown, givenKey: unknown, value: unknown): KeyOpera
       return { type, key };
     case "cas": {
       if (!Array.isArray(value) || value.length !== 2)
-        return reject(`cas has value ${describe(value)}; allowed is [expected, new]`);
+        return reject(`cas has value ${describe(value)}; allowed: [expected, new]`);
       return {
         type,
         key,
         expected: bytesOf(value[0]),
-        value: bytesOf(value[1]) ?? reject("cas has the new value null; allowed is a value"),
+        value: bytesOf(value[1]) ?? reject("cas has the new value null; allowed: a value"),
       };
     }
     default: {
       const bytes = value === undefined ? new Uint8Array(0) : bytesOf(value);
       if (bytes !== null) return { type, key, value: bytes };
-      return type === "put" ? { type: "delete", key } : reject(`${type} has value null; allowed is a value`);
+      return type === "put" ? { type: "delete", key } : reject(`${type} has value null; allowed: a value`);
     }
   }
 };
@@ -133,7 +133,7 @@ const keyOf = (key: unknown): string => {
   const text = typeof key === "string" ? key : "";
   return text.length <= inputLimits.key
     ? text
-    : reject(`a key of ${text.length} characters; allowed are ${inputLimits.key}`);
+    : reject(`a key of ${text.length} characters; allowed: ${inputLimits.key}`);
 };
 
 const textOf = (value: unknown): string =>

@@ -56,8 +56,7 @@ export const recordsBy = (
  */
 export const lengthsBy = (lengths: Lengths, least: number, most: number, of: string): ((random: Random) => number) => {
   if (lengths === "constant") return () => most;
-  if (least > most)
-    throw new UsageError(`ycsb: min${of}length=${least}: allowed is at most ${most}, the longest ${of}`);
+  if (least > most) throw new UsageError(`ycsb: min${of}length=${least}: allowed: at most ${most}, the longest ${of}`);
   const ranks = zipf(most - least + 1, exponent);
   return (random) => least + (lengths === "uniform" ? random.below(most - least + 1) : ranks(random));
 };

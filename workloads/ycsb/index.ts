@@ -59,7 +59,7 @@ const prepare = (settings: Settings): Preparation => {
   const longest = fields * fieldBytes;
   if (records * longest > inputLimits.records) {
     throw new UsageError(
-      `ycsb: ${records} records of ${longest} bytes; allowed are ${inputLimits.records / mebibyte} MiB in all, because replicas keep them in memory`,
+      `ycsb: ${records} records of ${longest} bytes; allowed: ${inputLimits.records / mebibyte} MiB in all, because replicas keep them in memory`,
     );
   }
   const { keyOf, recordLength } = tableOf(settings);

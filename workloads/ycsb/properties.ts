@@ -82,7 +82,7 @@ export const properties: Properties<Settings> = {
   resolve(given, hasFile) {
     const hasMix = hasFile || kinds.some((kind) => proportionOf(kind) in given);
     const mix = mixOf(kinds.map((kind) => `${kind}:${given[proportionOf(kind)] ?? proportions[kind]}`).join("+"));
-    if (mix === undefined) throw new UsageError("ycsb: all proportions are 0; allowed is at least one above 0");
+    if (mix === undefined) throw new UsageError("ycsb: all proportions are 0; allowed: at least one above 0");
     const request = given["requestdistribution"] ?? (hasFile ? "uniform" : undefined);
     const settings = [
       ...Object.entries(renamed).map(([name, own]) => [own, given[name]] as const),

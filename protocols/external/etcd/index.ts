@@ -47,7 +47,7 @@ export default defineExternal({
   },
   validate(version) {
     const [major, minor] = version.split(".").map(Number) as [number, number];
-    if (major !== 3 || !(minor >= 4)) throw new UsageError(`version ${version} of etcd; allowed is 3.4 or newer`);
+    if (major !== 3 || !(minor >= 4)) throw new UsageError(`version ${version} of etcd; allowed: 3.4 or newer`);
   },
   connect: (endpoint, prefix) => new EtcdMember(endpoint, prefix),
   digests: digestsOf,

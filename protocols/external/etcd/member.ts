@@ -42,7 +42,7 @@ export class EtcdMember implements Connection {
   constructor(endpoint: string, prefix: string) {
     const url = URL.parse(endpoint.includes("://") ? endpoint : `http://${endpoint}`);
     if (url?.protocol !== "http:" || url.pathname !== "/" || url.search !== "" || url.username !== "")
-      throw new UsageError("allowed is http://HOST:PORT, more of them after a comma");
+      throw new UsageError("allowed: http://HOST:PORT, more of them after a comma");
     this.#origin = url.origin;
     this.#prefix = prefix;
     this.#load = new Channel(url.origin);

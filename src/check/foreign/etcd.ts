@@ -57,7 +57,7 @@ export const etcdOperations = (input: Fields, output: unknown): Completed[] => {
     return operationsOf(input, output ?? {});
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
-    return reject("a field of etcd's request or response is missing; allowed is operations.json as etcd 3.6 writes it");
+    return reject("a field of etcd's request or response is missing; allowed: operations.json as etcd 3.6 writes it");
   }
 };
 

@@ -21,8 +21,7 @@ export const withInitial = (operations: readonly HistoryOperation[], initial: Va
   const replaced = <A extends Access>(access: A): A[] => {
     const { f, value, expected, result } = access;
     if (f !== "append") return [{ ...access, value: plain(value), expected: plain(expected), result: plain(result) }];
-    if (initial !== "")
-      throw new UsageError(`--initial ${JSON.stringify(initial)}: the history appends; allowed is ""`);
+    if (initial !== "") throw new UsageError(`--initial ${JSON.stringify(initial)}: the history appends; allowed: ""`);
     return value === "" ? [] : [access];
   };
   return operations.flatMap((operation): HistoryOperation[] => {

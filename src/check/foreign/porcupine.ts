@@ -43,7 +43,7 @@ export const eventsOfOperation = (record: Fields, remarks: Set<string>): Fields[
           : { ...flat, ...("output" in fields && { result: fields["output"] }) },
       }
     : fields;
-  if (!isMapping(input)) return reject(`Input is ${json(input)}; allowed is a mapping with Op, Key and Value`);
+  if (!isMapping(input)) return reject(`Input is ${json(input)}; allowed: a mapping with Op, Key and Value`);
   remarks.add(
     isOfEtcd(input) ? "etcd's operations, without their revisions and leases" : "operations with call and return",
   );
@@ -62,7 +62,7 @@ export const eventsOfOperation = (record: Fields, remarks: Set<string>): Fields[
 const operationOf = (input: Fields, output: Fields, remarks: Set<string>): Completed => {
   const op = first(input, "op", "operation", "f", "type", "kind");
   if (op === undefined)
-    reject("Input has no Op; allowed is a mapping with Op, Key and Value; Go writes only fields with a capital");
+    reject("Input has no Op; allowed: a mapping with Op, Key and Value; Go writes only fields with a capital");
   if (typeof op === "number") remarks.add("Op 0 is get, 1 put, 2 append");
   const f = typeof op === "number" ? (numbered[op] ?? op) : wordOf(op);
   const value = first(input, "new", "newvalue", "to", "value") ?? null;

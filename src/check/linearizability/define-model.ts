@@ -49,7 +49,7 @@ const mustBeOrdered = (operations: readonly Interval[]): void => {
   const returns = new Set(operations.map(({ returned }) => returned));
   for (const { called, returned } of operations) {
     if (called < returned && !returns.has(called)) continue;
-    const allowed = "allowed are numbers of one counter that goes on with each call and return; Infinity: no return";
+    const allowed = "allowed: numbers of one counter that goes on with each call and return; Infinity: no return";
     throw new UsageError(`an operation called at ${called}, returned at ${returned}; ${allowed}`);
   }
 };
@@ -138,5 +138,5 @@ const plain = (part: unknown): unknown => {
     case "[object Number]":
       if (Number.isFinite(part)) return part;
   }
-  throw new UsageError(`a state or a result holds ${kind.slice(8, -1)} ${String(part)}; allowed is what JSON can hold`);
+  throw new UsageError(`a state or a result holds ${kind.slice(8, -1)} ${String(part)}; allowed: what JSON can hold`);
 };

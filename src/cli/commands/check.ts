@@ -101,10 +101,10 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
     const { argv, flags } = await this.parse(Check);
     const timeout = parseDuration(flags.timeout);
     if (timeout === undefined)
-      throw new UsageError(`--timeout ${flags.timeout}: allowed is a number with us, ms, s or m, like 60s`);
+      throw new UsageError(`--timeout ${flags.timeout}: allowed: a number with us, ms, s or m, like 60s`);
     const memory = parseWhole(flags.memory, 1, 9_999_999);
     if (memory === undefined)
-      throw new UsageError(`--memory ${flags.memory}: allowed is a whole number of MiB in 1..9999999`);
+      throw new UsageError(`--memory ${flags.memory}: allowed: a whole number of MiB in 1..9999999`);
 
     if (flags.html !== undefined && flags.consistency === "sequential")
       throw new UsageError(`--html ${flags.html}: a timeline shows real time; allowed with --consistency linearizable`);
@@ -217,11 +217,11 @@ const mustBeWritable = (file: string): void => {
     accessSync(target, constants.W_OK);
   } catch (error) {
     throw new UsageError(
-      `--html ${file}: cannot write there (${(error as NodeJS.ErrnoException).code ?? String(error)}); allowed is a file in a folder that can be written`,
+      `--html ${file}: cannot write there (${(error as NodeJS.ErrnoException).code ?? String(error)}); allowed: a file in a folder that can be written`,
     );
   }
   if (target === file && statSync(file).isDirectory())
-    throw new UsageError(`--html ${file}: a folder; allowed is a file`);
+    throw new UsageError(`--html ${file}: a folder; allowed: a file`);
 };
 
 const counted = (count: number, noun: string): string =>

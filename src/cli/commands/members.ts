@@ -47,7 +47,7 @@ export default class Members extends Command {
         if (!flags.force) refuseAbsent(typed, wanted, replicas);
         const missing = await running.missingQuorum(replicaSetOf(wanted));
         if (missing !== null && !flags.force)
-          throw new UsageError(`${typed}: ${missing}; allowed is a change with both quorums reachable, or --force`);
+          throw new UsageError(`${typed}: ${missing}; allowed: a change with both quorums reachable, or --force`);
         if (missing !== null) this.logToStderr(`paxbench: ${typed}: forced, although ${missing}`);
         await waiting(running.change(replicaSetOf(wanted)), wanted.join(","), new ProgressLine(flags));
         replicas = await running.look();
@@ -73,7 +73,7 @@ const refuseAbsent = (typed: string, wanted: readonly number[], replicas: readon
   if (absent === undefined) return;
   const { replica, address, missed } = absent;
   throw new UsageError(
-    `${typed}: replica ${replica} at ${address} is not reached: ${missed}; allowed are new members that run`,
+    `${typed}: replica ${replica} at ${address} is not reached: ${missed}; allowed: new members that run`,
   );
 };
 

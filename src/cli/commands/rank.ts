@@ -71,7 +71,7 @@ export default class Rank extends Command {
     const { simulate, quiet, "read-by": readBy, ...flags } = (await this.parse(Rank)).flags;
     if (flags.topology === undefined && flags.sites === undefined)
       throw new UsageError(
-        "--sites or --topology is missing: allowed are cloud regions, as in --sites us-east-1,eu-west-1,ap-northeast-1, or --topology NAME|FILE",
+        "--sites or --topology is missing: allowed: cloud regions, as in --sites us-east-1,eu-west-1,ap-northeast-1, or --topology NAME|FILE",
       );
     const { oneOf, planOf } = await import("../../plan/plan.ts");
     const wanted = oneOf("--simulate", simulate, ["best", "all", "none"]);

@@ -86,7 +86,7 @@ export default class Test extends Command {
 const seedsOf = (text: string): number => {
   const option = wholeNumber(50, 1, 1_000_000, "");
   const seeds = option.parse(text);
-  if (seeds === undefined) throw new UsageError(`--seeds ${text}: allowed is ${option.allowed}`);
+  if (seeds === undefined) throw new UsageError(`--seeds ${text}: allowed: ${option.allowed}`);
   return seeds;
 };
 

@@ -74,11 +74,11 @@ export class Measured {
     const name = onOneLine(typed).trim();
     if (name === "" || name.length > inputLimits.name)
       throw new UsageError(
-        `${location()}: site "${excerpt(name)}"; allowed is a name of 1 to ${inputLimits.name} characters`,
+        `${location()}: site "${excerpt(name)}"; allowed: a name of 1 to ${inputLimits.name} characters`,
       );
-    if (this.#numbers.has(name)) throw new UsageError(`${location()}: site ${name} stands there twice`);
+    if (this.#numbers.has(name)) throw new UsageError(`${location()}: site ${name} is given twice`);
     if (this.sites.length === inputLimits.sites)
-      throw new UsageError(`${location()}: too many sites; allowed are ${inputLimits.sites}`);
+      throw new UsageError(`${location()}: too many sites; allowed: ${inputLimits.sites}`);
     this.#numbers.set(name, this.sites.length);
     this.#delays.push([]);
     return this.sites.push(name) - 1;
@@ -100,12 +100,12 @@ export class Measured {
     const refuse = (what: string): never => {
       throw new UsageError(`${location()}: ${this.sites[from]!} to ${this.sites[to]!}: ${what}`);
     };
-    if (quantity === undefined) return refuse(`"${excerpt(text)}" is no delay; allowed is a number, such as 92.5`);
+    if (quantity === undefined) return refuse(`"${excerpt(text)}" is not a delay; allowed: a number, such as 92.5`);
     if (from === to && quantity.value === -1) return; // how programs leave the diagonal blank
     if (!(quantity.value >= 0)) refuse("a round trip is at least 0 ms");
     const before = this.#delays[from]![to];
     if (before !== undefined && before.value !== quantity.value)
-      refuse(`${before.location()} has another delay; allowed is one a direction`);
+      refuse(`${before.location()} has another delay; allowed: one a direction`);
     this.#delays[from]![to] = { ...quantity, location };
   }
 
@@ -122,7 +122,7 @@ export class Measured {
     if (rising[rising.length >> 1]! > earthMs) {
       const doubt = `${this.#file}: most round trips are above ${earthMs} ms, as if they were in µs`;
       if (unit === undefined)
-        throw new UsageError(`${doubt}; allowed is to name the unit: "rtt µs" or "rtt ms" in a heading`);
+        throw new UsageError(`${doubt}; allowed: a unit such as "rtt µs" or "rtt ms" in a heading`);
       if (unit === "ms") notice(`${doubt}; they are taken for ms, as the file says`);
     }
     const tooLong = delays.find((delay) => this.#inMs(delay) > longestMs);
@@ -131,7 +131,7 @@ export class Measured {
         `${tooLong.location()}: a round trip is at most ${longestMs} ms; µs go by rttUs, or "µs" in a heading`,
       );
     if (form === null) return matrix;
-    if (rising.length === 0) throw new UsageError(`${this.#file}: has no delay between two sites; allowed is ${forms}`);
+    if (rising.length === 0) throw new UsageError(`${this.#file}: has no delay between two sites; allowed: ${forms}`);
     const kind = `${this.#isOneWay ? "one-way delays" : "round trips"} in ${unit ?? "ms"}`;
     notice(
       `${this.#file}: read as ${form}, ${kind}: ${matrix.length} sites, ${rising[0]!} to ${rising.at(-1)!} ms there and back`,
@@ -144,7 +144,7 @@ export class Measured {
     if (delay !== undefined) return this.#inMs(delay);
     if (from === to) return 0;
     const pair = `${this.sites[from]!} and ${this.sites[to]!}`;
-    throw new UsageError(`${this.#file}: no delay between ${pair}; allowed is one for each pair, in either direction`);
+    throw new UsageError(`${this.#file}: no delay between ${pair}; allowed: one for each pair, in either direction`);
   }
 
   #inMs({ value, unit = this.#unit ?? "ms" }: Delay): number {

@@ -69,7 +69,7 @@ export const readNested = (document: Document, measured: Measured): string => {
   if (tables.length !== 1) {
     const what =
       tables.length === 0 ? "no delays here" : `${tables.map(([key]) => key).join(" and ")} may be the delays`;
-    throw new UsageError(`${locationOf([])}: ${what}; allowed is ${forms}`);
+    throw new UsageError(`${locationOf([])}: ${what}; allowed: ${forms}`);
   }
   const [key, table] = tables[0]!;
   const said = fields.flatMap((field) =>
@@ -128,7 +128,7 @@ const readRows = (
       measured.addSite(name, at(name));
   // Rows that are named lists have their columns in the order of those names.
   else if (!Array.isArray(table) && Array.isArray(rows[0]) && Object.keys(table).join() !== measured.sites.join())
-    throw new UsageError(`${locationOf([])}: the rows are not those of sites; allowed is the same order`);
+    throw new UsageError(`${locationOf([])}: the rows are not those of sites; allowed: the same order`);
   if (rows.every((row) => Array.isArray(row))) {
     readLists(rows, locationOf, measured);
     return "a matrix";

@@ -51,6 +51,6 @@ export const columnsOf = (headings: readonly string[], location: string): readon
   const [delay, ...more] = fitting.find((columns) => columns.length > 0) ?? [];
   if (delay !== undefined && more.length === 0) return [first!, second!, delay];
   throw new UsageError(
-    `${location}: which of ${excerpt(headings.join(", "), 100)} is the delay? allowed is one named rtt, avg or median`,
+    `${location}: which of ${excerpt(headings.join(", "), 100)} is the delay? allowed: one named rtt, avg or median`,
   );
 };

@@ -16,13 +16,13 @@ const pingsIn = (folder: string): string[] => readdirSync(folder).filter((name) 
 export const folderOfPings = (file: string): string => {
   const names = pingsIn(dirname(file));
   if (names.length > 1 && names.includes(basename(file))) return dirname(file);
-  throw new UsageError(`${file}: has the pings of one site; allowed is a folder with a file SITE.dat of each`);
+  throw new UsageError(`${file}: has the pings of one site; allowed: a folder with a file SITE.dat of each`);
 };
 
 /** Adds the average round trips from a folder. May throw a `UsageError`. */
 export const readPings = (folder: string, measured: Measured): string => {
   const names = pingsIn(folder);
-  if (names.length === 0) throw new UsageError(`${folder}: a folder without a file SITE.dat; allowed is ${forms}`);
+  if (names.length === 0) throw new UsageError(`${folder}: a folder without a file SITE.dat; allowed: ${forms}`);
   const files = names.sort().map((name) => join(folder, name));
   measured.describe("rtt ms");
   for (const file of files) measured.addSite(basename(file, extname(file)), () => file);
@@ -31,7 +31,7 @@ export const readPings = (folder: string, measured: Measured): string => {
       if (/^\s*(?:#|$)/.test(line)) continue;
       const location = (): string => `${file}:${index + 1}`;
       const [, average, site] = ping.exec(line) ?? [];
-      if (site === undefined) throw new UsageError(`${location()}: ${excerpt(line)}; allowed is min/avg/max/mdev:SITE`);
+      if (site === undefined) throw new UsageError(`${location()}: ${excerpt(line)}; allowed: min/avg/max/mdev:SITE`);
       measured.add(from, measured.site(site.trim(), location), average, location);
     }
   }

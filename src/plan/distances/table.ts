@@ -15,7 +15,7 @@ export const readTable = (file: string, text: string, measured: Measured): strin
   const { rows: all, notes } = tableOf(file, text);
   const rows = withOneHead(all, measured);
   if (!rows.some(({ cells }) => cells.some(isDelay)))
-    throw new UsageError(`${file}:${rows[0]?.line ?? 1}: no delays here; allowed is ${forms}`);
+    throw new UsageError(`${file}:${rows[0]?.line ?? 1}: no delays here; allowed: ${forms}`);
   for (const note of notes) measured.describe(note);
   const table = new Table(file, rows, measured);
   const head = rows[0]!.cells.some(isDelay) ? undefined : rows[0]!;
@@ -155,14 +155,14 @@ class Table {
     }
     if (!hasLabels && rows.length !== headings.length)
       throw new UsageError(
-        `${this.#locationOf(top)()}: ${rows.length} rows for ${headings.length} sites; allowed is one row per site`,
+        `${this.#locationOf(top)()}: ${rows.length} rows for ${headings.length} sites; allowed: one row per site`,
       );
     for (const [number, row] of rows.entries()) {
       const cells = row.cells.slice(hasLabels ? 1 : 0);
       const from = hasLabels ? this.#measured.site(row.cells[0]!, this.#locationOf(row)) : number;
       if (from >= headings.length)
         throw new UsageError(
-          `${this.#locationOf(row)()}: ${excerpt(row.cells[0]!)} has a row and no column; allowed are the sites of line ${top.line}`,
+          `${this.#locationOf(row)()}: ${excerpt(row.cells[0]!)} has a row and no column; allowed: the sites of line ${top.line}`,
         );
       // A short row is valid only in a lower triangle. Otherwise a cell is missing, and it is unknown which.
       const isWhole = row.width - (hasLabels ? 1 : 0) >= headings.length;
@@ -179,7 +179,7 @@ class Table {
       this.#point === "," ? [".", /^\d{1,3}(?:\.\d{3})+(?!\d)/] : [",", /^\d{1,3}(?:,\d{3})+(?!\d)/];
     if (this.#point === null && grouped.test(cell))
       throw new UsageError(
-        `${location()}: the comma of ${excerpt(cell)} may part thousands or decimals; allowed is a point before decimals`,
+        `${location()}: the comma of ${excerpt(cell)} may part thousands or decimals; allowed: a point before decimals`,
       );
     const plain = grouped.test(cell) ? cell.replaceAll(grouping, "") : cell;
     this.#measured.add(from, to, plain.replace(",", "."), location);
@@ -188,7 +188,7 @@ class Table {
   #refuse(row: Row, expected: number): never {
     const hint = row.cells.length > expected ? "; a comma within a number needs quotes" : "";
     throw new UsageError(
-      `${this.#locationOf(row)()}: ${row.cells.length} cells in this row; allowed are ${expected}${hint}`,
+      `${this.#locationOf(row)()}: ${row.cells.length} cells in this row; allowed: ${expected}${hint}`,
     );
   }
 

@@ -28,7 +28,7 @@ const shape = fields({
   rttUs: matrix,
   oneWayMs: matrix,
   oneWayUs: matrix,
-  mbps: z.union([z.number(), z.array(z.array(z.number()))], "allowed is a number, or a matrix like rttMs").optional(),
+  mbps: z.union([z.number(), z.array(z.array(z.number()))], "allowed: a number, or a matrix like rttMs").optional(),
 });
 
 export interface TopologyFile extends Omit<z.infer<typeof shape>, (typeof matrixFields)[number]> {
@@ -89,7 +89,7 @@ const readOwn = (document: Document, fileName: string, measured: Measured): Topo
     file[field]?.forEach((typed, index, all) => {
       const site = spelled(typed, sites) ?? refuse([field, index], `no site ${typed}; allowed: ${sites.join(", ")}`);
       all[index] = site;
-      if (all.indexOf(site) < index) refuse([field, index], `site ${site} stands there twice`);
+      if (all.indexOf(site) < index) refuse([field, index], `site ${site} is given twice`);
     });
   }
   const { replicas = sites, clients = [], mbps = Infinity } = file;
@@ -97,11 +97,11 @@ const readOwn = (document: Document, fileName: string, measured: Measured): Topo
   if (idle >= 0)
     refuse(
       ["sites", idle],
-      `site ${sites[idle]!} has neither a replica nor clients; allowed is to name it in replicas, clients or both`,
+      `site ${sites[idle]!} has neither a replica nor clients; allowed: naming it in replicas, clients or both`,
     );
 
   const [given, second] = Object.entries({ rttMs, rttUs, oneWayMs, oneWayUs }).filter(([, rows]) => rows !== undefined);
-  const allowed = `allowed is one of ${matrixFields.join(", ")}`;
+  const allowed = `allowed: one of ${matrixFields.join(", ")}`;
   if (second !== undefined) refuse([second[0]], `a second matrix; ${allowed}`);
   const [field, rows] = given ?? refuse(["rttMs"], `missing: ${allowed}`);
   measured.describe(field);

@@ -207,4 +207,4 @@ const longestAnswerTo = ({ conditions, steps }: Call): number => {
 };
 
 export const unknownRevision = (after: number, latest: number): Refusal =>
-  new Refusal("bad-request", `after: revision ${after} is not this store's; allowed is at most ${latest}`);
+  new Refusal("bad-request", `after: revision ${after} is not this store's; allowed: at most ${latest}`);

@@ -135,7 +135,7 @@ const rejectAmbiguous = (
   try {
     decodeURIComponent(c.req.url);
   } catch {
-    throw new Refusal("bad-request", "URL: allowed behind % are bytes of UTF-8; write % itself as %25");
+    throw new Refusal("bad-request", "URL: allowed after %: bytes of UTF-8; write % itself as %25");
   }
   if (method === "get") return;
   const condition = ["If-Match", "If-None-Match"].find(
@@ -160,11 +160,11 @@ const queryOf = (c: Context): object =>
   );
 
 const jsonOf = (bytes: Uint8Array): unknown => {
-  if (!isUtf8(bytes)) throw new Refusal("bad-request", "body: is no UTF-8; allowed is JSON in UTF-8");
+  if (!isUtf8(bytes)) throw new Refusal("bad-request", "body: is not UTF-8; allowed: JSON in UTF-8");
   try {
     return JSON.parse(new TextDecoder().decode(bytes));
   } catch (error) {
-    throw new Refusal("bad-request", `body: allowed is JSON: ${excerpt((error as Error).message, 200)}`);
+    throw new Refusal("bad-request", `body: allowed: JSON: ${excerpt((error as Error).message, 200)}`);
   }
 };
 

@@ -60,7 +60,7 @@ export const submit = async (
   }
   const key = c.req.header("Idempotency-Key");
   if (key !== undefined && (key === "" || key.length > longestIdempotencyKey))
-    throw new Refusal("bad-request", `Idempotency-Key: allowed are 1 to ${longestIdempotencyKey} characters`);
+    throw new Refusal("bad-request", `Idempotency-Key: allowed: 1 to ${longestIdempotencyKey} characters`);
   const idempotency = key === undefined ? null : { key, digest: digestOf(conditions, steps) };
   const answer = await gateway.call({ idempotency, conditions, steps }, first);
   c.header("Paxbench-Replica", String(answer.replica));

@@ -41,8 +41,8 @@ export class Guard {
 const requireLocalPage = (c: Context): void => {
   const url = new URL(c.req.url);
   if (!isLoopback(url.hostname.replace(/^\[(.*)\]$/, "$1")))
-    throw new Refusal("forbidden", `Host ${excerpt(url.host)}: without tokens allowed are localhost and its addresses`);
+    throw new Refusal("forbidden", `Host ${excerpt(url.host)}: without tokens allowed: localhost and its addresses`);
   const origin = c.req.header("Origin");
   if (origin !== undefined && URL.parse(origin)?.host !== url.host)
-    throw new Refusal("forbidden", `Origin ${excerpt(origin)}: without tokens allowed is the service's own page`);
+    throw new Refusal("forbidden", `Origin ${excerpt(origin)}: without tokens allowed: the service's own page`);
 };

@@ -85,7 +85,7 @@ export const addReads = ({ api, bodyBudget }: HttpServer, gateway: Gateway): voi
     async (c, { query }) => {
       const { key, prefix, from, to } = query;
       if (key !== undefined && (prefix ?? from ?? to) !== undefined)
-        throw new Refusal("bad-request", "query: allowed is key, or prefix, from and to; not both");
+        throw new Refusal("bad-request", "query: allowed: key, or prefix, from and to; not both");
       const asked: Query = key === undefined ? rangeOf(query, true) : { type: "get", keys: [key].flat().map(keyOf) };
       const found = await read(c, asked, query);
       return c.json({ revision: found.revision, entries: found.entries.map(entryOf), next: found.next });

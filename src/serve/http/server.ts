@@ -70,7 +70,7 @@ export class HttpServer {
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       const why = code === "EADDRINUSE" ? "another program listens there" : `cannot listen there (${code})`;
-      throw new UsageError(`--listen ${shown}:${port}: ${why}; allowed is a free port of this machine, or 0 for any`);
+      throw new UsageError(`--listen ${shown}:${port}: ${why}; allowed: a free port of this machine, or 0 for any`);
     }
     return `${secure === null ? "http" : "https"}://${shown}:${(this.#server.address() as AddressInfo).port}/`;
   }

@@ -11,9 +11,8 @@ export const longestKey = 1024;
 /** Throws a `Refusal`. */
 export const keyOf = (key: string): string => {
   const length = Buffer.byteLength(key);
-  if (length > longestKey)
-    throw new Refusal("too-large", `a key of ${length} bytes; allowed are at most ${longestKey}`);
-  if (length === 0 || !key.isWellFormed()) throw new Refusal("bad-request", "key: allowed is a text that is not empty");
+  if (length > longestKey) throw new Refusal("too-large", `a key of ${length} bytes; allowed: at most ${longestKey}`);
+  if (length === 0 || !key.isWellFormed()) throw new Refusal("bad-request", "key: allowed: a text that is not empty");
   return key;
 };
 
@@ -25,7 +24,7 @@ export const replica = z.number().int().min(0).optional().describe("which replic
 
 /** A value in JSON is a text, or any bytes in base64. */
 export const value = z.union([z.string(), z.strictObject({ base64: z.base64() })], {
-  error: 'allowed is a text, or { "base64": … }',
+  error: 'allowed: a text, or { "base64": … }',
 });
 export type Value = z.infer<typeof value>;
 
@@ -33,7 +32,7 @@ export type Value = z.infer<typeof value>;
 export const bytesOf = (given: Value): Uint8Array => {
   if (typeof given !== "string") return Buffer.from(given.base64, "base64");
   if (given.isWellFormed()) return Buffer.from(given);
-  throw new Refusal("bad-request", 'value: has half a surrogate pair; allowed is whole text, or { "base64": … }');
+  throw new Refusal("bad-request", 'value: has half a surrogate pair; allowed: whole text, or { "base64": … }');
 };
 
 export const valueOf = (bytes: Uint8Array | null): Value | null => {

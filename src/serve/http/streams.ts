@@ -67,7 +67,7 @@ export const addStreams = ({ api, guard, bodyBudget }: HttpServer, gateway: Gate
     },
     (c, { query: { key, prefix, after } }) => {
       if (key !== undefined && prefix !== undefined)
-        throw new Refusal("bad-request", "query: allowed is key or prefix, not both");
+        throw new Refusal("bad-request", "query: allowed: key or prefix, not both");
       const wanted = (change: Change): boolean =>
         change.type !== "message" && (key === undefined ? change.key.startsWith(prefix ?? "") : change.key === key);
       return open(c, after, wanted, async () => {

@@ -16,7 +16,7 @@ const by = z.number().int().default(1);
 const written = z.object({ key, revision });
 
 const condition = z.union([z.strictObject({ key, value: value.nullable() }), z.strictObject({ key, revision })], {
-  error: "allowed is a key with its value, null if absent, or with its revision, 0 if absent",
+  error: "allowed: a key with its value, null if absent, or with its revision, 0 if absent",
 });
 
 const step = z.discriminatedUnion(
@@ -46,12 +46,12 @@ const stepOf = (given: z.infer<typeof step>): Step => {
 const preconditionsOf = (c: Context, name: string): Condition[] => {
   const [match, noneMatch] = [c.req.header("If-Match"), c.req.header("If-None-Match")];
   if (noneMatch !== undefined && noneMatch !== "*")
-    throw new Refusal("bad-request", "If-None-Match: allowed is *, which wants the key absent");
+    throw new Refusal("bad-request", "If-None-Match: allowed: *, which wants the key absent");
   const absent: Condition[] = noneMatch === undefined ? [] : [{ type: "revision", key: name, revision: 0 }];
   if (match === undefined) return absent;
   if (match === "*") return [...absent, { type: "present", key: name }];
   const digits = /^("?)(\d{1,15})\1$/.exec(match)?.[2];
-  if (digits === undefined) throw new Refusal("bad-request", 'If-Match: allowed is * or one ETag of a read, as "7"');
+  if (digits === undefined) throw new Refusal("bad-request", 'If-Match: allowed: * or one ETag of a read, as "7"');
   return [...absent, { type: "revision", key: name, revision: Number(digits) }];
 };
 

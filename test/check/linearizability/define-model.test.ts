@@ -71,7 +71,7 @@ describe("a state", () => {
   ])("is refused as %s", (_, state, named) => {
     const strange = defineModel({ initial: { state }, apply: (there) => ({ state: there }) });
     const check = (): unknown => checkLinearizability([{ called: 1, returned: 2 }], strange);
-    expect(check).toThrow(new UsageError(`a state or a result holds ${named}; allowed is what JSON can hold`));
+    expect(check).toThrow(new UsageError(`a state or a result holds ${named}; allowed: what JSON can hold`));
   });
 });
 

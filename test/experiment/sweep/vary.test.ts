@@ -18,13 +18,13 @@ describe("what varies", () => {
   ])("%s", (text, key, texts) => expect(parseAxis(text)).toEqual({ key, texts }));
 
   it.each<[string, RegExp]>([
-    ["conflict", /^--vary conflict: allowed is KEY=VALUE,VALUE,…$/],
-    ["=1", /^--vary =1: allowed is KEY=/],
-    ["conflict=", /: an empty value; allowed are values between commas, and ranges such as 1\.\.8$/],
+    ["conflict", /^--vary conflict: allowed: KEY=VALUE,VALUE,…$/],
+    ["=1", /^--vary =1: allowed: KEY=/],
+    ["conflict=", /: an empty value; allowed: values between commas, and ranges such as 1\.\.8$/],
     ["conflict=0,,1", /: an empty value/],
     ["conflict=0,1,0", /: 0 is given twice$/],
     ["clients=1..3,2", /: 2 is given twice$/],
-    ["clients=8..1", /: range 8\.\.1: allowed are ranges that rise, of at most 1000 values$/],
+    ["clients=8..1", /: range 8\.\.1: allowed: ranges that rise, of at most 1000 values$/],
     ["clients=1..100000", /: range 1\.\.100000: allowed/],
     ["conflict=0..0.5", /: range 0\.\.0\.5: a range of fractions needs a step/],
     ["conflict=0..1:0", /a step above 0$/],

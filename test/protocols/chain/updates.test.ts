@@ -134,11 +134,11 @@ describe("options", () => {
   });
 
   test.each([
-    [{ order: "0,1" }, "order=0,1: allowed is each of the replicas 0 to 2, once"],
-    [{ order: "0,1,1" }, "order=0,1,1: allowed is each of the replicas 0 to 2, once"],
-    [{ order: "0,1,2", witnesses: 1 }, "order=0,1,2: allowed is each of the replicas 0 to 1, once"],
-    [{ witnesses: 2 }, "witnesses=2: with 3 replicas allowed are at most 1"],
-    [{ suspect: 399 }, "suspect=399: allowed is four times heartbeat=100, or more"],
+    [{ order: "0,1" }, "order=0,1: allowed: each of the replicas 0 to 2, once"],
+    [{ order: "0,1,1" }, "order=0,1,1: allowed: each of the replicas 0 to 2, once"],
+    [{ order: "0,1,2", witnesses: 1 }, "order=0,1,2: allowed: each of the replicas 0 to 1, once"],
+    [{ witnesses: 2 }, "witnesses=2: with 3 replicas allowed: at most 1"],
+    [{ suspect: 399 }, "suspect=399: allowed: four times heartbeat=100, or more"],
   ])("%j is refused", (given, message) => {
     const options = { order: "numbers", heartbeat: 100, suspect: 1000, witnesses: 0, ...given };
     expect(() => chain.validate(3, options)).toThrow(`chain: ${message}`);

@@ -191,7 +191,7 @@ describe("options", () => {
     "heartbeat %i does not go with electionTimeout %i: every follower would campaign",
     (heartbeat, electionTimeout) => {
       expect(() => multipaxos.validate!(3, { heartbeat, electionTimeout, phase2Quorum: 0, ...others })).toThrow(
-        new UsageError(`multipaxos: electionTimeout=${electionTimeout}: allowed is more than heartbeat=100`),
+        new UsageError(`multipaxos: electionTimeout=${electionTimeout}: allowed: more than heartbeat=100`),
       );
     },
   );
@@ -199,6 +199,6 @@ describe("options", () => {
   test("more acceptors than there are cannot decide", () => {
     expect(() =>
       multipaxos.validate!(3, { heartbeat: 100, electionTimeout: 1000, phase2Quorum: 4, ...others }),
-    ).toThrow(new UsageError("multipaxos: phase2Quorum=4: allowed are at most the 3 replicas"));
+    ).toThrow(new UsageError("multipaxos: phase2Quorum=4: allowed: at most the 3 replicas"));
   });
 });
