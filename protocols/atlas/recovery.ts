@@ -78,7 +78,7 @@ export class Recovery {
   readonly #space: InstanceSpace<Proposal>;
   readonly #quorum: number;
   readonly #runConsensus: (vote: Vote) => void;
-  /** By instance key. */
+  /** Holds the running attempt for each instance key. */
   readonly #attempts = new Map<number, Attempt>();
 
   constructor(

@@ -11,7 +11,7 @@ import type { Configuration } from "./messages.ts";
 export const keeps = ({ order, learners }: Configuration, replica: ReplicaId): boolean =>
   order.includes(replica) && !hasReplica(learners, replica);
 
-/** What a replica knows about the cluster from heartbeats. */
+/** Summarizes what heartbeats have told a replica about the cluster. */
 export interface View {
   /** Whether the replica has reported in this epoch that it is complete, or nearly so if it is outside the chain. */
   isReady(replica: ReplicaId): boolean;

@@ -5,7 +5,7 @@
 import { membersOf, replicaSetOf, sameDeps, type Ballot, type Command, type ReplicaId } from "paxbench";
 import type { PriorVote } from "./messages.ts";
 
-/** What each replica had voted for before it joined the ballot, or null if it had not voted. */
+/** Maps each replica to its vote from before it joined the ballot, or to null if it had not voted. */
 export type Answers = ReadonlyMap<ReplicaId, PriorVote | null>;
 
 export type RecoveryCase =

@@ -12,7 +12,7 @@ export interface Entry {
 /** The same entry in each slot of a span. A run with a command has one slot. */
 export type Run = Span & Entry;
 
-/** Of two entries for one slot, the one with the higher rank counts. */
+/** If two entries compete for one slot, the one with the higher rank wins. */
 export const rankOf = ({ isChosen, ballot }: Entry): number => (isChosen ? Infinity : ballot);
 
 /** The runs of one owner, sorted and disjoint. A replica that waits for a snapshot may collect thousands of them. */

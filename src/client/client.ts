@@ -14,7 +14,7 @@ import type { Route } from "./route.ts";
 import { Session, type ReadObserver } from "./session.ts";
 import type { Think } from "./think.ts";
 
-/** What a client needs from its surroundings. One host can serve many clients, which it tells apart by `index`. */
+/** Gives clients their timers and their network. One host can serve many clients, which it tells apart by `index`. */
 export interface ClientHost {
   /** One for each group. Without them, reads go through the log. */
   readonly readObservers?: readonly ReadObserver[];
@@ -106,7 +106,7 @@ export class Client extends Session {
     this.#think = think;
   }
 
-  /** True while a request is open, so that its outcome is unknown. */
+  /** Returns true while a request is open, so that its outcome is unknown. */
   get busy(): boolean {
     return this.#open !== null;
   }

@@ -29,7 +29,7 @@ import { thinkOf, type Think } from "./think.ts";
 /** Closed-loop clients start within this time, so that they do not march in step. */
 const startSpread: Micros = 100_000;
 
-/** What clients need to know of a group. */
+/** Describes a group to its clients. */
 export interface TargetGroup extends Placement {
   readonly witnesses: ReplicaSet;
   /** See `Protocol.registers`. */
@@ -56,7 +56,7 @@ export interface LoadPlan extends Pick<
   readonly keyPrefix?: string | undefined;
   /** A client stops after this many operations. By default it goes on until the load ends. */
   readonly commands?: number | undefined;
-  /** False if the host starts each request itself, so that clients draw no start times. */
+  /** This is false if the host starts each request itself, so that clients draw no start times. */
   readonly drawsStarts?: boolean;
   readonly history?: RecordedHistory | undefined;
   readonly recorder?: Recorder;
@@ -107,7 +107,7 @@ export class Load implements ClientHost, OpenLoopHost {
   /** With `commands`, how many operations of the load each client has completed. */
   readonly #operations: number[] = [];
   #sample: FinalSample | null = null;
-  /** True if an attempt at a write may still take effect although its client has a reply. */
+  /** This is true if an attempt at a write may still take effect although its client has a reply. */
   #hasOrphans = false;
   #stopped = false;
 

@@ -50,7 +50,7 @@ export class Operator implements ClientHost {
     return this.#queue.at(-1) ?? this.#wanted;
   }
 
-  /** True while a change is open. */
+  /** Returns true while a change is open. */
   get busy(): boolean {
     return this.#client.busy;
   }

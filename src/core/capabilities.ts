@@ -4,8 +4,8 @@ import type { FaultKind, Protocol } from "./protocol.ts";
 import { readKinds, type ReadKind } from "./read-kind.ts";
 
 /**
- * What a protocol can do, with every default filled in. Hosts read this record instead of the optional fields of
- * `Protocol`, which documents each of them.
+ * Describes what a protocol can do, with every default filled in. Hosts read this record instead of the optional fields
+ * of `Protocol`, which documents each of them.
  */
 export interface Capabilities {
   readonly orders: boolean;

@@ -33,7 +33,7 @@ export const keyOf = (text: string): Key => hashText(text) >>> 1;
  */
 export interface Command {
   readonly id: CommandId;
-  /** True if none of its requests writes. */
+  /** This is true if none of its requests writes. */
   readonly readOnly: boolean;
   /** The keys in ascending order, without duplicates. `everyKey` appears alone, except in a membership change. */
   readonly keys: readonly Key[];

@@ -14,7 +14,7 @@ export interface Option<T extends OptionValue = OptionValue> {
   readonly allowed: string;
   /** Other values that `fuzz` tries besides the default. Choose those that make rare situations frequent. */
   readonly tries?: readonly T[];
-  /** False for a time in `milliseconds` that `--set timeoutScale` must leave alone, such as a batching delay. */
+  /** Set this to false for a time in `milliseconds` that `--set timeoutScale` must not change, such as a batching delay. */
   readonly scales?: boolean;
   /** Returns undefined if `text` is not valid. */
   parse(text: string): T | undefined;

@@ -365,7 +365,7 @@ export type FaultKind = (typeof faultKinds)[number];
 export interface FailureDetection {
   /** The shortest and the longest time, in ms, that the peer must be silent before the replica acts. */
   readonly silenceMs: readonly [shortest: number, longest: number];
-  /** True if the replica also acts as soon as a connection breaks, which happens when a process ends. */
+  /** This is true if the replica also acts as soon as a connection breaks, which happens when a process ends. */
   readonly brokenConnection: boolean;
 }
 

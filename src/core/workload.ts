@@ -6,7 +6,7 @@ import type { Operation } from "./operation.ts";
 import type { Option, Options, OptionValue } from "./option.ts";
 import type { Random } from "./random.ts";
 
-/** What a client knows about itself and the experiment. */
+/** Describes a client and its experiment to the workload. */
 export interface ClientEnv {
   /** The client's number, 0 … clients-1, counted across all sites. */
   readonly client: number;
@@ -22,7 +22,7 @@ export type DrawKind = (typeof drawKinds)[number];
 
 export interface Draw {
   readonly operation: Operation;
-  /** True if other clients use the key too. The measured conflict rate counts these operations. */
+  /** This is true if other clients use the key too. The measured conflict rate counts these operations. */
   readonly shared: boolean;
   /** If this is set, results report the latency of this kind besides that of all reads and all writes. */
   readonly kind?: DrawKind;

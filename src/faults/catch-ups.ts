@@ -8,7 +8,7 @@ export interface CatchUp {
   readonly from: Micros;
   /** When it had caught up, was away again, was removed, or the load ended. */
   readonly to: Micros;
-  /** True if it had caught up by then. */
+  /** This is true if it had caught up by then. */
   readonly done: boolean;
   /** The bytes that each replica sent to this one meanwhile. */
   readonly sent: readonly number[];

@@ -10,7 +10,7 @@ export interface Change {
   readonly from: Micros;
   /** When the operator got the reply, or the load ended. */
   readonly to: Micros;
-  /** True if it had completed by then. */
+  /** This is true if it had completed by then. */
   readonly done: boolean;
   /** The bytes that each replica sent to all others meanwhile. */
   readonly sent: readonly number[];

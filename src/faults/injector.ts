@@ -36,7 +36,7 @@ export interface FaultHost {
   readonly leader: ReplicaId;
   /** The replica that last took a client's request. */
   readonly asked: ReplicaId;
-  /** True if there is nothing to heal. */
+  /** This is true if there is nothing to heal. */
   readonly healthy: boolean;
   isUp(replica: ReplicaId): boolean;
   /** Kills the process of a replica that is up. With `unsynced`, its machine loses power too. */
@@ -73,7 +73,7 @@ export class Injector {
   readonly #excludes: readonly string[];
   /** The links that the present partition has cut, by `#numberOf`. */
   readonly #partitioned = new Set<number>();
-  /** What other steps have done to links, which a later partition must leave in place. */
+  /** Holds the link faults of other steps, which a later partition must leave in place. */
   readonly #impaired = new Map<number, Partial<Condition>>();
 
   constructor(host: FaultHost, excludes: readonly FaultKind[] = excludedByDefault) {

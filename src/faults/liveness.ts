@@ -16,7 +16,7 @@ interface Request {
 
 /** A change that had not completed when the run ended, or that was overdue when the load ended. */
 export interface OpenChange extends Request {
-  /** True if the change fails the check, false if the run was interrupted before it could tell. */
+  /** This is true if the change fails the check, false if the run was interrupted before it could tell. */
   readonly stuck: boolean;
   readonly reason: string;
 }

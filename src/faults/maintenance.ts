@@ -5,7 +5,7 @@ import type { Protocol } from "../core/protocol.ts";
 
 export type MaintenanceType = "transfer" | "snapshot";
 
-/** What a replica is asked to do. */
+/** Asks a replica to transfer its leadership or to take a snapshot. */
 export type MaintenanceRequest = { readonly type: "transfer"; readonly to: ReplicaId } | { readonly type: "snapshot" };
 
 /** A replica's reply to the request for a snapshot. */

@@ -11,7 +11,7 @@ import {
 } from "../core/ids.ts";
 import type { Protocol } from "../core/protocol.ts";
 
-/** What a protocol needs to make progress, as plain data that can cross threads and processes. */
+/** Describes what a protocol needs to make progress, as plain data that can cross threads and processes. */
 export interface Quorums {
   /** For each number of members, how many of them must be up to elect a leader and to decide. */
   readonly sizes: readonly number[];

@@ -25,7 +25,7 @@ export type Mode = (typeof modes)[number];
 /** Overrides for what a seed draws. Flags set them, and shrinking tightens them. */
 export interface CaseLimits {
   readonly mode?: Mode | undefined;
-  /** By default the kind of read is drawn. */
+  /** The kind of read is drawn unless this is set. */
   readonly readBy?: ReadKind | undefined;
   readonly replicas?: number | undefined;
   /** The cluster sizes that the protocol accepts. By default any size is drawn. */

@@ -13,10 +13,10 @@ export interface CheckSettings {
   readonly replicas: number;
   /** These replicas execute nothing, so the ledger keeps nothing for them. */
   readonly witnesses: ReplicaSet;
-  /** True if a replica may execute everything again from the start. The checkers then keep all that they see. */
+  /** This is true if a replica may execute everything again from the start. The checkers then keep all that they see. */
   readonly restarts: boolean;
   readonly readBy?: ReadKind | undefined;
-  /** False if the replicas need not come to the same state. The default is true. */
+  /** This is false if the replicas need not come to the same state. The default is true. */
   readonly converges?: boolean;
 }
 
@@ -41,7 +41,7 @@ export interface Ending extends GroupState {
   readonly copies: number;
   /** The requests that failed or are still open. */
   readonly unanswered: number;
-  /** False if a state is missing or may still change, so that a difference proves nothing. The default is true. */
+  /** This is false if a state is missing or may still change, so that a difference proves nothing. The default is true. */
   readonly isFinal?: boolean;
 }
 
@@ -50,7 +50,7 @@ export class GroupChecks {
   readonly leaders = new Leaders();
   readonly ledger: Ledger;
   readonly reads: ReadChecker;
-  /** What the replicas, or the clients of another process, have found by themselves. */
+  /** Collects the violations that replicas, or the clients of another process, have found by themselves. */
   readonly reported: Violation[] = [];
   readonly #checkers: readonly { readonly violations: readonly Violation[] }[];
   readonly #journalLoss: JournalLoss;

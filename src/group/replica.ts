@@ -5,7 +5,7 @@ import { Engine } from "../engine/engine.ts";
 import type { EngineHost, Observer } from "../engine/host.ts";
 import { replicasOn, type GroupId, type GroupSpec, type NodeId } from "./spec.ts";
 
-/** What the replicas of one node have in common. */
+/** The replicas of one node share these settings. */
 export interface NodeSettings {
   readonly seed: number;
   /** The most requests in one command. */

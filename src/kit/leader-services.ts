@@ -60,7 +60,7 @@ export interface SnapshotLog extends CompactableLog {
   installSnapshot(snapshot: Snapshot): void;
 }
 
-/** What `LeaderServices` needs to know about the replica, and what it may ask it to do. */
+/** A replica implements this so that `LeaderServices` can read its state and call it back. */
 export interface ServedReplica extends ReplicatedLog {
   /** The shortest silence after which a replica campaigns. */
   readonly electionTimeout: Micros;

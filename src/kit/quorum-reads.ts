@@ -25,7 +25,7 @@ export const quorumReadMessages = {
 type Message = Infer<ReturnType<typeof union<typeof quorumReadMessages>>>;
 type Output = Pick<Required<Effects<Message, never, never>>, "ahead" | "read" | "reject">;
 
-/** What `QuorumReads` needs from the protocol. */
+/** A protocol implements this to use `QuorumReads`. */
 export interface WriteLog {
   /** Returns, for each log, how far it must be executed to include all writes known here that conflict with `read`. */
   written(read: Command): readonly number[];

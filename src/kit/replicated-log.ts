@@ -1,7 +1,7 @@
 import type { Command } from "../core/command.ts";
 import type { ReplicaId, ReplicaSet } from "../core/ids.ts";
 
-/** What `Reads` needs to know about a protocol with a leader and one log. Positions count from 0. */
+/** A protocol with a leader and one log implements this to use `Reads`. Positions count from 0. */
 export interface ReplicatedLog {
   /** Returns the highest ballot or term that this replica has joined. */
   ballot(): number;

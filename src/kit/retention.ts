@@ -51,7 +51,7 @@ export interface RetentionRecord {
 /** The rare states that `Retention` reports. Spread them into a protocol's `probes`. */
 export const retentionProbes = ["replica left behind"] as const;
 
-/** What `Retention` needs from the log that holds the commands. */
+/** The log that holds the commands implements this to use `Retention`. */
 export interface CompactableLog {
   /** The approximate memory that the retained commands take, in bytes. */
   readonly byteSize: number;

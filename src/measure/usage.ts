@@ -1,7 +1,7 @@
 /** The types in which nodes report their use of CPU, disks and links. */
 import type { Micros } from "../core/ids.ts";
 
-/** What a node of a live run used in the measured window. For a process, this is the thread of its event loop. */
+/** Describes what a node of a live run used in the measured window. For a process, this is the thread of its event loop. */
 export interface Usage {
   readonly window: Micros;
   /** The time that it ran on a core, or NaN if that is unknown. */

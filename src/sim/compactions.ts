@@ -5,7 +5,7 @@ const longest = 3000;
 
 /** Draws when one incarnation of a replica compacts its journal, since in short runs no journal grows long enough. */
 export class Compactions {
-  /** True if it compacts before it starts. */
+  /** This is true if it compacts before it starts. */
   readonly atStart: boolean;
   readonly #random: Random;
   #stepsLeft = Infinity;

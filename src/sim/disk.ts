@@ -35,7 +35,7 @@ export class Disk {
     return isInstant;
   }
 
-  /** True if records wait and no sync is under way. */
+  /** Returns true if records wait and no sync is under way. */
   get needsSync(): boolean {
     return this.#syncing === null && this.#journals.some(hasUnsynced);
   }

@@ -43,7 +43,7 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
     if (settings.interruption !== undefined) this.#interruptRareMessages(settings.interruption);
   }
 
-  /** What has happened, with times from the opening of the measured window. */
+  /** Returns the faults and their effects, with times from the opening of the measured window. */
   get outcome(): Pick<
     SimulationOutcome,
     "faults" | "excluded" | "faultEvents" | "catchUps" | "changes" | "maintenance" | "lost"

@@ -59,7 +59,7 @@ export class Network {
     return this.path(from, to).condition.cut;
   }
 
-  /** True if no link has a fault. */
+  /** Returns true if no link has a fault. */
   get isHealthy(): boolean {
     return this.#links.every(({ path }) => path.condition === healthy);
   }

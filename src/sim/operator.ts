@@ -59,7 +59,7 @@ export class SimulatedOperator implements Actor, OperatorHost {
     return open && open.map((change) => ({ ...change, since: change.since - opens }));
   }
 
-  /** True while a change is open that the running replicas can complete. */
+  /** Returns true while a change is open that the running replicas can complete. */
   get isWorking(): boolean {
     return this.#liveness.expectsCompletion(this.#down);
   }

@@ -58,7 +58,7 @@ export class SharedMachine {
     });
   }
 
-  /** What the load generator and the checker have done so far. */
+  /** Returns the work of the load generator and of the checker so far. */
   get work(): { readonly load: WorkDone; readonly checker: WorkDone } {
     const { load, checker } = this.#costs;
     return { load: workOf(load, this.#loadWork), checker: workOf(checker, this.#checkerWork) };

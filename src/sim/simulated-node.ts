@@ -25,7 +25,7 @@ export class SimulatedNode implements Actor {
   readonly sender: Sender;
   /** This is null if work takes no time. */
   readonly turn: Turn | null;
-  /** False if no record is ever read or waited for, so that none needs to be written. */
+  /** This is false if no record is ever read or waited for, so that none needs to be written. */
   readonly journals: boolean;
   /** The node's replica of each group, where it has one. */
   readonly byGroup: readonly (SimulatedReplica | undefined)[];

@@ -34,7 +34,7 @@ export class Turn {
   #executed = 0;
   /** The time of all turns so far. */
   #charged: Micros = 0;
-  /** What `query` and `update` have cost so far. */
+  /** Sums the costs of `query` and `update`. */
   #byOperation = 0;
 
   constructor(costs: Costs, nodes: number) {

@@ -1,4 +1,4 @@
-/** What the nodes of a simulation use of their CPUs, disks and links. */
+/** Measures how much the nodes of a simulation use their CPUs, disks and links. */
 import { diskTimeSince, type IoUsage } from "../measure/usage.ts";
 import { workSince, type WorkDone } from "../measure/work.ts";
 import type { World } from "./world.ts";

@@ -10,7 +10,7 @@ import { deliver, requestOf, shuffled, timeout, typeOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
 import type { Flight, Walk } from "./walk.ts";
 
-/** What the acts of one walk may do. */
+/** Describes what the acts of one walk may do. */
 interface Scope {
   /**
    * All clients together send this many. They are few, so that a later command does not repair what an earlier one

@@ -14,7 +14,7 @@ import type { Step } from "./step.ts";
 import { quorumOf } from "./tolerance.ts";
 import type { Flight, Walk } from "./walk.ts";
 
-/** What one side does in an episode. */
+/** Describes what one side does in an episode. */
 interface Work {
   readonly side: readonly ReplicaId[];
   /** Clients send to this replica, and most timers that fire are its own. */
@@ -22,7 +22,7 @@ interface Work {
   requests: number;
   /** A timer fires whenever nothing else is left to do. */
   timers: number;
-  /** True if the operator requests a change of members once the requests are answered. */
+  /** This is true if the operator requests a change of members once the requests are answered. */
   changes: boolean;
   /** The share of the messages that is lost. */
   readonly loss?: number;
@@ -47,11 +47,11 @@ export class Episodes {
   readonly #mayLoseReplica: boolean;
   /** The number of elections after which stragglers have been released. */
   #elections = 0;
-  /** True if the last episode was cut off, so that its leader may know something that no other replica does. */
+  /** This is true if the last episode was cut off, so that its leader may know something that no other replica does. */
   #isUnfinished = false;
   /** The value of `#writes` at the beginning of the episode, or at its latest election. */
   #writesBefore = 0;
-  /** True if a quorum has answered no write. The walk then ends, because another election could hide the cause. */
+  /** This is true if a quorum has answered no write. The walk then ends, because another election could hide the cause. */
   #isStuck = false;
   /** The smaller side of the last episode. */
   #few: readonly ReplicaId[] = [];

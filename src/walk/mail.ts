@@ -6,9 +6,9 @@ import { indexOnLink, typeOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
 import type { Flight, Walk } from "./walk.ts";
 
-/** What happens to the messages of one type during a walk. */
+/** Describes what happens to the messages of one type during a walk. */
 interface Fate {
-  /** True if no message of this type was sent while the cluster was healthy. */
+  /** This is true if no message of this type was sent while the cluster was healthy. */
   readonly isRare: boolean;
   readonly isDoubled: boolean;
   /** The first message of this type on each link may arrive late, or arrive on time and again later. */

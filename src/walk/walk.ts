@@ -245,7 +245,7 @@ export class Walk {
     return true;
   }
 
-  /** What the node has sent may still arrive, but what was sent to it is lost. */
+  /** Messages from the node may still arrive, but messages to it are lost. */
   #crash(id: NodeId, records: number): boolean {
     if (!this.#isUp(id)) return false;
     this.nodes[id]!.crash(records);

@@ -10,7 +10,7 @@ const eagerAttempts = 3;
 export class Backoff {
   readonly #env: Env;
   readonly #timeout: Micros;
-  /** By instance key: the number of this replica's attempts, and when it may try again. */
+  /** Maps an instance key to the number of this replica's attempts, and the time at which it may try again. */
   readonly #delays = new Map<number, { readonly attempts: number; readonly until: Micros }>();
   readonly #isOrphaned: (key: number) => boolean;
 

@@ -10,7 +10,7 @@ import type { InstanceLog } from "./log.ts";
 import type { JournalRecord, Output, RecordOf, Vote } from "./messages.ts";
 import { recordOf, recordsOf, spansOf } from "./records.ts";
 
-/** What this replica has voted for and knows as committed (cmds in §4.1). It keeps the journal and the log in step. */
+/** Stores this replica's votes and known commits (cmds in §4.1), and keeps the journal and the log in step. */
 export class State {
   readonly #self: ReplicaId;
   readonly #effects: Output;

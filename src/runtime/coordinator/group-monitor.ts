@@ -9,7 +9,7 @@ import type { GroupReport } from "../node/reports.ts";
 import type { GroupSettings } from "../node/settings.ts";
 import { Membership } from "./membership.ts";
 
-/** What a monitor needs to know of the run. */
+/** Describes what a monitor needs to know of the run. */
 export interface MonitoredRun {
   /** This is true if a replica may execute everything again from the start. */
   readonly restarts: boolean;

@@ -1,4 +1,4 @@
-/** What the coordinator hands to its caller: progress during a live run, and the outcome after it. */
+/** Defines the progress that the coordinator reports during a live run, and the outcome that it returns. */
 import type { Histogram } from "hdr-histogram-js";
 import type { CheckName, Violation } from "../../check/violation.ts";
 import type { Micros, ReplicaId } from "../../core/ids.ts";

@@ -37,7 +37,7 @@ import { nearestTo, sitesOf, type ReplicaSettings } from "./settings.ts";
 import { Snapshots } from "./snapshots.ts";
 import type { Timers } from "./timers.ts";
 
-/** What a replica may use of its node. */
+/** Gives a replica access to its node. */
 export interface ReplicaOwner {
   readonly runtime: NodeRuntime;
   readonly id: NodeId;
