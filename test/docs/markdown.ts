@@ -21,6 +21,7 @@ export const pages: readonly Page[] = globSync(
     "protocols/**/*.md",
     "deploy/*.md",
     "test/README.md",
+    "test/bench/README.md",
     "test/mutants/DESIGN.md",
   ],
   { cwd: root },
