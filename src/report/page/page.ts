@@ -9,6 +9,7 @@ import { distinct } from "../list.ts";
 import { kneeTable, nodeTable, openLoopTable, warningNotice } from "../tables/load.ts";
 import type { Answer } from "../tables/answer.ts";
 import { kneeAnswer } from "../tables/knees.ts";
+import type { NarrowDrawing } from "./narrow.ts";
 import type { Section } from "./sections.ts";
 import { namedRuns } from "../series/notes.ts";
 import { namer } from "../series/setting.ts";
@@ -37,11 +38,16 @@ const widest = 680;
 /** For each run whose history is not linearizable, the page that shows why. */
 export type Timelines = ReadonlyMap<RunResult, string>;
 
+export interface Drawing extends NarrowDrawing {
+  /** The SVG for wide screens and print, without its title. */
+  readonly wide: string;
+}
+
 export interface Content {
   readonly sources: readonly Source[];
   readonly sections: readonly Section[];
-  /** The SVG of each figure by name, without its title. */
-  readonly drawings: ReadonlyMap<string, string>;
+  /** The drawing of each figure by its name. */
+  readonly drawings: ReadonlyMap<string, Drawing>;
   readonly timelines: Timelines;
 }
 
@@ -143,7 +149,7 @@ ${names.map(
 }
 
 /** Shows the answer and its figure first, then the findings, and then all other figures and tables. */
-function sectionOf(section: Section, drawings: ReadonlyMap<string, string>, protocols: Html | string): Html {
+function sectionOf(section: Section, drawings: Content["drawings"], protocols: Html | string): Html {
   const { title, answer, conditions, certainty, findings, figures, tables } = section;
   const [first = "", ...others] = figures.map((figure) => figureOf(figure, drawings.get(figure.name)!));
   const groups = findings.toSorted((a, b) => Number(a.repeatsTable ?? 0) - Number(b.repeatsTable ?? 0));
@@ -158,16 +164,18 @@ ${tables.map(tableWithTitle)}
 `;
 }
 
-/**
- * Prefixes the SVG's ids, because each drawing numbers them from one, and all drawings in a page share one namespace.
- */
-function figureOf(figure: Figure, svg: string): Html {
+function figureOf(figure: Figure, { wide, narrow, notes }: Drawing): Html {
   const { name } = figure;
-  const own = svg.replaceAll(/(\bid="|url\(#)/g, `$1${encodeURIComponent(name)}-`);
-  const width = Number(/width="(\d+)"/.exec(svg)?.[1] ?? 0);
+  // Each drawing numbers its ids from one, and all drawings in a page share one namespace.
+  const frames = [wide, ...narrow].map((svg, index) => {
+    const own = svg.replaceAll(/(\bid="|url\(#)/g, `$1${encodeURIComponent(name)}-${index}-`);
+    return html`<div class="${index === 0 ? "on-wide" : "on-narrow"}">${new Html(own)}</div>
+`;
+  });
+  const width = Number(/width="(\d+)"/.exec(wide)?.[1] ?? 0);
   return html`<figure id="${name}" class="${width > widest ? "whole" : ""}" style="--width:${width}px"><h3>${metaOf(figure).title}</h3>
-${new Html(own)}
-<figcaption>With title and conditions<span class="all">, and also the protocols hidden here (<code>paxbench report -p</code> leaves them out)</span>: ${links("plots", name, { svg: "SVG", png: "PNG", "vl.json": "Vega-Lite" })}</figcaption></figure>
+${frames}<p class="on-narrow small">${notes.join(" ")}</p>
+<figcaption>Files with title and conditions<span class="all">, and also the protocols hidden here (<code>paxbench report -p</code> leaves them out)</span>: ${links("plots", name, { svg: "SVG", png: "PNG", "vl.json": "Vega-Lite" })}</figcaption></figure>
 `;
 }
 

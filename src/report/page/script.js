@@ -3,7 +3,7 @@
  * in the figures (see figures/annotated-svg.ts) and in the page's list of protocols. Without it, the figures are
  * static.
  */
-const figures = [...document.querySelectorAll("figure > svg")];
+const figures = [...document.querySelectorAll("figure svg")];
 const list = document.querySelector(".protocols");
 const boxes = [...document.querySelectorAll(".protocols input")];
 

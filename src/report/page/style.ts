@@ -61,9 +61,13 @@ pre { padding: .8rem; background: var(--shade); font-size: 13px; white-space: pr
  */
 export const figureStyle = `
 .figures { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 31rem), 1fr)); gap: 0 1.5rem; }
-.figures figure { min-width: 0; overflow-x: auto; }
+.figures figure { min-width: 0; }
 .figures .whole { grid-column: 1 / -1; }
-.figures svg { display: block; min-width: calc(.8 * var(--width)); }
+.figures svg { display: block; }
+.on-wide { overflow-x: auto; }
+.on-wide svg { min-width: calc(.8 * var(--width)); }
+.on-narrow { display: none; margin: .5rem 0; }
+.on-narrow text { font-family: inherit; }
 .figures h3 { margin-top: .3rem; }
 .prose { min-width: 0; margin: .3rem 0 1rem; font-size: 14px; overflow-wrap: anywhere; }
 .whole + .prose { grid-column: 1 / -1; }
@@ -77,6 +81,8 @@ body:has(.protocols input:not(:checked)) .all { display: inline; }
 .answer td:first-child { min-width: 0; font-weight: 600; }
 .answer th:first-child { min-width: 0; }
 .answer table { font-size: 13.5px; }
+.swept td:nth-child(2) { min-width: 6.5rem; }
+.swept td:nth-child(5) { max-width: 23rem; }
 .answer p { margin: .3rem 0; }
 .protocols { position: sticky; top: 0; z-index: 1; display: flex; flex-wrap: wrap; gap: .1rem .9rem; margin: .8rem 0 .4rem;
   padding: .3rem .8rem; border: 1px solid var(--line); background: var(--paper); font-size: 13px; }
@@ -92,6 +98,8 @@ body:has(.protocols input:not(:checked)) .all { display: inline; }
 .spot { position: fixed; width: 14px; height: 14px; margin: -7px; border: 2px solid #1a1a1a; border-radius: 50%;
   pointer-events: none; }
 @media screen and (max-width: 600px) {
+  .on-wide { display: none; }
+  .on-narrow { display: block; }
   h1 { font-size: 1.15rem; }
   h2 { margin-top: 1.2rem; }
   .protocols { position: static; padding: .3rem; }
@@ -101,6 +109,7 @@ body:has(.protocols input:not(:checked)) .all { display: inline; }
   .swept tr { display: grid; grid-template-columns: 6.5rem 1fr; padding: .2rem 0; }
   .swept th, .swept td { padding-block: 0; border: 0; }
   .swept td:first-child { grid-column: 1 / -1; }
+  .swept td:nth-child(5) { max-width: none; }
   .swept td:nth-child(2) { grid-row: span 3; }
   .swept td:nth-child(n + 4) { color: var(--muted); }
   .swept td:empty, .swept th:first-child, .swept th:nth-child(n + 4) { display: none; }

@@ -75,7 +75,7 @@ beforeEach(() => {
     return figure;
   });
   const found: Readonly<Record<string, () => Part[]>> = {
-    "figure > svg": () => figures,
+    "figure svg": () => figures,
     ".protocols input": () => boxes,
     "[data-series], [data-label]": drawn,
   };

@@ -1,0 +1,68 @@
+/** Tests report.html in Chromium, which has to be on the PATH. */
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { chromium } from "playwright-core";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { renderReport } from "../../src/report/index.ts";
+import { resultOf, run, sourceOf } from "../report/fixture.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "paxbench-report-page-"));
+let browser;
+beforeAll(async () => {
+  const runs = [0, 0.1, 1].flatMap((conflict) =>
+    [0, 1, 2].map((protocol) =>
+      run(protocol, {
+        varied: { conflict },
+        throughputOpsPerSec: protocol === 0 ? 600 - 500 * conflict : 200 * protocol,
+      }),
+    ),
+  );
+  const sweep = { vary: [{ key: "conflict", values: [0, 0.1, 1] }] };
+  await renderReport([sourceOf({ ...resultOf(...runs), sweep })], folder);
+  const executablePath = execFileSync("sh", ["-c", "command -v chromium || command -v chromium-browser"], {
+    encoding: "utf8",
+  }).trim();
+  browser = await chromium.launch({ executablePath });
+}, 120_000);
+afterAll(async () => {
+  await browser.close();
+  rmSync(folder, { recursive: true });
+});
+
+const opened = async (width) => {
+  const page = await browser.newPage({ viewport: { width, height: 800 } });
+  await page.goto(pathToFileURL(join(folder, "report.html")).href);
+  return page;
+};
+
+test.each([400, 1280])("at %i px the answer and the figures are on the screen, and readable", async (width) => {
+  const page = await opened(width);
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
+  const boxes = await page
+    .locator(".answer td:visible, #throughput-by-conflict text:visible, #p99-by-conflict text:visible")
+    .evaluateAll((parts) =>
+      parts.map((part) => ({ text: part.textContent, ...part.getBoundingClientRect().toJSON() })),
+    );
+  expect(boxes.filter(({ left, right }) => left < 0 || right > width)).toEqual([]);
+  const names = boxes.filter(({ text }) => text === "Protocol B");
+  expect(names.map(({ height }) => height >= 12)).toEqual([true, true]);
+});
+
+test.each([400, 1280])(
+  "at %i px a click hides a protocol, and the links say that they still have it",
+  async (width) => {
+    const page = await opened(width);
+    const figure = page.locator("#throughput-by-conflict");
+    const marks = figure.locator('[data-series="Protocol A"][data-tip]:visible');
+    await marks.first().scrollIntoViewIfNeeded();
+    await marks.first().hover({ force: true });
+    expect(await page.getByRole("status").innerText()).toContain("Protocol A: 600 ops/s");
+    expect(await figure.locator("figcaption").innerText()).not.toContain("hidden");
+    await figure.locator('text[data-label="Protocol A"]:visible').click();
+    expect(await marks.count()).toBe(0);
+    expect(await figure.locator("figcaption").innerText()).toContain("also the protocols hidden here");
+  },
+);
