@@ -31,6 +31,8 @@ beforeAll(() => {
   symlinkSync("a/1", join(folder, "results/latest"));
   mkdirSync(join(folder, "report/plots"), { recursive: true });
   for (const file of ["report.html", "plots/earlier.svg"]) writeFileSync(join(folder, "report", file), "");
+  mkdirSync(join(folder, "report/paper"));
+  writeFileSync(join(folder, "report/paper/sample.tex"), "");
   mkdirSync(join(folder, "full"));
   writeFileSync(join(folder, "full/precious"), "");
 });
@@ -47,7 +49,11 @@ it.runIf(isLong)(
   "of several folders makes one report instead of an earlier one, and says that one of them is incomplete",
   async () => {
     const { code, stdout, stderr } = await paxbench("report results/latest results/b/2 --out report --json");
-    expect([code, stderr]).toEqual([0, "paxbench: results/b/2 is incomplete, and marked so: runs that are there: 1\n"]);
+    expect([code, ...stderr.trimEnd().split("\n")]).toEqual([
+      0,
+      "paxbench: results/b/2 is incomplete, and marked so: runs that are there: 1",
+      "paxbench: report/paper is from an earlier report; add --paper to draw it again",
+    ]);
     const { schema, files, findings, incomplete } = JSON.parse(stdout) as {
       schema: string;
       files: string[];
