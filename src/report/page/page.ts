@@ -168,7 +168,9 @@ function figureOf(figure: Figure, { wide, narrow, notes }: Drawing): Html {
   const { name } = figure;
   // Each drawing numbers its ids from one, and all drawings in a page share one namespace.
   const frames = [wide, ...narrow].map((svg, index) => {
-    const own = svg.replaceAll(/(\bid="|url\(#)/g, `$1${encodeURIComponent(name)}-${index}-`);
+    const own = svg.replaceAll(/<[^>]+>/g, (tag) =>
+      tag.replaceAll(/ id="| (?:clip-path|fill|stroke)="url\(#/g, `$&${encodeURIComponent(name)}-${index}-`),
+    );
     return html`<div class="${index === 0 ? "on-wide" : "on-narrow"}">${new Html(own)}</div>
 `;
   });
