@@ -44,7 +44,7 @@ test("so does that of a ramp with a label and results of both releases", { timeo
   const folder = folderWith({});
   const paxbench = async (...words) => {
     const { code, stderr } = await runNode([launcher, ...words], folder);
-    expect([code, stderr]).toEqual([0, ""]);
+    expect([code, stderr.replace(/.* is incomplete.*\n/, "")]).toEqual([0, ""]);
   };
   const stored = ["0.2.0/sweep", "0.3.0/run"];
   for (const name of stored)

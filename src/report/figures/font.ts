@@ -1,6 +1,7 @@
 /** Loads the figures' font and measures text with it. */
 import { createRequire } from "node:module";
 import { type Font, openSync } from "fontkit";
+import { codePointOf } from "../text.ts";
 
 const { resolve } = createRequire(import.meta.url);
 const regular = resolve("@expo-google-fonts/inter/400Regular/Inter_400Regular.ttf");
@@ -19,7 +20,11 @@ const regularFont = open(regular);
 export const advance: Advance = advanceOf(regularFont);
 export const boldAdvance: Advance = advanceOf(open(semibold));
 
-export const hasGlyph = (character: string): boolean => regularFont.hasGlyphForCodePoint(character.codePointAt(0)!);
+/** Replaces the characters that the font lacks by their code points. In a PDF they would all be the same box. */
+export const printable = (text: string): string =>
+  text.replaceAll(/[^ -~]/gu, (sign) =>
+    regularFont.hasGlyphForCodePoint(sign.codePointAt(0)!) ? sign : codePointOf(sign),
+  );
 
 function open(file: string): Font {
   const font = openSync(file);

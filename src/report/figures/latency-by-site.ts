@@ -11,7 +11,7 @@ import { groupedBars } from "./grouped-bars.ts";
 import { figure, hover, words } from "./hover.ts";
 import type { Medium } from "./medium.ts";
 import { frame, unit } from "./theme.ts";
-import { tailAxis, valueAxis } from "./value-axis.ts";
+import { axisOver, rangeOf, tailAxis } from "./value-axis.ts";
 
 export interface SitePanel {
   /** The name is "" for the only panel. */
@@ -20,8 +20,8 @@ export interface SitePanel {
   readonly latencyAt: (site: SiteResult) => LatencySummary | undefined;
 }
 
-/** If the whiskers are this many times as high as the highest bar, a linear axis would leave nothing of the bars. */
-const longTail = 6;
+/** If a whisker is this many times as high as a typical bar, a linear axis would leave nothing of the bars. */
+const longTail = 12;
 
 const whisker = "M-.12,1.3V-1.06H-.8V-1.3H.8V-1.06H.12V1.3Z";
 const level = "M-1.2,-.16H1.2V.16H-1.2Z";
@@ -58,8 +58,11 @@ export function siteBars(
   const sites = distinct(bars.map(({ x }) => x));
   const floors = bars.flatMap(({ floor }) => floor ?? []);
   const [medians, tails] = [bars.map((bar) => bar.median), bars.map(({ high }) => high)];
-  const axis = Math.max(...tails) > longTail * Math.max(...medians) ? tailAxis : valueAxis;
-  const y = axis("median", unit("response latency, ms", setting, medium), [...medians, ...tails, ...floors]);
+  const [name, values] = [unit("response latency, ms", setting, medium), [...medians, ...tails, ...floors]];
+  const y =
+    Math.max(...tails) > longTail * median(medians)
+      ? tailAxis("median", name, values)
+      : axisOver("median", name, rangeOf(values, Infinity));
   const chart = {
     series: setting.series,
     groups: sites,

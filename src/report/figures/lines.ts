@@ -13,7 +13,7 @@ export interface Place {
 }
 
 /** Marks that are nearer than this, in px, cover each other. */
-const near = 4.5;
+const near = 3.5;
 /** The distance of marks that stand side by side, and the most that all of them take together. */
 const step = 8.5;
 const widest = 34;

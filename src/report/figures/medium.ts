@@ -4,11 +4,13 @@ export interface Medium {
   readonly paper: boolean;
   /** The width in px of a single plot, without its axes. */
   readonly width: number;
-  /** The number of the part to draw, from 0, if a figure has more panels than fit on the page of a paper. */
+  /** The height in px that the panels of a figure may take. */
+  readonly height: number;
+  /** The number of the part to draw, from 0, if the panels need more than that. */
   readonly part: number;
 }
 
-export const screen: Medium = { paper: false, width: 490, part: 0 };
+export const screen: Medium = { paper: false, width: 490, height: Infinity, part: 0 };
 
 /** The size in px of the smallest text in any figure. */
 export const smallestText = 12;
@@ -16,13 +18,10 @@ export const smallestText = 12;
 /** The width in px of a paper's column. At 3.33 in the smallest text has 8.5 pt, and at 3.15 in still 8 pt. */
 export const columnWidth = 340;
 
-/** The height in px that the panels of a figure may take in a paper, which leaves room for legend and caption. */
-const pageHeight = 580;
-
 /** Returns the panels of the medium's part. Each row of `columns` panels is `rowHeight` px high. */
-export function partOf<T>(panels: readonly T[], rowHeight: number, { paper, part }: Medium, columns = 1) {
+export function partOf<T>(panels: readonly T[], rowHeight: number, { height, part }: Medium, columns = 1) {
   const rows = Math.ceil(panels.length / columns);
-  const parts = paper ? Math.ceil(rows / Math.max(1, Math.floor(pageHeight / rowHeight))) : 1;
+  const parts = Math.max(1, Math.ceil(rows / Math.max(1, Math.floor(height / rowHeight))));
   const start = (index: number): number => columns * Math.ceil((index * rows) / parts);
   return { shown: panels.slice(start(part), start(part + 1)), parts };
 }

@@ -6,7 +6,7 @@ import type { Setting } from "../series/setting.ts";
 import { measured } from "../text.ts";
 import { figure, hover, words } from "./hover.ts";
 import { nameRows } from "./labels.ts";
-import type { Medium } from "./medium.ts";
+import { type Medium, partOf } from "./medium.ts";
 import { frame, seriesColour, unit } from "./theme.ts";
 import { axisOver, rangeOf } from "./value-axis.ts";
 
@@ -16,9 +16,10 @@ export function messages(setting: Setting, medium: Medium): TopLevelSpec | null 
   );
   const panels = all.filter((one) => one !== null);
   if (panels.length < all.length) return null;
+  const { shown, parts } = partOf(panels, panels[0]!.height.step * setting.series.length + 45, medium);
   return {
-    ...frame("Messages and bytes between replicas", setting, medium),
-    ...(medium.paper ? { spacing: 10, vconcat: panels } : { spacing: 50, hconcat: panels }),
+    ...frame("Messages and bytes between replicas", setting, medium, { parts }),
+    ...(medium.paper ? { spacing: 10, vconcat: shown } : { spacing: 50, hconcat: panels }),
   };
 }
 

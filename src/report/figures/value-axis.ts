@@ -11,7 +11,7 @@ const doublingFrom = 16;
 const crowdedFrom = 12;
 
 /** The room in px at both ends of a varied key's axis, for marks that stand side by side. */
-const endRoom = 12;
+const endRoom = 14;
 
 /** The maximum number of steps on a linear axis, which ends on a step. */
 const maxSteps = 7;

@@ -1,7 +1,7 @@
 /** The entry point of `report --paper`: writes PDF figures, their captions, LaTeX tables and a sample document. */
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { inColumn } from "../figures/column.ts";
+import { type ColumnFigure, inColumn } from "../figures/column.ts";
 import { endingOf } from "../figures/figures.ts";
 import { overallTables } from "../page/page.ts";
 import type { Section } from "../page/sections.ts";
@@ -11,7 +11,7 @@ import { allRuns, type Source } from "../series/source.ts";
 import type { Table } from "../tables/table.ts";
 import { aboutSetting, captionOf, failures, origin } from "./caption.ts";
 import { compactTables } from "./compact-tables.ts";
-import { toPdf } from "./pdf.ts";
+import { fitsPage, toPdf } from "./pdf.ts";
 import { filesOf, sampleOf } from "./sample.ts";
 import { latexOf } from "./tabular.ts";
 
@@ -31,18 +31,21 @@ export async function renderPaper(
   const files = new Map<string, string | Uint8Array>();
   const nameOf = namer();
 
+  const sentencesOf = ({ title, parts, notes, setting }: ColumnFigure, part: number): string[] => [
+    parts === 1 ? title : `${title} (part ${part + 1} of ${parts})`,
+    ...notes,
+    ...aboutSetting(setting),
+    ...incomplete,
+  ];
   const figures: string[] = [];
   const all = sections.flatMap((section) => section.figures);
   for (const [index, figure] of all.entries()) {
     progress?.(index / all.length);
-    for (const [part, { svg, title, notes, setting, parts }] of (await inColumn(figure)).entries()) {
+    const drawn = await inColumn(figure, (one) => fitsPage(one.svg, sentencesOf(one, 0)));
+    for (const [part, one] of drawn.entries()) {
       const name = nameOf(part === 0 ? figure.name : `${figure.name}-part-${part + 1}`);
-      const heading = parts === 1 ? title : `${title} (part ${part + 1} of ${parts})`;
-      files.set(`${name}.pdf`, await toPdf(svg));
-      files.set(
-        `${name}-caption.tex`,
-        captionOf([heading, ...notes, ...aboutSetting(setting), ...incomplete], `fig:${name}`),
-      );
+      files.set(`${name}.pdf`, await toPdf(one.svg));
+      files.set(`${name}-caption.tex`, captionOf(sentencesOf(one, part), `fig:${name}`));
       figures.push(name);
     }
   }

@@ -9,6 +9,15 @@ import { columnWidth } from "../figures/medium.ts";
 
 /** The width of a column, 3.33 in, in points. */
 const pageWidth = 3.33 * 72;
+/** The height of the text on a page, and the size of a line of a caption in 10 pt. */
+const textHeight = 9 * 72;
+const captionLine = { characters: 48, height: 12 };
+
+/** Returns true if the figure fits on a page together with a caption of these sentences. */
+export function fitsPage(svg: string, sentences: readonly string[]): boolean {
+  const caption = (sentences.join(" ").length / captionLine.characters + 2) * captionLine.height;
+  return (sizeOf(svg).height * pageWidth) / columnWidth + caption <= textHeight;
+}
 
 export async function toPdf(svg: string): Promise<Uint8Array> {
   const { width, height } = sizeOf(svg);

@@ -46,7 +46,7 @@ test.each(
 
 test("the parts of a tall figure have each panel once", () => {
   const [figure] = figuresOf(sweepOf(1, { conflict: [0, 1], keys: [1, 2, 3, 4, 5, 6, 7, 8, 9] }));
-  const parts = [0, 1, 2].map((part) => figure.drawFor({ paper: true, width: 280, part }));
+  const parts = [0, 1, 2].map((part) => figure.drawFor({ paper: true, width: 280, height: 580, part }));
   expect(parts[0].usermeta.parts).toBe(3);
   expect(parts.flatMap(({ data }) => data.values)).toEqual(figure.spec.data.values);
 });
