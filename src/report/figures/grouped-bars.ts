@@ -98,6 +98,7 @@ export function groupedBars(bars: readonly Bar[], chart: BarChart, medium: Mediu
       labelOverlap: false,
     },
   };
+  const lowest = (1.5 * chart.y.scale.domain[1]!) / height;
   const whiskered = [{ filter: "datum.high > datum.low" }];
   const size = Math.min(56, Math.max(24, bar ** 2 * 0.8));
   const grid = { field: "panel", names, columns: medium.paper || names.length < 4 ? 1 : 2, width, height };
@@ -110,6 +111,16 @@ export function groupedBars(bars: readonly Bar[], chart: BarChart, medium: Mediu
         ? []
         : [
             { mark: { type: "bar", size: bar * 0.88, xOffset, ...tip }, encoding: { y: { ...y, stack: null }, color } },
+          ]),
+      // A bar that is too low to see gets a line, or it would look like a missing value.
+      ...(isLogarithmic || bars.every(({ median }) => median >= lowest)
+        ? []
+        : [
+            {
+              transform: [{ filter: `datum.median < ${lowest}` }],
+              mark: { type: "rule", strokeWidth: 2, ...across(bar * 0.44, xOffset.expr) },
+              encoding: { y: { value: height - 0.5 }, x2: { field: "x" }, color },
+            },
           ]),
       {
         transform: whiskered,

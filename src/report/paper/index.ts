@@ -3,11 +3,13 @@ import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type ColumnFigure, inColumn } from "../figures/column.ts";
 import { endingOf } from "../figures/figures.ts";
+import { capitalized } from "../findings/words.ts";
 import { overallTables } from "../page/page.ts";
 import type { Section } from "../page/sections.ts";
 import { namedRuns } from "../series/notes.ts";
 import { suffix } from "../series/setting.ts";
 import { allRuns, type Source } from "../series/source.ts";
+import { spreadName } from "../series/spread.ts";
 import type { Table } from "../tables/table.ts";
 import { aboutSetting, captionOf, failures, origin } from "./caption.ts";
 import { compactTables } from "./compact-tables.ts";
@@ -58,13 +60,13 @@ export async function renderPaper(
     tables.push(name);
   };
   for (const { setting, key, answer, tables: own } of sections) {
+    const about = aboutSetting(setting);
     if (answer !== null) {
+      const notes = answer.notes.filter((note) => !about.join(" ").toLowerCase().includes(note.toLowerCase()));
       const name = `best${key === null ? "" : endingOf({ key })}${suffix(setting)}`;
-      addTable({ ...answer, name, title: "" }, ["The best protocols", ...answer.notes, ...aboutSetting(setting)]);
+      addTable({ ...answer, name, title: "" }, ["The best protocols", ...notes.map(capitalized), ...about]);
     }
-    // The conditions include the terms that follow the title of a report's table.
-    for (const table of [...compactTables(setting, key), ...own])
-      addTable(table, [table.title.split(" · ")[0]!, ...aboutSetting(setting)]);
+    for (const table of [...compactTables(setting, key), ...own]) addTable(table, [titleOf(table), ...about]);
   }
   const runs = allRuns(sources);
   const failed = namedRuns(runs).flatMap(({ name, runs: own }) => failures(name, own));
@@ -82,6 +84,13 @@ export async function renderPaper(
   for (const file of filesOf(earlier)) await rm(join(paper, file), { force: true });
   for (const [file, content] of files) await writeFile(join(paper, file), content);
   return [...files.keys()].map((file) => join("paper", file));
+}
+
+/** Returns a title that can stand alone. The terms that follow the title in a report are among the conditions. */
+function titleOf({ name, title, rows }: Table): string {
+  if (!name.startsWith("points")) return title.split(" · ")[0]!;
+  const most = Math.max(...rows.flat().map(({ runs }) => runs?.length ?? 0));
+  return `Throughput, latency and messages${most > 1 ? `: medians [${spreadName(most)}]` : ""}`;
 }
 
 /** Returns a function that makes unique names without the signs that LaTeX would misread in a file name or label. */

@@ -11,7 +11,7 @@ const padding = 3;
 /** Wider cells are broken into lines. */
 const widestCell = 130;
 /** The number of lines that fit on a page below a long caption. */
-const linesPerPart = 48;
+const linesPerPart = 44;
 
 /** If such a column has one value, the caption states it. */
 const constants = ["runs", "seed", "limited by"];
@@ -27,13 +27,18 @@ interface Column {
 
 /** Returns one or more floats. The first of `sentences` is the title, and `name` is part of the label. */
 export function latexOf(table: Table, name: string, sentences: readonly string[]): string {
-  const all = table.columns.map(({ title }, index) =>
-    columnOf(
-      title,
-      table.rows.map((row) => textOf(row[index]!)),
-      table.words && index > 0 ? (textWidth - widestCell) / (table.columns.length - 1) - 2 * padding : widestCell,
-    ),
-  );
+  const columnsUpTo = (widest: number): Column[] =>
+    table.columns.map(({ title }, index) =>
+      columnOf(
+        title,
+        table.rows.map((row) => textOf(row[index]!)),
+        widest,
+      ),
+    );
+  // A table of words is never divided, and its long cells share the width that the short ones leave.
+  let widest = table.words ? textWidth : widestCell;
+  while (table.words && totalWidth(columnsUpTo(widest)) > textWidth) widest -= 10;
+  const all = columnsUpTo(widest);
   const same = all.filter(({ title, texts }) => constants.includes(title) && new Set(texts).size === 1);
   const columns = all.filter((column) => !same.includes(column));
   const common = same.map(({ title, texts }) => `${title}: ${texts[0]!}`).join("; ");
@@ -136,7 +141,9 @@ function down(columns: readonly Column[]): number[][] {
 }
 
 function tabular(columns: readonly Column[], rows: readonly number[]): string {
-  const sides = columns.map(({ texts }) => (texts.every((text) => /^(?:[\d–]|$)/.test(text)) ? "r" : "l"));
+  const sides = columns.map(({ texts }) =>
+    texts.every((text) => /^(?:[\d–]|$)/.test(text) && !/[a-z]{4}/.test(text)) ? "r" : "l",
+  );
   const line = (texts: readonly string[], base: "t" | "b"): string => {
     const cells = texts.map((text, i) => {
       const lines = linesOf(text, columns[i]!.width).map(inLatex);
@@ -146,6 +153,8 @@ function tabular(columns: readonly Column[], rows: readonly number[]): string {
     // A parenthesis after a rule would be its argument.
     return `${cells.join(" & ").replace(/^\(/, "{(}")} \\\\`;
   };
+  // Rows of several lines need space between them.
+  const isTall = columns.some(({ texts, width }) => rows.some((row) => widthOf(texts[row]!) > width));
   return [
     `\\centering\\footnotesize\\setlength{\\tabcolsep}{${padding}pt}`,
     `\\begin{tabular}{@{}${sides.join("")}@{}}`,
@@ -155,11 +164,12 @@ function tabular(columns: readonly Column[], rows: readonly number[]): string {
       "b",
     ),
     "\\midrule",
-    ...rows.map((row) =>
-      line(
-        columns.map(({ texts }) => texts[row]!),
-        "t",
-      ),
+    ...rows.map(
+      (row) =>
+        line(
+          columns.map(({ texts }) => texts[row]!),
+          "t",
+        ) + (isTall && row !== rows.at(-1) ? "\\addlinespace[2pt]" : ""),
     ),
     "\\bottomrule",
     "\\end{tabular}\n",

@@ -66,3 +66,13 @@ test("bars by site give way to marks on a logarithmic axis if the tails would dw
     [false, true],
   ]);
 });
+
+test("a latency near zero is drawn, and a site without replies is not", async () => {
+  const sites = run(0, { siteCount: 4 }).sites.map((site, i) => {
+    const response = { ...site.latencyMs.response, ...[{ p50: 0.1, p99: 0.1 }, { count: 0 }][i] };
+    return { ...site, latencyMs: { ...site.latencyMs, response } };
+  });
+  const svg = await toSvg(figuresOf(sourceOf(resultOf(run(0, { sites }))))[0].spec);
+  expect(svg.match(/<line[^>]*stroke-width="2"/g)).toHaveLength(1);
+  expect(svg.match(/aria-roledescription="bar"/g)).toHaveLength(3);
+});
