@@ -35,3 +35,14 @@ body.spacetime { max-width: none; }
 .key { font-size: 13px; color: var(--muted); }
 @media print { .wider { max-height: none; } .diagram { max-width: 100%; max-height: none; } .legend input { display: none; } }
 `;
+
+// Okabe and Ito's palette, and two of Tol's colours. Labels have their arrows' colours, so these differ from the
+// lighter ones of the figures. There is one more dash pattern, so a colour repeats with another pattern.
+const colours = ["#0072B2", "#D55E00", "#009E73", "#CC79A7", "#E69F00", "#56B4E9", "#882255", "#332288"];
+const dashes = [[], [7, 3], [2, 2], [9, 3, 2, 3], [4, 2], [14, 3], [9, 3, 2, 3, 2, 3], [2, 5], [6, 7]];
+
+/** Returns the style of the arrows of a type of message. */
+export const arrowStyle = (index: number): { readonly colour: string; readonly dash: readonly number[] } => ({
+  colour: colours[index % colours.length]!,
+  dash: dashes[index % dashes.length]!,
+});
