@@ -39,8 +39,11 @@ export const comparisonSummary = (
   ].join("\n\n");
 };
 
-export const differenceText = ({ name, a, b }: Difference): string =>
-  `${name.replace(/^(?:workload|options)\./, "")} is ${a} in A, ${b} in B`;
+/** Returns the name of a setting as users type it. */
+export const settingOf = ({ name }: Difference): string => name.replace(/^(?:workload|options)\./, "");
+
+export const differenceText = (difference: Difference): string =>
+  `${settingOf(difference)} is ${difference.a} in A, ${difference.b} in B`;
 
 const pointText = ({ point, repeats, metrics, missing, differences }: PointComparison, sides: Sides): string => {
   const [a, b] = [sides[0].name, sides[1].name];

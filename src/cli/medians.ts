@@ -48,11 +48,11 @@ export const mediansLine = (rows: readonly (readonly RunResult[])[]): string[] =
 export const relativeSpeeds = (rows: readonly (readonly RunResult[])[]): { cells: string[]; note: string } | null => {
   if (rows.length < 2 || rows.some(({ length }) => length < 2)) return null;
   const isOpen = rows[0]![0]!.openLoop !== null;
-  const speedOf: ValueOf = (run) => {
-    const p50 = latencyOf("response", "p50")(run);
-    return isOpen ? p50 && 1 / p50 : run.throughputOpsPerSec;
-  };
-  const speeds = rows.map((runs) => spreadOf(runs, speedOf));
+  const speeds = rows.map((runs) => {
+    if (!isOpen) return spreadOf(runs, (run) => run.throughputOpsPerSec);
+    const p50 = spreadOf(runs, latencyOf("response", "p50"));
+    return p50?.low ? { median: 1 / p50.median, high: 1 / p50.low, low: 1 / p50.high } : null;
+  });
   const highest = Math.max(...speeds.map((speed) => speed?.median ?? 0));
   if (highest === 0) return null;
   const best = speeds.findIndex((speed) => speed?.median === highest);

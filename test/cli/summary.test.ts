@@ -188,9 +188,11 @@ test("an open loop compares latency, because the user has set its throughput", (
     lateMs: response,
     coordinatedMs: response,
   };
-  const runs = [...repeated(0, 8, 8), ...repeated(2, 9, 9)].map((each) => ({ ...each, openLoop }) as RunResult);
+  const runs = [...repeated(0, 8, 8), run(1), run(3, { protocol: "protocol-1", repeat: 1 })].map(
+    (each) => ({ ...each, openLoop }) as RunResult,
+  );
   const rows = linesOf(...runs).filter((line) => /^protocol-\d/.test(line));
-  expect(rows.slice(0, 2).map((line) => cells(line)[2])).toEqual(["1.00", (1 / 1.6).toFixed(2)]);
+  expect(rows.slice(0, 2).map((line) => cells(line)[2])).toEqual(["1.00", (1 / ((1.3 + 1.9) / 2)).toFixed(2)]);
 });
 
 test("a repeat without replies is not left out of the median latency", () => {

@@ -68,9 +68,15 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
       consistency: Flags.string({
         default: "linearizable",
         options: ["linearizable", "sequential"],
+        helpValue: "linearizable|sequential",
         description: "consistency model to check",
       }),
-      model: Flags.string({ default: "kv", options: ["kv"], description: "data type; kv is a key-value store" }),
+      model: Flags.string({
+        default: "kv",
+        options: ["kv"],
+        helpValue: "kv",
+        description: "data type; kv is a key-value store",
+      }),
       timeout: Flags.string({ default: "60s", helpValue: "TIME", description: "time limit" }),
       memory: Flags.string({ default: "1024", helpValue: "MIB", description: "memory limit of the search, in MiB" }),
     }),
@@ -83,11 +89,13 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
       nil: Flags.option({
         ...byDefault("absent"),
         options: ["absent", "any"] as const,
+        helpValue: "absent|any",
         description: "whether a read of nil means an absent key, or matches any state as in Knossos",
       })(),
       order: Flags.option({
         ...byDefault("lines; time for concatenated logs"),
         options: ["lines", "time"] as const,
+        helpValue: "lines|time",
         description: "order events by their position in the file, or by their timestamps",
       })(),
     }),
