@@ -16,7 +16,7 @@ export interface NarrowDrawing {
 export async function drawNarrow(figure: ReportFigure): Promise<NarrowDrawing> {
   const narrow: string[] = [];
   for (;;) {
-    const { usermeta, ...spec } = figure.drawFor({ paper: true, width, part: narrow.length });
+    const { usermeta, ...spec } = figure.drawFor({ paper: true, width, height: Infinity, part: narrow.length });
     const { parts, notes } = usermeta as unknown as PaperMeta;
     narrow.push(await toSvg(spec));
     if (narrow.length >= parts) return { narrow, notes };
