@@ -38,7 +38,7 @@ export async function inColumn(
 async function fitted(figure: ReportFigure, height: number, part: number): Promise<ColumnFigure> {
   let width = usualWidth;
   for (let attempt = 1; ; attempt++) {
-    const { usermeta, ...spec } = figure.drawFor({ paper: true, width, height, part });
+    const { usermeta, ...spec } = figure.drawFor({ paper: true, width, height, part }, printable);
     const svg = await toSvg(JSON.parse(printable(JSON.stringify(spec))) as TopLevelSpec);
     const spare = columnWidth - 2 * margin - sizeOf(svg).width;
     const isGood = spare >= 0 && (spare <= 12 || attempt > 1);

@@ -1,4 +1,4 @@
-/** The CSS of the space-time diagram, which is added to the report's. */
+/** The CSS of the space-time diagram, which is added to the report's, and the styles of its arrows. */
 export const diagramStyle = `
 body.spacetime { max-width: none; }
 .diagram { max-width: none; font-size: 11px; }
