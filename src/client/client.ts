@@ -50,6 +50,11 @@ const rejectionBackoff: Micros = 10_000;
  */
 const failbackTimeouts = 10;
 
+const invalidDraw = (draw: unknown, request: number): UsageError =>
+  new UsageError(
+    `the workload's next(${request}) returned ${JSON.stringify(draw)}; allowed: { operation, shared }, a txn with operations`,
+  );
+
 /**
  * A client has a route and a session for each group. Thousands of clients take turns, so each object that a request
  * touches is a cache miss. That is why a client is itself its session with the first group.
@@ -150,12 +155,7 @@ export class Client extends Session {
     const open = this.#open;
     const { session } = this;
     if (open === null || sequence !== session.sequence || group !== this.group) return;
-    if (result === null) {
-      this.#outstanding--;
-      if (this.#givenUp) return this.#failIfRejected();
-      this.#rejected = true;
-      return this.#host.setTimer(rejectionBackoff, this.#index);
-    }
+    if (result === null) return this.#onRejection();
     this.#rejected = false;
     this.#open = null;
     this.answered++;
@@ -214,6 +214,13 @@ export class Client extends Session {
     return this.#route.replicas.indexOf(this.#asked);
   }
 
+  #onRejection(): void {
+    this.#outstanding--;
+    if (this.#givenUp) return this.#failIfRejected();
+    this.#rejected = true;
+    this.#host.setTimer(rejectionBackoff, this.#index);
+  }
+
   #continueLoop(now: Micros): void {
     if (this.#think === null) this.#next(now, now);
     else if (!this.#stopped) this.#host.setTimer(this.#think(now), this.#index);
@@ -222,10 +229,7 @@ export class Client extends Session {
   #next(now: Micros, due: Micros): void {
     if (this.#stopped) return;
     const draw = this.#source.next(this.requests);
-    if (!isOperation(draw?.operation))
-      throw new UsageError(
-        `the workload's next(${this.requests}) returned ${JSON.stringify(draw)}; allowed: { operation, shared }, a txn with operations`,
-      );
+    if (!isOperation(draw?.operation)) throw invalidDraw(draw, this.requests);
     this.#begin(draw.operation, draw.shared, now, due, draw.kind);
   }
 

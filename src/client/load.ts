@@ -101,9 +101,17 @@ export class Load implements ClientHost, OpenLoopHost {
   readonly #firstClient: number;
   /** This is a multiple of the number of sites, so that all sessions of a client are at its site. */
   readonly #stride: number;
-  /** For each client, what its sessions share. */
-  readonly #shared: { readonly routes: readonly Route[]; readonly sourceOf: (session: number) => OperationSource }[] =
-    [];
+  /** The site of each index, and the nodes of each group. Every request needs both, so they are one load away. */
+  readonly #sites: Uint16Array;
+  readonly #nodes: readonly (readonly NodeId[])[];
+  /**
+   * The routes by group and client, and the source of each client's first session. They are flat lists, because further
+   * objects per client would lie between those that every request touches, and cause cache misses.
+   */
+  readonly #routes: readonly Route[][];
+  readonly #sources: OperationSource[] = [];
+  /** In an open loop, these return the source of each session of a client. */
+  readonly #sessionSources: ((session: number) => OperationSource)[] = [];
   /** With `commands`, how many operations of the load each client has completed. */
   readonly #operations: number[] = [];
   #sample: FinalSample | null = null;
@@ -121,7 +129,10 @@ export class Load implements ClientHost, OpenLoopHost {
     this.#firstClient = firstClient;
     this.#stride = Math.ceil(clients / generators / sites.length) * sites.length;
     this.capacity = this.#stride * (openLoop?.outstanding ?? 1);
+    this.#sites = new Uint16Array(this.capacity).map((_, index) => sites[this.numberOf(index) % sites.length]!);
+    this.#nodes = groups.map(({ nodes }) => nodes);
     this.history = plan.history ?? null;
+    this.#routes = groups.map(() => []);
     this.readObservers = groups.map(({ reads }) => reads);
     // The clients of a site share these lists, to save cache misses.
     const orders = sites.map((site) =>
@@ -134,8 +145,10 @@ export class Load implements ClientHost, OpenLoopHost {
       if (drawsStarts) this.starts.push(random.below(startSpread));
       const drawn = workload.create({ client, clients, site, sites: sites.length, random }, workloadOptions);
       const source = keyPrefix === undefined ? drawn : prefixed(drawn, keyPrefix);
-      const routes = groups.map(({ members }, group) => new Route(orders[site]![group]!, members));
-      this.#shared.push({ routes, sourceOf: openLoop === null ? () => source : shareable(source) });
+      for (const [group, { members }] of groups.entries())
+        this.#routes[group]!.push(new Route(orders[site]![group]!, members));
+      if (openLoop !== null) this.#sessionSources.push(shareable(source));
+      this.#sources.push(this.#sessionSources.at(-1)?.(0) ?? source);
       if (openLoop === null) this.#clientAt(own.length);
       own.push(client);
     }
@@ -159,8 +172,7 @@ export class Load implements ClientHost, OpenLoopHost {
   }
 
   siteOf(index: number): number {
-    const { sites } = this.#plan;
-    return sites[this.numberOf(index) % sites.length]!;
+    return this.#sites[index]!;
   }
 
   get open(): number {
@@ -203,8 +215,7 @@ export class Load implements ClientHost, OpenLoopHost {
     if (this.#sample !== null || this.rejected > 0) return false;
     if (history !== this.history && (this.abandoned > 0 || this.#hasOrphans)) return false;
     this.history = history;
-    const sources = this.#shared.map(({ sourceOf }) => sourceOf(0));
-    this.#sample = new FinalSample(sources, this.#host.now);
+    this.#sample = new FinalSample(this.#sources, this.#host.now);
     this.#sample.begin(this.#submit);
     return true;
   }
@@ -217,7 +228,7 @@ export class Load implements ClientHost, OpenLoopHost {
   }
 
   hinted(group: GroupId, hint: RoutingHint, site?: number): void {
-    const isNews = this.#shared.map(({ routes }, index) => this.#isAt(site, index) && routes[group]!.setHint(hint));
+    const isNews = this.#routes[group]!.map((route, index) => this.#isAt(site, index) && route.setHint(hint));
     this.#forEachAt(site, (client, index) => {
       if (isNews[index % this.#stride]! && client.group === group) client.hintChanged(this.#host.now);
     });
@@ -225,8 +236,9 @@ export class Load implements ClientHost, OpenLoopHost {
 
   /** With `index`, only that session and its route hear of the change. */
   membersChanged(group: GroupId, members: ReplicaSet, changes: number, index?: number): void {
-    const shared = index === undefined ? this.#shared : [this.#shared[index % this.#stride]!];
-    for (const { routes } of shared) routes[group]!.membersChanged(members, changes);
+    const routes = this.#routes[group]!;
+    for (const route of index === undefined ? routes : [routes[index % this.#stride]!])
+      route.membersChanged(members, changes);
     if (index === undefined) this.clients.forEach((client) => client.membersChanged());
     else this.clients[index]!.membersChanged();
   }
@@ -244,11 +256,11 @@ export class Load implements ClientHost, OpenLoopHost {
   // --- ClientHost. All clients share this one object, to save cache misses. ---
 
   reachable(replica: ReplicaId, index: number, group: GroupId): boolean {
-    return this.#host.reachable(this.#plan.groups[group]!.nodes[replica]!, index);
+    return this.#host.reachable(this.#nodes[group]![replica]!, index);
   }
 
   send(to: ReplicaId, request: Request, index: number, group: GroupId): void {
-    this.#host.send(this.#plan.groups[group]!.nodes[to]!, group, request, index);
+    this.#host.send(this.#nodes[group]![to]!, group, request, index);
   }
 
   setTimer(delay: Micros, index: number): void {
@@ -272,12 +284,9 @@ export class Load implements ClientHost, OpenLoopHost {
     index: number,
   ): void {
     const { now } = this.#host;
-    const { recorder, recovery, commands, keyPrefix } = this.#plan;
+    const { recorder, recovery, commands } = this.#plan;
     const client = this.clients[index]!;
-    if (this.history !== null) {
-      const position = this.readObservers[client.group]!.positionOf(request.client);
-      this.history.returned(this.numberOf(index), ownPart(result, keyPrefix ?? ""), now, position);
-    }
+    if (this.history !== null) this.#recordReply(this.history, request, result, index);
     this.#host.returned?.(request, result, index);
     this.answered++;
     if (this.#sample !== null) return this.#sample.answered(index, now, this.#submit);
@@ -316,15 +325,21 @@ export class Load implements ClientHost, OpenLoopHost {
 
   // --- Helpers. ---
 
+  #recordReply(history: RecordedHistory, request: Request, result: OperationResult, index: number): void {
+    const position = this.readObservers[this.clients[index]!.group]!.positionOf(request.client);
+    history.returned(this.numberOf(index), ownPart(result, this.#plan.keyPrefix ?? ""), this.#host.now, position);
+  }
+
   #clientAt(index: number): Client {
     return (this.clients[index] ??= this.#createClient(index));
   }
 
   #createClient(index: number): Client {
     const { sites, requestTimeout } = this.#plan;
-    const { routes, sourceOf } = this.#shared[index % this.#stride]!;
+    const client = index % this.#stride;
+    const routes = this.#routes.map((ofGroup) => ofGroup[client]!);
     const number = this.numberOf(index);
-    const source = sourceOf(Math.floor(index / this.#stride));
+    const source = this.#sessionSources[client]?.(Math.floor(index / this.#stride)) ?? this.#sources[client]!;
     const usual = thinkOf(this.#plan, number, sites.length);
     const think = this.#host.think === undefined ? usual : this.#host.think(usual);
     return new Client(this.#firstClient + number, routes, source, requestTimeout, this, index, think);
