@@ -30,7 +30,9 @@ export const tenuresOf = (run: RunResult): Tenure[] => {
   const leaders = elected.filter(({ replica }, index) => replica !== elected[index - 1]?.replica);
   return leaders.map((each, index) => {
     const untilMs = leaders[index + 1]?.atMs ?? Math.max(each.atMs, durationMs);
-    return { ...each, untilMs, opsPerSec: throughputDuring(timeline, each.atMs, untilMs) };
+    // The window of an election counts for the new leader alone, because it serves the backlog in that window.
+    const endMs = index + 1 < leaders.length ? untilMs - (untilMs % timeline.windowMs) : untilMs;
+    return { ...each, untilMs, opsPerSec: throughputDuring(timeline, each.atMs, endMs) };
   });
 };
 

@@ -3,6 +3,7 @@ import { summary } from "../../src/cli/summary.ts";
 import { LeaderHistory } from "../../src/measure/leaders.ts";
 import { throughputAround } from "../../src/report/faults.ts";
 import { leaderTable } from "../../src/report/tables/leaders.ts";
+import { tenuresOf } from "../../src/result/leaders.ts";
 import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 
 const timeline = { windowMs: 1000, completed: [10, 10, 30, 30, 30] };
@@ -31,6 +32,12 @@ test("a leader that stays has no table, but one from the warm-up that was not as
   expect(leaderTable([led([first]), led([]), led(undefined)])).toBe(null);
   expect(sectionsOf(sourceOf(resultOf(led([first]))))[0].conditions).not.toContain("first leader");
   expect(leaderTable([led([{ ...second, atMs: 0 }])]).rows).toHaveLength(1);
+});
+
+test("the backlog that a new leader serves does not count for the old one", () => {
+  const backlog = { windowMs: 1000, completed: [10, 0, 20, 10, 10] };
+  const tenures = tenuresOf(led([first, { ...second, atMs: 2200 }], { timeline: backlog }));
+  expect(tenures.map(({ opsPerSec }) => opsPerSec)).toEqual([5, 40 / 3]);
 });
 
 test("a leader that is elected again is no new leader", () => {
