@@ -4,12 +4,12 @@
  */
 import { RecordedHistory } from "../check/recorded-history.ts";
 import type { Reader } from "../core/bytes.ts";
-import { uint } from "../core/codec.ts";
 import type { Micros } from "../core/ids.ts";
 import type { KeyResult, Operation, OperationResult } from "../core/operation.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import type { StateMachine } from "../engine/machine.ts";
-import { answer, call, decode, encode, serviceKey, type Answer } from "../machines/service/calls.ts";
+import { call, decode, decodeLatest, encode, reply, serviceKey } from "../machines/service/calls.ts";
+import type { Cursor, Reply } from "../machines/service/calls.ts";
 import { ServiceMachine } from "../machines/service/machine.ts";
 import { ServiceState } from "../machines/service/state.ts";
 import type { Coverage } from "../sim/coverage.ts";
@@ -44,7 +44,7 @@ interface OpenRequest {
 interface AnsweredCall {
   readonly client: number;
   readonly call: Uint8Array;
-  readonly answer: Answer;
+  readonly answer: Reply;
 }
 
 /** A history that checks the operations on the service's key itself, and records all others as usual. */
@@ -56,6 +56,8 @@ export class ServiceHistory extends RecordedHistory {
   readonly #open = new Map<number, OpenRequest>();
   readonly #revisionSeenBy = new Map<number, number>();
   #revisionSeen = 0;
+  /** The identity that the first reply with a revision above 0 has shown. */
+  #store: number | undefined;
   readonly #answered: AnsweredCall[] = [];
   /** The idempotency keys whose calls have been answered without `repeated`. */
   readonly #executedKeys = new Set<string>();
@@ -85,8 +87,8 @@ export class ServiceHistory extends RecordedHistory {
     if (request === undefined) return super.returned(client, result, now, position);
     this.#open.delete(client);
     const { value } = result as KeyResult;
-    if (request.call === null) this.#checkRevision(client, request, value === null ? 0 : decode(uint, value));
-    else this.#checkAnswer(request, { client, call: request.call, answer: decode(answer, new Uint8Array(value!)) });
+    if (request.call === null) this.#checkCursor(client, request, decodeLatest(value));
+    else this.#checkAnswer(request, { client, call: request.call, answer: decode(reply, new Uint8Array(value!)) });
   }
 
   override failed(client: number, now: Micros): void {
@@ -106,7 +108,7 @@ export class ServiceHistory extends RecordedHistory {
     else if (got.repeated) this.#coverage.reached("service call answered from the idempotency cache");
     else {
       if (got.type === "unmet") this.#coverage.reached("service call with an unmet condition");
-      this.#checkRevision(client, request, got.revision);
+      this.#checkCursor(client, request, got);
       const key = decode(call, answered.call).idempotency?.key;
       if (key !== undefined && this.#executedKeys.has(key))
         this.#report("exactlyOnce", `client ${client}: the call with idempotency key "${key}" was executed again`);
@@ -115,7 +117,9 @@ export class ServiceHistory extends RecordedHistory {
     this.#answered.push(answered);
   }
 
-  #checkRevision(client: number, { minRevision }: OpenRequest, revision: number): void {
+  #checkCursor(client: number, { minRevision }: OpenRequest, { revision, store }: Cursor): void {
+    if (revision > 0 && store !== (this.#store ??= store))
+      this.#report("linearizable", `client ${client} got the identity ${store}, but another reply had ${this.#store}`);
     if (revision < minRevision)
       this.#report(
         this.#readBy === "local" ? "reads" : "linearizable",
@@ -133,8 +137,8 @@ export class ServiceHistory extends RecordedHistory {
     const state = new ServiceState();
     for (const each of this.#answered.toSorted((a, b) => rankOf(a) - rankOf(b))) {
       const expected = state.execute(each.call);
-      if (Buffer.compare(expected, encode(answer, each.answer)) === 0) continue;
-      const [got, wanted] = [textOf(each.answer), textOf(decode(answer, expected))];
+      if (Buffer.compare(expected, encode(reply, each.answer)) === 0) continue;
+      const [got, wanted] = [textOf(each.answer), textOf(decode(reply, expected))];
       return this.#report(
         "linearizable",
         `client ${each.client} got ${got}, but the calls before it lead to ${wanted}`,
@@ -157,5 +161,5 @@ const rankOf = ({ call: encoded, answer: got }: AnsweredCall): number => {
   return 2 * got.revision + (writes ? 0 : 1);
 };
 
-const textOf = (got: Answer): string =>
+const textOf = (got: Reply): string =>
   JSON.stringify(got, (_, value: unknown) => (value instanceof Uint8Array ? new TextDecoder().decode(value) : value));

@@ -30,12 +30,20 @@ const stepOf = (random: Random, value: Uint8Array): Step => {
   return { type, key: pick(random, ["a", "b"]), value };
 };
 
+/** There are few identities, so that the cursors of conditions often have the right one. */
+const storeOf = (random: Random): number => random.below(4);
+
 const conditionOf = (random: Random): Condition => {
   const key = pick(random, keys);
+  const cursors = Array.from({ length: random.below(6) }, () => ({
+    revision: random.below(8),
+    store: storeOf(random),
+  }));
   return pick<Condition>(random, [
     { type: "present", key },
     { type: "value", key, value: null },
     { type: "revision", key, revision: random.below(8) },
+    { type: pick(random, ["oneOf", "noneOf"] as const), key, cursors },
   ]);
 };
 
@@ -52,6 +60,7 @@ export const withService = (workload: Workload, share: number | undefined, seed:
     const name = `${client}.${sequence}`;
     const reused = kind === 3 ? earlier?.idempotency?.key : undefined;
     const drawn = {
+      store: storeOf(random),
       idempotency: kind < 8 ? { key: reused ?? name, digest: `1:${name}` } : null,
       conditions: random.below(3) === 0 ? [conditionOf(random)] : [],
       steps: Array.from({ length: 1 + random.below(3) }, () => stepOf(random, uniqueValue(client, sequence, 1))),

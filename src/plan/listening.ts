@@ -1,7 +1,7 @@
-/** Validates the flags that say where a service or a watched run listens, and which tokens it accepts. */
+/** Validates the flags that say where a service or a watched run listens, and which tokens and origins it accepts. */
 import { createSecureContext } from "node:tls";
 import { UsageError } from "../core/errors.ts";
-import { spelled } from "../core/spelling.ts";
+import { excerpt, parseList, spelled } from "../core/spelling.ts";
 import { readText, readTyped } from "../text/file.ts";
 import type { Address } from "../transport/tcp/endpoint.ts";
 import { isLoopback, parseAddress } from "./address.ts";
@@ -15,6 +15,8 @@ export interface Listening extends Address {
   readonly secure: { readonly cert: string; readonly key: string } | null;
   /** This is null if no token is required. */
   readonly tokens: ReadonlyMap<string, Role> | null;
+  /** The origins of other web pages that may use the API, as browsers send them. "*" stands for all. */
+  readonly origins: readonly string[];
 }
 
 export interface ListenFlags {
@@ -22,6 +24,7 @@ export interface ListenFlags {
   readonly "tls-cert"?: string | undefined;
   readonly "tls-key"?: string | undefined;
   readonly tokens?: string | undefined;
+  readonly "allow-origin"?: readonly string[] | undefined;
 }
 
 const shortestToken = 16;
@@ -48,7 +51,21 @@ export const listeningOf = (flags: ListenFlags, port: number): Listening => {
     ...address,
     secure: cert === undefined ? null : secureOf(cert, key!),
     tokens: tokens === undefined ? null : tokensOf(tokens),
+    origins: (flags["allow-origin"] ?? []).flatMap(parseList).map(originOf),
   };
+};
+
+/** Normalizes letter case, a default port and a final slash. Apps and browser extensions have schemes of their own. */
+const originOf = (typed: string): string => {
+  if (typed === "*") return typed;
+  const url = URL.parse(typed);
+  const isWebPage = url !== null && /^[\w.:[\]-]+$/.test(url.host) && !/^(?:wss?|ftp|file):/.test(url.protocol);
+  const origin = isWebPage ? `${url.protocol}//${url.host}` : undefined;
+  if (origin !== undefined && url!.href.replace(/\/$/, "") === origin) return origin;
+  const example = origin ?? "http://localhost:5173";
+  throw new UsageError(
+    `--allow-origin ${excerpt(typed, 100)}: is not an origin; allowed: SCHEME://HOST[:PORT] without a path, such as ${example}, or * alone for all`,
+  );
 };
 
 const secureOf = (certFile: string, keyFile: string): Listening["secure"] => {

@@ -33,6 +33,7 @@ export interface ServeFlags extends ListenFlags {
   readonly id?: string | undefined;
   readonly "read-by"?: string | undefined;
   readonly timeout: string;
+  readonly "no-store-identity"?: boolean | undefined;
 }
 
 export interface ServicePlan {
@@ -45,6 +46,8 @@ export interface ServicePlan {
   readonly readBy: ReadKind;
   /** How long a request is retried, in ms. */
   readonly timeout: number;
+  /** Whether a new store gets an identity. */
+  readonly identifiesStore: boolean;
 }
 
 const defaultPort = 7379;
@@ -62,7 +65,16 @@ export const servicePlanOf = async (flags: ServeFlags, cwd: string): Promise<Ser
   const { id = flags.cluster === undefined ? "all" : null } = flags;
   const named = (ids: string): number[] => [...new Set(parseList(ids).map((each) => memberOf(each, config.replicas)))];
   const starts = id === null ? [] : id.toLowerCase() === "all" ? all : named(id);
-  return { file, config, protocol, starts, listening, readBy, timeout };
+  return {
+    file,
+    config,
+    protocol,
+    starts,
+    listening,
+    readBy,
+    timeout,
+    identifiesStore: flags["no-store-identity"] !== true,
+  };
 };
 
 const refuseMixed = (flags: ServeFlags): void => {

@@ -189,7 +189,11 @@ export class Controls {
     const meant = typeof named === "number" ? [named] : this.#links.replicas;
     if (meant.every((replica) => this.#nodes.processOf(replica) !== null)) return;
     const own = this.#links.replicas.filter((replica) => this.#nodes.processOf(replica) !== null);
-    throw new Refusal("conflict", `${named}: allowed: the replicas that this service has started: ${own.join(", ")}`);
+    const why =
+      typeof named === "number"
+        ? `replica ${named} was not started by this gateway`
+        : `${named} may include replicas that this gateway has not started`;
+    throw new Refusal("conflict", `${why}; allowed: replica ${own.join(", ")}`);
   }
 
   #whyNot(fault: Fault): string {

@@ -7,11 +7,13 @@ export const statuses = {
   forbidden: 403,
   "not-found": 404,
   "method-not-allowed": 405,
+  timeout: 408,
   conflict: 409,
   gone: 410,
   "condition-failed": 412,
   "too-large": 413,
   "idempotency-key-reused": 422,
+  "headers-too-large": 431,
   unavailable: 503,
   "outcome-unknown": 504,
   "store-full": 507,
@@ -27,5 +29,10 @@ export class Refusal extends Error {
     super(message);
     this.reason = reason;
     this.details = details;
+  }
+
+  /** The JSON that the client gets. */
+  get body(): object {
+    return { error: this.reason, message: this.message, ...this.details };
   }
 }

@@ -39,7 +39,7 @@ export interface ServiceHooks {
  * started has ended.
  */
 export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: AbortSignal): Promise<void> => {
-  const { file, config, protocol, listening, readBy, timeout } = plan;
+  const { file, config, protocol, listening, readBy, timeout, identifiesStore } = plan;
   const replicas = config.replicas.length;
   const members = membersAtFirst({ replicas, spares: config.spares });
   const nodes = new LocalNodes(
@@ -56,9 +56,9 @@ export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: Abor
   links.on("received", (replica, message) => message.type === "state" && monitor.record(replica, message.state));
   const homes = plan.starts.filter((node) => node < replicas);
   const witnesses = capabilitiesOf(protocol).witnesses(replicas, config.protocolOptions);
-  const gateway = new Gateway(links, { members, witnesses, homes, readBy, timeout });
+  const gateway = new Gateway(links, { members, witnesses, homes, readBy, timeout, identifiesStore });
   const controls = new Controls(config, protocol, links, nodes, monitor);
-  const changes = new Changes();
+  const changes = new Changes(gateway);
 
   const server = new HttpServer(listening);
   const registry = new Registry();
@@ -82,7 +82,7 @@ export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: Abor
   try {
     const url = await server.listen();
     await started(plan, links, nodes, hooks, signal);
-    void changes.follow(gateway, replicas);
+    void changes.follow(replicas);
     if (signal.aborted) return;
     hooks.ready(url);
     await new Promise((resolve) => signal.addEventListener("abort", resolve));

@@ -43,13 +43,13 @@ test.each([
   ["an entry", null, { type: "put", key: "k", value: Uint8Array.of(1) }, 1],
   ["only an idempotency key", { key: "i", digest: "d" }, { type: "get", key: "k" }, 0],
 ])("a snapshot with %s of the service is refused by the key-value machine", (_, idempotency, step, revision) => {
-  const value = encode(call, { idempotency, conditions: [], steps: [step] });
+  const value = encode(call, { store: 7, idempotency, conditions: [], steps: [step] });
   const request = { client: 1, sequence: 0, operation: { type: "swap", key: serviceKey, value } };
   const snapshot = after(createServiceMachine, request).snapshot();
   expect(() => started().engine.install(snapshot)).toThrow("contains data of the service");
   const { engine } = started({ machine: createServiceMachine });
   engine.install(snapshot);
-  expect(serviceOf(engine.machine).revision).toBe(revision);
+  expect(serviceOf(engine.machine)).toMatchObject({ revision, store: revision > 0 ? 7 : 0 });
   expect(engine.snapshot()).toEqual(snapshot);
 });
 

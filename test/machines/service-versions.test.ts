@@ -1,6 +1,6 @@
 /** Calls stay in journals and digests in snapshots, so their bytes change only with their versions. */
 import { expect, test } from "vitest";
-import { answer, call, decode, encode } from "../../src/machines/service/calls.ts";
+import { answer, call, decode, decodeLatest, encode, encodeLatest } from "../../src/machines/service/calls.ts";
 import { ServiceState } from "../../src/machines/service/state.ts";
 import { digestOf } from "../../src/serve/http/calls.ts";
 
@@ -15,8 +15,19 @@ test("a call is written with its version, and read with or without one", () => {
   expect(decode(call, Uint8Array.of(1, 1, 105, 1, 100, ...body)).idempotency).toEqual({ key: "i", digest: "d" });
 });
 
+test("version 3 has the proposed identity before the rest", () => {
+  const asked = { store: 9, idempotency: null, conditions, steps };
+  expect([...encode(call, asked)]).toEqual([3, 9, 0, ...body]);
+  expect(decode(call, Uint8Array.of(3, 9, 0, ...body))).toEqual(asked);
+});
+
+test("the reserved key has the revision, and then the identity unless there is none", () => {
+  expect([...encodeLatest({ revision: 5, store: 9 }), ...encodeLatest({ revision: 5, store: 0 })]).toEqual([5, 9, 5]);
+  expect(decodeLatest(Uint8Array.of(5))).toEqual({ revision: 5, store: 0 });
+});
+
 test("a call of a later version is refused", () => {
-  expect(() => decode(call, Uint8Array.of(3, 0, ...body))).toThrow("a service call of version 3: known are 1 to 2");
+  expect(() => decode(call, Uint8Array.of(4, 0, ...body))).toThrow("a service call of version 4: known are 1 to 3");
 });
 
 test("a digest names its version, and equals the one that was stored without it", () => {

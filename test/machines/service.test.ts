@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { Reader, Writer } from "../../src/core/bytes.ts";
-import { answer, call, decode, encode, serviceLimits } from "../../src/machines/service/calls.ts";
+import { call, decode, encode, reply, serviceLimits } from "../../src/machines/service/calls.ts";
 import { ServiceState } from "../../src/machines/service/state.ts";
 import { isLong } from "../support/tiers.ts";
 
@@ -8,7 +8,7 @@ const bytesOf = (text) => new TextEncoder().encode(text);
 const put = (key, text = "v") => ({ type: "put", key, value: bytesOf(text) });
 const large = (key) => ({ type: "put", key, value: new Uint8Array(serviceLimits.value) });
 const ask = (state, steps, more = {}) =>
-  decode(answer, state.execute(encode(call, { idempotency: null, conditions: [], steps, ...more })));
+  decode(reply, state.execute(encode(call, { idempotency: null, conditions: [], steps, ...more })));
 const once = (key, digest = "d") => ({ idempotency: { key, digest } });
 const range = (state, more) =>
   state.find({ type: "range", prefix: "", from: "", to: null, limit: 1000, values: true, ...more });
@@ -50,6 +50,37 @@ describe("a call", () => {
     ask(state, [put("a")]);
     expect(ask(state, [put("b")], asked)).toMatchObject({ type: "unmet", repeated: true });
     expect(ask(state, [put("c")], once("k", "other")).type).toBe("keyReused");
+  });
+});
+
+describe("the store's identity", () => {
+  test("is the one that the call of its first change proposes", () => {
+    const state = new ServiceState();
+    const calls = [[{ type: "get", key: "a" }], [put("a")], [put("a")]];
+    expect(calls.map((steps, i) => ask(state, steps, { store: 7 + i }).store)).toEqual([0, 8, 8]);
+  });
+
+  test("stays absent if an earlier version made the first change", () => {
+    const state = new ServiceState();
+    ask(state, [put("a")]);
+    expect(ask(state, [put("a")], { store: 7 }).store).toBe(0);
+  });
+
+  test.each([
+    ["a", 1, 7, true],
+    ["a", 1, 0, true],
+    ["a", 1, 8, false],
+    ["a", 2, 7, false],
+    ["absent", 0, 0, false],
+  ])("of key %s, the cursor %i of store %i matches: %s", (key, revision, store, isMatch) => {
+    const state = new ServiceState();
+    ask(state, [put("a")], { store: 7 });
+    const cursors = [
+      { revision: 9, store: 7 },
+      { revision, store },
+    ];
+    const holds = (type) => ask(state, [], { conditions: [{ type, key, cursors }] }).type === "done";
+    expect([holds("oneOf"), holds("noneOf")]).toEqual([isMatch, !isMatch]);
   });
 });
 

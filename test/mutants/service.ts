@@ -36,7 +36,17 @@ export const service: readonly Mutant[] = [
   }),
   mutant("SV-5", "the reserved key holds the revision before the latest call", ["linearizable", "reads"], {
     file: machine,
-    find: "encode(uint, this.extension.revision)",
-    replace: "encode(uint, Math.max(0, this.extension.revision - 1))",
+    find: "encodeLatest(this.extension)",
+    replace: "encodeLatest({ store: this.extension.store, revision: Math.max(0, this.extension.revision - 1) })",
+  }),
+  mutant("SV-6", "the service does not restore its identity from a snapshot", ["converged", "linearizable"], {
+    file: machine,
+    find: "this.extension.store = decodeLatest(value).store;",
+    replace: "",
+  }),
+  mutant("SV-7", "each change gives the service another identity", ["linearizable"], {
+    file: state,
+    find: "this.revision === 0 && draft.changes.length > 0",
+    replace: "draft.changes.length > 0",
   }),
 ];

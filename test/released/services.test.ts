@@ -41,4 +41,6 @@ it.each(byTier(["raft"], protocols))("%s: the service starts and recognizes retr
   expect(other.json.error).toBe("idempotency-key-reused");
   expect((await service.ask("GET", "/v1/kv?to=long")).json.entries).toEqual(expected.entries);
   expect((await service.ask("PUT", "/v1/kv/new", "1")).json.revision).toBe(expected.replicas[0].revision + 1);
+  // The clients of such a store may depend on plain revisions.
+  expect((await service.ask("GET", "/v1/kv/new")).headers.get("ETag")).toBe(`"${expected.replicas[0].revision + 1}"`);
 });

@@ -7,11 +7,13 @@ import { request as requestSecurely } from "node:https";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text as textOf } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { until } from "../support/cluster.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { Service, Subscriber } from "../support/service.ts";
 import { everyNth, isLong } from "../support/tiers.ts";
+import { askDescribed } from "./described.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-serve-"));
 let service;
@@ -23,7 +25,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-const ask = (...args) => service.ask(...args);
+const ask = (...args) => askDescribed(service, ...args);
 const json = async (...args) => (await ask(...args)).json;
 
 const append = (replica, text) => ask("POST", `/v1/append/once?replica=${replica}`, text, { "Idempotency-Key": "k" });
@@ -34,7 +36,7 @@ describe("keys", () => {
     for (const query of ["replica=0", "replica=1&consistency=sequential", `replica=2&after=${revision}`]) {
       const { json: read, headers } = await ask("GET", `/v1/kv/a/b%20ü?${query}`);
       expect(read).toEqual({ key: "a/b ü", value: "hello", revision });
-      expect([headers.get("Paxbench-Replica"), headers.get("ETag")]).toEqual([query[8], `"${revision}"`]);
+      expect([headers.get("Paxbench-Replica"), Number(headers.get("ETag").slice(1, -1))]).toEqual([query[8], revision]);
     }
     expect(await json("DELETE", "/v1/kv/a/b%20ü")).toMatchObject({ deleted: true });
     expect(await json("DELETE", "/v1/kv/a/b%20ü")).toMatchObject({ deleted: false });
@@ -98,10 +100,11 @@ test("without a quorum a sequential read is answered, and the others say what to
     ["GET", "/v1/kv/stale?consistency=sequential"],
     ["GET", "/v1/kv/stale"],
     ["PUT", "/v1/kv/late", "v"],
-    ["GET", "/health"],
+    ["GET", "/health", undefined, { Accept: "text/event-stream" }],
+    ["GET", "/v1/kv/stale", undefined, { Accept: "text/event-stream" }],
   ];
   const answers = await Promise.all(asked.map((each) => ask(...each)));
-  expect(answers.map(({ status }) => status)).toEqual([200, 503, 504, 503]);
+  expect(answers.map(({ status }) => status)).toEqual([200, 503, 504, 503, 503]);
   expect(answers[2].json.message).toMatch(/Idempotency-Key/);
   // An EventSource comes again after that, and not after a 503.
   expect([(await stream).status, await (await stream).text()]).toEqual([200, expect.stringMatching(/^event: error/)]);
@@ -178,13 +181,45 @@ describe("bad input", () => {
       ["POST", "/v1/cas/k", { expected: null, value: "\ud800" }, 400, /half a surrogate/],
       ["PUT", "/v1/kv/%FF", "v", 400, /write % itself as %25/],
       ["POST", "/v1/increment/k", "5", 400, /takes none/],
-      ["PATCH", "/v1/kv/k", "v", 405, /GET, PUT, DELETE/],
+      ["PATCH", "/v1/kv/k", "v", 405, /GET, HEAD, PUT, DELETE, OPTIONS/],
       ["GET", "/v2", undefined, 404, /openapi/],
       ["POST", "/v1/cluster/steps", { crash: "; rm x" }, 400, /no replica/],
+      ["POST", "/v1/cluster/steps", { crsh: 1 }, 400, /did you mean crash.*one of crash, restart, pause, cut, .*heal$/],
+      ["POST", "/v1/cluster/steps", {}, 400, /has 0 steps.*heal$/],
+      ["POST", "/v1/cluster/steps", { wipe: 1 }, 409, /a service cannot do that/],
+      ["PUT", "/v1/kv", '{"entries":[{"key":12345678901234567890,"value":"x"}]}', 400, /key: allowed: a text in/],
+      ["POST", "/v1/txn", { do: [{ op: "delete", key: 1.1 }] }, 400, /key: allowed: a text in/],
+      ["POST", "/v1/txn", { do: [{ op: "publish", topic: 1, value: "" }] }, 400, /topic: allowed: a text in/],
+      ["POST", "/v1/txn", { if: [{ key: 1, revision: 0 }], do: [{ op: "get", key: "k" }] }, 400, /if.0.*in quotes/],
+      ["GET", "/v1/watch?after=1.000000000000000000001x", undefined, 400, /after: allowed: a revision/],
       ["POST", "/v1/cluster/steps", { add: 1 }, 409, /members of EPaxos do not change, because/],
     ].map(([method, path, ...rest]) => [method, path.slice(0, 40), path, ...rest]),
   )("%s %s", async (method, _, path, body, status, message) => {
     expect(await ask(method, path, body)).toMatchObject({ status, json: { message: expect.stringMatching(message) } });
+  });
+
+  test.each([
+    ["GET /v1/kv?key=café", "", 400, /caf%C3%A9/],
+    ["PUT /v1/kv/a\\b", "", 400, /%5C/],
+    ["PUT /v1/kv/a/%2E%2E/b", "", 400, /%2F/],
+    ["PUT /v1/kv/a/../b", "", 400, /%2F/],
+    ["GET /v1/keys", `Cookie: ${"c".repeat(2 ** 14)}\r\n`, 431, /at most 16384 bytes/],
+    ["POST /v1/increment/q", "Transfer-Encoding: chunked\r\n\r\n1\r\n5\r\n0\r\n", 400, /takes none/],
+  ])("%s, which fetch cannot send, is refused with a message", async (line, rest, status, message) => {
+    const socket = connect(Number(new URL(service.url).port), "127.0.0.1");
+    socket.write(`${line} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n${rest}\r\n`);
+    const [head, body] = (await textOf(socket)).split("\r\n\r\n");
+    expect([head.split(" ")[1], JSON.parse(body).message]).toEqual([String(status), expect.stringMatching(message)]);
+  });
+
+  test("a key with dots between its slashes is reached if the slashes are encoded", async () => {
+    expect((await json("PUT", "/v1/kv/a%2F..%2Fb", "v")).key).toBe("a/../b");
+  });
+
+  test("named keys whose values do not fit into one reply are refused, not left out", async () => {
+    await ask("PUT", "/v1/kv/large", "v".repeat(2 ** 19));
+    expect((await ask("GET", `/v1/kv?${"key=large&".repeat(5)}`)).json.error).toBe("too-large");
+    await ask("DELETE", "/v1/kv/large");
   });
 
   test("a condition is not passed over where a route has none", async () => {
@@ -228,6 +263,7 @@ describe("bad input", () => {
     const metrics = await (await fetch(`${service.url}/metrics`)).text();
     expect(metrics).toMatch(/^paxbench_replica_up\{replica="2"\} 1$/m);
     expect(metrics).not.toMatch(/Cookie/);
+    expect(metrics).not.toMatch(/^# TYPE \w+_total gauge/m);
   });
 });
 
@@ -240,6 +276,16 @@ test("the description has every route of the manual, and the manual every route"
   expect(new Set([...manual.matchAll(/^\| `((?:GET|PUT|POST|DELETE) [^`]+)`/gm)].map(([, route]) => route))).toEqual(
     new Set(described),
   );
+});
+
+test("the description names each operation once, and has the steps that this service allows", async () => {
+  const document = await json("GET", "/openapi.json");
+  const ids = Object.values(document.paths).flatMap((methods) =>
+    Object.values(methods).map(({ operationId }) => operationId),
+  );
+  expect(new Set(ids.filter((id) => /^\w+$/.test(id))).size).toBe(ids.length);
+  const { schema } = document.paths["/v1/cluster/steps"].post.requestBody.content["application/json"];
+  expect(schema.anyOf.flatMap(({ required }) => required)).toEqual((await service.cluster()).steps);
 });
 
 test.runIf(isLong)("a run on its cluster is checked while its clients go on", async () => {

@@ -28,7 +28,16 @@ export class Service {
   async ask(method, path, body, headers = {}) {
     const sent = typeof body === "object" && !(body instanceof Uint8Array) ? JSON.stringify(body) : body;
     const response = await fetch(this.url + path, { method, headers, ...(sent !== undefined && { body: sent }) });
-    return { status: response.status, headers: response.headers, json: await response.json() };
+    const text = await response.text();
+    return { status: response.status, headers: response.headers, json: text === "" ? null : JSON.parse(text) };
+  }
+
+  /** Returns the first `count` server-sent events, or fewer if the stream ends, as an EventSource would request them. */
+  async events(path, count, headers = {}) {
+    const response = await fetch(this.url + path, { headers: { Accept: "text/event-stream", ...headers } });
+    const events = [];
+    for await (const event of eventsOf(response)) if (events.push(event) === count) break;
+    return events;
   }
 
   async cluster() {
@@ -48,7 +57,10 @@ export class Service {
 }
 
 async function* serverSent(url, after, signal) {
-  const response = await fetch(url, { headers: { "Last-Event-ID": String(after) }, signal });
+  yield* eventsOf(await fetch(url, { headers: { "Last-Event-ID": String(after) }, signal }));
+}
+
+export async function* eventsOf(response) {
   let rest = "";
   for await (const text of response.body.pipeThrough(new TextDecoderStream())) {
     const events = (rest + text).split("\n\n");

@@ -58,6 +58,14 @@ export default class Serve extends Command {
       }),
       timeout: Flags.string({ default: "10s", helpValue: "TIME", description: "how long to retry a request" }),
       ...listenFlags("127.0.0.1:7379"),
+      "allow-origin": Flags.string({
+        ...repeatable,
+        helpValue: "ORIGIN",
+        description: "let web pages of this origin use the API (CORS), or * for all; repeatable",
+      }),
+      "no-store-identity": Flags.boolean({
+        description: "give a new store no identity, so that its ETags and event IDs are plain revisions",
+      }),
     }),
   };
 
@@ -73,6 +81,8 @@ export default class Serve extends Command {
       ready: (url: string) => this.log(`${about}: open ${url}`),
       log: (line: string) => this.logToStderr(`paxbench: ${line}`),
     };
+    if (plan.listening.origins.includes("*") && plan.listening.tokens === null)
+      hooks.log("--allow-origin * without --tokens: any web site that you visit can read, write and inject faults");
     await serve(plan, hooks, onInterrupt());
   }
 }

@@ -26,12 +26,29 @@ export const serviceLimits = {
 /** The approximate memory overhead of an entry, in bytes. */
 export const overhead = 200;
 
+/**
+ * A cursor is a revision together with the identity of its store. A store gets its identity with its first change, so
+ * `store` is 0 before that, and stays 0 if that call proposed none.
+ */
+const cursor = struct({ revision: uint, store: uint });
+export type Cursor = Infer<typeof cursor>;
+
+/** Returns whether the cursor belongs to another store. A cursor without an identity fits every store. */
+export const isForeign = (given: Cursor, store: number): boolean => given.store !== 0 && given.store !== store;
+
+export const matches = (given: Cursor, current: Cursor): boolean =>
+  given.revision === current.revision && !isForeign(given, current.store);
+
 const condition = union({
   /** A null value means that the key must be absent. */
   value: { key: text, value: nullable(bytes) },
   /** The revision is that of the key's last write, or 0 if the key must be absent. */
   revision: { key: text, revision: uint },
   present: { key: text },
+  /** The key must be present, and its last write must be one of these. */
+  oneOf: { key: text, cursors: list(cursor) },
+  /** This is the negation of `oneOf`. */
+  noneOf: { key: text, cursors: list(cursor) },
 });
 export type Condition = Infer<typeof condition>;
 
@@ -56,23 +73,30 @@ export const unversionedCall = struct({
   steps: list(step),
 });
 /** If all conditions hold, the steps take effect atomically and in order. */
-export type Call = Infer<typeof unversionedCall>;
+export type Call = Infer<typeof unversionedCall> & {
+  /** The store takes this identity if the call makes its first change. Replicas cannot draw one themselves. */
+  readonly store?: number;
+};
 
-/** The first byte of a call. Version 1 has none: it begins with 0 or 1, which says whether `idempotency` follows. */
-const callVersion = 2;
+/**
+ * The first byte of a call. Version 1 has none: it begins with 0 or 1, which says whether `idempotency` follows. Version
+ * 3 adds `store`, and a call without it is still written as version 2.
+ */
+const callVersion = 3;
 
 export const call: Codec<Call> = {
   write(writer, value) {
-    writer.byte(callVersion);
+    writer.byte(value.store === undefined ? 2 : callVersion);
+    if (value.store !== undefined) writer.uint(value.store);
     unversionedCall.write(writer, value);
   },
   read(reader) {
     const first = reader.byte();
     if (first > callVersion) throw new DecodeError(`a service call of version ${first}: known are 1 to ${callVersion}`);
     if (first < 2) reader.position--;
-    return unversionedCall.read(reader);
+    return { ...(first > 2 && { store: reader.uint() }), ...unversionedCall.read(reader) };
   },
-  sample: (random) => unversionedCall.sample(random),
+  sample: (random) => ({ store: uint.sample(random), ...unversionedCall.sample(random) }),
 };
 
 /**
@@ -105,6 +129,27 @@ export const answer = union({
   keyReused: {},
 });
 export type Answer = Infer<typeof answer>;
+
+/** Appends the store's identity unless it is 0, so the bytes of a store without one are those of earlier versions. */
+const withStore = <T extends object>(codec: Codec<T>): Codec<T & { readonly store: number }> => ({
+  write(writer, value) {
+    codec.write(writer, value);
+    if (value.store !== 0) writer.uint(value.store);
+  },
+  read: (reader) => ({ ...codec.read(reader), store: reader.done ? 0 : reader.uint() }),
+  sample: (random) => ({ ...codec.sample(random), store: uint.sample(random) }),
+});
+
+/** The result of the swap that carries a call. */
+export const reply = withStore(answer);
+export type Reply = Infer<typeof reply>;
+
+const storedCursor = withStore(struct({ revision: uint }));
+
+/** The reserved key holds the store's latest cursor. It is absent before the first call. */
+export const encodeLatest = (latest: Cursor): Uint8Array => encode(storedCursor, latest);
+export const decodeLatest = (value: Uint8Array | null): Cursor =>
+  value === null ? { revision: 0, store: 0 } : decode(storedCursor, value);
 
 /** Each change has a revision of its own. The first is 1. */
 export const change = union({

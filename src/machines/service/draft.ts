@@ -2,7 +2,8 @@
  * Computes the effects of a call's steps without applying them, so that a call takes effect either completely or not at
  * all.
  */
-import { overhead, serviceLimits, type Answer, type Change, type Condition, type Entry, type Step } from "./calls.ts";
+import { matches, overhead, serviceLimits } from "./calls.ts";
+import type { Answer, Change, Condition, Entry, Step } from "./calls.ts";
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -12,7 +13,11 @@ const nothing = new Uint8Array(0);
 export const storedSizeOf = ({ key, value }: Entry): number =>
   value === null ? 0 : overhead + key.length + value.length;
 
-export const holds = (condition: Condition, { value, revision }: Entry): boolean => {
+export const holds = (condition: Condition, { value, revision }: Entry, store: number): boolean => {
+  if ("cursors" in condition) {
+    const isListed = value !== null && condition.cursors.some((each) => matches(each, { revision, store }));
+    return isListed === (condition.type === "oneOf");
+  }
   if (condition.type === "present") return value !== null;
   if (condition.type === "revision") return revision === condition.revision;
   if (value === null || condition.value === null) return value === condition.value;

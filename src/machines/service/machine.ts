@@ -4,12 +4,17 @@
  */
 import { invariant } from "../../core/assert.ts";
 import type { Reader, Writer } from "../../core/bytes.ts";
-import { uint } from "../../core/codec.ts";
-import { isSwapNext, readOperation, type Operation, type OperationResult } from "../../core/operation.ts";
+import {
+  isSwapNext,
+  readOperation,
+  type KeyResult,
+  type Operation,
+  type OperationResult,
+} from "../../core/operation.ts";
 import type { Puts } from "../../core/request.ts";
 import type { AccessListener, StateMachine } from "../../engine/machine.ts";
 import { KvMachine } from "../kv/machine.ts";
-import { encode, serviceKey } from "./calls.ts";
+import { decodeLatest, encodeLatest, serviceKey } from "./calls.ts";
 import { ServiceState } from "./state.ts";
 
 export const createServiceMachine = (): StateMachine => new ServiceMachine();
@@ -29,8 +34,8 @@ export class ServiceMachine implements StateMachine {
     const operation = readOperation(encoded);
     if (operation.type !== "swap" || operation.key !== serviceKey) return this.#kv.applyDecoded(operation, listener);
     const answer = this.extension.execute(operation.value);
-    // The reserved key holds the latest revision, so a gateway can learn it with an ordinary `get`.
-    this.#kv.applyDecoded({ type: "put", key: serviceKey, value: encode(uint, this.extension.revision) }, listener);
+    // The reserved key holds the latest cursor, so a gateway can learn it with an ordinary `get`.
+    this.#kv.applyDecoded({ type: "put", key: serviceKey, value: encodeLatest(this.extension) }, listener);
     return { ok: true, value: answer };
   }
 
@@ -69,5 +74,7 @@ export class ServiceMachine implements StateMachine {
 
   install(reader: Reader, format: number): void {
     this.#kv.install(reader, format);
+    const { value } = this.#kv.read({ type: "get", key: serviceKey }) as KeyResult;
+    this.extension.store = decodeLatest(value).store;
   }
 }

@@ -4,8 +4,8 @@ import { list, struct, uint } from "../../core/codec.ts";
 import { mebibyte } from "../../core/option.ts";
 import { hashText } from "../../core/random.ts";
 import { KeyIndex } from "../kv/key-index.ts";
-import { answer, call, change, decode, encode, entry, isSameDigest, serviceLimits } from "./calls.ts";
-import type { Answer, Call, Change, Entry } from "./calls.ts";
+import { answer, call, change, decode, encode, entry, isSameDigest, reply, serviceLimits } from "./calls.ts";
+import type { Answer, Call, Change, Cursor, Entry } from "./calls.ts";
 import { Draft, holds, storedSizeOf } from "./draft.ts";
 import { Feed } from "./feed.ts";
 import { cachedAnswer, IdempotencyCache } from "./idempotency-cache.ts";
@@ -27,9 +27,8 @@ export type Query =
    */
   | { readonly type: "changes"; readonly after: number };
 
-export interface Found {
-  /** The revision of the state that was read. */
-  readonly revision: number;
+/** The cursor is that of the state that was read. */
+export interface Found extends Cursor {
   readonly entries: readonly Entry[];
   /** The first key that was left out because of the limits on entries and bytes. */
   readonly next: string | null;
@@ -41,6 +40,8 @@ const snapshot = struct({ entries: list(entry), forgotten: uint, changes: list(c
 const empty = new Uint8Array(0);
 
 export class ServiceState {
+  /** The store's identity. It is not part of `snapshot`, because the machine keeps it in the reserved key. */
+  store = 0;
   readonly #entries = new Map<string, Entry>();
   #index = new KeyIndex([]);
   #bytes = 0;
@@ -51,24 +52,27 @@ export class ServiceState {
     return this.#feed.revision;
   }
 
-  /** Executes an encoded `call`, and returns its encoded `answer`. */
+  /** Executes an encoded `call`, and returns its encoded `reply`. */
   execute(encoded: Uint8Array): Uint8Array {
-    const asked = decode(call, encoded);
+    return encode(reply, { ...this.#answer(decode(call, encoded)), store: this.store });
+  }
+
+  #answer(asked: Call): Answer {
     const { idempotency } = asked;
     const earlier = idempotency === null ? undefined : this.#cache.of(idempotency.key);
     if (earlier !== undefined) {
       const repeated = { ...decode(answer, earlier.answer), repeated: true };
-      return encode(answer, isSameDigest(earlier.digest, idempotency!.digest) ? repeated : { type: "keyReused" });
+      return isSameDigest(earlier.digest, idempotency!.digest) ? repeated : { type: "keyReused" };
     }
     const outcome = this.#run(asked);
-    const answered = encode(answer, outcome);
     // A refusal is not cached, because the same call may succeed once there is space.
-    if (idempotency !== null && "repeated" in outcome) this.#cache.add({ ...idempotency, answer: answered });
-    return answered;
+    if (idempotency !== null && "repeated" in outcome)
+      this.#cache.add({ ...idempotency, answer: encode(answer, outcome) });
+    return outcome;
   }
 
   find(query: Query): Found {
-    const found = { revision: this.revision, entries: [], next: null, changes: [] };
+    const found = { revision: this.revision, store: this.store, entries: [], next: null, changes: [] };
     if (query.type === "changes")
       return { ...found, changes: this.#feed.after(Math.max(query.after, this.#feed.forgotten), mebibyte) };
     if (query.type === "get") return { ...found, ...asManyAsFit(query.keys.map(this.#entryOf), Infinity) };
@@ -86,7 +90,7 @@ export class ServiceState {
     const [changes, cached] = [this.#feed.after(this.#feed.forgotten), this.#cache.all];
     const hash = hashText(Buffer.from(encode(snapshot, { entries, forgotten: 0, changes, cached })).toString("hex"));
     const counts = `${entries.length} keys of ${this.#bytes} bytes, ${changes.length} changes, ${cached.length} cached answers`;
-    return `revision ${this.revision}, ${counts}, ${(hash >>> 0).toString(16)}`;
+    return `store ${this.store}, revision ${this.revision}, ${counts}, ${(hash >>> 0).toString(16)}`;
   }
 
   snapshot(writer: Writer): void {
@@ -111,8 +115,8 @@ export class ServiceState {
 
   readonly #entryOf = (key: string): Entry => this.#entries.get(key) ?? { key, value: null, revision: 0 };
 
-  #run({ conditions, steps }: Call): Answer {
-    const unmet = conditions.find((condition) => !holds(condition, this.#entryOf(condition.key)));
+  #run({ conditions, steps, store = 0 }: Call): Answer {
+    const unmet = conditions.find((condition) => !holds(condition, this.#entryOf(condition.key), this.store));
     if (unmet !== undefined)
       return { type: "unmet", revision: this.revision, repeated: false, found: this.#entryOf(unmet.key) };
     const draft = new Draft(this.revision, this.#entryOf);
@@ -122,6 +126,7 @@ export class ServiceState {
     }
     if (this.#bytes + draft.growth > serviceLimits.store) return { type: "storeFull" };
     this.#bytes += draft.growth;
+    if (this.revision === 0 && draft.changes.length > 0) this.store = store;
     for (const each of draft.changes) this.#apply(each);
     return { type: "done", revision: this.revision, repeated: false, results: draft.results };
   }

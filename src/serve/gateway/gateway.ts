@@ -2,18 +2,28 @@
  * The replicated store as the HTTP routes see it: sends calls and reads to the replicas, and limits how many are in
  * progress.
  */
+import { EventEmitter } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { uint } from "../../core/codec.ts";
 import { hasReplica, membersOf, type ReplicaId, type ReplicaSet } from "../../core/ids.ts";
 import { mebibyte } from "../../core/option.ts";
 import type { ReadKind } from "../../core/read-kind.ts";
-import { answer, call, decode, encode, serviceKey, serviceLimits } from "../../machines/service/calls.ts";
-import type { Answer, Call } from "../../machines/service/calls.ts";
+import {
+  call,
+  decode,
+  decodeLatest,
+  encode,
+  isForeign,
+  reply,
+  serviceKey,
+  serviceLimits,
+} from "../../machines/service/calls.ts";
+import type { Call, Cursor, Reply } from "../../machines/service/calls.ts";
 import type { Found, Query } from "../../machines/service/state.ts";
 import type { Question } from "../../runtime/node/gateway-handler.ts";
 import type { Members } from "../../transport/replies.ts";
 import { Refusal } from "../refusal.ts";
 import { Budget } from "./budget.ts";
+import { otherStore, randomIdentity, unknownRevision } from "./cursor.ts";
 import type { Links } from "./links.ts";
 import { Questions } from "./questions.ts";
 import { Sessions } from "./sessions.ts";
@@ -27,6 +37,16 @@ const maxOpen = 2048;
 const maxAnswered = 32 * mebibyte;
 /** The gateway waits this many ms before it tries the next replica. */
 const pause = 50;
+/** A sequential read that can do without a quorum waits at most this many ms for one. */
+const quorumWait = 1000;
+/** The gateway's own reads are retried for this many ms, and then begin again. */
+const recheckTimeout = 60_000;
+
+const noQuorum = (timeout: number): string => `no quorum of replicas has answered within ${timeout / 1000} s`;
+
+const neverConfirmed =
+  "this gateway has seen no quorum since it started, so it cannot know which revisions it returned before; " +
+  "try again later, or add after=REVISION with the oldest revision that you accept, or after=0 for any";
 
 export interface GatewaySettings {
   /** The initial members. */
@@ -40,36 +60,42 @@ export interface GatewaySettings {
   readonly readBy: ReadKind;
   /** A request is retried for this many ms. */
   readonly timeout: number;
+  /** If this is false, a store whose first change comes through this gateway gets no identity. */
+  readonly identifiesStore: boolean;
 }
 
 export interface ReadOptions {
   readonly consistency: "linearizable" | "sequential";
-  /** A revision that the client has seen. */
-  readonly after: number;
+  /** A cursor that the client has seen. */
+  readonly after?: Cursor | undefined;
   readonly replica?: ReplicaId | undefined;
 }
 
 /** Adds the replica that has answered to a result. */
 export type At<T> = T & { readonly replica: ReplicaId };
 
-export class Gateway {
+/** Emits `replaced` when the replicas turn out to have another store than before. */
+export class Gateway extends EventEmitter<{ replaced: [] }> {
   members: Members;
   readonly #links: Links;
   readonly #settings: GatewaySettings;
   readonly #sessions: Sessions;
   readonly #questions: Questions;
   readonly #answers = new Budget(maxAnswered);
-  /** The highest revision that this gateway may have shown to any client. */
-  #highestRevision = 0;
+  #seen: Cursor = { revision: 0, store: 0 };
   /**
-   * This becomes true with the first linearizable read. Until then, an earlier incarnation of this gateway may have
+   * This becomes true with the first linearizable result. Until then, an earlier incarnation of this gateway may have
    * shown a higher revision.
    */
   #isConfirmed = false;
+  /** This is true if a replica has connected since `#recheck` began its latest read. */
+  #mustRecheck = false;
+  #isRechecking = false;
   #open = 0;
   #turn = 0;
 
   constructor(links: Links, settings: GatewaySettings) {
+    super();
     this.#links = links;
     this.#settings = settings;
     this.members = settings.members;
@@ -80,28 +106,42 @@ export class Gateway {
       this.members = message.state;
       this.#sessions.membersChanged(message.state);
     });
+    links.on("linked", (_, up) => up && void this.#recheck());
+  }
+
+  /** The latest cursor that this gateway may have shown to any client. */
+  get seen(): Cursor {
+    return this.#seen;
   }
 
   /** Throws a `Refusal`. */
-  call(asked: Call, replica?: ReplicaId): Promise<At<Answer>> {
+  call(asked: Call, replica?: ReplicaId): Promise<At<Reply>> {
     return this.#admitted(async (deadline) => {
       const home = this.#home(replica);
-      const operation = { type: "swap", key: serviceKey, value: encode(call, asked) } as const;
+      const before = this.#seen;
+      // Each call draws again, because this gateway may outlive the store.
+      const store = this.#settings.identifiesStore ? randomIdentity() : 0;
+      const operation = { type: "swap", key: serviceKey, value: encode(call, { ...asked, store }) } as const;
       const answered = await this.#answers.spend(longestAnswerTo(asked), () => {
         if (performance.now() >= deadline)
           throw new Refusal(
             "unavailable",
-            "earlier requests took all the time, and this was not taken; try again later",
+            "earlier requests used up the timeout, and this one was not accepted; try again later",
           );
         return this.#sessions.submit(operation, home, deadline);
       });
       if (answered === null) {
         const advice =
           asked.idempotency === null ? "with an Idempotency-Key it is safe to repeat" : "repeat it as it is";
-        throw new Refusal("outcome-unknown", `${this.#noAnswer}; the request may take effect or not: ${advice}`);
+        throw new Refusal(
+          "outcome-unknown",
+          `${noQuorum(this.#settings.timeout)}; the request may take effect or not: ${advice}`,
+        );
       }
-      const outcome = decode(answer, answered.result.value!);
-      if ("revision" in outcome) this.observe(outcome.revision);
+      const outcome = decode(reply, answered.result.value!);
+      // A replayed answer has the revision of its first execution, which may be old.
+      if ("revision" in outcome && outcome.repeated) this.#observe(outcome);
+      else if ("revision" in outcome) this.#confirm(outcome, before);
       return { ...outcome, replica: answered.replica };
     });
   }
@@ -109,25 +149,29 @@ export class Gateway {
   /** Throws a `Refusal`. */
   read(query: Query, { consistency, after, replica }: ReadOptions): Promise<At<Found>> {
     return this.#admitted(async (deadline) => {
-      const counts = consistency === "sequential" && this.#isConfirmed;
-      let first = this.#home(replica);
-      if (!counts) {
-        const latest = await this.#latest(first, deadline);
-        if (after > latest.revision) throw unknownRevision(after, latest.revision);
-        first = latest.replica;
+      const home = this.#home(replica);
+      const latest = await (consistency === "linearizable"
+        ? this.#requireLatest(home, this.#settings.timeout, "try again later, or read with consistency=sequential")
+        : this.#latestIfNeeded(home, after));
+      if (after !== undefined && latest !== null) requireOwn(after, latest);
+      // Without a quorum, the gateway goes by the store that it has seen.
+      if (after !== undefined && this.#seen.revision > 0 && isForeign(after, this.#seen.store)) throw otherStore(after);
+      const atLeast = Math.max(after?.revision ?? 0, this.#seen.revision);
+      const found = await this.ask({ query, atLeast, counts: latest === null }, latest?.replica ?? home, deadline);
+      if (found === null) {
+        const shown = atLeast === after?.revision ? "the request names in after" : "this gateway has already seen";
+        const reason =
+          atLeast === 0 ? "no replica responds" : `no reachable replica has revision ${atLeast}, which ${shown}`;
+        throw new Refusal("unavailable", `${reason}; try again later`);
       }
-      const atLeast = Math.max(after, this.#highestRevision);
-      const found = await this.ask({ query, atLeast, counts }, first, deadline);
-      if (found === null)
-        throw new Refusal("unavailable", `no replica that answers has come to revision ${atLeast}; try again later`);
-      this.observe(found.revision);
+      if (after !== undefined) requireOwn(after, found);
       return found;
     });
   }
 
-  /** Reads the latest revision linearizably. Throws a `Refusal`. */
-  revision(timeout = this.#settings.timeout): Promise<number> {
-    return this.#admitted(async () => (await this.#latest(this.#home(), performance.now() + timeout)).revision);
+  /** Reads the latest cursor linearizably. Throws a `Refusal`. */
+  latest(timeout = this.#settings.timeout): Promise<Cursor> {
+    return this.#admitted(() => this.#requireLatest(this.#home(), timeout, "try again later"));
   }
 
   /**
@@ -140,27 +184,73 @@ export class Gateway {
       const answering = this.#dataMembers.filter((member) => this.#links.isResponsive(member));
       const replica = answering.find((member) => member >= next) ?? answering[0];
       const found = replica === undefined ? null : await this.#questions.ask(replica, question);
-      if (found !== null) return { ...found, replica: replica! };
+      if (found !== null && this.#observe(found)) return { ...found, replica: replica! };
       next = (replica ?? next) + 1;
       await sleep(pause, null, { ref: false });
     } while (performance.now() < deadline);
     return null;
   }
 
-  /** Notes that a client may see this revision, so that no later read at this gateway returns an older one. */
-  observe(revision: number): void {
-    this.#highestRevision = Math.max(this.#highestRevision, revision);
+  /**
+   * Notes that a client may see this cursor, so that no later read at this gateway returns an older one. Returns false,
+   * and notes nothing, if it belongs to another store than the gateway has seen.
+   */
+  #observe({ revision, store }: Cursor): boolean {
+    if (revision > 0 && this.#seen.revision > 0 && store !== this.#seen.store) return false;
+    if (revision > this.#seen.revision) this.#seen = { revision, store };
+    return true;
   }
 
-  async #latest(home: ReplicaId, deadline: number): Promise<At<{ readonly revision: number }>> {
-    const answered = await this.#sessions.submit({ type: "get", key: serviceKey }, home, deadline);
-    if (answered === null)
-      throw new Refusal("unavailable", `${this.#noAnswer}; try again later, or read with consistency=sequential`);
-    const { value } = answered.result;
-    const revision = value === null ? 0 : decode(uint, value);
-    this.observe(revision);
+  /**
+   * Takes the cursor of a linearizable result, whose request began when the gateway had seen `before`. Only such a result
+   * can show that the store was replaced, because a single replica may be out of date.
+   */
+  #confirm({ revision, store }: Cursor, before: Cursor): void {
     this.#isConfirmed = true;
-    return { revision, replica: answered.replica };
+    const isEmptied = revision === 0 && before.revision > 0 && before.store === this.#seen.store;
+    if (!isEmptied && this.#observe({ revision, store })) return;
+    this.#seen = { revision, store };
+    this.emit("replaced");
+  }
+
+  /**
+   * Reads linearizably until that succeeds. This follows each new connection, so that sequential reads are possible
+   * before the quorum is lost, and because replicas that have restarted may have another store.
+   */
+  async #recheck(): Promise<void> {
+    this.#mustRecheck = true;
+    if (this.#isRechecking) return;
+    this.#isRechecking = true;
+    while (this.#mustRecheck) {
+      await sleep(pause, null, { ref: false });
+      this.#mustRecheck = false;
+      if ((await this.#readLatest(this.#homes[0]!, recheckTimeout)) === null) this.#mustRecheck = true;
+    }
+    this.#isRechecking = false;
+  }
+
+  /** Returns null if a sequential read goes on without a quorum. Throws a `Refusal`. */
+  async #latestIfNeeded(home: ReplicaId, after: Cursor | undefined): Promise<At<Cursor> | null> {
+    const { timeout } = this.#settings;
+    if (after === undefined) return this.#isConfirmed ? null : this.#requireLatest(home, timeout, neverConfirmed);
+    const isKnown = this.#isConfirmed && after.revision <= this.#seen.revision && !isForeign(after, this.#seen.store);
+    return isKnown ? null : this.#readLatest(home, Math.min(timeout, quorumWait));
+  }
+
+  async #requireLatest(home: ReplicaId, timeout: number, advice: string): Promise<At<Cursor>> {
+    const latest = await this.#readLatest(home, timeout);
+    if (latest === null) throw new Refusal("unavailable", `${noQuorum(timeout)}; ${advice}`);
+    return latest;
+  }
+
+  /** Returns null if no quorum has replied within `timeout` ms. */
+  async #readLatest(home: ReplicaId, timeout: number): Promise<At<Cursor> | null> {
+    const before = this.#seen;
+    const answered = await this.#sessions.submit({ type: "get", key: serviceKey }, home, performance.now() + timeout);
+    if (answered === null) return null;
+    const latest = decodeLatest(answered.result.value);
+    this.#confirm(latest, before);
+    return { ...latest, replica: answered.replica };
   }
 
   /** The members that have a store. */
@@ -168,15 +258,11 @@ export class Gateway {
     return membersOf(this.members.members).filter((member) => !hasReplica(this.#settings.witnesses, member));
   }
 
-  get #noAnswer(): string {
-    return `no quorum of replicas has answered within ${this.#settings.timeout / 1000} s`;
-  }
-
   async #admitted<T>(work: (deadline: number) => Promise<T>): Promise<T> {
     if (this.#open >= maxOpen)
       throw new Refusal(
         "unavailable",
-        `${maxOpen} requests are under way, and this one was not taken; try again later`,
+        `${maxOpen} requests are in progress, and this one was not accepted; try again later`,
       );
     this.#open++;
     try {
@@ -187,13 +273,17 @@ export class Gateway {
   }
 
   #home(named?: ReplicaId): ReplicaId {
-    const dataMembers = this.#dataMembers;
     if (named !== undefined && named >= this.#links.replicas.length)
-      throw new Refusal("bad-request", `replica: there is no ${named}; allowed: ${dataMembers.join(", ")}`);
+      throw new Refusal("bad-request", `replica: there is no ${named}; allowed: ${this.#dataMembers.join(", ")}`);
     if (named !== undefined) return named;
-    const own = this.#settings.homes.filter((home) => dataMembers.includes(home));
-    const homes = own.length > 0 ? own : dataMembers;
+    const homes = this.#homes;
     return homes[this.#turn++ % homes.length]!;
+  }
+
+  get #homes(): ReplicaId[] {
+    const dataMembers = this.#dataMembers;
+    const own = this.#settings.homes.filter((home) => dataMembers.includes(home));
+    return own.length > 0 ? own : dataMembers;
   }
 }
 
@@ -206,5 +296,7 @@ const longestAnswerTo = ({ conditions, steps }: Call): number => {
   return Math.min(Math.max(reads, Math.sign(conditions.length)) * serviceLimits.value, serviceLimits.values);
 };
 
-export const unknownRevision = (after: number, latest: number): Refusal =>
-  new Refusal("bad-request", `after: revision ${after} is not this store's; allowed: at most ${latest}`);
+const requireOwn = (after: Cursor, latest: Cursor): void => {
+  if (isForeign(after, latest.store)) throw otherStore(after);
+  if (after.revision > latest.revision) throw unknownRevision(after.revision, latest.revision);
+};

@@ -5,8 +5,10 @@
 import { routePath } from "hono/route";
 import { collectDefaultMetrics, Gauge, Histogram, type Registry } from "prom-client";
 import { z } from "zod";
+import { excerpt } from "../../core/spelling.ts";
 import { unnamedSites } from "../../network/topology.ts";
 import { faultShape } from "../../plan/scenario.ts";
+import { didYouMean } from "../../text/did-you-mean.ts";
 import type { Controls } from "../controls.ts";
 import type { Changes } from "../gateway/changes.ts";
 import type { Gateway } from "../gateway/gateway.ts";
@@ -17,26 +19,69 @@ import type { HttpServer } from "./server.ts";
 /** A quorum must answer a health check within this many ms. */
 const probeTimeout = 2000;
 
+const target = z.union([z.number().int().min(0), z.string()]).meta({
+  id: "Replica",
+  description: "A replica's number, or a role such as leader or follower. Links, crash and restart also accept all.",
+});
+const link = z.array(target).length(2);
+const time = z.string().describe("A time with its unit, such as 50ms or 2s.");
+const share = z.object({ from: target, to: target, share: z.number().min(0).max(1) });
+
+/** These describe the steps in the OpenAPI document. `faultShape` validates them, but its transforms cannot be described. */
+const stepShapes: Record<string, z.ZodType> = {
+  crash: target,
+  restart: target,
+  pause: z.object({ replica: target, for: time }),
+  cut: link,
+  isolate: target,
+  only: z.array(link),
+  partition: z.array(z.array(target).min(1)).min(1),
+  delay: z.object({ from: target, to: target, extra: time }),
+  loss: share,
+  duplicate: share,
+  reorder: share,
+  heal: z.union([z.literal("all"), link]),
+  members: z.array(target).min(1),
+  add: target,
+  remove: target,
+  replace: z.object({ old: target, new: target }),
+};
+
+/** Refuses a body that is not a single step. The message of `faultShape` would also list steps that a service lacks. */
+const requireOneOf = (allowed: readonly string[], body: object): void => {
+  const names = Object.keys(body);
+  const unknown = names.find((name) => !allowed.includes(name));
+  if (names.length === 1 && unknown === undefined) return;
+  const problem =
+    unknown === undefined
+      ? `has ${names.length} steps`
+      : `no step ${excerpt(unknown)} here${didYouMean(unknown, allowed)}`;
+  throw new Refusal("bad-request", `body: ${problem}; allowed: exactly one of ${allowed.join(", ")}`);
+};
+
 export const addAdmin = ({ api }: HttpServer, gateway: Gateway, controls: Controls, replicas: number): void => {
   const fault = faultShape(unnamedSites(replicas));
   api.add(
     {
       method: "post",
       path: "/v1/cluster/steps",
-      summary: 'A step of a scenario without its time, such as { "crash": "leader" } or { "add": 3 }',
+      summary: 'Inject a scenario step without its time, such as { "crash": "leader" } or { "add": 3 }',
       role: "admin",
       query: {
         force: z
           .boolean()
           .default(false)
-          .describe("change the members even without a reachable quorum, or while another change is open"),
+          .describe("Change the members even without a reachable quorum, or while another change is open."),
       },
       body: z.looseObject({}),
+      documentedBody: z.union(controls.allowed.map((type) => z.strictObject({ [type]: stepShapes[type]! }))),
       answer: z.object({ step: z.string() }),
       status: 202,
       refusals: ["conflict", "too-large"],
     },
     async (c, { query, body }) => {
+      // `Controls` explains why a valid step is not possible.
+      if (!fault.safeParse(body).success) requireOneOf(controls.allowed, body);
       const step = checked("body", body, fault);
       await controls.submit(step, query.force);
       return c.json({ step: step.type }, 202);
@@ -49,14 +94,14 @@ export const addAdmin = ({ api }: HttpServer, gateway: Gateway, controls: Contro
     {
       method: "get",
       path: "/health",
-      summary: "Whether a linearizable read gets its answer",
+      summary: "Check that a linearizable read succeeds",
       role: null,
       answer: z.object({ healthy: z.literal(true) }),
       refusals: ["unavailable"],
     },
     async (c) => {
       probe ??= gateway
-        .revision(probeTimeout)
+        .latest(probeTimeout)
         .then(
           () => true,
           () => false,
@@ -73,6 +118,8 @@ export const addAdmin = ({ api }: HttpServer, gateway: Gateway, controls: Contro
 export const measureRequests = ({ api }: HttpServer, registry: Registry, changes: Changes): void => {
   const registers = [registry];
   collectDefaultMetrics({ register: registry });
+  // Prometheus reserves the suffix _total for counters, and these are gauges.
+  for (const kind of ["handles", "requests", "resources"]) registry.removeSingleMetric(`nodejs_active_${kind}_total`);
   const gauge = (name: string, help: string, value: () => number): void => {
     const metric: Gauge = new Gauge({ name, help, registers, collect: () => metric.set(value()) });
   };

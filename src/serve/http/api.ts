@@ -3,17 +3,18 @@
  * document.
  */
 import { isUtf8 } from "node:buffer";
-import { OpenApiGeneratorV31, OpenAPIRegistry, type RouteConfig } from "@asteasolutions/zod-to-openapi";
 import type { HttpBindings } from "@hono/node-server";
 import { Hono, type Context as HonoContext } from "hono";
-import { z } from "zod";
+import { matchedRoutes } from "hono/route";
+import type { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
 import { excerpt } from "../../core/spelling.ts";
 import { fields, shaped } from "../../text/shaped.ts";
 import { Refusal, statuses } from "../refusal.ts";
-import { asServerSent, failure } from "./events.ts";
+import { asServerSent, failure, goneId } from "./events.ts";
 import type { Guard, Role } from "./guard.ts";
-import { entry } from "./shapes.ts";
+import { documentOf, eventStream, parameter, type ResponseHeader } from "./openapi.ts";
+import { conditionalReads } from "./preconditions.ts";
 
 /** A request that asks for a WebSocket has no `outgoing`. */
 export type Context = HonoContext<{ Bindings: Pick<HttpBindings, "incoming"> & Partial<HttpBindings> }>;
@@ -29,10 +30,15 @@ export interface Route<Q extends z.ZodRawShape, B> {
   readonly headers?: z.ZodRawShape;
   /** The body is parsed as JSON whatever its content type, because curl sends another type by default. */
   readonly body?: z.ZodType<B>;
+  /** The OpenAPI document shows this instead of `body`, if the handler validates the body further. */
+  readonly documentedBody?: z.ZodType;
   /** The body is taken as raw bytes. */
   readonly bytes?: true;
   /** The response is JSON of this shape, or has this media type. */
   readonly answer: z.ZodType | string;
+  /** Further media types of the response. */
+  readonly otherAnswers?: Readonly<Record<string, object>>;
+  readonly answerHeaders?: readonly ResponseHeader[];
   readonly status?: 202;
   readonly refusals?: readonly (keyof typeof statuses)[];
 }
@@ -47,31 +53,21 @@ export interface ParsedRequest<Q extends z.ZodRawShape, B> {
 
 type Handler<Q extends z.ZodRawShape, B> = (c: Context, asked: ParsedRequest<Q, B>) => Promise<Response> | Response;
 
-export const eventStream = "text/event-stream";
-
-const parameter = /\{(\w+)\}$/;
-
-const refusalOf = (reason: keyof typeof statuses): z.ZodType =>
-  z.object({
-    error: z.literal(reason),
-    message: z.string().describe("what to do"),
-    ...(reason === "condition-failed" && { found: entry }),
-  });
+export type AnyRoute = Route<z.ZodRawShape, unknown>;
 
 export class Api {
   readonly app = new Hono<{ Bindings: Context["env"] }>();
-  readonly #registry = new OpenAPIRegistry();
   readonly #guard: Guard;
-  /** The methods of each path. */
-  readonly #methods = new Map<string, string[]>();
+  readonly #routes: AnyRoute[] = [];
 
   constructor(guard: Guard) {
     this.#guard = guard;
-    this.#registry.registerComponent("securitySchemes", "token", { type: "http", scheme: "bearer" });
-    this.app.notFound((c) => refuse(c, new Refusal("not-found", `no route ${excerpt(c.req.path)}; see /openapi.json`)));
+    this.app.notFound((c) =>
+      this.#refuse(c, new Refusal("not-found", `no route ${excerpt(c.req.path)}; see /openapi.json`)),
+    );
     this.app.onError((error, c) => {
-      if (error instanceof Refusal) return refuse(c, error);
-      if (error instanceof UsageError) return refuse(c, new Refusal("bad-request", error.message));
+      if (error instanceof Refusal) return this.#refuse(c, error);
+      if (error instanceof UsageError) return this.#refuse(c, new Refusal("bad-request", error.message));
       if (!c.env.incoming.socket.destroyed) console.error(error);
       return c.json({ error: "defect", message: "a defect of paxbench; its log has the details" }, 500);
     });
@@ -80,14 +76,14 @@ export class Api {
   add<Q extends z.ZodRawShape, B = undefined>(route: Route<Q, B>, handle: Handler<Q, B>): void {
     const { method, path, role, body } = route;
     const query = fields(route.query ?? {});
-    this.#registry.registerPath(described(route));
-    this.#methods.set(path, [...(this.#methods.get(path) ?? []), method.toUpperCase()]);
-    this.app.on(method, patternOf(path), async (c) => {
+    this.#routes.push(route);
+    this.app.on(method, patternOf(path), conditionalReads, async (c) => {
       if (role !== null) this.#guard.require(c, role);
       rejectAmbiguous(c, route);
       const asked = { name: c.req.param("name") ?? "", query: checked("query", queryOf(c), query) };
-      const hasBody = body !== undefined || route.bytes === true;
-      const bytes = new Uint8Array(hasBody ? await c.req.arrayBuffer() : new ArrayBuffer(0));
+      const bytes = new Uint8Array(method === "get" ? new ArrayBuffer(0) : await c.req.arrayBuffer());
+      if (body === undefined && route.bytes !== true && bytes.length > 0)
+        throw new Refusal("bad-request", `body: ${path} takes none; /openapi.json has its parameters`);
       return handle(c, { ...asked, bytes, body: body && checked("body", jsonOf(bytes), body) } as ParsedRequest<Q, B>);
     });
   }
@@ -99,53 +95,74 @@ export class Api {
     let document: object | undefined;
     const summary = "This description";
     this.add({ method: "get", path: "/openapi.json", summary, role: null, answer: "application/json" }, (c) => {
-      document ??= new OpenApiGeneratorV31(this.#registry.definitions).generateDocument({
-        openapi: "3.1.0",
-        info: { title, version },
-      });
+      document ??= documentOf(this.#routes, title, version);
       return c.json(document);
     });
-    for (const [path, methods] of this.#methods) {
+    for (const [path, routes] of Map.groupBy(this.#routes, (route) => route.path)) {
+      const methods = routes.map(({ method }) => (method === "get" ? "GET, HEAD" : method.toUpperCase()));
+      const allowed = [...methods, "OPTIONS"].join(", ");
       this.app.all(patternOf(path), (c) => {
-        c.header("Allow", methods.join(", "));
-        throw new Refusal("method-not-allowed", `${path} takes ${methods.join(", ")}`);
+        c.header("Allow", allowed);
+        if (c.req.method === "OPTIONS") return c.body(null, 204);
+        throw new Refusal("method-not-allowed", `${c.req.method} ${path}: allowed: ${allowed}`);
       });
     }
   }
+
+  #refuse(c: Context, refusal: Refusal): Response {
+    const { reason } = refusal;
+    // An EventSource shows no status, and gives up permanently on any but 200. It reconnects when a stream ends.
+    const isEvent = reason === "unavailable" || (reason === "gone" && c.req.header("Last-Event-ID") !== goneId);
+    if (isEvent && isEventSource(c) && this.#isStream(c))
+      return c.body(asServerSent(failure(refusal)).toString(), 200, {
+        "Content-Type": eventStream,
+        "Cache-Control": "no-store",
+      });
+    if (reason === "unauthorized") c.header("WWW-Authenticate", "Bearer");
+    if (reason === "unavailable") c.header("Retry-After", "1");
+    // Caches may otherwise keep 404 and 410.
+    return c.json(refusal.body, statuses[reason], { "Cache-Control": "no-store" });
+  }
+
+  #isStream(c: Context): boolean {
+    const streams = this.#routes.filter(({ answer }) => answer === eventStream).map(({ path }) => patternOf(path));
+    return matchedRoutes(c).some(({ method, path }) => method === "GET" && streams.includes(path));
+  }
 }
 
-const refuse = (c: Context, refusal: Refusal): Response => {
-  const { reason, message, details } = refusal;
-  // An EventSource gives up permanently on any status but 200, and reconnects when a stream ends.
-  if (reason === "unavailable" && c.req.header("Accept") === eventStream)
-    return c.body(asServerSent(failure(refusal)).toString(), 200, { "Content-Type": eventStream });
-  if (reason === "unauthorized") c.header("WWW-Authenticate", "Bearer");
-  if (reason === "unavailable") c.header("Retry-After", "1");
-  return c.json({ error: reason, message, ...details }, statuses[reason]);
-};
+export const isEventSource = (c: Context): boolean =>
+  c.req.header("Accept")?.toLowerCase().includes(eventStream) === true;
 
 /**
  * Refuses input that would otherwise be ignored or guessed at, so that a request never does something that its client
  * did not mean.
  */
-const rejectAmbiguous = (
-  c: Context,
-  { method, path, headers = {}, body, bytes }: Route<z.ZodRawShape, unknown>,
-): void => {
+const rejectAmbiguous = (c: Context, { method, headers = {} }: AnyRoute): void => {
   try {
     decodeURIComponent(c.req.url);
   } catch {
     throw new Refusal("bad-request", "URL: allowed after %: bytes of UTF-8; write % itself as %25");
   }
+  // The adapter has removed these segments, so the request would reach another key.
+  if (/^[^?]*\/\.\.?(?:[/?]|$)/.test(c.env.incoming.url!)) throw ambiguousPath();
   if (method === "get") return;
+  if (c.req.header("Content-Range") !== undefined)
+    throw new Refusal(
+      "bad-request",
+      "Content-Range: a part of a value cannot be written; allowed: the whole value, or POST /v1/append/{key}",
+    );
   const condition = ["If-Match", "If-None-Match"].find(
     (name) => !(name in headers) && c.req.header(name) !== undefined,
   );
   if (condition !== undefined)
     throw new Refusal("bad-request", `${condition}: allowed for a route of one key; /v1/txn has conditions in "if"`);
-  if (body === undefined && bytes !== true && Number(c.req.header("Content-Length")) > 0)
-    throw new Refusal("bad-request", `body: ${path} takes none; /openapi.json has its parameters`);
 };
+
+export const ambiguousPath = (): Refusal =>
+  new Refusal(
+    "bad-request",
+    "URL: the path has a backslash, or a segment . or ..; allowed: %5C and %2F for the \\ and / of a key, or a route that takes keys in JSON",
+  );
 
 const patternOf = (path: string): string => path.replace(parameter, ":name{[^]+}");
 
@@ -166,32 +183,4 @@ const jsonOf = (bytes: Uint8Array): unknown => {
   } catch (error) {
     throw new Refusal("bad-request", `body: allowed: JSON: ${excerpt((error as Error).message, 200)}`);
   }
-};
-
-const json = (schema: z.ZodType) => ({ "application/json": { schema } });
-
-const described = (route: Route<z.ZodRawShape, unknown>): RouteConfig => {
-  const { method, path, summary, role, query, headers, body, bytes, answer, status = 200, refusals = [] } = route;
-  const name = parameter.exec(path)?.[1];
-  const content = typeof answer === "string" ? { [answer]: {} } : json(answer);
-  const all = ["bad-request", ...(role === null ? [] : (["unauthorized", "forbidden"] as const)), ...refusals] as const;
-  return {
-    method,
-    path,
-    summary,
-    ...(role !== null && { description: `With tokens it needs the role ${role}.`, security: [{ token: [] }, {}] }),
-    request: {
-      ...(name !== undefined && { params: z.object({ [name]: z.string().describe("may have slashes") }) }),
-      ...(query !== undefined && { query: z.object(query) }),
-      ...(headers !== undefined && { headers: z.object(headers) }),
-      ...(body !== undefined && { body: { required: true, content: json(body) } }),
-      ...(bytes === true && { body: { content: { "application/octet-stream": {} } } }),
-    },
-    responses: {
-      [status]: { description: status === 202 ? "begun" : "done", content },
-      ...Object.fromEntries(
-        all.map((reason) => [statuses[reason], { description: reason, content: json(refusalOf(reason)) }]),
-      ),
-    },
-  };
 };

@@ -27,10 +27,10 @@ export class BodyBudget {
   take({ env: { outgoing } }: Context, bytes: number, hasTakenEffect = false): void {
     if (bytes <= uncountedBytes || outgoing === undefined || outgoing.destroyed) return;
     if (this.#used + bytes > maxBytes) {
-      const why = "too many large bodies are under way";
+      const why = "too many large bodies are in transit";
       throw hasTakenEffect
         ? new Refusal("outcome-unknown", `${why} to answer this; with an Idempotency-Key it is safe to repeat`)
-        : new Refusal("unavailable", `${why}, and this was not taken; try again later`);
+        : new Refusal("unavailable", `${why}, and this request was not accepted; try again later`);
     }
     this.#used += bytes;
     outgoing.once("close", () => (this.#used -= bytes));

@@ -9,25 +9,35 @@ import {
   unversionedCall,
   type Answer,
   type Condition,
+  type Cursor,
   type Step,
 } from "../../machines/service/calls.ts";
+import { cursorText } from "../gateway/cursor.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import { Refusal } from "../refusal.ts";
 import type { Context } from "./api.ts";
 import { bytesIn, type BodyBudget } from "./body-budget.ts";
+import { cursorHeaders } from "./openapi.ts";
+import { foreignTags } from "./preconditions.ts";
 import { entryOf, keyOf, replica, valueTooLarge } from "./shapes.ts";
 
 type Done = Extract<Answer, { type: "done" }>;
 
 const longestIdempotencyKey = 200;
 
+export const setCursorHeaders = (c: Context, cursor: Cursor): void => {
+  c.header("Paxbench-Revision", String(cursor.revision));
+  c.header("Paxbench-Cursor", cursorText(cursor));
+};
+
 /** The part of a route's definition that all writing routes share. */
 export const writing = {
   role: "write",
   query: { replica },
   headers: {
-    "Idempotency-Key": z.string().optional().describe("the same request with the same key takes effect once"),
+    "Idempotency-Key": z.string().optional().describe("The same request with the same key takes effect once."),
   },
+  answerHeaders: [...cursorHeaders, "Idempotent-Replayed"],
   refusals: [
     "conflict",
     "condition-failed",
@@ -64,9 +74,13 @@ export const submit = async (
   const idempotency = key === undefined ? null : { key, digest: digestOf(conditions, steps) };
   const answer = await gateway.call({ idempotency, conditions, steps }, first);
   c.header("Paxbench-Replica", String(answer.replica));
-  if ("revision" in answer) c.header("Paxbench-Revision", String(answer.revision));
+  if ("revision" in answer) setCursorHeaders(c, answer);
   if ("repeated" in answer && answer.repeated) c.header("Idempotent-Replayed", "true");
-  if (answer.type === "unmet") bodyBudget.take(c, bytesIn([answer.found]));
+  if (answer.type === "unmet") {
+    bodyBudget.take(c, bytesIn([answer.found]));
+    const foreign = foreignTags(c, answer.store, { found: entryOf(answer.found) });
+    if (foreign !== null) throw foreign;
+  }
   if (answer.type === "done")
     bodyBudget.take(
       c,
@@ -94,6 +108,6 @@ export const done = (answer: Answer): Done => {
     case "storeFull":
       throw new Refusal("store-full", `the store holds at most ${serviceLimits.store / mebibyte} MiB; delete keys`);
     case "keyReused":
-      throw new Refusal("idempotency-key-reused", "another request had this Idempotency-Key; take a new one for each");
+      throw new Refusal("idempotency-key-reused", "another request had this Idempotency-Key; use a new one for each");
   }
 };

@@ -5,6 +5,7 @@ import { isLoopback } from "../../plan/address.ts";
 import { roles, type Listening, type Role } from "../../plan/listening.ts";
 import { Refusal } from "../refusal.ts";
 import type { Context } from "./api.ts";
+import { allows, refusedOrigin } from "./cors.ts";
 
 export type { Role };
 
@@ -14,14 +15,16 @@ const digestOf = (token: string): string => createHash("sha256").update(token).d
 export class Guard {
   /** Maps a token's digest to its role. It is null if the service listens on loopback without tokens. */
   readonly #roles: ReadonlyMap<string, Role> | null;
+  readonly #origins: readonly string[];
 
-  constructor({ tokens }: Pick<Listening, "tokens">) {
+  constructor({ tokens, origins }: Pick<Listening, "tokens" | "origins">) {
+    this.#origins = origins;
     this.#roles = tokens && new Map([...tokens].map(([token, role]) => [digestOf(token), role]));
   }
 
   /** Throws a `Refusal`. */
   require(c: Context, needed: Role): void {
-    if (this.#roles === null) return requireLocalPage(c);
+    if (this.#roles === null) return requireAllowedPage(c, this.#origins);
     // A browser's EventSource and WebSocket cannot set a header.
     const token = /^Bearer +(\S+)$/i.exec(c.req.header("Authorization") ?? "")?.[1] ?? c.req.query("token");
     const role = token === undefined ? undefined : this.#roles.get(digestOf(token));
@@ -38,11 +41,11 @@ export class Guard {
  * Listening on loopback does not keep web sites out: a local browser sends their requests, even under their own host
  * name.
  */
-const requireLocalPage = (c: Context): void => {
+const requireAllowedPage = (c: Context, origins: readonly string[]): void => {
   const url = new URL(c.req.url);
   if (!isLoopback(url.hostname.replace(/^\[(.*)\]$/, "$1")))
     throw new Refusal("forbidden", `Host ${excerpt(url.host)}: without tokens allowed: localhost and its addresses`);
   const origin = c.req.header("Origin");
-  if (origin !== undefined && URL.parse(origin)?.host !== url.host)
-    throw new Refusal("forbidden", `Origin ${excerpt(origin)}: without tokens allowed: the service's own page`);
+  if (origin !== undefined && URL.parse(origin)?.host !== url.host && !allows(origins, origin))
+    throw refusedOrigin(origin);
 };

@@ -1,13 +1,17 @@
 /** The routes that read the store. */
 import { z } from "zod";
 import { excerpt } from "../../core/spelling.ts";
+import { serviceLimits } from "../../machines/service/calls.ts";
 import type { Found, Query } from "../../machines/service/state.ts";
 import type { Gateway, ReadOptions } from "../gateway/gateway.ts";
 import { Refusal } from "../refusal.ts";
 import type { Context } from "./api.ts";
 import { bytesIn } from "./body-budget.ts";
+import { setCursorHeaders } from "./calls.ts";
+import { cursorHeaders } from "./openapi.ts";
+import { etagOf } from "./preconditions.ts";
 import type { HttpServer } from "./server.ts";
-import { entry, entryOf, keyOf, replica, revision } from "./shapes.ts";
+import { cursor, entry, entryOf, keyOf, replica, revision } from "./shapes.ts";
 
 const maxKeys = 1000;
 
@@ -15,21 +19,23 @@ const consistencyQuery = {
   consistency: z
     .enum(["linearizable", "sequential"])
     .default("linearizable")
-    .describe("sequential: one replica answers alone, never with less than this gateway has told, or than after"),
-  after: revision.default(0).describe("a revision that the client has seen at another gateway"),
+    .describe(
+      "With sequential, one replica replies alone, but never with older data than this gateway has returned or after names.",
+    ),
+  after: cursor.optional().describe("A cursor or revision that the client has seen. The reply is at least as new."),
   replica,
 };
 
 const range = {
   prefix: z.string().optional(),
-  from: z.string().optional().describe("the first key; next of the answer before"),
-  to: z.string().optional().describe("the first key that is left out"),
+  from: z.string().optional().describe("The first key, such as next of the previous page."),
+  to: z.string().optional().describe("The first key that is left out."),
   limit: z.number().int().min(1).max(maxKeys).default(maxKeys),
 };
 
 const page = {
-  revision: revision.describe("of the store as it was read"),
-  next: z.string().nullable().describe("the first key that did not fit; null: there is none"),
+  revision: revision.describe("The revision of the store as it was read."),
+  next: z.string().nullable().describe("The first key that did not fit, or null on the last page."),
 };
 
 const rangeOf = (asked: z.output<z.ZodObject<typeof range>>, values: boolean): Query => {
@@ -37,13 +43,22 @@ const rangeOf = (asked: z.output<z.ZodObject<typeof range>>, values: boolean): Q
   return { type: "range", prefix, from, to, limit, values };
 };
 
+/** A page includes the store's revision, so its ETag changes with every write. */
+const pageOf = (c: Context, found: Found, content: object): Response =>
+  c.json({ revision: found.revision, ...content, next: found.next }, 200, { ETag: etagOf(found) });
+
 export const addReads = ({ api, bodyBudget }: HttpServer, gateway: Gateway): void => {
-  const common = { method: "get", role: "read", refusals: ["too-large", "unavailable"] } as const;
+  const common = {
+    method: "get",
+    role: "read",
+    answerHeaders: [...cursorHeaders, "ETag"],
+    refusals: ["gone", "too-large", "unavailable"],
+  } as const;
 
   const read = async (c: Context, query: Query, asked: ReadOptions): Promise<Found> => {
     const found = await gateway.read(query, asked);
     c.header("Paxbench-Replica", String(found.replica));
-    c.header("Paxbench-Revision", String(found.revision));
+    setCursorHeaders(c, found);
     c.header("Cache-Control", "no-store");
     bodyBudget.take(c, bytesIn(found.entries));
     return found;
@@ -54,14 +69,20 @@ export const addReads = ({ api, bodyBudget }: HttpServer, gateway: Gateway): voi
       ...common,
       path: "/v1/kv/{key}",
       summary: "Read a key",
-      query: { ...consistencyQuery, raw: z.boolean().default(false).describe("the value's bytes instead of JSON") },
+      query: {
+        ...consistencyQuery,
+        raw: z.boolean().default(false).describe("Return the value's bytes instead of JSON."),
+      },
       answer: entry,
+      otherAnswers: { "application/octet-stream": {} },
       refusals: ["not-found", ...common.refusals],
     },
     async (c, { name, query }) => {
-      const found = (await read(c, { type: "get", keys: [keyOf(name)] }, query)).entries[0]!;
+      const { entries, store } = await read(c, { type: "get", keys: [keyOf(name)] }, query);
+      const found = entries[0]!;
       if (found.value === null) throw new Refusal("not-found", `no key ${excerpt(name)}; PUT writes one`);
-      c.header("ETag", `"${found.revision}"`);
+      c.header("ETag", etagOf({ revision: found.revision, store }));
+      c.header("Accept-Ranges", "none");
       if (!query.raw) return c.json(entryOf(found));
       return c.body(found.value as Uint8Array<ArrayBuffer>, 200, { "Content-Type": "application/octet-stream" });
     },
@@ -76,7 +97,7 @@ export const addReads = ({ api, bodyBudget }: HttpServer, gateway: Gateway): voi
         key: z
           .union([z.string(), z.array(z.string()).max(maxKeys)])
           .optional()
-          .describe("once for each key"),
+          .describe("Repeat this parameter for each key."),
         ...range,
         ...consistencyQuery,
       },
@@ -88,7 +109,14 @@ export const addReads = ({ api, bodyBudget }: HttpServer, gateway: Gateway): voi
         throw new Refusal("bad-request", "query: allowed: key, or prefix, from and to; not both");
       const asked: Query = key === undefined ? rangeOf(query, true) : { type: "get", keys: [key].flat().map(keyOf) };
       const found = await read(c, asked, query);
-      return c.json({ revision: found.revision, entries: found.entries.map(entryOf), next: found.next });
+      if (key !== undefined && found.next !== null) {
+        const fitting = `only the first ${found.entries.length} keys fit`;
+        throw new Refusal(
+          "too-large",
+          `a request reads at most ${serviceLimits.values} bytes, and ${fitting}; split it`,
+        );
+      }
+      return pageOf(c, found, { entries: found.entries.map(entryOf) });
     },
   );
 
@@ -102,7 +130,7 @@ export const addReads = ({ api, bodyBudget }: HttpServer, gateway: Gateway): voi
     },
     async (c, { query }) => {
       const found = await read(c, rangeOf(query, false), query);
-      return c.json({ revision: found.revision, keys: found.entries.map(({ key }) => key), next: found.next });
+      return pageOf(c, found, { keys: found.entries.map(({ key }) => key) });
     },
   );
 };

@@ -3,10 +3,19 @@
  * its memory.
  */
 import { once } from "node:events";
-import { createServer, type IncomingMessage, type Server } from "node:http";
+import {
+  createServer,
+  maxHeaderSize,
+  STATUS_CODES,
+  type IncomingMessage,
+  type Server,
+  type ServerResponse,
+} from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import { createAdaptorServer, type WebSocketServerLike } from "@hono/node-server";
+import type { Duplex } from "node:stream";
+import { createAdaptorServer, getRequestListener, type WebSocketServerLike } from "@hono/node-server";
+import type { MiddlewareHandler } from "hono";
 import { bodyLimit } from "hono/body-limit";
 import { secureHeaders } from "hono/secure-headers";
 import { WebSocketServer } from "ws";
@@ -14,10 +23,12 @@ import { UsageError } from "../../core/errors.ts";
 import { mebibyte } from "../../core/option.ts";
 import { serviceLimits } from "../../machines/service/calls.ts";
 import type { Listening } from "../../plan/listening.ts";
-import { Refusal } from "../refusal.ts";
-import { Api } from "./api.ts";
-import { Guard } from "./guard.ts";
+import { Refusal, statuses } from "../refusal.ts";
+import { ambiguousPath, Api } from "./api.ts";
 import { BodyBudget } from "./body-budget.ts";
+import { crossOrigin } from "./cors.ts";
+import { Guard } from "./guard.ts";
+import { eventStream } from "./openapi.ts";
 
 const maxBody = mebibyte;
 const maxConnections = 10_000;
@@ -42,6 +53,12 @@ export class HttpServer {
     this.#listening = listening;
     this.guard = new Guard(listening);
     this.api = new Api(this.guard);
+    const self = ["'self'"];
+    const none = ["'none'"];
+    const contentSecurityPolicy = { defaultSrc: self, baseUri: none, formAction: none, frameAncestors: none };
+    this.api.app.use(secureHeaders({ contentSecurityPolicy, strictTransportSecurity: false }));
+    this.api.app.use(crossOrigin(listening.origins));
+    this.api.app.use(lengthForHead);
     this.#limit();
     const serverOptions = {
       ...(secure && { ...secure, handshakeTimeout: headTimeout }),
@@ -51,14 +68,29 @@ export class HttpServer {
       // Java's client offers an upgrade to HTTP/2, and works without it.
       shouldUpgradeCallback: ({ headers }: IncomingMessage) => headers.upgrade?.toLowerCase() === "websocket",
     };
+    const { fetch } = this.api.app;
+    // The adapter's own listener refuses a bad URL without a body.
+    const listener = getRequestListener(fetch, { errorHandler: refuseUrl });
+    const create: typeof createSecureServer = secure === null ? (createServer as never) : createSecureServer;
     this.#server = createAdaptorServer({
-      fetch: this.api.app.fetch,
-      createServer: secure === null ? createServer : createSecureServer,
-      serverOptions,
+      fetch,
+      createServer: (() => create(serverOptions, (...pair) => void listener(...pair))) as typeof createSecureServer,
       websocket: { server: this.#sockets as WebSocketServerLike },
     }) as Server;
     this.#server.maxConnections = maxConnections;
     this.#server.timeout = stallTimeout;
+    const responses = new WeakMap<Duplex, ServerResponse>();
+    this.#server.on("request", ({ socket }, response) => {
+      responses.set(socket, response);
+      // A request may wait for the replicas as long as --timeout says, during which the socket is silent too.
+      response.on("timeout", () => response.headersSent && socket.destroy());
+    });
+    this.#server.on("clientError", (error, socket) => {
+      const response = responses.get(socket);
+      const isResponding = response !== undefined && response.headersSent && !response.writableFinished;
+      if (socket.writable && !isResponding) socket.write(rawResponseOf(refusalOf(error)));
+      socket.destroy();
+    });
   }
 
   /** Returns the server's URL. Throws a `UsageError`. */
@@ -90,16 +122,13 @@ export class HttpServer {
   }
 
   #limit(): void {
-    const self = ["'self'"];
-    const none = ["'none'"];
-    const contentSecurityPolicy = { defaultSrc: self, baseUri: none, formAction: none, frameAncestors: none };
-    this.api.app.use(secureHeaders({ contentSecurityPolicy, strictTransportSecurity: false }));
     const tooLarge = (): never => {
       throw new Refusal("too-large", `the body has more than ${maxBody} bytes; send several smaller requests`);
     };
     const limited = bodyLimit({ maxSize: maxBody, onError: tooLarge });
     this.api.app.use(async (c, next) => {
-      if (this.#isClosing) throw new Refusal("unavailable", "the service stops, and this request was not taken");
+      if (this.#isClosing)
+        throw new Refusal("unavailable", "the service is stopping, and this request was not accepted");
       const { "transfer-encoding": chunked, "content-length": declared = 0 } = c.env.incoming.headers;
       const length = chunked === undefined ? Number(declared) : maxBody;
       if (length > maxBody) tooLarge();
@@ -110,3 +139,42 @@ export class HttpServer {
     });
   }
 }
+
+/** Hono answers HEAD by dropping the body of GET, and with it the length. */
+const lengthForHead: MiddlewareHandler = async (c, next) => {
+  await next();
+  if (c.req.method !== "HEAD" || c.res.body === null || c.res.headers.get("Content-Type") === eventStream) return;
+  c.header("Content-Length", String((await c.res.clone().arrayBuffer()).byteLength));
+};
+
+const refuseUrl = (error: unknown): Response => {
+  const reason = (error as Error).message;
+  const refusal = /request path/.test(reason)
+    ? ambiguousPath()
+    : new Refusal("bad-request", `${reason}; allowed: a path that begins with /, and a Host header with HOST:PORT`);
+  return Response.json(refusal.body, { status: statuses[refusal.reason] });
+};
+
+/** Explains an error of Node's HTTP parser, which would otherwise send only a status. */
+const refusalOf = ({ code, message }: NodeJS.ErrnoException): Refusal => {
+  if (code === "HPE_HEADER_OVERFLOW")
+    return new Refusal(
+      "headers-too-large",
+      `the URL and headers are too long; allowed: at most ${maxHeaderSize} bytes`,
+    );
+  if (code === "ERR_HTTP_REQUEST_TIMEOUT") {
+    const limits = `${headTimeout / 1000} s for the headers, and ${requestTimeout / 1000} s in all`;
+    return new Refusal("timeout", `the request did not arrive in time; allowed: ${limits}`);
+  }
+  const allowed =
+    code === "HPE_INVALID_URL"
+      ? "a percent-encoded URL, such as caf%C3%A9 for café"
+      : "HTTP/1.1, with a percent-encoded URL";
+  return new Refusal("bad-request", `${message}; allowed: ${allowed}`);
+};
+
+const rawResponseOf = ({ reason, body }: Refusal): string => {
+  const [status, json] = [statuses[reason], JSON.stringify(body)];
+  const headers = ["Connection: close", "Content-Type: application/json", `Content-Length: ${Buffer.byteLength(json)}`];
+  return [`HTTP/1.1 ${status} ${STATUS_CODES[status]}`, ...headers, "", json].join("\r\n");
+};

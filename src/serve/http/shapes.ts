@@ -1,8 +1,9 @@
 /** The representation of keys, values and revisions in JSON and in URLs. */
 import { isUtf8 } from "node:buffer";
 import { z } from "zod";
-import { excerpt } from "../../core/spelling.ts";
-import { serviceLimits, type Entry } from "../../machines/service/calls.ts";
+import { excerpt, parseWhole } from "../../core/spelling.ts";
+import { serviceLimits, type Cursor, type Entry } from "../../machines/service/calls.ts";
+import { parseCursor } from "../gateway/cursor.ts";
 import { Refusal } from "../refusal.ts";
 
 /** The limit for a key or a topic's name, in bytes. */
@@ -19,8 +20,25 @@ export const keyOf = (key: string): string => {
 export const valueTooLarge = (key: string): Refusal =>
   new Refusal("too-large", `${excerpt(key)}: a value has at most ${serviceLimits.value} bytes; split it over keys`);
 
+/**
+ * A key in a JSON body. `z.string()` would let `shaped` convert a number, and parsing has already rounded a long one, so
+ * that two keys could become the same.
+ */
+export const keyField = z
+  .custom<string>((given) => typeof given === "string", "allowed: a text in quotes")
+  .meta({ type: "string" });
+
+/** A cursor in a URL or a header. A plain revision may be spelled like any other number. */
+export const cursor = z.string().transform((text, context): Cursor => {
+  const plain = /\.\d*[1-9]/.test(text) ? undefined : parseWhole(text);
+  const parsed = plain === undefined ? parseCursor(text.replace(/^"(.*)"$/, "$1")) : { revision: plain, store: 0 };
+  if (parsed !== undefined) return parsed;
+  context.addIssue({ code: "custom", message: "allowed: a revision, an event's id, or a Paxbench-Cursor header" });
+  return z.NEVER;
+});
+
 export const revision = z.number().int().min(0);
-export const replica = z.number().int().min(0).optional().describe("which replica is asked first");
+export const replica = z.number().int().min(0).optional().describe("The replica to try first.");
 
 /** A value in JSON is a text, or any bytes in base64. */
 export const value = z.union([z.string(), z.strictObject({ base64: z.base64() })], {
@@ -43,8 +61,8 @@ export const valueOf = (bytes: Uint8Array | null): Value | null => {
 
 export const entry = z.object({
   key: z.string(),
-  value: value.nullable().describe("null: the key is absent"),
-  revision: revision.describe("of the key's last write; 0: the key is absent"),
+  value: value.nullable().describe("This is null if the key is absent."),
+  revision: revision.describe("The revision of the key's last write, or 0 if the key is absent."),
 });
 
 export const entryOf = ({ key, value: bytes, revision: written }: Entry): z.infer<typeof entry> => ({

@@ -3,15 +3,17 @@ import { upgradeWebSocket } from "@hono/node-server";
 import { streamSSE } from "hono/streaming";
 import type { WebSocket } from "ws";
 import { z } from "zod";
-import type { Change } from "../../machines/service/calls.ts";
+import { isForeign, type Change, type Cursor } from "../../machines/service/calls.ts";
 import type { Batch, Changes } from "../gateway/changes.ts";
-import { unknownRevision, type Gateway } from "../gateway/gateway.ts";
+import { gone, otherStore, unknownRevision } from "../gateway/cursor.ts";
+import type { Gateway } from "../gateway/gateway.ts";
 import { Refusal } from "../refusal.ts";
-import { checked, eventStream, type Context } from "./api.ts";
+import { checked, isEventSource, type Context } from "./api.ts";
 import { submit, done, writing } from "./calls.ts";
-import { asMessage, asServerSent, changeAsMessage, changeAsServerSent, failure, progress } from "./events.ts";
+import { asMessage, asServerSent, batchAsMessages, batchAsServerSent, failure, goneId } from "./events.ts";
+import { eventStream } from "./openapi.ts";
 import { stallTimeout, type HttpServer } from "./server.ts";
-import { keyOf, revision } from "./shapes.ts";
+import { cursor, keyOf, revision } from "./shapes.ts";
 
 const maxSubscribers = 5000;
 /** At most this many messages from a WebSocket are published in one call. */
@@ -20,8 +22,8 @@ const maxMessages = 1000;
 const quiet = 15_000;
 
 /**
- * WebSocket close codes: the service stops and the subscriber should reconnect, or the subscriber has fallen too far
- * behind.
+ * WebSocket close codes: the service stops and the subscriber should reconnect, or the subscriber cannot continue
+ * from its cursor.
  */
 const closing = { goingAway: 1001, gone: 4410 };
 
@@ -30,31 +32,53 @@ type Subscribe = (signal: AbortSignal) => AsyncIterable<Batch>;
 /** Publishes messages from a WebSocket atomically. Throws a `Refusal`. */
 type Publish = (values: readonly Uint8Array[]) => Promise<unknown>;
 
+const isSocket = (c: Context): boolean => c.env.outgoing === undefined;
+
 export const addStreams = ({ api, guard, bodyBudget }: HttpServer, gateway: Gateway, changes: Changes): void => {
   const common = {
     method: "get",
     role: "read",
-    headers: { "Last-Event-ID": z.string().optional().describe("a revision, as after") },
+    headers: {
+      "Last-Event-ID": z.string().optional().describe("This works like after, and takes precedence over it."),
+    },
     answer: eventStream,
     refusals: ["gone", "too-large", "unavailable"],
   } as const;
   const start = {
-    after: revision.optional().describe("changes behind this revision; default: from now on. Last-Event-ID goes first"),
-    token: z.string().optional().describe("for a browser, which cannot send a header"),
+    after: cursor.optional().describe("An event's id, a cursor or a revision. By default the stream begins now."),
+    token: z.string().optional().describe("The access token, because EventSource and WebSocket cannot set a header."),
   };
 
-  const open = async (c: Context, given: number | undefined, wanted: (change: Change) => boolean, publish: Publish) => {
+  /** Returns the cursor that the subscription continues after. Throws a `Refusal`. */
+  const startOf = async (c: Context, given: Cursor | undefined): Promise<Cursor> => {
     const last = c.req.header("Last-Event-ID") || undefined;
-    const asked = last === undefined ? given : checked("Last-Event-ID", Number(last), revision);
-    const latest = asked !== undefined && asked <= changes.revision ? asked : await gateway.revision();
-    const after = asked ?? latest;
-    if (after > latest) throw unknownRevision(after, latest);
-    // A browser does not show why a WebSocket was refused, so a WebSocket gets this error as an event.
-    if (c.env.outgoing !== undefined) changes.requireKept(after);
+    if (last === goneId) throw gone("this subscription has ended with the error gone");
+    const asked = last === undefined ? given : checked("Last-Event-ID", last, cursor);
+    if (asked === undefined) return gateway.latest();
+    const isKnown = asked.revision <= gateway.seen.revision && !isForeign(asked, gateway.seen.store);
+    const { revision: latest, store } = isKnown ? gateway.seen : await gateway.latest();
+    if (isForeign(asked, store)) throw otherStore(asked);
+    if (asked.revision > latest) {
+      const isTyped = last === undefined && asked.store === 0 && !isSocket(c) && !isEventSource(c);
+      throw isTyped ? unknownRevision(asked.revision, latest) : otherStore(asked);
+    }
+    changes.requireKept(asked.revision);
+    return { revision: asked.revision, store };
+  };
+
+  const open = async (c: Context, given: Cursor | undefined, wanted: (change: Change) => boolean, publish: Publish) => {
+    const after = await startOf(c, given).catch((error: unknown) => {
+      // A browser does not show why a WebSocket was refused, so a WebSocket gets this error as an event.
+      if (isSocket(c) && error instanceof Refusal && error.reason === "gone") return error;
+      throw error;
+    });
     if (changes.subscribers >= maxSubscribers)
       throw new Refusal("unavailable", `${maxSubscribers} subscribers are here; try again later, or another gateway`);
-    const subscribe: Subscribe = (signal) => changes.subscribe(after, wanted, quiet, signal);
-    if (c.env.outgoing !== undefined) return serverSent(c, subscribe);
+    const subscribe: Subscribe = (signal) => {
+      if (after instanceof Refusal) throw after;
+      return changes.subscribe(after, wanted, quiet, signal);
+    };
+    if (!isSocket(c)) return serverSent(c, subscribe);
     return upgradeWebSocket(c, { onOpen: (_, { raw }) => void overSocket(raw as WebSocket, subscribe, publish) });
   };
 
@@ -62,7 +86,7 @@ export const addStreams = ({ api, guard, bodyBudget }: HttpServer, gateway: Gate
     {
       ...common,
       path: "/v1/watch",
-      summary: "Writes and deletions of a key, of keys with a prefix, or of all; as server-sent events or WebSocket",
+      summary: "Watch the writes and deletions of one key, of a prefix, or of all keys",
       query: { key: z.string().optional(), prefix: z.string().optional(), ...start },
     },
     (c, { query: { key, prefix, after } }) => {
@@ -80,8 +104,7 @@ export const addStreams = ({ api, guard, bodyBudget }: HttpServer, gateway: Gate
     {
       ...common,
       path: "/v1/topics/{topic}",
-      summary:
-        "Messages of a topic, as server-sent events or WebSocket; what a client sends on a WebSocket is published",
+      summary: "Subscribe to a topic. Messages that a client sends on the WebSocket are published",
       query: start,
     },
     (c, { name, query }) => {
@@ -124,8 +147,8 @@ const serverSent = (c: Context, subscribe: Subscribe): Response =>
     if (c.env.outgoing!.destroyed) leave();
     else c.env.outgoing!.once("close", leave);
     try {
-      for await (const { changes, revision } of subscribe(left.signal)) {
-        const events = changes.length === 0 ? [asServerSent(progress(revision))] : changes.map(changeAsServerSent);
+      for await (const batch of subscribe(left.signal)) {
+        const events = batchAsServerSent(batch);
         await stream.write(events.length === 1 ? events[0]! : Buffer.concat(events));
       }
     } catch (error) {
@@ -164,8 +187,7 @@ const overSocket = async (socket: WebSocket, subscribe: Subscribe, publish: Publ
   };
   socket.on("message", (data: Buffer) => waiting.push(data) === 1 && void publishWaiting());
   try {
-    for await (const { changes, revision } of subscribe(left.signal))
-      await send(changes.length === 0 ? [asMessage(progress(revision))] : changes.map(changeAsMessage));
+    for await (const batch of subscribe(left.signal)) await send(batchAsMessages(batch));
     socket.close(closing.goingAway);
   } catch (error) {
     await sendError(error);

@@ -3,20 +3,19 @@ import { z } from "zod";
 import type { Condition, Entry, Step } from "../../machines/service/calls.ts";
 import { fields } from "../../text/shaped.ts";
 import type { Gateway } from "../gateway/gateway.ts";
-import { Refusal } from "../refusal.ts";
 import type { Context } from "./api.ts";
 import { submit, writing } from "./calls.ts";
+import { conditionalHeaders, preconditionsOf } from "./preconditions.ts";
 import type { HttpServer } from "./server.ts";
-import { bytesOf, entry, entryOf, revision, value, valueOf } from "./shapes.ts";
+import { bytesOf, entry, entryOf, keyField as key, revision, value, valueOf } from "./shapes.ts";
 
 const maxSteps = 1000;
 
-const key = z.string();
 const by = z.number().int().default(1);
 const written = z.object({ key, revision });
 
 const condition = z.union([z.strictObject({ key, value: value.nullable() }), z.strictObject({ key, revision })], {
-  error: "allowed: a key with its value, null if absent, or with its revision, 0 if absent",
+  error: "allowed: a key in quotes with its value, null if absent, or with its revision, 0 if absent",
 });
 
 const step = z.discriminatedUnion(
@@ -42,28 +41,11 @@ const stepOf = (given: z.infer<typeof step>): Step => {
   return { type: given.op, key: given.key };
 };
 
-/** Converts the headers `If-Match` and `If-None-Match` into conditions. Throws a `Refusal`. */
-const preconditionsOf = (c: Context, name: string): Condition[] => {
-  const [match, noneMatch] = [c.req.header("If-Match"), c.req.header("If-None-Match")];
-  if (noneMatch !== undefined && noneMatch !== "*")
-    throw new Refusal("bad-request", "If-None-Match: allowed: *, which wants the key absent");
-  const absent: Condition[] = noneMatch === undefined ? [] : [{ type: "revision", key: name, revision: 0 }];
-  if (match === undefined) return absent;
-  if (match === "*") return [...absent, { type: "present", key: name }];
-  const digits = /^("?)(\d{1,15})\1$/.exec(match)?.[2];
-  if (digits === undefined) throw new Refusal("bad-request", 'If-Match: allowed: * or one ETag of a read, as "7"');
-  return [...absent, { type: "revision", key: name, revision: Number(digits) }];
-};
-
 const writtenOf = (result: Entry): z.infer<typeof written> => ({ key: result.key, revision: result.revision });
 
 export const addWrites = ({ api, bodyBudget }: HttpServer, gateway: Gateway): void => {
   const store = { gateway, bodyBudget };
-  const headers = {
-    ...writing.headers,
-    "If-Match": z.string().optional().describe("only if the key has this ETag; *: only if it is there"),
-    "If-None-Match": z.literal("*").optional().describe("only if the key is absent"),
-  };
+  const headers = { ...writing.headers, ...conditionalHeaders };
   const ofKey = { ...writing, method: "post", headers } as const;
   const one = async (c: Context, first: number | undefined, only: Step, more: Condition[] = []): Promise<Entry> =>
     (await submit(c, store, first, [only], [...preconditionsOf(c, only.key), ...more])).results[0]!;
@@ -80,7 +62,7 @@ export const addWrites = ({ api, bodyBudget }: HttpServer, gateway: Gateway): vo
       method: "delete",
       path: "/v1/kv/{key}",
       summary: "Delete a key",
-      answer: z.object({ key, deleted: z.boolean(), revision: revision.describe("0: the key was absent") }),
+      answer: z.object({ key, deleted: z.boolean(), revision: revision.describe("This is 0 if the key was absent.") }),
     },
     async (c, { name, query }) => {
       const result = await one(c, query.replica, { type: "delete", key: name });
@@ -98,7 +80,7 @@ export const addWrites = ({ api, bodyBudget }: HttpServer, gateway: Gateway): vo
     {
       ...ofKey,
       path: "/v1/swap/{key}",
-      summary: "Write a key, and answer what it held",
+      summary: "Write a key, and return its previous value",
       bytes: true,
       answer: written.extend({ previous: value.nullable() }),
     },
@@ -112,7 +94,7 @@ export const addWrites = ({ api, bodyBudget }: HttpServer, gateway: Gateway): vo
     {
       ...ofKey,
       path: "/v1/increment/{key}",
-      summary: "Add to a whole number, which is 0 if absent, and answer the sum",
+      summary: "Add to a whole number, which is 0 if absent, and return the sum",
       query: { ...writing.query, by },
       answer: entry,
     },
@@ -124,7 +106,7 @@ export const addWrites = ({ api, bodyBudget }: HttpServer, gateway: Gateway): vo
     {
       ...ofKey,
       path: "/v1/cas/{key}",
-      summary: "Compare and swap: write a key if it holds what is expected; null: if it is absent",
+      summary: "Compare and swap: write a key if it has the expected value, or is absent if that is null",
       body: fields({ expected: value.nullable(), value }),
       answer: written,
     },
@@ -139,7 +121,7 @@ export const addWrites = ({ api, bodyBudget }: HttpServer, gateway: Gateway): vo
       ...writing,
       method: "put",
       path: "/v1/kv",
-      summary: "Write several keys at once",
+      summary: "Write several keys atomically",
       body: fields({ entries: z.array(fields({ key, value })).min(1).max(maxSteps) }),
       answer: z.object({ revision }),
     },
@@ -154,11 +136,13 @@ export const addWrites = ({ api, bodyBudget }: HttpServer, gateway: Gateway): vo
       ...writing,
       method: "post",
       path: "/v1/txn",
-      summary: "Several operations in order and at once, if all conditions hold",
+      summary: "Run several operations atomically and in order, if all conditions hold",
       body: fields({ if: z.array(condition).max(maxSteps).default([]), do: z.array(step).min(1).max(maxSteps) }),
       answer: z.object({
         revision,
-        results: z.array(entry).describe("value: of a get, before a swap, after an increment; else null"),
+        results: z
+          .array(entry)
+          .describe("The value is that of a get, the one before a swap or after an increment, and otherwise null."),
       }),
     },
     async (c, { query, body }) => {

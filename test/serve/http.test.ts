@@ -1,0 +1,55 @@
+/** The parts of the HTTP service that need no replicas. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, onTestFinished, test } from "vitest";
+import { listeningOf } from "../../src/plan/listening.ts";
+import { cursorText, parseCursor } from "../../src/serve/gateway/cursor.ts";
+import { HttpServer } from "../../src/serve/http/server.ts";
+
+test.each([0, 1, 2, 3, 1000, 10 ** 15 - 1])(
+  "the cursor of revision %i parses as that number, and as itself",
+  (revision) => {
+    const text = cursorText({ revision, store: 999_999_999 });
+    expect([Number(text), Number.parseInt(text), JSON.parse(text)]).toEqual([revision, revision, revision]);
+    expect(parseCursor(text)).toEqual({ revision, store: revision === 0 ? 0 : 999_999_999 });
+  },
+);
+
+const originsOf = (...typed) => listeningOf({ "allow-origin": typed }, 0).origins;
+
+test("--allow-origin takes lists, and writes origins as browsers send them", () => {
+  expect(originsOf("HTTPS://App.Example:443/, http://[::1]:3000", "capacitor://localhost", "*")).toEqual([
+    "https://app.example",
+    "http://[::1]:3000",
+    "capacitor://localhost",
+    "*",
+  ]);
+});
+
+test.each([
+  "",
+  "null",
+  "localhost:3000",
+  "app.example",
+  "https://*.example",
+  "http://a/b",
+  "http://a?b",
+  "http://u@a",
+  "ws://a",
+  "file:///a",
+])("--allow-origin %j is refused", (typed) =>
+  expect(() => originsOf(typed)).toThrow(/^--allow-origin .*: is not an origin; allowed: [^\n]*$/),
+);
+
+test("the socket's timeout spares a request that waits for its reply, but ends a response that has stalled", async () => {
+  const server = new HttpServer(listeningOf({}, 0));
+  server.api.app.get("/", async (c) => {
+    c.env.incoming.socket.setTimeout(5);
+    await sleep(30);
+    return c.body(new ReadableStream({ start: (controller) => controller.enqueue(Uint8Array.of(1)) }));
+  });
+  const url = await server.listen();
+  onTestFinished(() => server.close(0));
+  const response = await fetch(url);
+  expect(response.status).toBe(200);
+  await expect(response.text()).rejects.toThrow("terminated");
+});
