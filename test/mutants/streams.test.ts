@@ -29,8 +29,8 @@ const mutants = [
   {
     id: "ST-3",
     what: "a subscriber that comes again gets its last event again (etcd #17247)",
-    find: "let revision = after;",
-    replace: "let revision = Math.max(0, after - 1);",
+    find: "let { revision, store } = after;",
+    replace: "let [revision, store] = [Math.max(0, after.revision - 1), after.store];",
     rule: "once",
   },
 ];
@@ -42,19 +42,20 @@ const eventOf = ({ type, key, revision }) => ({ revision, key, what: type });
 const violationsOf = async (Kind, seed) => {
   const random = createRandom(seed, "streams");
   const state = new ServiceState();
-  const changes = new Kind();
   const ask = async ({ query, atLeast }) => {
     await turn();
     return state.revision < atLeast ? null : { ...state.find(query), replica: 0 };
   };
-  const following = changes.follow({ ask, observe: () => {} }, 1);
+  const changes = new Kind({ ask, seen: state, on: () => {} });
+  const following = changes.follow(1);
   const acknowledged = [];
   let isOver = false;
   const subscribe = async (name, prefix, dawdles) => {
     const wants = ({ key }) => key.startsWith(prefix);
     const subscription = { name, after: 0, upTo: 0, wants, received: [] };
     const comeAgain = async () => {
-      for await (const batch of changes.subscribe(subscription.upTo, wants, 60_000, new AbortController().signal)) {
+      const after = { revision: subscription.upTo, store: state.store };
+      for await (const batch of changes.subscribe(after, wants, 60_000, new AbortController().signal)) {
         subscription.received.push(...batch.changes.map(eventOf));
         subscription.upTo = Math.max(subscription.upTo, batch.revision);
         for (let turns = random.below(dawdles); turns > 0; turns--) await turn();
