@@ -12,6 +12,10 @@ export interface RunFlags {
   readonly transport?: string | undefined;
   readonly endpoints?: string | undefined;
   readonly topology?: string | undefined;
+  /** True if the delays in the topology's file are one-way. */
+  readonly "one-way"?: boolean | undefined;
+  /** The fields of the topology's file that hold the sites and the delay, as in `from=a,to=b,delay=p90`. */
+  readonly "topology-fields"?: string | undefined;
   /** The sites that get a replica, separated by commas or plus signs. */
   readonly sites?: string | undefined;
   readonly leader: string;
@@ -44,6 +48,9 @@ export const runDefaults = {
   repeat: "1",
   durability: "none",
 } as const satisfies Partial<RunFlags>;
+
+/** The flags that describe the file of `--topology`. */
+export const topologyHints = ["one-way", "topology-fields"] as const satisfies readonly (keyof RunFlags)[];
 
 /** The default topology of simulated runs. It has no named sites, and takes any number of replicas. */
 export const lan = "lan";

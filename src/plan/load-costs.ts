@@ -1,5 +1,9 @@
 /** Reads and validates cost files. See docs/costs.md. */
 import { z } from "zod";
+import { excerpt } from "../core/spelling.ts";
+import { listPlugins } from "../plugins/modules.ts";
+import { notice } from "../text/notices.ts";
+import type { SubjectUse } from "./subject.ts";
 import { costKinds, type CostFile } from "./cost-file.ts";
 import { builtIn, fileOf } from "./catalog.ts";
 import { fields, nameField, readShaped } from "../text/shaped.ts";
@@ -34,8 +38,18 @@ const shape = fields({
 
 export const costNames = (): string[] => [...builtIn("costs").keys()];
 
-/** Loads a built-in profile by name, or a file. May throw a `UsageError`. */
-export const loadCosts = (spec: string): CostFile => {
+/** Loads a built-in profile by name, or a file, for a run of these protocols. May throw a `UsageError`. */
+export const loadCosts = (spec: string, protocols: readonly Pick<SubjectUse, "name" | "aliasOf">[] = []): CostFile => {
   const { calibration: _, checker, ...file } = readShaped(fileOf("--costs", spec, builtIn("costs")), shape);
+  // An unknown entry may be for a plug-in or an alias of another run, so it is no error.
+  const known = [...listPlugins("protocol"), ...protocols.flatMap(({ name, aliasOf = name }) => [name, aliasOf])];
+  const unknown = Object.keys(file.protocols).filter((name) => !known.includes(name));
+  const lacking = protocols.filter(
+    ({ name, aliasOf = name }) => !(name in file.protocols || aliasOf in file.protocols),
+  );
+  if (unknown.length > 0 && lacking.length > 0)
+    notice(
+      `${spec}: protocols has no entry for ${lacking.map(({ name }) => name).join(", ")}, so the general costs apply; not used: ${excerpt(unknown.join(", "), 100)}`,
+    );
   return { ...file, judge: { ...file.judge, ...checker } };
 };

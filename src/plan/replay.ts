@@ -18,6 +18,7 @@ export const replayOf = ({ typed, protocols, workload }: Plan, { protocol, seed 
   for (const name of [
     "transport",
     "topology",
+    "topology-fields",
     "sites",
     "replicas",
     "spares",
@@ -31,6 +32,7 @@ export const replayOf = ({ typed, protocols, workload }: Plan, { protocol, seed 
   for (const name of ["duration", "warmup", "scenario", "costs", "read-by"] as const) flag(name, typed[name]);
   if (typed.cluster === undefined) flag("durability", typed.durability); // otherwise the cluster file sets it
   for (const threshold of typed.threshold ?? []) flag("threshold", threshold);
+  if (typed["one-way"] === true) words.push("--one-way");
   if (typed.history === true) words.push("--history");
   const names = typed.set.map((setting) => setting.split("=", 1)[0]!.trim());
   for (const [index, name] of names.entries()) {

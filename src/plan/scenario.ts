@@ -150,7 +150,9 @@ const shapeFor = (sites: readonly string[]): z.ZodType<Scenario> => {
     ({ at, ...given }, context): Step => ({ at, fault: onlyFault(given, faults, context) }),
   );
   const text = z.string({ error: "allowed: a text" });
-  const steps = z.array(step, { error: "allowed: a list of steps, each a time and a fault" }).max(inputLimits.steps);
+  const steps = z
+    .array(step, { error: "allowed: a list of steps, each a time and a fault" })
+    .max(inputLimits.steps, { error: `too many steps; allowed: ${inputLimits.steps}` });
   return fields({ name: nameField, summary: text.default(""), steps });
 };
 

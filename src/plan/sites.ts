@@ -3,6 +3,7 @@ import { UsageError } from "../core/errors.ts";
 import { excerpt, parseList, parseWhole, spelled } from "../core/spelling.ts";
 import { didYouMean } from "../text/did-you-mean.ts";
 import { builtIn } from "./catalog.ts";
+import { someOf } from "./distances/measured.ts";
 import { readTopology, type TopologyFile } from "./distances/topology-file.ts";
 
 /** The built-in topologies in which regions are looked up if no topology is named. */
@@ -71,11 +72,7 @@ export const chosenSites = (typed: string, { name, sites }: TopologyFile): strin
       throw refusal(typed, "only replicas are placed here; allowed: --topology NAME@A+B for clients");
     const hint = (builtIn("topologies").has(name) ? otherFlagHint(names) : "") || similarSite(each, sites);
     const own = Object.values(clouds).includes(name) ? ", or your own round trips with --topology FILE" : "";
-    const allowed = sites.length <= 30 ? sites : [...sites.slice(0, 30), `and ${sites.length - 30} more`];
-    throw refusal(
-      typed,
-      `topology ${name} has no site "${excerpt(each)}"${hint}; allowed: ${allowed.join(", ")}${own}`,
-    );
+    throw refusal(typed, `topology ${name} has no site "${excerpt(each)}"${hint}; allowed: ${someOf(sites, 30)}${own}`);
   });
   const twice = chosen.find((site, index) => chosen.indexOf(site) < index);
   if (twice !== undefined) throw refusal(typed, `${twice} is named twice; allowed: one replica per site`);

@@ -5,6 +5,8 @@ import { maxReplicas } from "../core/ids.ts";
 import { spelled } from "../core/spelling.ts";
 import { evenTopology, type Topology } from "../network/topology.ts";
 import { builtIn, fileOf } from "./catalog.ts";
+import { noHints, type Hints } from "./distances/hints.ts";
+import { someOf } from "./distances/measured.ts";
 import { matrixOf, readTopology, type TopologyFile } from "./distances/topology-file.ts";
 import { lan } from "./flags.ts";
 import { replicaNamed } from "./replica-name.ts";
@@ -23,13 +25,13 @@ export interface Placement {
 export const topologyNames = (): string[] => [lan, ...builtIn("topologies").keys()];
 
 /** Loads a built-in topology other than `lan` by name, or a file. May throw a `UsageError`. */
-export const loadTopology = (spec: string): TopologyFile => {
+export const loadTopology = (spec: string, hints: Hints = noHints): TopologyFile => {
   const isUnknown = !existsSync(spec) && spelled(spec, topologyNames()) === undefined;
   if (isUnknown && siteList(spec).some((name) => builtInWith([name]) !== undefined))
     throw new UsageError(
       `--topology ${spec}: no such name or file (did you mean --sites ${spec}?); allowed: a file, or a name from paxbench list topologies`,
     );
-  return readTopology(fileOf("--topology", spec, builtIn("topologies"), [lan]));
+  return readTopology(fileOf("--topology", spec, builtIn("topologies"), [lan]), hints);
 };
 
 /** Returns whether `spec` is a built-in topology that has none of the sites that `--sites` names. */
@@ -40,18 +42,18 @@ export const lacksSites = (spec: string, typed: string): boolean => {
 };
 
 /** Handles `NAME@A+B`, which means that only the sites A and B have clients. */
-const withClients = (spec: string): TopologyFile => {
+const withClients = (spec: string, hints: Hints): TopologyFile => {
   const [, file, named] = (existsSync(spec) ? null : /^(.+)@([^/]*)$/.exec(spec)) ?? [];
-  if (file === undefined) return loadTopology(spec);
+  if (file === undefined) return loadTopology(spec, hints);
   if (file.toLowerCase() === lan)
     throw new UsageError(`--topology ${spec}: ${lan} has no sites of its own; allowed: another topology before the @`);
-  const topology = loadTopology(file);
+  const topology = loadTopology(file, hints);
   const { name, sites } = topology;
   const clients = siteList(named!, sites).map((text) => {
     const site = replicaNamed(text, sites);
     if (site !== undefined) return sites[site]!;
     throw new UsageError(
-      `--topology ${spec}: no site "${text}"${similarSite(text, sites)}; allowed: ${sites.join(", ")}`,
+      `--topology ${spec}: no site "${text}"${similarSite(text, sites)}; allowed: ${someOf(sites, 30)}`,
     );
   });
   return { ...topology, name: `${name}@${named}`, clients: [...new Set(clients)] };
@@ -61,12 +63,12 @@ const withClients = (spec: string): TopologyFile => {
  * Places the replicas at the first sites of a topology. If their number is not `given`, there is one per replica site of
  * the file, or 3 for `lan`. Spares take the sites after those of the replicas. May throw a `UsageError`.
  */
-export const topologyFor = (spec: string, given: number | null, spares = 0): Placement => {
+export const topologyFor = (spec: string, given: number | null, spares = 0, hints: Hints = noHints): Placement => {
   if (spec.toLowerCase() === lan) {
     const replicas = given ?? 3;
     return { topology: { ...evenTopology(replicas + spares, lanRttMs), name: lan }, replicas };
   }
-  const file = withClients(spec);
+  const file = withClients(spec, hints);
   const { name, sites, replicas: replicaSites = sites } = file;
   const replicas = given ?? Math.max(1, replicaSites.length - spares);
   const all = replicas + spares;
@@ -91,13 +93,14 @@ export const topologyAt = (
   spec: string | undefined,
   given: number | null,
   spares: number,
+  hints: Hints,
 ): Placement => {
   const refuse = (why: string): never => {
     throw new UsageError(`--sites ${typed}: ${why}`);
   };
   if (spec?.toLowerCase() === lan)
     refuse(`topology ${lan} has no sites of its own; allowed with another topology, or with none for cloud regions`);
-  const file = spec === undefined ? cloudOf(typed) : withClients(spec);
+  const file = spec === undefined ? cloudOf(typed) : withClients(spec, hints);
   const sites = chosenSites(typed, file);
   const replicas = sites.length - spares;
   const count = `${sites.length} ${sites.length === 1 ? "site" : "sites"}`;
@@ -115,17 +118,38 @@ export const topologyAt = (
   return { topology: restricted(file, sites), replicas };
 };
 
-/** Keeps the sites with a replica, followed by those that have only clients. */
+/**
+ * Keeps the sites with a replica, followed by those that have only clients. Throws a `UsageError` if two sites that
+ * exchange messages have no delay.
+ */
 const restricted = ({ name, sites, clients, rttMs, mbps }: TopologyFile, withReplica: readonly string[]): Topology => {
   const used = [...withReplica, ...(clients ?? []).filter((site) => !withReplica.includes(site))];
   const rows = used.map((site) => sites.indexOf(site));
   const among = (matrix: readonly (readonly number[])[]): number[][] =>
     rows.map((a) => rows.map((b) => matrix[a]![b]!));
+  const delays = among(rttMs);
+  refuseGaps(name, used, withReplica.length, delays);
   return {
     name,
     sites: used,
-    rttMs: among(rttMs),
+    // Clients send nothing to each other, so a gap between them is filled with the path through the first replica.
+    rttMs: delays.map((row) => row.map((ms, to) => (Number.isNaN(ms) ? row[0]! + delays[0]![to]! : ms))),
     ...(clients === undefined ? {} : { clients: clients.map((site) => used.indexOf(site)) }),
     ...(mbps === undefined ? {} : { mbps: among(matrixOf(mbps, sites.length)) }),
   };
+};
+
+/** Names the site with the most gaps, because leaving it out helps most. The first `replicas` sites have a replica. */
+const refuseGaps = (name: string, used: readonly string[], replicas: number, delays: readonly number[][]): void => {
+  const gaps = delays.map((row, from) =>
+    used.filter((_, to) => Number.isNaN(row[to]) && Math.min(from, to) < replicas),
+  );
+  const most = Math.max(...gaps.map(({ length }) => length));
+  if (most === 0) return;
+  const worst = gaps.findLastIndex(({ length }) => length === most);
+  const [site, [first, ...others]] = [used[worst]!, gaps[worst]!];
+  const more = others.length === 0 ? "" : ` (nor between ${site} and ${someOf(others, 3)})`;
+  throw new UsageError(
+    `topology ${name}: no delay between ${first!} and ${site}${more}; allowed: a delay in either direction, or ${worst < replicas ? "--sites" : "clients"} without ${site}`,
+  );
 };

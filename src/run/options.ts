@@ -15,6 +15,10 @@ interface SharedFlags {
   transport: "inproc" | "tcp" | "sim";
   /** A built-in name or a file. */
   topology: string;
+  /** Says that the delays in the topology's file are one-way. */
+  "one-way": boolean;
+  /** The fields of the topology's file that hold the sites and the delay, such as "from=a,to=b,delay=p90". */
+  "topology-fields": OneOrMore<string>;
   /** The sites that get a replica. */
   sites: OneOrMore<string>;
   replicas: number;

@@ -3,14 +3,8 @@
  * errors for users.
  */
 import { createRequire } from "node:module";
-import {
-  findNodeAtLocation,
-  getNodeValue,
-  parseTree,
-  printParseErrorCode,
-  visit as visitJson,
-  type ParseError,
-} from "jsonc-parser";
+import { isDeepStrictEqual } from "node:util";
+import { printParseErrorCode, visit as visitJson, type JSONPath, type JSONVisitor } from "jsonc-parser";
 import type * as Yaml from "yaml";
 import { UsageError } from "../core/errors.ts";
 import { inputLimits } from "../core/limits.ts";
@@ -40,7 +34,8 @@ export const documentOf = (file: string, text: string): Document => {
     const before = text.slice(0, offset);
     return `${file}:${before.split("\n").length}:${offset - before.lastIndexOf("\n")}`;
   };
-  const found = parsed(text);
+  const read = parsed(text);
+  const found = "content" in read && isDeeper(read.content, inputLimits.depth) ? tooDeep : read;
   if ("what" in found) throw new UsageError(`${locationAt(found.offset)}: ${found.what}`);
   const locationOf = (path: Path): string => {
     const offset = path.length === 0 ? 0 : found.offsetOf(path);
@@ -61,9 +56,17 @@ const parsed = (text: string): Parsed | SyntaxProblem => {
     return "what" in yaml ? (json ?? yaml) : yaml;
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return { offset: 0, what: `nested too deep; allowed: ${inputLimits.depth} levels` };
+    return tooDeep;
   }
 };
+
+const tooDeep: SyntaxProblem = { offset: 0, what: `nested too deep; allowed: ${inputLimits.depth} levels` };
+
+/** Returns whether lists and mappings are nested more than `levels` deep. An alias can even make a cycle. */
+const isDeeper = (value: unknown, levels: number): boolean =>
+  typeof value === "object" &&
+  value !== null &&
+  (levels === 0 || Object.values(value).some((inner) => isDeeper(inner, levels - 1)));
 
 const twice = (offset: number, key: string): SyntaxProblem => ({
   offset,
@@ -83,27 +86,47 @@ const jsonErrors: Partial<Record<ReturnType<typeof printParseErrorCode>, string>
   InvalidEscapeCharacter: "a backslash in this text is not doubled",
 };
 
+const jsonOptions = { allowTrailingComma: true };
+
+/** Builds the values directly, because a syntax tree takes many times their memory. */
 const parsedJson = (text: string): Parsed | SyntaxProblem => {
-  const errors: ParseError[] = [];
-  const tree = parseTree(text, errors, { allowTrailingComma: true });
-  if (errors.length > 0) {
-    const { error, offset, length } = errors[0]!;
-    const cause =
-      jsonErrors[printParseErrorCode(error)] ?? `${excerpt(text.slice(offset, offset + length))} is not a value`;
-    return { offset, what: `${offset === text.length ? "the file is cut off" : cause}; allowed: JSON or YAML` };
-  }
+  const root: unknown[] = [];
+  const open: (unknown[] | Map<string, unknown>)[] = [root];
+  const keys: string[] = [];
+  let problem: SyntaxProblem | undefined;
   let duplicate: SyntaxProblem | undefined;
-  const keys: Set<string>[] = [];
-  visitJson(text, {
-    onObjectBegin: () => void keys.push(new Set()),
-    onObjectEnd: () => void keys.pop(),
+  const add = (value: unknown): void => {
+    const holder = open.at(-1)!;
+    if (Array.isArray(holder)) holder.push(value);
+    else holder.set(keys.pop()!, value);
+  };
+  const visitor: JSONVisitor = {
+    onObjectBegin: () => void open.push(new Map()),
     onObjectProperty(key, offset) {
-      if (keys.at(-1)!.has(key)) duplicate ??= twice(offset, key);
-      keys.at(-1)!.add(key);
+      if ((open.at(-1) as Map<string, unknown>).has(key)) duplicate ??= twice(offset, key);
+      keys.push(key);
     },
-  });
-  const offsetOf = (path: Path) => findNodeAtLocation(tree!, path as (string | number)[])?.offset;
-  return duplicate ?? { content: structuredClone(getNodeValue(tree!)), offsetOf }; // the clone has ordinary objects
+    onObjectEnd: () => add(Object.fromEntries(open.pop() as Map<string, unknown>)),
+    onArrayBegin: () => void open.push([]),
+    onArrayEnd: () => add(open.pop()),
+    onLiteralValue: add,
+    onError(error, offset, length) {
+      const cause =
+        jsonErrors[printParseErrorCode(error)] ?? `${excerpt(text.slice(offset, offset + length))} is not a value`;
+      problem ??= { offset, what: `${offset === text.length ? "the file is cut off" : cause}; allowed: JSON or YAML` };
+    },
+  };
+  visitJson(text, visitor, jsonOptions);
+  return problem ?? duplicate ?? { content: root[0], offsetOf: (path) => offsetInJson(text, path) };
+};
+
+const offsetInJson = (text: string, path: Path): number | undefined => {
+  let found: number | undefined;
+  const at = (offset: number, _length: number, _line: number, _column: number, pathOf: () => JSONPath): void => {
+    if (found === undefined && isDeepStrictEqual(pathOf(), path)) found = offset;
+  };
+  visitJson(text, { onObjectBegin: at, onArrayBegin: at, onLiteralValue: (_, ...place) => at(...place) }, jsonOptions);
+  return found;
 };
 
 const indented = "allowed: the same indentation for all fields of a mapping";
@@ -119,8 +142,11 @@ const yamlErrors: Partial<Record<Yaml.ErrorCode, string>> = {
 };
 
 const parsedYaml = (text: string): Parsed | SyntaxProblem => {
-  if (text.split(/[,[\n]/, inputLimits.yaml + 1).length > inputLimits.yaml)
-    return { offset: 0, what: `too many values and lines for YAML; allowed: ${inputLimits.yaml}, or more as JSON` };
+  if (text.trimEnd().split(/[,[\n]/, inputLimits.yaml + 1).length > inputLimits.yaml)
+    return {
+      offset: 0,
+      what: `too many lines, commas and lists for YAML; allowed: ${inputLimits.yaml}, or more as JSON`,
+    };
   // YAML is loaded lazily. It would add an eighth to a node's start-up, and a run gives its nodes JSON.
   const { parseDocument, visit } = createRequire(import.meta.url)("yaml") as typeof Yaml;
   // The parser's own check for duplicate keys is quadratic.
@@ -142,9 +168,11 @@ const parsedYaml = (text: string): Parsed | SyntaxProblem => {
     },
   });
   try {
-    return duplicate ?? { content: document.toJS(), offsetOf: (path) => startOf(document.getIn(path, true)) };
+    // The parser counts the anchor as a use.
+    const content: unknown = document.toJS({ maxAliasCount: inputLimits.aliases + 1 });
+    return duplicate ?? { content, offsetOf: (path) => startOf(document.getIn(path, true)) };
   } catch {
-    const what = "an alias (*name) has no anchor (&name) before it, or aliases multiply; allowed: 100 uses";
+    const what = `an alias (*name) has no anchor (&name) before it, or is used too often; allowed: ${inputLimits.aliases} uses`;
     return { offset: Math.max(0, text.search(/\*\w/)), what };
   }
 };

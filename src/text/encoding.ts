@@ -9,6 +9,8 @@ const noText: readonly (readonly [string, string])[] = [
   ["\x1f\x8b", "compressed with gzip; allowed: the text in it"],
   ["\x28\xb5\x2f\xfd", "compressed with zstd; allowed: the text in it"],
   ["\xfd7zXZ", "compressed with xz; allowed: the text in it"],
+  ["\x04\x22\x4d\x18", "compressed with lz4; allowed: the text in it"],
+  ["BZh91AY&SY", "compressed with bzip2; allowed: the text in it"],
   ["PK\x03\x04", "a ZIP archive, as .xlsx and .ods are; allowed: text, such as a sheet saved as CSV"],
   ["\xd0\xcf\x11\xe0", "an Office document; allowed: text, such as a sheet saved as CSV"],
   ["%PDF", "a PDF; allowed: plain text"],
@@ -21,7 +23,7 @@ const noText: readonly (readonly [string, string])[] = [
 /** Returns the file's UTF-16 byte order, or null if it is not UTF-16. Throws a `UsageError` if it is not text. */
 export const utf16Of = (file: string, first: Buffer): "utf-16le" | "utf-16be" | null => {
   const start = first.toString("latin1", 0, 256);
-  const other = noText.find(([magic]) => start.startsWith(magic));
+  const other = noText.find(([magic]) => start.replace(/^BZh\d/, "BZh9").startsWith(magic));
   if (other !== undefined) throw new UsageError(`${file}: is ${other[1]}`);
   // A byte order mark is not needed, because every format starts with characters whose upper byte is zero.
   if (/^(?:\xff\xfe|(?:[^\0]\0){2})/.test(start)) return "utf-16le";

@@ -13,30 +13,74 @@ const [lineFeed, carriageReturn] = [10, 13];
 
 /** Reads a whole file of at most `maxBytes`, with "\n" between lines. May throw a `UsageError`. */
 export const readText = (file: string, maxBytes: number = inputLimits.settings): string =>
-  Array.from(blocksOf(file, maxBytes), (lines) => lines.join("\n")).join("\n");
+  Array.from(blocksOf(file, chunksOf(file, maxBytes)), (lines) => lines.join("\n")).join("\n");
 
-/** Reads a hand-written file. It turns no-break spaces into spaces, and drops zero-width characters. */
-export const readTyped = (file: string): string =>
-  readText(file)
-    .replaceAll(/(?! )\p{Zs}/gu, " ")
-    .replaceAll(/[\u200b\u2060\ufeff]/g, "");
+/** Turns no-break spaces into spaces, and drops zero-width characters. */
+const asTyped = (text: string): string => text.replaceAll(/(?! )\p{Zs}/gu, " ").replaceAll(/[\u200b\u2060\ufeff]/g, "");
+
+/** Reads a hand-written file. May throw a `UsageError`. */
+export const readTyped = (file: string): string => asTyped(readText(file));
+
+/** The first lines of a hand-written file, or all of a short one. */
+export interface Beginning {
+  readonly text: string;
+  /** A long file offers either its further lines, of any number, or its whole text, within the limit on its size. */
+  readonly rest: { readonly lines: Iterable<string>; whole(): string } | null;
+}
+
+/** Lets `read` decide by the beginning of a file or a pipe whether to stream it. May throw a `UsageError`. */
+export const withBeginning = <T>(file: string, read: (beginning: Beginning) => T): T => {
+  // Until the file is streamed, the limit applies to all of it, and then to the bytes since the last line end.
+  let bytes = 0;
+  let allowed: number = inputLimits.settings;
+  function* limited(): Generator<Buffer, void> {
+    for (const chunk of chunksOf(file, Infinity)) {
+      if ((bytes += chunk.length) > allowed) throw tooLarge(`${file}: the file`, inputLimits.settings);
+      yield chunk;
+    }
+  }
+  const blocks = blocksOf(file, limited());
+  function* lines(): Generator<string, void> {
+    for (const block of blocks) {
+      allowed = bytes + inputLimits.settings;
+      for (const line of block) yield /[^\t -~]/.test(line) ? asTyped(line) : line;
+    }
+  }
+  try {
+    const first: string[] = [];
+    let [count, isAll] = [0, false];
+    // No matrix has this many lines, so the beginning shows the format.
+    const isEnough = (): boolean => bytes >= mebibyte && count >= 4 * inputLimits.sites;
+    while (!isAll && !isEnough()) {
+      const { value: block } = blocks.next();
+      isAll = block === undefined;
+      count += block?.length ?? 0;
+      if (block !== undefined) first.push(block.join("\n"));
+    }
+    const text = asTyped(first.join("\n"));
+    const whole = (): string => [text, ...Array.from(blocks, (block) => asTyped(block.join("\n")))].join("\n");
+    return read({ text, rest: isAll ? null : { lines: lines(), whole } });
+  } finally {
+    blocks.return();
+  }
+};
 
 /**
  * Streams the lines of a file or a pipe, without their ends. A pasted Markdown fence becomes an empty line. May throw a
  * `UsageError`.
  */
 export function* linesOf(file: string): Generator<string, void> {
-  for (const lines of blocksOf(file, Infinity)) yield* lines;
+  for (const lines of blocksOf(file, chunksOf(file, Infinity))) yield* lines;
 }
 
 /** Yields one or more lines at a time. */
-function* blocksOf(file: string, maxBytes: number): Generator<string[], void> {
+function* blocksOf(file: string, chunks: Generator<Buffer, void>): Generator<string[], void> {
   const decoder = new LineDecoder(file);
   /** The start of a line that continues in the next chunk. */
   let begun: Buffer[] = [];
   let begunBytes = 0;
   let next = 1;
-  for (const chunk of withoutUtf16(file, chunksOf(file, maxBytes))) {
+  for (const chunk of withoutUtf16(file, chunks)) {
     // A carriage return at the very end may be half of a line end.
     const end = 1 + Math.max(chunk.lastIndexOf(lineFeed), chunk.subarray(0, -1).lastIndexOf(carriageReturn));
     if (end > 0) {

@@ -5,7 +5,7 @@ import { UsageError } from "../core/errors.ts";
 import { inputLimits } from "../core/limits.ts";
 import { flag } from "../core/option.ts";
 import { excerpt, onOneLine, parseNumber, spelled } from "../core/spelling.ts";
-import { documentOf, type Document } from "./document.ts";
+import { documentOf, type Document, type Path } from "./document.ts";
 import { readTyped } from "./file.ts";
 
 /**
@@ -30,8 +30,9 @@ export const shaped = <T>(document: Document, shape: z.ZodType<T>): T => {
   // Report an unknown key first, because a misspelt field also shows up as a missing one.
   const { issues } = result.error;
   const issue = issues.find(({ code }) => code === "unrecognized_keys") ?? issues[0]!;
-  const { path, message } = issue;
+  const { path } = issue;
   const unknownKey = issue.code === "unrecognized_keys" ? issue.keys.slice(0, 1) : [];
+  const message = issue.code === "unrecognized_keys" ? withMissing(document.content, issue, issues) : issue.message;
   throw new UsageError(
     `${document.locationOf([...path, ...unknownKey])}: ${path.length > 0 ? `${path.map(String).join(".")}: ` : ""}${message}`,
   );
@@ -39,9 +40,28 @@ export const shaped = <T>(document: Document, shape: z.ZodType<T>): T => {
 
 type Holder = Record<PropertyKey, unknown> | undefined;
 
+const holderAt = (content: unknown, path: Path): Holder =>
+  path.reduce((outer: Holder, key) => outer?.[key] as Holder, content as Holder);
+
+/** Returns the message for unknown fields. If their mapping also lacks a required field, it names both. */
+const withMissing = (
+  content: unknown,
+  { path, keys, message }: z.core.$ZodIssueUnrecognizedKeys,
+  issues: readonly z.core.$ZodIssue[],
+): string => {
+  const missing = issues
+    .filter((other) => other.path.length === path.length + 1 && path.every((key, at) => key === other.path[at]))
+    .map((other) => String(other.path.at(-1)))
+    .filter((key) => holderAt(content, path)?.[key] === undefined);
+  if (missing.length === 0) return message;
+  const meant = missing.find((key) => didYouMean(keys[0]!, [key]) !== "") ?? missing[0]!;
+  const unused = `${excerpt(keys.join(", "))} ${keys.length === 1 ? "is" : "are"} not used`;
+  return `${meant} is missing, and ${unused} (rename it?)${message.slice(message.lastIndexOf("; allowed"))}`;
+};
+
 /** Corrects a quoted number, a numeric name, yes for true, or a word in another letter case. */
 const respell = (content: unknown, issue: z.core.$ZodIssue): void => {
-  const holder = issue.path.slice(0, -1).reduce((outer: Holder, key) => outer?.[key] as Holder, content as Holder);
+  const holder = holderAt(content, issue.path.slice(0, -1));
   const key = issue.path.at(-1) ?? "";
   const given = typeof holder === "object" ? holder?.[key] : undefined;
   if (typeof given !== "string" && typeof given !== "number") return;

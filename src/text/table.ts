@@ -17,6 +17,8 @@ export interface Table {
   readonly rows: readonly Row[];
   /** Comments, and the single-cell lines above and below the rows. */
   readonly notes: readonly string[];
+  /** Parses the lines that follow the text in its file, one at a time. May throw a `UsageError`. */
+  continuedBy(lines: Iterable<string>): Generator<Row | { readonly line: number; readonly note: string }, void>;
 }
 
 const isComment = (line: string): boolean => /^\s*(?:#(?!N\/A)|\/\/|"?sep=)/.test(line);
@@ -46,8 +48,9 @@ export const tableOf = (file: string, text: string): Table => {
   );
   const spaces =
     filled.some((line) => /\d \d/.test(line)) || !filled.some((line) => /\S {2}/.test(line)) ? / +/g : / {2,}/g;
-  const parted = delimiter === undefined ? lines.map((line) => line.trim().replaceAll(spaces, "\t")) : lines;
-  const found = rowsOf(file, parted.join("\n"), delimiter ?? "\t").filter(({ cells }) => cells.length > 0);
+  const delimited = (line: string): string => (delimiter === undefined ? line.trim().replaceAll(spaces, "\t") : line);
+  const sign = delimiter ?? "\t";
+  const found = rowsOf(file, lines.map(delimited).join("\n"), sign, 0).filter(({ cells }) => cells.length > 0);
   const [first, end] = [found.findIndex(isRow), found.findLastIndex(isRow) + 1];
   const rows = found.slice(Math.max(0, first), end);
   const margin = rows.reduce(
@@ -59,21 +62,47 @@ export const tableOf = (file: string, text: string): Table => {
     Infinity,
   );
   const around = [...found.slice(end), ...found.slice(0, Math.max(0, first))];
+  const withoutMargin = (row: Row): Row =>
+    margin === 0 ? row : { line: row.line, cells: row.cells.slice(margin), width: row.width - margin };
+  const before = all.length;
   return {
-    rows: rows.map(({ line, cells, width }) => ({ line, cells: cells.slice(margin), width: width - margin })),
+    rows: rows.map(withoutMargin),
     notes: [...all.filter(isComment), ...around.map(({ cells }) => cells.join(""))],
+    *continuedBy(later) {
+      let line = before;
+      for (const typed of later) {
+        line++;
+        if (isComment(typed)) yield { line, note: typed };
+        else if (!isRule(typed)) {
+          const row = rowOfLine(file, delimited(isLatex ? fromLatex(typed) : typed), sign, line);
+          yield isRow(row) ? withoutMargin(row) : { line, note: row.cells.join("") };
+        }
+      }
+    },
   };
 };
 
-const rowsOf = (file: string, text: string, delimiter: string): Row[] => {
+const rowOf = (record: readonly string[], line: number): Row => {
+  const cells = record.map((cell) => {
+    const text = cell.trim();
+    return /^["'`*]/.test(text) ? text.replace(/^(["'`]|\*\*)(.*)\1$/, "$2") : text;
+  });
+  return { line, cells: cells.slice(0, cells.findLastIndex((cell) => cell !== "") + 1), width: cells.length };
+};
+
+/** Splitting is several times faster than the parser, and gives the same cells unless quotes hide something. */
+const rowOfLine = (file: string, text: string, delimiter: string, line: number): Row => {
+  const cells = text
+    .split(delimiter)
+    .map((cell) => (cell.length > 1 && cell.startsWith('"') && cell.endsWith('"') ? cell.slice(1, -1) : cell));
+  return cells.some((cell) => cell.includes('"')) ? rowsOf(file, text, delimiter, line - 1)[0]! : rowOf(cells, line);
+};
+
+/** `before` is the number of lines that precede the text in its file. */
+const rowsOf = (file: string, text: string, delimiter: string, before: number): Row[] => {
   const rows: Row[] = [];
   const take = (record: string[], { lines }: { readonly lines: number }): null => {
-    const cells = record.map((cell) => cell.trim().replace(/^(["'`]|\*\*)(.*)\1$/, "$2"));
-    rows.push({
-      line: lines,
-      cells: cells.slice(0, cells.findLastIndex((cell) => cell !== "") + 1),
-      width: cells.length,
-    });
+    rows.push(rowOf(record, before + lines));
     return null;
   };
   try {
@@ -82,7 +111,7 @@ const rowsOf = (file: string, text: string, delimiter: string): Row[] => {
   } catch (error) {
     if (!(error instanceof CsvError)) throw error;
     throw new UsageError(
-      `${file}:${(rows.at(-1)?.line ?? 0) + 1}: a quote is not closed; allowed: cells with both, or none`,
+      `${file}:${(rows.at(-1)?.line ?? before) + 1}: a quote is not closed; allowed: cells with both, or none`,
     );
   }
 };

@@ -34,6 +34,8 @@ test.each(
     "pairs, one way": "from,to,one-way ms\nA,B,20.25\nA,C,45\nC,B,65",
     "pairs in JSON":
       '[{"from": "A", "to": "B", "ms": 40.5}, {"from": "A", "to": "C", "ms": 90}, {"from": "B", "to": "C", "ms": 130}]',
+    "pairs grouped by sender":
+      '[{"region": "A", "all": [{"regionTo": "B", "average": 40.5}, {"regionTo": "C", "average": 90}]}, {"region": "B", "all": [{"regionTo": "C", "average": 130}]}]',
     triples: '[["A", "B", 40.5], ["A", "C", 90], ["B", "C", 130]]',
     "a map of maps": '{"metadata": {"unit": "us"}, "data": {"A": {"B": 40500, "C": 90000}, "B": {"C": 130000}}}',
     "a map of maps in YAML": "A:\n  B: 40.5\n  C: 90\nB:\n  C: 130 ms",
@@ -60,6 +62,14 @@ test.each(
     "sites, and a map of maps": '{"sites": ["A", "B", "C"], "rttMs": {"C": {"A": 90, "B": 130}, "B": {"A": 40.5}}}',
     "zeros below": own('"rttMs": [[0, 40.5, 90], [0, 0, 130], [0, 0, 0]]'),
     "a blank diagonal": own('"rttMs": [[null, "40.5", 90], [40.5, "-", 130], [90, 130, ""]]'),
+    "pairs with a unit and the diagonal": "A A 0ms\nA B 40.5ms\nA C 90ms\nB B 0ms\nB C 130ms".replaceAll(/ /g, "\t"),
+    "pairs with a unit in its own column": "A,B,40500,us\nA,C,90,ms\nB,C,130,ms",
+    "pairs beside other averages": "from,to,avg_loss,rtt,ping_count\nA,B,1,40.5,9\nA,C,1,90,9\nB,C,1,130,9",
+    "pairs under unknown names for the sites": "here,there,time (ms)\nA,B,40.5\nA,C,90\nB,C,130",
+    "pairs from two files": "from,to,rtt\nA,B,40.5\nA,C,90\nfrom,to,rtt\nB,C,130",
+    "-1 for a missing direction": ",A,B,C\nA,0,40.5,-1\nB,-1,0,130\nC,90,130,0",
+    "a blank diagonal in YAML": "sites: [A, B, C]\nrttMs:\n  - [ , 40.5, 90]\n  - [40.5, , 130]\n  - [90, 130, ]",
+    "a blank half in JSON": own('"rttMs": [[,40.5,90], [,,130], [,,]]'),
     oneWayUs: own('"oneWayUs": [[], [20250], [45000, 65000]]'),
   }),
 )("%s", (_, text) => expect(readTopology(saved(named(text)))).toMatchObject({ sites, rttMs }));
@@ -111,18 +121,15 @@ test("a folder of ping files has the averages; one file alone is a row", () => {
 
 test.each([
   [",A,B\nA,0,40500\nB,40500,0", /as if they were in µs; allowed: a unit such as/],
-  [";A;B\nA;0;1,234\nB;1,234;0", /file:2: the comma of 1,234 may part thousands or decimals/],
+  [";A;B\nA;0;1,234\nB;1,234;0", /file:2: the comma of 1,234 may separate thousands or decimals/],
   [",A,B\nA,0,40,5\nB,40,5,0", /file:2: 4 cells in this row; allowed: 3; a comma within a number/],
   [",A,B,C\nA,0,1,2\nB,1,3\nC,2,3,0", /file:3: 3 cells in this row/],
   [",A,B\nA,0,far\nB,1,0", /file:2: A to B: "far" is not a delay/],
-  [",A,B\nA,0,1\nB,1,0\nC,1,1", /file:4: C has a row and no column/],
-  ["A,B,1\nA,C,2", /no delay between B and C/],
-  ["A,B,1\nA,B,2", /file:2: A to B: .*file:1 has another delay/],
-  ["from,to,p90,p99\nA,B,1,2", /which of from, to, p90, p99 is the delay/],
+  ["from,to,p90,p99\nA,B,1,2", /delay is missing, and p90, p99 are not used; allowed: --topology-fields delay=NAME, /],
   [`A,${"B".repeat(10_000)},1`, /B…"; allowed: a name of 1 to 100 characters$/],
   [
     JSON.stringify({ sites: Array.from({ length: 1000 }, (_, i) => `s${i}`), rttMs: [] }),
-    /too many sites; allowed: 300$/,
+    /too many sites; allowed: 500$/,
   ],
 ])("what is in doubt is refused with its cause: %#", (text, message) =>
   expect(() => readTopology(saved(text))).toThrow(message),

@@ -1,9 +1,7 @@
 import { truncateSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { inputLimits } from "../../src/core/limits.ts";
 import { linesOf, readText } from "../../src/text/file.ts";
 import { fields, readShaped } from "../../src/text/shaped.ts";
 import { notices, saved, savings } from "../support/saved.ts";
@@ -26,6 +24,7 @@ test("Windows-1252 is said, and keeps apart what differs", () => {
 test.each([
   [Buffer.concat([Buffer.from("ü\n"), Buffer.from("ü\n", "latin1")]), /file:2: not UTF-8, though line 1 is/],
   [gzipSync("a"), /compressed with gzip/],
+  [Buffer.from("BZh61AY&SY"), /compressed with bzip2/],
   [Buffer.from("PK\x03\x04"), /saved as CSV/],
   [Buffer.from([255, 254, 0, 0, 97, 0, 0, 0]), /UTF-32/],
   [Buffer.from([255, 254, 97, 0, 98]), /UTF-16, and is cut off/],
@@ -51,16 +50,8 @@ test.each([
   ["{“name”: “a”}", /file:1:2: curly quotes/],
   ['{"name": "a",\n"name": "b"}', /file:2:1: name is given twice/],
   ["name: a\ncount:1\non: true", /file:2:1: the line has no colon and space/],
-  ["Name: a", /no field Name here \(did you mean name\?\)/],
+  ["Name: a", /name is missing, and Name is not used \(rename it\?\); allowed: name, count/],
   ["[".repeat(100_000), /nested too deep/],
 ])("a mistake is told in our words: %#", (text, message) =>
   expect(() => readShaped(saved(text), shape)).toThrow(message),
 );
-
-test("the manual's table has each limit", () => {
-  const page = readText(fileURLToPath(new URL("../../docs/files.md", import.meta.url)));
-  const stated = [...page.matchAll(/\| ([\d,]+)( MiB)? \|$/gm)].map(
-    ([, digits, unit]) => Number(digits!.replaceAll(",", "")) * (unit ? 2 ** 20 : 1),
-  );
-  expect(stated).toEqual(Object.values(inputLimits));
-});

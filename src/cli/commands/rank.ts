@@ -36,6 +36,8 @@ export default class Rank extends Command {
     ...inGroup("cluster", {
       sites: runFlags.sites,
       topology: Flags.string({ helpValue: "NAME|FILE", description: "sites and the round-trip times between them" }),
+      "one-way": runFlags["one-way"],
+      "topology-fields": runFlags["topology-fields"],
       replicas: runFlags.replicas,
     }),
     ...inGroup("protocol", {

@@ -3,37 +3,56 @@ import { UsageError } from "../../core/errors.ts";
 import { excerpt, spelled } from "../../core/spelling.ts";
 import { unnamedSites } from "../../network/topology.ts";
 import { notice } from "../../text/notices.ts";
-import { tableOf, type Row } from "../../text/table.ts";
-import { forms, isBlank, quantityOf, type Measured } from "./measured.ts";
-import { areNumberedPairs, columnsOf, namesEnds, unitColumnOf, withUnit } from "./pairs.ts";
+import type { Beginning } from "../../text/file.ts";
+import { tableOf, type Row, type Table as Parsed } from "../../text/table.ts";
+import { forms, someOf, type Measured } from "./measured.ts";
+import { areNumberedPairs, columnsOf, namesDelay, namesEnds, numberedHeadings, withUnit } from "./pairs.ts";
+import { isBlank, isUnit, quantityOf } from "./quantity.ts";
 
-const isDelay = (cell: string): boolean => quantityOf(cell.replaceAll(/[,.]/g, "")) !== undefined;
+const isAddress = (cell: string): boolean => /^\d+(?:\.\d+){3}$/.test(cell);
+const isDelay = (cell: string): boolean => quantityOf(cell.replaceAll(/[,.]/g, "")) !== undefined && !isAddress(cell);
 const isName = (cell = ""): boolean => !isDelay(cell) && !/^(?:\p{Pd}*|#?n\/a)$/iu.test(cell);
 
-/** Adds the table's delays, and returns the name of the detected format. May throw a `UsageError`. */
-export const readTable = (file: string, text: string, measured: Measured): string => {
-  const { rows: all, notes } = tableOf(file, text);
-  const rows = withOneHead(all, measured);
-  if (!rows.some(({ cells }) => cells.some(isDelay)))
-    throw new UsageError(`${file}:${rows[0]?.line ?? 1}: no delays here; allowed: ${forms}`);
-  for (const note of notes) measured.describe(note);
-  const table = new Table(file, rows, measured);
-  const head = rows[0]!.cells.some(isDelay) ? undefined : rows[0]!;
+/**
+ * Adds the table's delays, and returns the name of the detected format. A long list of pairs is streamed. May throw a
+ * `UsageError`.
+ */
+export const readTable = (file: string, { text, rest }: Beginning, measured: Measured): string => {
+  const parsed = tableOf(file, text);
+  const rows = withOneHead(parsed.rows, measured);
+  const hasDelays = rows.some(({ cells }) => cells.some(isDelay));
+  const head = rows[0]?.cells.some(isDelay) === true ? undefined : rows[0];
   const body = rows.slice(head === undefined ? 0 : 1);
-  const isOfPairs =
-    namesEnds(head?.cells ?? []) ||
-    body.every(({ cells }) => isName(cells[0]) && isName(cells[1])) ||
-    (head === undefined && areNumberedPairs(rows.map(({ cells }) => cells)));
-  if (isOfPairs)
-    table.readPairs(
-      head,
-      body.filter(({ cells }) => !isSum(cells[0]) || isName(cells[1])),
-    );
-  else table.readMatrix(head === undefined ? rows : withNamesFirst(withAllSites(withoutSums(file, rows))));
-  return isOfPairs ? "a list of pairs" : "a matrix";
+  const isOfPairs = hasDelays && (measured.hasMappedFields || arePairs(head, body));
+  if (rest !== null && !isOfPairs) return readTable(file, { text: rest.whole(), rest: null }, measured);
+  if (!hasDelays) throw new UsageError(`${file}:${rows[0]?.line ?? 1}: no delays here; allowed: ${forms}`);
+  for (const note of parsed.notes) measured.describe(note);
+  const table = new Table(file, rows, measured);
+  if (isOfPairs) return table.readPairs(head, body, rest === null ? [] : laterRows(file, parsed, rest.lines, measured));
+  table.readMatrix(head === undefined ? rows : withNamesFirst(withAllSites(withoutSums(file, rows))));
+  return "a matrix";
 };
 
-const isUnit = (cell: string): boolean => /^[([]?[mµμun]?s[)\]]?$/.test(cell);
+const arePairs = (head: Row | undefined, body: readonly Row[]): boolean => {
+  if (body.every(({ cells }) => isName(cells[0]) && isName(cells[1]))) return true;
+  if (head === undefined) return areNumberedPairs(body.map(({ cells }) => cells));
+  // A matrix may have a column of averages too, but its rows repeat its headings, or there is one row per site.
+  const isMatrix = (): boolean =>
+    body.some(({ cells }) => cells.some((cell) => cell !== "" && head.cells.includes(cell))) ||
+    (isSum(head.cells.at(-1)) && body[0]!.cells[0] === "0" && head.cells.length === body.length + 1);
+  return namesEnds(head.cells) || (head.cells.slice(1).some(namesDelay) && !isMatrix());
+};
+
+/** Yields the rows after the beginning of a long list. */
+function* laterRows(file: string, parsed: Parsed, lines: Iterable<string>, measured: Measured): Generator<Row, void> {
+  for (const row of parsed.continuedBy(lines)) {
+    if (!("note" in row)) yield row;
+    else if (measured.describe(row.note))
+      throw new UsageError(
+        `${file}:${row.line}: this line changes the unit of a long list; allowed: the unit above the list`,
+      );
+  }
+}
 
 /** Removes the row of groups above the headings, or of units below them, that spreadsheets often have. */
 const withOneHead = (rows: readonly Row[], measured: Measured): readonly Row[] => {
@@ -53,6 +72,8 @@ const withOneHead = (rows: readonly Row[], measured: Measured): readonly Row[] =
 
 const isSum = (name = ""): boolean => /^(?:(?:grand )?total|sum|average|avg|mean|median|min|max)$/i.test(name);
 
+const isTotal = ({ cells }: Row): boolean => isSum(cells[0]) && !isName(cells[1]);
+
 /** Removes the totals and averages that a spreadsheet computed beside and below the matrix. */
 const withoutSums = (file: string, rows: readonly Row[]): readonly Row[] => {
   const head = rows[0]!;
@@ -60,7 +81,7 @@ const withoutSums = (file: string, rows: readonly Row[]): readonly Row[] => {
   const last = rows.findLastIndex(({ cells }) => !isSum(cells[0]));
   const sums = [...head.cells.slice(end), ...rows.slice(last + 1).map(({ cells }) => cells[0]!)];
   if (sums.length === 0 || end < 2 || last < 1) return rows;
-  notice(`${file}: no site, and passed over: ${[...new Set(sums)].join(", ")}`);
+  notice(`${file}: not sites, and therefore ignored: ${[...new Set(sums)].join(", ")}`);
   const kept = rows.slice(0, last + 1);
   if (end === head.cells.length) return kept;
   return kept.map(({ line, cells, width }) => ({ line, cells: cells.slice(0, end), width: Math.min(width, end) }));
@@ -121,17 +142,27 @@ class Table {
     this.#point = hasComma ? "," : shows(/\.\d|,\d{3},/) ? "." : null;
   }
 
-  readPairs(head: Row | undefined, rows: readonly Row[]): void {
-    const headings = head?.cells ?? rows[0]!.cells.map((_, column) => `column ${column + 1}`);
-    const [from, to, delay] = columnsOf(headings, this.#locationOf(head ?? rows[0]!)());
-    const unit = unitColumnOf(headings);
-    this.#measured.describe(headings[delay]!);
-    for (const row of rows) {
-      const location = this.#locationOf(row);
-      if (row.cells.length > headings.length) this.#refuse(row, headings.length);
-      const ends = [from, to].map((column) => this.#measured.site(row.cells[column] ?? "", location));
-      this.#add(ends[0]!, ends[1]!, withUnit(row.cells[delay] ?? "", row.cells[unit]) as string, row);
+  /** Returns the name of the format. The columns are chosen by `rows`, and `later` rows are read one at a time. */
+  readPairs(head: Row | undefined, rows: readonly Row[], later: Iterable<Row>): string {
+    const sample = rows.filter((row) => !isTotal(row)).map(({ cells }) => cells);
+    const width = sample.find((cells) => cells.length > 2)?.length ?? 2;
+    const headings = head?.cells ?? numberedHeadings(width + (sample.some((cells) => isUnit(cells[width])) ? 1 : 0));
+    const listing = { headings, rows: sample, location: this.#locationOf(head ?? rows[0]!) };
+    const { from, to, delay, units, form } = columnsOf(listing, this.#measured);
+    for (const part of [rows, later]) {
+      for (const row of part) {
+        const { cells } = row;
+        // Files that were joined repeat their headings.
+        if (isTotal(row) || (cells[from] === headings[from] && cells[delay] === headings[delay])) continue;
+        const location = this.#locationOf(row);
+        if (cells.length > headings.length) this.#refuse(row, headings.length);
+        const sender = this.#measured.site(cells[from] ?? "", location);
+        const receiver = this.#measured.site(cells[to] ?? "", location);
+        const unit = units.map((column) => cells[column]).find(Boolean);
+        this.#add(sender, receiver, withUnit(cells[delay] ?? "", unit) as string, row);
+      }
     }
+    return form;
   }
 
   readMatrix(all: readonly Row[]): void {
@@ -160,10 +191,6 @@ class Table {
     for (const [number, row] of rows.entries()) {
       const cells = row.cells.slice(hasLabels ? 1 : 0);
       const from = hasLabels ? this.#measured.site(row.cells[0]!, this.#locationOf(row)) : number;
-      if (from >= headings.length)
-        throw new UsageError(
-          `${this.#locationOf(row)()}: ${excerpt(row.cells[0]!)} has a row and no column; allowed: the sites of line ${top.line}`,
-        );
       // A short row is valid only in a lower triangle. Otherwise a cell is missing, and it is unknown which.
       const isWhole = row.width - (hasLabels ? 1 : 0) >= headings.length;
       const isLower = cells.length <= from + 1 && rows[0]!.cells.length <= 2;
@@ -171,6 +198,8 @@ class Table {
         this.#refuse(row, headings.length + (hasLabels ? 1 : 0));
       for (const [to, cell] of cells.entries()) this.#add(from, to, cell, row);
     }
+    const added = this.#measured.sites.slice(headings.length);
+    if (added.length > 0) notice(`${this.#file}: sites with a row and no column: ${someOf(added)}`);
   }
 
   #add(from: number, to: number, cell: string, row: Row): void {
@@ -179,7 +208,7 @@ class Table {
       this.#point === "," ? [".", /^\d{1,3}(?:\.\d{3})+(?!\d)/] : [",", /^\d{1,3}(?:,\d{3})+(?!\d)/];
     if (this.#point === null && grouped.test(cell))
       throw new UsageError(
-        `${location()}: the comma of ${excerpt(cell)} may part thousands or decimals; allowed: a point before decimals`,
+        `${location()}: the comma of ${excerpt(cell)} may separate thousands or decimals; allowed: a point before decimals`,
       );
     const plain = grouped.test(cell) ? cell.replaceAll(grouping, "") : cell;
     this.#measured.add(from, to, plain.replace(",", "."), location);
