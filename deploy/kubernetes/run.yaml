@@ -1,10 +1,11 @@
-# One run; its result is the pod's log. It is tried again while nodes are still starting.
+# One run. The pod's log is its result in JSON, and the pod's termination message has its warnings and errors.
 apiVersion: batch/v1
 kind: Job
 metadata:
   name: paxbench-run
 spec:
-  backoffLimit: 5
+  # A second pod could pass the check that the first one failed, and hide its result.
+  backoffLimit: 0
   template:
     metadata:
       labels:
@@ -19,7 +20,20 @@ spec:
         - name: run
           image: paxbench
           imagePullPolicy: IfNotPresent
-          args: [run, --cluster, /etc/paxbench/cluster.yaml, --duration, 10s, --clients, "10", --json]
+          # A pod's log mixes both streams, so stderr goes elsewhere. Exit code 2 may mean that nodes are still starting.
+          command:
+            - /bin/sh
+            - -c
+            - |
+              for attempt in 1 2 3 4 5 6; do
+                /opt/paxbench/bin/run.js "$@" >result.json 2>/dev/termination-log
+                code=$?
+                [ $code = 2 ] || break
+              done
+              cat result.json
+              exit $code
+            - paxbench
+          args: [run, --cluster, /etc/paxbench/cluster.yaml, --duration, 10s, --clients, "10", --json, --quiet, --no-report]
           volumeMounts:
             - name: cluster
               mountPath: /etc/paxbench/cluster.yaml

@@ -5,13 +5,13 @@ import { defineExternal, effectOf, type Answer, type Attempt, type Connection } 
 
 interface Entry {
   readonly Key: string;
-  /** Base64; null: empty. */
+  /** The value in Base64, or null if it is empty. */
   readonly Value: string | null;
   readonly ModifyIndex: number;
 }
 
 interface Agent {
-  readonly Config: { readonly Version: string };
+  readonly Config: { readonly Version: string; readonly NodeID: string };
   readonly Stats: { readonly raft?: { readonly state: string; readonly term: string } };
 }
 
@@ -29,9 +29,11 @@ class ConsulMember implements Connection {
   async status() {
     const { Config, Stats } = (await this.#ask<Agent>("agent/self"))!;
     const ready = (await this.#ask<string>("status/leader")) !== "";
+    const servers = (await this.#ask<string[]>("status/peers")) ?? [];
     return {
       version: Config.Version,
       ready,
+      identity: { cluster: `servers ${servers.sort().join(" ")}`, member: Config.NodeID },
       leads: Stats.raft?.state === "Leader",
       term: Number(Stats.raft?.term ?? 0),
     };
@@ -51,7 +53,7 @@ class ConsulMember implements Connection {
       if ((await this.#txn(writes, signal)) === null) throw new Error("a transaction without conditions failed");
       return effectOf(operation, new Map()).result;
     }
-    // All else reads its keys, and writes what comes of them unless one has changed meanwhile.
+    // Other operations read their keys, and write the outcome unless a key has changed meanwhile.
     const keys = keysOf(operation)!;
     for (;;) {
       const read = await this.#txn(
@@ -99,7 +101,7 @@ class ConsulMember implements Connection {
     return (await this.#ask<Entry[]>(`kv/${this.#prefix}?recurse&${mode}`, { signal })) ?? [];
   }
 
-  /** Null: a condition did not hold. */
+  /** Returns null if a condition did not hold. */
   async #txn(steps: readonly object[], signal: AbortSignal) {
     const body = JSON.stringify(steps.map((KV) => ({ KV })));
     const answer = await this.#ask<{ Results: { KV: Entry }[] | null }>("txn?consistent", {
@@ -110,7 +112,7 @@ class ConsulMember implements Connection {
     return answer && (answer.Results ?? []).map(({ KV }) => KV);
   }
 
-  /** Null: not found, or rolled back. */
+  /** Returns null if nothing was found, or if a transaction was rolled back. */
   async #ask<T>(path: string, request: RequestInit = {}): Promise<T | null> {
     const response = await fetch(this.#api + path, request);
     const text = await response.text();
@@ -131,7 +133,10 @@ export default defineExternal({
     versionArgs: ["version"],
     ports: 3,
     syncs: true,
-    start({ number, folder, ports: [http, server, gossip] }, all) {
+    start({ number, folder, ports: [http, server, gossip] }, all, version) {
+      // From 1.14 on, every server listens on port 8503 by default. Older versions refuse the setting.
+      const [major = 0, minor = 0] = version.split(".").map(Number);
+      const grpc = major > 1 || minor >= 14 ? ", grpc_tls = -1" : "";
       const settings = `
         server = true
         node_name = "member-${number}"
@@ -139,7 +144,7 @@ export default defineExternal({
         bind_addr = "127.0.0.1"
         retry_join = ${JSON.stringify(all.map(({ ports }) => `127.0.0.1:${ports[2]}`))}
         retry_interval = "1s"
-        ports { http = ${http}, server = ${server}, serf_lan = ${gossip}, serf_wan = -1, dns = -1 }
+        ports { http = ${http}, server = ${server}, serf_lan = ${gossip}, serf_wan = -1, dns = -1${grpc} }
         performance { raft_multiplier = 1 }
         autopilot { cleanup_dead_servers = false }
         limits { http_max_conns_per_client = 100000 }

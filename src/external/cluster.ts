@@ -204,7 +204,7 @@ export class ExternalCluster implements Cluster, Machines, ExternalClientListene
 
   async #startMembers(count: number): Promise<readonly string[]> {
     const { name, program } = this.#system;
-    const programs = await localMembers(program!, this.#use.file!, count, this.#scratch);
+    const programs = await localMembers(program!, this.#use, count, this.#scratch);
     const ended = (member: number, how: string): void => {
       if (this.#killed.has(member)) this.#listener.killed(member);
       else if (!this.#ending) this.#listener.failed(`${name} member ${member}`, new Error(how));

@@ -7,7 +7,7 @@ import { UsageError } from "../core/errors.ts";
 import { reasonOf, within } from "./calls.ts";
 import type { Demand } from "./demand.ts";
 import { isTooFull, spaceText } from "./quota.ts";
-import type { Connection, Environment, ExternalSystem, MemberProgram } from "./system.ts";
+import type { Connection, Environment, ExternalSystem, MemberProgram, MemberStatus } from "./system.ts";
 
 /** The installation or the cluster that a run uses. It is plain data. */
 export interface ExternalUse {
@@ -66,14 +66,32 @@ const isProgram = (file: string): boolean => {
 
 /** Checks the members of a running cluster. Throws a `UsageError`. */
 export const runningAt = async (system: ExternalSystem, endpoints: readonly string[]): Promise<ExternalUse> => {
-  const versions = await askEach(system, endpoints, async (member) => {
-    const { version, space } = await member.status();
+  const statuses = await askEach(system, endpoints, async (member) => {
+    const status = await member.status();
+    const { version, space } = status;
     system.validate?.(version);
     if (space !== undefined && isTooFull(space))
       throw new UsageError(`${system.name} is nearly full, ${spaceText(space)}; allowed after ${space.freedBy}`);
-    return version;
+    return status;
   });
-  return { version: [...new Set(versions)].join(", "), endpoints, file: null, durability: "unknown" };
+  requireOneCluster(system.name, endpoints, statuses);
+  const versions = new Set(statuses.map(({ version }) => version));
+  return { version: [...versions].join(", "), endpoints, file: null, durability: "unknown" };
+};
+
+/** Separate stores would fail the checks through no fault of the system, and keep some of the run's keys. */
+const requireOneCluster = (name: string, endpoints: readonly string[], statuses: readonly MemberStatus[]): void => {
+  const known = statuses.flatMap(({ identity }, index) => (identity ? { ...identity, at: endpoints[index]! } : []));
+  for (const [index, { at, cluster, member }] of known.entries()) {
+    const earlier = known.slice(0, index).find((other) => other.cluster !== cluster || other.member === member);
+    if (earlier === undefined) continue;
+    // A system may derive its IDs from its settings, so two clusters with default settings can have the same ones.
+    const problem =
+      earlier.cluster === cluster
+        ? `are the same member of ${name} (${member}), or belong to two clusters with the same settings`
+        : `belong to different clusters of ${name} (${earlier.cluster} and ${cluster})`;
+    throw new UsageError(`--endpoints: ${earlier.at} and ${at} ${problem}; allowed: distinct members of one cluster`);
+  }
 };
 
 /** Throws a `UsageError` for a workload that the system would refuse in the middle of the run. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePorts } from "../runtime/processes/ports.ts";
 import { reasonOf, within } from "./calls.ts";
-import { environmentOf } from "./find.ts";
+import { environmentOf, type ExternalUse } from "./find.ts";
 import type { Program } from "./programs.ts";
 import type { Connection, MemberProgram, MemberStatus, Space } from "./system.ts";
 
@@ -15,7 +15,7 @@ const callTimeout = 1000;
 /** Returns the programs of a cluster on this machine, each with a folder below `scratch`. */
 export const localMembers = async (
   program: MemberProgram,
-  file: string,
+  { file, version }: Pick<ExternalUse, "file" | "version">,
   count: number,
   scratch: string,
 ): Promise<(Program & { readonly endpoint: string })[]> => {
@@ -26,7 +26,7 @@ export const localMembers = async (
     ports: ports.splice(0, program.ports),
   }));
   for (const { folder } of all) mkdirSync(folder, { recursive: true, mode: 0o700 });
-  return all.map((member) => ({ file, env: environmentOf(program), ...program.start(member, all) }));
+  return all.map((member) => ({ file: file!, env: environmentOf(program), ...program.start(member, all, version) }));
 };
 
 /**

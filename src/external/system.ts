@@ -51,11 +51,12 @@ export interface MemberProgram {
   environment?(own: Environment): Environment;
   /**
    * Returns a member's arguments and endpoint, and may write files into its folder. The program must stay in the
-   * foreground, and find its data after a restart.
+   * foreground, and find its data after a restart. `version` is the one that the program has printed.
    */
   start(
     self: LocalMember,
     all: readonly LocalMember[],
+    version: string,
   ): { readonly args: readonly string[]; readonly endpoint: string };
 }
 
@@ -111,6 +112,8 @@ export interface MemberStatus {
   readonly version: string;
   /** This is true if the member can serve clients. */
   readonly ready: boolean;
+  /** Identifies the member's cluster, and the member in it. `--endpoints` must name distinct members of one cluster. */
+  readonly identity?: { readonly cluster: string; readonly member: string };
   /** This is left out if the system has no leader, or does not report it. */
   readonly leads?: boolean;
   /** If two members claim to lead, the one with the higher term counts. */

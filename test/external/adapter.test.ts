@@ -1,5 +1,7 @@
 /** Adapters of strangers: the least that will do, and what they get wrong. */
 import { expect, test } from "vitest";
+import consul from "../../docs/examples/consul.ts";
+import { runningAt } from "../../src/external/find.ts";
 import { Quota } from "../../src/external/quota.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { folderWith } from "../support/saved.ts";
@@ -65,6 +67,23 @@ test.each(
   const { code, stderr } = await run(text, more);
   expect([code, stderr.split("\n").length]).toEqual([2, 2]);
   expect(stderr).toMatch(message);
+});
+
+test("endpoints must be distinct members of one cluster", async () => {
+  const connect = (endpoint) => {
+    const [cluster, member] = endpoint;
+    return { status: async () => ({ version: "1.0", ready: true, identity: { cluster, member } }) };
+  };
+  const at = (...endpoints) => runningAt({ name: "map", connect }, endpoints);
+  expect(await at("a1", "a2", "a3")).toMatchObject({ version: "1.0" });
+  await expect(at("a1", "a2", "b3")).rejects.toThrow("a1 and b3 belong to different clusters of map (a and b)");
+  await expect(at("a1", "a2", "a2'")).rejects.toThrow("a2 and a2' are the same member of map (2)");
+});
+
+test("the Consul example closes the gRPC port in the versions that have it", () => {
+  const member = { number: 0, folder: "data", ports: [1, 2, 3] };
+  const closes = (version) => consul.program.start(member, [member], version).args.at(-1).includes("grpc_tls = -1");
+  expect(["1.7.3", "1.13.9", "1.14.0", "1.21.2", "2.0.0"].map(closes)).toEqual([false, false, true, true, true]);
 });
 
 test("a write counts against the quota until a size has come that must include it", () => {

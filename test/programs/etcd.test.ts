@@ -33,7 +33,7 @@ describe("members of its own", () => {
 });
 
 const shared = async (count: number, ...flags: string[]) => {
-  const members = await localMembers(etcd.program!, "etcd", count, folderWith());
+  const members = await localMembers(etcd.program!, { file: "etcd", version: "unknown" }, count, folderWith());
   const programs = new Programs(
     members.map((member) => ({ ...member, args: [...member.args, ...flags] })),
     () => {},
@@ -74,6 +74,13 @@ describe("a shared cluster", () => {
     );
     expect(result).toMatchObject({ checks: sound, environment: { durability: "unknown" } });
     expect(result!.warnings.map(({ rule }) => rule)).toContain("remains");
+  });
+
+  test("is refused beside another cluster, before anything is written", async () => {
+    const clusters = [await shared(1), await shared(1)];
+    const { code, stderr } = await run(`${clusters[0]!.at},${clusters[1]!.at.split(" ").at(-1)}`);
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/^paxbench: .* different clusters of etcd .*\n$/)]);
+    for (const { other } of clusters) expect((await other.rawStatus()).header.revision).toBe("1");
   });
 
   test("has its own limits, which are met before anything is written", async () => {

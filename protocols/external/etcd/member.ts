@@ -13,7 +13,7 @@ import { Channel } from "./channel.ts";
 import { callOf, isCall, removalOf, type Call, type Response } from "./operations.ts";
 
 interface Status {
-  readonly header: { readonly member_id: string; readonly revision: string };
+  readonly header: { readonly cluster_id?: string; readonly member_id: string; readonly revision: string };
   readonly version?: string;
   readonly leader?: string;
   readonly raftTerm?: string;
@@ -27,6 +27,9 @@ export const bytesAroundKey = 192;
 const defaultQuota = 2 * 2 ** 30;
 /** The time limit of calls that are not part of the load, in ms. */
 const callTimeout = 30_000;
+
+/** Formats an ID as etcd's log and etcdctl do. */
+const hexOf = (id: string): string => BigInt(id).toString(16);
 
 export class EtcdMember implements Connection {
   readonly #origin: string;
@@ -73,6 +76,9 @@ export class EtcdMember implements Connection {
       ready: leader !== undefined,
       leads: leader === header.member_id,
       term: Number(raftTerm),
+      ...(header.cluster_id !== undefined && {
+        identity: { cluster: hexOf(header.cluster_id), member: hexOf(header.member_id) },
+      }),
       ...(quota > 0 && { space }),
     };
   }
