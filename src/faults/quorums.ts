@@ -26,7 +26,7 @@ export const quorumsOf = (protocol: Protocol, replicas: number, options: object)
 
 export const majorities: Quorums = { sizes: [], needsAll: false };
 
-const quorumSizeOf = ({ sizes }: Quorums, members: ReplicaSet): number =>
+export const quorumSizeOf = ({ sizes }: Quorums, members: ReplicaSet): number =>
   sizes[sizeOf(members)] ?? majorityOf(sizeOf(members));
 
 export const hasQuorum = (quorums: Quorums, members: ReplicaSet, down: ReplicaSet): boolean =>

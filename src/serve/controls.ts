@@ -86,6 +86,7 @@ export class Controls {
       },
       want: (to) => this.#change(to),
     });
+    this.#faults.onFault = (fault) => monitor.overview.injecting(fault);
     this.#listen();
   }
 

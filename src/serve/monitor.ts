@@ -1,14 +1,30 @@
 /** Combines the replicas' status reports for the page and for `/metrics`. */
 import { hasReplica, membersOf, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { Status } from "../core/protocol.ts";
+import type { Quorums } from "../faults/quorums.ts";
 import { addBuckets, createHistogram } from "../measure/histograms.ts";
 import { summarize } from "../measure/latency.ts";
 import type { ReplicaState } from "../runtime/node/request-stats.ts";
 import type { Members } from "../transport/replies.ts";
 import { silentAfter } from "./gateway/links.ts";
+import { Overview, type Seen } from "./overview.ts";
 
 /** The page's charts cover this many seconds. */
 const maxSamples = 120;
+/** The overview is updated at this interval, in ms. */
+const updateInterval = 250;
+/** All peers have reported their links to a replica this many ms after it has connected. */
+const linkLag = 600;
+
+/** What the monitor needs to know in addition to the replicas' reports. */
+export interface Surroundings {
+  readonly quorums: Quorums;
+  processOf(replica: ReplicaId): Seen["process"];
+  /** Returns the age of the oldest open write, in ms. */
+  waited(): number;
+  /** This is null if the requests do not pass through this program. `failed` counts from its start. */
+  readonly requests: { readonly failed: number; readonly waiting: number } | null;
+}
 
 export interface ReplicaView {
   readonly replica: ReplicaId;
@@ -36,6 +52,9 @@ export interface Sample {
   readonly opsPerSec: number;
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
+  /** The requests that have failed in this second, and those that wait at its end. Both are null in a benchmark. */
+  readonly failed: number | null;
+  readonly waiting: number | null;
 }
 
 export interface ClusterView {
@@ -46,22 +65,39 @@ export interface ClusterView {
 }
 
 export class Monitor {
-  readonly #latest: ({ readonly state: ReplicaState; readonly at: number } | null)[];
+  readonly overview: Overview;
+  readonly surroundings: Surroundings;
+  /** Each replica's latest report, its time, and the time of the first one on this connection. */
+  readonly #latest: ({ readonly state: ReplicaState; readonly at: number; readonly since: number } | null)[];
   readonly #samples: Sample[] = [];
-  readonly #timer = setInterval(() => this.#sample(), 1000).unref();
+  readonly #timers = [
+    setInterval(() => this.#sample(), 1000).unref(),
+    setInterval(() => this.update(), updateInterval).unref(),
+  ];
+  #failedBefore = 0;
   #members: Members;
   /** The leader of the highest ballot that any replica has reported. */
   #leader: { readonly replica: ReplicaId; readonly ballot: number } | null = null;
 
-  constructor(replicas: number, members: Members) {
+  constructor(replicas: number, members: Members, surroundings: Surroundings) {
+    this.overview = new Overview(surroundings.quorums);
+    this.surroundings = surroundings;
     this.#latest = Array.from({ length: replicas }, () => null);
     this.#members = members;
   }
 
   record(replica: ReplicaId, state: ReplicaState): void {
-    this.#latest[replica] = { state, at: performance.now() };
+    const at = performance.now();
+    const before = this.#latest[replica] ?? null;
+    const isConnected = before !== null && before.at > -Infinity;
+    if (isConnected && this.#latest.every((other) => state.executedCommands > (other?.state.executedCommands ?? 0)))
+      this.overview.availability.progressed(at);
+    this.#latest[replica] = { state, at, since: isConnected ? before.since : at };
     if (state.changes > this.#members.changes) this.#members = state;
-    if (state.led !== null && state.led > (this.#leader?.ballot ?? -1)) this.#leader = { replica, ballot: state.led };
+    if (state.led === null || state.led <= (this.#leader?.ballot ?? -1)) return;
+    const verb = this.#leader === null ? "is the" : "is elected";
+    this.overview.note("leader", `replica ${replica} ${verb} leader`, `leader ${replica}`);
+    this.#leader = { replica, ballot: state.led };
   }
 
   /** Marks the replica as unreachable, because its connection has changed. */
@@ -96,8 +132,21 @@ export class Monitor {
     return { leader: leads ? leader.replica : null, replicas, samples: this.#samples };
   }
 
+  /** Brings the overview up to date. */
+  update(): void {
+    const { replicas, leader } = this.view;
+    const seen = replicas.map(({ replica, reachable, reaches }) => ({
+      process: this.surroundings.processOf(replica),
+      reaches: reachable ? reaches : null,
+      isNew: performance.now() - (this.#latest[replica]?.since ?? 0) < linkLag,
+    }));
+    const waited = this.surroundings.waited();
+    this.overview.update(seen, { members: this.members, leader: this.#leader === null ? undefined : leader, waited });
+  }
+
   stop(): void {
-    clearInterval(this.#timer);
+    for (const timer of this.#timers) clearInterval(timer);
+    this.overview.end();
   }
 
   #current(replica: ReplicaId): ReplicaState | null {
@@ -106,15 +155,20 @@ export class Monitor {
   }
 
   #sample(): void {
+    if (this.#latest.every((latest) => latest === null)) return;
     const states = this.#latest.flatMap((_, replica) => this.#current(replica) ?? []);
     const buckets = states.flatMap(({ latency }) => latency ?? []);
     const summary = buckets.length === 0 ? null : summarize(addBuckets(createHistogram(), buckets));
+    const { requests } = this.surroundings;
     this.#samples.push({
       time: Date.now() / 1000,
       opsPerSec: Math.round(states.reduce((sum, { rate }) => sum + rate, 0)),
       p50Ms: summary?.p50 ?? null,
       p99Ms: summary?.p99 ?? null,
+      failed: requests && requests.failed - this.#failedBefore,
+      waiting: requests && requests.waiting,
     });
+    this.#failedBefore = requests?.failed ?? 0;
     if (this.#samples.length > maxSamples) this.#samples.shift();
   }
 }

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Registry } from "prom-client";
 import { capabilitiesOf } from "../core/capabilities.ts";
 import { UsageError } from "../core/errors.ts";
+import { quorumsOf } from "../faults/quorums.ts";
 import type { ServicePlan } from "../plan/service.ts";
 import { version } from "../result/environment.ts";
 import { membersAtFirst } from "../runtime/node/members.ts";
@@ -15,13 +16,14 @@ import { Changes } from "./gateway/changes.ts";
 import { Gateway } from "./gateway/gateway.ts";
 import { Links } from "./gateway/links.ts";
 import { addAdmin, measureRequests } from "./http/admin.ts";
-import { addPage } from "./http/page.ts";
+import { addPage, addTraffic } from "./http/page.ts";
 import { addReads } from "./http/reads.ts";
 import { HttpServer } from "./http/server.ts";
 import { addStreams } from "./http/streams.ts";
 import { addWrites } from "./http/writes.ts";
 import { LocalNodes } from "./local-nodes.ts";
 import { Monitor } from "./monitor.ts";
+import { Traffic } from "./traffic.ts";
 
 /** If this service starts no replica, one must respond within this many ms. */
 const reachLimit = 5000;
@@ -51,32 +53,50 @@ export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: Abor
     ),
   );
   const links = new Links(config);
-  const monitor = new Monitor(replicas, members);
-  links.on("linked", (replica) => monitor.lost(replica));
-  links.on("received", (replica, message) => message.type === "state" && monitor.record(replica, message.state));
   const homes = plan.starts.filter((node) => node < replicas);
   const witnesses = capabilitiesOf(protocol).witnesses(replicas, config.protocolOptions);
   const gateway = new Gateway(links, { members, witnesses, homes, readBy, timeout, identifiesStore });
+  const traffic = new Traffic(gateway, (text) => {
+    monitor.overview.note("info", text);
+    hooks.log(text);
+  });
+  const monitor: Monitor = new Monitor(replicas, members, {
+    quorums: quorumsOf(protocol, replicas, config.protocolOptions),
+    processOf: (replica) => {
+      const process = nodes.processOf(replica);
+      return process && (process.pid === null ? "down" : process.paused ? "paused" : "running");
+    },
+    waited: () => traffic.waited,
+    requests: traffic,
+  });
+  links.on("linked", (replica) => monitor.lost(replica));
+  links.on("received", (replica, message) => message.type === "state" && monitor.record(replica, message.state));
   const controls = new Controls(config, protocol, links, nodes, monitor);
   const changes = new Changes(gateway);
 
   const server = new HttpServer(listening);
   const registry = new Registry();
   measureRequests(server, registry, changes);
+  addTraffic(server, traffic);
   addReads(server, gateway);
   addWrites(server, gateway);
   addStreams(server, gateway, changes);
   addAdmin(server, gateway, controls, replicas);
-  addPage(server, registry, () => [
-    monitor,
-    {
-      title: protocol.title,
-      subtitle: `durability ${config.durability} · read by ${readBy}`,
-      steps: controls.allowed,
-      changing: controls.isChanging,
-      processes: links.replicas.map((replica) => nodes.processOf(replica)),
-    },
-  ]);
+  addPage(
+    server,
+    registry,
+    () => [
+      monitor,
+      {
+        title: protocol.title,
+        subtitle: `durability ${config.durability} · read by ${readBy}`,
+        steps: controls.allowed,
+        changing: controls.isChanging,
+        processes: links.replicas.map((replica) => nodes.processOf(replica)),
+      },
+    ],
+    traffic,
+  );
   server.api.finish(`paxbench serve: ${protocol.title}`, version);
 
   try {
@@ -87,6 +107,8 @@ export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: Abor
     hooks.ready(url);
     await new Promise((resolve) => signal.addEventListener("abort", resolve));
   } finally {
+    traffic.stopLoad();
+    monitor.stop();
     changes.close();
     controls.stop();
     await server.close(shutdownTimeout);

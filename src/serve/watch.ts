@@ -4,11 +4,13 @@
  */
 import { Registry } from "prom-client";
 import type { ReplicaId } from "../core/ids.ts";
+import { majorities, type Quorums } from "../faults/quorums.ts";
+import type { Fault } from "../faults/scenario.ts";
 import type { Listening } from "../plan/listening.ts";
 import type { Plan, PlannedRun } from "../plan/plan.ts";
 import { version } from "../result/environment.ts";
+import type { RunHooks } from "../runtime/coordinator/outcome.ts";
 import { membersAtFirst } from "../runtime/node/members.ts";
-import type { ReplicaState } from "../runtime/node/request-stats.ts";
 import { addPage } from "./http/page.ts";
 import { HttpServer } from "./http/server.ts";
 import { Monitor } from "./monitor.ts";
@@ -16,20 +18,19 @@ import { Monitor } from "./monitor.ts";
 export class WatchedRuns {
   readonly #server: HttpServer;
   readonly #plan: Plan;
-  #run: PlannedRun | null = null;
-  #monitor: Monitor;
+  #current: WatchedRun;
   /** The current phase, as the progress line shows it. */
   doing = "start";
 
   constructor(plan: Plan, listening: Listening) {
     this.#plan = plan;
-    this.#monitor = this.#newMonitor();
+    this.#current = new WatchedRun(plan, plan.protocols[0]!.title, majorities);
     this.#server = new HttpServer(listening);
     addPage(this.#server, new Registry(), () => [
-      this.#monitor,
+      this.#current.monitor,
       {
-        title: (this.#run?.protocol ?? plan.protocols[0]!).title,
-        subtitle: `benchmark · ${plan.transport} · ${plan.clientsPerSite} clients a site · ${this.doing}`,
+        title: this.#current.title,
+        subtitle: `benchmark · ${plan.transport} · ${plan.clientsPerSite} clients per site · ${this.doing}`,
         steps: [],
         changing: false,
         processes: [],
@@ -43,23 +44,66 @@ export class WatchedRuns {
     return this.#server.listen();
   }
 
-  record(run: PlannedRun, replica: ReplicaId, state: ReplicaState): void {
-    if (run !== this.#run) {
-      this.#run = run;
-      this.#monitor.stop();
-      this.#monitor = this.#newMonitor();
-    }
-    this.#monitor.record(replica, state);
+  /** Shows this run from now on, and returns the hooks that it must call. */
+  begin(run: PlannedRun, quorums: Quorums): RunHooks {
+    this.#current.monitor.stop();
+    return (this.#current = new WatchedRun(this.#plan, run.protocol.title, quorums)).hooks;
   }
 
   close(): Promise<void> {
-    this.#monitor.stop();
+    this.#current.monitor.stop();
     return this.#server.close(0);
   }
+}
 
-  #newMonitor(): Monitor {
-    const { spares = 0 } = this.#plan;
-    const replicas = this.#plan.replicas + spares;
-    return new Monitor(replicas, membersAtFirst({ replicas, spares }));
+class WatchedRun {
+  readonly title: string;
+  readonly monitor: Monitor;
+  readonly #replicas: readonly ReplicaId[];
+  readonly #down = new Set<ReplicaId>();
+  /** The end of each replica's pause, in ms. */
+  readonly #pausedUntil = new Map<ReplicaId, number>();
+  /** When a replica last replied to a client, in ms. */
+  #repliedAt = Infinity;
+
+  readonly hooks: RunHooks = {
+    state: (replica, state) => {
+      if (state.rate > 0) this.#repliedAt = performance.now();
+      this.monitor.record(replica, state);
+    },
+    fault: (fault) => this.#injecting(fault),
+    progress: ({ phase }) => phase === "drain" && this.monitor.stop(),
+  };
+
+  constructor({ replicas: members, spares = 0, harness, openLoop, cluster }: Plan, title: string, quorums: Quorums) {
+    const replicas = members + spares;
+    // Clients that think or send rarely leave gaps between replies, which are no stall.
+    const gap = harness.think + (openLoop === null ? 0 : 10_000 / openLoop.rate);
+    this.title = title;
+    this.#replicas = Array.from({ length: replicas }, (_, replica) => replica);
+    this.monitor = new Monitor(replicas, membersAtFirst({ replicas, spares }), {
+      quorums,
+      processOf: (replica) => {
+        if (this.#down.has(replica)) return "down";
+        if (performance.now() < (this.#pausedUntil.get(replica) ?? 0)) return "paused";
+        return cluster === null ? "running" : null;
+      },
+      waited: () => performance.now() - this.#repliedAt - gap,
+      requests: null,
+    });
+  }
+
+  #injecting(fault: Fault): void {
+    this.monitor.overview.injecting(fault);
+    if (fault.type === "heal" && fault.from === undefined) this.#pausedUntil.clear();
+    if (!("replica" in fault)) return;
+    for (const replica of this.#replicas.filter((each) => fault.replica === each || fault.replica === "all")) {
+      if (fault.type === "restart") this.#down.delete(replica);
+      if (fault.type === "pause") this.#pausedUntil.set(replica, performance.now() + fault.for / 1000);
+      if (fault.type !== "crash" && fault.type !== "damage") continue;
+      this.#down.add(replica);
+      this.#pausedUntil.delete(replica);
+      this.monitor.lost(replica);
+    }
   }
 }

@@ -69,12 +69,13 @@ test.each(
   expect(stderr).toMatch(message);
 });
 
+/** The first character of an endpoint is its cluster, and the second its member. */
+const connect = ([cluster, member]) => ({
+  status: async () => ({ version: "1.0", ready: true, identity: { cluster, member } }),
+});
+const at = (...endpoints) => runningAt({ name: "map", connect }, endpoints);
+
 test("endpoints must be distinct members of one cluster", async () => {
-  const connect = (endpoint) => {
-    const [cluster, member] = endpoint;
-    return { status: async () => ({ version: "1.0", ready: true, identity: { cluster, member } }) };
-  };
-  const at = (...endpoints) => runningAt({ name: "map", connect }, endpoints);
   expect(await at("a1", "a2", "a3")).toMatchObject({ version: "1.0" });
   await expect(at("a1", "a2", "b3")).rejects.toThrow("a1 and b3 belong to different clusters of map (a and b)");
   await expect(at("a1", "a2", "a2'")).rejects.toThrow("a2 and a2' are the same member of map (2)");

@@ -23,13 +23,20 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** `oddities`: errors of its scripts, and requests to anywhere else. */
+/** Opens the page. `oddities` collects the errors of its scripts, and its requests to other places. */
 const opened = async (url) => {
   const page = await browser.newPage();
   const oddities = [];
   page.setDefaultTimeout(60_000);
   page.on("pageerror", (error) => oddities.push(error.message));
-  page.on("request", (request) => request.url().startsWith(url) || oddities.push(request.url()));
+  page.on(
+    "request",
+    (request) =>
+      request
+        .url()
+        .replace(/^blob:/, "")
+        .startsWith(url) || oddities.push(request.url()),
+  );
   await page.goto(url);
   const shows = (replica, text) =>
     page
@@ -38,7 +45,14 @@ const opened = async (url) => {
       .getByText(text)
       .waitFor();
   const press = (name) => page.getByRole("button", { name, exact: true }).click();
-  return { page, oddities, shows, press };
+  const says = (state) => page.locator("header").getByRole("status").getByText(state, { exact: true }).waitFor();
+  const lists = (event) => page.getByRole("listitem").getByText(event).first().waitFor();
+  const counts = (name) =>
+    page
+      .locator(`.legend .${name} b`)
+      .getByText(/^[1-9]/)
+      .waitFor();
+  return { page, oddities, shows, press, says, lists, counts };
 };
 
 test("its buttons crash, pause, cut, heal and change members", async () => {
@@ -46,9 +60,13 @@ test("its buttons crash, pause, cut, heal and change members", async () => {
   onTestFinished(() => service.stop());
   const { page, oddities, shows, press } = await opened(service.url);
   await service.ask("PUT", "/v1/kv/k?replica=1", "v");
-  await page.getByRole("article", { name: "replica 1" }).locator(".handled").getByText("1").waitFor();
+  await page
+    .getByRole("article", { name: "replica 1" })
+    .locator(".handled")
+    .getByText(/^[1-9]/)
+    .waitFor();
 
-  await page.locator(".leader").waitFor();
+  await page.locator(".replica.leader").waitFor();
   const { leader } = await service.cluster();
   await press(`crash replica ${leader}`);
   await shows(leader, "down");
@@ -57,6 +75,8 @@ test("its buttons crash, pause, cut, heal and change members", async () => {
   await shows(leader, "up");
   await press(`cut off replica ${leader}`);
   await shows(leader, "cut off");
+  await press(`heal replica ${leader}`);
+  await shows(leader, "up");
   await press(`pause 5 s replica ${leader}`);
   await shows(leader, "paused");
   await press("heal all");
@@ -66,7 +86,7 @@ test("its buttons crash, pause, cut, heal and change members", async () => {
   await press("add replica 3");
   await shows(3, /member|leader/);
   await press("remove replica 1");
-  await shows(1, "stands by");
+  await shows(1, "spare");
 
   expect((await service.ask("GET", "/v1/kv/k?replica=3")).json.value).toBe("v");
   await press("crash replica 2");
@@ -75,33 +95,102 @@ test("its buttons crash, pause, cut, heal and change members", async () => {
   await page.getByRole("alert").getByText("the new members 0,2 have no quorum").waitFor();
   await press("force the change");
   await press("restart replica 2");
-  await shows(3, "stands by");
+  await shows(3, "spare");
   expect(await page.locator("canvas").count()).toBe(2);
   await service.stop();
-  await page.getByRole("alert").getByText("does not answer").waitFor();
+  await shows(0, "unknown");
+  expect([await page.locator("header strong").textContent(), await page.locator(".up").count()]).toEqual(["Ended", 0]);
   expect(oddities).toEqual([]);
 });
 
-test("it asks for a token, shows markup as text, and says why a step is refused", async () => {
+test("a visitor writes a key, starts the load, and sees an outage and its end", async () => {
+  const service = await Service.start(["-p", "raft", "--timeout", "3s", "--data", "outage"], folder);
+  onTestFinished(() => service.stop());
+  const { page, oddities, shows, press, says, lists, counts } = await opened(service.url);
+  await says("Serving");
+  const [key, value] = ["a/../b c's", "@it's $HOME"];
+  await page.getByLabel("Key").fill(key);
+  await page.getByLabel("Value").fill(value);
+  await press("write");
+  await page.locator("output").getByText('"revision":1').waitFor();
+  const curl = async () =>
+    JSON.parse(execFileSync("sh", ["-c", `${await page.locator(".curl").textContent()} -s --noproxy '*'`]));
+  expect(await curl()).toEqual({ key, revision: 2 });
+  await press("read");
+  await page.locator("output").getByText(value).waitFor();
+  expect(await curl()).toEqual({ key, value, revision: 2 });
+
+  await press("start load");
+  await page.getByText("Load: 20 writes/s").waitFor();
+  await counts("opsPerSec");
+  const { leader } = await service.cluster();
+  const followers = [0, 1, 2].filter((replica) => replica !== leader);
+  for (const replica of followers) await press(`crash replica ${replica}`);
+  await says("No quorum, 1 of 3 members");
+  await shows(leader, "no quorum");
+  await counts("waiting");
+  await counts("failed");
+  await page.getByText("no replies").waitFor();
+  await press(`restart replica ${followers[0]}`);
+  await says("Serving, 2 of 3 members");
+  for (const event of ["is the leader", `crash replica ${followers[1]}`, "no quorum, 1 of 3", "serving again after"])
+    await lists(event);
+  await press("stop load");
+  await lists("load stopped");
+  expect((await service.ask("GET", "/v1/kv")).json).toMatchObject({ revision: 2, entries: [{ key, value }] });
+  expect([service.log, oddities]).toEqual([expect.stringContaining("load started"), []]);
+});
+
+test.each(["chain", "epaxos"])("it shows outages from pauses, cut links and slow links: %s", async (protocol) => {
+  const service = await Service.start(["-p", protocol], folder);
+  onTestFinished(() => service.stop());
+  const { says, oddities } = await opened(service.url);
+  const outages = [
+    [[1, 2].map((replica) => ({ pause: { replica, for: "1m" } })), "No quorum, 1 of 3 members"],
+    [[{ partition: [[0], [1], [2]] }], "No quorum, 1 of 3 members"],
+    [[{ loss: { from: "all", to: "all", share: 1 } }], "Stalled, 3 of 3 members"],
+  ];
+  for (const [steps, state] of outages) {
+    await says("Serving");
+    for (const step of steps) await service.step(step);
+    await says(state);
+    await service.step({ heal: "all" });
+  }
+  await says("Serving");
+  expect(oddities).toEqual([]);
+});
+
+test("it asks for a token, offers what its role allows, and shows markup as text", async () => {
   const markup = "<img src=x onerror=alert(1)>";
   const raft = new URL("../../protocols/raft/index.ts", import.meta.url);
   writeFileSync(
     join(folder, "odd.ts"),
     `import raft from "${raft.href}"; export default { ...raft, name: "odd", title: "${markup}" };`,
   );
-  writeFileSync(join(folder, "tokens"), "reader-0123456789 read\n");
+  writeFileSync(join(folder, "tokens"), "reader-0123456789 read\nadmin-0123456789\n");
   const service = await Service.start(["-p", "./odd.ts", "--replicas", "1", "--tokens", "tokens"], folder);
   onTestFinished(() => service.stop());
   const { page, oddities, press } = await opened(service.url);
-  await page.getByLabel("Token").fill("reader-0123456789");
-  await press("sign in");
+  const signIn = async (token) => {
+    await page.getByLabel("Token").fill(token);
+    await press("sign in");
+  };
+  await signIn("reader’s-0123456789");
+  await page.getByRole("alert").getByText('has "’"').waitFor();
+  await page.reload();
+  await signIn("unknown-0123456789");
+  await page.getByRole("alert").getByText("does not know this token").waitFor();
+  await signIn("reader-0123456789");
+  await page.getByRole("article").first().waitFor();
+  expect(await page.getByRole("button").allTextContents()).toEqual(["sign out", "read"]);
+  expect([await page.locator("h1").textContent(), await page.locator("img").count()]).toEqual([markup, 0]);
+  await press("sign out");
+  await signIn("admin-0123456789");
   await press("crash replica 0");
-  await page.getByRole("alert").getByText("allowed with admin").waitFor();
-  expect([await page.locator("h1").textContent(), await page.locator("img").count(), oddities]).toEqual([
-    markup,
-    0,
-    [],
-  ]);
+  await page.getByText("No quorum, 0 of 1 member", { exact: true }).waitFor();
+  await page.getByRole("link", { name: "metrics" }).click();
+  await page.getByText("paxbench_replica_up").waitFor();
+  expect([page.url().includes("0123456789"), oddities]).toEqual([false, []]);
 });
 
 test("an EventSource misses nothing across a restart, also if it comes while there is no quorum", async () => {
@@ -132,17 +221,20 @@ test("an EventSource misses nothing across a restart, also if it comes while the
 
 test.each(["inproc", "tcp"])("run --watch shows a benchmark: %s", async (transport) => {
   const args = ["run", "-p", "multipaxos", "--watch", "--transport", transport, "--rate", "300", "--duration", "2m"];
-  const run = spawn(process.execPath, [launcher, ...args], { cwd: folder });
+  writeFileSync(join(folder, "split.yaml"), "name: split\nsteps: [{ at: 4s, partition: [[0], [1], [2]] }]");
+  const run = spawn(process.execPath, [launcher, ...args, "--scenario", "split.yaml"], { cwd: folder });
   const ended = once(run, "close");
   onTestFinished(() => void run.kill());
   const [line] = await once(run.stderr.setEncoding("utf8"), "data");
-  const { page, oddities } = await opened(/open (\S+)/.exec(line)[1]);
-  await page.locator(".leader").waitFor();
-  await page
-    .locator(".throughput")
-    .getByText(/^[1-9]/)
-    .waitFor();
+  const { page, oddities, says, lists } = await opened(/open (\S+)/.exec(line)[1]);
+  await says("No quorum, 1 of 3 members");
+  await lists("partition 0 | 1 | 2");
+  await lists("is the leader");
+  const { samples, events } = await page.evaluate('fetch("v1/cluster").then((response) => response.json())');
+  expect(samples.some(({ opsPerSec }) => opsPerSec > 0)).toBe(true);
+  expect(events.filter(({ kind }) => kind === "fault")).toHaveLength(1);
   expect([await page.getByRole("button").count(), oddities]).toEqual([0, []]);
   run.kill("SIGINT");
   expect(await ended).toEqual([130, null]);
+  await says("Ended");
 });

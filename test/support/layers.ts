@@ -77,6 +77,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "measure",
     "network",
     "plan",
+    "report",
     "result",
     "runtime",
     "text",

@@ -3,6 +3,7 @@ import type { Histogram } from "hdr-histogram-js";
 import type { CheckName, Violation } from "../../check/violation.ts";
 import type { Micros, ReplicaId } from "../../core/ids.ts";
 import type { OpenChange } from "../../faults/liveness.ts";
+import type { Fault } from "../../faults/scenario.ts";
 import type { Elected } from "../../measure/leaders.ts";
 import type { Recorder } from "../../measure/recorder.ts";
 import type { WarmedUp } from "../../measure/steady.ts";
@@ -26,6 +27,8 @@ export interface RunHooks {
   progress?(progress: Progress): void;
   /** This is called just as often for each replica that responds. */
   state?(replica: ReplicaId, state: ReplicaState): void;
+  /** This is called with each step of the scenario that is about to be injected. */
+  readonly fault?: (fault: Fault) => void;
 }
 
 /** A replica that stopped by itself while the others went on, with its error message. */

@@ -22,9 +22,12 @@ export class Guard {
     this.#roles = tokens && new Map([...tokens].map(([token, role]) => [digestOf(token), role]));
   }
 
-  /** Throws a `Refusal`. */
-  require(c: Context, needed: Role): void {
-    if (this.#roles === null) return requireAllowedPage(c, this.#origins);
+  /** Returns the request's role. Throws a `Refusal`. */
+  require(c: Context, needed: Role): Role {
+    if (this.#roles === null) {
+      requireAllowedPage(c, this.#origins);
+      return "admin";
+    }
     // A browser's EventSource and WebSocket cannot set a header.
     const token = /^Bearer +(\S+)$/i.exec(c.req.header("Authorization") ?? "")?.[1] ?? c.req.query("token");
     const role = token === undefined ? undefined : this.#roles.get(digestOf(token));
@@ -34,6 +37,7 @@ export class Guard {
     }
     if (roles.indexOf(role) < roles.indexOf(needed))
       throw new Refusal("forbidden", `this token has the role ${role}; allowed with ${needed}`);
+    return role;
   }
 }
 

@@ -5,7 +5,11 @@
 import { readFileSync } from "node:fs";
 import { Counter, Gauge, type Registry } from "prom-client";
 import { z } from "zod";
+import { roles } from "../../plan/listening.ts";
+import { states } from "../availability.ts";
 import type { ClusterView, Monitor, ReplicaView } from "../monitor.ts";
+import { conditions, eventKinds } from "../overview.ts";
+import type { Traffic } from "../traffic.ts";
 import type { HttpServer } from "./server.ts";
 
 /** What the page shows in addition to the replicas' reports. */
@@ -22,10 +26,11 @@ export interface About {
 
 const own = (name: string): string => new URL(`../page/${name}`, import.meta.url).href;
 
+const scripts = ["page.js", "session.js", "replicas.js", "charts.js", "keys.js"];
+
 const files: Readonly<Record<string, readonly [url: string, type: string]>> = {
   "/": [own("index.html"), "text/html"],
-  "/page/page.js": [own("page.js"), "text/javascript"],
-  "/page/charts.js": [own("charts.js"), "text/javascript"],
+  ...Object.fromEntries(scripts.map((name) => [`/page/${name}`, [own(name), "text/javascript"]])),
   "/page/page.css": [own("page.css"), "text/css"],
   "/page/icon.svg": [own("icon.svg"), "image/svg+xml"],
   "/page/preact.js": [import.meta.resolve("preact"), "text/javascript"],
@@ -34,14 +39,25 @@ const files: Readonly<Record<string, readonly [url: string, type: string]>> = {
   "/page/uplot.css": [import.meta.resolve("uplot/dist/uPlot.min.css"), "text/css"],
 };
 
+const load = z.object({ running: z.boolean(), writesPerSec: z.number(), secondsLeft: z.number() });
+
 const view = z.looseObject({
   title: z.string(),
+  state: z.enum(states),
+  connected: z.array(z.number()).describe("the largest group of members that one of them is linked with"),
+  quorum: z.number(),
+  outageSince: z.number().nullable().describe("Unix time in seconds"),
+  requests: z.object({ failed: z.number(), waiting: z.number() }).nullable(),
+  load: load.nullable(),
+  role: z.enum(roles).describe("the role of this request's token"),
+  events: z.array(z.looseObject({ time: z.number(), kind: z.enum(eventKinds), text: z.string() })),
   leader: z.number().nullable(),
   steps: z.array(z.string()),
   replicas: z.array(
     z.looseObject({
       replica: z.number(),
       member: z.boolean(),
+      condition: z.enum(conditions),
       reachable: z.boolean(),
       reaches: z.array(z.number()),
       executed: z.number(),
@@ -51,8 +67,31 @@ const view = z.looseObject({
   ),
 });
 
-/** `shown` returns the current data. */
-export const addPage = ({ api }: HttpServer, registry: Registry, shown: () => [Monitor, About]): void => {
+/** Counts the requests to the store, and adds the routes of the light load. This must precede the store's routes. */
+export const addTraffic = ({ api }: HttpServer, traffic: Traffic): void => {
+  api.app.use("/v1/*", (c, next) =>
+    c.req.path.startsWith("/v1/cluster")
+      ? next()
+      : traffic.count(c.req.method !== "GET" && c.req.method !== "HEAD", () => next().then(() => c.res.status < 500)),
+  );
+  const route = { path: "/v1/cluster/load", role: "write", answer: load } as const;
+  api.add({ ...route, method: "put", summary: "Start a light load, which changes no key" }, (c) => {
+    traffic.startLoad();
+    return c.json(traffic.load);
+  });
+  api.add({ ...route, method: "delete", summary: "Stop the light load" }, (c) => {
+    traffic.stopLoad();
+    return c.json(traffic.load);
+  });
+};
+
+/** `shown` returns the current data. A benchmark has no `traffic`. */
+export const addPage = (
+  { api, guard }: HttpServer,
+  registry: Registry,
+  shown: () => [Monitor, About],
+  traffic?: Traffic,
+): void => {
   for (const [path, [url, type]] of Object.entries(files)) {
     const text = readFileSync(new URL(url), "utf8");
     api.app.get(path, (c) => c.body(text, 200, { "Content-Type": `${type}; charset=utf-8` }));
@@ -60,9 +99,22 @@ export const addPage = ({ api }: HttpServer, registry: Registry, shown: () => [M
   const common = { method: "get", role: "read" } as const;
   api.add({ ...common, path: "/v1/cluster", summary: "What the page shows", answer: view }, (c) => {
     const [monitor, { processes, ...about }] = shown();
-    const { replicas, ...rest } = monitor.view;
-    const described = replicas.map((each) => ({ ...each, process: processes[each.replica] ?? null }));
-    return c.json({ ...about, replicas: described, ...rest }, 200, { "Cache-Control": "no-store" });
+    monitor.update();
+    const { overview, view } = monitor;
+    const { hub, ...summary } = overview.summary;
+    // Only a look at the state causes a probe, so an unwatched service sends nothing of its own.
+    if (hub !== null && traffic && overview.availability.needsProbe(performance.now(), traffic.waiting > 0))
+      traffic.probe(hub);
+    const replicas = view.replicas.map((each) => ({
+      ...each,
+      condition: overview.conditions[each.replica] ?? "ended",
+      process: processes[each.replica] ?? null,
+    }));
+    const requests = traffic ? { failed: traffic.failed, waiting: traffic.waiting } : null;
+    const more = { time: Date.now() / 1000, role: guard.require(c, "read"), requests, load: traffic?.load ?? null };
+    return c.json({ ...about, ...summary, ...more, ...view, replicas, events: overview.events }, 200, {
+      "Cache-Control": "no-store",
+    });
   });
   measureReplicas(registry, () => shown()[0].view);
   api.add({ ...common, path: "/metrics", summary: "For Prometheus", answer: "text/plain" }, async (c) =>

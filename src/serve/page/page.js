@@ -1,164 +1,114 @@
-// The status page: polls /v1/cluster twice a second, and posts the steps of its buttons. Preact escapes all text.
-import { Chart } from "./charts.js";
-import htm from "./htm.js";
-import { h, render } from "./preact.js";
+// The dashboard. It polls /v1/cluster twice a second. Preact escapes all text.
+import { Figures } from "./charts.js";
+import { Keys } from "./keys.js";
+import { render } from "./preact.js";
+import { Links, Replicas } from "./replicas.js";
+import { act, clock, html, may, poll, request, session, signIn, signOut } from "./session.js";
 
-const html = htm.bind(h);
-const count = new Intl.NumberFormat("en-US");
-const short = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 });
+const minutes = (seconds) => `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
 
-/**
- * `pollError` is the error of the last poll, and `refusal` that of the last step. `forceable` is that step, if it can be
- * forced.
- */
-const state = { cluster: null, pollError: "", refusal: "", forceable: null, needsToken: false };
-
-const ask = async (path, body) => {
-  const token = sessionStorage.getItem("token");
-  const response = await fetch(path, {
-    headers: token === null ? {} : { Authorization: `Bearer ${token}` },
-    ...(body !== undefined && { method: "POST", body: JSON.stringify(body) }),
-  });
-  state.needsToken = response.status === 401;
-  const answer = await response.json();
-  if (!response.ok) throw new Error(answer.message, { cause: answer });
-  return answer;
+/** Returns the state's class, its headline, and a sentence that explains it. */
+const stateOf = ({ cluster, isGone }) => {
+  if (isGone) return ["ended", "Ended", "paxbench does not answer: it has ended, or is out of reach."];
+  const { state, connected, members, quorum, outageSince, time, changing } = cluster;
+  const share = `${connected.length} of ${members} ${members === 1 ? "member" : "members"}`;
+  const out = `Out of service for ${Math.round(time - outageSince)} s.`;
+  return {
+    starting: ["ended", "Starting", ""],
+    serving: [
+      connected.length < members ? "degraded" : "serving",
+      connected.length < members ? `Serving, ${share}` : "Serving",
+      changing ? "The members are changing." : connected.length < members ? `A quorum needs ${quorum}.` : share,
+    ],
+    "no-quorum": ["outage", `No quorum, ${share}`, `${out} A quorum needs ${quorum}.`],
+    "no-leader": ["outage", `No leader, ${share}`, `${out} The members must elect one.`],
+    stalled: ["outage", `Stalled, ${share}`, `${out} Requests do not complete.`],
+    ended: ["ended", "Ended", cluster.load === null ? "The run's load is over." : "The service is stopping."],
+  }[state];
 };
 
-const look = async () => {
-  try {
-    state.cluster = await ask("v1/cluster");
-    state.pollError = "";
-  } catch (error) {
-    state.pollError =
-      error instanceof TypeError ? "paxbench does not answer: it has ended, or is out of reach." : error.message;
+const Load = ({ load: { running, writesPerSec, secondsLeft } }) => html`<p class="load">
+  ${running && html`<span>Load: ${writesPerSec} writes/s, ${minutes(secondsLeft)} left</span>`}
+  ${!running && may("write") && html`<span class="hint">${writesPerSec} writes/s that change no key</span>`}
+  ${
+    may("write") &&
+    html`<button class=${running ? "" : "primary"} onClick=${() => act(running ? "DELETE" : "PUT", "v1/cluster/load")}>${running ? "stop load" : "start load"}</button>`
   }
-  document.title = `${state.cluster?.title ?? ""} · paxbench`;
-  render(html`<${Page} ...${state} />`, document.querySelector("main"));
-};
+</p>`;
 
-const step = async (body, force = false) => {
-  [state.refusal, state.forceable] = await ask(`v1/cluster/steps${force ? "?force=true" : ""}`, body).then(
-    () => ["", null],
-    (error) => [error.message, error.cause?.forceable ? body : null],
-  );
-  await look();
-};
-
-const Step = ({ body, label, of, disabled = false }) =>
-  state.cluster.steps.includes(Object.keys(body)[0]) &&
-  html`<button aria-label=${of === undefined ? label : `${label} ${of}`} disabled=${disabled} onClick=${() => step(body)}>${label}</button>`;
-
-const conditionOf = ({ reachable, process }) => {
-  if (process?.pid === null) return "down";
-  if (process?.paused) return "paused";
-  return reachable ? "up" : "silent";
-};
-
-const roleOf = ({ replica, member }) => {
-  if (replica === state.cluster.leader) return "leader";
-  return member ? "member" : "stands by";
-};
-
-const Replica = ({ shown }) => {
-  const { replica, member, reachable, reaches, executed, handled, handledPerSec, status, process } = shown;
-  const { replicas } = state.cluster;
-  const condition = conditionOf(shown);
-  const of = `replica ${replica}`;
-  const isCutOff = reachable && reaches.length === 0 && replicas.length > 1;
-  const isDown = condition === "down";
-  return html`<article class="replica ${condition} ${roleOf(shown)} ${isCutOff ? "alone" : ""}" aria-label=${of}>
-    <h2>${of} <span class="role">${roleOf(shown)}</span> <span class="condition">${isCutOff ? "cut off" : condition}</span></h2>
-    <dl>
-      <dt>executed commands</dt><dd class="executed">${count.format(executed)}</dd>
-      <dt>requests handled</dt><dd class="handled">${count.format(handled)}</dd>
-      <dt>a second</dt><dd>${count.format(handledPerSec)}</dd>
-    </dl>
-    <p class="status">${Object.entries(status).map(([name, value]) => html`<span>${name} <b>${String(value)}</b></span> `)}</p>
-    <p class="buttons">
-      ${
-        process !== null &&
-        html`
-        <${Step} label=${isDown ? "restart" : "crash"} body=${isDown ? { restart: replica } : { crash: replica }} of=${of} />
-        <${Step} label="pause 5 s" body=${{ pause: { replica, for: "5s" } }} of=${of} disabled=${condition !== "up"} />`
-      }
-      <${Step} label="cut off" body=${{ isolate: replica }} of=${of} disabled=${isCutOff} />
-      <${Step} label=${member ? "remove" : "add"} body=${member ? { remove: replica } : { add: replica }} of=${of} />
-    </p>
-  </article>`;
-};
-
-const Link = ({ from, to }) => {
-  if (from.replica === to) return html`<td></td>`;
-  if (!from.reachable) return html`<td class="unknown">?</td>`;
-  const stands = from.reaches.includes(to);
-  const mark = stands ? "✓" : "✗";
-  const link = [from.replica, to];
-  const label = `${stands ? "cut" : "heal"} ${from.replica} to ${to}`;
-  return html`<td class=${stands ? "stands" : "broken"}>
-    ${
-      state.cluster.steps.includes("cut")
-        ? html`<button title=${label} aria-label=${label} onClick=${() => step(stands ? { cut: link } : { heal: link })}>${mark}</button>`
-        : mark
-    }
-  </td>`;
-};
-
-const Links = ({ replicas }) => html`<section class="links">
-  <h2>Links</h2>
-  <table>
-    <tr><td></td>${replicas.map(({ replica }) => html`<th scope="col">to ${replica}</th>`)}</tr>
-    ${replicas.map(
-      (from) =>
-        html`<tr><th scope="row">from ${from.replica}</th>${replicas.map(({ replica }) => html`<${Link} from=${from} to=${replica} />`)}</tr>`,
-    )}
-  </table>
-  <p class="buttons"><${Step} label="heal all" body=${{ heal: "all" }} /></p>
+const Events = ({ events }) => html`<section class="events">
+  <h2>Events</h2>
+  ${events.length === 0 && html`<p class="hint">Faults and elections will appear here.</p>`}
+  <ol tabindex="0" aria-label="events, latest first">
+    ${events.toReversed().map(({ time, kind, text }) => html`<li class=${kind}><time>${clock(time)}</time> <span>${text}</span></li>`)}
+  </ol>
 </section>`;
 
-const throughput = [{ label: "requests/s", colour: "#0072b2", field: "opsPerSec" }];
-const latency = [
-  { label: "p50", colour: "#009e73", field: "p50Ms" },
-  { label: "p99", colour: "#d55e00", field: "p99Ms" },
-];
-
-const Figures = ({ samples }) => {
-  const { opsPerSec = 0, p50Ms = null, p99Ms = null } = samples.at(-1) ?? {};
-  const times = p50Ms === null ? "no requests" : `p50 ${short.format(p50Ms)} ms, p99 ${short.format(p99Ms)} ms`;
-  return html`<section class="figure">
-      <h2>Throughput <span class="throughput">${count.format(opsPerSec)} requests/s</span></h2>
-      <${Chart} samples=${samples} series=${throughput} />
-    </section>
-    <section class="figure">
-      <h2>Latency at the replicas, ms <span>${times}</span></h2>
-      <${Chart} samples=${samples} series=${latency} />
-    </section>`;
-};
-
-const signIn = (event) => {
+/** A link cannot send the token in a header, and in its URL the token would stay in the browser's history. */
+const openWithToken = async (event) => {
+  if (session.token === null) return;
   event.preventDefault();
-  sessionStorage.setItem("token", new FormData(event.target).get("token").trim());
-  void look();
+  const response = await request(event.target.href).catch(() => null);
+  if (response !== null) location.assign(URL.createObjectURL(await response.blob()));
 };
 
-const Page = ({ cluster, pollError, refusal, forceable, needsToken }) => html`
-  <header>
-    <h1>${cluster?.title ?? "paxbench"}</h1>
-    <p>${cluster?.subtitle}${cluster?.changing && " · the members change"}</p>
-    <nav><a href="openapi.json">OpenAPI</a> <a href="metrics">metrics</a></nav>
-  </header>
-  <p role="alert">${pollError || refusal}</p>
-  ${!pollError && forceable !== null && html`<p class="buttons"><button onClick=${() => step(forceable, true)}>force the change</button></p>`}
-  ${needsToken && html`<form onSubmit=${signIn}><label>Token <input name="token" type="password" /></label> <button>sign in</button></form>`}
-  ${
-    cluster !== null &&
-    html`
-    <div class="replicas">${cluster.replicas.map((shown) => html`<${Replica} key=${shown.replica} shown=${shown} />`)}</div>
-    <div class="below"><${Figures} samples=${cluster.samples} /><${Links} replicas=${cluster.replicas} /></div>`
-  }
-`;
+const submitToken = (event) => {
+  event.preventDefault();
+  signIn(new FormData(event.target).get("token").trim());
+};
 
+const Refusal = ({ refusal, forceable }) => html`<div class="refusal" hidden=${refusal === ""}>
+  <p role="alert">${refusal}</p>
+  ${forceable !== null && may("admin") && html`<button onClick=${() => act("POST", "v1/cluster/steps?force=true", forceable)}>force the change</button>`}
+</div>`;
+
+const Page = ({ cluster, isGone, token, needsToken }) => {
+  const [tone, headline, detail] = cluster === null && !isGone ? [] : stateOf(session);
+  document.title = [tone === "serving" ? null : headline, cluster?.title, "paxbench"].filter(Boolean).join(" · ");
+  return html`
+    <div class="title">
+      <h1>${cluster?.title ?? "paxbench"}</h1>
+      <p>${cluster?.subtitle}</p>
+      <nav>
+        <a href="openapi.json">OpenAPI</a>
+        ${cluster !== null && html`<a href="metrics" onClick=${openWithToken}>metrics</a>`}
+        ${cluster !== null && token !== null && html`<span>${cluster.role} token</span><button onClick=${() => signOut()}>sign out</button>`}
+      </nav>
+    </div>
+    <header>
+      ${
+        tone !== undefined &&
+        html`<div class="state ${tone}">
+          <p><strong role="status">${headline}</strong> <span>${detail}</span></p>
+          ${!isGone && cluster.load !== null && html`<${Load} load=${cluster.load} />`}
+        </div>`
+      }
+      <${Refusal} ...${session} />
+    </header>
+    ${
+      needsToken &&
+      html`<section class="sign-in">
+        <h2>This service needs a token</h2>
+        <form onSubmit=${submitToken}><label>Token <input name="token" type="password" required /></label><button class="primary">sign in</button></form>
+      </section>`
+    }
+    ${
+      cluster !== null &&
+      html`<div class="panels ${isGone ? "gone" : ""}">
+        <${Replicas} replicas=${cluster.replicas} />
+        <${Figures} cluster=${cluster} />
+        <div class="below">
+          ${cluster.load !== null && html`<${Keys} />`}
+          <${Events} events=${cluster.events} />
+          ${cluster.replicas.length > 1 && html`<${Links} replicas=${cluster.replicas} />`}
+        </div>
+      </div>`
+    }
+  `;
+};
+
+session.changed = () => render(html`<${Page} ...${session} />`, document.querySelector("main"));
 for (;;) {
-  await look();
+  await poll();
   await new Promise((resolve) => setTimeout(resolve, 500));
 }
