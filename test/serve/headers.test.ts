@@ -118,6 +118,7 @@ describe("preconditions", () => {
     expect(await statusOf("/v1/keys", listed)).toBe(304);
     await ask("PUT", "/v1/kv/listed", "v");
     expect(await statusOf("/v1/keys", listed)).toBe(200);
+    expect(await statusOf("/v1/watch", { "If-Match": '"1"' })).toBe(412);
     expect([await statusOf("/health", { "If-Match": "*" }), await statusOf("/health", { "If-Match": '"1"' })]).toEqual([
       200, 412,
     ]);

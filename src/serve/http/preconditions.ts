@@ -72,12 +72,16 @@ export const conditionalReads: MiddlewareHandler<{ Bindings: Context["env"] }> =
       (current !== undefined && (cursorsOf(header, value) ?? []).some((each) => matches(each, current)))
     );
   };
-  if (isMatched("If-Match") === false) {
+  const hasFailed = isMatched("If-Match") === false;
+  if (!hasFailed && isMatched("If-None-Match") !== true) return;
+  // The new response inherits the headers, which for a stream include its framing.
+  c.header("Transfer-Encoding", undefined);
+  if (hasFailed) {
     const reason = current === undefined ? "this route has no ETag" : `the current ETag is ${etagOf(current)}`;
     throw (
       (current && foreignTags(c, current.store)) ??
       new Refusal("condition-failed", `If-Match: ${reason}; read without If-Match`)
     );
   }
-  if (isMatched("If-None-Match") === true) c.res = new Response(null, { status: 304 });
+  c.res = new Response(null, { status: 304 });
 };

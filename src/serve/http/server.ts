@@ -65,6 +65,8 @@ export class HttpServer {
       headersTimeout: headTimeout,
       requestTimeout,
       connectionsCheckingInterval: 1000,
+      // The adapter also refuses a request without Host, and gives the reason.
+      requireHostHeader: false,
       // Java's client offers an upgrade to HTTP/2, and works without it.
       shouldUpgradeCallback: ({ headers }: IncomingMessage) => headers.upgrade?.toLowerCase() === "websocket",
     };
