@@ -99,6 +99,7 @@ export {
   type Options,
   type OptionValue,
 } from "./core/option.ts";
+export { largeFile, type Conversion, type LargeInput, type Scratch, type ScratchFile } from "./core/large-file.ts";
 
 // The contract of a workload, which generates the operations of clients.
 export { defineWorkload, readOf, uniqueValue, writeOf } from "./core/workload.ts";
@@ -106,6 +107,7 @@ export type { ClientEnv, Draw, DrawKind, OperationSource, Preparation, Propertie
 
 // The parser and the size limits for workloads that replay recorded operations.
 export { readEvents, type RecordedEvent } from "./history/events.ts";
+export { streamEvents } from "./history/stream.ts";
 export { inputLimits } from "./core/limits.ts";
 
 // Operations on the key-value store, their results, and the encoding of both.

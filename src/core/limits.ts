@@ -10,7 +10,7 @@ export const inputLimits = {
   yaml: 50_000,
   /** The uses of one anchor in YAML. */
   aliases: 100,
-  /** The bytes of a file that a workload reads, such as a trace. */
+  /** The bytes of a file that a workload reads whole. A trace is streamed, and has no limit. */
   workloadFile: 256 * mebibyte,
   /** The bytes of one file in a result folder. */
   result: 500 * mebibyte,

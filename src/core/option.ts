@@ -1,6 +1,7 @@
 /** The options that protocols and workloads declare, and the parsing of `--set name=value`. */
 import { UsageError } from "./errors.ts";
 import { millisecond, second, type Micros } from "./ids.ts";
+import type { Conversion } from "./large-file.ts";
 import { parseNumber, parseWhole, punctuationHint, spelled } from "./spelling.ts";
 
 export type OptionValue = string | number | boolean;
@@ -24,6 +25,8 @@ export interface Option<T extends OptionValue = OptionValue> {
 export interface FileOption<T = unknown> extends Option<string> {
   /** Parses the file. Throws a `UsageError` that names the line and what is allowed. */
   read(text: string): T;
+  /** If this is set, hosts stream the file through it and do not call `read`; see `largeFile`. */
+  readonly conversion?: Conversion<T>;
 }
 
 export type Options<O> = { readonly [K in keyof O]: O[K] extends OptionValue ? Option<O[K]> : FileOption<O[K]> };

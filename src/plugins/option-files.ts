@@ -1,10 +1,15 @@
 /** Reads the files that a workload's options name. Workloads do no I/O, so this is their only way to get files. */
 import { resolve } from "node:path";
+import { getHeapStatistics } from "node:v8";
 import { UsageError } from "../core/errors.ts";
+import type { Conversion } from "../core/large-file.ts";
 import { inputLimits } from "../core/limits.ts";
-import type { FileOption, Option } from "../core/option.ts";
+import { mebibyte, type FileOption, type Option, type OptionValue } from "../core/option.ts";
 import type { Workload } from "../core/workload.ts";
 import { readText } from "../text/file.ts";
+import { ShortLines } from "../text/long-lines.ts";
+import { notice } from "../text/notices.ts";
+import { converted } from "./scratch-files.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 
@@ -16,7 +21,11 @@ export const withFiles = ({ name: owner, options }: Workload, values: object): o
   for (const [name, option] of filesOf(options)) {
     const file = read[name] as string;
     if (file === "") throw new UsageError(`${owner}: ${name} is missing: allowed: --set ${name}=FILE`);
-    read[name] = contentOf(file, option);
+    const { conversion } = option;
+    read[name] =
+      conversion === undefined
+        ? contentOf(file, option)
+        : streamed(`${owner} ${name}`, file, conversion, values as Values);
   }
   return read;
 };
@@ -38,7 +47,9 @@ const checked = new WeakMap<FileOption, string>();
 /** Validates a workload's files and calls its `prepare`, to find errors before the run. May throw a `UsageError`. */
 export const checkWorkload = (workload: Workload, values: Values): void => {
   const files = filesOf(workload.options);
-  if (workload.prepare === undefined && files.every(([name, option]) => checked.get(option) === values[name])) return;
+  // A conversion also depends on other options, and `converted` does not repeat it.
+  const isChecked = files.every(([name, option]) => !option.conversion && checked.get(option) === values[name]);
+  if (workload.prepare === undefined && isChecked) return;
   const read = withFiles(workload, values);
   workload.prepare?.(read);
   for (const [name, option] of files) checked.set(option, values[name] as string);
@@ -51,4 +62,28 @@ const contentOf = (file: string, option: FileOption): unknown => {
   } catch (error) {
     throw new UsageError(`${file}: ${error instanceof Error ? error.message : String(error)}`);
   }
+};
+
+/** A parsed record can take many times the memory of its text, so the text may have only this share of the heap. */
+const recordShare = 1 / 48;
+
+const streamed = (owner: string, file: string, conversion: Conversion<unknown>, values: Values): unknown => {
+  const options = Object.fromEntries(conversion.uses.map((name) => [name, values[name] as OptionValue]));
+  const files = converted(JSON.stringify([owner, file, options]), file, (scratch) => {
+    const maxRecord = Math.ceil((getHeapStatistics().heap_size_limit * recordShare) / mebibyte) * mebibyte;
+    const lines = new ShortLines(file, maxRecord);
+    try {
+      conversion.convert({ lines, options, maxRecord, notice: (text) => notice(`${file}: ${text}`) }, scratch);
+    } catch (error) {
+      const message = error instanceof Error ? error.message : String(error);
+      const [prefix = "", line] = /^line (\d+): /.exec(message) ?? [];
+      const cause = message.slice(prefix.length);
+      // An error from reading the lines names the file already.
+      if (cause.includes(`${file}:`)) throw new UsageError(cause);
+      throw new UsageError(`${file}: ${line === undefined ? "" : `line ${lines.numberOf(Number(line))}: `}${cause}`);
+    } finally {
+      lines.close();
+    }
+  });
+  return conversion.open(files);
 };

@@ -69,18 +69,25 @@ export const withBeginning = <T>(file: string, read: (beginning: Beginning) => T
  * Streams the lines of a file or a pipe, without their ends. A pasted Markdown fence becomes an empty line. May throw a
  * `UsageError`.
  */
-export function* linesOf(file: string): Generator<string, void> {
-  for (const lines of blocksOf(file, chunksOf(file, Infinity))) yield* lines;
+export function* linesOf(file: string, filter?: ChunkFilter): Generator<string, void> {
+  for (const lines of blocksOf(file, chunksOf(file, Infinity), filter)) yield* lines;
 }
 
+/** Changes a file's bytes before they are split into lines. They are never in UTF-16. */
+type ChunkFilter = (chunks: Iterable<Buffer>) => Iterable<Buffer>;
+
 /** Yields one or more lines at a time. */
-function* blocksOf(file: string, chunks: Generator<Buffer, void>): Generator<string[], void> {
+function* blocksOf(
+  file: string,
+  chunks: Generator<Buffer, void>,
+  filter: ChunkFilter = (all) => all,
+): Generator<string[], void> {
   const decoder = new LineDecoder(file);
   /** The start of a line that continues in the next chunk. */
   let begun: Buffer[] = [];
   let begunBytes = 0;
   let next = 1;
-  for (const chunk of withoutUtf16(file, chunks)) {
+  for (const chunk of filter(withoutUtf16(file, chunks))) {
     // A carriage return at the very end may be half of a line end.
     const end = 1 + Math.max(chunk.lastIndexOf(lineFeed), chunk.subarray(0, -1).lastIndexOf(carriageReturn));
     if (end > 0) {

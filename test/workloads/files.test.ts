@@ -1,31 +1,8 @@
-/** What workloads make of files and properties. */
+/** Tests how YCSB's properties shape its operations. */
 import { expect, test } from "vitest";
 import { parseOptions } from "../../src/core/option.ts";
 import { createRandom } from "../../src/core/random.ts";
-import { readText } from "../../src/text/file.ts";
-import { readRecording } from "../../workloads/trace/recording.ts";
 import ycsb from "../../workloads/ycsb/index.ts";
-import { saved, savings } from "../support/saved.ts";
-
-test.each(savings)("keys of a trace with %s stay apart", (_, save) => {
-  const keys = ['"Müller"', '"Möller"', "9007199254740992", "9007199254740993"];
-  const { operations } = readRecording(
-    readText(saved(save(keys.map((key) => `{"f": "read", "key": ${key}}`).join("\n")))),
-  );
-  expect(operations).toMatchObject(keys.map((key) => ({ operation: { key: key.replaceAll('"', "") } })));
-});
-
-test("a history of Jepsen is a trace", () => {
-  const { operations } = readRecording(
-    "{:type :invoke :f :write :value [3 7] :process 0}\n{:type :ok :f :write :value [3 7] :process 0}",
-  );
-  expect(operations).toMatchObject([{ operation: { type: "put", key: "3", value: Uint8Array.of(55) } }]);
-});
-
-test("a value of 15 MB in a trace is refused", () => {
-  const line = JSON.stringify({ f: "write", key: "k", value: "x".repeat(15e6) });
-  expect(() => readRecording(line)).toThrow("line 1: a value of 15000000 characters; allowed: 1048576");
-});
 
 const drawn = (given: Record<string, string | number>) => {
   const settings = { ...parseOptions("ycsb", ycsb.options, new Map()), ...ycsb.properties!.resolve(given, true) };

@@ -1,63 +1,68 @@
 /**
- * Replays a recorded trace, `--set file=…`: a history of paxbench or Jepsen, or a plain list of operations (see
- * recording.ts). It keeps the order but not the times: a client sends its operations one after another, and starts over
- * at the end. Processes are assigned to clients round-robin. If the trace has fewer processes than there are clients,
- * single operations are assigned instead.
+ * Replays a recorded trace, `--set file=…`: a history or a plain list of operations (events.ts), or a table such as the
+ * cache traces of Twitter, Meta and IBM (table.ts). The file is validated and converted before the run (convert.ts), and
+ * clients read the converted copy (recording.ts), so memory does not grow with the file. share.ts decides which client
+ * gets which operation.
  */
 import {
   defineWorkload,
-  file,
+  inputLimits,
+  largeFile,
   uniqueValue,
   wholeNumber,
   type ClientEnv,
   type Operation,
   type OperationSource,
 } from "paxbench";
-import { readRecording, type RecordedOperation, type Recording } from "./recording.ts";
+import { convert, defaults, type Reading } from "./convert.ts";
+import { fieldsOption } from "./fields.ts";
+import { Recording, type RecordedOperation } from "./recording.ts";
+import { shareOf } from "./share.ts";
 
-interface Settings {
+interface Settings extends Reading {
   readonly file: Recording;
   readonly valueBytes: number;
 }
 
-/** The first client to be created divides the trace for all clients in one pass. */
-const dealt = new WeakMap<Recording, readonly (readonly RecordedOperation[])[]>();
-
 const create = ({ client, clients }: ClientEnv, { file: recording, valueBytes }: Settings): OperationSource => {
-  if (dealt.get(recording)?.length !== clients) dealt.set(recording, sharesOf(recording, clients));
-  const own = dealt.get(recording)![client]!;
-  let turn = -1;
+  const own = shareOf(recording, client, clients);
+  let current: RecordedOperation;
+  let left = 0;
   return {
     next(sequence) {
-      turn = (turn + 1) % own.length;
-      const { operation, lacksValue, shared } = own[turn]!;
-      return {
-        operation: lacksValue
-          ? ({ ...operation, value: uniqueValue(client, sequence, valueBytes) } as Operation)
-          : operation,
-        shared,
-      };
+      if (left === 0) {
+        current = recording.at(own.next().value);
+        left = current.count;
+      }
+      left--;
+      const { operation, size } = current;
+      // Any client may use any key. Results have no conflict rate for a trace, so nothing needs the exact value.
+      if (size === "recorded") return { operation, shared: true };
+      const value = uniqueValue(client, sequence, size === "unknown" ? valueBytes : size);
+      return { operation: { ...operation, value } as Operation, shared: true };
     },
   };
 };
 
-const sharesOf = ({ operations, processes }: Recording, clients: number): RecordedOperation[][] => {
-  const owners = new Map<string | null, number>(
-    processes.length < clients ? [] : processes.map((name, index) => [name, index]),
-  );
-  const shares = Array.from({ length: clients }, (): RecordedOperation[] => []);
-  for (const [index, each] of operations.entries()) shares[(owners.get(each.process) ?? index) % clients]!.push(each);
-  // There may be fewer operations than clients.
-  return shares.map((own, client) => (own.length > 0 ? own : [operations[client % operations.length]!]));
-};
-
 export default defineWorkload<Settings>({
   name: "trace",
-  summary: "replays a recorded history or a plain list of operations",
-  source: "docs/workloads.md describes the format, which is based on Jepsen's operation maps",
+  summary: "replays a history, a list of operations, or a cache trace of Twitter, Meta or IBM",
+  source: "docs/workloads.md describes the formats",
   options: {
-    file: file("the trace to replay", readRecording),
+    file: largeFile("the trace to replay", {
+      uses: Object.keys(defaults),
+      convert,
+      open: (scratch) => new Recording(scratch),
+    }),
     valueBytes: wholeNumber(16, 1, 1_048_576, "size of the value for writes that have none in the trace, in bytes"),
+    fields: fieldsOption,
+    maxValueBytes: wholeNumber(
+      defaults.maxValueBytes,
+      1,
+      inputLimits.value,
+      "larger sizes in the trace are clamped to this",
+    ),
+    maxRecords: wholeNumber(defaults.maxRecords, 1, 4e9, "only this many records are read from the start of the trace"),
   },
   create,
 });

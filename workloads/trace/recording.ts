@@ -1,161 +1,133 @@
 /**
- * Parses a trace, whose operations have the form of a history's calls (docs/histories.md): `f`, `key`, `value` and
- * `process`. A history is therefore a valid trace, and its responses are ignored. A plain trace may omit `process`, and
- * the value of a write, which then gets a unique one.
+ * The converted form of a trace, which does not depend on the number of clients. It has three scratch files:
+ *
+ * - `operations` has each operation's count, size and encoding.
+ * - `index` has four 32-bit words for each operation and for the end: its offset in `operations` (two words), its
+ *   process, and the next operation of that process.
+ * - `summary` has four words of counts, and each process's first operation.
  */
-import {
-  inputLimits,
-  keysOf,
-  readEvents,
-  UsageError,
-  type KeyOperation,
-  type Operation,
-  type RecordedEvent,
-} from "paxbench";
+import { Reader, readOperation, type Operation, type Scratch, type ScratchFile } from "paxbench";
 
-export interface RecordedOperation {
-  /** This is null if the trace does not name it. */
+/** An operation as a file has it. */
+export interface Entry {
+  /** This is null if the trace names no process. */
   readonly process: string | null;
   readonly operation: Operation;
-  /** True for a write whose value was not recorded. */
-  readonly lacksValue: boolean;
-  /** True if another process uses the key too, as far as the trace shows. */
-  readonly shared: boolean;
+  /** The size of the value to generate for a write, or `recorded` if the operation is complete as it is. */
+  readonly size: number | "unknown" | "recorded";
+  /** The operation is sent this many times in a row. */
+  readonly count: number;
 }
 
-export interface Recording {
-  readonly operations: readonly RecordedOperation[];
-  /** The processes in the order of their first appearance. */
-  readonly processes: readonly string[];
+export type RecordedOperation = Omit<Entry, "process">;
+
+/** Stands for no process, or for no next operation. */
+export const none = 2 ** 32 - 1;
+export const indexWords = 4;
+export const word = { offsetLow: 0, offsetHigh: 1, process: 2, following: 3 } as const;
+/** A size is stored as its position here, or as a number of bytes after these. */
+export const sizeNames = ["recorded", "unknown"] as const;
+
+export const bytesOf = ({ buffer, byteOffset, byteLength }: Uint32Array): Uint8Array =>
+  new Uint8Array(buffer, byteOffset, byteLength);
+
+export class Recording {
+  /** The number of operations. */
+  readonly length: number;
+  /** The first operation of each process, in ascending order. */
+  readonly firsts: Uint32Array;
+  /** All operations without a process lie in this range. */
+  readonly unowned: { readonly start: number; readonly end: number };
+  readonly #index: Pages;
+  readonly #operations: Pages;
+  readonly #reader = new Reader(new Uint8Array(0));
+
+  constructor(scratch: Scratch) {
+    const [summary, counts] = [scratch("summary"), new Uint32Array(4)];
+    summary.read(bytesOf(counts), 0);
+    const [length = 0, processes = 0, start = 0, end = 0] = counts;
+    this.length = length;
+    this.unowned = { start, end };
+    this.firsts = new Uint32Array(processes);
+    summary.read(bytesOf(this.firsts), counts.byteLength);
+    this.#index = new Pages(scratch("index"), 4 * indexWords * (length + 1));
+    this.#operations = new Pages(scratch("operations"), this.#offset(length));
+  }
+
+  hasProcess(index: number): boolean {
+    return this.#word(index, word.process) !== none;
+  }
+
+  /** Returns the next operation of the same process, or `none`. */
+  following(index: number): number {
+    return this.#word(index, word.following);
+  }
+
+  at(index: number): RecordedOperation {
+    const reader = this.#reader;
+    this.#operations.select(reader, this.#offset(index), this.#offset(index + 1));
+    const count = reader.uint();
+    const stored = reader.uint();
+    const size = sizeNames[stored] ?? stored - sizeNames.length;
+    const start = reader.position;
+    const operation = readOperation(reader);
+    if (size !== "recorded" || operation.type === "get") return { operation, size, count };
+    // Values are views of the bytes that they are read from, and pages are reused.
+    return { operation: readOperation(new Reader(reader.bytes.slice(start, reader.end))), size, count };
+  }
+
+  #offset(index: number): number {
+    return this.#word(index, word.offsetLow) + 2 ** 32 * this.#word(index, word.offsetHigh);
+  }
+
+  #word(index: number, which: number): number {
+    return this.#index.word(4 * (indexWords * index + which));
+  }
 }
 
-/** Throws a `UsageError` that names the line. */
-export const readRecording = (text: string): Recording => {
-  const operations: (Omit<RecordedOperation, "shared"> & { shared: boolean })[] = [];
-  const users = new Map<string, string | null>();
-  readEvents(text, (event) => {
-    if (isAnswer(event)) return;
-    const process = event.process === undefined ? null : textOf(event.process);
-    const operation = operationOf(event);
-    for (const key of keysOf(operation) ?? [])
-      users.set(key, users.has(key) && (process === null || users.get(key) !== process) ? several : process);
-    const lacksValue =
-      event.value === undefined &&
-      (operation.type === "put" || operation.type === "append" || operation.type === "swap");
-    operations.push({ process, operation, lacksValue, shared: true });
-  });
-  if (operations.length === 0)
-    throw new UsageError('has no operation; allowed: a line for each, such as {"f": "read", "key": "k"}');
-  for (const each of operations)
-    each.shared = keysOf(each.operation)?.some((key) => users.get(key) === several) ?? true;
-  return {
-    operations,
-    processes: [...new Set(operations.flatMap(({ process }) => (process === null ? [] : [process])))],
-  };
-};
+const pageBytes = 4096;
+/** Each of the two large files has a cache of at most this size. */
+export const cacheBytes = 2 ** 23;
 
-/** Marks a key that several processes use. No process has this name, because JSON escapes line breaks. */
-const several = "\n";
+/** A direct-mapped cache of a file's pages. Pages are small, so that a miss takes only a few microseconds. */
+class Pages {
+  readonly #file: ScratchFile;
+  readonly #bytes: Uint8Array;
+  readonly #words: Uint32Array;
+  /** The number of the page in each slot. */
+  readonly #pages: Float64Array;
 
-const reject = (what: string): never => {
-  throw new UsageError(what);
-};
-
-const isAnswer = ({ type }: RecordedEvent): boolean => {
-  if (type === "ok" || type === "fail" || type === "info") return true;
-  return type === undefined || type === "invoke"
-    ? false
-    : reject(`type is ${describe(type)}; allowed: invoke, ok, fail, info, or none`);
-};
-
-const names: Readonly<Record<string, KeyOperation["type"]>> = {
-  read: "get",
-  write: "put",
-  append: "append",
-  swap: "swap",
-  cas: "cas",
-  delete: "delete",
-};
-
-const operationOf = ({ f, key, value }: RecordedEvent): Operation => {
-  const { length } = typeof value === "string" ? value : textOf(value ?? null);
-  if (length > inputLimits.value) reject(`a value of ${length} characters; allowed: ${inputLimits.value}`);
-  if (f === "scan") {
-    const limit =
-      Number.isSafeInteger(value) && (value as number) >= 0
-        ? (value as number)
-        : reject(`scan has value ${describe(value)}; allowed: how many keys at most`);
-    return { type: "scan", key: keyOf(key), limit };
+  /** Loads the start of the file, so that a small trace needs no reads during the run. */
+  constructor(file: ScratchFile, size: number) {
+    const slots = Math.ceil(Math.min(size, cacheBytes) / pageBytes);
+    this.#file = file;
+    this.#bytes = new Uint8Array(slots * pageBytes);
+    this.#words = new Uint32Array(this.#bytes.buffer);
+    this.#pages = Float64Array.from({ length: slots }, (_, slot) => slot);
+    file.read(this.#bytes, 0);
   }
-  if (f !== "txn") return keyOperationOf(f, key, value);
-  if (!Array.isArray(value) || value.length === 0)
-    return reject(`txn has value ${describe(value)}; allowed: a list of [f, key, value]`);
-  return {
-    type: "txn",
-    operations: value.map((micro: unknown) =>
-      Array.isArray(micro)
-        ? keyOperationOf(micro[0], micro[1], micro[2])
-        : reject(`txn has ${describe(micro)}; allowed: [f, key, value]`),
-    ),
-  };
-};
 
-const keyOperationOf = (f: unknown, givenKey: unknown, value: unknown): KeyOperation => {
-  const type =
-    typeof f === "string" && Object.hasOwn(names, f)
-      ? names[f]!
-      : reject(`f is ${describe(f)}; allowed: ${Object.keys(names).join(", ")}, scan, txn`);
-  const key = keyOf(givenKey);
-  switch (type) {
-    case "get":
-    case "delete":
-      return { type, key };
-    case "cas": {
-      if (!Array.isArray(value) || value.length !== 2)
-        return reject(`cas has value ${describe(value)}; allowed: [expected, new]`);
-      return {
-        type,
-        key,
-        expected: bytesOf(value[0]),
-        value: bytesOf(value[1]) ?? reject("cas has the new value null; allowed: a value"),
-      };
-    }
-    default: {
-      const bytes = value === undefined ? new Uint8Array(0) : bytesOf(value);
-      if (bytes !== null) return { type, key, value: bytes };
-      return type === "put" ? { type: "delete", key } : reject(`${type} has value null; allowed: a value`);
-    }
+  word(position: number): number {
+    return this.#words[this.#load(position) >> 2]!;
   }
-};
 
-/** Histories of a single register have no keys. */
-const keyOf = (key: unknown): string => {
-  const text = typeof key === "string" ? key : "";
-  return text.length <= inputLimits.key
-    ? text
-    : reject(`a key of ${text.length} characters; allowed: ${inputLimits.key}`);
-};
+  /** Points `reader` at these bytes of the file. They are valid until the next call. */
+  select(reader: Reader, start: number, end: number): void {
+    const isInOnePage = (start % pageBytes) + end - start <= pageBytes;
+    reader.bytes = isInOnePage ? this.#bytes : new Uint8Array(end - start);
+    reader.position = isInOnePage ? this.#load(start) : 0;
+    reader.end = reader.position + end - start;
+    if (!isInOnePage) this.#file.read(reader.bytes, start);
+  }
 
-const textOf = (value: unknown): string =>
-  typeof value !== "object" && typeof value !== "bigint"
-    ? JSON.stringify(value)
-    : JSON.stringify(value, (_, inner: unknown) => (typeof inner === "bigint" ? String(inner) : inner));
-
-const encoder = new TextEncoder();
-/** Values share buffers, because a separate buffer would take several times the memory of a short value. */
-let [slab, used] = [new Uint8Array(0), 0];
-
-/** Returns null for an absent value. Our histories have one character per byte. */
-const bytesOf = (value: unknown): Uint8Array | null => {
-  if (value === null) return null;
-  const text = typeof value === "string" ? value : textOf(value);
-  if (/[^\0-\xff]/.test(text)) return encoder.encode(text);
-  if (used + text.length > slab.length) [slab, used] = [new Uint8Array(Math.max(text.length, 2 ** 16)), 0];
-  const bytes = slab.subarray(used, (used += text.length));
-  for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
-  return bytes;
-};
-
-const describe = (value: unknown): string => (value === undefined ? "missing" : excerpt(textOf(value)));
-
-const excerpt = (text: string): string => (text.length <= 40 ? text : `${text.slice(0, 40)}…`);
+  /** Returns where the byte at `position` is in the cache. */
+  #load(position: number): number {
+    const page = Math.floor(position / pageBytes);
+    const slot = page % this.#pages.length;
+    if (this.#pages[slot] !== page) {
+      this.#file.read(this.#bytes.subarray(slot * pageBytes, (slot + 1) * pageBytes), page * pageBytes);
+      this.#pages[slot] = page;
+    }
+    return slot * pageBytes + position - page * pageBytes;
+  }
+}

@@ -3,6 +3,7 @@
  */
 import { fork, type ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { inheritedScratch } from "../../plugins/scratch-files.ts";
 import { collectorOptions } from "../tuning/v8.ts";
 import { startedByRun } from "./config.ts";
 
@@ -31,7 +32,7 @@ type Ended = (code: number | null, signal: string | null, tail: readonly string[
 /** Calls `ended` once the node has exited and all its output has arrived. */
 export const startNode = ({ file, args, env }: Launch, ended: Ended, tuning = true): ChildProcess => {
   const child = fork(file, args, {
-    stdio: ["ignore", "ignore", "pipe", "ipc"],
+    stdio: ["ignore", "ignore", "pipe", "ipc", ...inheritedScratch(4)],
     execArgv: [...(tuning ? collectorOptions() : []), ...process.execArgv],
     env: { ...process.env, ...env, [startedByRun]: "1" },
   });

@@ -1,0 +1,110 @@
+/**
+ * Reads a trace whose operations have the form of a history's calls (docs/histories.md): `f`, `key`, `value` and
+ * `process`. A history is therefore a valid trace, and its responses are ignored. A plain list may omit `process`, and
+ * the value of a write, which then gets a unique one.
+ */
+import { streamEvents, UsageError, type LargeInput, type RecordedEvent } from "paxbench";
+import { describe, entryOf, textOf } from "./entry.ts";
+import { excerpt, meaningOf, refuseAbsent, refuseMissing, soundsLike } from "./fields.ts";
+import type { Mapping, Meaning, Role, Unknown } from "./fields.ts";
+import type { Entry } from "./recording.ts";
+
+/** The meanings of this many names of fields are kept. */
+const maxMeanings = 1000;
+
+/**
+ * Passes each call to `take` until that returns false. Returns the name of the format, followed by remarks on how it was
+ * interpreted. Throws a `UsageError` that names the line.
+ */
+export const readEventEntries = (input: LargeInput, mapping: Mapping, take: (entry: Entry) => boolean): string[] => {
+  const meanings = new Map<string, Meaning>();
+  /** The fields of the current record. */
+  let fields: Partial<Record<Role, unknown>> = {};
+  let unknown: Unknown[] = [];
+  const seen = { replies: false, keyed: false, keyless: false };
+
+  const mayBeProcess = processDetector();
+
+  const renamed = (record: Readonly<Record<string, unknown>>): typeof fields => {
+    [fields, unknown] = [{}, []];
+    for (const name in record) {
+      let meaning = meanings.get(name);
+      if (meaning === undefined) {
+        meaning = meaningOf(name, mapping, false);
+        if (meanings.size < maxMeanings) meanings.set(name, meaning);
+      }
+      if (meaning === "unknown") unknown.push([name, record[name]]);
+      else if (meaning !== "unused") fields[meaning] = record[name];
+    }
+    return fields;
+  };
+
+  const remarks = streamEvents(input, renamed, (event) => {
+    if (event.type === "ok" || event.type === "fail" || event.type === "info") return (seen.replies = true);
+    refuseGuesses(event, fields, unknown, mayBeProcess);
+    if (event.f !== "txn" && event.f !== "scan" && fields.key !== null) {
+      seen[event.key === null ? "keyless" : "keyed"] = true;
+      if (seen.keyless && seen.keyed)
+        throw new UsageError(
+          `key is missing ${event.key === null ? "here" : "above"}; allowed: a key in all operations, or in none`,
+        );
+    }
+    const owner = event.process === undefined ? null : textOf(event.process);
+    const entry = entryOf(event, owner, fields.size ?? undefined, fields.count);
+    return entry.count === 0 || take(entry);
+  });
+  if (meanings.size > 0) refuseAbsent(mapping, [...meanings.keys()]);
+  const unused = [...meanings].filter(([, meaning]) => meaning.startsWith("un")).map(([name]) => excerpt(name));
+  return [
+    ...remarks,
+    seen.keyless && "there are no keys, so all operations use one register",
+    seen.replies && "replies are left out",
+    unused.length > 0 && `not used: ${unused.slice(0, 20).join(", ")}`,
+  ].filter((text) => text !== false);
+};
+
+/** Throws a `UsageError` if the call lacks a field that it needs, or one that an unknown field may stand for. */
+const refuseGuesses = (
+  { f, key, value, type, process: owner }: RecordedEvent,
+  fields: Partial<Record<Role, unknown>>,
+  unknown: readonly Unknown[],
+  mayBeProcess: (field: Unknown) => boolean,
+): void => {
+  const isPlain = type === undefined;
+  if (f === undefined) refuseMissing(["f"], isPlain || type === "invoke" ? unknown : [["type", type], ...unknown]);
+  if (!isPlain && type !== "invoke")
+    throw new UsageError(`type is ${describe(type)}; allowed: invoke, ok, fail, info, or none`);
+  const lacksKey = key === null && fields.key !== null && f !== "txn";
+  if (unknown.length === 0) {
+    // Only the history of a register has no keys.
+    if (lacksKey && isPlain && f !== "scan") refuseMissing(["key"], []);
+    return;
+  }
+  const types = isPlain ? unknown.filter(([, its]) => typeof its === "string" && /^:?invoke$/i.test(its)) : [];
+  if (types.length > 0) refuseMissing(["type"], types, true);
+  if (lacksKey) refuseMissing(["key"], unknown, !isPlain);
+  if (value === undefined && fields.size === undefined && f !== "read" && f !== "delete")
+    refuseMissing(["value", "size"], unknown, true);
+  const owners = owner === undefined ? unknown.filter((field) => !isPlain || mayBeProcess(field)) : [];
+  if (owners.length > 0) refuseMissing(["process"], owners, true);
+};
+
+/** This many values of unknown fields are compared. */
+const maxSamples = 10_000;
+
+/**
+ * A plain list needs no processes, and may have other fields. One of those counts as a process only if its name says
+ * so, or if it has several integers that recur. A constant or a serial number would not change the clients' shares.
+ */
+const processDetector = (): ((field: Unknown) => boolean) => {
+  const samples = new Map<string, { readonly values: Set<unknown>; count: number }>();
+  let left = maxSamples;
+  return ([name, value]) => {
+    if (left-- <= 0) return false;
+    if (!Number.isInteger(value)) return soundsLike("process", name);
+    const sample = samples.get(name) ?? { values: new Set(), count: 0 };
+    samples.set(name, sample);
+    const { size } = sample.values.add(value);
+    return (++sample.count > size && size > 1) || soundsLike("process", name);
+  };
+};
