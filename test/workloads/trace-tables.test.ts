@@ -96,6 +96,12 @@ test("maxRecords and maxValueBytes cut a trace, with a notice", () => {
   expect(told[1]).toMatch(/^file: only the first 2 records were read \(--set maxRecords\); 1 value .* to 20 bytes/);
 });
 
+test("a notice says which lines were left out", () => {
+  const told = notices();
+  opened("Our cache\nkey,op\n#tag,GET\nk,GET\nk");
+  expect(told[0]).toContain("left out: the text above line 2; left out: 1 comment; left out: line 5, which is cut off");
+});
+
 test("columns are mapped by name or by number", () => {
   expect(replayed(opened("verb,id,bytes\nset,k,9", { fields: "f=verb,key=id,size=bytes" }), 1)).toEqual(["put k 9B"]);
   expect(replayed(opened("9,set,k,5\n", { fields: "f=2,key=3,size=1" }), 1)).toEqual(["put k 9B"]);

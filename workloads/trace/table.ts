@@ -30,7 +30,7 @@ export const readRows = (
   /** What each spelling of an operation is replayed as. */
   const operations = new Map<string, string>();
   let at: Positions | undefined;
-  let [line, titles, uncounted] = [0, 0, 0];
+  let [line, titles, comments, uncounted] = [0, 0, 0, 0];
   let header: string | undefined;
   /** The error of a short row, which counts only if a line break follows. `head -c` cuts the last row of a sample. */
   let short: UsageError | undefined;
@@ -38,7 +38,12 @@ export const readRows = (
     if (short !== undefined) throw short;
     if (++line === layout.line && hasHeader) header = text;
     // Files that were joined repeat the header.
-    if (text === header || isBlank(text)) continue;
+    if (text === header) continue;
+    if (isBlank(text)) {
+      // A row whose first cell begins with # looks like a comment.
+      if (/\w/.test(text)) comments++;
+      continue;
+    }
     if (line < layout.line) {
       titles++;
       continue;
@@ -80,6 +85,7 @@ export const readRows = (
     at?.size !== undefined && `written values are generated with the row's ${columns[at.size]!}`,
     unused.length > 0 && `not used: ${excerptOf(unused)}`,
     titles > 0 && `left out: the text above line ${layout.line}`,
+    comments > 0 && `left out: ${comments} ${comments === 1 ? "comment" : "comments"}`,
     uncounted > 0 && `left out: ${uncounted} ${uncounted === 1 ? "row" : "rows"} with a count of 0`,
     short !== undefined && `left out: line ${line}, which is cut off`,
     "the store starts empty",
