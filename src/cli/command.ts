@@ -49,7 +49,7 @@ export abstract class Command extends OclifCommand {
   }
 
   async #unexpected(words: readonly string[]): Promise<UsageError> {
-    const hint = (await import("./hints.ts")).argumentHint(words, this.#flags);
+    const hint = (await import("./hints.ts")).argumentHint(words, this.#flags, this.argv);
     return new UsageError(`${this.id}: unexpected ${words.join(" ")}${hint}; see paxbench ${this.id} --help`);
   }
 

@@ -23,7 +23,7 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [])
     terms(runs).join(" · "),
     ...optionsNote(byProtocol(runs.map(withoutConflict))),
     ...distinct(runs.filter(({ external }) => external).map(({ title }) => `${title}: seen by its clients alone`)),
-    ...unlikeOptions(runs),
+    ...unlikeOptions(runs).map((line) => `options differ: ${line}`),
     ...toleranceLine(runs),
     ...detectionNote(byProtocol(runs)),
     ...virtualTime(runs),

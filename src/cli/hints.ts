@@ -19,6 +19,7 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   sites: ["regions"],
   scenario: ["faults", "nemesis"],
   out: ["o", "output"],
+  paper: ["format", "pdf", "latex", "tex"],
   quiet: ["q", "silent", "no-progress"],
 };
 
@@ -46,9 +47,13 @@ export async function flagHint(typed: string, flags: Flags, argv: readonly strin
   );
 }
 
-/** Returns a hint for arguments that lack their flag, or "". */
-export function argumentHint(words: readonly string[], flags: Flags): string {
+/** Returns a hint for arguments that lack their flag, or "". `argv` has the words after the command's name. */
+export function argumentHint(words: readonly string[], flags: Flags, argv: readonly string[]): string {
   const items = words.flatMap(parseList);
+  const [before, last = ""] = argv.slice(0, argv.indexOf(words[0]!)).slice(-2);
+  if (before === "--sites") return meant(`--sites ${[...parseList(last), ...items].filter(Boolean).join(",")}`);
+  if ("sites" in flags && items.length > 1 && items.every((item) => /^[a-z]+-[a-z]+-?\d$/.test(item)))
+    return meant(`--sites ${items.join(",")}`);
   const flag = flagWithValues(items, flags);
   if (flag !== undefined) return meant(`${spelling(flag)} ${items.join(",")}`);
   if (valuesOfFlag("plan", "").includes(words[0]!)) return meant(`paxbench sweep --plan ${words[0]}`);

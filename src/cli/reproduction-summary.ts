@@ -1,5 +1,6 @@
 /** Formats the terminal output of `reproduce`: one table per figure, with a row per point. */
 import type { ReproducedFigure, ReproducedPoint, ReproductionFile } from "../experiment/reproduce/reproduction.ts";
+import { plural } from "../report/text.ts";
 import { figure as number, table } from "./table.ts";
 import { prose } from "./terminal.ts";
 
@@ -8,7 +9,7 @@ export const reproductionSummary = ({ figures }: ReproductionFile): string => fi
 const figureText = (figure: ReproducedFigure): string =>
   [
     prose(
-      `${figure.id}: ${figure.title}\n${figure.paper}; ${figure.figure}\nsimulated: all times of ours are virtual${figure.costs === null ? "" : `; CPU costs ${figure.costs}`}`,
+      `${figure.id}: ${figure.title}\n${figure.paper}; ${figure.figure}\nsimulated: all our times are virtual${figure.costs === null ? "" : `; CPU costs ${figure.costs}`}`,
     ),
     pointTable(figure),
     prose(`the paper's setup: ${figure.setup}`),
@@ -77,7 +78,11 @@ const listed = (title: string, items: readonly string[]): string[] =>
 
 const verdict = ({ points, tolerance }: ReproducedFigure): string => {
   const count = (agrees: boolean | null): number => points.filter((point) => point.agrees === agrees).length;
-  const bound = `tolerance ${Number((tolerance.share * 100).toPrecision(3))} % of the paper's value${tolerance.share === 0 ? "" : ", and the error of reading it"} (${tolerance.why})`;
-  const missing = count(null);
-  return `${count(true)} of ${points.length} within it, ${count(false)} beyond${missing === 0 ? "" : `, ${missing} not measured`}: ${bound}`;
+  const agreeing = `${count(true)} of ${plural(points.length, "value")} ${count(true) === 1 ? "agrees" : "agree"} with the paper`;
+  const missing = count(null) === 0 ? "" : ` (${count(null)} not measured)`;
+  const bound =
+    tolerance.share === 0
+      ? "no tolerance"
+      : `tolerance: ${Number((tolerance.share * 100).toPrecision(3))} % of the paper's value, plus the error of reading its plot`;
+  return `${agreeing}${missing}\n${bound} (${tolerance.why})`;
 };

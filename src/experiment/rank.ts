@@ -120,7 +120,7 @@ const candidatesOf = async (plan: Plan, kinds: readonly ReadKind[]): Promise<Can
   for (const use of plan.protocols) {
     const protocol = await loadProtocol(use.url);
     if (protocol.closedForm === undefined)
-      throw new UsageError(`--protocol ${use.spec}: it states no closedForm; allowed: protocols that do`);
+      throw new UsageError(`--protocol ${use.spec}: it defines no closedForm; allowed: protocols that define one`);
     for (const readBy of kinds) {
       const hasKind = capabilitiesOf(protocol).readKinds.includes(readBy);
       if (!hasKind || !accepts(protocol, use.options, plan.replicas, readBy)) continue;

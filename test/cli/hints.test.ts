@@ -22,6 +22,7 @@ test.each([
   ["run --raft", "-p raft"],
   ["run --vary conflict=0,1", "paxbench sweep --vary"],
   ["rank --sim", "--simulate"],
+  ["report --format pdf", "--paper"],
   ["run --duraton 3s", "--duration"],
 ])("%s suggests %s", async (line, meant) => {
   const { flags, words } = parsed(line);
@@ -38,13 +39,19 @@ test.each([
   ["run conflict-rate", "paxbench sweep --plan conflict-rate"],
   ["run raft,epaxos", "-p raft,epaxos"],
   ["run leader-crash", "--scenario leader-crash"],
+  ["rank us-east-1,europe-west1", "--sites us-east-1,europe-west1"],
   ["run tcp", "--transport tcp"],
   ["sweep conflict=0,1", "--vary conflict=0,1"],
   ["run clients=4", "--clients 4"],
   ["run reads=0.9", "--set reads=0.9"],
 ])("%s suggests %s", (line, meant) => {
   const { flags, words } = parsed(line);
-  expect(argumentHint(words, flags)).toBe(` (did you mean ${meant}?)`);
+  expect(argumentHint(words, flags, words)).toBe(` (did you mean ${meant}?)`);
+});
+
+test("sites that are separated by spaces suggest commas", () => {
+  const { flags, words } = parsed("rank --sites CA VA EU");
+  expect(argumentHint(["VA", "EU"], flags, words)).toBe(" (did you mean --sites CA,VA,EU?)");
 });
 
 test.each([

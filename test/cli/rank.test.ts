@@ -60,7 +60,7 @@ test.each(
   everyNth(3, [
     ["rank", /--topology is missing/],
     ["rank --topology line.csv@D", /no site "D"; allowed: A, B, C/],
-    ["rank --topology line.csv -p floor", /states no closedForm/],
+    ["rank --topology line.csv -p floor", /defines no closedForm/],
     ["rank --topology line.csv -p epaxos --read-by lease", /none of these protocols has such reads/],
     ["rank --topology line.csv --set f=2", /atlas: f=2 needs 5 replicas/],
     ["run -p mencius --set outOfOrder=true --read-by local", /local reads would show that/],

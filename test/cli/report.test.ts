@@ -51,7 +51,7 @@ it.runIf(isLong)(
     const { code, stdout, stderr } = await paxbench("report results/latest results/b/2 --out report --json");
     expect([code, ...stderr.trimEnd().split("\n")]).toEqual([
       0,
-      "paxbench: results/b/2 is incomplete, and marked so: runs that are there: 1",
+      "paxbench: results/b/2 is incomplete, with 1 run; the report says so",
       "paxbench: report/paper is from an earlier report; add --paper to draw it again",
     ]);
     const { schema, files, findings, incomplete } = JSON.parse(stdout) as {

@@ -30,7 +30,7 @@ it.runIf(isLong)("a run is reported, and compared with one of today", async () =
 it("a sweep is reported as it was left", async () => {
   copied("left");
   const { code, stderr } = await paxbench("report left --out page");
-  expect([code, stderr]).toEqual([0, "paxbench: left is incomplete, and marked so: runs that are there: 2\n"]);
+  expect([code, stderr]).toEqual([0, "paxbench: left is incomplete, with 2 runs; the report says so\n"]);
   expect(readFileSync(join(folder, "page/tables/points-by-conflict.csv"), "utf8").match(/^\S+,MultiPaxos,/gm)).toEqual([
     "0,MultiPaxos,",
     "0.25,MultiPaxos,",

@@ -88,19 +88,25 @@ export function checkClaims(markdown: string, runs: readonly RunResult[], key: s
       const [, losers, winners] = /^(.*) falls? behind (.*?) (?:between|near|\()/.exec(text)!;
       const [, from, to] = (/between \D*([\d.]+) and ([\d.]+)/.exec(text) ?? /\(([\d.]+) to ([\d.]+)/.exec(text))!;
       const [, low, high = low] = /near ([\d.,]+)(?: to ([\d.,]+))?/.exec(text) ?? [];
-      const [panel = ""] = / with batch \d+/.exec(text) ?? / with batch \d+/.exec(place) ?? [];
-      const between = named(`at ${from} to ${to}${panel}`, points);
-      for (const a of tokens(losers!))
-        for (const b of tokens(winners!)) {
-          claim(kind, isAhead(between[0]!, a, b, column) && isAhead(between.at(-1)!, b, a, column));
-          if (low === undefined) continue;
-          const [x, ends] = [interpolated(between, a, b, column), [low, high!].map(numberOf)];
-          // Two digits are within 5 % of the value.
-          claim("near", ends[0]! >= +from! && ends[1]! <= +to! && x >= ends[0]! * 0.95 && x <= ends[1]! * 1.05);
-        }
+      const [own = ""] = / with batch .*?(?=, near|\.?$)/.exec(text) ?? [];
+      const panels = new Set(
+        (own ? named(`at ${from}${own}`, points) : named(place || `at ${from}`, points)).map(({ panel }) => panel),
+      );
+      claim(kind, panels.size > 0);
+      for (const between of [...panels].map((one) =>
+        named(`at ${from} to ${to}`, points).filter(({ panel }) => panel === one),
+      ))
+        for (const a of tokens(losers!))
+          for (const b of tokens(winners!)) {
+            claim(kind, isAhead(between[0]!, a, b, column) && isAhead(between.at(-1)!, b, a, column));
+            if (low === undefined) continue;
+            const [x, ends] = [interpolated(between, a, b, column), [low, high!].map(numberOf)];
+            // Two digits are within 5 % of the value.
+            claim("near", ends[0]! >= +from! && ends[1]! <= +to! && x >= ends[0]! * 0.95 && x <= ends[1]! * 1.05);
+          }
     };
 
-    if (/^\| (?!measure|protocol|---|The control \(control\))/.test(line)) {
+    if (/^\| (?!measure|protocol|---|The baseline \(baseline\))/.test(line)) {
       const row = Object.fromEntries(cellsOf(line).map((cell, index) => [header[index], cell]));
       measure = row.measure || measure;
       if (row.ahead === undefined) {
@@ -177,7 +183,7 @@ export function checkClaims(markdown: string, runs: readonly RunResult[], key: s
 }
 
 /** These sentences compare no series, and have tests of their own. */
-const unranked = /^(?:Simulated|Bottleneck|Without CPU costs|Longest time|Execution lags|The control is a control)/;
+const unranked = /^(?:Simulated|Bottleneck|Without CPU costs|Longest time|Execution lags|The baseline is a baseline)/;
 
 const cellsOf = (line: string): string[] =>
   line
@@ -250,7 +256,7 @@ function isBest(point: Point, column: string, who: string, notes: string): boole
   const isTie = who === "no clear winner";
   const winners = isTie ? all : tokens(who);
   const rest = all.filter((name) => !winners.includes(name));
-  if (!winners.every((name) => all.includes(name)) || /control/.test(who + notes)) return false;
+  if (!winners.every((name) => all.includes(name)) || /baseline/.test(who + notes)) return false;
   const values = winners.map((name) => valueOf(point, name, column));
   if (pairs(winners).some(([a, b]) => isAhead(point, a, b, column, 0.2))) return false;
   if (!values.includes(valueOf(point, all[0]!, column))) return false;

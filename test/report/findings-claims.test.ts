@@ -3,7 +3,7 @@ import type { ResultFile, RunResult } from "../../src/result/result.ts";
 import { markdownFindings } from "../../src/report/page/findings-markdown.ts";
 import { seeds } from "../support/tiers.ts";
 import { checkClaims } from "./claims.ts";
-import { control, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
+import { baseline, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 
 const titles = ["Alpha (f=2)", 'Béta, "fast" and 50 %', "Gamma 7", "Delta; or not"];
 const faults = { injected: {}, excluded: {}, events: [], recoveredAfterMs: null };
@@ -32,7 +32,7 @@ function randomResult(seed: number): ResultFile {
     const base =
       protocol < protocols
         ? run(protocol, { siteCount: 3, title: titles[protocol] })
-        : control(protocol, { siteCount: 3, title: "The control" });
+        : baseline(protocol, { siteCount: 3, title: "The baseline" });
     const offsets = base.sites.map(() => pick([1, 1, 0.4, 1.8]));
     const [level, slope, noise] = [pick([100, 100, 103, 107, 150, 900]), pick([1, 1, 0.8, 1.3]), pick([0, 0.02, 0.3])];
     return panels.flatMap((batch) =>
@@ -75,7 +75,7 @@ test("every claim in the opening table and the findings of random results agrees
     const result = randomResult(seed);
     const source = sourceOf(result, []);
     const [{ key, values }] = result.sweep!.vary;
-    const ranked = result.runs.filter(({ title }) => title !== "The control");
+    const ranked = result.runs.filter(({ title }) => title !== "The baseline");
     const markdown = markdownFindings(sectionsOf(source), [source]);
     const { checked, wrong } = checkClaims(markdown, ranked, values.length > 1 ? key : null);
     expect(wrong, `replay: randomResult(${seed})`).toEqual([]);

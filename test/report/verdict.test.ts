@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { notices } from "../../src/report/findings/verdict.ts";
 import { withOnly } from "../../src/report/series/selection.ts";
-import { control, resultOf, run, silent, sourceOf } from "./fixture.ts";
+import { baseline, resultOf, run, silent, sourceOf } from "./fixture.ts";
 
 const checked = (protocol, checks, changes = {}) =>
   run(protocol, { checks: { ...run(0).checks, ...checks }, ...changes });
@@ -48,7 +48,7 @@ test.each([
     [grey, "plain: ? Not checked: invariants (Protocol A: not recorded)."],
   ],
   ["a run got no replies", [run(0), silent(1)], [grey]],
-  ["only a control ran", [control(0)], [grey, expect.stringContaining("converged (no order promised)")]],
+  ["only a baseline ran", [baseline(0)], [grey, expect.stringContaining("converged (no order promised)")]],
   [
     "a check failed",
     [checked(0, { ledger: false }), run(1), run(2)],

@@ -83,13 +83,19 @@ export function axisOver(field: string, title: string | string[], { logarithmic,
   };
 }
 
+/** Returns the scale of the varied key's axis. `xs` must be ascending. */
+export function scaleOf(key: string, xs: readonly number[]): "linear" | "logarithmic" | "square-root" {
+  const [low, high] = [xs[0]!, xs.at(-1)!];
+  if (!isInPercent(key)) return low > 0 && high / low >= doublingFrom ? "logarithmic" : "linear";
+  // A square root gives low rates room and, unlike a logarithm, has a place for zero.
+  return xs[1]! - low < (high - low) / crowdedFrom && xs[1]! < high / 2 ? "square-root" : "linear";
+}
+
 /** Returns the axis of the varied key, with a tick at each value if there are few. `xs` must be ascending. */
 export function numericAxis(key: string, xs: readonly number[]) {
   const [low, high] = [xs[0]!, xs.at(-1)!];
   const isShare = isInPercent(key);
-  const doubling = !isShare && low > 0 && high / low >= doublingFrom;
-  // A square root gives low rates room and, unlike a logarithm, has a place for zero.
-  const crowded = isShare && xs[1]! - low < (high - low) / crowdedFrom && xs[1]! < high / 2;
+  const [doubling, crowded] = [scaleOf(key, xs) === "logarithmic", scaleOf(key, xs) === "square-root"];
   const axis = {
     title: titleOf(key) + (doubling ? ", logarithmic" : crowded ? ", square-root scale" : ""),
     labelExpr: isShare ? "datum.value === 0 ? '0' : format(100 * datum.value, '.6~r') + ' %'" : labelled(",~r"),

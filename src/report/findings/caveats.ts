@@ -8,10 +8,10 @@ import { sitesDiffer } from "../series/measures.ts";
 import { namedSeries } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
 import { percent } from "../text.ts";
-import { isControl } from "../verdict.ts";
+import { isBaseline } from "../verdict.ts";
 import { type Finding, type FindingGroup, groupsOf } from "./finding.ts";
 import { limitFindings } from "./limits.ts";
-import { affected, type Point, pointsOf, runsAt, where, withoutControls } from "./points.ts";
+import { affected, type Point, pointsOf, runsAt, where, withoutBaselines } from "./points.ts";
 import { capitalized, list, phrase } from "./words.ts";
 
 /** Further warnings are only in result.json. */
@@ -21,8 +21,8 @@ export function caveats(setting: Setting, key: string | null): FindingGroup[] {
   const points = pointsOf(setting, key);
   return groupsOf([
     ...simulated(points),
-    ...controls(points),
-    ...tolerance(withoutControls(points)),
+    ...baselines(points),
+    ...tolerance(withoutBaselines(points)),
     ...[optionsNote, detectionNote]
       .flatMap((notesOf) => notesOf(namedSeries(setting)))
       .map((note) => ({ text: `${capitalized(note)}.`, exact: "" })),
@@ -44,10 +44,10 @@ function simulated(points: readonly Point[]): Finding[] {
   return [{ text: `${phrase("Simulated", which)}: times and rates are in virtual time, and ${work}.`, exact: "" }];
 }
 
-function controls(points: readonly Point[]): Finding[] {
-  const found = points.flatMap(({ entries }) => entries.filter(({ runs }) => runs.some(isControl)));
+function baselines(points: readonly Point[]): Finding[] {
+  const found = points.flatMap(({ entries }) => entries.filter(({ runs }) => runs.some(isBaseline)));
   return distinct(found.map(({ name }) => name)).map((name) => ({
-    text: `${name} is a control that orders no commands, so it is not ranked.`,
+    text: `${name} is a baseline that orders no commands, so it is not ranked.`,
     exact: "",
   }));
 }

@@ -1,7 +1,7 @@
 /** Finds the points of a sweep at which one series falls behind another, and puts them into words. */
 import { isGeneratorLimited } from "../../result/caveats.ts";
 import { distinct } from "../list.ts";
-import { scaled } from "../series/sweep-points.ts";
+import { isInPercent, scaled } from "../series/sweep-points.ts";
 import { number, spoken } from "../text.ts";
 import { type Crossover, crossovers } from "./crossover.ts";
 import { maxPanels, standings } from "./leaders.ts";
@@ -13,7 +13,10 @@ import { list, phrase } from "./words.ts";
 export interface Crossing extends Crossover {
   readonly ahead: string;
   readonly behind: string;
-  /** This is false if the pair lacks a value in between, as in a ramp near a knee, where no straight line fits. */
+  /**
+   * This is false where no straight line fits: if the pair lacks a value in between, as in a ramp near a knee, or if
+   * the measured points are too far apart.
+   */
   readonly isInterpolated: boolean;
 }
 
@@ -65,12 +68,26 @@ export function crossings({ measure }: Metric, points: readonly Point[]): Crossi
         const [ahead, behind] =
           (crossover.larger === "a") === (measure.better === "more") ? [one, other] : [other, one];
         const isInside = ({ x }: { x: number }): boolean => x > crossover.from && x < crossover.to;
-        const isInterpolated = samples.filter(isInside).length === pairs.filter(isInside).length;
+        const isInterpolated =
+          samples.filter(isInside).length === pairs.filter(isInside).length &&
+          areClose(
+            points[0]!.key!,
+            pairs.findLast(({ x }) => x < crossover.at.median)?.x ?? crossover.from,
+            pairs.find(({ x }) => x >= crossover.at.median)?.x ?? crossover.to,
+          );
         return { ...crossover, ahead, behind, isInterpolated };
       });
     }),
   );
   return found.toSorted((a, b) => a.from - b.from || a.to - b.to);
+}
+
+/**
+ * Returns whether a straight line between two neighbouring values is a fair guess. Between conflict rates of 2 % and
+ * 100 %, it can put a crossing at 35 % that lies at 11 %.
+ */
+function areClose(key: string, low: number, high: number): boolean {
+  return isInPercent(key) ? scaled(key, high - low) <= 50 : low <= 0 || high / low <= 4;
 }
 
 function grouped(all: readonly Crossing[], points: readonly Point[]): Change[] {
@@ -90,7 +107,9 @@ function grouped(all: readonly Crossing[], points: readonly Point[]): Change[] {
     return {
       from: points.find(({ x }) => x === from)!,
       text: `${head} ${between}${near && `, ${near}`}`,
-      brief: phrase(head, near, `(${withUnit(key!, ends.join(" to "))})`),
+      brief: near
+        ? `${head} ${near} (${withUnit(key!, ends.join(" to "))})`
+        : `${head} between ${withUnit(key!, ends.join(" and "))}`,
     };
   });
 }

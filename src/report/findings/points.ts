@@ -4,7 +4,7 @@ import { distinct } from "../list.ts";
 import { panelOf } from "../series/families.ts";
 import type { Setting } from "../series/setting.ts";
 import { isInPercent, panelName, panelsIn, scaled, titleOf, valuesIn } from "../series/sweep-points.ts";
-import { isControl } from "../verdict.ts";
+import { isBaseline } from "../verdict.ts";
 import { list, phrase } from "./words.ts";
 
 /** The runs of one series at one point. */
@@ -45,9 +45,9 @@ export function pointsOf(setting: Setting, key: string | null): Point[] {
 }
 
 /** Keeps the series that may be ranked. */
-export function withoutControls(points: readonly Point[]): Point[] {
+export function withoutBaselines(points: readonly Point[]): Point[] {
   return points
-    .map((point) => ({ ...point, entries: point.entries.filter(({ runs }) => !runs.some(isControl)) }))
+    .map((point) => ({ ...point, entries: point.entries.filter(({ runs }) => !runs.some(isBaseline)) }))
     .filter(({ entries }) => entries.length > 0);
 }
 
@@ -75,10 +75,12 @@ function shown({ key, x }: Point): string {
   return String(typeof x === "number" ? scaled(key!, x) : x);
 }
 
-/** Returns, for example, "with 3 replicas or 5 replicas", or "" if the sweep has one panel. */
+/** Returns, for example, "with 5 or 20 clients per site", or "" if the sweep has one panel. */
 export function withPanels(panels: readonly string[]): string {
   const names = panels.filter((panel) => panel !== "").map((panel) => panel.replaceAll(", ", " and "));
-  return names.length === 0 ? "" : `with ${list(names, "or")}`;
+  const areCounts = names.every((name) => /^[\d,]+ clients? per site$/.test(name));
+  const short = names.map((name, index) => (areCounts && index < names.length - 1 ? name.split(" ")[0]! : name));
+  return names.length === 0 ? "" : `with ${list(short, "or")}`;
 }
 
 /** Returns, for example, "at conflict rate 10 % with 5 replicas", or "" without a sweep. */

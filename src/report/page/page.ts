@@ -188,7 +188,7 @@ ${withFiles(table)}
 }
 
 function withFiles(table: Table): Html {
-  return html`${table.rows.length > rowsShown ? html`<p>${number(table.rows.length)} rows, in a file of their own:</p>` : htmlOf(table)}
+  return html`${table.rows.length > rowsShown ? html`<p>${number(table.rows.length)} rows, which are only in the files:</p>` : htmlOf(table)}
 <p class="files">${links("tables", table.name, { csv: "CSV", md: "Markdown" })}</p>`;
 }
 
@@ -206,7 +206,7 @@ function violations(runs: readonly RunResult[], timelines: Timelines): Html[] {
     const more = run.violations.length - violationsShown;
     const timeline = timelines.get(run);
     return [
-      html`<h3>What broke: ${name(run)}, seed ${run.seed}</h3>
+      html`<h3>Failed checks: ${name(run)}, seed ${run.seed}</h3>
 ${timeline === undefined ? "" : html`<p><a href="${encodeURIComponent(timeline)}">Why its history is not linearizable: a timeline</a></p>`}
 <ul>${run.violations.slice(0, violationsShown).map(({ check, detail }) => html`<li><b>${checkTitle(check)}</b>: ${detail}</li>`)}
 ${more > 0 ? html`<li>and ${more} more</li>` : ""}</ul>

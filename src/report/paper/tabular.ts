@@ -35,7 +35,7 @@ export function latexOf(table: Table, name: string, sentences: readonly string[]
         widest,
       ),
     );
-  // A table of words is never divided, and its long cells share the width that the short ones leave.
+  // A table of words keeps all its columns together, and its long cells share the width that the short ones leave.
   let widest = table.words ? textWidth : widestCell;
   while (table.words && totalWidth(columnsUpTo(widest)) > textWidth) widest -= 10;
   const all = columnsUpTo(widest);
@@ -58,9 +58,15 @@ export function latexOf(table: Table, name: string, sentences: readonly string[]
         ],
         `tab:${name}${index === 0 ? "" : `-${index + 1}`}`,
       );
-      return `\\begin{${float}}[tp]\n${caption}${tabular(own, rows)}\\end{${float}}\n`;
+      return `\\begin{${float}}[tp]\n${caption}${tabular(table.words ? withGroupAt(rows[0]!, own) : own, rows)}\\end{${float}}\n`;
     })
     .join("\n");
+}
+
+/** The first column names a group of rows only once, so a part that begins within a group repeats the name. */
+function withGroupAt(row: number, [first, ...others]: readonly Column[]): Column[] {
+  const group = first!.texts.findLast((text, index) => index <= row && text !== "") ?? "";
+  return [{ ...first!, texts: first!.texts.with(row, group) }, ...others];
 }
 
 /** Returns how many of the first columns it takes to distinguish all rows, if a few do. */
@@ -156,7 +162,8 @@ function tabular(columns: readonly Column[], rows: readonly number[]): string {
   // Rows of several lines need space between them.
   const isTall = columns.some(({ texts, width }) => rows.some((row) => widthOf(texts[row]!) > width));
   return [
-    `\\centering\\footnotesize\\setlength{\\tabcolsep}{${padding}pt}`,
+    // Some classes leave no space below a caption.
+    `\\smallskip\\centering\\footnotesize\\setlength{\\tabcolsep}{${padding}pt}`,
     `\\begin{tabular}{@{}${sides.join("")}@{}}`,
     "\\toprule",
     line(

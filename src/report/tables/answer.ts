@@ -1,16 +1,17 @@
 /** The small table that opens a section: which series is ahead where, and where that changes. */
-import { changes } from "../findings/crossed.ts";
+import { scaleOf } from "../figures/value-axis.ts";
+import { type Change, changes } from "../findings/crossed.ts";
 import { leads, tooNoisy } from "../findings/leaders.ts";
 import { latencies, type Metric, stall, throughput } from "../findings/metrics.ts";
-import { byPanel, type Point, pointsOf, withoutControls, withPanels } from "../findings/points.ts";
+import { byPanel, type Point, pointsOf, withoutBaselines, withPanels } from "../findings/points.ts";
 import { contenders, medians } from "../findings/rank.ts";
 import { amount, phrase } from "../findings/words.ts";
 import { namedSeries, warningNotes } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
 import type { SweepAxis } from "../series/sweep.ts";
-import { titleOf } from "../series/sweep-points.ts";
+import { titleOf, valuesIn } from "../series/sweep-points.ts";
 import { toleranceKey } from "../series/tolerance.ts";
-import { isControl } from "../verdict.ts";
+import { isBaseline } from "../verdict.ts";
 import { plainCell, plainColumn, type Table } from "./table.ts";
 
 export interface Answer extends Pick<Table, "columns" | "rows" | "words"> {
@@ -34,7 +35,7 @@ export function answerOf(titles: readonly string[], rows: readonly string[][], n
 /** `axis` is null if nothing varies. If nothing can be ranked, the table has the values of each series. */
 export function answerTable(setting: Setting, axis: SweepAxis | null): Answer {
   const all = pointsOf(setting, axis?.key ?? null);
-  const points = withoutControls(all);
+  const points = withoutBaselines(all);
   const metrics = [...(setting.runs.some(({ faults }) => faults) ? [stall] : []), throughput, ...latencies];
   const series = namedSeries(setting);
   const notes = [...toleranceKey(series.map(({ runs }) => runs)), ...warningNotes(series)];
@@ -45,19 +46,32 @@ export function answerTable(setting: Setting, axis: SweepAxis | null): Answer {
       lead.values,
       lead.who,
       axis === null ? lead.margin : lead.briefMargin,
-      crossings
-        .filter(({ from }) => lead.points.includes(from))
-        .map(({ from, brief }) => phrase(brief, byPanel(lead.points).length > 1 ? withPanels([from.panel]) : ""))
-        .join("; "),
+      crossingCell(crossings, lead.points),
     ]);
   });
   if (rows.length === 0) return values(metrics, all, notes);
   if (rows.every((row) => row[2] === tooNoisy)) return values(metrics, all, [tooNoisy, ...notes]);
   const titles = ["measure", titleOf(axis?.key ?? ""), "ahead", "margin", "crossing"];
-  const crossing = rows.some((row) => row.at(-1) !== "")
-    ? ["a crossing is interpolated linearly, and lies between the measured points in brackets"]
-    : [];
+  const crossing =
+    axis !== null && rows.some((row) => row.at(-1)!.includes(" near ")) ? [crossingNote(setting, axis.key)] : [];
   return { ...answerOf(titles, rows, [...crossing, ...notes]), isSwept: axis !== null };
+}
+
+/** Names the panels of a crossing, unless all panels of the row have it. */
+function crossingCell(crossings: readonly Change[], points: readonly Point[]): string {
+  const own = crossings.filter(({ from }) => points.includes(from));
+  return [...Map.groupBy(own, ({ brief }) => brief)]
+    .map(([brief, same]) =>
+      same.length === byPanel(points).length ? brief : phrase(brief, withPanels(same.map(({ from }) => from.panel))),
+    )
+    .join("; ");
+}
+
+/** A figure joins its points with straight lines, which are a linear interpolation only on a linear axis. */
+function crossingNote({ runs }: Setting, key: string): string {
+  const scale = scaleOf(key, valuesIn(runs, key) as number[]);
+  const inFigures = scale === "linear" ? "" : `; on the figures' ${scale} axis, the lines can cross at another value`;
+  return `a crossing is interpolated linearly between the measured points in brackets${inFigures}`;
 }
 
 function values(metrics: readonly Metric[], points: readonly Point[], notes: readonly string[]): Answer {
@@ -66,7 +80,7 @@ function values(metrics: readonly Metric[], points: readonly Point[], notes: rea
     ({ name }) => name,
   );
   const rows = [...bySeries].map(([name, entries]) => [
-    entries.some(({ runs }) => runs.some(isControl)) ? `${name} (control)` : name,
+    entries.some(({ runs }) => runs.some(isBaseline)) ? `${name} (baseline)` : name,
     ...metrics.map(({ measure }) => {
       const found = medians(contenders(measure, entries));
       return found.length === 0 ? "" : amount(measure, found);

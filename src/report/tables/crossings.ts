@@ -1,7 +1,7 @@
 /** The table of all points of a sweep at which one series falls behind another. */
 import { crossings } from "../findings/crossed.ts";
 import { latencies, throughput } from "../findings/metrics.ts";
-import { byPanel, pointsOf, withoutControls } from "../findings/points.ts";
+import { byPanel, pointsOf, withoutBaselines } from "../findings/points.ts";
 import { bounded } from "../findings/words.ts";
 import type { Setting } from "../series/setting.ts";
 import { titleOf, valueText } from "../series/sweep-points.ts";
@@ -9,21 +9,20 @@ import { type Cell, nameCell, plainCell, plainColumn, type Table } from "./table
 
 /** `key` must have numeric values. Returns null if no lines cross. */
 export function crossingTable(setting: Setting, key: string, ending: string): Table | null {
-  const panels = byPanel(withoutControls(pointsOf(setting, key)));
+  const panels = byPanel(withoutBaselines(pointsOf(setting, key)));
   const valueCell = (x: number): Cell => ({ text: valueText(key, x), values: [x] });
   const rounded = (x: number): string => valueText(key, Number(x.toPrecision(3)));
   const rows = [throughput, ...latencies].flatMap((metric) =>
     panels.flatMap((points) =>
       crossings(metric, points).map(({ behind, ahead, from, to, at, isInterpolated }) => {
-        const runs = points
-          .filter(({ x }) => Number(x) >= from && Number(x) <= to)
-          .flatMap(({ entries }) => entries.filter(({ name }) => name === behind || name === ahead))
-          .flatMap((entry) => entry.runs);
+        const entries = points.filter(({ x }) => Number(x) >= from && Number(x) <= to).flatMap((one) => one.entries);
+        const seriesCell = (name: string): Cell =>
+          nameCell(name, ...entries.flatMap((entry) => (entry.name === name ? entry.runs : [])));
         return [
           plainCell(metric.noun),
           ...(panels.length > 1 ? [plainCell(points[0]!.panel)] : []),
-          nameCell(behind, ...runs),
-          plainCell(ahead),
+          seriesCell(behind),
+          seriesCell(ahead),
           valueCell(from),
           valueCell(to),
           isInterpolated

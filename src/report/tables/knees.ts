@@ -7,10 +7,10 @@ import { namer } from "../series/setting.ts";
 import { allRuns, type Source, sourceName } from "../series/source.ts";
 import { toleranceKey } from "../series/tolerance.ts";
 import { duration, measured, percent } from "../text.ts";
-import { checksThat, isControl } from "../verdict.ts";
+import { checksThat, isBaseline } from "../verdict.ts";
 import { type Answer, answerOf } from "./answer.ts";
 
-/** Lists the knees from the highest, with controls last. Returns null if no result is a ramp. */
+/** Lists the knees from the highest, with baselines last. Returns null if no result is a ramp. */
 export function kneeAnswer(sources: readonly Source[]): Answer | null {
   const ramps = sources.filter(({ result }) => result.knees?.length);
   if (ramps.length === 0) return null;
@@ -20,9 +20,9 @@ export function kneeAnswer(sources: readonly Source[]): Answer | null {
     source.result.knees!.map(({ protocol, rateOpsPerSec: rate, responseP99Ms: p99, brokeAtOpsPerSec, broke }) => {
       const runs = source.result.runs.filter((run) => run.protocol === protocol);
       const isLimited = runs.some((run) => run.openLoop?.rateOpsPerSec === brokeAtOpsPerSec && isGeneratorLimited(run));
-      const control = runs.some(isControl);
+      const baseline = runs.some(isBaseline);
       const remarks = [
-        ...(control ? ["control"] : []),
+        ...(baseline ? ["baseline"] : []),
         ...(checksThat("failed", runs).length > 0 ? ["✗ failed a check"] : []),
         ...(ramps.length > 1 ? [sourceName(source)] : []),
         ...(runs.some(({ simulated }) => simulated) && all.some(({ simulated }) => !simulated) ? ["simulated"] : []),
@@ -37,7 +37,7 @@ export function kneeAnswer(sources: readonly Source[]): Answer | null {
         p99 === null ? "–" : duration(p99),
         next,
       ];
-      return { cells, rank: control ? -1 : (rate ?? 0) };
+      return { cells, rank: baseline ? -1 : (rate ?? 0) };
     }),
   );
   const series = namedRuns(all);

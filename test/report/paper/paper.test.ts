@@ -88,6 +88,12 @@ test("a large table is divided, and keeps each cell once and each row's name in 
   expect(latex.match(/^row59 /gm)).toHaveLength(2);
 });
 
+test("each part of a table of words begins with the name of its group", () => {
+  const rows = Array.from({ length: 40 }, (_, row) => [row === 0 ? "group" : "", `row${row}`].map(plainCell));
+  const latex = latexOf({ columns: ["a", "b"].map(plainColumn), rows, words: true }, "x", ["Title"]);
+  expect(latex.match(/^group & \w+/gm)).toEqual(["group & row0", "group & row20"]);
+});
+
 test("every file has the caveats, the bytes repeat, and only files of an earlier call are removed", async () => {
   const folder = mkdtempSync(join(tmpdir(), "paxbench-paper-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));

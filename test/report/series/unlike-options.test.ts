@@ -33,7 +33,7 @@ describe("options of one name", () => {
 });
 
 test("the terminal says so, of a run and of a sweep", () => {
-  expect(summary(runs)).toContain(`\n${told}\n`);
+  expect(summary(runs)).toContain(`\noptions differ: ${told}\n`);
   const vary = [{ key: "clients", values: [10] }];
   const swept = { ...resultOf(...runs.map((one) => ({ ...one, varied: { clients: 10 } }))), sweep: { vary } };
   expect(sweepSummary(swept)).toContain(`${told}\n`);
