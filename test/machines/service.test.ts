@@ -60,6 +60,14 @@ describe("the store's identity", () => {
     expect(calls.map((steps, i) => ask(state, steps, { store: 7 + i }).store)).toEqual([0, 8, 8]);
   });
 
+  test("is not added to the retry of a call that found the store empty", () => {
+    const state = new ServiceState();
+    const read = () => ask(state, [{ type: "get", key: "a" }], once("k"));
+    const first = read();
+    ask(state, [put("a")], { store: 7 });
+    expect(read()).toEqual({ ...first, repeated: true });
+  });
+
   test("stays absent if an earlier version made the first change", () => {
     const state = new ServiceState();
     ask(state, [put("a")]);

@@ -54,7 +54,10 @@ export class ServiceState {
 
   /** Executes an encoded `call`, and returns its encoded `reply`. */
   execute(encoded: Uint8Array): Uint8Array {
-    return encode(reply, { ...this.#answer(decode(call, encoded)), store: this.store });
+    const outcome = this.#answer(decode(call, encoded));
+    // The identity belongs to the answer's revision, so a retry gets the same reply even if the store was empty at first.
+    const store = "revision" in outcome && outcome.revision > 0 ? this.store : 0;
+    return encode(reply, { ...outcome, store });
   }
 
   #answer(asked: Call): Answer {
