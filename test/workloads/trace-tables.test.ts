@@ -12,11 +12,11 @@ test("Twitter's trace has all its operations, and keys with commas", () => {
   const told = notices();
   const trace = opened([...rows, '1,a,b"c,5,30,0,set,0\n'].join("\n"));
   expect(replayed(trace, 12).join("; ")).toBe(
-    'get n:0; get n:1; put n:2 12B; put n:3 13B; put n:4 14B; put n:5 15B; append n:6 16B; append n:7 17B; delete n:8; put n:9 19B; put n:10 20B; put a,b"c 30B',
+    'get n:0; get n:1; put n:2 12B; put n:3 13B; put n:4 14B; put n:5 15B; put n:6 16B; put n:7 17B; delete n:8; put n:9 19B; put n:10 20B; put a,b"c 30B',
   );
   expect(drawnFrom(trace, 2, 7)[1]![5], "client 1 has five operations").toBe("get n:1");
   expect(told).toEqual([
-    "file: read as Twitter's cache trace: 12 operations (2 reads) by 2 processes; get, gets → read; set, add, replace, cas, incr, decr → write; prepend → append; written values are generated with the row's value size; not used: timestamp, key size, TTL; the store starts empty",
+    "file: read as Twitter's cache trace: 12 operations (2 reads) by 2 processes; get, gets → read; set, add, replace, cas, append, prepend, incr, decr → write; written values are generated with the row's value size; not used: timestamp, key size, TTL; the store starts empty",
   ]);
 });
 
@@ -105,7 +105,7 @@ test("a notice says which lines were left out", () => {
 test("columns are mapped by name or by number", () => {
   expect(replayed(opened("verb,id,bytes\nset,k,9", { fields: "f=verb,key=id,size=bytes" }), 1)).toEqual(["put k 9B"]);
   expect(replayed(opened("9,set,k,5\n", { fields: "f=2,key=3,size=1" }), 1)).toEqual(["put k 9B"]);
-  expect(replayed(opened('f,key,value\nwrite,"k,1",v'), 1)).toEqual(["put k,1 v"]);
+  expect(replayed(opened('f,key,value\nappend,"k,1",v'), 1)).toEqual(["append k,1 v"]);
 });
 
 test.each<[string | Uint8Array, RegExp]>([

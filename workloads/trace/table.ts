@@ -56,7 +56,7 @@ export const readRows = (
         );
       at ??= positionsOf(layout, mapping, cells);
       const name = cells[at.f!]!;
-      const f = operations.get(name) ?? operationOf(name, operations);
+      const f = operations.get(name) ?? operationOf(name, operations, at.size !== undefined);
       const key = cells[at.key!]!.trim();
       if (key === "") throw new UsageError(`${columns[at.key!]!} is empty; allowed: a key`);
       const entry = entryOf(
@@ -107,8 +107,10 @@ const optional = (cells: readonly string[], at: number | undefined): string | un
 };
 
 /** Looks up a new spelling, and adds it to `known`. */
-const operationOf = (name: string, known: Map<string, string>): string => {
-  const f = operationNames.get(plain(name));
+const operationOf = (name: string, known: Map<string, string>, hasSizes: boolean): string => {
+  const named = operationNames.get(plain(name));
+  // In a cache, TTLs and eviction bound a value. Here it would grow with each pass, so an append replaces it.
+  const f = named === "append" && hasSizes ? "write" : named;
   if (f === undefined)
     throw new UsageError(
       `the operation is "${excerpt(name)}"; allowed: read, write, append, swap, delete, and those of Twitter's, Meta's and IBM's traces`,
