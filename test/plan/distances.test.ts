@@ -66,6 +66,8 @@ test.each(
     "pairs with a unit in its own column": "A,B,40500,us\nA,C,90,ms\nB,C,130,ms",
     "pairs beside other averages": "from,to,avg_loss,rtt,ping_count\nA,B,1,40.5,9\nA,C,1,90,9\nB,C,1,130,9",
     "pairs under unknown names for the sites": "here,there,time (ms)\nA,B,40.5\nA,C,90\nB,C,130",
+    "pairs with a row of units": "from,to,rtt\n-,-,µs\nA,B,40500\nA,C,90000\nB,C,130000",
+    "edges of a graph": "source,target,weight\nA,B,40.5\nA,C,90\nB,C,130",
     "pairs from two files": "from,to,rtt\nA,B,40.5\nA,C,90\nfrom,to,rtt\nB,C,130",
     "-1 for a missing direction": ",A,B,C\nA,0,40.5,-1\nB,-1,0,130\nC,90,130,0",
     "a blank diagonal in YAML": "sites: [A, B, C]\nrttMs:\n  - [ , 40.5, 90]\n  - [40.5, , 130]\n  - [90, 130, ]",

@@ -159,9 +159,9 @@ export const delayColumnsOf = (listing: Listing, taken: readonly number[], measu
     // The typical delay may be under an unknown name beside an extreme one.
     if (named !== undefined)
       return /\b(?:min|max|p ?9\d+)/.test(wordsOf(heading)) && numeric.length > 1 ? undefined : named;
-    // The only column left is the delay if it has no heading, or if its heading or its cells give a time.
+    // The only column left is the delay if it has no heading, or if it is a time or the weight of an edge.
     const hasUnit = units.length > 0 || rows.some((row) => quantityOf(String(row[column]))?.unit !== undefined);
-    return hasUnit || unitIn(heading) !== undefined || /^(?:column \d+|time|duration)$/i.test(heading)
+    return hasUnit || unitIn(heading) !== undefined || /^(?:column \d+|weight|duration)$|\btime$/.test(wordsOf(heading))
       ? column
       : undefined;
   };

@@ -59,7 +59,8 @@ const withOneHead = (rows: readonly Row[], measured: Measured): readonly Row[] =
   const [first = [], second = []] = rows.slice(0, 2).map(({ cells }) => cells);
   if (rows.length < 3 || first.some(isDelay)) return rows;
   const units = new Set(second.filter((cell) => !isBlank(cell)));
-  if (units.size <= 1 && second[0] === "" && [...units].every(isUnit)) {
+  const startsBlank = second[0] === "" || (isBlank(second[0]!) && namesEnds(first));
+  if (units.size <= 1 && startsBlank && [...units].every(isUnit)) {
     measured.describe([...units].join());
     return rows.toSpliced(1, 1);
   }
