@@ -1,17 +1,26 @@
 /** Builds the operations of a history from the call and response events in one or more files, and validates them. */
 import { UsageError } from "../core/errors.ts";
-import { Events, parseErrorOf, type RecordedEvent } from "../history/events.ts";
+import { Events, isLocking, parseErrorOf, wordOf, type RecordedEvent } from "../history/events.ts";
 import { ParseError, reject } from "../history/parse-error.ts";
 import { json } from "../history/notation.ts";
-import { Records } from "../history/records.ts";
-import { parseNumber } from "../core/spelling.ts";
-import { nanosOfDate } from "./foreign/dates.ts";
+import { Records, type Fields } from "../history/records.ts";
+import { excerpt } from "../core/spelling.ts";
+import { parseTime } from "./foreign/dates.ts";
+import { Flags } from "./foreign/flags.ts";
+import { Gaps } from "./foreign/gaps.ts";
+import { UnusualEvents } from "./foreign/jepsen.ts";
+import { Names, Scope, type FieldMap } from "./foreign/names.ts";
 import { orderedByTime, Times } from "./foreign/order.ts";
-import { eventsOfOperation } from "./foreign/porcupine.ts";
-import { callLine, functions, type Access, type HistoryOperation } from "./history.ts";
-import { accessesOf, answeredAccesses, answeredOf, askedOf, entriesOf, limitOf, oneOf } from "./operation-json.ts";
+import type { Facts } from "./foreign/payloads.ts";
+import { Porcupine } from "./foreign/porcupine.ts";
+import { Versions } from "./foreign/versions.ts";
+import { callLine, functions, type Access, type FaultEvent, type HistoryOperation } from "./history.ts";
+import { accessesOf, answeredAccesses, answeredOf, askedOf, entriesOf, limitOf } from "./operation-json.ts";
 
 const types = ["invoke", "ok", "fail", "info"] as const;
+type Type = (typeof types)[number];
+
+const isFunction = (f: unknown): f is HistoryOperation["f"] => functions.includes(f as HistoryOperation["f"]);
 
 /** A call, or its outcome. */
 export interface HistoryEvent {
@@ -60,10 +69,19 @@ export class HistoryReader {
   invoked = 0;
   /** The approximate memory that the operations take. */
   bytes = 0;
+  /** The lines of the process that injects faults. */
+  faults: FaultEvent[] = [];
   readonly #events = new Events();
+  readonly #names: Names;
+  readonly #gaps: Gaps;
+  readonly #unusual: UnusualEvents;
+  readonly #porcupine: Porcupine;
+  readonly #versions: Versions;
+  readonly #flags: Flags;
   readonly #forms = new Set<string>();
   readonly #times = new Times();
-  readonly #open = new Map<number, Open>();
+  /** The open operations, by client or by the Id of Porcupine's events. */
+  readonly #open = new Map<number | string, Open>();
   readonly #keys = new Map<string, KeyUse>();
   /** The client numbers of this file's processes, and the numbers that are in use in any file. */
   readonly #clients = new Map<unknown, number>();
@@ -79,6 +97,18 @@ export class HistoryReader {
   #needsTimes = false;
   /** The reason why the events cannot be ordered by time, or null if they can. */
   #untimed: string | null = null;
+
+  /** The position of the first call or response without a time. */
+  #timeless: string | null = null;
+
+  constructor(names = new Names()) {
+    this.#names = names;
+    this.#gaps = new Gaps(names);
+    this.#unusual = new UnusualEvents(names, this.#gaps);
+    this.#porcupine = new Porcupine(names, this.#gaps, this.#events.remarks);
+    this.#versions = new Versions(this.#gaps, names);
+    this.#flags = new Flags(this.#gaps, names);
+  }
 
   /** Every key that some operation names. */
   get keys(): readonly string[] {
@@ -96,17 +126,16 @@ export class HistoryReader {
    */
   read(file: string, lines: Iterable<string>, shouldContinue: (line: number) => boolean = () => true): boolean {
     this.#needsTimes ||= this.#file !== "";
-    this.#file = file;
+    this.#file = this.#gaps.file = file;
     this.#clients.clear();
+    this.#porcupine.begin();
     const records = new Records(lines);
     let [count, asked] = [0, this.bytes];
     try {
       for (const record of records) {
-        this.#line = records.line;
-        const events = eventsOfOperation(record, this.#events.remarks);
-        this.#needsTimes ||= events !== null;
-        if (events === null) this.#take(this.#events.of(record));
-        else for (const event of events) this.#take(this.#events.of(event));
+        this.#line = this.#gaps.line = records.line;
+        if (this.#names.isEmpty && this.#unusual.isUsual(record)) this.#take(this.#eventOf(record));
+        else this.#takeOther(new Scope(record, this.#names));
         if (++count % 4096 !== 0 && this.bytes - asked < 2 ** 24) continue;
         asked = this.bytes;
         if (!shouldContinue(this.#line)) return false;
@@ -129,7 +158,16 @@ export class HistoryReader {
     if (order === "lines" && this.#needsTimes)
       throw new UsageError("--order lines: several files, or records with call and return, have none; allowed: time");
     const { remarks } = this.#events;
+    this.#settle();
     const back = order === undefined && !this.#needsTimes ? this.#times.stepBack : null;
+    const isSeam = back?.isSeam === true || (order === undefined && this.#unusual.hasSeam);
+    if (this.#timeless !== null && (isSeam || order === "time" || this.#needsTimes)) {
+      this.#gaps.settle("time");
+      if (isSeam)
+        throw new UsageError(
+          `${this.#timeless}: has no time, and logs were concatenated; allowed: a time in every event, or --order lines`,
+        );
+    }
     const isJoined = back?.isSeam === true && this.#untimed === null;
     if (isJoined) remarks.add(`logs put together, the second from line ${back.line} on (or --order lines)`);
     else if (back !== null) remarks.add(`time goes back by ${back.by / 1e6} ms on line ${back.line} (or --order time)`);
@@ -137,22 +175,119 @@ export class HistoryReader {
     if (this.#untimed !== null) throw new UsageError(`${this.#untimed}; allowed with --order time: rising times`);
     remarks.add("in the order of times");
     this.operations = orderedByTime(this.operations);
+    this.faults = this.faults.map((fault) => ({ ...fault, position: null }));
   }
 
-  #take(event: RecordedEvent | null): void {
+  /** Throws a `UsageError` if an unused field may name the processes, on which sequential consistency depends. */
+  requireProcesses(): void {
+    this.#gaps.settle("process");
+  }
+
+  /** Decides what omitted fields mean, now that all records are known. */
+  #settle(): void {
+    const { remarks } = this.#events;
+    this.#gaps.settle(
+      "return",
+      "output",
+      "value",
+      "new",
+      "error",
+      "success",
+      "found",
+      "unknown",
+      "read",
+      "result",
+      "condition",
+    );
+    if (this.#hasKeys === false) this.#gaps.settleKey(this.invoked);
+    for (const remark of this.#versions.end(this.operations)) remarks.add(remark);
+    this.operations = this.#flags.end(this.operations, remarks);
+    this.#porcupine.payloads.end();
+    const unused = this.#gaps.remark;
+    if (unused !== null) remarks.add(unused);
+  }
+
+  #takeOther(record: Scope): void {
+    const translated = this.#isNemesis(record.fields) ? null : this.#porcupine.eventsOf(record);
+    if (translated !== null) {
+      this.#needsTimes ||= translated.length !== 1;
+      for (const event of translated) this.#take(this.#eventOf(event), event.facts);
+      return;
+    }
+    const { fields } = record;
+    const [f, type] = [this.#names.operation(fields["f"]), this.#names.outcome(fields["type"])];
+    const event = this.#eventOf(
+      (f ?? type) === undefined ? fields : { ...fields, f: f ?? fields["f"], type: type ?? fields["type"] },
+    );
+    if (event !== null) this.#take(event, this.#unusual.examine(record, event));
+  }
+
+  /** Returns null for a line of the nemesis, which it adds to `faults`. */
+  #eventOf(fields: Fields): RecordedEvent | null {
+    if (!this.#isNemesis(fields)) return this.#events.of(fields);
+    const { process: name, f, value, time } = fields;
+    if (wordOf(name) !== "nemesis") this.#events.remarks.add(`process ${excerpt(String(name))} injects faults`);
+    this.faults.push({
+      f: typeof f === "string" ? f.replace(/^:/, "") : json(f),
+      value,
+      line: this.#line,
+      position: Math.max(this.#line, this.#position + 0.5),
+      time: parseTime(time) ?? null,
+    });
+    this.bytes += accessBytes;
+    return null;
+  }
+
+  /** Tools whose processes must be numbers call the nemesis -1. That is a client only if it acts like one. */
+  #isNemesis({ process: name, type, f }: Fields): boolean {
+    if (name === -1 || name === "-1") {
+      const isForeign =
+        typeof f === "string" && !isFunction(this.#names.operation(f) ?? wordOf(f)) && !isLocking(wordOf(f));
+      if (!this.#clients.has(name) && (wordOf(type) === "info" || isForeign)) return true;
+    }
+    return wordOf(name) === "nemesis" || this.#names.isInjector(name);
+  }
+
+  #take(event: RecordedEvent | null, facts?: Facts): void {
     if (event === null) return;
-    const type = oneOf("type", event.type, types);
+    const type = types.includes(event.type as Type) ? (event.type as Type) : this.#refuseWord("type", event, types);
     const client = this.#clients.get(event.process) ?? this.#newClient(event.process);
-    const f = oneOf("f", event.f, functions);
-    const time = timeOf(event.time);
+    const slot = facts?.id ?? client;
     const counts = type === "invoke" || type === "ok";
+    // Without `f`, only the list marks a transaction, and a failure may have a reason in its place.
+    const given = event.f ?? (!counts && this.#open.get(slot)?.f === "txn" ? "txn" : event.f);
+    const f = isFunction(given) ? given : this.#refuseWord("f", event, functions);
+    const time = timeOf(event.time);
     // Jepsen may replace the key and the value with the reason for a failure.
-    const key = !counts && event.key === null ? (this.#open.get(client)?.key ?? null) : this.#keyOf(f, event.key);
+    const key = !counts && event.key === null ? (this.#open.get(slot)?.key ?? null) : this.#keyOf(f, event.key);
     this.#position = Math.max(this.#line, this.#position + 1);
-    if (counts && time === null) this.#untimed ??= `${this.#file}:${this.#line}: has no time`;
+    if (counts && time === null) this.#untimed ??= `${(this.#timeless ??= this.#gaps.where)}: has no time`;
     else if (counts) this.#times.add(client, time!, this.#line);
-    if (type === "invoke") this.#invoke(client, f, key, event.value, time);
-    else this.#complete(client, type, f, key, event.value, time, event.position);
+    const open = type === "invoke" ? undefined : (this.#open.get(slot) ?? this.#refuseUnopened(event, client));
+    if (open === undefined) this.#invoke(slot, client, f, key, event.value, time);
+    else this.#complete(slot, open, type, f, key, event.value, time, event.position);
+    if (facts === undefined) return;
+    const operation = open ?? this.#open.get(slot)!;
+    this.#versions.add(operation, facts, open === undefined);
+    if (facts.flag !== undefined) this.#flags.add(operation, facts.flag);
+  }
+
+  #refuseWord(field: "type" | "f", event: RecordedEvent, allowed: readonly string[]): never {
+    const given = event[field];
+    const word = typeof given === "string" ? excerpt(given) : json(given);
+    const isFault = event.type === "info" && !this.#open.has(this.#clients.get(event.process) ?? -1);
+    const mapping = `; if it means one of them, ${this.#names.spell("NAME", word)}`;
+    const hint = given === undefined ? "" : isFault ? this.#nemesisHint(event) : mapping;
+    return reject(`${field} is ${json(given)}; allowed: ${allowed.join(", ")}${hint}`);
+  }
+
+  #refuseUnopened(event: RecordedEvent, client: number): never {
+    const hint = event.type === "info" ? this.#nemesisHint(event) : "";
+    return reject(`${String(event.type)} of process ${client}, which has nothing open; allowed: invoke${hint}`);
+  }
+
+  #nemesisHint({ process: name }: RecordedEvent): string {
+    return `; if this process injects faults, ${this.#names.spell("nemesis", excerpt(String(name)))}`;
   }
 
   /** Numbers a process. It keeps its own number, or the one at the end of its name, unless that is taken. */
@@ -172,15 +307,24 @@ export class HistoryReader {
     if (f === "txn") return key === null ? null : reject(`key of txn is ${json(key)}; allowed: null`);
     if (f === "scan") return key ?? reject("key of scan is missing; allowed: a string");
     this.#hasKeys ??= key !== null;
-    if (this.#hasKeys !== (key !== null))
+    if (this.#hasKeys !== (key !== null)) {
+      this.#gaps.settle("key", "repeatedKey");
       reject(
         `key is ${json(key ?? undefined)}, those before are ${this.#hasKeys ? "not" : "missing"}; allowed: a key in all operations, or in none`,
       );
+    }
     return key ?? "";
   }
 
-  #invoke(client: number, f: HistoryOperation["f"], key: string | null, value: unknown, time: number | null): void {
-    const before = this.#open.get(client);
+  #invoke(
+    slot: number | string,
+    client: number,
+    f: HistoryOperation["f"],
+    key: string | null,
+    value: unknown,
+    time: number | null,
+  ): void {
+    const before = this.#open.get(slot);
     if (before !== undefined)
       reject(
         `process ${client} invokes ${f} while its ${before.f} of line ${callLine(before)} is open; allowed: one at a time`,
@@ -209,26 +353,25 @@ export class HistoryReader {
       result: null,
     } as Open;
     if (this.#position !== this.#line) operation.lines = [this.#line, Infinity];
-    this.#open.set(client, operation);
+    this.#open.set(slot, operation);
   }
 
   #complete(
-    client: number,
-    type: "ok" | "fail" | "info",
+    slot: number | string,
+    operation: Open,
+    type: Type,
     f: HistoryOperation["f"],
     key: string | null,
     value: unknown,
     time: number | null,
     position: unknown,
   ): void {
-    const operation =
-      this.#open.get(client) ?? reject(`${type} of process ${client}, which has nothing open; allowed: invoke`);
     if (operation.f !== f || operation.key !== key) {
       reject(
-        `${type} of ${f} ${json(key)} for process ${client}; allowed: what it invoked on line ${callLine(operation)}: ${operation.f} ${json(operation.key)}`,
+        `${type} of ${f} ${json(key)} for process ${operation.client}; allowed: what it invoked on line ${callLine(operation)}: ${operation.f} ${json(operation.key)}`,
       );
     }
-    this.#open.delete(client);
+    this.#open.delete(slot);
     if (type === "fail") return;
     if (type === "ok") {
       if (operation.f === "scan") operation.result = entriesOf(value);
@@ -278,10 +421,16 @@ export class HistoryReader {
 
 /**
  * Returns the operations of a history, for the model `kv`. Each event is an object or a line of a file, as
- * `HistoryReader` describes. Throws a `UsageError` that names the event by its number, starting at 1.
+ * `HistoryReader` describes, and `fields` maps other names as `check --fields` does. Throws a `UsageError` that names the
+ * event by its number, starting at 1.
  */
-export const readHistory = (events: Iterable<HistoryEvent | string>): HistoryOperation[] => {
-  const reader = new HistoryReader();
+export const readHistory = (
+  events: Iterable<HistoryEvent | object | string>,
+  { fields }: { readonly fields?: FieldMap } = {},
+): HistoryOperation[] => {
+  const reader = new HistoryReader(
+    new Names(fields, (ours, theirs) => `fields: { ${ours}: ${JSON.stringify(theirs)} }`),
+  );
   reader.read(
     "history",
     Iterator.from(events).map((event) => (typeof event === "string" ? event : JSON.stringify(event))),
@@ -290,18 +439,10 @@ export const readHistory = (events: Iterable<HistoryEvent | string>): HistoryOpe
   return reader.operations;
 };
 
-/** Parses a time in ns. */
-const timeOf = (time: unknown): number | null => {
-  if (time === undefined || time === null) return null;
-  const number =
-    typeof time === "string"
-      ? (parseNumber(time) ?? nanosOfDate(time))
-      : typeof time === "bigint"
-        ? Number(time)
-        : time;
-  return Number.isFinite(number)
-    ? (number as number)
-    : reject(`time is ${json(time)}; allowed: a number of nanoseconds, or a date like 2024-01-31T10:00:00.123456Z`);
-};
+const timeOf = (time: unknown): number | null =>
+  time === undefined || time === null
+    ? null
+    : (parseTime(time) ??
+      reject(`time is ${json(time)}; allowed: a number of nanoseconds, or a date like 2024-01-31T10:00:00.123456Z`));
 
 const sizeOf = (value: unknown): number => (typeof value === "string" ? 2 * value.length : 0);

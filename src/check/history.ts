@@ -43,7 +43,28 @@ export interface Access {
   readonly result: Value;
 }
 
-export interface KeyOperation extends Call, Access {}
+/** The errors of a versioned put. After `ErrMaybe` it has taken effect if its version matched. */
+export type Reply = "ErrVersion" | "ErrNoKey" | "ErrMaybe";
+
+export interface KeyOperation extends Call, Access {
+  /**
+   * The version that a `write` requires, or that a `read` saw (null if it was not recorded). Either all operations on a
+   * key have this field, or none. An absent key has version 0, and each successful write adds 1.
+   */
+  readonly version?: number | null | undefined;
+  /** The error that a versioned write returned, if any. */
+  readonly reply?: Reply | undefined;
+}
+
+/** A line of the process that injects faults, which Jepsen calls the nemesis. */
+export interface FaultEvent {
+  readonly f: string;
+  readonly value: unknown;
+  readonly line: number;
+  /** Its place among `called` and `returned`, or null if the operations were ordered by time. */
+  readonly position: number | null;
+  readonly time: number | null;
+}
 
 /** Reads the first `value` existing keys from `key` on, in the order of `<`, with their values. */
 export interface ScanOperation extends Call {

@@ -10,6 +10,8 @@ export type { Interval, Model } from "./linearizability/model.ts";
 // The model of a key-value store, and its histories.
 export { kv } from "./linearizability/kv.ts";
 export { readHistory, type HistoryEvent } from "./history-reader.ts";
+export type { FieldMap } from "./foreign/names.ts";
+export { whyVacuous } from "./vacuous.ts";
 export type { HistoryOperation } from "./history.ts";
 export { checkSequential, type SequentialVerdict, type SequentialWitness } from "./sequential/check.ts";
 

@@ -6,7 +6,7 @@ import { reject } from "../history/parse-error.ts";
 import { json, textOf } from "../history/notation.ts";
 import { keyFunctions, type Access, type HistoryOperation, type ScanOperation, type Value } from "./history.ts";
 
-export const oneOf = <T extends string>(field: string, value: unknown, allowed: readonly T[]): T =>
+const oneOf = <T extends string>(field: string, value: unknown, allowed: readonly T[]): T =>
   allowed.includes(value as T) ? (value as T) : reject(`${field} is ${json(value)}; allowed: ${allowed.join(", ")}`);
 
 /** Parses the arguments of a single-key operation from the value of its call. */

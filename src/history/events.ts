@@ -31,14 +31,26 @@ const synonyms = new Map(
 );
 
 /** Normalizes field names, so `Client_Id` becomes `clientid` and `:f` becomes `f`. */
-export const withPlainNames = (fields: Fields): Fields =>
-  Object.fromEntries(Object.entries(fields).map(([name, value]) => [plain(name), value]));
+const withPlainNames = (fields: Fields): Fields =>
+  Object.keys(fields).every((name) => plainName(name) === name)
+    ? fields
+    : Object.fromEntries(Object.entries(fields).map(([name, value]) => [plainName(name), value]));
 
-const plain = (word: string): string => (/^[a-z]*$/.test(word) ? word : folded(word).replace(/^:/, ""));
+/** A file repeats few words many times, and normalizing them is slow. */
+const plainNames = new Map<string, string>();
+
+export const plainName = (word: string): string => {
+  let plain = plainNames.get(word);
+  if (plain !== undefined) return plain;
+  plain = folded(word).replace(/^:/, "");
+  if (plainNames.size === 1000) plainNames.clear();
+  if (word.length < 100) plainNames.set(word, plain);
+  return plain;
+};
 
 export const wordOf = (given: unknown): unknown => {
   if (typeof given !== "string") return given;
-  const word = plain(given);
+  const word = plainName(given);
   return synonyms.get(word) ?? word;
 };
 
@@ -47,6 +59,8 @@ const locking = new Map<unknown, unknown>([
   ["acquire", [null, "held"]],
   ["release", ["held", null]],
 ]);
+
+export const isLocking = (f: unknown): boolean => locking.has(f);
 
 export class Events {
   /** Notes for the user about how the input was interpreted. */
@@ -62,6 +76,10 @@ export class Events {
     if (wordOf(client) === "nemesis") return null;
     let { key, value } = fields;
     let f = wordOf(fields["f"]);
+    if ((f ?? null) === null && (key ?? null) === null && isTransaction(value)) {
+      f = "txn";
+      this.remarks.add("a list of micro-operations is a txn");
+    }
     if (f !== "txn" && (key ?? null) === null && isTuple(f, value)) {
       [key, value] = value;
       this.remarks.add("values are [key value]");
@@ -102,6 +120,10 @@ export class Events {
  */
 const isTuple = (f: unknown, value: unknown): value is [unknown, unknown] =>
   Array.isArray(value) && value.length === 2 && (f !== "cas" || Array.isArray(value[1]));
+
+/** Recognizes the value of a transaction in Elle's histories, which need no `f`. */
+const isTransaction = (value: unknown): boolean =>
+  Array.isArray(value) && value.every((micro) => Array.isArray(micro) && typeof micro[0] === "string");
 
 /** Converts integers that do not fit in a double to strings in EDN's notation. */
 const exact = (value: unknown): unknown =>

@@ -20,6 +20,10 @@ const atom = /#[{_]|[{}[\]()]|\\?.[^\s,{}[\]()";]*/sy;
 const regularExpression = /#"(?:[^"\\]|\\.)*"/y;
 const colon = /\s*:/y;
 
+/** Excludes long numbers and deep lists. The first test is much faster than the second, and usually suffices. */
+const suitsJsonParse = (text: string): boolean =>
+  (!/\d{16}/.test(text) || !/[:,[](?<!"time".) *-?\d{16}/.test(text)) && !text.includes("[[[[[[[[[");
+
 export class Notation {
   /** The number of the line that is being read. */
   line: number;
@@ -66,12 +70,7 @@ export class Notation {
     this.#start = this.line;
     const text = this.#text;
     // JSON.parse is several times as fast, but rounds large numbers. A time may be rounded.
-    if (
-      this.#at === 0 &&
-      text.startsWith('{"') &&
-      text.endsWith("}") &&
-      !/(?<!"time")[:,[] *-?\d{16}|\[{9}/.test(text)
-    ) {
+    if (this.#at === 0 && text.startsWith('{"') && text.endsWith("}") && suitsJsonParse(text)) {
       try {
         const value: unknown = JSON.parse(text);
         this.#at = text.length;

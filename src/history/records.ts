@@ -18,9 +18,14 @@ export function* linesIn(text: string): Generator<string, void> {
 }
 
 /** Matches `3 :ok :read 7`, as in history.txt, or in jepsen.log after the logger's name. */
-const logged = /(?:^|jepsen\.(?:util|print)[\s:-]+)(\d+|:[\w-]+)\s+:(invoke|ok|fail|info)\s+:(\S+)(.*)$/;
+const logged =
+  /(?:^|jepsen\.(?:util|print)[\s:-]+?)(-?\d+|:[\w-]+)\s+:(invoke|ok|fail|info)\s+(?::(\S+)|nil(?=\s))(.*)$/;
+/** Matches a line of a log that would be an operation, but for a column that is missing or unknown. */
+const damaged =
+  /(?:^|jepsen\.(?:util|print)[\s:-]+)(?:\d+\s+(?::?(?:invoke|ok|fail|info)|(?::\S+\s+)?:(?:read|write|cas|txn))(?:\s|$)|:(?:invoke|ok|fail|info)\s+:\S+\s+\S)/;
 
 const allowed = "allowed: operations as JSON objects or EDN maps, or Jepsen's log";
+const columns = "allowed: process, type, f and value, as in 3 :ok :read 7";
 
 export class Records implements Iterable<Fields> {
   /** The line on which the last record starts. */
@@ -84,12 +89,23 @@ export class Records implements Iterable<Fields> {
       text = this.#lines.next().value as string | undefined, this.line++
     ) {
       const [, client, type, f, rest = ""] = logged.exec(text.trim()) ?? [];
-      if (client === undefined && text.trim() !== "") others++;
-      if (client === undefined || client === ":nemesis") continue;
+      if (client === undefined) {
+        if (damaged.test(text.trim()))
+          throw new ParseError(`${excerpt(text.trim(), 80)} is not an operation; ${columns}`);
+        if (text.trim() !== "") others++;
+        continue;
+      }
+      if (client !== ":nemesis") taken++;
+      // The rest of these lines is free text, such as an error.
+      if (client === ":nemesis" || type === "fail" || type === "info") {
+        yield { process: client, type, f, value: rest.trim() };
+        continue;
+      }
       const notation = new Notation([rest].values(), this.line - 1);
-      const hasValue = type === "invoke" || type === "ok";
-      taken++;
-      yield { process: client, type, f, value: hasValue ? notation.read() : null };
+      const value = notation.read();
+      if (type === "invoke" && notation.peek() !== undefined)
+        throw new ParseError(`${excerpt(notation.rest)} follows the value; ${columns}`);
+      yield { process: client, type, f, value };
     }
     if (taken === 0) throw new ParseError(`${excerpt(beginning)} is not an operation; ${allowed}`, first);
     this.#form = `Jepsen's log${others === 0 ? "" : `, of which ${others} other lines are passed over`}`;

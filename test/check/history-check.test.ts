@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { everyNth } from "../support/tiers.ts";
+import { everyNth, isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-check-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -300,4 +300,35 @@ test("lines that cross the reader's chunks are whole", () => {
     event(0, "ok", "read", `${i}${long}`),
   ]);
   expect(check(file("long.jsonl", lines.flat().join("\n"))).code).toBe(0);
+});
+
+test.runIf(isLong).each([
+  ["linearizable", "linearizable"],
+  ["sequential", "sequentially consistent"],
+])("a verdict on writes alone says that it proves nothing: %s", (consistency, verdict) => {
+  const args = [file("writes.jsonl", written.join("\n")), "--consistency", consistency];
+  expect(check(...args)).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(`^${verdict}: .*; this proves nothing, because no read saw a value\n$`) as string,
+  });
+  expect(JSON.parse(check(...args, "--json").out)).toMatchObject({
+    [consistency]: true,
+    provesNothing: "no read saw a value",
+  });
+});
+
+test.runIf(isLong)("--print-order prints the order, and --fields maps a name", () => {
+  const renamed = file("renamed.jsonl", answer(2).join("\n").replaceAll('"value"', '"val"'));
+  expect(check(renamed)).toMatchObject({ code: 2, err: expect.stringContaining("--fields value=val") as string });
+  expect(check("--fields", "value=val", renamed, "--print-order").out.split("\n").slice(2)).toEqual([
+    "order:",
+    '  1  line 1–2  process 0  "x" write 1',
+    '  2  line 3–4  process 1  "x" write 2',
+    '  3  line 5–6  process 2  "x" read → 2',
+    "",
+  ]);
+  expect(JSON.parse(check(good, "--print-order", "--json").out)).toMatchObject({
+    linearizable: true,
+    order: [{ called: 1 }, { called: 3 }, { process: 2, f: "read", key: "x", result: 2, called: 5, returned: 6 }],
+  });
 });

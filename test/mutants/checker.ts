@@ -38,8 +38,8 @@ export const checkerMutants: readonly CheckerMutant[] = [
       at("history-reader.ts", "      operation.returned = this.#position;\n", ""),
       at(
         "history-reader.ts",
-        "    this.#open.delete(client);\n",
-        "    this.#open.delete(client);\n    operation.returned = this.#position;\n",
+        "    this.#open.delete(slot);\n",
+        "    this.#open.delete(slot);\n    operation.returned = this.#position;\n",
       ),
     ],
   },

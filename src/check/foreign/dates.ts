@@ -1,6 +1,8 @@
 /**
- * Parses RFC 3339 timestamps, as Go and Python write them. JavaScript's own parser drops digits below a millisecond.
+ * Parses times, including RFC 3339 timestamps as Go and Python write them. JavaScript's own parser drops digits below a
+ * millisecond.
  */
+import { parseNumber } from "../../core/spelling.ts";
 
 const form =
   /^(\d{4})-(0[1-9]|1[0-2])-([0-3]\d)[T ]([0-2]\d):([0-5]\d):([0-6]\d(?:\.\d+)?)(?:Z|([+-])(\d\d):?(\d\d))?$/;
@@ -20,4 +22,15 @@ export const nanosOfDate = (text: string): number | undefined => {
   const zone = (sign === "+" ? 1 : -1) * (60 * Number(zoneHours) + Number(zoneMinutes));
   const hours = 24 * daysOf(Number(year), Number(month), Number(day)) + Number(hour);
   return (60 * hours + Number(minute) - zone) * 60e9 + Number(second) * 1e9;
+};
+
+/** Returns a number or a date as nanoseconds, or undefined if it is neither. */
+export const parseTime = (time: unknown): number | undefined => {
+  const number =
+    typeof time === "string"
+      ? (parseNumber(time) ?? nanosOfDate(time))
+      : typeof time === "bigint"
+        ? Number(time)
+        : time;
+  return Number.isFinite(number) ? (number as number) : undefined;
 };

@@ -35,6 +35,8 @@ export const withInitial = (operations: readonly HistoryOperation[], initial: Va
 
 /** Returns a hint for a rejected history in which an operation saw "" or 0 before it was written, or else null. */
 export const initialHint = (operations: readonly HistoryOperation[]): string | null => {
+  // The versioned model already reads "" as an absent key.
+  if (operations.some((operation) => "version" in operation && operation.version !== undefined)) return null;
   for (const initial of ["", 0, "0"]) {
     const written = new Map<string, number>();
     for (const operation of operations) {

@@ -16,7 +16,7 @@ export interface StepBack {
 export class Times {
   /** The first and the last event of each process. */
   readonly #ranges = new Map<
-    number,
+    unknown,
     { readonly first: number; readonly line: number; readonly back: number; last: number }
   >();
   #events = 0;
@@ -25,7 +25,7 @@ export class Times {
   #longest = { line: 0, by: 0 };
 
   /** Records the time of a call or a response. */
-  add(client: number, time: number, line: number): void {
+  add(client: unknown, time: number, line: number): void {
     const [event, back] = [this.#events++, this.#latest - time];
     const range = this.#ranges.get(client);
     if (range === undefined) this.#ranges.set(client, { first: event, line, back, last: event });

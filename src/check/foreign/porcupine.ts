@@ -1,82 +1,155 @@
 /**
- * Reads histories in the format of Porcupine (A. Athalye), where one record has both the call and the return: ClientId,
- * Input, Call, Output, Return.
+ * Reads histories in the formats of Porcupine (A. Athalye). An operation has both the call and the return: ClientId,
+ * Input, Call, Output, Return. An event has one of them: ClientId, Kind, Value, Id. Op, Key and Value may also stand at
+ * the top level.
  */
-import { withPlainNames, wordOf } from "../../history/events.ts";
+import { wordOf } from "../../history/events.ts";
 import { reject } from "../../history/parse-error.ts";
-import { json } from "../../history/notation.ts";
+import { json, textOf } from "../../history/notation.ts";
 import { isMapping, type Fields } from "../../history/records.ts";
-import { etcdOperations, isOfEtcd, type Completed } from "./etcd.ts";
+import { etcdOperations, isOfEtcd } from "./etcd.ts";
+import { isTime, type Gaps } from "./gaps.ts";
+import { isEmpty, Scope, type Names } from "./names.ts";
+import { Payloads, type Asked, type Facts } from "./payloads.ts";
 
-/** The operation codes of Porcupine's own key-value model, and of the labs of MIT's 6.5840. */
-const numbered = ["read", "write", "append"];
+/** An event in our format, and what that format cannot express. */
+export type Translated = Fields & { readonly facts?: Facts };
+
+const calls = ["call", "calltime", "start", "starttime"];
+const returns = ["return", "returntime", "end", "endtime"];
+const clients = ["process", "clientid", "client"];
 /** Recorders without an infinity write -1 or the largest integer for an operation that never returned. */
 const never = 2 ** 62;
 
-/** An outcome is given as a word or as an HTTP status. */
-const [fine, noKey] = [
-  /^(?:ok|success(?:ful)?|succeeded|done|completed?|true|2\d\d)$/,
-  /^(?:errnokey|(?:key)?notfound|404)$/,
-];
+/** The values of Kind, and whether they mean a return. Go's `omitempty` omits the Kind of a call. */
+const kinds = new Map<unknown, boolean>([
+  ...[undefined, false, 0, "call", "callevent", "invoke"].map((kind) => [kind, false] as const),
+  ...[true, 1, "return", "returnevent", "ok"].map((kind) => [kind, true] as const),
+]);
 
-const first = (fields: Fields, ...names: string[]): unknown => fields[names.find((name) => name in fields) ?? ""];
+export class Porcupine {
+  readonly payloads: Payloads;
+  readonly #names: Names;
+  readonly #gaps: Gaps;
+  readonly #remarks: Set<string>;
+  /** The call events that have not returned, by Id. */
+  readonly #open = new Map<string, { readonly client: unknown; readonly line: number; readonly asked: Asked }>();
+  #hasEvents = false;
 
-/**
- * Returns a call and a completion for each operation in the record, or null if the record is a single event. May throw
- * a `ParseError`.
- */
-export const eventsOfOperation = (record: Fields, remarks: Set<string>): Fields[] | null => {
-  if ("f" in record && "type" in record) return null;
-  const fields = withPlainNames(record);
-  const call = first(fields, "call", "calltime", "start", "starttime");
-  if (call === undefined) return null;
-  const back = first(fields, "return", "returntime", "end", "endtime") ?? never;
-  const hasReturned = !(Number(back) >= never || (Number(back) <= 0 && Number(back) < Number(call)));
-  // Op and Key may be at the top level, with an Input that is only the value.
-  const isFlat = !isMapping(fields["input"]) && "key" in fields;
-  const flat = { ...fields, ...("input" in fields && { value: fields["input"] }) };
-  const { input = record, output = "input" in fields ? null : record } = isFlat
-    ? {
-        input: flat,
-        output: isMapping(fields["output"])
-          ? fields["output"]
-          : { ...flat, ...("output" in fields && { result: fields["output"] }) },
-      }
-    : fields;
-  if (!isMapping(input)) return reject(`Input is ${json(input)}; allowed: a mapping with Op, Key and Value`);
-  remarks.add(
-    isOfEtcd(input) ? "etcd's operations, without their revisions and leases" : "operations with call and return",
-  );
-  const operations = isOfEtcd(input)
-    ? etcdOperations(input, hasReturned ? output : null)
-    : [operationOf(withPlainNames(input), isMapping(output) ? withPlainNames(output) : { value: output }, remarks)];
-  const client = first(fields, "clientid", "client", "process") ?? 0;
-  return operations.flatMap(({ f, key, asked, type, answered }) => [
-    { process: client, type: "invoke", f, key, value: asked, time: call },
-    hasReturned
-      ? { process: client, type, f, key, value: answered, time: back }
-      : { process: client, type: "info", f, key },
-  ]);
-};
+  constructor(names: Names, gaps: Gaps, remarks: Set<string>) {
+    this.payloads = new Payloads(names, gaps, remarks);
+    this.#names = names;
+    this.#gaps = gaps;
+    this.#remarks = remarks;
+  }
 
-const operationOf = (input: Fields, output: Fields, remarks: Set<string>): Completed => {
-  const op = first(input, "op", "operation", "f", "type", "kind");
-  if (op === undefined)
-    reject("Input has no Op; allowed: a mapping with Op, Key and Value; Go writes only fields with a capital");
-  if (typeof op === "number") remarks.add("Op 0 is get, 1 put, 2 append");
-  const f = typeof op === "number" ? (numbered[op] ?? op) : wordOf(op);
-  const value = first(input, "new", "newvalue", "to", "value") ?? null;
-  const expected = first(input, "expected", "old", "oldvalue", "from");
-  const asked =
-    f === "read" || f === "delete" ? null : f === "cas" && expected !== undefined ? [expected, value] : value;
-  const error = wordOf(first(output, "error", "err")) || wordOf(first(output, "status", "outcome")) || "ok";
-  const word = typeof error === "string" || typeof error === "number" ? String(error) : "";
-  const isAbsent = f === "read" && (noKey.test(word) || first(output, "exists", "found") === false);
-  // An error does not prove that the operation had no effect.
-  const wentWrong = !fine.test(word) || (f !== "cas" && first(output, "ok", "success", "succeeded") === false);
-  const isUnknown = (wentWrong && !isAbsent) || output["unknown"] === true;
-  if (isUnknown) remarks.add("an error is an unknown outcome");
-  const hasFailed = f === "cas" && first(output, "ok", "success", "succeeded", "swapped", "value") === false;
-  const seen = (f === "read" || f === "swap") && !isAbsent ? (first(output, "result", "value") ?? null) : null;
-  return { f, key: input["key"], asked, type: isUnknown ? "info" : hasFailed ? "fail" : "ok", answered: seen };
-};
+  /** Starts a file, which has its own Ids. */
+  begin(): void {
+    this.#open.clear();
+    this.#hasEvents = false;
+  }
+
+  /** Translates a record, or returns null if it is an event in Jepsen's form. May throw a `ParseError`. */
+  eventsOf(record: Scope): Translated[] | null {
+    const { fields } = record;
+    const has = (name: string): boolean => name in fields;
+    if (has("f") && has("type")) return null;
+    if (calls.some(has)) return this.#operation(record);
+    if (has("type")) return null;
+    const isFlatEvent = has("kind") && has("id") && kinds.has(wordOf(fields["kind"]));
+    if (this.#hasEvents || isFlatEvent || (!has("f") && isMapping(fields["value"]))) return [this.#event(record)];
+    const isEvent = Object.values(fields).some((value) => wordOf(value) === "invoke");
+    if (isEvent || !["input", "op", ...returns].some(has)) return null;
+    for (const names of [returns, clients, ["input"], ["output"], ["op"], ["key"], ["value"]]) record.take(...names);
+    return this.#gaps.refuse("call", record.unused());
+  }
+
+  #operation(record: Scope): Translated[] {
+    const [call, back, client] = [record.take(...calls), record.take(...returns), record.take(...clients)];
+    const [input, output] = [record.take("input"), record.take("output")];
+    const end = Number(back ?? never);
+    const hasReturned = !(end >= never || (end <= 0 && end < Number(call)));
+    const inner = isMapping(input) ? new Scope(input, this.#names) : undefined;
+    const isEtcd = inner !== undefined && isOfEtcd(inner.fields);
+    this.#remarks.add(
+      isEtcd ? "etcd's operations, without their revisions and leases" : "operations with call and return",
+    );
+    const asked = isEtcd ? undefined : this.payloads.asked(record, inner ?? input);
+    const answer = asked && this.payloads.answer(record, asked, output);
+
+    const unused = record.unused();
+    this.#gaps.note(unused);
+    this.#gaps.expect("return", back !== undefined, unused, isTime);
+    this.#gaps.expect("process", client !== undefined, unused, ({ value }) => typeof value !== "object");
+    if (hasReturned && input !== undefined)
+      this.#gaps.expect("output", output !== undefined, unused, ({ value }) => isMapping(value));
+    if (back === undefined) {
+      if (!isEmpty(answer?.value)) this.#gaps.refuse("return", unused, "missing beside a result");
+      this.#remarks.add("an operation without a return has an unknown outcome");
+    }
+    if (client === undefined) this.#remarks.add("an operation without a client is by process 0");
+
+    const process = client ?? 0;
+    if (asked === undefined) {
+      if (hasReturned && output === undefined) this.#gaps.refuse("output", unused);
+      return etcdOperations(inner!, hasReturned ? output : null, this.#names, this.#gaps).flatMap(
+        ({ f, key, asked, type, answered }) => [
+          { process, type: "invoke", f, key, value: asked, time: call },
+          { process, type: hasReturned ? type : "info", f, key, value: answered, time: back },
+        ],
+      );
+    }
+    const invoke = { process, time: call, ...this.payloads.callOf(asked, unused) };
+    if (!hasReturned) return [invoke, { process, type: "info", f: asked.f, key: asked.key }];
+    return [invoke, { process, time: back, ...this.payloads.completionOf(asked, answer!, unused) }];
+  }
+
+  #event(record: Scope): Translated {
+    this.#hasEvents = true;
+    this.#remarks.add("Porcupine's call and return events");
+    const [kind, given, client] = [record.take("kind"), record.take("id"), record.take(...clients)];
+    const time = record.take("time");
+    const isReturn =
+      kinds.get(this.#names.outcome(kind) ?? wordOf(kind)) ??
+      reject(`kind is ${json(kind)}; allowed: false, 0 or "call", and true, 1 or "return"`);
+    const id = textOf(given ?? 0);
+    const call = this.#open.get(id);
+    if (isReturn === (call === undefined)) {
+      for (const names of [["value", "input", "output"], ["metadata"]]) record.take(...names);
+      const unused = record.unused();
+      if (kind === undefined && unused.length > 0) this.#gaps.refuse("kind", unused);
+      if (given === undefined) this.#gaps.refuse("id", unused);
+      const what = isReturn ? "returns without a call" : `is called again while the call of line ${call!.line} is open`;
+      reject(`id ${json(given)} ${what}; allowed: one call per id, then a return, whose kind is true`);
+    }
+
+    const isFlat = !isMapping(record.fields["value"]) && !isReturn;
+    const payload = record.take(isReturn ? "output" : "input") ?? (isFlat ? undefined : record.take("value"));
+    if (
+      !isReturn &&
+      payload === undefined &&
+      record.unused().some(({ value }) => isMapping(value)) &&
+      !("op" in record.fields)
+    )
+      this.#gaps.refuse("value", record.unused());
+    const asked =
+      call?.asked ?? this.payloads.asked(record, isMapping(payload) ? new Scope(payload, this.#names) : payload);
+    const answer = isReturn ? this.payloads.answer(record, asked, payload) : undefined;
+    // A flat return may repeat its call.
+    if (isReturn) for (const name of ["op", "f", "key"]) record.take(name);
+    const unused = record.unused();
+    this.#gaps.note(unused);
+    if (answer === undefined) {
+      if (kind === undefined && unused.some(({ value }) => kinds.has(wordOf(value)))) this.#gaps.refuse("kind", unused);
+      this.#gaps.expect("process", client !== undefined, unused, ({ value }) => typeof value !== "object");
+      if (client === undefined) this.#remarks.add("an operation without a client is by process 0");
+      this.#open.set(id, { client: client ?? 0, line: this.#gaps.line, asked });
+    } else {
+      this.#gaps.expect("output", payload !== undefined, unused, ({ value }) => isMapping(value));
+      this.#open.delete(id);
+    }
+    const event =
+      answer === undefined ? this.payloads.callOf(asked, unused) : this.payloads.completionOf(asked, answer, unused);
+    return { ...event, process: call?.client ?? client ?? 0, time, facts: { ...event.facts, id } };
+  }
+}

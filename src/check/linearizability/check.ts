@@ -32,12 +32,17 @@ interface Task<Op extends Interval> {
  * Partitions take turns, so that a hard one does not hide a violation in an easy one. The first violation ends the
  * check. If operations span keys, each key is also checked alone, which is cheap and finds most violations. Reaching a
  * limit makes the verdict "unknown", unless a violation was found before.
+ *
+ * If the history is linearizable, `onOrder` receives a valid order of all operations that returned, and of those with
+ * unknown outcomes that they need.
  */
 export const checkLinearizability = <Op extends Interval>(
   operations: readonly Op[],
   model: Model<Op>,
   limits: Limits = defaultLimits,
+  onOrder?: (order: Op[]) => void,
 ): Verdict<Op> => {
+  const orders: Op[][] = [];
   const outOfMemory: Partition<Op>[] = [];
   let bytes = 0;
   let passed = 0;
@@ -60,6 +65,7 @@ export const checkLinearizability = <Op extends Interval>(
         if (task.whole) passed += search.deepest;
         more.push(task);
       } else {
+        if (onOrder !== undefined && task.whole && outcome === "found") orders.push(search.order);
         task.search = undefined;
         if (task.whole) passed += task.partition.operations.length;
         if (task.whole && outcome === "more") outOfMemory.push(task.partition);
@@ -68,8 +74,26 @@ export const checkLinearizability = <Op extends Interval>(
     }
     open = more;
   }
-  if (outOfMemory.length === 0) return { linearizable: true };
-  return { linearizable: "unknown", reason: "memory", keys: outOfMemory.flatMap(({ keys }) => keys) };
+  if (outOfMemory.length > 0)
+    return { linearizable: "unknown", reason: "memory", keys: outOfMemory.flatMap(({ keys }) => keys) };
+  onOrder?.(merged(orders, operations));
+  return { linearizable: true };
+};
+
+/**
+ * Merges the orders of all partitions. An operation takes effect as soon as it and those before it in its partition
+ * have been called. That instant precedes its return, so sorting by it respects real time.
+ */
+const merged = <Op extends Interval>(orders: readonly Op[][], operations: readonly Op[]): Op[] => {
+  const instants = new Map<Op, number>();
+  for (const order of orders) {
+    let instant = -Infinity;
+    for (const operation of order) instants.set(operation, (instant = Math.max(instant, operation.called)));
+  }
+  // An operation without keys is in no partition.
+  for (const operation of operations)
+    if (operation.returned < Infinity && !instants.has(operation)) instants.set(operation, operation.called);
+  return [...instants].sort(([, a], [, b]) => a - b).map(([operation]) => operation);
 };
 
 const tasksOf = <Op extends Interval>(operations: readonly Op[], model: Model<Op>): Task<Op>[] => {

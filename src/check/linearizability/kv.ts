@@ -6,6 +6,7 @@ import { isOnOneKey, isScanResult, stepsIn } from "./kv-steps.ts";
 import type { DescribedModel } from "./model.ts";
 import { StoreMachine } from "./store-machine.ts";
 import { Store } from "./store.ts";
+import { afterVersioned, describeVersioned, isVersioned, Stored, VersionedMachine } from "./versioned.ts";
 
 /** Compares the keys too, because a prefix of a multi-key history may not yet contain the operation that joins them. */
 const areOnOneKey = (operations: readonly HistoryOperation[]): operations is readonly KeyOperation[] =>
@@ -13,11 +14,17 @@ const areOnOneKey = (operations: readonly HistoryOperation[]): operations is rea
 
 /**
  * A key-value store in which all keys start absent. The state is a value if the operations are on one key, and
- * otherwise a `Store`. An append treats an absent key as "". A key that is appended to must hold only strings.
+ * otherwise a `Store`. An append treats an absent key as "". A key that is appended to must hold only strings. A key
+ * with versioned operations follows versioned.ts.
  */
 export const kv: DescribedModel<HistoryOperation> = {
   initial: (keys) => (keys.length === 1 ? null : Store.of(keys)),
-  machine: (operations) => (areOnOneKey(operations) ? new KvMachine(operations) : new StoreMachine(operations)),
+  machine(operations) {
+    if (!areOnOneKey(operations)) return new StoreMachine(operations);
+    return operations.length > 0 && isVersioned(operations[0]!)
+      ? new VersionedMachine(operations)
+      : new KvMachine(operations);
+  },
 
   keysIn(operations) {
     const stepsOf = stepsIn(operations);
@@ -54,6 +61,7 @@ export const kv: DescribedModel<HistoryOperation> = {
         return store;
       }
       default: {
+        if (isVersioned(operation)) return afterVersioned(state as Stored | null, operation);
         const after = accessed(there, operation, known);
         return after === undefined && !known ? there : after;
       }
@@ -70,11 +78,14 @@ export const kv: DescribedModel<HistoryOperation> = {
       case "txn":
         return `txn: ${operation.value.map((access) => `${show(access.key)} ${describeAccess(access, known)}`).join(", ")}`;
       default:
-        return describeAccess(operation, known);
+        return isVersioned(operation) ? describeVersioned(operation, show) : describeAccess(operation, known);
     }
   },
 
-  describeState: (state) => (state instanceof Store ? showEntries(state.entries) : show(state as Value)),
+  describeState(state) {
+    if (state instanceof Stored) return `${show(state.value)} v${state.version}`;
+    return state instanceof Store ? showEntries(state.entries) : show(state as Value);
+  },
 };
 
 /**

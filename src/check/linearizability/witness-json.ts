@@ -1,6 +1,6 @@
 /** Converts the witness of a linearizability violation to the JSON that results and `check --json` contain. */
 import { answerLine, callLine } from "../history.ts";
-import type { HistoryOperation } from "../history.ts";
+import type { HistoryOperation, KeyOperation } from "../history.ts";
 import { answerValue, callValue } from "../operation-json.ts";
 import { Store } from "./store.ts";
 import type { Witness } from "./witness.ts";
@@ -9,7 +9,7 @@ import type { Witness } from "./witness.ts";
 const shown = 200;
 
 /** An operation in the terms of a history file. */
-interface OperationJson {
+export interface OperationJson {
   readonly process: number;
   readonly f: HistoryOperation["f"];
   readonly key: string | null;
@@ -17,6 +17,9 @@ interface OperationJson {
   readonly value: unknown;
   /** What a read, swap or scan found, or a transaction's list with its results. It is null for all others. */
   readonly result: unknown;
+  /** The version that a versioned put requires or that a get saw, and the put's error. */
+  readonly version?: KeyOperation["version"];
+  readonly reply?: KeyOperation["reply"];
   /** Line numbers. `returned` is null if the outcome is unknown. */
   readonly called: number;
   readonly returned: number | null;
@@ -65,7 +68,7 @@ export const witnessJson = ({
   open: open.map(operationJson),
 });
 
-const operationJson = (operation: HistoryOperation): OperationJson => {
+export const operationJson = (operation: HistoryOperation): OperationJson => {
   const { client, f, key, result, returned, calledAt, returnedAt } = operation;
   return {
     process: client,
@@ -73,6 +76,7 @@ const operationJson = (operation: HistoryOperation): OperationJson => {
     key,
     value: callValue(operation),
     result: f === "txn" && returned < Infinity ? answerValue(operation) : result,
+    ...("version" in operation && { version: operation.version, reply: operation.reply }),
     called: callLine(operation),
     returned: returned === Infinity ? null : answerLine(operation),
     calledAt,

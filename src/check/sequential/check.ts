@@ -38,16 +38,17 @@ const turn = 16;
 /**
  * Checks whether the operations on a key-value store have one order that preserves each client's own (L. Lamport, "How
  * to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs", 1979). Unlike linearizability, this
- * cannot be checked key by key.
+ * cannot be checked key by key. If there is such an order, `onOrder` receives it.
  */
 export const checkSequential = (
   operations: readonly HistoryOperation[],
   limits: Limits = defaultLimits,
+  onOrder?: (order: HistoryOperation[]) => void,
 ): SequentialVerdict => {
   const { clock, deadline, memory } = limits;
   // A linearizable history is sequentially consistent, and real time makes that search far smaller.
   const soon = { clock, memory, deadline: (3 * clock() + deadline) / 4 };
-  if (checkLinearizability(operations, kv, soon).linearizable === true) return { sequential: true };
+  if (checkLinearizability(operations, kv, soon, onOrder).linearizable === true) return { sequential: true };
 
   const events = new Events(operations);
   const impossible = events.all.find(
@@ -70,7 +71,10 @@ export const checkSequential = (
   const search = new Search(events);
   const found = search.run(() => hasTime() && search.bytes <= memory);
   if (found === "unknown") return { sequential: found, reason: search.bytes > memory ? "memory" : "time" };
-  if (found) return { sequential: true };
+  if (found) {
+    onOrder?.(search.order);
+    return { sequential: true };
+  }
   return refuted(
     "no order has all operations; where the longest one ends, none of these can come next",
     search.stuck.map(({ operation }) => lineOf(operation)),

@@ -3,6 +3,7 @@
  */
 import type { HistoryOperation, KeyOperation, Value } from "../history.ts";
 import { stepsIn } from "../linearizability/kv-steps.ts";
+import { isVersioned, seenBy, textOfStored, writtenBy } from "../linearizability/versioned.ts";
 
 /** The fact that a key holds a value. */
 export interface Fact {
@@ -42,6 +43,7 @@ export class Events {
   readonly #facts = new Map<string, Map<Value, Fact>>();
   /** The texts that are appended to each key, grouped by length. */
   readonly #endings = new Map<string, Map<number, Set<string>>>();
+  readonly #versioned = new Set<string>();
 
   constructor(operations: readonly HistoryOperation[]) {
     const stepsOf = stepsIn(operations);
@@ -80,13 +82,23 @@ export class Events {
     return this.#facts.get(key)?.get(value);
   }
 
-  isAppendedTo(key: string): boolean {
-    return this.#endings.has(key);
+  /** Returns whether a write to the key depends on what it holds, so that even a value that is never read matters. */
+  isCumulative(key: string): boolean {
+    return this.#endings.has(key) || this.#versioned.has(key);
   }
 
   #describe(event: Event): void {
     const left = new Map<string, Value>();
-    for (const { f, key, value, expected, result } of event.steps) {
+    for (const step of event.steps) {
+      const { f, key, value, expected, result } = step;
+      if (isVersioned(step)) {
+        this.#versioned.add(key);
+        const [seen, written] = [seenBy(step), writtenBy(step)];
+        if (seen !== undefined) event.needs.push(this.#factOf(key, textOfStored(seen)));
+        if (written !== undefined) event.writes.add(key);
+        if (written !== undefined) left.set(key, textOfStored(written));
+        continue;
+      }
       const sees = f === "cas" || (event.happened && (f === "read" || f === "swap"));
       if (sees && !event.writes.has(key)) event.needs.push(this.#factOf(key, f === "cas" ? expected : result));
       if (f === "read") continue;

@@ -43,6 +43,8 @@ export class Inference {
         if (!source.happened) certain.push(source);
         source.happened = true;
       }
+      // This put may have returned without writing.
+      if (reader.steps[0]?.reply === "ErrMaybe") continue;
       for (const key of reader.writes) {
         const writers = entryOf(this.#writers, key, () => new Map());
         entryOf(writers, reader.chain, () => []).push(reader);

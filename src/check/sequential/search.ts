@@ -1,6 +1,7 @@
 /** Searches depth first for a sequentially consistent order that respects `Event.after`, and remembers dead ends. */
-import type { Value } from "../history.ts";
+import type { HistoryOperation, Value } from "../history.ts";
 import { kv } from "../linearizability/kv.ts";
+import { afterVersioned, isVersioned, storedOf, textOfStored } from "../linearizability/versioned.ts";
 import type { Event, Events, Fact } from "./events.ts";
 
 interface Taken {
@@ -48,6 +49,11 @@ export class Search {
     }
   }
 
+  /** The operations that are taken. */
+  get order(): HistoryOperation[] {
+    return this.#taken.map(({ event }) => event.operation);
+  }
+
   /** Returns whether there is an order, or "unknown" once `continues` returns false. */
   run(continues: () => boolean): boolean | "unknown" {
     while (this.#open > 0) {
@@ -73,7 +79,7 @@ export class Search {
     const before = this.#taken.length;
     const isUnused = (fact: Fact | undefined): boolean => (this.#left.get(fact)?.uses ?? 0) === 0;
     const isUnseen = (key: string): boolean =>
-      !this.#events.isAppendedTo(key) && isUnused(this.#events.find(key, this.#at(key)));
+      !this.#events.isCumulative(key) && isUnused(this.#events.find(key, this.#at(key)));
     for (const event of Array.from(this.#ready))
       if (event.makes.every(isUnused) && event.writes.values().every(isUnseen)) this.#take(event, null);
     return this.#taken.length > before;
@@ -100,6 +106,11 @@ export class Search {
   #apply({ steps }: Event): boolean {
     return steps.every((step) => {
       const there = this.#at(step.key);
+      if (isVersioned(step)) {
+        const stored = afterVersioned(storedOf(there), step);
+        if (stored !== undefined) this.#store.set(step.key, textOfStored(stored));
+        return stored !== undefined;
+      }
       const after = step.f === "cas" && there !== step.expected ? undefined : kv.apply(there, step);
       if (after !== undefined) this.#store.set(step.key, after as Value);
       return after !== undefined;
@@ -139,7 +150,7 @@ export class Search {
   #name(): string {
     const ready = Array.from(this.#ready, ({ number }) => number).sort((a, b) => a - b);
     const matters = ([key, value]: readonly [string, Value]): boolean =>
-      this.#events.isAppendedTo(key) || (this.#left.get(this.#events.find(key, value))?.uses ?? 0) > 0;
+      this.#events.isCumulative(key) || (this.#left.get(this.#events.find(key, value))?.uses ?? 0) > 0;
     return JSON.stringify([ready, [...this.#store].filter(matters)]);
   }
 

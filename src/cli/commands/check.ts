@@ -5,7 +5,7 @@ import * as Args from "@oclif/core/args";
 import * as Flags from "@oclif/core/flags";
 import type { HistoryOperation } from "../../check/history.ts";
 import type { Verdict } from "../../check/linearizability/check.ts";
-import type { WitnessJson } from "../../check/linearizability/witness-json.ts";
+import type { OperationJson, WitnessJson } from "../../check/linearizability/witness-json.ts";
 import type { SequentialVerdict, SequentialWitness } from "../../check/sequential/check.ts";
 import { UsageError } from "../../core/errors.ts";
 import { millisecond } from "../../core/ids.ts";
@@ -37,11 +37,17 @@ interface CheckResult {
   readonly readAs: string;
   /** A possible cause of the violation that lies in how the files were interpreted. */
   readonly hint?: string;
+  /** The reason why a positive verdict proves nothing. */
+  readonly provesNothing?: string;
+  /** The order that was found, with `--print-order`. */
+  readonly order?: readonly OperationJson[];
 }
+
+type Explanation = Pick<CheckResult, "readAs" | "hint" | "provesNothing" | "order">;
 
 interface SequentialResult extends Pick<
   CheckResult,
-  "operations" | "keys" | "elapsedMs" | "reason" | "readAs" | "hint"
+  "operations" | "keys" | "elapsedMs" | "reason" | keyof Explanation
 > {
   readonly sequential: boolean | "unknown";
   readonly witness: SequentialWitness | null;
@@ -55,6 +61,8 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
   static override examples = [
     "paxbench check results/latest/history.jsonl",
     "paxbench check history.jsonl --html why.html",
+    "paxbench check history.jsonl --print-order",
+    "paxbench check operations.json --fields value=Val,return=finish",
     "paxbench check history.jsonl --timeout 10m --json",
   ];
   static override needs = "a history";
@@ -81,6 +89,12 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
       memory: Flags.string({ default: "1024", helpValue: "MIB", description: "memory limit of the search, in MiB" }),
     }),
     ...inGroup("input", {
+      fields: Flags.string({
+        multiple: true,
+        multipleNonGreedy: true,
+        helpValue: "OURS=THEIRS,…",
+        description: "the file's names for fields, operations and outcomes; also nemesis=PROCESS and ignore=FIELD",
+      }),
       initial: Flags.string({
         ...byDefault("null"),
         helpValue: "VALUE",
@@ -101,6 +115,7 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
     }),
     ...inGroup("output", {
       html: Flags.string({ helpValue: "FILE", description: "draw a violation as a timeline in this file" }),
+      "print-order": Flags.boolean({ description: "print the order that was found for a consistent history" }),
       ...quietFlags,
     }),
   };
@@ -122,26 +137,37 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
     const { checkLinearizability } = await import("../../check/linearizability/check.ts");
     const { kv } = await import("../../check/linearizability/kv.ts");
     const { initialHint, initialOf, withInitial } = await import("../../check/foreign/initial.ts");
+    const { fieldMapOf, Names } = await import("../../check/foreign/names.ts");
+    const { whyVacuous } = await import("../../check/vacuous.ts");
     const { nilHint, withoutNilReads } = await import("../../check/foreign/nil.ts");
     const { historiesAt, readHistories } = await import("../history-files.ts");
     const started = clock();
     const deadline = started + timeout / millisecond;
     const line = new ProgressLine(flags);
     const files = [...new Set((argv as string[]).flatMap(historiesAt))];
-    const reader = new HistoryReader();
+    const reader = new HistoryReader(new Names(fieldMapOf(flags.fields ?? [])));
     const unread = readHistories(reader, files, deadline, line);
     if (unread === undefined) reader.end(flags.order);
+    if (flags.consistency === "sequential") reader.requireProcesses();
     const initial = flags.initial === undefined ? null : initialOf(flags.initial);
     const isNilAny = flags.nil === "any";
     const informative = isNilAny ? withoutNilReads(reader.operations) : reader.operations;
     const operations = initial === null ? informative : withInitial(informative, initial);
     const mayBeOfKnossos = flags.nil === undefined && /EDN|Jepsen/.test(reader.form);
     const readAs = `${reader.form}${isNilAny ? "; a read of nil fits any state" : ""}${initial === null ? "" : `; ${JSON.stringify(initial)} is absent`}`;
-    const explain = (holds: boolean | "unknown"): Pick<CheckResult, "readAs" | "hint"> => {
+    const vacuous = whyVacuous(operations);
+    let order: readonly HistoryOperation[] | undefined;
+    const onOrder = flags["print-order"] ? (found: HistoryOperation[]) => void (order = found) : undefined;
+    const explain = async (holds: boolean | "unknown"): Promise<Explanation> => {
       const hint = holds === false ? (initialHint(operations) ?? (mayBeOfKnossos ? nilHint(informative) : null)) : null;
       if (readAs !== plainest) this.log(`${holds === false ? "\n" : ""}read as ${readAs}`);
       if (hint !== null) this.log(`\n${hint}`);
-      return { readAs, ...(hint !== null && { hint }) };
+      return {
+        readAs,
+        ...(hint !== null && { hint }),
+        ...(holds === true && vacuous !== null && { provesNothing: vacuous }),
+        ...(order !== undefined && { order: await this.#showOrder(order, reader.invoked) }),
+      };
     };
     const keys = reader.keys.length;
     const limits = { clock, deadline, memory: memory * mebibyte };
@@ -150,25 +176,37 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
     if (flags.consistency === "sequential") {
       const { checkSequential } = await import("../../check/sequential/check.ts");
       const found: SequentialVerdict =
-        unread === undefined ? checkSequential(operations, limits) : { sequential: "unknown", reason: unread };
+        unread === undefined ? checkSequential(operations, limits, onOrder) : { sequential: "unknown", reason: unread };
       line.clear();
       const elapsedMs = Math.round(clock() - started);
-      await this.#showSequential(found, sizeAfter(elapsedMs));
+      await this.#showSequential(found, sizeAfter(elapsedMs), vacuous);
       process.exitCode = exitCodeOf(found.sequential);
-      return { operations: reader.invoked, keys, elapsedMs, witness: null, ...found, ...explain(found.sequential) };
+      return {
+        operations: reader.invoked,
+        keys,
+        elapsedMs,
+        witness: null,
+        ...found,
+        ...(await explain(found.sequential)),
+      };
     }
     const verdict: Verdict<HistoryOperation> =
       unread !== undefined
         ? { linearizable: "unknown", reason: unread, keys: reader.keys }
-        : checkLinearizability(operations, kv, {
-            ...limits,
-            progress: (share) => line.show(`${bar(share)}  ${reader.invoked} operations on ${keys} keys`),
-          });
+        : checkLinearizability(
+            operations,
+            kv,
+            {
+              ...limits,
+              progress: (share) => line.show(`${bar(share)}  ${reader.invoked} operations on ${keys} keys`),
+            },
+            onOrder,
+          );
     line.clear();
 
     const elapsedMs = Math.round(clock() - started);
     const { witnessJson } = await import("../../check/linearizability/witness-json.ts");
-    await this.#show(verdict, sizeAfter(elapsedMs));
+    await this.#show(verdict, sizeAfter(elapsedMs), vacuous);
     process.exitCode = exitCodeOf(verdict.linearizable);
     if (flags.html !== undefined && verdict.linearizable === false) {
       const { timelinePage } = await import("../../report/timeline/page.ts");
@@ -178,6 +216,7 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
         source: files.map((file) => basename(file)).join(", "),
         operations: reader.invoked,
         keys,
+        faults: reader.faults,
       });
       writePage(this, "--html", flags.html, page);
     }
@@ -188,12 +227,30 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
       elapsedMs,
       witness: verdict.linearizable === false ? witnessJson(verdict.witness) : null,
       ...(verdict.linearizable === "unknown" && { reason: verdict.reason, undecided: verdict.keys }),
-      ...explain(verdict.linearizable),
+      ...(await explain(verdict.linearizable)),
     };
   }
 
-  async #show(verdict: Verdict<HistoryOperation>, size: string): Promise<void> {
-    if (verdict.linearizable === true) this.log(`linearizable: ${size}`);
+  /** Prints the order, or returns it for `--json`. */
+  async #showOrder(order: readonly HistoryOperation[], invoked: number): Promise<OperationJson[]> {
+    if (this.jsonEnabled())
+      return order.map((await import("../../check/linearizability/witness-json.ts")).operationJson);
+    this.log();
+    writeLines((await import("../../check/order-text.ts")).orderLines(order, invoked));
+    return [];
+  }
+
+  /** Writes an order with one operation per line, because its JSON may exceed the longest string. */
+  protected override logJson(json: unknown): void {
+    const { order, ...rest } = json as Explanation;
+    if (order === undefined) return super.logJson(json);
+    process.stdout.write(`${JSON.stringify(rest, null, 2).slice(0, -2)},\n  "order": [\n`);
+    writeLines(order.values().map((step, i) => `    ${JSON.stringify(step)}${i < order.length - 1 ? "," : ""}`));
+    process.stdout.write("  ]\n}\n");
+  }
+
+  async #show(verdict: Verdict<HistoryOperation>, size: string, vacuous: string | null): Promise<void> {
+    if (verdict.linearizable === true) this.log(`linearizable: ${size}${caveat(vacuous)}`);
     else if (verdict.linearizable === false) {
       const { kv } = await import("../../check/linearizability/kv.ts");
       const { witnessText } = await import("../../check/linearizability/witness-text.ts");
@@ -203,9 +260,9 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
     }
   }
 
-  async #showSequential(verdict: SequentialVerdict, size: string): Promise<void> {
+  async #showSequential(verdict: SequentialVerdict, size: string, vacuous: string | null): Promise<void> {
     const { sequentialText } = await import("../../check/sequential/check.ts");
-    if (verdict.sequential === true) this.log(`sequentially consistent: ${size}`);
+    if (verdict.sequential === true) this.log(`sequentially consistent: ${size}${caveat(vacuous)}`);
     else if (verdict.sequential === false)
       this.log(`not sequentially consistent: ${size}\n\n${sequentialText(verdict.witness)}`);
     else this.log(`unknown: ${size}; ${reached[verdict.reason]}`);
@@ -213,6 +270,20 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
 }
 
 const reached = { time: "the time is up (--timeout)", memory: "the memory is used up (--memory)" } as const;
+
+const caveat = (vacuous: string | null): string =>
+  vacuous === null ? "" : `; this proves nothing, because ${vacuous}`;
+
+const writeLines = (lines: Iterable<string>): void => {
+  let chunk = "";
+  for (const line of lines) {
+    chunk += `${line}\n`;
+    if (chunk.length < 2 ** 16) continue;
+    process.stdout.write(chunk);
+    chunk = "";
+  }
+  process.stdout.write(chunk);
+};
 
 const exitCodeOf = (holds: boolean | "unknown"): number => (holds === "unknown" ? undecided : holds ? 0 : checkFailed);
 

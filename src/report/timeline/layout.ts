@@ -1,6 +1,7 @@
 /** Computes the horizontal positions and the rows of the timeline of a linearizability violation. */
-import { answerLine, callLine } from "../../check/history.ts";
+import { answerLine, callLine, type FaultEvent } from "../../check/history.ts";
 import type { ViewedOperation, ViewedStep, WitnessView } from "../../check/linearizability/witness-view.ts";
+import type { Fault } from "./faults.ts";
 import { fitted } from "./label.ts";
 
 /** A long label gets at least this many px. */
@@ -11,6 +12,8 @@ const eventGap = 10;
 const badgeGap = 3;
 /** The room after the culprit's return. */
 const afterwards = 28;
+/** Only the latest faults are drawn. */
+const faultsShown = 6;
 
 /** A `blocked` operation cannot follow the order. An `open` one could, but would not help. */
 export type Kind = "placed" | "blocked" | "open";
@@ -39,7 +42,19 @@ export interface Segment {
   readonly to: number;
 }
 
+/** A fault as it is drawn. It may have begun before the picture, and may last beyond it. */
+export interface FaultBar {
+  readonly fault: Fault;
+  readonly label: string;
+  readonly from: number;
+  readonly to: number;
+  readonly beganEarlier: boolean;
+  readonly lastsLonger: boolean;
+  readonly lane: number;
+}
+
 export interface Layout {
+  readonly faults: readonly FaultBar[];
   readonly width: number;
   readonly rows: readonly { readonly process: number; readonly lanes: number; readonly bars: readonly Bar[] }[];
   readonly segments: readonly Segment[];
@@ -80,7 +95,7 @@ interface Draft {
  * position, in the order of lines and with room for its label. The rest of `width` is distributed in proportion to
  * time.
  */
-export const layout = (view: WitnessView, count: number, width: number): Layout => {
+export const layout = (view: WitnessView, count: number, width: number, faults: readonly Fault[] = []): Layout => {
   const culprit = view.cannotFollow[0]!;
   const steps = view.steps.slice(view.steps.length - count);
   const edge: Mark = { at: Infinity, event: undefined, width: 2 * afterwards, x: 0 };
@@ -95,13 +110,16 @@ export const layout = (view: WitnessView, count: number, width: number): Layout 
     ...view.open.map((one) => draft(one, "open", culprit, edge)),
   ];
   const events = drafts.flatMap(({ call, back }) => (back === edge ? [call] : [call, back]));
-  const marks = [...events, ...points].sort((a, b) => a.at - b.at);
+  const spans = spansOf(faults, events, culprit, edge);
+  const ends = spans.flatMap(({ from, to }) => [from, to]).filter((mark) => mark !== edge);
+  const marks = [...new Set([...events, ...points, ...ends])].sort((a, b) => a.at - b.at);
   marks.push(edge);
 
   const start = view.steps[view.steps.length - count - 1]?.state ?? view.stateBefore;
   const runs = runsOf(start, steps, points, marks[0]!, edge);
   position(marks, [
     ...drafts.map(({ operation, call, back }) => ({ from: call, to: back, width: roomFor(operation.text, barLabel) })),
+    ...spans.map(({ fault, from, to }) => ({ from, to, width: roomFor(fault.name, barLabel) + padding })),
     ...runs.map(({ state, from, to }) => ({ from, to, width: roomFor(state, stateLabel) })),
   ]);
   spread(marks, width);
@@ -119,6 +137,16 @@ export const layout = (view: WitnessView, count: number, width: number): Layout 
   }));
   return {
     width: edge.x,
+    faults: inLanes(
+      spans.map(({ fault, from, to, beganEarlier }) => ({
+        fault,
+        label: faultLabel(fault, to.x - from.x - 2 * padding),
+        from: from.x,
+        to: to.x,
+        beganEarlier,
+        lastsLonger: to === edge,
+      })),
+    ),
     rows: rowsOf(bars),
     segments: runs.map(({ state, from, to }) => ({ state, label: inside(state, from, to), from: from.x, to: to.x })),
     events: marks.flatMap(({ event, x }) => (event === undefined ? [] : [{ ...event, x }])),
@@ -126,7 +154,36 @@ export const layout = (view: WitnessView, count: number, width: number): Layout 
   };
 };
 
+/** Returns the faults that overlap the picture, with marks for their ends. */
+const spansOf = (faults: readonly Fault[], events: readonly Mark[], culprit: ViewedOperation, edge: Mark) => {
+  if (faults.length === 0) return [];
+  const sorted = events.toSorted((a, b) => a.at - b.at);
+  const first = sorted[0]!;
+  const placeOf = ({ position, time }: FaultEvent): number =>
+    position ?? (time === null ? NaN : (sorted.findLast(({ event }) => event!.time! <= time)?.at ?? -Infinity) + 0.25);
+  const markOf = (event: FaultEvent): Mark => ({
+    ...eventAt(placeOf(event), event.line, event.time),
+    // One event without a time would hide the times of all.
+    ...(event.time === null && culprit.calledAt !== null && { event: undefined }),
+  });
+  return faults
+    .filter(({ from, to }) => placeOf(from) < culprit.returned && (to === null || placeOf(to) > first.at))
+    .slice(-faultsShown)
+    .map((fault) => {
+      const beganEarlier = placeOf(fault.from) < first.at;
+      const to = fault.to === null || placeOf(fault.to) > culprit.returned ? edge : markOf(fault.to);
+      return { fault, from: beganEarlier ? first : markOf(fault.from), to, beganEarlier };
+    });
+};
+
 const roomFor = (text: string, most: number): number => fitted(text, most).width + padding;
+
+/** Returns the name of a fault, and its details if enough of them fit. */
+const faultLabel = ({ name, detail }: Fault, width: number): string => {
+  const head = fitted(name, width);
+  const room = width - head.width - padding;
+  return detail === "" || room < stateLabel ? head.text : `${name}: ${fitted(detail, room).text}`;
+};
 
 const inside = (text: string, from: Mark, to: Mark): string => fitted(text, to.x - from.x - padding).text;
 
@@ -224,14 +281,24 @@ const rowsOf = (bars: readonly Bar[]): Layout["rows"] =>
   [...Map.groupBy(bars, ({ operation }) => operation.process)]
     .sort(([a], [b]) => a - b)
     .map(([process, own]) => {
-      const ends: number[] = [];
-      const placed = own
-        .toSorted((a, b) => a.from - b.from)
-        .map((bar) => {
-          const free = ends.findIndex((end) => end < bar.from);
-          const lane = free < 0 ? ends.length : free;
-          ends[lane] = bar.to;
-          return { ...bar, lane };
-        });
-      return { process, lanes: ends.length, bars: placed };
+      const placed = inLanes(own);
+      return { process, lanes: lanesOf(placed), bars: placed };
     });
+
+export const lanesOf = (bars: readonly { readonly lane: number }[]): number =>
+  Math.max(0, ...bars.map(({ lane }) => lane + 1));
+
+/** Puts each bar into the first lane in which it overlaps no other. */
+const inLanes = <T extends { readonly from: number; readonly to: number }>(
+  bars: readonly T[],
+): (T & { lane: number })[] => {
+  const ends: number[] = [];
+  return bars
+    .toSorted((a, b) => a.from - b.from)
+    .map((bar) => {
+      const free = ends.findIndex((end) => end < bar.from);
+      const lane = free < 0 ? ends.length : free;
+      ends[lane] = bar.to;
+      return { ...bar, lane };
+    });
+};

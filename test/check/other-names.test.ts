@@ -1,0 +1,211 @@
+/** Fields, codes and errors that the reader does not know: what it refuses, how they are mapped, and what it accepts. */
+import { checkLinearizability, kv, readHistory, whyVacuous, type FieldMap } from "paxbench/check";
+import { expect, test } from "vitest";
+import { fieldMapOf, Names } from "../../src/check/foreign/names.ts";
+import { HistoryReader } from "../../src/check/history-reader.ts";
+
+type Records = readonly (object | string)[];
+
+const holds = (records: Records, fields: FieldMap = {}) =>
+  checkLinearizability(readHistory(records, { fields }), kv).linearizable;
+
+const read = (records: Records, ...fields: string[]): HistoryReader => {
+  const reader = new HistoryReader(new Names(fieldMapOf(fields)));
+  reader.read(
+    "h",
+    records.map((record) => (typeof record === "string" ? record : JSON.stringify(record))),
+  );
+  reader.end();
+  return reader;
+};
+
+const flat = (...all: object[]): object[] =>
+  all.map((fields, i) => ({ key: "k", start: 10 * i + 1, end: 10 * i + 2, ...fields }));
+const nested = (...all: [object, unknown][]): object[] =>
+  all.map(([Input, Output], i) => ({ Input: { Key: "k", ...Input }, Output, Call: 10 * i + 1, Return: 10 * i + 2 }));
+const events = (...all: [f: string, value: unknown, both?: object, atOk?: object][]): object[] =>
+  all.flatMap(([f, value, both, atOk]) => [
+    { process: 0, type: "invoke", f, value: f === "read" ? null : value, ...both },
+    { process: 0, type: "ok", f, value, ...both, ...atOk },
+  ]);
+const [put, get] = [(value: string) => ({ op: "put", value }), (value: string) => ({ op: "get", value })];
+
+test.each<[string, Records, RegExp, FieldMap]>([
+  [
+    "a value",
+    nested([{ Op: "put", Val: "a" }, {}], [{ Op: "get" }, { Val: "b" }]),
+    /^h:1: value is missing, and Val is not used; allowed: --fields value=Val/,
+    { value: "Val" },
+  ],
+  [
+    "a return",
+    flat(put("a"), get("b")).map((record) => ({ ...record, end: undefined, finish: 50 })),
+    /return is missing.*finish is not used; allowed: --fields return=finish/,
+    { return: "finish" },
+  ],
+  [
+    "a key",
+    events(["write", 1, { reg: "x" }], ["read", 1, { reg: "y" }]),
+    /^h:1: key is missing, and reg is not used/,
+    { key: "reg" },
+  ],
+  [
+    "a result beside an empty value",
+    events(["write", 1, {}, { value: null }], ["read", null, {}, { result: 2 }]),
+    /^h:4: value is null, and result is not used/,
+    { value: "result" },
+  ],
+  [
+    "a version",
+    nested([{ ...put("a"), IfRev: 0 }, { Err: "OK" }], [{ ...put("b"), IfRev: 0 }, { Err: "OK" }]),
+    /version is missing, and IfRev/,
+    { version: "IfRev" },
+  ],
+  [
+    "the flag of a cas",
+    flat(put("a"), { op: "cas", from: "a", to: "b", won: false }, get("b")),
+    /^h:2: success is missing, and won/,
+    { success: "won" },
+  ],
+  [
+    "a flag that says whether the key exists",
+    nested([put("a"), {}], [{ op: "get" }, { Ok: false }]),
+    /^h:2: the success flag .* --fields found=ok/,
+    { found: "Ok" },
+  ],
+  ["an operation code", flat(put("a"), { op: 3 }, get("a")), /^h:2: f is 3; .* --fields NAME=3$/, { delete: 3 }],
+  [
+    "a status of success",
+    flat(put("a"), { ...put("b"), status: "stored" }, get("a")),
+    /^h:2: status is "stored"; allowed: --fields ok=stored/,
+    { ok: "stored" },
+  ],
+  [
+    "the fault injector",
+    [{ process: 99, type: "info", f: "kill" }, ...events(["read", 1])],
+    /^h:1: .*if this process injects faults, --fields nemesis=99$/,
+    { nemesis: 99 },
+  ],
+])("%s under another name is refused, and shows its violation once it is mapped", (_, records, message, fields) => {
+  expect(() => read(records)).toThrow(message);
+  expect(holds(records, fields)).toBe(false);
+});
+
+test("the library's refusal shows the library's option", () => {
+  expect(() => readHistory(flat({ op: "put", v: 1 }))).toThrow('allowed: fields: { value: "v" }');
+});
+
+test.each<[Records, RegExp]>([
+  [flat({ op: "put" }, get("a")), /^h:1: value is missing in every put/],
+  [events(["cas", [null, 1], {}, { success: false }]), /^h:2: type is ok, but success is false/],
+  [events(["write", 1, {}, { error: "timeout" }]), /^h:2: type is ok, but error is "timeout"/],
+  [flat({ ...put("a"), ok: "perhaps" }), /^h:1: success is "perhaps"; allowed: true or false/],
+  [["0 :invoke :write x 1"], /^h:1: 1 follows the value/],
+  [["0 :invoke :read nil", "0 :okay :read 1"], /^h:2: 0 :okay :read 1 is not an operation/],
+  [[{ Kind: true, Id: 4, Value: {} }], /^h:1: id 4 returns without a call/],
+  [nested([{ ...put("a"), Version: 0 }, { Err: "OK" }], [{ op: "delete" }, {}]), /^h:2: delete among versioned puts/],
+])("a record that cannot be understood is refused: %#", (records, message) =>
+  expect(() => read(records)).toThrow(message),
+);
+
+test.each([
+  ["value", /^--fields value: allowed: OURS=THEIRS/],
+  ["Val=value", /^--fields val=value: allowed as our name: a field/],
+  ["key=a,value=a", /one meaning per field$/],
+])("--fields %s is refused", (fields, message) => expect(() => read([], fields)).toThrow(message));
+
+test.each<[string, Records, string]>([
+  [
+    "Jepsen's extra fields",
+    events(["write", 1, { node: "n1", index: 1 }], ["read", 2, { node: "n2", index: 2 }]),
+    "JSON; in the order of lines",
+  ],
+  ["a constant beside no key", events(["write", 1, { run: "a" }], ["read", 2, { run: "a" }]), "run is not used"],
+  [
+    "a counter beside no key",
+    events(["write", 1, { n: 1 }], ["write", 1, { n: 2 }], ["write", 1, { n: 3 }], ["read", 2, { n: 4 }]),
+    "n is not used",
+  ],
+  [
+    "a field that also stands beside the value",
+    flat(put("a"), { ...get("a"), dc: "eu" }, { op: "get", dc: "eu" }),
+    "a get without a result found nothing",
+  ],
+  [
+    "a flag that omitempty omits",
+    flat(put("a"), { op: "cas", from: "a", to: "b", ok: true }, { op: "cas", from: "b", to: "c" }, get("c")),
+    "a cas without a flag failed",
+  ],
+  [
+    "a cas whose result is false",
+    flat(put("a"), { op: "cas", from: "a", to: "b", result: false }, get("b")),
+    "call and return",
+  ],
+  [
+    "a flag that only a cas sets",
+    nested([put("a"), { Ok: false }], [put("b"), { Ok: false }], [{ op: "get" }, { Ok: false, Value: "a" }]),
+    "applies only to a cas",
+  ],
+  [
+    "an error that is named",
+    flat({ ...put("a"), error: "EPIPE" }, get("b")),
+    'an error is an unknown outcome ("EPIPE")',
+  ],
+  [
+    "versions that are results",
+    flat({ ...put("a"), version: 1 }, { ...put("b"), version: 2 }, get("a")),
+    "versions are not checked",
+  ],
+  [
+    "the fault injector as process -1",
+    [{ process: -1, type: "info", f: "start" }, ...events(["read", 1])],
+    "process -1 injects faults",
+  ],
+  ["a client -1", events(["read", 1, { process: -1 }]), "numbered anew"],
+  [
+    "Porcupine's events with omitempty",
+    [
+      { Value: { Op: "put", Key: "k", Value: "a" } },
+      { Kind: true, Value: {} },
+      { Id: 1, Value: { Op: "get", Key: "k" } },
+      { Id: 1, Kind: true, Value: {} },
+    ],
+    "call and return events",
+  ],
+  [
+    "Elle without f, and a failure without the list",
+    [
+      "{:process 0 :type :invoke :value [[:append 1 1]]}",
+      "{:process 0 :type :fail :value nil}",
+      "{:process 0 :type :invoke :value [[:r 1 nil]]}",
+      "{:process 0 :type :ok :value [[:r 1 [1]]]}",
+    ],
+    "is a txn",
+  ],
+])("%s: the violation is found", (_, records, remark) => {
+  const { form, operations } = read(records);
+  expect([form, checkLinearizability(operations, kv).linearizable]).toEqual([expect.stringContaining(remark), false]);
+});
+
+test("an error can be declared to have had no effect, and a field to mean nothing", () => {
+  const rejected = flat({ ...put("a"), error: "ErrFull" }, get("a"));
+  expect([holds(rejected), holds(rejected, { fail: "ErrFull" })]).toEqual([true, false]);
+  expect(holds(events(["write", 1, { dc: "x" }], ["read", 1, { dc: "y" }]), { ignore: "dc" })).toBe(true);
+});
+
+test("only sequential consistency needs the clients", () => {
+  const reader = read(flat({ ...put("a"), worker: 1 }, { ...get("a"), worker: 2 }));
+  expect(() => reader.requireProcesses()).toThrow(/^h:1: process is missing, and worker is not used/);
+});
+
+test.each<[Records, string | null]>([
+  [flat({ ...put("a"), end: undefined }), "no operation returned a result"],
+  [flat({ ...put("a"), error: "timeout" }, { ...get(""), error: "timeout" }), "no operation returned a result"],
+  [events(["read", null], ["write", 1]), "no read saw a value"],
+  [flat(put(""), get("")), "no read saw a value"],
+  [events(["write", 0], ["read", 0]), null],
+  [events(["cas", [null, 1]]), null],
+  [events(["txn", [["r", "x", 1]]]), null],
+])("whether a history can prove anything: %#", (records, reason) =>
+  expect(whyVacuous(readHistory(records))).toBe(reason),
+);
