@@ -181,3 +181,25 @@ describe("--one-way", () => {
     expect([await firstDelay({}), await firstDelay({ topology: saved(halves) })]).toEqual([30, 15]);
   });
 });
+
+describe("what the numbers of a list of pairs are", () => {
+  test("rows of different quantities or statistics are not combined", async () => {
+    await expect(read("from,to,name,value\nA,B,rtt,30\nA,B,loss,1")).rejects.toThrow(
+      /the rows differ in name \(rtt, loss\); allowed: /,
+    );
+    await expect(read("from,to,percentile,rtt\nA,B,50,30\nA,B,99,80")).rejects.toThrow(
+      /differ in percentile \(50, 99\)/,
+    );
+  });
+
+  test.each(["from,to,latency,kind\nA,B,15,one-way", "from,to,half_rtt\nA,B,15"])(
+    "%j is a round trip of 30 ms",
+    async (text) => expect(await read(text)).toBe("A B: 0 30, 30 0"),
+  );
+
+  test("a row that lacks a cell is reported", async () => {
+    const told = notices();
+    await read("from,to,n,rtt,loss\nA,B,5,30,0\nA,C,70,1\nB,C,5,90,0");
+    expect(told[0]).toMatch(/^file:3: this row has fewer cells than the header/);
+  });
+});

@@ -96,7 +96,8 @@ export class Measured {
   describe(words: string): boolean {
     const before = this.#inMs(1);
     this.#unit = unitIn(words) ?? this.#unit;
-    if (/\b(?:one[ -]?way|owd)\b/.test(wordsOf(words))) this.#kind = "one-way delays";
+    if (/\b(?:one[ -]?way|owd|half[ -]?(?:rtt|round[ -]?trips?)|rtt ?\/ ?2)\b/.test(wordsOf(words)))
+      this.#kind = "one-way delays";
     else if (/\b(?:rtt|round[ -]?trip)/.test(wordsOf(words))) this.#kind = "round trips";
     return this.#inMs(1) !== before;
   }

@@ -43,7 +43,7 @@ const plain = (heading: string): string => folded(heading).replaceAll(/[^\p{L}\d
 export const namesOtherQuantity = (name: string): boolean =>
   /jitter|mdev|std|deviation|variance|loss|lost|count(?!r)|hops|bandwidth|[kmg]bps|throughput|stamp/.test(
     plain(name),
-  ) || /\b(?:id|seq|km)\b/.test(wordsOf(name));
+  ) || /\b(?:id|seq|km|speed|rate|success)\b/.test(wordsOf(name));
 
 /** Returns the positions of the headings that fit a role best. */
 const candidates = (role: Role, headings: readonly string[], taken: readonly number[] = []): number[] => {
@@ -171,6 +171,32 @@ export const delayColumnsOf = (listing: Listing, taken: readonly number[], measu
   return { delay, units };
 };
 
+const measure = new RegExp(`^(?:p\\d+|min|max|avg|mean|median|jitter|loss|${delayWord}.*)$`);
+
+/**
+ * Reads the columns that say what a row's number is. Throws a `UsageError` if rows have different quantities or
+ * statistics, because the median of those would mean nothing.
+ */
+const readLabels = ({ headings, rows, location }: Listing, taken: readonly number[], measured: Measured): void => {
+  for (const [column, heading] of headings.entries()) {
+    if (taken.includes(column)) continue;
+    const labels = [...new Set(rows.map((row) => row[column]))]
+      .filter((cell) => typeof cell === "string" || typeof cell === "number")
+      .map(String)
+      // Files that were joined repeat their headings.
+      .filter((cell) => cell !== "" && cell !== heading);
+    const isOfLabels =
+      /^(?:percentile|quantile|statistic|metric)$/.test(plain(heading)) ||
+      (labels.length <= 20 && labels.some((label) => measure.test(plain(label))));
+    if (!isOfLabels || labels.length === 0) continue;
+    if (labels.length > 1)
+      throw new UsageError(
+        `${location()}: the rows differ in ${excerpt(heading)} (${excerpt(someOf(labels), 100)}); allowed: only the rows of one of these`,
+      );
+    measured.describe(labels[0]!);
+  }
+};
+
 export interface Columns extends DelayColumns {
   readonly from: number;
   readonly to: number;
@@ -197,6 +223,7 @@ export const columnsOf = (listing: Listing, measured: Measured): Columns => {
       throw missingColumn(namedFrom === undefined ? "from" : "to", listing, [namedFrom, namedTo, ...delays]);
   }
   const { delay, units } = delayColumnsOf(listing, [from, to], measured);
+  readLabels(listing, [from, to, delay, ...units], measured);
   const chosen = [from, to, delay].map((column) => excerpt(headings[column]!)).join(", ");
   return {
     from,

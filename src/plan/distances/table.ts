@@ -150,6 +150,7 @@ class Table {
     const headings = head?.cells ?? numberedHeadings(width + (sample.some((cells) => isUnit(cells[width])) ? 1 : 0));
     const listing = { headings, rows: sample, location: this.#locationOf(head ?? rows[0]!) };
     const { from, to, delay, units, form } = columnsOf(listing, this.#measured);
+    let short: Row | undefined;
     for (const part of [rows, later]) {
       for (const row of part) {
         const { cells } = row;
@@ -157,12 +158,17 @@ class Table {
         if (isTotal(row) || (cells[from] === headings[from] && cells[delay] === headings[delay])) continue;
         const location = this.#locationOf(row);
         if (cells.length > headings.length) this.#refuse(row, headings.length);
+        if (row.width < headings.length && delay < cells.length && head !== undefined) short ??= row;
         const sender = this.#measured.site(cells[from] ?? "", location);
         const receiver = this.#measured.site(cells[to] ?? "", location);
         const unit = units.map((column) => cells[column]).find(Boolean);
         this.#add(sender, receiver, withUnit(cells[delay] ?? "", unit) as string, row);
       }
     }
+    if (short !== undefined)
+      notice(
+        `${this.#locationOf(short)()}: this row has fewer cells than the header; the last ones are taken to be missing`,
+      );
     return form;
   }
 
