@@ -24,6 +24,12 @@ const colon = /\s*:/y;
 const suitsJsonParse = (text: string): boolean =>
   (!/\d{16}/.test(text) || !/[:,[](?<!"time".) *-?\d{16}/.test(text)) && !text.includes("[[[[[[[[[");
 
+/** An element of a list, and the line on which it begins. */
+interface Item {
+  readonly line: number;
+  readonly value: unknown;
+}
+
 export class Notation {
   /** The number of the line that is being read. */
   line: number;
@@ -33,6 +39,10 @@ export class Notation {
   #text = "";
   #at = 0;
   #start = 0;
+  /** The characters of the lines before the current one. */
+  #before = 0;
+  /** This is true if the key that was read last had a colon after it, as in JSON. */
+  #hasColon = false;
 
   /** `before` is the number of lines that were already read. */
   constructor(lines: Iterator<string>, before = 0) {
@@ -48,6 +58,7 @@ export class Notation {
       if (this.#at < this.#text.length) return this.#text[this.#at];
       const next = this.#lines.next();
       if (next.done === true) return undefined;
+      this.#before += this.#text.length;
       this.#text = next.value;
       this.#at = 0;
       this.line++;
@@ -62,6 +73,35 @@ export class Notation {
   /** The rest of the current line. */
   get rest(): string {
     return this.#text.slice(this.#at);
+  }
+
+  /** The number of characters that have been read. */
+  get position(): number {
+    return this.#before + this.#at;
+  }
+
+  /** This is true if the rest of the line is short and ends with a closing brace, as a whole record does. */
+  get endsSoon(): boolean {
+    return this.#text.length - this.#at < 2 ** 16 && this.#text.endsWith("}");
+  }
+
+  /**
+   * Reads the mapping that comes next, one field at a time. A list in brackets comes as `items`, which the caller must
+   * read to the end. May throw a `ParseError`.
+   */
+  *fields(): Generator<{ readonly name: string; readonly value?: unknown; readonly items?: Iterable<Item> }, void> {
+    this.#start = this.line;
+    this.skip();
+    for (let isJson = false; !this.#closes("}", 1);) {
+      const name = this.#key(1, isJson);
+      isJson = this.#hasColon;
+      yield this.peek() === "[" ? { name, items: this.#items(isJson) } : { name, value: this.#value(1, isJson) };
+    }
+  }
+
+  *#items(isJson: boolean): Generator<Item, void> {
+    this.skip();
+    while (!this.#closes("]", 1)) yield { line: this.line, value: this.#value(2, isJson) };
   }
 
   /** Reads the next value. May throw a `ParseError`. */
@@ -117,18 +157,23 @@ export class Notation {
     const mapping: Record<string, unknown> = {};
     let isJson = false;
     while (!this.#closes("}", depth)) {
-      const first = this.peek()!;
-      if (first === "{" && (isJson || depth === 1)) this.#cutOff(); // the next record has begun
-      const key = this.#value(depth, isJson);
-      const hasColon = !this.isEdn && (first === '"' || first === "'") && this.#match(colon) !== undefined;
-      if (isJson && !hasColon) this.#refuse("a colon or a quote is missing; allowed: JSON or EDN");
-      if (!this.isEdn && first !== '"' && typeof key === "string" && /^\w+:/.test(key))
-        this.#refuse(`${excerpt(key)} has no quotes; allowed: JSON or EDN`);
-      isJson = hasColon;
+      const key = this.#key(depth, isJson);
+      isJson = this.#hasColon;
       const value = this.#value(depth, isJson);
-      if (key !== "__proto__") mapping[typeof key === "string" ? key : textOf(key)] = value;
+      if (key !== "__proto__") mapping[key] = value;
     }
     return mapping;
+  }
+
+  #key(depth: number, isJson: boolean): string {
+    const first = this.peek()!;
+    if (first === "{" && (isJson || depth === 1)) this.#cutOff(); // the next record has begun
+    const key = this.#value(depth, isJson);
+    this.#hasColon = !this.isEdn && (first === '"' || first === "'") && this.#match(colon) !== undefined;
+    if (isJson && !this.#hasColon) this.#refuse("a colon or a quote is missing; allowed: JSON or EDN");
+    if (!this.isEdn && first !== '"' && typeof key === "string" && /^\w+:/.test(key))
+      this.#refuse(`${excerpt(key)} has no quotes; allowed: JSON or EDN`);
+    return typeof key === "string" ? key : textOf(key);
   }
 
   /** Skips what `#_` discards. Then consumes `bracket` and returns true if it comes next. */

@@ -2,7 +2,7 @@
  * Splits a history or a trace into records: mappings in JSON or EDN, in a list or not, or the lines of a Jepsen log.
  */
 import { excerpt } from "../core/spelling.ts";
-import { ParseError } from "./parse-error.ts";
+import { ParseError, reject } from "./parse-error.ts";
 import { json, Notation } from "./notation.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -22,10 +22,27 @@ const logged =
   /(?:^|jepsen\.(?:util|print)[\s:-]+?)(-?\d+|:[\w-]+)\s+:(invoke|ok|fail|info)\s+(?::(\S+)|nil(?=\s))(.*)$/;
 /** Matches a line of a log that would be an operation, but for a column that is missing or unknown. */
 const damaged =
-  /(?:^|jepsen\.(?:util|print)[\s:-]+)(?:\d+\s+(?::?(?:invoke|ok|fail|info)|(?::\S+\s+)?:(?:read|write|cas|txn))(?:\s|$)|:(?:invoke|ok|fail|info)\s+:\S+\s+\S)/;
+  /(?:^|jepsen\.(?:util|print)[\s:-]+)(?:\d+\s+(?::?(?:invoke|ok|fail|info)|(?::\S+\s+)?:(?:read|write|cas|txn))(?:\s|$)|:(?:invoke|ok|fail|info)\s+:\S+\s+\S)|\s:(?:invoke|ok)\s+:(?:read|write|cas|txn)\s/i;
 
 const allowed = "allowed: operations as JSON objects or EDN maps, or Jepsen's log";
 const columns = "allowed: process, type, f and value, as in 3 :ok :read 7";
+
+/** An object may have the operations in a list under one of these names, of which the first is preferred. */
+const listNames = ["history", "events", "operations", "History", "Events", "Operations"];
+/** Such a list is streamed once it has this many characters, without waiting for the object's other fields. */
+const longList = 2 ** 18;
+
+const hasMappings = (value: unknown): boolean => Array.isArray(value) && value.some(isMapping);
+
+/** Returns the name of the list that has an object's operations, or undefined if the object is an operation itself. */
+const listIn = (object: Fields): string | undefined => {
+  const name = "f" in object ? undefined : listNames.find((each) => (object[each] ?? null) !== null);
+  const list = name === undefined ? undefined : object[name];
+  return Array.isArray(list) && list.every(isMapping) ? name : undefined;
+};
+
+const operationOf = (value: unknown): Fields =>
+  isMapping(value) ? value : reject(`${json(value)} is not an operation; ${allowed}`);
 
 export class Records implements Iterable<Fields> {
   /** The line on which the last record starts. */
@@ -33,6 +50,8 @@ export class Records implements Iterable<Fields> {
   readonly #lines: Iterator<string>;
   readonly #notation: Notation;
   #form = "JSON";
+  /** The name of a list of mappings beside the one that was read. */
+  #otherList: string | undefined;
 
   constructor(lines: Iterable<string>) {
     this.#lines = lines[Symbol.iterator]();
@@ -41,7 +60,8 @@ export class Records implements Iterable<Fields> {
 
   /** The format of the records, which is known once they have been read. */
   get form(): string {
-    return this.#notation.isEdn ? "EDN" : this.#form;
+    const form = this.#notation.isEdn ? "EDN" : this.#form;
+    return this.#otherList === undefined ? form : `${form}, without the list ${excerpt(this.#otherList)}`;
   }
 
   /** May throw a `ParseError`. */
@@ -69,14 +89,56 @@ export class Records implements Iterable<Fields> {
       const isDiscarded = next === "#" && notation.rest.startsWith("#_");
       if (next !== "{" && next !== "#")
         throw new ParseError(`${excerpt(notation.rest)} is not an operation; ${allowed}`);
+      if (next === "{" && list === 0 && !notation.endsSoon) {
+        yield* this.#streamed();
+        continue;
+      }
       const record = notation.read();
       if (isDiscarded) continue;
-      if (!isMapping(record)) throw new ParseError(`${json(record)} is not an operation; ${allowed}`);
-      const inner = "f" in record ? undefined : (record["history"] ?? record["events"] ?? record["operations"]);
-      if (Array.isArray(inner) && inner.every(isMapping)) yield* inner;
-      else yield record;
+      const name = listIn(operationOf(record));
+      if (name === undefined) yield record as Fields;
+      else yield* this.#listed(record as Fields, name);
     }
     if (list > 0) throw new ParseError("the list that begins on this line is cut off; allowed: a whole one", list);
+  }
+
+  /** Returns the operations in an object's list, and notes any other list. */
+  #listed(object: Fields, name: string): readonly Fields[] {
+    this.#otherList ??= Object.keys(object).find((other) => other !== name && hasMappings(object[other]));
+    return object[name] as Fields[];
+  }
+
+  /** Reads an object that may be too large for memory, because it has all operations in a list. */
+  *#streamed(): Generator<Fields, void> {
+    const notation = this.#notation;
+    const object: Record<string, unknown> = {};
+    const lines = new Map<unknown, number>();
+    let streamed: string | undefined;
+    for (const { name, value, items } of notation.fields()) {
+      const held: unknown[] = [];
+      const mayStream = streamed === undefined && listNames.includes(name) && !("f" in object);
+      const end = mayStream ? notation.position + longList : Infinity;
+      for (const item of items ?? []) {
+        held.push(item.value);
+        if (mayStream) lines.set(item.value, item.line);
+        if (notation.position < end) continue;
+        streamed = name;
+        yield* this.#located(held.splice(0), lines);
+      }
+      if (name !== "__proto__") object[name] = items === undefined ? value : held;
+    }
+    const name = streamed ?? listIn(object);
+    if (name === undefined) yield object;
+    else yield* this.#located(this.#listed(object, name), lines);
+  }
+
+  /** Yields operations, each with its own line. */
+  *#located(values: readonly unknown[], lines: Map<unknown, number>): Generator<Fields, void> {
+    for (const value of values) {
+      this.line = lines.get(value) ?? this.line;
+      yield operationOf(value);
+    }
+    lines.clear();
   }
 
   *#logLines(): Generator<Fields, void> {

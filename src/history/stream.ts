@@ -16,15 +16,13 @@ const remembered = 2 ** 14;
 export const streamEvents = (
   { lines, maxRecord }: Pick<LargeInput, "lines" | "maxRecord">,
   renamed: (record: Fields) => Fields,
-  take: (event: RecordedEvent) => boolean,
+  take: (event: RecordedEvent, line: number) => boolean,
 ): string[] => {
   let characters = 0;
   function* counted(): Generator<string, void> {
     for (const line of lines) {
       if (characters > maxRecord)
-        throw new ParseError(
-          `the record is too large for the heap; allowed: ${maxRecord / mebibyte} MiB, or a list of operations that is not inside an object`,
-        );
+        throw new ParseError(`the record is too large for the heap; allowed: ${maxRecord / mebibyte} MiB`);
       characters += line.length;
       yield line;
     }
@@ -38,7 +36,7 @@ export const streamEvents = (
       if (++count % remembered === 0) events = new Events();
       const event = events.of(renamed(record));
       if (events.remarks.size > 0) for (const remark of events.remarks) remarks.add(remark);
-      if (event !== null && !take(event)) break;
+      if (event !== null && !take(event, records.line)) break;
     }
   } catch (error) {
     const { line = records.line, message } =

@@ -86,12 +86,14 @@ test.runIf(isLong).each(["inproc", "tcp"])(
 );
 
 test.runIf(isLong)(
-  "a trace that is larger than the heap runs, and a single record of that size is refused",
+  "a trace that is larger than the heap runs, also inside an object, and a single record of that size is refused",
   () => {
     const record = JSON.stringify({ f: "write", key: "ours", value: "v".repeat(1000) });
     const file = saved(`${record}\n`.repeat(80_000));
     expect(run(file, "sim").status).toBe(0);
     writeFileSync(file, `{"history": [${`${record},`.repeat(80_000)}]}`);
+    expect(run(file, "sim").status).toBe(0);
+    writeFileSync(file, `{"f": "read", "key": "k", "notes": [${`${record},`.repeat(80_000)}]}`);
     expect(run(file, "sim")).toMatchObject({
       status: 2,
       stderr: expect.stringMatching(

@@ -89,6 +89,12 @@ test("IBM's trace has optional sizes, and large objects are clamped with a notic
   );
 });
 
+test("IBM's trace may have a header above rows without a range", () => {
+  const text =
+    "timestamp op obj_key size range_rd_begin range_rd_end\n1 REST.PUT.OBJECT a 20\n2 REST.GET.OBJECT a 20 0 9";
+  expect(replayed(read(text), 2)).toEqual(["put a 20B", "get a"]);
+});
+
 test("maxRecords and maxValueBytes cut a trace, with a notice", () => {
   const told = notices();
   const [put, get] = ["put 0123456789abcdef 20B", "get 0123456789abcdef"];

@@ -1,4 +1,5 @@
 import * as fc from "fast-check";
+import { streamEvents } from "paxbench";
 import { describe, expect, it, test } from "vitest";
 import { notices, savings } from "../support/saved.ts";
 import { drawnFrom, jsonLines, opened, read, replayed } from "../support/traces.ts";
@@ -58,6 +59,13 @@ describe("a refusal names the line", () => {
       '{"f": "set", "id": "k", "value": "1"}',
       /^line 1: key is missing, and id is not used; allowed: --set fields=key=id, or a field named key$/,
     ],
+    ['{"f": "read", "key": "", "id": "k"}', /^line 1: key is missing, and id is not used/],
+    ['{"f": "read", "key": null, "id": "k"}', /^line 1: key is missing, and id is not used/],
+    ['{"f": "write", "key": "k", "value": null, "val": 1}', /^line 1: value is missing, and val is not used/],
+    [
+      '{"f": "read", "key": "k", "x": null}\n{"f": "write", "key": "k", "x": 1}\n',
+      /^line 2: value is missing, and x is/,
+    ],
     ['{"f": "read"}', /^line 1: key is missing; allowed: /],
     ['{"type": "get", "key": "k"}', /^line 1: f is missing, and type is not used; allowed: --set fields=f=type,/],
     [
@@ -104,6 +112,26 @@ test("other fields of a plain list are named in a notice, if they cannot stand f
   expect(told).toEqual([
     "file: read as JSON: 3 operations (3 reads) without processes; not used: id, version, note, time",
   ]);
+});
+
+test("a write without a value may have a constant, a serial number, and fields that are known to be harmless", () => {
+  const records = ["write", "read", "write", "read"].map((f, id) => ({ f, key: "k", id, table: "t" }));
+  const expected = ["put k 0.0.", "get k", "put k 0.2."];
+  expect(replayed(read(jsonLines(records)), 3)).toEqual(expected);
+  const writes = [0, 0, 1, 1].map((t) => ({ f: "write", key: "k", t, status: 200 + t, latency_ms: t, note: "x" }));
+  expect(replayed(read(jsonLines(writes)), 1)).toEqual(["put k 0.0."]);
+});
+
+test("the list inside an object is streamed, however long it is", () => {
+  const history = Array.from({ length: 4000 }, (_, index) => ({ f: "read", key: `${index}`.padStart(100, "k") }));
+  const lines = JSON.stringify({ name: "x", history, end: 1 }, null, 1).split("\n");
+  const keys: unknown[] = [];
+  streamEvents(
+    { lines, maxRecord: 300_000 },
+    (record) => record,
+    ({ key }) => keys.push(key) > 0,
+  );
+  expect(keys).toEqual(history.map(({ key }) => key));
 });
 
 test("--set fields maps names, and must name fields that exist", () => {

@@ -21,9 +21,9 @@ export const readEventEntries = (input: LargeInput, mapping: Mapping, take: (ent
   /** The fields of the current record. */
   let fields: Partial<Record<Role, unknown>> = {};
   let unknown: Unknown[] = [];
-  const seen = { replies: false, keyed: false, keyless: false };
-
+  const seen = { replies: false, keyed: false, keyless: false, sizes: false };
   const mayBeProcess = processDetector();
+  const values = new ValueSuspects();
 
   const renamed = (record: Readonly<Record<string, unknown>>): typeof fields => {
     [fields, unknown] = [{}, []];
@@ -39,9 +39,10 @@ export const readEventEntries = (input: LargeInput, mapping: Mapping, take: (ent
     return fields;
   };
 
-  const remarks = streamEvents(input, renamed, (event) => {
+  const remarks = streamEvents(input, renamed, (event, line) => {
     if (event.type === "ok" || event.type === "fail" || event.type === "info") return (seen.replies = true);
     refuseGuesses(event, fields, unknown, mayBeProcess);
+    if (unknown.length > 0) values.add(event, fields.size !== undefined, unknown, line);
     if (event.f !== "txn" && event.f !== "scan" && fields.key !== null) {
       seen[event.key === null ? "keyless" : "keyed"] = true;
       if (seen.keyless && seen.keyed)
@@ -51,13 +52,16 @@ export const readEventEntries = (input: LargeInput, mapping: Mapping, take: (ent
     }
     const owner = event.process === undefined ? null : textOf(event.process);
     const entry = entryOf(event, owner, fields.size ?? undefined, fields.count);
+    seen.sizes ||= typeof entry.size === "number";
     return entry.count === 0 || take(entry);
   });
+  values.settle();
   if (meanings.size > 0) refuseAbsent(mapping, [...meanings.keys()]);
   const unused = [...meanings].filter(([, meaning]) => meaning.startsWith("un")).map(([name]) => excerpt(name));
   return [
     ...remarks,
     seen.keyless && "there are no keys, so all operations use one register",
+    seen.sizes && "written values are generated with the record's size",
     seen.replies && "replies are left out",
     unused.length > 0 && `not used: ${unused.slice(0, 20).join(", ")}`,
   ].filter((text) => text !== false);
@@ -83,11 +87,65 @@ const refuseGuesses = (
   const types = isPlain ? unknown.filter(([, its]) => typeof its === "string" && /^:?invoke$/i.test(its)) : [];
   if (types.length > 0) refuseMissing(["type"], types, true);
   if (lacksKey) refuseMissing(["key"], unknown, !isPlain);
-  if (value === undefined && fields.size === undefined && f !== "read" && f !== "delete")
-    refuseMissing(["value", "size"], unknown, true);
+  // Go writes an empty field for one that was never set.
+  const filled = (role: Role): Unknown[] => unknown.filter(([name, its]) => !isEmpty(its) && soundsLike(role, name));
+  if (isPlain && isEmpty(key) && f !== "txn" && f !== "scan" && filled("key").length > 0)
+    refuseMissing(["key"], filled("key"), true);
+  if (takesValue(f) && (value === undefined ? fields.size === undefined : isEmpty(value))) {
+    const likely = [...filled("value"), ...(value === undefined ? filled("size") : [])];
+    if (likely.length > 0) refuseMissing(["value", "size"], likely, true);
+  }
   const owners = owner === undefined ? unknown.filter((field) => !isPlain || mayBeProcess(field)) : [];
   if (owners.length > 0) refuseMissing(["process"], owners, true);
 };
+
+const isEmpty = (value: unknown): boolean => value === null || value === "";
+
+const takesValue = (f: unknown): boolean => f !== "read" && f !== "delete";
+
+/** What is known about a field that may be the value. */
+interface Suspect {
+  /** The line of the first write that has this field and no value. */
+  line?: number;
+  last: unknown;
+  isBesideValue: boolean;
+  isInReads: boolean;
+  isConstant: boolean;
+  isSerial: boolean;
+}
+
+/**
+ * A write needs no value, so an unknown field beside it proves nothing by itself. The field is not the value if a write
+ * has both, or if it is a constant or a serial number that reads have too.
+ */
+class ValueSuspects {
+  readonly #suspects = new Map<string, Suspect>();
+
+  add({ f, value }: RecordedEvent, hasSize: boolean, unknown: readonly Unknown[], line: number): void {
+    for (const [name, its] of unknown) {
+      let suspect = this.#suspects.get(name);
+      if (isEmpty(its) || (suspect === undefined && this.#suspects.size === maxMeanings)) continue;
+      if (suspect === undefined) {
+        suspect = { last: its, isBesideValue: false, isInReads: false, isConstant: true, isSerial: true };
+        this.#suspects.set(name, suspect);
+      } else {
+        suspect.isConstant &&= its === suspect.last;
+        suspect.isSerial &&= typeof its === "number" && its > (suspect.last as number);
+        suspect.last = its;
+      }
+      if (!takesValue(f)) suspect.isInReads = true;
+      else if (value !== undefined || hasSize) suspect.isBesideValue = true;
+      else suspect.line ??= line;
+    }
+  }
+
+  /** Throws a `UsageError` if a field may stand for the value. */
+  settle(): void {
+    for (const [name, { line, isBesideValue, isInReads, isConstant, isSerial }] of this.#suspects)
+      if (line !== undefined && !isBesideValue && !(isInReads && (isConstant || isSerial)))
+        refuseMissing(["value", "size"], [[name, null]], true, `line ${line}: `);
+  }
+}
 
 /** This many values of unknown fields are compared. */
 const maxSamples = 10_000;

@@ -34,7 +34,7 @@ export const fieldsOption: Option<string> = {
 const columnNames = new Map<string, Role>(
   Object.entries({
     f: "op operation optype requesttype",
-    key: "anonymizedkey objectid objid",
+    key: "anonymizedkey objectid objid objectkey objkey",
     size: "valuesize objectsize objsize",
     count: "opcount",
     process: "client clientid",
@@ -42,8 +42,13 @@ const columnNames = new Map<string, Role>(
 );
 
 /** These fields of histories and published traces are known to have no effect on a replay. So is one without a name. */
-const harmless =
-  /^(?:|time|timestamp|ts|optime|index|position|node|error|latency|duration|ttl|keysize|cachehits?|(?:sub)?usecase|(?:beginning|ending|start|end)offset|range(?:start|end))$/;
+const harmless = new RegExp(
+  `^(?:${[
+    "|(?:time|timestamp|ts|optime|latency|duration|elapsed)(?:[mun]?s)?|t|at",
+    "index|position|seq|node|region|shard|error|status|note|comment",
+    "ttl|keysize|(?:cache)?hits?|(?:sub)?usecase|(?:beginning|ending|start|end)offset|range.*",
+  ].join("|")})$`,
+);
 
 /** A field is `unused` if that is known to be right, and `unknown` otherwise. */
 export type Meaning = Role | "unused" | "unknown";
@@ -68,21 +73,26 @@ const likely: Readonly<Record<Role, RegExp>> = {
   value: /val|^v$|data|payload|body/,
   size: /size|bytes|len/,
   count: /count|repe|times/,
-  process: /proc|client|thread|worker|session|user|conn|^[pt]id$/,
+  process: /proc|client|thread|worker|session|user(?!agent)|conn|^[pt]id$/,
   type: /type|kind|event|phase/,
 };
 
 export const soundsLike = (role: Role, name: string): boolean => likely[role].test(plain(name));
 
 /** Throws a `UsageError` that names both sides and the likeliest mapping. One of `missing` would be enough. */
-export const refuseMissing = (missing: readonly Role[], unknown: readonly Unknown[], isOptional = false): never => {
+export const refuseMissing = (
+  missing: readonly Role[],
+  unknown: readonly Unknown[],
+  isOptional = false,
+  where = "",
+): never => {
   const names = unknown.slice(0, 10).map(([name]) => excerpt(name));
   const pairs = missing.flatMap((role) => names.map((name) => [role, name] as const));
   const [role = missing[0]!, name = names.length === 1 ? names[0]! : "NAME"] =
     pairs.find(([each, theirs]) => soundsLike(each, theirs)) ?? [];
   const unused = names.length === 0 ? "" : `, and ${names.join(", ")} ${names.length === 1 ? "is" : "are"} not used`;
   const other = isOptional ? `--set fields=unused=${name} if it means something else` : `a field named ${role}`;
-  throw new UsageError(`${role} is missing${unused}; allowed: --set fields=${role}=${name}, or ${other}`);
+  throw new UsageError(`${where}${role} is missing${unused}; allowed: --set fields=${role}=${name}, or ${other}`);
 };
 
 /** Throws a `UsageError` if `--set fields` names a field that is not among `names`. */

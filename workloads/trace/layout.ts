@@ -62,6 +62,16 @@ const meta = (header: string): Format => {
   };
 };
 
+const isOfIbm = (cells: readonly string[]): boolean => isNumber(cells[0]) && /^REST\./i.test(cells[1] ?? "");
+
+/** In IBM's traces, the size and the range are optional. A short number in the last place is a size without an object. */
+const padded =
+  (columns: number) =>
+  (cells: string[]): string[] =>
+    cells.length === 4 || (cells.length === 3 && !/^\d{1,11}$/.test(cells[2]!))
+      ? [...cells, "", "", ""].slice(0, Math.max(cells.length, columns))
+      : cells;
+
 const formats: readonly Format[] = [
   {
     form: "Twitter's cache trace",
@@ -73,15 +83,12 @@ const formats: readonly Format[] = [
   {
     form: "IBM's object store trace",
     columns: ["timestamp", "request type", "object id", "size", "start offset", "end offset"],
-    matches: (cells) => isNumber(cells[0]) && /^REST\./i.test(cells[1] ?? ""),
-    // The size and the range are optional. A short number in the last place is a size whose object is missing.
-    fit: (cells) =>
-      cells.length === 4 || (cells.length === 3 && !/^\d{1,11}$/.test(cells[2]!))
-        ? [...cells, "", "", ""].slice(0, 6)
-        : cells,
+    matches: isOfIbm,
+    fit: padded(6),
   },
   meta("key,op,size,op_count,key_size"),
   meta("key,op,size,op_count,key_size,ttl"),
+  meta("op_time,key,key_size,op,op_count,size,cache_hits"),
   meta("op_time,key,key_size,op,op_count,size,cache_hits,ttl"),
   meta("op_time,key,key_size,op,op_count,size,cache_hits,ttl,usecase,sub_usecase"),
 ];
@@ -112,7 +119,8 @@ export const layoutOf = (head: readonly string[], mapping: Mapping): Layout | nu
     if (header !== undefined) {
       const isMeta = header.cells.some((cell) => plain(cell) === "opcount");
       const form = isMeta ? "Meta's kvcache trace" : "a table";
-      return { form, columns: header.cells, line: header.line, hasHeader: true, delimiter };
+      const layout = { form, columns: header.cells, line: header.line, hasHeader: true, delimiter };
+      return isOfIbm(rows[data]?.cells ?? []) ? { ...layout, fit: padded(header.cells.length) } : layout;
     }
     // Rows begin with the first line that has a number or an operation, so that a wrong one is not taken for a title.
     const isRow = ({ cells }: (typeof rows)[number]): boolean => hasOperation(cells) || isNumber(cells[0]);
