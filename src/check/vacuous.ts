@@ -12,10 +12,26 @@ const observes = (operation: HistoryOperation): boolean => {
   return sawVersion || sawValue(operation);
 };
 
+/** Fewer operations may all overlap on purpose, as in an example. */
+const minOverlapping = 5;
+
+/**
+ * Detects times that order nothing, because they are all equal, or because calls and returns have different units. A
+ * real client waits for one operation before it starts the next.
+ */
+const allOverlap = (returned: readonly HistoryOperation[]): boolean => {
+  const firstReturn = returned.reduce((first, operation) => Math.min(first, operation.returned), Infinity);
+  return (
+    returned.length >= minOverlapping &&
+    returned.every(({ called }) => called < firstReturn) &&
+    new Set(returned.map(({ client }) => client)).size < returned.length
+  );
+};
+
 /** Returns the reason why a positive verdict on these operations proves nothing, or null if it does prove something. */
 export const whyVacuous = (operations: readonly HistoryOperation[]): string | null => {
-  if (operations.some((operation) => operation.returned < Infinity && observes(operation))) return null;
-  return operations.some(({ returned }) => returned < Infinity)
-    ? "no read saw a value"
-    : "no operation returned a result";
+  const returned = operations.filter((operation) => operation.returned < Infinity);
+  if (returned.length === 0) return "no operation returned a result";
+  if (!returned.some(observes)) return "no read saw a value";
+  return allOverlap(returned) ? "all operations overlap in time, even those of one process" : null;
 };

@@ -81,6 +81,24 @@ test.each<[string, Records, RegExp, FieldMap]>([
     { ok: "stored" },
   ],
   [
+    "a return beside one that was never set",
+    flat(put("a"), put("b"), get("a")).map((record, i) => ({ ...record, end: 0, finish: 10 * i + 2 })),
+    /return is 0 beside a result, and finish is not used; allowed: --fields return=finish/,
+    { return: "finish" },
+  ],
+  [
+    "success in the error of every put",
+    flat(...["a", "b", "c"].map((value) => ({ ...put(value), error: "Fine" })), get("a")),
+    /^h:1: error is "Fine", and no put succeeds; allowed: --fields ok=Fine /,
+    { ok: "Fine" },
+  ],
+  [
+    "success in the error of a get",
+    flat(put("a"), { ...get("b"), error: "Fine" }),
+    /^h:2: error is "Fine" beside a result; allowed: --fields ok=Fine /,
+    { ok: "Fine" },
+  ],
+  [
     "the fault injector",
     [{ process: 99, type: "info", f: "kill" }, ...events(["read", 1])],
     /^h:1: .*if this process injects faults, --fields nemesis=99$/,
@@ -100,6 +118,11 @@ test.each<[Records, RegExp]>([
   [events(["cas", [null, 1], {}, { success: false }]), /^h:2: type is ok, but success is false/],
   [events(["write", 1, {}, { error: "timeout" }]), /^h:2: type is ok, but error is "timeout"/],
   [flat({ ...put("a"), ok: "perhaps" }), /^h:1: success is "perhaps"; allowed: true or false/],
+  [flat(put("a"), { ...get("b"), end: null }), /^h:2: return is null beside a result/],
+  [events(["read", 1, {}, { Value: 2 }]), /^h:2: Value repeats value with another value/],
+  [["0 :invoke :read nil", "c0 :ok :read 1"], /^h:2: c0 :ok :read 1 is not an operation/],
+  [["0 :invoke :read nil", "INFO mine.core - 0 :ok :read 1"], /^h:2: INFO mine.core .* is not an operation/],
+  [JSON.stringify({ history: [{ process: 0 }] }, null, 1).split("\n"), /^h:3: type is missing/],
   [["0 :invoke :write x 1"], /^h:1: 1 follows the value/],
   [["0 :invoke :read nil", "0 :okay :read 1"], /^h:2: 0 :okay :read 1 is not an operation/],
   [[{ Kind: true, Id: 4, Value: {} }], /^h:1: id 4 returns without a call/],
@@ -121,6 +144,30 @@ test.each<[string, Records, string]>([
     "JSON; in the order of lines",
   ],
   ["a constant beside no key", events(["write", 1, { run: "a" }], ["read", 2, { run: "a" }]), "run is not used"],
+  [
+    "circumstances beside no key",
+    events(
+      ["write", 1, { server_id: 0, region: "eu", latency_ms: 1 }],
+      ["read", 2, { server_id: 1, region: "us", latency_ms: 2 }],
+    ),
+    "server_id, region, latency_ms are not used",
+  ],
+  [
+    "circumstances beside no outcome",
+    nested([put("a"), { Retried: false, Endpoint: "n1", Level: "info" }], [{ op: "get" }, { Value: "b" }]),
+    "Retried, Endpoint, Level are not used",
+  ],
+  [
+    "errors that mean none",
+    flat(...["-", "N/A", "ErrNone", "E_OK", []].map((error, i) => ({ ...put(`${i}`), error })), get("3")),
+    "process 0; in the order",
+  ],
+  [
+    "the result of an append",
+    nested([{ op: "append", value: "a" }, { Value: "old" }], [{ op: "get" }, { Value: "b" }]),
+    "the value that append returns is not checked",
+  ],
+  ["a second list", [{ History: events(["read", 1]), more: [{}] }], "JSON, without the list more"],
   [
     "a counter beside no key",
     events(["write", 1, { n: 1 }], ["write", 1, { n: 2 }], ["write", 1, { n: 3 }], ["read", 2, { n: 4 }]),
@@ -203,6 +250,14 @@ test.each<[Records, string | null]>([
   [flat({ ...put("a"), error: "timeout" }, { ...get(""), error: "timeout" }), "no operation returned a result"],
   [events(["read", null], ["write", 1]), "no read saw a value"],
   [flat(put(""), get("")), "no read saw a value"],
+  [
+    flat(put("a"), put("b"), get("a"), get("b"), get("a")).map((record) => ({ ...record, end: 1e6 })),
+    "all operations overlap in time, even those of one process",
+  ],
+  [
+    flat(put("a"), put("b"), get("a"), get("b"), get("a")).map((record, client) => ({ ...record, client, end: 1e6 })),
+    null,
+  ],
   [events(["write", 0], ["read", 0]), null],
   [events(["cas", [null, 1]]), null],
   [events(["txn", [["r", "x", 1]]]), null],

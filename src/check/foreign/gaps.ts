@@ -18,6 +18,17 @@ const harmless = new Set(
 
 export const isHarmless = (name: string): boolean => harmless.has(name);
 
+/** These are not taken for an optional field either, but their meaning is less certain, so the user is told of them. */
+const circumstance = new RegExp(
+  [
+    "^(?:node|host|server|replica|leader|peer|endpoint|region|zone|dc|datacenter|site)(?:id|name|index|addr|address)?$",
+    "^(?:latency|duration|elapsed|retr[iy]|attempt|trace|span|wall)",
+    "^(?:term|epoch|ballot|meta|tags|labels|level|logger|test|consistency|cached)$",
+  ].join("|"),
+);
+
+const isCircumstance = (name: string): boolean => harmless.has(name) || circumstance.test(name);
+
 /** The usual other names of a field, and its typical values. They decide which of several unused fields a refusal suggests. */
 const likely: Readonly<Record<string, RegExp>> = {
   process: /proc|client|thread|worker|session|pid/,
@@ -29,7 +40,7 @@ const likely: Readonly<Record<string, RegExp>> = {
   call: /call|start|begin|invo|sent/,
   return: /ret|end|finish|stop|done|complet/,
   error: /err|fail|status|code|^rc$/,
-  version: /ver|rev|^if|cond/,
+  version: /(?<!ser|dri|recei)ver$|version|(?<!p)rev$|revision|^if|(?<!se)cond/,
 };
 
 const typical: Readonly<Record<string, (value: unknown) => boolean>> = {
@@ -113,7 +124,8 @@ export class Gaps {
 
   /** Throws a `ParseError` for a record that lacks a required field. */
   refuse(ours: string, unused: readonly Unused[], state = "missing"): never {
-    if (unused.length === 0) return reject(`${ours} is ${state}; allowed: a field named ${ours}`);
+    const usual = ours === "return" ? "the time of the reply in a field named return" : `a field named ${ours}`;
+    if (unused.length === 0) return reject(`${ours} is ${state}; allowed: ${usual}`);
     const others = unused.filter(({ plain }) => !harmless.has(plain));
     const fitting = unused.filter(({ value }) => typical[ours]?.(value));
     const pool = fitting.length > 0 ? fitting : unused;
@@ -145,8 +157,8 @@ export class Gaps {
       let suspect = suspects.get(field.plain);
       if (suspect === null || (suspect === undefined && suspects.size === maxNames)) continue;
       if (isThere) suspects.set(field.plain, null);
-      if (isThere || field.value === null || (harmless.has(field.plain) && !isLikely(ours, field)) || !fits(field))
-        continue;
+      if (isThere || field.value === null || !fits(field)) continue;
+      if (isCircumstance(field.plain) && (ours !== "process" || !isLikely(ours, field))) continue;
       suspect ??= { where: this.where, field, count: 0, values: new Set(), repeats: false };
       suspects.set(field.plain, suspect);
       suspect.count++;

@@ -2,6 +2,8 @@
 import { UsageError } from "../../core/errors.ts";
 import { excerpt } from "../../core/spelling.ts";
 import { plainName, wordOf } from "../../history/events.ts";
+import { textOf } from "../../history/notation.ts";
+import { reject } from "../../history/parse-error.ts";
 import type { Fields } from "../../history/records.ts";
 import { functions } from "../history.ts";
 
@@ -20,6 +22,8 @@ const etcdFields =
     " ",
   );
 const outcomes = ["invoke", "ok", "fail", "info"];
+/** A record is ambiguous if it has one of these in two spellings. */
+const essential = new Set("process type f key value call return input output".split(" "));
 
 /** Parses the arguments of `--fields`. May throw a `UsageError`. */
 export const fieldMapOf = (lists: readonly string[]): FieldMap => {
@@ -100,7 +104,7 @@ export class Names {
     return this.#injectors.size > 0 && this.#injectors.has(String(client).replace(/^:/, ""));
   }
 
-  /** Returns the record with our names. A mapped field replaces one that already has that name. */
+  /** Returns the record with our names. A mapped field replaces one that already has that name. May throw a `ParseError`. */
   renamed(record: Fields): Fields {
     let isRenamed = false;
     for (const name in record) isRenamed ||= this.field(name) !== name;
@@ -109,6 +113,8 @@ export class Names {
     for (const name in record) {
       const ours = this.field(name);
       if (!Object.hasOwn(renamed, ours) || ours !== plainName(name)) renamed[ours] = record[name];
+      else if (essential.has(ours) && !this.isMapped(ours) && textOf(renamed[ours]) !== textOf(record[name]))
+        reject(`${excerpt(name)} repeats ${ours} with another value; allowed: one spelling per field`);
     }
     return renamed;
   }

@@ -10,7 +10,7 @@ import type { Names } from "./names.ts";
 export type Outcome = "ok" | "absent" | "fail" | "info";
 
 const fine = /^(?:ok|success(?:ful)?|succeeded|done|completed?|true|0|2\d\d)$/;
-const noError = /^(?:none|nil|<nil>|null|noerror|false)$/;
+const noError = /^(?:|n\/a|<nil>|false|noerr(?:or)?|(?:e|err|error|status|code)?(?:ok|success|none|nil|null))$/;
 const noKey = /^(?:errnokey|(?:key)?notfound|404)$/;
 const trouble =
   /^(?:err|info$|false$|[345]\d\d$)|error|fail|timeout|timedout|deadline|refused|unknown|abort|unavailable|cancel|maybe|pending|conflict|mismatch|reject|indeterminate|connection/;
@@ -33,7 +33,8 @@ export const isOutcome = (value: unknown): boolean =>
  * for a status that may mean success as well as failure.
  */
 export const outcomeOf = (field: "error" | "status", value: unknown, names: Names): Outcome => {
-  if (value === undefined || value === null || value === "") return "ok";
+  if (value === undefined || value === null || value === "" || (Array.isArray(value) && value.length === 0))
+    return "ok";
   const mapped = names.outcome(value);
   if (mapped !== undefined && mapped !== "invoke") return mapped as Outcome;
   const word = typeof value === "number" && value < 0 ? "error" : wordIn(value);

@@ -7,6 +7,7 @@ import { json } from "../../history/notation.ts";
 import { reject } from "../../history/parse-error.ts";
 import { isMapping, type Fields } from "../../history/records.ts";
 import { UsageError } from "../../core/errors.ts";
+import { excerpt } from "../../core/spelling.ts";
 import { isKey, isLikely, someOf, type Gaps } from "./gaps.ts";
 import { isEmpty, Scope, type Names, type Unused } from "./names.ts";
 import { flagOf, isOutcome, isTrouble, outcomeOf, replyOf } from "./outcomes.ts";
@@ -54,6 +55,13 @@ const outcomeNames = new Set([...results, ...flags, "error", "err", "status", "o
 const observing = new Set<unknown>(["read", "swap", "scan", "txn"]);
 const withValue = new Set<unknown>(["write", "append", "swap", "cas", "scan", "txn"]);
 
+/** If no put succeeds, and this many have an unfamiliar error, it may be the tool's word for success. */
+const minSuspicious = 3;
+
+/** Returns whether a record says in some way that its operation did not complete. */
+export const reportsFailure = ({ value, error, status, flag, unknown }: Answer): boolean =>
+  flag === false || unknown === true || [value, error, status].some((word) => isTrouble(word) || isMapping(word));
+
 const isFlag = ({ value }: Unused): boolean => typeof value === "boolean";
 
 export class Payloads {
@@ -64,6 +72,8 @@ export class Payloads {
   readonly #errors = new Set<string>();
   /** The position of the first put without a value, or null once a put has had one. */
   #valueless: string | null | undefined;
+  /** The first unfamiliar error of a put, and the number of such puts. It is null once a put has succeeded. */
+  #doubted: { readonly where: string; readonly error: unknown; count: number } | null | undefined;
 
   constructor(names: Names, gaps: Gaps, remarks: Set<string>) {
     this.#names = names;
@@ -137,6 +147,8 @@ export class Payloads {
       // An operation that observes nothing may have its outcome as its result.
       if (typeof value === "boolean" && (f === "cas" || value !== argument)) flag ??= value;
       else if (value !== argument && isTrouble(value)) status ??= value;
+      else if (value !== argument && !isEmpty(value) && !isOutcome(value))
+        this.#remarks.add(`the value that ${f === "write" ? "put" : String(f)} returns is not checked`);
       value = undefined;
     }
     if (typeof status === "boolean") [status, flag] = [undefined, flag ?? status];
@@ -228,6 +240,13 @@ export class Payloads {
     else if (unknown === true) type = this.#unknown("unknown: true");
     else if (outcome !== "ok" && !isAbsent) type = this.#unknown(json(word));
     else if (flag === false && f !== "read" && f !== "write") type = f === "cas" ? "fail" : this.#unknown("ok: false");
+    const isUnfamiliar = outcome === "info" && typeof word === "string" && !reportsFailure(answer);
+    if (type === "info" && isUnfamiliar && this.#names.outcome(word) === undefined) {
+      if (f === "read" && !isEmpty(value)) reject(`error is ${json(word)} beside a result; ${this.#meanings(word)}`);
+      if (f === "write" && this.#doubted !== null)
+        (this.#doubted ??= { where: gaps.where, error: word, count: 0 }).count++;
+    } else if (type === "ok" && f === "write") this.#doubted = null;
+    if (isAbsent && !isEmpty(value)) this.#remarks.add("the value of a get that found no key is ignored");
     // `Flags` decides what a false flag means for a get or a put.
     const stated = isSilent ? null : flag;
 
@@ -256,10 +275,18 @@ export class Payloads {
     return "info";
   }
 
+  #meanings(error: unknown): string {
+    const [ok, info] = ["ok", "info"].map((ours) => this.#names.spell(ours, excerpt(String(error))));
+    return `allowed: ${ok} if it means success, or ${info} for an unknown outcome`;
+  }
+
   /** Finishes the history. May throw a `UsageError`. */
   end(): void {
     if (typeof this.#valueless === "string")
       throw new UsageError(`${this.#valueless}: value is missing in every put; allowed: a field named value`);
+    const { where, error, count = 0 } = this.#doubted ?? {};
+    if (count >= minSuspicious)
+      throw new UsageError(`${where}: error is ${json(error)}, and no put succeeds; ${this.#meanings(error)}`);
     if (this.#errors.size > 0) this.#remarks.add(`an error is an unknown outcome (${someOf([...this.#errors])})`);
   }
 }

@@ -10,7 +10,7 @@ import { isMapping, type Fields } from "../../history/records.ts";
 import { etcdOperations, isOfEtcd } from "./etcd.ts";
 import { isTime, type Gaps } from "./gaps.ts";
 import { isEmpty, Scope, type Names } from "./names.ts";
-import { Payloads, type Asked, type Facts } from "./payloads.ts";
+import { Payloads, reportsFailure, type Asked, type Facts } from "./payloads.ts";
 
 /** An event in our format, and what that format cannot express. */
 export type Translated = Fields & { readonly facts?: Facts };
@@ -79,14 +79,18 @@ export class Porcupine {
 
     const unused = record.unused();
     this.#gaps.note(unused);
-    this.#gaps.expect("return", back !== undefined, unused, isTime);
+    // Go writes 0 or null for a field that was never set.
+    const lacksReturn = !hasReturned && isEmpty(back);
+    this.#gaps.expect("return", !lacksReturn, unused, isTime);
     this.#gaps.expect("process", client !== undefined, unused, ({ value }) => typeof value !== "object");
     if (hasReturned && input !== undefined)
       this.#gaps.expect("output", output !== undefined, unused, ({ value }) => isMapping(value));
-    if (back === undefined) {
-      if (!isEmpty(answer?.value)) this.#gaps.refuse("return", unused, "missing beside a result");
+    if (lacksReturn) {
+      const isExplained = back !== undefined && answer !== undefined && reportsFailure(answer);
+      if (!isEmpty(answer?.value) && !isExplained) this.#gaps.refuse("return", unused, `${json(back)} beside a result`);
       this.#remarks.add("an operation without a return has an unknown outcome");
-    }
+    } else if (!hasReturned && !isEmpty(answer?.value))
+      this.#remarks.add(`a result is ignored if its return is ${json(back)}`);
     if (client === undefined) this.#remarks.add("an operation without a client is by process 0");
 
     const process = client ?? 0;
