@@ -45,6 +45,9 @@ export const inheritedScratch = (first: number): (number | "ignore")[] => {
 /** The version of each input that this thread has converted. A load process outlives a command, and may see edits. */
 const versions = new Map<string, string>();
 
+/** The pipes that this thread has read. */
+const drained = new Set<string>();
+
 const versionOf = (file: string): string => {
   try {
     const stats = statSync(file);
@@ -59,6 +62,10 @@ export const converted = (key: string, file: string, convert: (scratch: Scratch)
   const version = versionOf(file);
   const known = published()[key];
   if (known !== undefined && (versions.get(key) ?? version) === version) return scratchOf(known);
+  if (drained.has(file))
+    throw new UsageError(
+      `${file}: a pipe can be read only once; allowed: a file, if the runs read it with different options`,
+    );
   const handles: Handles = {};
   try {
     convert(scratchOf(handles));
@@ -70,6 +77,7 @@ export const converted = (key: string, file: string, convert: (scratch: Scratch)
     throw error;
   }
   versions.set(key, version);
+  if (version === "a pipe") drained.add(file);
   process.env[variable] = JSON.stringify({ ...published(), [key]: handles });
   return scratchOf(handles);
 };

@@ -1,5 +1,5 @@
 /** Tests how hosts stream large files, with traces as the example. */
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -32,6 +32,18 @@ test("a missing file or temporary folder is refused in one line", () => {
   expect(() => openedFile(`${file}.not`)).toThrow(/^cannot read \S+: there is no such file$/);
   useTemporary(`${file}.not`);
   expect(() => openedFile(file)).toThrow(/cannot write a temporary copy in \S+ \(ENOENT\); allowed: .* TMPDIR$/);
+});
+
+test("a pipe that is needed with two settings is refused for that reason", () => {
+  const pipe = join(folderWith(), "pipe");
+  spawnSync("mkfifo", [pipe]);
+  spawn("cp", [saved("op,key,size\nset,a,20\n"), pipe]);
+  expect(replayed(openedFile(pipe), 1)).toEqual(["put a 20B"]);
+  expect(replayed(openedFile(pipe), 1)).toEqual(["put a 20B"]);
+  // This writer keeps the test from blocking if the pipe is opened again.
+  const writer = spawn("cp", [saved(""), pipe]);
+  onTestFinished(() => void writer.kill());
+  expect(() => openedFile(pipe, { maxValueBytes: "10" })).toThrow(/a pipe can be read only once; allowed: a file/);
 });
 
 test("a long line is split only outside quotes, and later lines keep their numbers", () => {
