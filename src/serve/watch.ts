@@ -8,6 +8,7 @@ import { majorities, type Quorums } from "../faults/quorums.ts";
 import type { Fault } from "../faults/scenario.ts";
 import type { Listening } from "../plan/listening.ts";
 import type { Plan, PlannedRun } from "../plan/plan.ts";
+import { plural } from "../report/text.ts";
 import { version } from "../result/environment.ts";
 import type { RunHooks } from "../runtime/coordinator/outcome.ts";
 import { membersAtFirst } from "../runtime/node/members.ts";
@@ -30,7 +31,7 @@ export class WatchedRuns {
       this.#current.monitor,
       {
         title: this.#current.title,
-        subtitle: `benchmark · ${plan.transport} · ${plan.clientsPerSite} clients per site · ${this.doing}`,
+        subtitle: `benchmark · ${plan.transport} · ${plural(plan.clientsPerSite, "client")} per site · ${this.doing}`,
         steps: [],
         changing: false,
         processes: [],

@@ -53,6 +53,7 @@ describe("preconditions", () => {
     [{ "If-None-Match": "ETAG" }, 304, 412],
     [{ "If-None-Match": '"x", W/ETAG' }, 304, 412],
     [{ "If-None-Match": "*" }, 304, 412],
+    [{ "If-None-Match": '"REVISION"' }, 200, 412],
     [{ "If-None-Match": '"99999", FOREIGN' }, 200, 200],
     [{ "If-None-Match": "*, ETAG" }, 200, 400],
     [{ "If-Match": '"x"', "If-None-Match": "ETAG" }, 412, 412],

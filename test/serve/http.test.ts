@@ -1,4 +1,6 @@
 /** The parts of the HTTP service that need no replicas. */
+import { connect } from "node:net";
+import { text as textOf } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { listeningOf } from "../../src/plan/listening.ts";
@@ -52,4 +54,25 @@ test("the socket's timeout spares a request that waits for its reply, but ends a
   const response = await fetch(url);
   expect(response.status).toBe(200);
   await expect(response.text()).rejects.toThrow("terminated");
+});
+
+test.each([
+  ["OPTIONS *", "", /^HTTP\/1.1 204/],
+  ["OPTIONS /", "Origin: http://localhost\r\n", /^HTTP\/1.1 204.*allow: GET, HEAD, OPTIONS/is],
+  ["POST /", "", /^HTTP\/1.1 405.*allow: GET, HEAD, OPTIONS/is],
+  ["GET /", 'If-Match: "1"\r\n', /^HTTP\/1.1 412/],
+  ["BREW /", "", /^HTTP\/1.1 501.*allowed: GET/s],
+  ["PUT /k", "Expect: nothing\r\n", /^HTTP\/1.1 417.*allowed: 100-continue/s],
+  ["PUT /k", "Transfer-Encoding: gzip, chunked\r\n\r\n0\r\n", /^HTTP\/1.1 501.*allowed: chunked/s],
+  ["PUT /k", "Transfer-Encoding: Chunked\r\n\r\n0\r\n", /^HTTP\/1.1 200/],
+])("%s with %j gets the status that HTTP prescribes", async (line, rest, expected) => {
+  const server = new HttpServer(listeningOf({}, 0));
+  server.api.addFile("/", "page", "text/html");
+  server.api.add({ method: "put", path: "/k", role: null, bytes: true }, (c) => c.json({}));
+  server.api.finish("test", "1");
+  const { hostname, port } = new URL(await server.listen());
+  onTestFinished(() => server.close(0));
+  const socket = connect(Number(port), hostname);
+  socket.write(`${line} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n${rest}\r\n`);
+  expect(await textOf(socket)).toMatch(expected);
 });

@@ -59,6 +59,7 @@ export class Api {
   readonly app = new Hono<{ Bindings: Context["env"] }>();
   readonly #guard: Guard;
   readonly #routes: AnyRoute[] = [];
+  readonly #files: string[] = [];
 
   constructor(guard: Guard) {
     this.#guard = guard;
@@ -88,6 +89,12 @@ export class Api {
     });
   }
 
+  /** Serves a file of the dashboard. It needs no token, and is not part of the OpenAPI document. */
+  addFile(path: string, text: string, type: string): void {
+    this.#files.push(path);
+    this.app.get(path, conditionalReads, (c) => c.body(text, 200, { "Content-Type": `${type}; charset=utf-8` }));
+  }
+
   /**
    * Adds `/openapi.json`, and refuses methods that a path does not have. It must be called after all routes are added.
    */
@@ -98,7 +105,8 @@ export class Api {
       document ??= documentOf(this.#routes, title, version);
       return c.json(document);
     });
-    for (const [path, routes] of Map.groupBy(this.#routes, (route) => route.path)) {
+    const all = [...this.#routes, ...this.#files.map((path) => ({ method: "get", path }))];
+    for (const [path, routes] of Map.groupBy(all, (route) => route.path)) {
       const methods = routes.map(({ method }) => (method === "get" ? "GET, HEAD" : method.toUpperCase()));
       const allowed = [...methods, "OPTIONS"].join(", ");
       this.app.all(patternOf(path), (c) => {

@@ -29,7 +29,8 @@ export const crossOrigin = (origins: readonly string[]): MiddlewareHandler<{ Bin
   return (c, next) => {
     if (c.req.method !== "OPTIONS") return origins.length === 0 ? next() : withHeaders(c, next);
     const origin = c.req.header("Origin");
-    if (origin === undefined) return next();
+    // Only a preflight request has both headers.
+    if (origin === undefined || c.req.header("Access-Control-Request-Method") === undefined) return next();
     if (!allows(origins, origin)) throw refusedOrigin(origin);
     return withHeaders(c, next);
   };

@@ -56,8 +56,10 @@ const errors: Record<Reason, readonly [meaning: string, fields?: z.ZodRawShape, 
       [...cursorHeaders, "Idempotent-Replayed", "ETag"],
     ],
     "too-large": ["A key, a value, the body or the reply exceeds its limit.", {}, cursorHeaders],
+    "expectation-failed": ["Expect has another value than 100-continue."],
     "idempotency-key-reused": ["Another request had this Idempotency-Key.", {}, ["Paxbench-Replica"]],
     "headers-too-large": ["The URL and the headers exceed their limit."],
+    "not-implemented": ["The method or the Transfer-Encoding is unknown."],
     unavailable: [
       "The request was not accepted, because there is no quorum or the gateway is overloaded or stopping.",
       { healthy: z.literal(false).optional().describe("Only /health has this field.") },
@@ -99,7 +101,7 @@ const event = z
 const overview = [
   "Every GET route also answers HEAD, and every path answers OPTIONS. Other methods get 405 with an Allow header.",
   "A cursor is a revision together with the identity of its store. Wherever one is accepted, so is a plain revision.",
-  "Range is ignored, and a write with Content-Range gets 400. The dashboard is at /.",
+  "Range and Content-Encoding are ignored, and a write with Content-Range gets 400. The dashboard is at /.",
 ].join(" ");
 
 const json = (schema: z.ZodType) => ({ "application/json": { schema } });
@@ -128,6 +130,7 @@ const responsesOf = (route: AnyRoute): RouteConfig["responses"] => {
       ? "The request was accepted."
       : "The request succeeded.";
   const reasons: Reason[] = ["bad-request", "timeout", "too-large", "headers-too-large", "unavailable", ...refusals];
+  reasons.push("expectation-failed", "not-implemented");
   if (role !== null) reasons.push("unauthorized", "forbidden");
   if (method === "get") reasons.push("condition-failed");
   return {

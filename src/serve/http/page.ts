@@ -92,10 +92,7 @@ export const addPage = (
   shown: () => [Monitor, About],
   traffic?: Traffic,
 ): void => {
-  for (const [path, [url, type]] of Object.entries(files)) {
-    const text = readFileSync(new URL(url), "utf8");
-    api.app.get(path, (c) => c.body(text, 200, { "Content-Type": `${type}; charset=utf-8` }));
-  }
+  for (const [path, [url, type]] of Object.entries(files)) api.addFile(path, readFileSync(new URL(url), "utf8"), type);
   const common = { method: "get", role: "read" } as const;
   api.add({ ...common, path: "/v1/cluster", summary: "What the page shows", answer: view }, (c) => {
     const [monitor, { processes, ...about }] = shown();

@@ -67,10 +67,10 @@ export const conditionalReads: MiddlewareHandler<{ Bindings: Context["env"] }> =
   const isMatched = (header: Header): boolean | undefined => {
     const value = c.req.header(header);
     if (value === undefined) return undefined;
-    return (
-      value === "*" ||
-      (current !== undefined && (cursorsOf(header, value) ?? []).some((each) => matches(each, current)))
-    );
+    // A plain revision may be the ETag of an earlier store, and 304 would then confirm a value that this one never had.
+    const isSame = (each: Cursor): boolean =>
+      current !== undefined && matches(each, current) && (header === "If-Match" || each.store === current.store);
+    return value === "*" || (cursorsOf(header, value) ?? []).some(isSame);
   };
   const hasFailed = isMatched("If-Match") === false;
   if (!hasFailed && isMatched("If-None-Match") !== true) return;

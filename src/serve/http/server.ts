@@ -21,6 +21,7 @@ import { secureHeaders } from "hono/secure-headers";
 import { WebSocketServer } from "ws";
 import { UsageError } from "../../core/errors.ts";
 import { mebibyte } from "../../core/option.ts";
+import { excerpt } from "../../core/spelling.ts";
 import { serviceLimits } from "../../machines/service/calls.ts";
 import type { Listening } from "../../plan/listening.ts";
 import { Refusal, statuses } from "../refusal.ts";
@@ -72,11 +73,16 @@ export class HttpServer {
     };
     const { fetch } = this.api.app;
     // The adapter's own listener refuses a bad URL without a body.
-    const listener = getRequestListener(fetch, { errorHandler: refuseUrl });
+    const adapter = getRequestListener(fetch, { errorHandler: refuseUrl });
+    const listener = (request: IncomingMessage, response: ServerResponse): void => {
+      // The adapter accepts only paths, but OPTIONS may also ask about the server as a whole.
+      if (request.method === "OPTIONS" && request.url === "*") response.writeHead(204).end();
+      else void adapter(request, response);
+    };
     const create: typeof createSecureServer = secure === null ? (createServer as never) : createSecureServer;
     this.#server = createAdaptorServer({
       fetch,
-      createServer: (() => create(serverOptions, (...pair) => void listener(...pair))) as typeof createSecureServer,
+      createServer: (() => create(serverOptions, listener)) as typeof createSecureServer,
       websocket: { server: this.#sockets as WebSocketServerLike },
     }) as Server;
     this.#server.maxConnections = maxConnections;
@@ -86,6 +92,10 @@ export class HttpServer {
       responses.set(socket, response);
       // A request may wait for the replicas as long as --timeout says, during which the socket is silent too.
       response.on("timeout", () => response.headersSent && socket.destroy());
+    });
+    this.#server.on("checkExpectation", (_, response) => {
+      const { reason, body } = new Refusal("expectation-failed", "Expect: allowed: 100-continue");
+      response.writeHead(statuses[reason], { "Content-Type": "application/json" }).end(JSON.stringify(body));
     });
     this.#server.on("clientError", (error, socket) => {
       const response = responses.get(socket);
@@ -132,6 +142,9 @@ export class HttpServer {
       if (this.#isClosing)
         throw new Refusal("unavailable", "the service is stopping, and this request was not accepted");
       const { "transfer-encoding": chunked, "content-length": declared = 0 } = c.env.incoming.headers;
+      // Node removes only the chunks, so a value would be stored with any other transfer coding still applied.
+      if (chunked !== undefined && chunked.toLowerCase() !== "chunked")
+        throw new Refusal("not-implemented", `Transfer-Encoding ${excerpt(chunked)}: allowed: chunked`);
       const length = chunked === undefined ? Number(declared) : maxBody;
       if (length > maxBody) tooLarge();
       // An unauthorized client must not use up the budget.
@@ -168,6 +181,8 @@ const refusalOf = ({ code, message }: NodeJS.ErrnoException): Refusal => {
     const limits = `${headTimeout / 1000} s for the headers, and ${requestTimeout / 1000} s in all`;
     return new Refusal("timeout", `the request did not arrive in time; allowed: ${limits}`);
   }
+  if (code === "HPE_INVALID_METHOD")
+    return new Refusal("not-implemented", "unknown method; allowed: GET, HEAD, PUT, POST, DELETE, OPTIONS");
   const allowed =
     code === "HPE_INVALID_URL"
       ? "a percent-encoded URL, such as caf%C3%A9 for café"

@@ -44,6 +44,7 @@ const drawMarks = (plot, { events }) => {
   const { ctx, bbox } = plot;
   const scale = devicePixelRatio;
   const free = Array.from({ length: rows }, () => Infinity);
+  const labels = [];
   ctx.save();
   Object.assign(ctx, { font: `${11 * scale}px ${font}`, textAlign: "right", textBaseline: "top", lineWidth: scale });
   for (const { time, kind, mark } of events.toReversed()) {
@@ -59,8 +60,14 @@ const drawMarks = (plot, { events }) => {
     ctx.lineTo(x, bbox.top + bbox.height);
     ctx.stroke();
     if (row < 0) continue;
-    ctx.fillText(mark, x - 3 * scale, top);
+    labels.push({ mark, left, right: x - 3 * scale, top, colour: ctx.fillStyle });
     free[row] = left;
+  }
+  // The labels come last and clear their background, because the lines of higher rows cross them.
+  for (const { mark, left, right, top, colour } of labels) {
+    ctx.clearRect(left + 2 * scale, top, right - left - 2 * scale, (rowHeight - 1) * scale);
+    ctx.fillStyle = colour;
+    ctx.fillText(mark, right, top);
   }
   ctx.restore();
 };

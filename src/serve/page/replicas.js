@@ -29,7 +29,7 @@ const Replica = ({ shown }) => {
       <dt>requests</dt><dd class="handled">${count.format(handled)}</dd>
       <dt>requests/s</dt><dd>${runs(shown) ? count.format(handledPerSec) : "–"}</dd>
     </dl>
-    <p class="status">${runs(shown) && Object.entries(status).map(([name, value]) => html`<span>${name} <b>${String(value)}</b></span> `)}</p>
+    <p class="status">${runs(shown) && Object.entries(status).map(([name, value]) => html`<span>${name} <b>${String(value) || "–"}</b></span> `)}</p>
     <p class="buttons">
       ${
         process !== null &&
