@@ -50,9 +50,15 @@ const conditions = (runs: readonly RunResult[]): string[] => {
   return [
     workloads.join(" or "),
     names(({ transport, topology }) => (topology === null ? transport : `${transport} on ${topology}`)),
-    `${range(runs.map(({ replicas }) => replicas))} replicas`,
+    counted(
+      runs.map(({ replicas }) => replicas),
+      "replica",
+    ),
     ...(led.length === 0 ? [] : [`${leaderTitle(led)} ${names(({ leader }) => leader, led)}`]),
-    `${offered}${range(runs.map(({ clientsPerSite }) => clientsPerSite))} clients per site`,
+    `${offered}${counted(
+      runs.map(({ clientsPerSite }) => clientsPerSite),
+      "client",
+    )} per site`,
     ...(runs.some(({ scenario }) => scenario) ? [`scenario ${names(({ scenario }) => scenario ?? "none")}`] : []),
     `${range(runs.map(({ durationMs }) => Number((durationMs / 1000).toPrecision(4))))} s`,
     `seed ${range(runs.map(({ seed }) => seed))}`,
@@ -70,6 +76,9 @@ const range = (values: readonly number[], text: (value: number) => string = Stri
   const rising = distinct(values).sort((a, b) => a - b);
   return rising.length <= 2 ? rising.map(text).join(" or ") : `${text(rising[0]!)} to ${text(rising.at(-1)!)}`;
 };
+
+const counted = (values: readonly number[], noun: string): string =>
+  `${range(values)} ${noun}${values.every((value) => value === 1) ? "" : "s"}`;
 
 const byProtocol = (runs: readonly RunResult[]): NamedRuns[] =>
   [...Map.groupBy(runs, ({ protocol }) => protocol)].map(([name, own]) => ({ name, runs: own }));

@@ -32,12 +32,13 @@ export function caveatsOf(series: readonly NamedRuns[]): string[] {
     if (!runs.some(applies)) return [];
     return [runs.every(applies) && series.length === 1 ? text : `${text}: ${scopeOf(series, applies)}`];
   };
+  const unbounded = `without CPU costs (--costs) ${unsaturable(runs)} can saturate`;
   const rules = distinct(runs.flatMap(rulesOf));
   const noise = rules.filter((rule) => noiseCauses.has(rule));
   const detours = Map.groupBy(runs.flatMap(detoursOf), ({ text }) => text);
   return [
     ...note("limited by the load generator, so the protocol was not saturated", isGeneratorLimited),
-    ...note(`without CPU costs (--costs) ${unsaturable(runs)} can saturate`, cannotSaturate),
+    ...(runs.length > 0 && runs.every(cannotSaturate) ? [unbounded] : note(unbounded, cannotSaturate)),
     ...unequalTuning(runs),
     ...note(`noisy (${noise.map((rule) => noiseCauses.get(rule)).join(", ")})`, (run) =>
       rulesOf(run).some((rule) => noiseCauses.has(rule)),

@@ -181,16 +181,21 @@ const nameOf = (run: RunResult, ignored: readonly Difference[]): string => {
     conditions.has(name) ? before + conditions.get(name)! + after : "";
   const options = (owner: string, entries: readonly [string, unknown][]): string[] =>
     entries.map(([name]) => part(`${owner}.${name}`, `${name}=`));
+  const counted = (name: string, rest = ""): string =>
+    part(name, "", ` ${conditions.get(name) === "1" ? name.slice(0, -1) : name}${rest}`);
+  const parameters = options("workload", Object.entries(parametersOf(run.workload)));
+  // A parameter such as conflict=0.3 already names its workload.
+  const workload = conditions.has(`workload.${run.workload.name}`) ? "" : part("workload");
   return [
     part("protocol"),
     part("transport") + part("topology", " on ") + part("distances", " (", ")"),
-    part("replicas", "", " replicas") + part("sites", " at "),
+    counted("replicas") + part("sites", " at "),
     part("leader", "leader "),
-    part("clients", "", " clients per site"),
+    counted("clients", " per site"),
     part("rate", "", " ops/s"),
     part("arrivals"),
     part("outstanding", "", " outstanding"),
-    [part("workload"), ...options("workload", Object.entries(parametersOf(run.workload)))].filter(Boolean).join(" "),
+    [workload, ...parameters].filter(Boolean).join(" "),
     ...options("options", sweptOptions(run)),
     part("costs", "costs "),
     part("scenario", "scenario ") + part("steps", " (", ")"),

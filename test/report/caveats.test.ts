@@ -192,7 +192,8 @@ test.each([
   [{ simulated: false }, []],
   [{ varied: { conflict: 1 } }, []],
 ])("rising load with %o is noted as %o", (changes, notes) => {
-  expect(caveatsOf([{ name: "A", runs: grid(0, () => changes) }])).toEqual(notes);
+  const series = ["A", "B"].map((name, id) => ({ name, runs: grid(id, () => changes) }));
+  expect([caveatsOf(series.slice(0, 1)), caveatsOf(series)]).toEqual([notes, notes]);
 });
 
 test.each([

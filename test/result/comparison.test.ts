@@ -84,13 +84,18 @@ test("points are matched by what they have in common; what only one side has is 
   const b = [run(0, { seed: 9 }), run(2)];
   const { points, unmatched } = compareResults(a, b);
   expect(points.map(({ point }) => point)).toEqual([
-    "protocol-0, sim on world, 5 replicas, leader Virginia, 10 clients per site, conflict conflict=0.3, 10 s",
+    "protocol-0, sim on world, 5 replicas, leader Virginia, 10 clients per site, conflict=0.3, 10 s",
   ]);
   expect(unmatched.map(({ side, point }) => `${side}: ${point.split(",")[0]}`)).toEqual([
     "A: protocol-1",
     "A: protocol-0",
     "B: protocol-2",
   ]);
+});
+
+test("a label counts one client in the singular", () => {
+  const runs = [run(0, { clientsPerSite: 1 })];
+  expect(compareResults(runs, runs).points[0]!.point).toContain(", 1 client per site, ");
 });
 
 test("where some runs answered nothing, the others are not compared in their place", () => {
