@@ -268,6 +268,7 @@ export class HistoryReader {
     else this.#complete(slot, open, type, f, key, event.value, time, event.position);
     if (facts === undefined) return;
     const operation = open ?? this.#open.get(slot)!;
+    if (operation.f === "scan" && open === undefined) operation.end = facts.before;
     this.#versions.add(operation, facts, open === undefined);
     if (facts.flag !== undefined) this.#flags.add(operation, facts.flag);
   }

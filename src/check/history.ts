@@ -71,6 +71,8 @@ export interface ScanOperation extends Call {
   readonly f: "scan";
   readonly key: string;
   readonly value: number;
+  /** If this is set, the scan reads only keys before it. A scan of several partitions is one such scan for each. */
+  readonly end?: string | undefined;
   readonly expected: null;
   /** This is null if the scan did not return. */
   readonly result: readonly (readonly [key: string, value: Value])[] | null;

@@ -33,7 +33,7 @@ export class JournalLoss {
   /** Replaces the violations since the loss. `replicas` are those that are up and have had time to catch up. */
   attribute(
     verdicts: Verdicts,
-    ledger: Ledger,
+    ledger: Pick<Ledger, "lost">,
     replicas: readonly ReplicaId[],
     durability: keyof typeof survival,
   ): Verdicts {

@@ -50,6 +50,13 @@ interface Fingerprint {
   high: number;
 }
 
+interface LedgerSettings {
+  /** Replicas may execute everything again from the start, so the whole history must be kept. */
+  readonly restarts: boolean;
+  /** The ledgers of a range share what clients have had acknowledged. */
+  readonly acknowledged?: Map<number, number>;
+}
+
 export class Ledger {
   readonly violations: Violation[] = [];
   /** The number of violations of each check. */
@@ -70,14 +77,14 @@ export class Ledger {
   /** The members after each change, and the replica that reported them first, for the error message. */
   readonly #changes: { readonly members: ReplicaSet; readonly by: ReplicaId }[] = [];
   /** For each client, how many of its first requests were acknowledged. */
-  readonly #acknowledged = new Map<number, number>();
+  readonly #acknowledged: Map<number, number>;
   /** The requests that each replica has executed. */
   readonly #executed: SequenceSets[];
   /** The same for incarnations that have ended. */
   readonly #executedBefore: SequenceSets[] = [];
 
-  /** With `restarts`, replicas may execute everything again from the start, so the whole history must be kept. */
-  constructor(replicas: number, { restarts }: { readonly restarts: boolean }) {
+  constructor(replicas: number, { restarts, acknowledged = new Map() }: LedgerSettings) {
+    this.#acknowledged = acknowledged;
     this.#everyone = firstReplicas(replicas);
     this.#keepAll = restarts;
     this.#executed = Array.from({ length: replicas }, () => new SequenceSets());

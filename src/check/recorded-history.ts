@@ -62,12 +62,13 @@ export class RecordedHistory {
     this.#room = room;
   }
 
-  /** Records a call. A client has one operation open at a time. */
-  called(client: number, operation: Operation, now: Micros): void {
+  /** Records a call. A client has one operation open at a time. A scan reads only keys before `end`. */
+  called(client: number, operation: Operation, now: Micros, end?: string): void {
     if (this.#room < 0) return;
     const process = this.#processes.get(client) ?? client;
     const call = { client: process, called: this.#line++, returned: Infinity, calledAt: now * 1000, returnedAt: null };
-    const entry: Recorded = { asked: operation, recorded: { ...call, ...contentOf(operation) }, ended: null };
+    const recorded = { ...call, ...contentOf(operation), ...(end !== undefined && { end }) };
+    const entry: Recorded = { asked: operation, recorded, ended: null };
     this.#all.push(entry);
     this.#open.set(client, entry);
     this.#room -= lineLength + lengthOf(operation);
@@ -134,8 +135,19 @@ export class RecordedHistory {
     const lines: string[] = [];
     for (const { recorded, ended } of this.#all) {
       const { client, f, key, called, returned, calledAt, returnedAt } = recorded;
+      const end = f === "scan" ? recorded.end : undefined;
       const line = (at: number, type: string, value: unknown, time: number | null, position?: number): void => {
-        lines[at - 1] = JSON.stringify({ index: at - 1, process: client, type, f, key, value, time, position });
+        lines[at - 1] = JSON.stringify({
+          index: at - 1,
+          process: client,
+          type,
+          f,
+          key,
+          before: end,
+          value,
+          time,
+          position,
+        });
       };
       line(called, "invoke", callValue(recorded), calledAt);
       if (ended !== null) line(ended.at, ended.type, callValue(recorded), ended.time);

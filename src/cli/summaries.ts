@@ -16,6 +16,7 @@ export const summaries = {
   fuzz: "Search for bugs in a protocol with simulated runs under random faults.",
   serve: "Run a replicated key-value store with a REST API and a web page.",
   replica: "Run one replica of a cluster.",
+  manager: "Run one node of the manager of a cluster with partitions.",
   load: "Run one load generator of a cluster.",
   members: "Show or change the members of a running cluster.",
   calibrate: "Measure this machine's CPU costs for the simulator.",

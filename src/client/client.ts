@@ -6,17 +6,18 @@
 import { UsageError } from "../core/errors.ts";
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import { isOperation, type Operation, type OperationResult } from "../core/operation.ts";
+import type { RangeId } from "../core/ranges.ts";
 import type { ResponseHeader } from "../core/read-kind.ts";
 import type { Request } from "../core/request.ts";
 import type { DrawKind, OperationSource } from "../core/workload.ts";
-import { groupOf, type GroupId } from "../group/spec.ts";
+import type { GroupId } from "../group/spec.ts";
 import type { Route } from "./route.ts";
 import { Session, type ReadObserver } from "./session.ts";
 import type { Think } from "./think.ts";
 
 /** Gives clients their timers and their network. One host can serve many clients, which it tells apart by `index`. */
 export interface ClientHost {
-  /** One for each group. Without them, reads go through the log. */
+  /** One for each range. Without them, reads go through the log. */
   readonly readObservers?: readonly ReadObserver[];
   /** Returns false if a request to this replica would certainly be lost. */
   reachable(replica: ReplicaId, index: number, group: GroupId): boolean;
@@ -35,6 +36,8 @@ export interface ClientHost {
     sinceSent: Micros,
     index: number,
   ): void;
+  /** One part of an operation on several ranges is done. `began` follows for the next, and `completed` for the last. */
+  completedPart?(request: Request, result: OperationResult, index: number): void;
   /** A write is being sent again, although an earlier attempt may have taken effect. */
   repeated?(index: number, group: GroupId): void;
   /** The open request was given up, and has certainly taken no effect. */
@@ -56,27 +59,25 @@ const invalidDraw = (draw: unknown, request: number): UsageError =>
   );
 
 /**
- * A client has a route and a session for each group. Thousands of clients take turns, so each object that a request
- * touches is a cache miss. That is why a client is itself its session with the first group.
+ * This is the client of one group; routed-client.ts extends it to several. Thousands of clients take turns, so each object
+ * that a request touches is a cache miss. That is why a client is its own session.
  */
 export class Client extends Session {
   /** The group of the latest request, with its session and route. */
   group: GroupId = 0;
   session: Session = this;
-  #route: Route;
-  /** This is null if there is only one group. */
-  readonly #groups: readonly { readonly session: Session; readonly route: Route }[] | null;
+  protected route: Route;
   readonly #source: OperationSource;
-  readonly #timeout: Micros;
-  readonly #host: ClientHost;
-  readonly #index: number;
+  protected readonly timeout: Micros;
+  protected readonly host: ClientHost;
+  protected readonly index: number;
   readonly #think: Think | null;
   /** The requests that the client has begun, and those that were answered. */
   requests = 0;
   answered = 0;
-  #open: Request | null = null;
+  protected open: Request | null = null;
   /** The attempts at the open request that were not rejected. Each of them may have taken effect, or may yet. */
-  #outstanding = 0;
+  protected outstanding = 0;
   #shared = false;
   /** The kind of the latest request, if its workload names one. */
   kind: DrawKind | undefined;
@@ -85,14 +86,14 @@ export class Client extends Session {
   /** The replica that got the latest attempt. */
   #asked: ReplicaId = -1;
   /** That replica has rejected the attempt. It is alive, so the client does not avoid it afterwards. */
-  #rejected = false;
+  protected wasRejected = false;
   #isClosedLoop = false;
   #stopped = false;
-  #givenUp = false;
+  protected hasGivenUp = false;
 
   constructor(
     number: number,
-    routes: readonly Route[],
+    route: Route,
     source: OperationSource,
     timeout: Micros,
     host: ClientHost,
@@ -100,25 +101,22 @@ export class Client extends Session {
     think: Think | null = null,
   ) {
     super(number, host.readObservers?.[0]);
-    const sessionOf = (group: GroupId): Session =>
-      group === 0 ? this : new Session(number, host.readObservers?.[group]);
-    this.#groups = routes.length === 1 ? null : routes.map((route, group) => ({ session: sessionOf(group), route }));
-    this.#route = routes[0]!;
+    this.route = route;
     this.#source = source;
-    this.#timeout = timeout;
-    this.#host = host;
-    this.#index = index;
+    this.timeout = timeout;
+    this.host = host;
+    this.index = index;
     this.#think = think;
   }
 
   /** Returns true while a request is open, so that its outcome is unknown. */
   get busy(): boolean {
-    return this.#open !== null;
+    return this.open !== null;
   }
 
-  /** See `Session.acknowledged`. */
-  acknowledgedBy(group: GroupId): number {
-    return (this.#groups?.[group]!.session ?? this).acknowledged;
+  /** See `Session.acknowledged`. A group without partitions has only range 0. */
+  acknowledgedBy(_range: RangeId): number {
+    return this.acknowledged;
   }
 
   /** Begins a closed loop with its first request. */
@@ -145,85 +143,121 @@ export class Client extends Session {
   /** Makes no further attempt. The open request fails once all its attempts are rejected; until then it stays open. */
   giveUp(): void {
     this.#stopped = true;
-    this.#givenUp = true;
-    this.#host.clearTimer(this.#index);
+    this.hasGivenUp = true;
+    this.host.clearTimer(this.index);
     this.#failIfRejected();
   }
 
   /** A null `result` is a rejection. A reply to any attempt at the open request counts, and all others are ignored. */
-  reply(sequence: number, result: OperationResult | null, now: Micros, header?: ResponseHeader, group = 0): void {
-    const open = this.#open;
+  reply(
+    sequence: number,
+    result: OperationResult | null,
+    now: Micros,
+    header?: ResponseHeader,
+    _group?: GroupId,
+    _range?: RangeId,
+  ): void {
+    const open = this.open;
     const { session } = this;
-    if (open === null || sequence !== session.sequence || group !== this.group) return;
-    if (result === null) return this.#onRejection();
-    this.#rejected = false;
-    this.#open = null;
-    this.answered++;
+    if (open === null || sequence !== session.sequence) return;
+    if (result === null) return this.onRejection();
+    this.wasRejected = false;
+    this.open = null;
     session.onReply(open, result, header);
-    this.#host.clearTimer(this.#index);
-    this.#host.completed(open, result, now - this.#due, this.#shared, now - this.#sent, this.#index);
-    if (this.#isClosedLoop) this.#continueLoop(now);
+    this.finish(open, result, now);
   }
 
   /** Drops the open request, whose outcome will never be known. */
   abandon(now: Micros): void {
-    this.#open = null;
-    this.#rejected = false;
-    this.#host.clearTimer(this.#index);
+    this.open = null;
+    this.wasRejected = false;
+    this.host.clearTimer(this.index);
     if (this.#isClosedLoop) this.#continueLoop(now);
   }
 
   /** The connection to this replica of `this.group` has broken, so a request that is open there moves on at once. */
   disconnected(replica: ReplicaId): void {
-    if (this.#open === null || this.#givenUp || this.#asked !== replica) return;
+    if (this.open === null || this.hasGivenUp || this.#asked !== replica) return;
     // Another session with the same route may have learned that the replica is no longer a member.
-    this.#send(this.#open, Math.max(0, this.#askedIndex));
+    this.#send(this.open, Math.max(0, this.#askedIndex));
   }
 
   /** Resends a request that is open at a removed replica, because that replica may never learn its outcome. */
   membersChanged(): void {
-    if (this.#open !== null && !this.#givenUp && this.#askedIndex < 0) this.#send(this.#open, 0);
+    if (this.open !== null && !this.hasGivenUp && this.#askedIndex < 0) this.#send(this.open, 0);
   }
 
   /** Resends the open request if the route's new hint names another replica for it. */
   hintChanged(now: Micros): void {
-    const open = this.#open;
-    if (open === null || this.#givenUp) return;
-    const hinted = this.#route.hintedIndex(open, now);
+    const open = this.open;
+    if (open === null || this.hasGivenUp) return;
+    const hinted = this.route.hintedIndex(open, now);
     if (hinted >= 0 && hinted !== this.#askedIndex) this.#send(open, hinted);
   }
 
   /** Sends the open request to the next replica. If none is open, the think time is over. */
   timer(now: Micros): void {
-    if (this.#givenUp) return;
-    if (this.#open === null) return this.#next(now, now);
-    const route = this.#route;
+    if (this.hasGivenUp) return;
+    if (this.open === null) return this.#next(now, now);
+    const route = this.route;
     const next = (this.#askedIndex + 1) % route.replicas.length;
-    if (!this.#rejected) {
+    if (!this.wasRejected) {
       route.preferred = next;
       route.failedOverAt = null;
-      if (route.hintedIndex(this.#open, now) === this.#askedIndex)
-        route.ignoresHintUntil = now + failbackTimeouts * this.#timeout;
+      if (route.hintedIndex(this.open, now) === this.#askedIndex)
+        route.ignoresHintUntil = now + failbackTimeouts * this.timeout;
     }
-    this.#rejected = false;
-    this.#send(this.#open, next);
+    this.wasRejected = false;
+    this.#send(this.open, next);
   }
+
+  // --- The steps of a request. ---
+
+  protected begin(operation: Operation, now: Micros): void {
+    this.host.began?.(operation, this.index);
+    this.open = this.session.request(operation);
+    this.outstanding = 0;
+    this.sendFirst(now);
+  }
+
+  /** Sends the open request to the replica that the route prefers. */
+  protected sendFirst(now: Micros): void {
+    const route = this.route;
+    const open = this.open!;
+    if (route.preferred !== 0 && now - (route.failedOverAt ??= now) > failbackTimeouts * this.timeout)
+      route.preferred = 0;
+    const hinted = route.hint === null ? -1 : route.hintedIndex(open, now);
+    this.#send(open, hinted < 0 ? route.preferred : hinted);
+  }
+
+  protected transmit(to: ReplicaId, request: Request): void {
+    this.host.send(to, request, this.index, this.group);
+  }
+
+  protected finish(request: Request, result: OperationResult, now: Micros): void {
+    this.answered++;
+    this.host.clearTimer(this.index);
+    this.host.completed(request, result, now - this.#due, this.#shared, now - this.#sent, this.index);
+    if (this.#isClosedLoop) this.#continueLoop(now);
+  }
+
+  protected onRejection(): void {
+    this.outstanding--;
+    if (this.hasGivenUp) return this.#failIfRejected();
+    this.wasRejected = true;
+    this.host.setTimer(rejectionBackoff, this.index);
+  }
+
+  // --- Helpers. ---
 
   /** The index in the route of the replica that got the latest attempt, or -1 if it is no longer a member. */
   get #askedIndex(): number {
-    return this.#route.replicas.indexOf(this.#asked);
-  }
-
-  #onRejection(): void {
-    this.#outstanding--;
-    if (this.#givenUp) return this.#failIfRejected();
-    this.#rejected = true;
-    this.#host.setTimer(rejectionBackoff, this.#index);
+    return this.route.replicas.indexOf(this.#asked);
   }
 
   #continueLoop(now: Micros): void {
     if (this.#think === null) this.#next(now, now);
-    else if (!this.#stopped) this.#host.setTimer(this.#think(now), this.#index);
+    else if (!this.#stopped) this.host.setTimer(this.#think(now), this.index);
   }
 
   #next(now: Micros, due: Micros): void {
@@ -234,46 +268,32 @@ export class Client extends Session {
   }
 
   #begin(operation: Operation, shared: boolean, now: Micros, due: Micros, kind?: DrawKind): void {
-    if (this.#groups !== null) this.#selectGroup(groupOf(operation, this.#groups.length));
-    this.#host.began?.(operation, this.#index);
     this.kind = kind;
     this.requests++;
-    this.#open = this.session.request(operation);
-    this.#outstanding = 0;
     this.#shared = shared;
     this.#due = due;
     this.#sent = now;
-    const route = this.#route;
-    if (route.preferred !== 0 && now - (route.failedOverAt ??= now) > failbackTimeouts * this.#timeout)
-      route.preferred = 0;
-    const hinted = route.hint === null ? -1 : route.hintedIndex(this.#open, now);
-    this.#send(this.#open, hinted < 0 ? route.preferred : hinted);
-  }
-
-  #selectGroup(group: GroupId): void {
-    this.group = group;
-    this.#route = this.#groups![group]!.route;
-    this.session = this.#groups![group]!.session;
+    this.begin(operation, now);
   }
 
   #failIfRejected(): void {
-    if (this.#open === null || this.#outstanding > 0) return;
-    this.#open = null;
-    this.#host.failed(this.#index);
+    if (this.open === null || this.outstanding > 0) return;
+    this.open = null;
+    this.host.failed(this.index);
   }
 
   /** Sends the request to the replica at this index of the route, or to the next one that is reachable. */
   #send(request: Request, first: number): void {
-    const { replicas } = this.#route;
-    const host = this.#host;
-    const index = this.#index;
+    const { replicas } = this.route;
+    const host = this.host;
+    const index = this.index;
     const { group } = this;
     let at = first;
     for (let tried = 1; tried < replicas.length && !host.reachable(replicas[at]!, index, group); tried++)
       at = (at + 1) % replicas.length;
     this.#asked = replicas[at]!;
-    if (this.#outstanding++ > 0 && !this.session.isRead) host.repeated?.(index, group);
-    host.setTimer(this.#timeout, index);
-    host.send(replicas[at]!, request, index, group);
+    if (this.outstanding++ > 0 && !this.session.isRead) host.repeated?.(index, group);
+    host.setTimer(this.timeout, index);
+    this.transmit(replicas[at]!, request);
   }
 }

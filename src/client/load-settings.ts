@@ -1,5 +1,6 @@
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import type { ReadKind } from "../core/read-kind.ts";
+import type { Partitioning } from "../group/layout.ts";
 import type { OpenLoopSettings } from "./open-loop.ts";
 import type { Ask } from "./route.ts";
 
@@ -12,6 +13,8 @@ export interface LoadSettings {
   /** This many replicas, the last ones, stand by until they become members. The default is 0. */
   readonly spares?: number;
   readonly initialLeader: ReplicaId;
+  /** With this, `replicas`, `spares` and `initialLeader` describe each partition. */
+  readonly partitioning?: Partitioning | undefined;
   readonly seed: number;
   /** The most requests in one command. */
   readonly batch: number;

@@ -11,10 +11,12 @@ import type { Micros, ReplicaId, ReplicaSet } from "../core/ids.ts";
 import type { Operation, OperationResult } from "../core/operation.ts";
 import type { RoutingHint } from "../core/protocol.ts";
 import { createRandom } from "../core/random.ts";
+import { rangeOf, type RangeId } from "../core/ranges.ts";
 import type { Request } from "../core/request.ts";
 import type { OperationSource, Workload } from "../core/workload.ts";
 import type { Recovery } from "../faults/recovery.ts";
-import { replicaOn, replicasOn, type GroupId, type NodeId, type Placement } from "../group/spec.ts";
+import type { Layout } from "../group/layout.ts";
+import { replicaOn, type GroupId, type NodeId, type Placement } from "../group/spec.ts";
 import type { Recorder } from "../measure/recorder.ts";
 import { Arrivals } from "./arrivals.ts";
 import { Client, type ClientHost } from "./client.ts";
@@ -24,6 +26,7 @@ import { OpenLoop, shareable, type OpenLoopHost } from "./open-loop.ts";
 import { ownPart, prefixed, renamed } from "./prefixed.ts";
 import { Preparing, type Submit } from "./preparing.ts";
 import { askOrder, Route } from "./route.ts";
+import { Directory, RoutedClient, type View } from "./routed-client.ts";
 import { thinkOf, type Think } from "./think.ts";
 
 /** Closed-loop clients start within this time, so that they do not march in step. */
@@ -34,20 +37,22 @@ export interface TargetGroup extends Placement {
   readonly witnesses: ReplicaSet;
   /** See `Protocol.registers`. */
   readonly registers: boolean;
+  /** In a partition, this checks the reads of its first range, wherever that moves. */
   readonly reads: ReadChecker;
 }
 
 export interface LoadPlan extends Pick<
   LoadSettings,
-  "workloadOptions" | "seed" | "ask" | "openLoop" | "requestTimeout" | "think" | "shift"
+  "workloadOptions" | "seed" | "ask" | "openLoop" | "requestTimeout" | "think" | "shift" | "partitioning"
 > {
   readonly workload: Pick<Workload, "create" | "prepare">;
+  readonly layout: Layout;
   readonly groups: readonly TargetGroup[];
   /** The clients of all generators together. Client c is at `sites[c % sites.length]`. */
   readonly clients: number;
   readonly sites: readonly number[];
-  /** Returns all nodes by their distance from a site. */
-  nearest(site: number): readonly NodeId[];
+  /** Returns the sites of all replicas, by their distance from a site. */
+  nearest(site: number): readonly number[];
   /** This generator's number, and how many there are. By default it is the only one. */
   readonly generator?: number;
   readonly generators?: number;
@@ -110,6 +115,10 @@ export class Load implements ClientHost, OpenLoopHost {
    */
   readonly #routes: readonly Route[][];
   readonly #sources: OperationSource[] = [];
+  /** These two are null and empty without partitions. Each client has a view. */
+  readonly #directory: Directory | null;
+  readonly #views: View[] = [];
+  readonly #ranges: number;
   /** In an open loop, these return the source of each session of a client. */
   readonly #sessionSources: ((session: number) => OperationSource)[] = [];
   /** With `commands`, how many operations of the load each client has completed. */
@@ -132,12 +141,18 @@ export class Load implements ClientHost, OpenLoopHost {
     this.#sites = new Uint16Array(this.capacity).map((_, index) => sites[this.numberOf(index) % sites.length]!);
     this.#nodes = groups.map(({ nodes }) => nodes);
     this.history = plan.history ?? null;
+    this.#ranges = plan.layout.ranges;
+    const splits = plan.partitioning?.splits.map((split) => (keyPrefix ?? "") + split);
+    const directory = (this.#directory = splits === undefined ? null : new Directory(splits));
     this.#routes = groups.map(() => []);
     this.readObservers = groups.map(({ reads }) => reads);
     // The clients of a site share these lists, to save cache misses.
-    const orders = sites.map((site) =>
-      groups.map((group) => askOrder(ask, group.initialLeader, replicasOn(group, plan.nearest(site)), group.witnesses)),
-    );
+    const orders = sites.map((site) => {
+      const nearest = plan.nearest(site);
+      return groups.map(({ initialLeader, witnesses }, group) =>
+        askOrder(ask, initialLeader, plan.layout.nearest(group, nearest), witnesses),
+      );
+    });
     const own: number[] = [];
     for (let client = generator; client < clients; client += generators) {
       const site = client % sites.length;
@@ -147,6 +162,8 @@ export class Load implements ClientHost, OpenLoopHost {
       const source = keyPrefix === undefined ? drawn : prefixed(drawn, keyPrefix);
       for (const [group, { members }] of groups.entries())
         this.#routes[group]!.push(new Route(orders[site]![group]!, members));
+      if (directory !== null)
+        this.#views.push({ directory, routes: this.#routes.map((all) => all.at(-1)!), map: null });
       if (openLoop !== null) this.#sessionSources.push(shareable(source));
       this.#sources.push(this.#sessionSources.at(-1)?.(0) ?? source);
       if (openLoop === null) this.#clientAt(own.length);
@@ -168,7 +185,7 @@ export class Load implements ClientHost, OpenLoopHost {
 
   /** Returns the index of the client that a reply names. */
   indexOf(client: number): number {
-    return Math.floor((client - this.#firstClient) / this.#generators);
+    return Math.floor((client - this.#firstClient) / (this.#generators * this.#ranges));
   }
 
   siteOf(index: number): number {
@@ -179,10 +196,20 @@ export class Load implements ClientHost, OpenLoopHost {
     return this.clients.reduce((sum, { busy }) => sum + Number(busy), 0);
   }
 
-  /** Returns how many requests of each client the group has acknowledged. No ledger sees requests on registers. */
-  acknowledgedBy(group: GroupId): number[] {
-    if (this.#plan.groups[group]!.registers) return [];
-    return Array.from(this.clients, (client: Client | undefined) => client?.acknowledgedBy(group) ?? 0);
+  /** Returns how many requests of each client the range has acknowledged. No ledger sees requests on registers. */
+  acknowledgedBy(range: RangeId): Map<number, number> {
+    const acknowledged = new Map<number, number>();
+    if (this.#plan.groups[range]!.registers) return acknowledged;
+    this.clients.forEach((client, index) => {
+      const requests = client.acknowledgedBy(range);
+      if (requests > 0) acknowledged.set(this.numberOf(index), requests);
+    });
+    return acknowledged;
+  }
+
+  /** Returns how many requests are open at the group. */
+  openAt(group: GroupId): number {
+    return this.clients.reduce((sum, client) => sum + Number(client.busy && client.group === group), 0);
   }
 
   // --- Phases. ---
@@ -272,7 +299,12 @@ export class Load implements ClientHost, OpenLoopHost {
   }
 
   began(operation: Operation, index: number): void {
-    this.history?.called(this.numberOf(index), operation, this.#host.now);
+    this.history?.called(this.numberOf(index), operation, this.#host.now, this.#endOf(operation));
+  }
+
+  completedPart(request: Request, result: OperationResult, index: number): void {
+    if (this.history !== null) this.#recordReply(this.history, request, result, index);
+    this.#host.returned?.(request, result, index);
   }
 
   completed(
@@ -296,6 +328,7 @@ export class Load implements ClientHost, OpenLoopHost {
     const site = this.siteOf(index);
     recovery?.completed(now);
     recorder?.completed(site, latency, shared, now, client.session.isRead, client.kind);
+    if (this.#directory !== null) recorder?.completedAt(client.group, latency, now);
     if (this.openLoop?.release(index) === true) recorder?.coordinated(site, sinceSent, now);
   }
 
@@ -326,8 +359,14 @@ export class Load implements ClientHost, OpenLoopHost {
   // --- Helpers. ---
 
   #recordReply(history: RecordedHistory, request: Request, result: OperationResult, index: number): void {
-    const position = this.readObservers[this.clients[index]!.group]!.positionOf(request.client);
+    const position = this.readObservers[0]!.positionOf(request.client);
     history.returned(this.numberOf(index), ownPart(result, this.#plan.keyPrefix ?? ""), this.#host.now, position);
+  }
+
+  /** Returns the key before which a scan ends, if its range has an end. */
+  #endOf(operation: Operation): string | undefined {
+    const splits = this.#directory?.splits;
+    return operation.type === "scan" ? splits?.[rangeOf(splits, operation.key)] : undefined;
   }
 
   #clientAt(index: number): Client {
@@ -337,12 +376,14 @@ export class Load implements ClientHost, OpenLoopHost {
   #createClient(index: number): Client {
     const { sites, requestTimeout } = this.#plan;
     const client = index % this.#stride;
-    const routes = this.#routes.map((ofGroup) => ofGroup[client]!);
     const number = this.numberOf(index);
     const source = this.#sessionSources[client]?.(Math.floor(index / this.#stride)) ?? this.#sources[client]!;
     const usual = thinkOf(this.#plan, number, sites.length);
     const think = this.#host.think === undefined ? usual : this.#host.think(usual);
-    return new Client(this.#firstClient + number, routes, source, requestTimeout, this, index, think);
+    const first = this.#firstClient + number * this.#ranges;
+    return this.#directory === null
+      ? new Client(first, this.#routes[0]![client]!, source, requestTimeout, this, index, think)
+      : new RoutedClient(first, this.#views[client]!, source, requestTimeout, this, index, think);
   }
 
   readonly #submit: Submit = (index, operation) => this.#clientAt(index).submit(operation, this.#host.now);

@@ -23,7 +23,7 @@ const noWorkload = (): never => {
   throw new InvariantError("the operator has no workload");
 };
 
-/** A client that requests changes of the first group's members, one after the other. */
+/** A client that requests changes of one group's members, one after the other. */
 export class Operator implements ClientHost {
   readonly #host: OperatorHost;
   readonly #route: Route;
@@ -42,7 +42,7 @@ export class Operator implements ClientHost {
     this.#host = host;
     this.#wanted = members;
     this.#route = new Route(order, members);
-    this.#client = new Client(number, [this.#route], { next: noWorkload }, requestTimeout, this);
+    this.#client = new Client(number, this.#route, { next: noWorkload }, requestTimeout, this);
   }
 
   /** The members after all changes that were requested so far. */

@@ -10,7 +10,7 @@
  * message the same hidden class.
  */
 import { noBallot, type Ballot } from "./ballot.ts";
-import { DecodeError, type Reader, type Writer } from "./bytes.ts";
+import { DecodeError, Reader, Writer } from "./bytes.ts";
 import { listSource, structSource } from "./codec-source.ts";
 import { everyKey, noop, type Command, type CommandId, type Key } from "./command.ts";
 import { invariant } from "./assert.ts";
@@ -203,4 +203,18 @@ const fieldsOf = (fields: Fields, type: string | null): Codec<object> => {
       ...Object.fromEntries(names.map((name) => [name, fields[name]!.sample(random)])),
     }),
   };
+};
+
+export const encode = <T>(codec: Codec<T>, value: T): Uint8Array => {
+  const writer = new Writer();
+  codec.write(writer, value);
+  return writer.copy();
+};
+
+/** Byte arrays in the result are views of `encoded`. Throws a `DecodeError`. */
+export const decode = <T>(codec: Codec<T>, encoded: Uint8Array): T => {
+  const reader = new Reader(encoded);
+  const value = codec.read(reader);
+  reader.expectDone();
+  return value;
 };

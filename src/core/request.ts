@@ -31,20 +31,25 @@ export interface Request {
   readonly read?: ReadOptions;
   /** A client whose reads bypass the log sets this on its writes, to get a `ResponseHeader` with each reply. */
   readonly wantsVersions?: true;
+  /** The request gets a command of its own, which conflicts with all others. */
+  readonly exclusive?: true;
 }
 
 /** The first byte of the options is this plus the index of a kind of read. The kind `log` stands for `wantsVersions`. */
 const optionsTag = 128;
+const exclusiveTag = 255;
 
 const hasOptions = ({ bytes, position }: Reader): boolean => bytes[position]! >= optionsTag;
 
-export const writeRequest = (writer: Writer, { client, sequence, operation, read, wantsVersions }: Request): void => {
+export const writeRequest = (writer: Writer, request: Request): void => {
+  const { client, sequence, operation, read } = request;
   writer.uint(client);
   writer.uint(Math.abs(sequence));
   if (read !== undefined) {
     writer.byte(optionsTag + readKinds.indexOf(read.by));
     writer.uint(read.minPosition);
-  } else if (wantsVersions === true) writer.byte(optionsTag);
+  } else if (request.wantsVersions === true) writer.byte(optionsTag);
+  else if (request.exclusive === true) writer.byte(exclusiveTag);
   writeOperation(writer, operation);
 };
 
@@ -53,7 +58,9 @@ export const readRequest = (reader: Reader): Request => {
   const client = reader.uint();
   const sequence = reader.uint();
   if (!hasOptions(reader)) return { client, sequence, operation: readOperation(reader) };
-  const by = readKinds[reader.byte() - optionsTag];
+  const tag = reader.byte();
+  if (tag === exclusiveTag) return { client, sequence, operation: readOperation(reader), exclusive: true };
+  const by = readKinds[tag - optionsTag];
   if (by === undefined) throw new DecodeError("unknown kind of read");
   if (by === "log") return { client, sequence, operation: readOperation(reader), wantsVersions: true };
   const read = { by, minPosition: reader.uint() };
@@ -123,7 +130,8 @@ export const requestCountOf = (command: Command): number => {
 /** A table of this many rows fits into the L1 cache. */
 const maxRows = 256;
 /** A table does not pay for fewer bytes or rows than these. */
-const [minBytes, minRows] = [256, 4];
+const minBytes = 256;
+export const minRows = 4;
 /** `fill` may read this far into a request: three numbers of four bytes, a tag and the length of a key. */
 const longestHead = 14;
 

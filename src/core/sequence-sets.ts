@@ -41,7 +41,9 @@ export class SequenceSets {
   /** Returns a client's set in the format of `IntervalSet.intervals`. */
   intervalsOf(client: number): readonly number[] {
     const missing = this.firstMissing(client);
-    return [...(missing === 0 ? [] : [0, missing - 1]), ...(this.#early.get(client)?.intervals ?? [])];
+    // Early numbers stay in their set after the gap before them is filled.
+    const early = this.#early.get(client)?.intervals.filter((bound) => bound > missing) ?? [];
+    return [...(missing === 0 ? [] : [0, missing - 1]), ...early];
   }
 
   /** Replaces a client's set. */

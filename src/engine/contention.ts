@@ -125,6 +125,12 @@ export class Contention {
     this.#heatOfReads = heated(this.#heatOfReads, this.#readsMeet ? batchSize : -1, 4 * batchSize);
   }
 
+  /** Call this when numbers of keys become invalid. */
+  forgetKeys(): void {
+    this.#words.fill(free);
+    this.#contended.clear();
+  }
+
   #widen(): void {
     const words = new Int32Array(4 * this.#words.length).fill(free);
     words.set(this.#words);

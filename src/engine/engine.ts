@@ -8,6 +8,7 @@ import { capabilitiesOf } from "../core/capabilities.ts";
 import {
   commandIdOf,
   commandName,
+  everyKey,
   isOfReads,
   keysOfChange,
   noop,
@@ -30,6 +31,7 @@ import type {
   Status,
   Tagged,
 } from "../core/protocol.ts";
+import type { RangeId } from "../core/ranges.ts";
 import type { ReadPath } from "../core/read-kind.ts";
 import { Batch, type Arrival } from "./batch.ts";
 import { Contention, type ProposalInfo } from "./contention.ts";
@@ -95,15 +97,15 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#host = host;
     this.#observer = observer;
     this.#env = new MutableEnv(settings);
-    this.#contention = capabilitiesOf(protocol).commutative ? new Contention((key) => this.keyOf(key)) : null;
+    this.#contention = capabilitiesOf(protocol).commutative ? new Contention((key) => this.#executor.keyOf(key)) : null;
     this.#batcher = new Batcher(
       settings.batch,
       this.#contention,
       capabilitiesOf(protocol).ignoresKeys && this.#contention === null,
     );
-    this.machine = settings.machine();
-    this.#executor = new Executor(this.machine, settings.replicas, host, observer, this.#contention);
-    this.#intake = new Intake(this.#executor, this.#batcher, this, observer, (batch) => this.#propose(batch));
+    this.#executor = new Executor(settings, host, observer, this.#contention);
+    this.machine = this.#executor.machine;
+    this.#intake = new Intake(this.#executor.requests, this.#batcher, this, observer, (batch) => this.#propose(batch));
     this.#own = new Loopback(protocol.name, settings.self, () => this.executedCommands);
     this.#loopback = this.#own.waiting;
     this.#held = new HeldMessages(settings.self, protocol.messages, host, this.#loopback);
@@ -156,7 +158,8 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#env.now = now;
     if (request.read !== undefined) return this.#reads.add(request, request.read, now);
     if (request.wantsVersions === true) this.#executor.reportsVersions = true;
-    if (this.#executor.answerRetry(request.client, request.sequence)) return;
+    if (this.#executor.requests.answerRetry(request.client, request.sequence)) return;
+    if (request.exclusive === true) return this.#proposeAlone(request, [everyKey]);
     const batch = this.#batcher.add(request, now);
     if (batch.full) this.#propose(batch);
   }
@@ -170,11 +173,8 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   /** Proposes a membership change. It is a request with a session like any other, in a command of its own. */
   change(client: number, sequence: number, members: ReplicaSet, now: Micros): void {
     this.#env.now = now;
-    if (this.#executor.answerRetry(client, sequence)) return;
-    const batch = new Batch(1);
-    batch.add({ client, sequence, operation: nothing }, now);
-    const { command, arrivals } = batch.take(this.#nextId());
-    this.#submit({ ...command, readOnly: false, keys: keysOfChange(members) }, arrivals, 1);
+    if (this.#executor.requests.answerRetry(client, sequence)) return;
+    this.#proposeAlone({ client, sequence, operation: nothing }, keysOfChange(members));
   }
 
   transfer(successor: ReplicaId, now: Micros): void {
@@ -235,13 +235,9 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     return this.machine.digest();
   }
 
-  /** Returns the key for a number that the observer got. Numbers are valid as long as this engine lives. */
-  keyOf(key: number): string {
-    return this.machine.keyOf(key);
-  }
-
-  writeKey(writer: Writer, key: number): void {
-    this.machine.writeKey(writer, key);
+  /** See `Executor.machineOf`. */
+  machineOf(range: RangeId): StateMachine | undefined {
+    return this.#executor.machineOf(range);
   }
 
   status(): Status {
@@ -254,7 +250,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   }
 
   hasExecuted(client: number, sequence: number): boolean {
-    return this.#executor.hasExecuted(client, sequence);
+    return this.#executor.requests.hasExecuted(client, sequence);
   }
 
   /** Throws an `InvariantError`. */
@@ -393,6 +389,15 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     const { command, arrivals } = batch.take(this.#nextId());
     this.#observer.proposed?.(command);
     this.#submit(command, arrivals, batchSize);
+  }
+
+  /** Proposes the request in a command of its own, which writes these keys. */
+  #proposeAlone({ client, sequence, operation }: Request, keys: Command["keys"]): void {
+    const batch = new Batch(1);
+    batch.add({ client, sequence, operation }, this.#env.now);
+    const { command, arrivals } = batch.take(this.#nextId());
+    this.#observer.proposed?.(command);
+    this.#submit({ ...command, readOnly: false, keys }, arrivals, 1);
   }
 
   /** Rejects the requests for which `results` has no entry. */

@@ -3,12 +3,15 @@ import { firstReplicas, withoutReplica, type Micros, type ReplicaId, type Replic
 import type { Env } from "../core/protocol.ts";
 import type { Random } from "../core/random.ts";
 import type { StateMachine } from "./machine.ts";
+import type { RangeSettings } from "./range-router.ts";
 
 export interface EngineSettings {
   readonly self: ReplicaId;
   readonly replicas: number;
   /** Creates the empty state machine of this incarnation. */
   readonly machine: () => StateMachine;
+  /** If this is set, the group is a partition, and `machine` creates the state of one range. */
+  readonly ranges?: RangeSettings | undefined;
   /** The members of a new cluster. By default all replicas are members. */
   readonly members?: ReplicaSet;
   /** All replicas, sorted by their round-trip time from this one, which comes first. */

@@ -7,9 +7,11 @@ import type { Command, CommandId } from "../core/command.ts";
 import type { Micros, ReplicaSet } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
 import type { Attributes, RoutingHint, Note } from "../core/protocol.ts";
+import type { Tenure } from "../core/ranges.ts";
 import type { ReadKind, ResponseHeader } from "../core/read-kind.ts";
 import type { Puts } from "../core/request.ts";
 import type { Executed } from "../core/sequence-sets.ts";
+import type { StateMachine } from "./machine.ts";
 
 export interface EngineHost {
   /** This is false if no record will ever be read. The engine then encodes none, and treats each as durable at once. */
@@ -46,10 +48,36 @@ export type EngineState =
   | "table of puts executed"
   | "retry answered from its session"
   | "snapshot installed"
+  | "request for a range that has moved"
   | "journal compacted"
   | "restart";
 
-export interface Observer {
+/** Watches one shard. Clients are numbered without their range. */
+export interface ShardObserver {
+  /**
+   * A request has accessed the key that `StateMachine.keyOf` knows by this number. `further` is true for all keys of a
+   * request but its first.
+   */
+  applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void;
+  /** Replaces one call of `applied` for each row, in an observer that has a faster way. */
+  appliedAll?(puts: Puts): void;
+  /** A request has scanned the store, which counts as a read of every key. */
+  scanned(client: number, sequence: number): void;
+  /** A snapshot that covers these requests was installed. It comes from another replica or an earlier incarnation. */
+  installed(executed: Executed): void;
+  /** Only the fuzzer's hosts implement this. */
+  reached?(state: EngineState): void;
+}
+
+/** Watches a shard that may move. Both ends of a move report the checksum of the encoded range. */
+export interface RangeObserver extends ShardObserver {
+  /** The range has arrived, with the sessions that say which requests it has executed. */
+  received(executed: Executed, checksum: number): void;
+  /** The group has stopped serving the range. */
+  released(checksum: number): void;
+}
+
+export interface Observer extends Pick<ShardObserver, "reached"> {
   /** The protocol has called `commit`, for any command or no-op. */
   decided(position: number, command: CommandId, attributes: Attributes | null): void;
   /** These two report requests that arrived at this replica, and were committed or executed `latency` µs later. */
@@ -61,17 +89,8 @@ export interface Observer {
    * A command from this replica had `together` requests, of which `requests` conflicted with other replicas' commands.
    */
   interfered(requests: number, together: number): void;
-  /**
-   * A request has accessed the key that `Engine.keyOf` knows by this number. `further` is true for all keys of a
-   * request but its first.
-   */
-  applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void;
-  /** Replaces one call of `applied` for each row, in an observer that has a faster way. */
-  appliedAll?(puts: Puts): void;
-  /** A request has scanned the store, which counts as a read of every key. */
-  scanned(client: number, sequence: number): void;
-  /** A snapshot that covers these requests was installed. It comes from another replica or an earlier incarnation. */
-  installed(executed: Executed): void;
+  /** The replica has created a shard, whose accesses go to the result. `tenure` is null if the group is no partition. */
+  opened(machine: StateMachine, tenure: Tenure | null): RangeObserver;
   /** The members have changed. `change` counts the cluster's changes, including this one. */
   membersChanged(members: ReplicaSet, change: number): void;
   /** The protocol broke its contract. */
@@ -81,7 +100,6 @@ export interface Observer {
    * is undefined if the protocol does not say.
    */
   noted(note: Note, value: number | undefined): void;
-  /** Only the fuzzer's hosts implement these two. `proposed` gets each batch before the protocol does. */
+  /** Only the fuzzer's hosts implement this. It gets each batch before the protocol does. */
   proposed?(command: Command): void;
-  reached?(state: EngineState): void;
 }

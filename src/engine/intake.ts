@@ -6,7 +6,7 @@ import type { Batch } from "./batch.ts";
 import type { Batcher } from "./batcher.ts";
 import type { Observer } from "./host.ts";
 import { readRequest, RequestHeader, type Request, Puts } from "../core/request.ts";
-import type { Executor } from "./executor.ts";
+import type { RequestExecutor } from "./shard.ts";
 
 interface Decoded {
   request(request: Request, now: Micros): void;
@@ -16,7 +16,7 @@ interface Decoded {
 const puts = new Puts();
 
 export class Intake {
-  readonly #executor: Executor;
+  readonly #executor: RequestExecutor;
   readonly #batcher: Batcher;
   readonly #decoded: Decoded;
   readonly #observer: Observer;
@@ -25,7 +25,7 @@ export class Intake {
 
   /** `decoded` gets the requests that have options, and `propose` gets each batch that becomes full. */
   constructor(
-    executor: Executor,
+    executor: RequestExecutor,
     batcher: Batcher,
     decoded: Decoded,
     observer: Observer,

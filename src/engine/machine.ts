@@ -38,7 +38,8 @@ export interface StateMachine {
   /** Replicas that have applied the same requests have the same digest. */
   digest(): string;
 
-  snapshot(writer: Writer): void;
+  /** With `canonical`, replicas that have applied the same requests must write the same bytes. */
+  snapshot(writer: Writer, canonical?: boolean): void;
   /** Replaces the state by what `snapshot` wrote in that format (see executor.ts). Throws a `DecodeError`. */
   install(reader: Reader, format: number): void;
   /**

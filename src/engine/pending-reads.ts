@@ -93,7 +93,7 @@ export class PendingReads {
     const open = this.#open.get(id);
     if (open === undefined) return;
     this.#open.delete(id);
-    for (const request of open.requests) this.#executor.read(request);
+    for (const request of open.requests) this.#executor.requests.read(request);
     for (const { at, requests } of open.arrivals) this.#observer.read(now - at, requests, taken ?? open.path);
   }
 
@@ -127,7 +127,7 @@ export class PendingReads {
       this.#early.set(request.client, { request, at });
       this.#awaited = Math.min(this.#awaited, minPosition);
     } else {
-      this.#executor.read(request);
+      this.#executor.requests.read(request);
       this.#observer.read(now - at, 1, "local");
     }
   }

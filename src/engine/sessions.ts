@@ -58,7 +58,8 @@ export class Sessions {
 
   *#all(): Generator<readonly [client: number, session: number]> {
     for (const [client, entry] of this.#dense.entries()) if (entry > 0) yield [client, entry - 1];
-    for (const [client, entry] of this.#sparse) yield [client, entry - 1];
+    // The order must not depend on the order of execution, because all replicas encode a range that moves.
+    for (const [client, entry] of [...this.#sparse].sort(([a], [b]) => a - b)) yield [client, entry - 1];
   }
 
   write(writer: Writer): void {

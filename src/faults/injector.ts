@@ -53,6 +53,7 @@ export interface FaultHost {
   /** The members after all changes that were requested so far. */
   readonly wantedMembers: ReplicaSet;
   changeMembers(members: ReplicaSet): void;
+  move(range: number, to: number): void;
   readonly maintenance: Pick<Maintenance, "supports" | "request">;
   /** Ends all faults of machines, but restarts none. */
   healMachines(): void;
@@ -163,6 +164,8 @@ export class Injector {
         return this.#change(withoutReplica(host.wantedMembers, this.#resolve(fault.replica)));
       case "replace":
         return this.#change(withReplica(withoutReplica(host.wantedMembers, this.#resolve(fault.old)), fault.new));
+      case "move":
+        return host.move(fault.range, fault.to);
       case "heal":
         if (fault.from !== undefined && fault.to !== undefined)
           return this.#healLink({ from: fault.from, to: fault.to });

@@ -8,7 +8,8 @@ import type { Micros } from "../core/ids.ts";
 import type { KeyResult, Operation, OperationResult } from "../core/operation.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import type { StateMachine } from "../engine/machine.ts";
-import { call, decode, decodeLatest, encode, reply, serviceKey } from "../machines/service/calls.ts";
+import { decode, encode } from "../core/codec.ts";
+import { call, decodeLatest, reply, serviceKey } from "../machines/service/calls.ts";
 import type { Cursor, Reply } from "../machines/service/calls.ts";
 import { ServiceMachine } from "../machines/service/machine.ts";
 import { ServiceState } from "../machines/service/state.ts";
@@ -72,8 +73,8 @@ export class ServiceHistory extends RecordedHistory {
 
   readonly createMachine = (): StateMachine => new ComparedMachine(this.#coverage);
 
-  override called(client: number, operation: Operation, now: Micros): void {
-    if (operation.type === "txn" || operation.key !== serviceKey) return super.called(client, operation, now);
+  override called(client: number, operation: Operation, now: Micros, end?: string): void {
+    if (operation.type === "txn" || operation.key !== serviceKey) return super.called(client, operation, now, end);
     const encoded = operation.type === "swap" ? operation.value : null;
     // A local read is only sequentially consistent.
     const isLocal = encoded === null && this.#readBy === "local";

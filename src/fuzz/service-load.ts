@@ -4,7 +4,8 @@ import { isOperation, type Operation } from "../core/operation.ts";
 import type { Protocol } from "../core/protocol.ts";
 import { createRandom, type Random } from "../core/random.ts";
 import { uniqueValue, type Workload } from "../core/workload.ts";
-import { call, encode, serviceKey, type Call, type Condition, type Step } from "../machines/service/calls.ts";
+import { encode } from "../core/codec.ts";
+import { call, serviceKey, type Call, type Condition, type Step } from "../machines/service/calls.ts";
 
 /** One run in this many has the service. */
 const rarity = 6;

@@ -3,11 +3,12 @@ import { Agreement } from "../check/agreement.ts";
 import { checkConvergence, isCompared } from "../check/convergence.ts";
 import { JournalLoss, type Verdicts } from "../check/journal-loss.ts";
 import { Leaders } from "../check/leaders.ts";
-import { Ledger } from "../check/ledger.ts";
 import { ReadChecker } from "../check/reads.ts";
 import type { CheckName, Violation } from "../check/violation.ts";
 import { membersOf, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { ReadKind } from "../core/read-kind.ts";
+import type { Layout } from "./layout.ts";
+import { Ledgers, type PartitionOf } from "./ledgers.ts";
 
 export interface CheckSettings {
   readonly replicas: number;
@@ -18,6 +19,7 @@ export interface CheckSettings {
   readonly readBy?: ReadKind | undefined;
   /** This is false if the replicas need not come to the same state. The default is true. */
   readonly converges?: boolean;
+  readonly partition?: PartitionOf | undefined;
 }
 
 export interface ReplicaState {
@@ -48,7 +50,7 @@ export interface Ending extends GroupState {
 export class GroupChecks {
   readonly agreement: Agreement;
   readonly leaders = new Leaders();
-  readonly ledger: Ledger;
+  readonly ledgers: Ledgers;
   readonly reads: ReadChecker;
   /** Collects the violations that replicas, or the clients of another process, have found by themselves. */
   readonly reported: Violation[] = [];
@@ -56,14 +58,14 @@ export class GroupChecks {
   readonly #journalLoss: JournalLoss;
   readonly #converges: boolean;
 
-  constructor({ replicas, witnesses, restarts, readBy, converges = true }: CheckSettings) {
+  constructor({ replicas, witnesses, restarts, readBy, converges = true, partition }: CheckSettings) {
     this.agreement = new Agreement(replicas, { restarts });
-    this.ledger = new Ledger(replicas, { restarts });
+    this.ledgers = new Ledgers(replicas, restarts, partition);
     this.reads = new ReadChecker(readBy);
-    this.#checkers = [{ violations: this.reported }, this.agreement, this.leaders, this.ledger, this.reads];
+    this.#checkers = [{ violations: this.reported }, this.agreement, this.leaders, this.ledgers, this.reads];
     this.#journalLoss = new JournalLoss(...this.#checkers);
     this.#converges = converges;
-    for (const witness of membersOf(witnesses)) this.ledger.markDown(witness);
+    for (const witness of membersOf(witnesses)) this.ledgers.markDown(witness);
   }
 
   /** The violation that the others most likely follow from, if there is any so far. */
@@ -87,7 +89,7 @@ export class GroupChecks {
 
   /** Returns the requests that took effect somewhere, or were acknowledged, and that a replica has not executed. */
   missingRequests({ states, followed }: GroupState): Violation[] {
-    return this.ledger.checkDurability(followed ?? states.keys());
+    return this.ledgers.checkDurability(followed ?? [...states.keys()]);
   }
 
   /**
@@ -124,19 +126,15 @@ export class GroupChecks {
   blameLostRecords(verdict: Verdicts, { states, followed, unanswered }: Ending, durability: "none" | "wal"): Verdicts {
     // While requests are open, a replica may still execute more.
     const replicas = unanswered > 0 ? [] : (followed ?? [...states.keys()]);
-    return this.#journalLoss.attribute(verdict, this.ledger, replicas, durability);
+    return this.#journalLoss.attribute(verdict, this.ledgers, replicas, durability);
   }
 }
 
 /** Returns the verdict of a cluster. A check counts as decided only if it is decided in every group. */
-export const clusterVerdict = (groups: readonly Verdicts[]): Verdicts => ({
-  violations: groups.flatMap(({ violations }, group) => violations.map((each) => inGroup(each, group, groups.length))),
+export const clusterVerdict = (layout: Layout, groups: readonly Verdicts[]): Verdicts => ({
+  violations: groups.flatMap(({ violations }, group) => violations.map((each) => layout.inGroup(each, group))),
   undecided: [...new Set(groups.flatMap(({ undecided }) => undecided))],
 });
-
-/** Names the group in a violation, if the cluster has several. */
-export const inGroup = <V extends { readonly detail: string }>(violation: V, group: number, groups: number): V =>
-  groups === 1 ? violation : { ...violation, detail: `group ${group}: ${violation.detail}` };
 
 const digestsOf = (states: GroupState["states"]): Map<ReplicaId, string> =>
   new Map(Array.from(states, ([replica, { digest }]) => [replica, digest]));

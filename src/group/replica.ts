@@ -3,15 +3,15 @@ import type { Micros, ReplicaId } from "../core/ids.ts";
 import { createRandom } from "../core/random.ts";
 import { Engine } from "../engine/engine.ts";
 import type { EngineHost, Observer } from "../engine/host.ts";
-import { replicasOn, type GroupId, type GroupSpec, type NodeId } from "./spec.ts";
+import type { GroupId, GroupSpec } from "./spec.ts";
 
 /** The replicas of one node share these settings. */
 export interface NodeSettings {
   readonly seed: number;
   /** The most requests in one command. */
   readonly batch: number;
-  /** All nodes by their distance from this one, which comes first. */
-  readonly nearest: readonly NodeId[];
+  /** The replicas of the node's groups, by their distance from its own, which comes first. */
+  readonly nearest: readonly ReplicaId[];
   /** How often the node was started before on the same journals. */
   readonly incarnation: number;
   /** See `Env.probe`. */
@@ -33,11 +33,12 @@ export const createEngine = (
     self,
     replicas: spec.nodes.length,
     members: spec.members,
-    nearest: replicasOn(spec, nearest),
+    nearest,
     initialLeader: spec.initialLeader,
     random: createRandom(seed, `replica ${incarnationName(group, self, incarnation)}`),
     incarnation,
     machine: spec.machine,
+    ranges: spec.ranges,
     batch,
     probe,
   };

@@ -1,5 +1,5 @@
 /** Sends snapshots between replicas, in parts. The protocol takes and installs them; this file never looks inside. */
-import { checksumOf } from "./checksum.ts";
+import { checksumOf } from "../core/checksum.ts";
 import { bytes, list, uint } from "../core/codec.ts";
 import {
   hasReplica,

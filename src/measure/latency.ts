@@ -22,9 +22,9 @@ export type OpenLoopKind = (typeof openLoopKinds)[number];
 /**
  * `overdue` is the response latency of requests that were pending when the measured window ended, and were answered
  * later. `read` is the part of `response` and `overdue` that belongs to reads, and each kind that a workload names has
- * its own.
+ * its own. `partition` has all of `response` and `overdue` again, by partition instead of by site.
  */
-export const recordedKinds = [...latencyKinds, ...openLoopKinds, "overdue", "read", ...drawKinds] as const;
+export const recordedKinds = [...latencyKinds, ...openLoopKinds, "overdue", "read", "partition", ...drawKinds] as const;
 export type RecordedKind = (typeof recordedKinds)[number];
 
 /** A read is an operation that writes nothing: a get, a scan, a transaction of gets. */

@@ -80,7 +80,8 @@ export class Recorder {
   readonly timeline: number[] = [];
   /** For each of those windows, the longest time without a reply to any client that ended in it. */
   readonly stalls: Micros[] = [];
-  readonly #sites: number;
+  /** The same as `timeline`, for each partition. */
+  readonly partitionTimelines: number[][] = [];
   /** The histograms per site. They are created on demand, because a replica's own recorder sees only one site. */
   readonly #latencies: Readonly<Record<RecordedKind, (Latencies | undefined)[]>> = {
     commit: [],
@@ -89,6 +90,7 @@ export class Recorder {
     late: [],
     coordinated: [],
     overdue: [],
+    partition: [],
     read: [],
     get: [],
     update: [],
@@ -102,10 +104,6 @@ export class Recorder {
   #lastReply: Micros = 0;
   #hint: RoutingHint | null = null;
   #hintedAt: Micros = 0;
-
-  constructor(sites: number) {
-    this.#sites = sites;
-  }
 
   open(now: Micros): void {
     this.#open = true;
@@ -148,6 +146,17 @@ export class Recorder {
     if (isRead) this.counts.reads++;
     if (shared) this.counts.shared++;
     this.#answered(now, 1);
+  }
+
+  /** Records a request again, for the partition that has answered it. Late replies count for its latency only. */
+  completedAt(partition: number, latency: Micros, now: Micros): void {
+    if (!this.#open && now - latency >= this.#closed) return;
+    (this.#latencies.partition[partition] ??= new Latencies()).add(latency);
+    if (!this.#open) return;
+    const timeline = (this.partitionTimelines[partition] ??= []);
+    const window = Math.floor((now - this.#opened) / timelineWindow);
+    while (timeline.length <= window) timeline.push(0);
+    timeline[window]!++;
   }
 
   /** Records that an open loop sends a request `late` µs after it was due. */
@@ -211,6 +220,11 @@ export class Recorder {
     return site === undefined ? this.#latencies[kind].length > 0 : this.#latencies[kind][site] !== undefined;
   }
 
+  /** Returns the sites, or for the kind `partition` the partitions, that have a histogram of this kind. */
+  recorded(kind: RecordedKind): number[] {
+    return this.#latencies[kind].flatMap((_, site) => site);
+  }
+
   histogram(kind: RecordedKind, site: number): Histogram {
     return (this.#latencies[kind][site] ??= new Latencies()).histogram;
   }
@@ -239,14 +253,10 @@ export class Recorder {
 
   /** Adds the measurements of another recorder of the same run. */
   add(other: Recorder): void {
-    for (const kind of recordedKinds) {
-      for (let site = 0; site < this.#sites; site++) {
-        const latencies = other.#latencies[kind][site];
-        if (latencies !== undefined) this.histogram(kind, site).add(latencies.histogram);
-      }
-    }
-    for (const [window, completed] of other.timeline.entries())
-      this.timeline[window] = (this.timeline[window] ?? 0) + completed;
+    for (const kind of recordedKinds)
+      for (const site of other.recorded(kind)) this.histogram(kind, site).add(other.histogram(kind, site));
+    addTimeline(this.timeline, other.timeline);
+    other.partitionTimelines.forEach((timeline, at) => addTimeline((this.partitionTimelines[at] ??= []), timeline));
     for (const [requests, commands] of other.commandSizes) this.#addSize(requests, commands);
     // All load generators see the same epochs, so their times do not add up.
     for (const [copies, time] of other.timeByCopies)
@@ -285,3 +295,7 @@ export class Recorder {
     this.counts.longestStall = Math.max(this.counts.longestStall, stall);
   }
 }
+
+const addTimeline = (sums: number[], timeline: readonly number[]): void => {
+  for (const [window, completed] of timeline.entries()) sums[window] = (sums[window] ?? 0) + completed;
+};

@@ -7,33 +7,42 @@ import { Recorder, type Counts } from "./recorder.ts";
 export interface Recording {
   readonly counts: Counts;
   readonly timeline: readonly number[];
+  readonly partitionTimelines: readonly (readonly number[])[];
   readonly stalls: readonly number[];
   readonly commandSizes: ReadonlyMap<number, number>;
   readonly timeByCopies: ReadonlyMap<number, number>;
   readonly histograms: readonly { readonly kind: RecordedKind; readonly site: number; readonly buckets: Buckets }[];
 }
 
-export const recordingOf = (recorder: Recorder, sites: number): Recording => ({
+export const recordingOf = (recorder: Recorder): Recording => ({
   counts: { ...recorder.counts },
   timeline: recorder.timeline,
+  partitionTimelines: Array.from(recorder.partitionTimelines, (timeline: number[] | undefined) => timeline ?? []),
   stalls: recorder.stalls,
   commandSizes: recorder.commandSizes,
   timeByCopies: recorder.timeByCopies,
   histograms: recordedKinds.flatMap((kind) =>
-    Array.from({ length: sites }, (_, site) => site)
-      .filter((site) => recorder.has(kind, site) && recorder.histogram(kind, site).totalCount > 0)
+    recorder
+      .recorded(kind)
+      .filter((site) => recorder.histogram(kind, site).totalCount > 0)
       .map((site) => ({ kind, site, buckets: bucketsOf(recorder.histogram(kind, site)) })),
   ),
 });
 
 /** Everything that is computed from buckets, such as percentiles, survives the round trip unchanged. */
-export const recorderOf = (
-  { counts, timeline, stalls, commandSizes, timeByCopies, histograms }: Recording,
-  sites: number,
-): Recorder => {
-  const recorder = new Recorder(sites);
+export const recorderOf = ({
+  counts,
+  timeline,
+  partitionTimelines,
+  stalls,
+  commandSizes,
+  timeByCopies,
+  histograms,
+}: Recording): Recorder => {
+  const recorder = new Recorder();
   Object.assign(recorder.counts, counts);
   recorder.timeline.push(...timeline);
+  recorder.partitionTimelines.push(...partitionTimelines.map((each) => [...each]));
   recorder.stalls.push(...stalls);
   for (const [requests, commands] of commandSizes) recorder.commandSizes.set(requests, commands);
   for (const [copies, time] of timeByCopies) recorder.timeByCopies.set(copies, time);

@@ -56,13 +56,15 @@ export class WorkCounter {
   readonly #done: Record<WorkKind, number> = { ...nothing };
   /** The node number of the clients. Replicas have the lower numbers. */
   readonly #clients: number;
-  /** The nodes that were read from and written to in this turn, as bit masks. */
-  #read = 0;
-  #written = 0;
+  /** The latest turn in which each node was read from, and written to. */
+  readonly #read: Float64Array;
+  readonly #written: Float64Array;
   #persisted = false;
 
   constructor(replicas: number) {
     this.#clients = replicas;
+    this.#read = new Float64Array(replicas + 1).fill(-1);
+    this.#written = this.#read.slice();
   }
 
   /** The work so far, including the current turn. */
@@ -109,20 +111,16 @@ export class WorkCounter {
 
   endTurn(): void {
     this.#done.turn++;
-    this.#read = 0;
-    this.#written = 0;
     this.#persisted = false;
   }
 
   #readFrom(node: number): void {
-    const bit = 1 << node;
-    if ((this.#read & bit) === 0) this.#done.read++;
-    this.#read |= bit;
+    if (this.#read[node] !== this.#done.turn) this.#done.read++;
+    this.#read[node] = this.#done.turn;
   }
 
   #writeTo(node: number): void {
-    const bit = 1 << node;
-    if ((this.#written & bit) === 0) this.#done.write++;
-    this.#written |= bit;
+    if (this.#written[node] !== this.#done.turn) this.#done.write++;
+    this.#written[node] = this.#done.turn;
   }
 }

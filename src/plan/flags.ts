@@ -6,6 +6,9 @@ export interface RunFlags {
   readonly replicas?: string | undefined;
   /** The number of replicas that stand by until a scenario makes them members. */
   readonly spares?: string | undefined;
+  readonly partitions?: string | undefined;
+  readonly spread?: boolean | undefined;
+  readonly "manager-replicas"?: string | undefined;
   readonly clients: string;
   readonly rate?: string | undefined;
   /** The default is `inproc`, or `tcp` with an external system. */

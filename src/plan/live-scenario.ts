@@ -15,8 +15,8 @@ const links: readonly Fault["type"][] = [
 ];
 const members: readonly Fault["type"][] = ["members", "add", "remove", "replace"];
 const possible = {
-  inproc: ["pause", ...links, ...members, "transfer", "snapshot", "heal"],
-  tcp: ["crash", "damage", "restart", "pause", ...links, ...members, "transfer", "snapshot", "heal"],
+  inproc: ["pause", ...links, ...members, "transfer", "snapshot", "move", "heal"],
+  tcp: ["crash", "damage", "restart", "pause", ...links, ...members, "transfer", "snapshot", "move", "heal"],
   "an external system": ["crash", "restart", "pause", "transfer", "heal"],
 } as const satisfies Readonly<Record<string, readonly Fault["type"][]>>;
 

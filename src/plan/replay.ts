@@ -22,6 +22,8 @@ export const replayOf = ({ typed, protocols, workload }: Plan, { protocol, seed 
     "sites",
     "replicas",
     "spares",
+    "partitions",
+    "manager-replicas",
     "leader",
     "clients",
     "rate",
@@ -33,6 +35,7 @@ export const replayOf = ({ typed, protocols, workload }: Plan, { protocol, seed 
   if (typed.cluster === undefined) flag("durability", typed.durability); // otherwise the cluster file sets it
   for (const threshold of typed.threshold ?? []) flag("threshold", threshold);
   if (typed["one-way"] === true) words.push("--one-way");
+  if (typed.spread === true) words.push("--spread");
   if (typed.history === true) words.push("--history");
   const names = typed.set.map((setting) => setting.split("=", 1)[0]!.trim());
   for (const [index, name] of names.entries()) {

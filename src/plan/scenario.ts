@@ -104,6 +104,10 @@ const faultsAt = (sites: readonly string[]) => {
       .min(1, { error: groups })
       .superRefine(refuseRepeated)
       .transform((groups): Fault => ({ type: "partition", groups })),
+    move: fields({ range: z.int().min(0), to: z.int().min(0) }).transform((given): Fault => ({
+      type: "move",
+      ...given,
+    })),
     transfer: alone.transform((given): Fault => ({ type: "transfer", ...given })),
     snapshot: end.transform((replica): Fault => ({ type: "snapshot", replica })),
     members: z

@@ -128,7 +128,7 @@ const ownCluster = async (flags: ServeFlags, cwd: string): Promise<string> => {
   const protocol = await loadProtocol(url);
   const before = earlier && {
     protocol: earlier.name.slice(namePrefix.length),
-    replicas: earlier.replicas.length - earlier.spares,
+    replicas: earlier.replicas!.length - earlier.spares,
     spares: earlier.spares,
     durability: earlier.durability,
     set: settingsText(earlier.options),

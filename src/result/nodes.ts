@@ -1,16 +1,17 @@
 /** Converts the measured use of CPUs, disks and links from µs into the fractions that a result reports. */
 import type { Micros } from "../core/ids.ts";
+import type { Layout } from "../group/layout.ts";
 import { nodeName } from "../runtime/nodes.ts";
 import type { IoUsage, MachineUsage, Usage } from "../measure/usage.ts";
 import type { CpuPerOperation, MachineResult, NodeResult, RunResult } from "./result.ts";
 
-export const nodesOf = (usage: readonly (Usage | null)[], replicas: number): NodeResult[] =>
+export const nodesOf = (usage: readonly (Usage | null)[], layout: Layout): NodeResult[] =>
   usage.flatMap((each, node) => {
     if (each === null) return [];
     const { window, cpu, busy, pauses } = each;
     return [
       {
-        node: nodeName(node, replicas),
+        node: nodeName(node, layout),
         cpu: Number.isFinite(cpu) ? share(cpu, window) : null,
         busy: share(busy, window),
         pauses: { count: pauses.count, totalMs: pauses.total / 1000, longestMs: pauses.longest / 1000 },

@@ -5,6 +5,7 @@
  *   from 0       the clients of runs
  *   from 2^49    the clients of gateways
  *   from 2^50    operators, which request membership changes
+ *   from 2^51    the agents of nodes (core/ranges.ts)
  */
 import { randomInt } from "node:crypto";
 

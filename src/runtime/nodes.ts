@@ -1,23 +1,25 @@
 /**
- * The numbering of a run's nodes. Nodes 0 to replicas-1 hold replicas, and the nodes after them, the loads, hold
+ * The numbering of a run's nodes. The first nodes hold replicas (group/layout.ts), and the nodes after them, the loads, hold
  * clients. Client c is on load c modulo the number of loads, and at site c modulo the number of sites.
  */
 import type { ReplicaId } from "../core/ids.ts";
+import { nodeCountOf, type Layout, type Partitioning } from "../group/layout.ts";
 
 export interface NodeCounts {
   readonly replicas: number;
+  readonly partitioning?: Partitioning | undefined;
   readonly loads: number;
 }
 
-export const nodesIn = ({ replicas, loads }: NodeCounts): number => replicas + loads;
+export const nodesIn = (counts: NodeCounts): number => nodeCountOf(counts) + counts.loads;
 
 export const nodeOfLoad = (load: number, replicas: number): number => replicas + load;
 
 export const loadAt = (node: number, replicas: number): number => node - replicas;
 
 /** Returns the name that messages, results and profiles use for a node. */
-export const nodeName = (node: number, replicas: number): string =>
-  node < replicas ? `replica ${node}` : `load ${loadAt(node, replicas)}`;
+export const nodeName = (node: number, layout: Layout): string =>
+  node < layout.nodes ? layout.nameOf(node) : `load ${loadAt(node, layout.nodes)}`;
 
 export const siteOfClient = (client: number, replicas: number): ReplicaId => client % replicas;
 

@@ -9,10 +9,11 @@ import type { Protocol } from "../core/protocol.ts";
 import { missingQuorum, quorumsOf, type Quorums } from "../faults/quorums.ts";
 import { changesMembers, type Fault } from "../faults/scenario.ts";
 import { healthy, type LinkCondition } from "../network/condition.ts";
+import { Layout } from "../group/layout.ts";
 import { LiveFaults } from "../runtime/coordinator/live-faults.ts";
 import { LiveOperator } from "../runtime/coordinator/operator.ts";
 import { membersAtFirst } from "../runtime/node/members.ts";
-import type { ClusterConfig } from "../runtime/processes/config.ts";
+import { shapeOf, type ClusterConfig } from "../runtime/processes/config.ts";
 import type { Links } from "./gateway/links.ts";
 import type { LocalNodes } from "./local-nodes.ts";
 import type { Monitor } from "./monitor.ts";
@@ -80,7 +81,7 @@ export class Controls {
     this.#quorums = quorumsOf(protocol, replicas.length, config.protocolOptions);
     this.#operator = this.#newOperator(membersAtFirst({ replicas: replicas.length, spares: config.spares }).members);
     const cluster = { impose: this.#impose, setHealthy: () => {}, machines: nodes };
-    this.#faults = new SharedFaults({ steps: [], excludes }, replicas.length, config.initialLeader, cluster, {
+    this.#faults = new SharedFaults({ steps: [], excludes }, new Layout(shapeOf(config)), cluster, {
       get wanted(): ReplicaSet {
         return monitor.members;
       },

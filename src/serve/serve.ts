@@ -6,10 +6,12 @@ import { Registry } from "prom-client";
 import { capabilitiesOf } from "../core/capabilities.ts";
 import { UsageError } from "../core/errors.ts";
 import { quorumsOf } from "../faults/quorums.ts";
+import { Layout } from "../group/layout.ts";
 import type { ServicePlan } from "../plan/service.ts";
 import { version } from "../result/environment.ts";
 import { membersAtFirst } from "../runtime/node/members.ts";
 import { nodeName } from "../runtime/nodes.ts";
+import { shapeOf } from "../runtime/processes/config.ts";
 import { launchOf } from "../runtime/processes/node-process.ts";
 import { Controls } from "./controls.ts";
 import { Changes } from "./gateway/changes.ts";
@@ -44,14 +46,7 @@ export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: Abor
   const { file, config, protocol, listening, readBy, timeout, identifiesStore } = plan;
   const replicas = config.replicas.length;
   const members = membersAtFirst({ replicas, spares: config.spares });
-  const nodes = new LocalNodes(
-    new Map(
-      plan.starts.map((node) => [
-        node,
-        node < replicas ? launchOf("replica", file, node) : launchOf("load", file, node - replicas),
-      ]),
-    ),
-  );
+  const nodes = new LocalNodes(new Map(plan.starts.map((node) => [node, launchOf(file, config, node)])));
   const links = new Links(config);
   const homes = plan.starts.filter((node) => node < replicas);
   const witnesses = capabilitiesOf(protocol).witnesses(replicas, config.protocolOptions);
@@ -122,7 +117,7 @@ export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: Abor
  * If there is no local replica, it waits for any.
  */
 const started = async (
-  { file, starts }: ServicePlan,
+  { file, config, starts }: ServicePlan,
   links: Links,
   nodes: LocalNodes,
   hooks: ServiceHooks,
@@ -132,7 +127,7 @@ const started = async (
   const ended = new Map<number, string>();
   let hasBegun = false;
   nodes.on("ended", (node, _, reason) => {
-    const line = `${nodeName(node, links.replicas.length)}: ${reason}`;
+    const line = `${nodeName(node, new Layout(shapeOf(config)))}: ${reason}`;
     if (hasBegun) hooks.log(line);
     else ended.set(node, line);
   });

@@ -1,10 +1,13 @@
 /** The groups of a host that runs all replicas in its own thread, and so can show the checkers every step. */
+import { Tenures } from "../check/tenures.ts";
 import type { TargetGroup } from "../client/load.ts";
 import { invariant } from "../core/assert.ts";
 import { capabilitiesOf } from "../core/capabilities.ts";
 import type { ReplicaSet } from "../core/ids.ts";
 import { GroupChecks, type CheckSettings } from "../group/checks.ts";
+import type { Layout } from "../group/layout.ts";
 import type { GroupId, GroupSpec } from "../group/spec.ts";
+import { createKvMachine } from "../machines/kv/machine.ts";
 import type { Trace } from "./trace.ts";
 
 export interface CheckedGroup {
@@ -15,20 +18,39 @@ export interface CheckedGroup {
   readonly checks: GroupChecks;
 }
 
-export const checkedGroups = (
-  specs: readonly GroupSpec[],
-  settings: Pick<CheckSettings, "restarts" | "readBy">,
-  trace: Trace | undefined,
-): CheckedGroup[] => {
-  invariant(trace === undefined || specs.length === 1, "a trace is of one group");
-  return specs.map((spec, id) => {
-    const replicas = spec.nodes.length;
-    const capabilities = capabilitiesOf(spec.protocol);
-    const witnesses = capabilities.witnesses(replicas, spec.options);
-    const { registers } = capabilities;
-    return { id, spec, witnesses, registers, checks: new GroupChecks({ ...settings, replicas, witnesses }) };
-  });
-};
+/** Says what the groups of a cluster run. */
+export interface Programs extends Pick<GroupSpec, "protocol" | "options"> {
+  /** Creates the state of a group, or of a range. The default is the key-value store. */
+  readonly stateMachine?: GroupSpec["machine"] | undefined;
+  /** By default the manager runs the same protocol as the partitions. */
+  readonly manager?: Pick<GroupSpec, "protocol" | "options"> | undefined;
+}
+
+export class CheckedGroups {
+  readonly all: readonly CheckedGroup[];
+  readonly #tenures = new Tenures();
+
+  constructor(layout: Layout, programs: Programs, settings: Pick<CheckSettings, "restarts" | "readBy">, trace?: Trace) {
+    invariant(trace === undefined || layout.manager === null, "a trace is of one group");
+    const { stateMachine = createKvMachine, manager = programs } = programs;
+    this.all = layout.groups.map((placement, id) => {
+      const { protocol, options } = id === layout.manager ? manager : programs;
+      const spec = { ...placement, protocol, options, machine: id === layout.manager ? createKvMachine : stateMachine };
+      const replicas = spec.nodes.length;
+      const capabilities = capabilitiesOf(protocol);
+      const witnesses = capabilities.witnesses(replicas, options);
+      const partition = placement.ranges && { group: id, tenures: this.#tenures };
+      const checks = new GroupChecks({ ...settings, replicas, witnesses, partition });
+      return { id, spec, witnesses, registers: capabilities.registers, checks };
+    });
+  }
+
+  /** Records that the range has acknowledged the client's first `requests` requests. */
+  acknowledged(range: number, client: number, requests: number): void {
+    if (this.all.length === 1) this.all[0]!.checks.ledgers.own.acknowledged(client, requests);
+    else this.#tenures.acknowledged(range).set(client, requests);
+  }
+}
 
 /** Returns the group as its clients see it. */
 export const targetOf = ({ spec, witnesses, registers, checks }: CheckedGroup): TargetGroup => ({

@@ -8,30 +8,22 @@ import type { Command, CommandId } from "../core/command.ts";
 import { hasReplica, noReplicas, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { Attributes, Note } from "../core/protocol.ts";
 import type { ReadKind } from "../core/read-kind.ts";
-import type { Executed } from "../core/sequence-sets.ts";
+import type { Tenure } from "../core/ranges.ts";
 import { thrown } from "../core/thrown.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { Breach, EngineHost, EngineState, Observer } from "../engine/host.ts";
+import type { StateMachine } from "../engine/machine.ts";
 import type { ReplicaState } from "../group/checks.ts";
 import { createEngine, startEngine, type NodeSettings } from "../group/replica.ts";
 import type { CheckedGroup } from "./checked-group.ts";
+import { CheckedShard, type Recording } from "./checked-shard.ts";
 import type { Coverage } from "./coverage.ts";
 import type { Journal } from "./journal.ts";
 import { RequestFrames } from "./request-frames.ts";
 import type { Trace } from "./trace.ts";
 
-/** The operator's client number. It is above those of all clients, for which replicas keep a dense table. */
-export const operatorNumber = 2 ** 21;
-
 /** A protocol that breaks its contract does so all the time, and more reports would only bury the first. */
 const maxViolations = 10;
-
-/** Where a run's events are recorded, and the clock for their times. */
-export interface Recording {
-  readonly clock: { readonly now: Micros };
-  readonly trace: Trace | undefined;
-  readonly coverage: Coverage | undefined;
-}
 
 export abstract class CheckedReplica implements Observer {
   readonly group: CheckedGroup;
@@ -46,12 +38,13 @@ export abstract class CheckedReplica implements Observer {
   protected readonly trace: Trace | undefined;
   readonly #clock: Recording["clock"];
   readonly #coverage: Coverage | undefined;
-  /** Maps the number of a key in this incarnation's store to its number in the ledger. */
-  readonly #ledgerKeys: number[] = [];
+  readonly #recording: Recording;
   #incarnation = 0;
   #violations = 0;
 
-  constructor(group: CheckedGroup, self: ReplicaId, journal: Journal, { clock, trace, coverage }: Recording) {
+  constructor(group: CheckedGroup, self: ReplicaId, journal: Journal, recording: Recording) {
+    const { clock, trace, coverage } = recording;
+    this.#recording = recording;
     this.group = group;
     this.self = self;
     this.journal = journal;
@@ -63,9 +56,8 @@ export abstract class CheckedReplica implements Observer {
   /** Starts an incarnation on the journal, which `compacts` compacts first. It throws what the protocol throws. */
   protected boot(host: EngineHost & Observer, node: NodeSettings, compacts: boolean, now: Micros): void {
     const { group, self, journal } = this;
-    if (node.incarnation > 0) group.checks.ledger.restart(self);
+    if (node.incarnation > 0) group.checks.ledgers.restart(self);
     this.#incarnation = node.incarnation;
-    this.#ledgerKeys.length = 0;
     this.changes = 0;
     this.trace?.started(this.#clock.now, self);
     this.engine = createEngine(group.spec, group.id, self, { ...node, probe: this.#coverage?.probe }, host);
@@ -96,33 +88,15 @@ export abstract class CheckedReplica implements Observer {
     this.trace?.newViolations(this.#clock.now, this.self, agreement.violations);
   }
 
-  applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void {
-    const { ledger } = this.group.checks;
-    const ledgerKey = (this.#ledgerKeys[key] ??= ledger.numberOf(this.engine!.keyOf(key)));
-    this.trace?.executed(this.#clock.now, this.self, this.engine!.keyOf(key), readOnly, client, sequence);
-    ledger.executedOn(ledgerKey, this.self, readOnly, client, sequence, further);
-    this.trace?.newViolations(this.#clock.now, this.self, ledger.violations);
-  }
-
-  scanned(client: number, sequence: number): void {
-    const { ledger } = this.group.checks;
-    this.trace?.executed(this.#clock.now, this.self, null, true, client, sequence);
-    ledger.scanned(this.self, client, sequence);
-    this.trace?.newViolations(this.#clock.now, this.self, ledger.violations);
-  }
-
-  installed(executed: Executed): void {
-    const { ledger } = this.group.checks;
-    this.trace?.installed(this.#clock.now, this.self);
-    ledger.installed(this.self, new Map([...executed].filter(([client]) => client !== operatorNumber)));
-    this.trace?.newViolations(this.#clock.now, this.self, ledger.violations);
+  opened(machine: StateMachine, tenure: Tenure | null): CheckedShard {
+    return new CheckedShard(this.self, machine, tenure, this.group.checks.ledgers, this.#recording);
   }
 
   membersChanged(members: ReplicaSet, change: number): void {
-    const { ledger } = this.group.checks;
+    const ledger = this.group.checks.ledgers.own;
     this.members = members;
     this.changes = change;
-    this.#coverage?.membersChanged(members, change);
+    if (this.group.id === 0) this.#coverage?.membersChanged(members, change);
     ledger.changed(this.self, members, change);
     this.trace?.newViolations(this.#clock.now, this.self, ledger.violations);
   }

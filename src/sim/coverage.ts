@@ -17,6 +17,7 @@ const harnessStates = {
   "table of puts executed": executes,
   "retry answered from its session": executes,
   "snapshot installed": ({ snapshots, registers }) => snapshots && !registers,
+  "request for a range that has moved": () => false,
   "journal compacted": ({ snapshots }) => snapshots,
   restart: always,
   "crash between messages of a rare type": always,

@@ -63,7 +63,7 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
     const { catchUps, nodes, leader } = this.#world;
     if (catchUps === null) return;
     catchUps.leader = leader;
-    for (const { id, byGroup } of nodes) {
+    for (const { id, byGroup } of nodes.slice(0, this.replicas)) {
       const { engine } = byGroup[0]!;
       if (engine !== null) catchUps.executed(id, engine.executedCommands, now);
     }
@@ -131,7 +131,7 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
     });
     this.maintenance.crashed(replica);
     this.#world.catchUps?.down(replica, this.#world.queue.now);
-    for (const peer of nodes.keys()) {
+    for (const peer of this.#world.layout.peersOf(replica)) {
       if (peer === replica) continue;
       // What the node has sent is on the wire and still arrives, but what was sent to it is lost.
       network.breakSession(peer, replica);
@@ -139,6 +139,8 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
     }
     load.linked(replica, false);
     operator.lost(replica);
+    if (this.#world.layout.manager === null) return;
+    for (const other of nodes) other.toAgent(this.now, (agent) => agent.disconnected(replica));
   }
 
   wipe(replica: ReplicaId): void {
@@ -150,7 +152,7 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
   }
 
   restart(replica: ReplicaId): void {
-    const { nodes, catchUps, queue, load } = this.#world;
+    const { catchUps, queue, load } = this.#world;
     const reason = this.#node(replica).refusal;
     if (reason !== null) return void this.#lost.set(replica, reason);
     this.#node(replica).start();
@@ -158,7 +160,7 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
     if (engine === null) return; // It became leader at once, and `crashNewLeader` has crashed it again.
     this.sampleProgress(queue.now);
     catchUps?.restarted(replica, engine.executedCommands, queue.now);
-    for (const peer of nodes.keys()) if (peer !== replica) this.#reportLink(peer, replica, true);
+    for (const peer of this.#world.layout.peersOf(replica)) if (peer !== replica) this.#reportLink(peer, replica, true);
     load.linked(replica, true);
   }
 
@@ -184,7 +186,7 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
   }
 
   crashNewLeader(): void {
-    const { nodes } = this.#world;
+    const nodes = this.#world.nodes.slice(0, this.replicas);
     for (const [replica, node] of nodes.entries()) {
       node.crashOnceLeading(() => {
         for (const other of nodes) other.crashOnceLeading(null);
@@ -200,6 +202,10 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
 
   changeMembers(members: ReplicaSet): void {
     this.#world.operator.want(members);
+  }
+
+  move(range: number, to: number): void {
+    this.#world.operator.move(range, to);
   }
 
   healMachines(): void {
@@ -248,7 +254,7 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
   #interruptRareMessages(interruption: Interruption): void {
     const { queue, network, nodes, hooks } = this.#world;
     const rare = new RareMessages(interruption);
-    for (const [receiver, node] of nodes.entries()) {
+    for (const [receiver, node] of nodes.slice(0, this.replicas).entries()) {
       node.interrupts = (sender, type) => {
         const replica = interruption.victim === "sender" ? sender : receiver;
         if (!this.isUp(replica) || !rare.isDue(queue.now - this.#opens, sender, receiver, type)) return false;

@@ -1,12 +1,13 @@
-import type { ReplicaId } from "../core/ids.ts";
 import type { Random } from "../core/random.ts";
+import type { Layout } from "../group/layout.ts";
+import type { NodeId } from "../group/spec.ts";
 import { healthy, type Condition } from "../network/condition.ts";
 import { Path } from "../network/path.ts";
 import { microsPerByte, oneWay } from "../network/topology.ts";
 import { linkName, PlayedPath, RecordedPath, type RecordedSchedule } from "./schedule.ts";
 import type { SimulationSettings } from "./world.ts";
 
-type NetworkSettings = Pick<SimulationSettings, "topology" | "replicas" | "jitter" | "course">;
+type NetworkSettings = Pick<SimulationSettings, "topology" | "jitter" | "course">;
 
 /** One direction between two nodes. */
 export interface Link {
@@ -15,68 +16,73 @@ export interface Link {
   session: number;
 }
 
-/** The directed links between all nodes. A cut link loses what is in flight and what is sent later. */
+/** The directed links between the nodes of each group. A cut link loses what is in flight and what is sent later. */
 export class Network {
-  readonly #replicas: number;
-  readonly #links: readonly Link[];
-  /** One for each link, if the schedule is recorded. */
-  readonly #recorded: readonly RecordedPath[] = [];
+  readonly #nodes: number;
+  /** This is indexed by `from × nodes + to`, and has only the links that exist. */
+  readonly #links = new Map<number, Link>();
+  /** One for each link, by its name, if the schedule is recorded. */
+  readonly #recorded = new Map<string, RecordedPath>();
 
-  constructor({ topology, replicas, jitter, course }: NetworkSettings, random: Random, recorded: boolean) {
-    const paths = Array.from({ length: replicas * replicas }, (_, link): Path => {
-      const [from, to] = [Math.floor(link / replicas), link % replicas];
-      const trip = oneWay(topology, from, to);
+  constructor({ topology, jitter, course }: NetworkSettings, layout: Layout, random: Random, recorded: boolean) {
+    this.#nodes = layout.nodes;
+    const pathOf = (from: NodeId, to: NodeId): Path => {
+      const sites = [layout.sites[from]!, layout.sites[to]!] as const;
+      const trip = oneWay(topology, ...sites);
       const times = course?.[linkName(from, to)];
       if (times !== undefined) return new PlayedPath(trip, random, times);
-      return new Path(trip, random, jitter, microsPerByte(topology, from, to));
-    });
-    this.#replicas = replicas;
-    if (recorded) this.#recorded = paths.map((path) => new RecordedPath(path, random));
-    this.#links = (recorded ? this.#recorded : paths).map((path) => ({ path, session: 0 }));
+      return new Path(trip, random, jitter, microsPerByte(topology, ...sites));
+    };
+    for (const from of layout.sites.keys()) {
+      for (const to of layout.peersOf(from)) {
+        const path = recorded ? new RecordedPath(pathOf(from, to), random) : pathOf(from, to);
+        if (path instanceof RecordedPath) this.#recorded.set(linkName(from, to), path);
+        this.#links.set(from * this.#nodes + to, { path, session: 0 });
+      }
+    }
   }
 
   /** The schedule of all messages so far, if it is recorded. */
   get course(): RecordedSchedule {
-    const { length } = this.#recorded;
-    return Object.fromEntries(
-      Array.from(
-        { length },
-        (_, link) =>
-          [linkName(Math.floor(link / this.#replicas), link % this.#replicas), this.#recorded[link]!.times] as const,
-      ).filter(([, times]) => times.length > 0),
-    );
+    const used = [...this.#recorded].filter(([, { times }]) => times.length > 0);
+    return Object.fromEntries(used.map(([name, { times }]) => [name, times]));
   }
 
-  link(from: ReplicaId, to: ReplicaId): Link {
-    return this.#links[from * this.#replicas + to]!;
+  /** Returns the links from a node, by receiver. A hot path keeps this, to save the lookups of `link`. */
+  linksFrom(from: NodeId): (Link | undefined)[] {
+    return Array.from({ length: this.#nodes }, (_, to) => this.#links.get(from * this.#nodes + to));
   }
 
-  path(from: ReplicaId, to: ReplicaId): Path {
+  link(from: NodeId, to: NodeId): Link {
+    return this.#links.get(from * this.#nodes + to)!;
+  }
+
+  path(from: NodeId, to: NodeId): Path {
     return this.link(from, to).path;
   }
 
-  isCut(from: ReplicaId, to: ReplicaId): boolean {
+  isCut(from: NodeId, to: NodeId): boolean {
     return this.path(from, to).condition.cut;
   }
 
   /** Returns true if no link has a fault. */
   get isHealthy(): boolean {
-    return this.#links.every(({ path }) => path.condition === healthy);
+    return this.#links.values().every(({ path }) => path.condition === healthy);
   }
 
   /** Sets the fields of the link's condition that `change` has. */
-  impair(from: ReplicaId, to: ReplicaId, change: Partial<Condition>): void {
+  impair(from: NodeId, to: NodeId, change: Partial<Condition>): void {
     const path = this.path(from, to);
     path.condition = { ...path.condition, ...change };
     if (change.cut === true) this.breakSession(from, to);
   }
 
-  heal(from: ReplicaId, to: ReplicaId): void {
+  heal(from: NodeId, to: NodeId): void {
     this.path(from, to).condition = healthy;
   }
 
   /** Loses the messages in flight. */
-  breakSession(from: ReplicaId, to: ReplicaId): void {
+  breakSession(from: NodeId, to: NodeId): void {
     this.link(from, to).session++;
     this.path(from, to).clear();
   }

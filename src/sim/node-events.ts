@@ -22,6 +22,8 @@ export const nodeEvent = {
   /** The peer, and 1 if the link is up. */
   link: 9,
   started: 10,
+  /** The payload is an input for the node's agent. */
+  agent: 11,
 } as const;
 
 const typeBits = 4;

@@ -1,24 +1,29 @@
 import { Operator, type OperatorHost } from "../client/operator.ts";
 import { firstReplicas, replicaSetOf, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
+import type { RangeId } from "../core/ranges.ts";
 import type { FaultEvent } from "../faults/bands.ts";
 import { lastFaultOf, Liveness, type OpenChange } from "../faults/liveness.ts";
+import { Moves, orderInterval } from "../faults/moves.ts";
 import { quorumsOf } from "../faults/quorums.ts";
+import type { GroupId } from "../group/spec.ts";
 import { nearestFirst, oneWay } from "../network/topology.ts";
-import { operatorNumber } from "./checked-replica.ts";
+import { operatorNumber } from "./checked-shard.ts";
 import type { Actor } from "./event-queue.ts";
 import { nodeEvent } from "./node-events.ts";
 import type { SimulatedReplica } from "./simulated-replica.ts";
 import type { World } from "./world.ts";
 
-const operatorEvent = { reply: 0, timer: 1, members: 2 } as const;
+const operatorEvent = { reply: 0, timer: 1, members: 2, moves: 3 } as const;
 
 /** Hosts the operator in virtual time, at the site of replica 0. */
 export class SimulatedOperator implements Actor, OperatorHost {
+  readonly moves: Moves;
   readonly #world: World;
   readonly #operator: Operator;
   readonly #liveness: Liveness;
   #deadline: Micros = Infinity;
+  #repeatsOrders = false;
   /** When the latest change completed. */
   completedAt: Micros = 0;
 
@@ -28,6 +33,26 @@ export class SimulatedOperator implements Actor, OperatorHost {
     this.#world = world;
     this.#liveness = new Liveness(quorumsOf(protocol, replicas, protocolOptions));
     this.#operator = new Operator(operatorNumber, nearestFirst(topology, replicas, 0), members, requestTimeout, this);
+    const { layout, nodes, queue } = world;
+    this.moves = new Moves(layout.ranges, {
+      get now(): Micros {
+        return queue.now;
+      },
+      managers: layout.groups[layout.manager ?? -1]?.nodes ?? [],
+      isUp: (node) => nodes[node]!.up,
+      order: (to, order) =>
+        nodes[to]!.toAgent(queue.now + oneWay(topology, 0, nodes[to]!.site), (agent) => agent.move(order)),
+    });
+  }
+
+  move(range: RangeId, to: GroupId): void {
+    this.moves.want(range, to);
+    if (!this.#repeatsOrders) this.#awaitRepeat();
+  }
+
+  #awaitRepeat(): void {
+    this.#repeatsOrders = this.moves.open.length > 0;
+    if (this.#repeatsOrders) this.#world.queue.push(this.now + orderInterval, this, operatorEvent.moves);
   }
 
   get wanted(): ReplicaSet {
@@ -65,7 +90,7 @@ export class SimulatedOperator implements Actor, OperatorHost {
   }
 
   get #down(): ReplicaSet {
-    return replicaSetOf(this.#world.nodes.flatMap(({ up }, replica) => (up ? [] : [replica])));
+    return replicaSetOf(this.#world.layout.peersOf(0).filter((node) => !this.#world.nodes[node]!.up));
   }
 
   /** Sends the operator the members that this replica knows. */
@@ -83,6 +108,10 @@ export class SimulatedOperator implements Actor, OperatorHost {
   handle(kind: number, a: number, b: number, payload: unknown): void {
     if (kind === operatorEvent.members) return this.#operator.membersChanged(a as ReplicaSet, b);
     if (kind === operatorEvent.reply) return this.#operator.reply(a, payload as OperationResult | null);
+    if (kind === operatorEvent.moves) {
+      this.moves.repeat();
+      return this.#awaitRepeat();
+    }
     if (this.#deadline > this.now) return;
     this.#deadline = Infinity;
     this.#operator.timer();

@@ -1,6 +1,7 @@
 import type { Slice } from "../core/slice.ts";
 import { isForwarding } from "../engine/frames.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
+import type { Recorder } from "../measure/recorder.ts";
 import type { Link } from "./network.ts";
 import { eventFor, nodeEvent } from "./node-events.ts";
 import type { World } from "./world.ts";
@@ -9,23 +10,25 @@ import type { World } from "./world.ts";
 export class Sender {
   readonly #world: World;
   readonly #self: NodeId;
-  /** The link to each node. */
-  readonly #links: readonly Link[];
+  /** The link to each peer. */
+  readonly #links: readonly (Link | undefined)[];
+  readonly #recorder: Recorder;
   readonly #hasListeners: boolean;
 
-  constructor(world: World, self: NodeId) {
-    const { network, catchUps, hooks, settings } = world;
+  constructor(world: World, self: NodeId, recorder: Recorder) {
+    const { network, catchUps, hooks } = world;
     this.#world = world;
     this.#self = self;
-    this.#links = Array.from({ length: settings.replicas }, (_, to) => network.link(self, to));
+    this.#links = network.linksFrom(self);
+    this.#recorder = recorder;
     this.#hasListeners = catchUps !== null || hooks.sent !== undefined || hooks.trace !== undefined;
   }
 
   send(to: NodeId, group: GroupId, frame: Slice): void {
-    const { queue, recorder, nodes } = this.#world;
+    const { queue, nodes } = this.#world;
     const { path, session } = this.#links[to]!;
     const bytes = frame.end - frame.start;
-    recorder.sent(bytes);
+    this.#recorder.sent(bytes);
     if (this.#hasListeners) this.#notify(to, frame);
     let copies: number = path.copies();
     // The contract promises that a forwarded command arrives at most once.
@@ -39,7 +42,7 @@ export class Sender {
   #notify(to: NodeId, frame: Slice): void {
     const { queue, catchUps, hooks } = this.#world;
     const { bytes, start, end } = frame;
-    catchUps?.sent(this.#self, to, end - start, queue.now);
+    if (to < this.#world.settings.replicas) catchUps?.sent(this.#self, to, end - start, queue.now);
     hooks.sent?.(queue.now, this.#self, to, bytes.subarray(start, end));
     hooks.trace?.sent(queue.now, this.#self, to, queue.now + this.#links[to]!.path.trip, frame);
   }

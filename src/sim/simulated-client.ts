@@ -5,6 +5,7 @@
 import type { Client } from "../client/client.ts";
 import type { Micros, ReplicaSet } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
+import type { RangeId } from "../core/ranges.ts";
 import type { ResponseHeader } from "../core/read-kind.ts";
 import type { Request } from "../core/request.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
@@ -18,6 +19,7 @@ const clientEvent = { start: 0, reply: 1, timer: 2, members: 3 } as const;
 
 interface Reply {
   readonly group: GroupId;
+  readonly range: RangeId;
   readonly result: OperationResult | null;
   readonly header: ResponseHeader | undefined;
 }
@@ -49,13 +51,14 @@ export class SimulatedClient implements Actor {
   transmit(node: NodeId, group: GroupId, request: Request): void {
     const { queue, settings, nodes, hooks } = this.#world;
     this.#sentAt = queue.now;
-    const arrival = queue.now + oneWay(settings.topology, this.site, node);
+    const arrival = queue.now + oneWay(settings.topology, this.site, nodes[node]!.site);
     hooks.trace?.requested(queue.now, node, arrival, request);
     queue.push(arrival, nodes[node]!, eventFor(group, nodeEvent.request), 0, 0, request);
   }
 
   replyFrom(
     replica: SimulatedReplica,
+    range: RangeId,
     sequence: number,
     result: OperationResult | null,
     header?: ResponseHeader,
@@ -63,19 +66,19 @@ export class SimulatedClient implements Actor {
     const { queue, settings, hooks } = this.#world;
     const node = replica.node.id;
     const arrival = Math.max(
-      queue.now + oneWay(settings.topology, node, this.site),
+      queue.now + oneWay(settings.topology, replica.node.site, this.site),
       this.#sentAt + settings.shortestTurn,
     );
     hooks.trace?.answered(queue.now, node, this.#index, sequence, arrival, result);
     if (replica.changes > 0) this.sendMembers(replica);
-    const reply: Reply = { group: replica.group.id, result, header };
+    const reply: Reply = { group: replica.group.id, range, result, header };
     queue.push(arrival, this, clientEvent.reply, sequence, node, reply);
   }
 
   /** Sends the client the members that this replica knows. */
   sendMembers({ node, group, members, changes }: SimulatedReplica): void {
     const { queue, settings } = this.#world;
-    const arrival = queue.now + oneWay(settings.topology, node.id, this.site);
+    const arrival = queue.now + oneWay(settings.topology, node.site, this.site);
     queue.push(arrival, this, clientEvent.members, members, changes, group.id);
   }
 
@@ -104,9 +107,9 @@ export class SimulatedClient implements Actor {
       case clientEvent.start:
         return this.#client.start(now);
       case clientEvent.reply: {
-        const { group, result, header } = payload as Reply;
+        const { group, range, result, header } = payload as Reply;
         this.#world.hooks.trace?.replied(now, b, this.#index, a);
-        return this.#client.reply(a, result, now, header, group);
+        return this.#client.reply(a, result, now, header, group, range);
       }
       case clientEvent.timer:
         if (this.#deadline > now) return; // The timer was cleared or moved while the event waited for its turn.

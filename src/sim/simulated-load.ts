@@ -1,9 +1,10 @@
 /** Hosts the load generator in virtual time. News from a replica reaches each site after the delay of the topology. */
 import { Load, type LoadHost } from "../client/load.ts";
 import type { Think } from "../client/think.ts";
-import { hasReplica, noReplicas, withoutReplica, withReplica, type Micros, type ReplicaSet } from "../core/ids.ts";
+import type { Micros } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
 import type { RoutingHint } from "../core/protocol.ts";
+import type { ResponseHeader } from "../core/read-kind.ts";
 import type { Request } from "../core/request.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
 import { clientSites, nearestFirst, oneWay } from "../network/topology.ts";
@@ -19,8 +20,8 @@ export class SimulatedLoad implements Actor, LoadHost {
   readonly #sites: readonly number[];
   /** The actor of each of the generator's clients. It is created when it is first needed. */
   readonly #clients: SimulatedClient[] = [];
-  /** For each site, the nodes to which its clients have no connection. */
-  readonly #unreachable: ReplicaSet[];
+  /** For each site and node, this is 1 if the site's clients have no connection to the node. */
+  readonly #unreachable: readonly Uint8Array[];
 
   constructor(world: World) {
     const { settings, hooks, recorder, recovery } = world;
@@ -28,10 +29,11 @@ export class SimulatedLoad implements Actor, LoadHost {
     const sites = clientSites(topology, replicas - spares);
     this.#world = world;
     this.#sites = [...new Set(sites)];
-    this.#unreachable = topology.sites.map(() => noReplicas);
+    this.#unreachable = topology.sites.map(() => new Uint8Array(world.layout.nodes));
     this.generator = new Load(
       {
         ...settings,
+        layout: world.layout,
         groups: world.groups.map(targetOf),
         clients: sites.length * clientsPerSite,
         sites,
@@ -48,6 +50,17 @@ export class SimulatedLoad implements Actor, LoadHost {
     return (this.#clients[index] ??= new SimulatedClient(this.#world, index));
   }
 
+  replyFrom(
+    replica: SimulatedReplica,
+    client: number,
+    sequence: number,
+    result: OperationResult | null,
+    header?: ResponseHeader,
+  ): void {
+    const range = client % this.#world.layout.ranges;
+    this.clientAt(this.generator.indexOf(client)).replyFrom(replica, range, sequence, result, header);
+  }
+
   /** Lets the load begin at that time. */
   begin(at: Micros): void {
     const { openLoop, starts } = this.generator;
@@ -62,14 +75,14 @@ export class SimulatedLoad implements Actor, LoadHost {
   }
 
   sendHint({ node, group }: SimulatedReplica, hint: RoutingHint): void {
-    this.#world.recorder.directed(hint, this.now);
+    if (group.id === 0) this.#world.recorder.directed(hint, this.now);
     this.#toEachSite(node.id, (site) => this.generator.hinted(group.id, hint, site));
   }
 
   /** A node's process has ended or started, which clients notice by their connections. */
   linked(node: NodeId, up: boolean): void {
     this.#toEachSite(node, (site) => {
-      this.#unreachable[site] = (up ? withoutReplica : withReplica)(this.#unreachable[site]!, node);
+      this.#unreachable[site]![node] = up ? 0 : 1;
       if (!up) this.generator.disconnected(node, site);
     });
   }
@@ -93,7 +106,7 @@ export class SimulatedLoad implements Actor, LoadHost {
   }
 
   reachable(node: NodeId, index: number): boolean {
-    return !hasReplica(this.#unreachable[this.clientAt(index).site]!, node);
+    return this.#unreachable[this.clientAt(index).site]![node] === 0;
   }
 
   send(node: NodeId, group: GroupId, request: Request, index: number): void {
@@ -132,9 +145,9 @@ export class SimulatedLoad implements Actor, LoadHost {
   // --- Helpers. ---
 
   #toEachSite(from: NodeId, arrive: (site: number) => void): void {
-    const { queue, settings } = this.#world;
+    const { queue, settings, layout } = this.#world;
     for (const site of this.#sites)
-      queue.push(queue.now + oneWay(settings.topology, from, site), { handle: () => arrive(site) }, 0);
+      queue.push(queue.now + oneWay(settings.topology, layout.sites[from]!, site), { handle: () => arrive(site) }, 0);
   }
 
   #awaitArrival(): void {

@@ -2,24 +2,31 @@
  * A simulated machine. It owns what the replicas on it share: the clock, the disk, the CPU and the links. Faults hit a
  * node, and with it all its replicas.
  */
+import type { Agent } from "../client/agent.ts";
 import type { Micros } from "../core/ids.ts";
 import type { Random } from "../core/random.ts";
 import type { Slice } from "../core/slice.ts";
 import { replicaOn, type NodeId } from "../group/spec.ts";
+import { Recorder } from "../measure/recorder.ts";
 import type { WorkDone } from "../measure/work.ts";
 import { nearestFirst } from "../network/topology.ts";
 import { Clock } from "./clock.ts";
 import { Disk } from "./disk.ts";
 import type { Actor } from "./event-queue.ts";
 import { Inbox } from "./inbox.ts";
+import type { Link } from "./network.ts";
 import { groupOfEvent, nodeEvent, typeOfEvent } from "./node-events.ts";
 import { Sender } from "./sender.ts";
+import { SimulatedAgent, type AgentInput } from "./simulated-agent.ts";
 import { SimulatedReplica } from "./simulated-replica.ts";
 import { Turn } from "./turn.ts";
 import type { World } from "./world.ts";
 
 export class SimulatedNode implements Actor {
   readonly id: NodeId;
+  readonly site: number;
+  /** The manager's nodes have a recorder that is never opened, so that results show the work for clients only. */
+  readonly recorder: Recorder;
   readonly clock = new Clock();
   readonly disk: Disk;
   readonly sender: Sender;
@@ -36,14 +43,22 @@ export class SimulatedNode implements Actor {
   interrupts: ((sender: NodeId, type: number) => boolean) | null = null;
   readonly #world: World;
   readonly #inbox: Inbox;
+  /** The link from each peer. */
+  readonly #incoming: readonly (Link | undefined)[];
+  /** This is null without partitions. */
+  #agent: Agent | null = null;
   /** The crash that follows the step in which a replica becomes leader, and whether the current step is that one. */
   #crashAsLeader: (() => void) | null = null;
   #isCrashDue = false;
 
   constructor(world: World, id: NodeId) {
-    const { replicas: nodes, scenario, sync, lostWithPower, costs } = world.settings;
+    const { scenario, sync, lostWithPower, costs } = world.settings;
+    const { layout, network } = world;
     this.#world = world;
     this.id = id;
+    this.site = layout.sites[id]!;
+    this.recorder = layout.isManager(id) ? new Recorder() : world.recorder;
+    this.#incoming = layout.sites.map((_, from) => network.link(from, id));
     this.disk = new Disk(sync, lostWithPower);
     this.journals = scenario !== null || sync > 0 || costs !== null || world.hooks.trace !== undefined;
     const turns = costs && {
@@ -54,8 +69,8 @@ export class SimulatedNode implements Actor {
       end: () => this.#endTurn(),
     };
     this.#inbox = new Inbox(world.queue, (kind, a, b, payload) => this.#take(kind, a, b, payload), turns);
-    this.sender = new Sender(world, id);
-    this.turn = costs && new Turn(costs, nodes);
+    this.sender = new Sender(world, id, this.recorder);
+    this.turn = costs && new Turn(costs, layout.nodes);
     this.byGroup = world.groups.map((group) => {
       const self = replicaOn(group.spec, id);
       return self < 0 ? undefined : new SimulatedReplica(world, this, group, self);
@@ -65,16 +80,23 @@ export class SimulatedNode implements Actor {
 
   /** Starts the node's replicas, on whatever their journals hold. */
   start(): void {
-    const { topology, replicas: nodes, seed, gather, batch } = this.#world.settings;
+    const { layout } = this.#world;
+    const { topology, replicas: sites, seed, gather, batch } = this.#world.settings;
     const settings = {
       seed,
       batch: this.turn === null && gather === undefined ? 1 : batch,
-      nearest: nearestFirst(topology, nodes, this.id),
+      nearest: layout.nearest(layout.groupsOn(this.id)[0]!, nearestFirst(topology, sites, this.site), this.id),
       incarnation: this.incarnation,
     };
     this.up = true;
     this.#stepAll((replica, now) => replica.start(settings, now));
     if (this.up && this.turn !== null) this.#inbox.put(nodeEvent.started, 0, 0, null); // The start costs a turn.
+    if (this.up && layout.manager !== null) this.#agent = new SimulatedAgent(this.#world, this).agent;
+  }
+
+  /** Gives the node's agent an input at that time, unless the node is down then. */
+  toAgent(at: Micros, input: AgentInput): void {
+    this.#world.queue.push(at, this, nodeEvent.agent, 0, 0, input);
   }
 
   /** Loses everything but the journals. `lost` returns how many of its last records each of them loses. */
@@ -164,7 +186,7 @@ export class SimulatedNode implements Actor {
     if (!this.up) return;
     switch (typeOfEvent(kind)) {
       case nodeEvent.frame:
-        if (this.#world.network.link(a, this.id).session !== b) return;
+        if (this.#incoming[a]!.session !== b) return;
         if (this.interrupts?.(a, (payload as Slice).bytes[(payload as Slice).start]!) === true) return;
         break;
       case nodeEvent.timer:
@@ -183,6 +205,7 @@ export class SimulatedNode implements Actor {
   #take(kind: number, a: number, b: number, payload: unknown): void {
     const type = typeOfEvent(kind);
     if (type < nodeEvent.synced) return this.#step(this.byGroup[groupOfEvent(kind)]!, type, a, b, payload);
+    if (type === nodeEvent.agent) return (payload as AgentInput)(this.#agent!);
     for (const replica of this.replicas) if (this.up) this.#step(replica, type, a, b, payload);
   }
 

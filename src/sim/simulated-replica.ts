@@ -1,4 +1,5 @@
 /** One replica on a simulated node. It connects its engine to the node's links, disk and clock, and to the recorder. */
+import { nodeOfAgent } from "../client/agent.ts";
 import type { Writer } from "../core/bytes.ts";
 import { capabilitiesOf } from "../core/capabilities.ts";
 import {
@@ -13,6 +14,7 @@ import {
 import type { OperationResult } from "../core/operation.ts";
 import type { Note, RoutingHint } from "../core/protocol.ts";
 import { createRandom } from "../core/random.ts";
+import { firstAgent } from "../core/ranges.ts";
 import type { ReadKind, ResponseHeader } from "../core/read-kind.ts";
 import type { Request } from "../core/request.ts";
 import { Slice } from "../core/slice.ts";
@@ -20,8 +22,10 @@ import type { Engine } from "../engine/engine.ts";
 import type { EngineHost } from "../engine/host.ts";
 import { incarnationName, type NodeSettings } from "../group/replica.ts";
 import { replicaOn } from "../group/spec.ts";
+import { oneWay } from "../network/topology.ts";
 import type { CheckedGroup } from "./checked-group.ts";
-import { CheckedReplica, operatorNumber } from "./checked-replica.ts";
+import { CheckedReplica } from "./checked-replica.ts";
+import { operatorNumber } from "./checked-shard.ts";
 import { Compactions } from "./compactions.ts";
 import { eventFor, nodeEvent } from "./node-events.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
@@ -41,12 +45,12 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
 
   constructor(world: World, node: SimulatedNode, group: CheckedGroup, self: ReplicaId) {
     const { trace, coverage } = world.hooks;
-    super(group, self, node.disk.createJournal(), { clock: world.queue, trace, coverage });
+    super(group, self, node.disk.createJournal(), { clock: world.queue, trace, coverage, work: node.turn?.work });
     this.#world = world;
     this.node = node;
     this.#turn = node.turn;
     this.journals = node.journals;
-    this.#replicaOn = Array.from({ length: world.settings.replicas }, (_, id) => replicaOn(group.spec, id));
+    this.#replicaOn = Array.from({ length: world.layout.nodes }, (_, id) => replicaOn(group.spec, id));
     this.timers = this.#createTimers();
   }
 
@@ -104,7 +108,8 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
 
   sendReply(client: number, sequence: number, result: OperationResult | null, header?: ResponseHeader): void {
     if (client === operatorNumber) this.#world.operator.replyFrom(this, sequence, result);
-    else this.#world.load.clientAt(client).replyFrom(this, sequence, result, header);
+    else if (client >= firstAgent) this.#replyToAgent(client, sequence, result);
+    else this.#world.load.replyFrom(this, client, sequence, result, header);
   }
 
   // --- EngineHost ---
@@ -151,30 +156,20 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   // --- Observer: measurements, on top of the checks. ---
 
   committed(latency: Micros, requests: number): void {
-    this.#world.recorder.committed(this.node.id, latency, requests);
+    this.node.recorder.committed(this.node.site, latency, requests);
   }
 
   executed(latency: Micros, requests: number): void {
-    this.#world.recorder.executed(this.node.id, latency, requests);
+    this.node.recorder.executed(this.node.site, latency, requests);
   }
 
   read(latency: Micros, requests: number, path: ReadKind): void {
     this.#turn?.work.executed(requests);
-    this.#world.recorder.read(this.node.id, latency, requests, path);
+    this.node.recorder.read(this.node.site, latency, requests, path);
   }
 
   interfered(requests: number, together: number): void {
-    this.#world.recorder.interfered(requests, together);
-  }
-
-  override applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void {
-    if (!further) this.#turn?.work.executed();
-    super.applied(key, readOnly, client, sequence, further);
-  }
-
-  override scanned(client: number, sequence: number): void {
-    this.#turn?.work.executed();
-    super.scanned(client, sequence);
+    this.node.recorder.interfered(requests, together);
   }
 
   override membersChanged(members: ReplicaSet, change: number): void {
@@ -190,7 +185,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   override noted(note: Note, value: number | undefined): void {
     const world = this.#world;
     super.noted(note, value);
-    world.recorder.noted(note, value);
+    this.node.recorder.noted(note, value);
     if (note !== "leader" || this.group.id > 0) return;
     world.leader = this.self;
     world.leaderHistory.led(this.self, world.queue.now);
@@ -203,7 +198,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
 
   #request(engine: Engine, request: Request, now: Micros): void {
     const { queue, settings } = this.#world;
-    this.#world.asked = this.node.id;
+    if (this.group.id === 0) this.#world.asked = this.self;
     this.trace?.received(queue.now, this.self, request);
     this.#turn?.requested(request);
     if (settings.gather !== undefined) {
@@ -212,6 +207,13 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
     }
     engine.request(request, now);
     if (this.#turn === null) engine.propose();
+  }
+
+  #replyToAgent(client: number, sequence: number, result: OperationResult | null): void {
+    const { queue, nodes, settings } = this.#world;
+    const node = nodes[nodeOfAgent(client)]!;
+    const delay = Math.max(oneWay(settings.topology, this.node.site, node.site), 1);
+    node.toAgent(queue.now + delay, (agent) => agent.reply(this.group.id, client, sequence, result));
   }
 
   /** Where work takes time, the snapshot costs as much as persisting its records. */

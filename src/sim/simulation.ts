@@ -16,15 +16,15 @@ import { CatchUps, type CatchUp } from "../faults/catch-ups.ts";
 import { Changes, type Change } from "../faults/changes.ts";
 import { changeLimit, type OpenChange } from "../faults/liveness.ts";
 import type { Maintenance, MaintenanceStep } from "../faults/maintenance.ts";
+import type { Move } from "../faults/moves.ts";
 import { Recovery } from "../faults/recovery.ts";
 import type { FaultCounts } from "../faults/scenario.ts";
 import { clusterVerdict, type GroupState } from "../group/checks.ts";
-import { firstPlacement } from "../group/spec.ts";
-import { createKvMachine } from "../machines/kv/machine.ts";
+import { Layout } from "../group/layout.ts";
 import { LeaderHistory, type Elected } from "../measure/leaders.ts";
 import { Recorder } from "../measure/recorder.ts";
 import { SteadyState, steadyWindow, type WarmedUp } from "../measure/steady.ts";
-import { checkedGroups, type CheckedGroup } from "./checked-group.ts";
+import { CheckedGroups, type CheckedGroup } from "./checked-group.ts";
 import { statesOf } from "./checked-replica.ts";
 import { EventQueue } from "./event-queue.ts";
 import { SimulatedFaults } from "./faults.ts";
@@ -49,7 +49,7 @@ export interface SimulationOutcome extends SimulatedUsage {
   readonly unknown: number;
   /** The count of each replica. It is null for one that is down or is no member. */
   readonly executedCommands: readonly (number | null)[];
-  /** The same for each of `moreGroups`. */
+  /** The same for each further group. */
   readonly executedInMoreGroups: readonly (readonly (number | null)[])[];
   /** The members that are down. */
   readonly gone: readonly ReplicaId[];
@@ -72,6 +72,7 @@ export interface SimulationOutcome extends SimulatedUsage {
   readonly changes: readonly Change[];
   /** The leadership transfers and snapshots. */
   readonly maintenance: readonly MaintenanceStep[];
+  readonly moves: readonly Move[];
   readonly elected: readonly Elected[];
   /** The changes that did not complete in time, the drain included. This is null if the scenario requested none. */
   readonly openChanges: readonly OpenChange[] | null;
@@ -100,6 +101,7 @@ class Simulation implements World {
   readonly network: Network;
   readonly frames = new Writer();
   readonly recorder: Recorder;
+  readonly layout: Layout;
   readonly groups: readonly CheckedGroup[];
   readonly recovery = new Recovery();
   readonly leaderHistory = new LeaderHistory();
@@ -112,6 +114,7 @@ class Simulation implements World {
   readonly machine: SharedMachine | null;
   leader: ReplicaId | null = null;
   asked: ReplicaId | null = null;
+  readonly #checked: CheckedGroups;
   readonly #faults: SimulatedFaults;
   /** When the load began. */
   #begun: Micros = 0;
@@ -124,21 +127,22 @@ class Simulation implements World {
   #flood = 0;
 
   constructor(settings: SimulationSettings, hooks: SimulationHooks) {
-    const { topology, replicas, seed, protocol, protocolOptions: options, moreGroups = [], readBy } = settings;
+    const { replicas, seed, protocolOptions: options, readBy } = settings;
     const restarts = settings.scenario !== null;
-    const first = { ...firstPlacement(settings), protocol, options, machine: settings.stateMachine ?? createKvMachine };
+    const layout = (this.layout = new Layout(settings));
     this.settings = settings;
     this.hooks = hooks;
-    this.groups = checkedGroups([first, ...moreGroups], { restarts, readBy }, hooks.trace);
-    this.network = new Network(settings, createRandom(seed, "network"), hooks.course !== undefined);
-    this.recorder = new Recorder(topology.sites.length);
-    this.machine = settings.machine && new SharedMachine(settings.machine, replicas, this.queue);
+    this.#checked = new CheckedGroups(layout, { ...settings, options }, { restarts, readBy }, hooks.trace);
+    this.groups = this.#checked.all;
+    this.network = new Network(settings, layout, createRandom(seed, "network"), hooks.course !== undefined);
+    this.recorder = new Recorder();
+    this.machine = settings.machine && new SharedMachine(settings.machine, layout.nodes, this.queue);
     this.catchUps =
       restarts && settings.measured !== false
         ? new CatchUps(replicas, (from, to) => this.network.isCut(from, to))
         : null;
     this.changes = this.catchUps && new Changes(this.catchUps);
-    this.nodes = Array.from({ length: replicas }, (_, id) => new SimulatedNode(this, id));
+    this.nodes = Array.from({ length: layout.nodes }, (_, id) => new SimulatedNode(this, id));
     this.load = new SimulatedLoad(this);
     this.operator = new SimulatedOperator(this);
     this.#faults = new SimulatedFaults(this);
@@ -160,6 +164,7 @@ class Simulation implements World {
     const usage = meter();
     const settledAfter = this.#drain(closes);
     const { rejected: failed, open: unknown } = this.load.generator;
+    this.#noteAcknowledgements();
     const { outcome: faults } = this.#faults;
     const [executedCommands = [], ...executedInMoreGroups] = this.groups.map((group) => this.#executedCommands(group));
     const first = this.groups[0]!;
@@ -167,7 +172,10 @@ class Simulation implements World {
     return {
       recorder: this.recorder,
       warmedUp,
-      ...clusterVerdict(this.groups.map((group) => this.#verdict(group, failed + unknown))),
+      ...clusterVerdict(
+        this.layout,
+        this.groups.map((group) => this.#verdict(group, failed + unknown)),
+      ),
       failed,
       unknown,
       executedCommands,
@@ -179,6 +187,7 @@ class Simulation implements World {
           ? []
           : this.#replicasOf(first).map(({ engine }) => engine?.status() ?? null),
       ...faults,
+      moves: this.operator.moves.all.map((move) => ({ ...move, from: move.from - opens, to: move.to - opens })),
       elected: this.leaderHistory.all,
       openChanges: this.operator.openChanges(opens, faults.faultEvents),
       recoveredAfter: this.recovery.after,
@@ -253,8 +262,16 @@ class Simulation implements World {
     return end;
   }
 
+  /** One group's ledger has seen every execution, and needs these only to name what a power cut has lost. */
+  #noteAcknowledgements(): void {
+    if (this.layout.manager === null && !this.groups[0]!.checks.hasLostRecords) return;
+    for (let range = 0; range < this.layout.ranges; range++)
+      for (const [client, requests] of this.load.generator.acknowledgedBy(range))
+        this.#checked.acknowledged(range, client, requests);
+  }
+
   #verdict(group: CheckedGroup, unanswered: number): Verdicts {
-    const { id, checks, spec, witnesses } = group;
+    const { checks, spec, witnesses } = group;
     const replicas = this.#replicasOf(group);
     const ending = {
       ...this.#stateOf(group),
@@ -262,11 +279,6 @@ class Simulation implements World {
       copies: spec.nodes.length - sizeOf(witnesses),
       unanswered,
     };
-    // The ledger has seen every execution, so it needs the acknowledgements only to name what a power cut has lost.
-    if (checks.hasLostRecords)
-      this.load.generator
-        .acknowledgedBy(id)
-        .forEach((requests, client) => checks.ledger.acknowledged(client, requests));
     const durability = this.settings.lostWithPower === "journal" ? "none" : "wal";
     return checks.blameLostRecords(checks.verdict(ending), ending, durability);
   }
@@ -302,7 +314,7 @@ class Simulation implements World {
       this.#sizeBefore = size;
     }
     // Ordinary runs stay below this, and a flood reaches twice as much within a second or two of real time.
-    const maxPending = 100_000 + 50 * this.load.generator.clients.length;
+    const maxPending = 100_000 + 50 * this.load.generator.clients.length + 1000 * this.groups.length;
     // All events that were pending when the instant began may happen in it.
     const inOneInstant = 2 * maxPending + this.#sizeBefore;
     if (events - this.#eventsBefore > inOneInstant) {
@@ -326,7 +338,7 @@ class Simulation implements World {
     const limit = (): Micros => Math.max(from + drainLimit, this.operator.completedAt + changeLimit);
     for (let end = from + drainStep; end <= limit(); end += drainStep) {
       this.#runUntil(end);
-      if (generator.open > 0 || this.operator.isWorking) continue;
+      if (generator.open > 0 || this.operator.isWorking || this.operator.moves.open.length > 0) continue;
       if (sample !== undefined && generator.beginSample(sample)) continue;
       const isSettled = (group: CheckedGroup): boolean => group.checks.isSettled(this.#stateOf(group));
       if (!this.operator.busy && this.groups.every(isSettled)) return end - from;

@@ -34,5 +34,5 @@ const read = ({ nodes, machine, network }: World) => ({
   work: nodes.map(({ work }) => work),
   harness: machine && machine.work,
   disks: nodes.map(({ disk }) => ({ ...disk.time })),
-  links: nodes.map((_, from) => nodes.map((__, to) => network.path(from, to).transmitting)),
+  links: nodes.map((_, from) => network.linksFrom(from).map((link) => link?.path.transmitting ?? 0)),
 });

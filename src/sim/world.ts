@@ -10,11 +10,12 @@ import type { Changes } from "../faults/changes.ts";
 import type { Maintenance } from "../faults/maintenance.ts";
 import type { Recovery } from "../faults/recovery.ts";
 import type { Scenario } from "../faults/scenario.ts";
-import type { GroupSpec, NodeId } from "../group/spec.ts";
+import type { Layout } from "../group/layout.ts";
+import type { NodeId } from "../group/spec.ts";
 import type { LeaderHistory } from "../measure/leaders.ts";
 import type { Recorder } from "../measure/recorder.ts";
 import type { Topology } from "../network/topology.ts";
-import type { CheckedGroup } from "./checked-group.ts";
+import type { CheckedGroup, Programs } from "./checked-group.ts";
 import type { Costs } from "./costs.ts";
 import type { Coverage } from "./coverage.ts";
 import type { EventQueue } from "./event-queue.ts";
@@ -28,13 +29,8 @@ import type { SimulatedLoad } from "./simulated-load.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import type { Trace } from "./trace.ts";
 
-export interface SimulationSettings extends LoadSettings {
-  /** The protocol of the first group, which has a replica on every node. */
+export interface SimulationSettings extends LoadSettings, Pick<Programs, "stateMachine" | "manager"> {
   readonly protocol: Protocol;
-  /** The state machine of the first group. The default is the key-value store. */
-  readonly stateMachine?: GroupSpec["machine"] | undefined;
-  /** Further groups on the same nodes. */
-  readonly moreGroups?: readonly GroupSpec[] | undefined;
   readonly workload: Workload;
   readonly topology: Topology;
   /** A client stops after this many operations. By default it goes on until the load ends. */
@@ -77,7 +73,7 @@ export interface SimulationHooks {
   readonly history?: RecordedHistory;
   /** Records the final sample. Without it, clients take none. */
   readonly lastLook?: RecordedHistory;
-  /** Records all events. A trace is of one protocol, so it cannot be combined with `moreGroups`. */
+  /** Records all events. A trace is of one protocol, so it cannot be combined with partitions. */
   readonly trace?: Trace;
   /** Counts the rare states that the run reaches. */
   readonly coverage?: Coverage;
@@ -103,6 +99,7 @@ export interface World {
   readonly network: Network;
   /** All frames between nodes are written here, and stay unchanged while they are in flight. */
   readonly frames: Writer;
+  readonly layout: Layout;
   readonly groups: readonly CheckedGroup[];
   readonly nodes: readonly SimulatedNode[];
   readonly load: SimulatedLoad;

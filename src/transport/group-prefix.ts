@@ -5,7 +5,8 @@
 import { DecodeError, type Writer } from "../core/bytes.ts";
 import type { FrameQueue } from "./frames.ts";
 
-export const maxGroups = 256;
+/** This takes the place of a group in the frames of agents. */
+export const agentPrefix = 255;
 
 /** This is a group's number, or null in a cluster with one group. */
 export type GroupPrefix = number | null;

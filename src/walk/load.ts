@@ -7,6 +7,7 @@ import type { Client } from "../client/client.ts";
 import { Load, type LoadHost } from "../client/load.ts";
 import type { Micros } from "../core/ids.ts";
 import type { Operation, OperationResult } from "../core/operation.ts";
+import type { ResponseHeader } from "../core/read-kind.ts";
 import type { Request } from "../core/request.ts";
 import type { ClientEnv, Draw, OperationSource } from "../core/workload.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
@@ -42,18 +43,21 @@ export class WalkedLoad implements LoadHost {
   readonly clients: readonly Client[];
   readonly #walk: Walk;
   readonly #sources: Lookahead[] = [];
-  #attempt: Attempt | null = null;
+  readonly #load: Load;
+  #attempts: Attempt[] = [];
 
   constructor(walk: Walk, history: RecordedHistory) {
-    const { replicas, clients, seed, workload, workloadOptions } = walk.settings;
+    const { replicas, clients, seed, workload, workloadOptions, partitioning } = walk.settings;
     const nodes = Array.from({ length: replicas }, (_, node) => node);
     const create = (env: ClientEnv, options: object): OperationSource =>
       (this.#sources[env.client] = new Lookahead(workload.create(env, options)));
     this.#walk = walk;
-    this.clients = new Load(
+    this.#load = new Load(
       {
         workload: { create },
         workloadOptions,
+        partitioning,
+        layout: walk.layout,
         groups: walk.groups.map(targetOf),
         clients,
         sites: nodes,
@@ -67,7 +71,19 @@ export class WalkedLoad implements LoadHost {
         history,
       },
       this,
-    ).clients;
+    );
+    this.clients = this.#load.clients;
+  }
+
+  reply(
+    group: GroupId,
+    client: number,
+    sequence: number,
+    result: OperationResult | null,
+    header?: ResponseHeader,
+  ): void {
+    const range = client % this.#walk.layout.ranges;
+    this.clients[this.#load.indexOf(client)]!.reply(sequence, result, this.now, header, group, range);
   }
 
   /** Returns the operation of the client's next request. */
@@ -75,12 +91,13 @@ export class WalkedLoad implements LoadHost {
     return this.#sources[index]!.peek(this.clients[index]!.requests).operation;
   }
 
-  /** Makes the client send its open request again, or else its next one. */
-  attempt(index: number): Attempt {
+  /** Makes the client send its open request again, or else its next one. A request for the map may come with it. */
+  attempt(index: number): Attempt[] {
+    this.#attempts = [];
     const client = this.clients[index]!;
     if (client.busy) client.timer(this.now);
     else client.sendNext(this.now, this.now);
-    return this.#attempt!;
+    return this.#attempts.splice(0);
   }
 
   // --- LoadHost ---
@@ -94,19 +111,19 @@ export class WalkedLoad implements LoadHost {
   }
 
   send(_node: NodeId, group: GroupId, request: Request): void {
-    this.#attempt = { group, request };
+    this.#attempts.push({ group, request });
   }
 
   setTimer(): void {}
 
   clearTimer(): void {}
 
-  returned({ operation }: Request, result: OperationResult, index: number): void {
-    const { trace, groups } = this.#walk;
-    const client = this.clients[index]!;
-    const { checks, registers } = groups[client.group]!;
+  returned({ client: number, operation }: Request, result: OperationResult, index: number): void {
+    const { trace, groups, layout, checked } = this.#walk;
+    const range = number % layout.ranges;
+    const { checks, registers } = groups[range]!;
     trace?.returned(this.now, index, operation, result);
     trace?.clientViolations(this.now, index, checks.reads.violations);
-    if (!registers) checks.ledger.acknowledged(index, client.acknowledgedBy(client.group));
+    if (!registers) checked.acknowledged(range, index, this.clients[index]!.acknowledgedBy(range));
   }
 }

@@ -46,8 +46,10 @@ export class WalkedNode {
   }
 
   start(compacts: boolean): void {
-    const { replicas: nodes, seed, batch = 1 } = this.#walk.settings;
-    const nearest = Array.from({ length: nodes }, (_, distance) => (this.id + distance) % nodes);
+    const { settings, layout } = this.#walk;
+    const { seed, batch = 1 } = settings;
+    const peers = layout.peersOf(this.id);
+    const nearest = peers.map((_, distance) => (peers.indexOf(this.id) + distance) % peers.length);
     this.up = true;
     this.stepAll((replica) => replica.start({ seed, batch, nearest, incarnation: this.#incarnation }, compacts));
   }

@@ -11,7 +11,8 @@ import type { EngineHost } from "../engine/host.ts";
 import type { NodeSettings } from "../group/replica.ts";
 import { replicaOn, type NodeId } from "../group/spec.ts";
 import type { CheckedGroup } from "../sim/checked-group.ts";
-import { CheckedReplica, operatorNumber } from "../sim/checked-replica.ts";
+import { CheckedReplica } from "../sim/checked-replica.ts";
+import { operatorNumber } from "../sim/checked-shard.ts";
 import { Journal } from "../sim/journal.ts";
 import type { WalkedNode } from "./node.ts";
 import type { Walk } from "./walk.ts";
@@ -137,11 +138,11 @@ export class WalkedReplica extends CheckedReplica implements EngineHost {
 
   /** Replies arrive at once. */
   respond(client: number, sequence: number, result: OperationResult | null, header?: ResponseHeader): void {
-    const { now, operator, clients } = this.#walk;
+    const { now, operator, load } = this.#walk;
     if (client === operatorNumber) return operator.reply(sequence, result);
     this.trace?.answered(now, this.self, client, sequence, now, result);
     this.trace?.replied(now, this.self, client, sequence);
-    clients[client]!.reply(sequence, result, now, header, this.group.id);
+    load.reply(this.group.id, client, sequence, result, header);
   }
 
   /** Like a live host, this one takes tables whole. The simulator does not, so the two modes run both paths. */
@@ -151,10 +152,6 @@ export class WalkedReplica extends CheckedReplica implements EngineHost {
   }
 
   // --- Observer: what the generators of steps aim at, on top of the checks. A walk measures nothing. ---
-
-  appliedAll({ count, cells, clients, sequences }: Puts): void {
-    for (let row = 0; row < count; row++) this.applied(cells[row]!, false, clients[row]!, sequences[row]!, false);
-  }
 
   override decided(position: number, command: CommandId, attributes: Attributes | null): void {
     super.decided(position, command, attributes);

@@ -5,7 +5,7 @@
 import { statusLines, statusText } from "../check/status-text.ts";
 import type { CheckName } from "../check/violation.ts";
 import { firstReplicas, membersOf, second, sizeOf, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
-import { inGroup, type GroupState } from "../group/checks.ts";
+import type { GroupState } from "../group/checks.ts";
 import type { CheckedGroup } from "../sim/checked-group.ts";
 import { statesOf } from "../sim/checked-replica.ts";
 import { quorumOf } from "./tolerance.ts";
@@ -41,12 +41,12 @@ export const whyUnsettled = (walk: Walk): { readonly kind: CheckName | "liveness
     const what = open.length > 0 ? `${open.length} requests` : "a change of members";
     const statuses = replicasOf(walk, group).map(({ engine }) => engine?.status() ?? null);
     const lines = [`${what} open ${drainLimit / second} s after everything was healed`, ...statusLines(statuses)];
-    return inGroup({ kind: "liveness", detail: lines.join("\n") } as const, group.id, groups.length);
+    return walk.layout.inGroup({ kind: "liveness", detail: lines.join("\n") } as const, group.id);
   }
   const [violation] = groups.flatMap((each) => {
     const state = stateOf(walk, each);
     const found = [...each.checks.divergences(state), ...each.checks.missingRequests(state)];
-    return found.map((one) => inGroup(one, each.id, groups.length));
+    return found.map((one) => walk.layout.inGroup(one, each.id));
   });
   return { kind: violation!.check, detail: violation!.detail };
 };

@@ -18,15 +18,13 @@ import {
   type ReplicaId,
   type ReplicaSet,
 } from "../core/ids.ts";
-import type { Protocol } from "../core/protocol.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import type { Slice } from "../core/slice.ts";
 import type { Workload } from "../core/workload.ts";
 import { isForwarding } from "../engine/frames.ts";
-import { inGroup } from "../group/checks.ts";
-import { firstPlacement, type GroupId, type GroupSpec, type NodeId } from "../group/spec.ts";
-import { createKvMachine } from "../machines/kv/machine.ts";
-import { checkedGroups, type CheckedGroup } from "../sim/checked-group.ts";
+import { Layout, type Partitioning } from "../group/layout.ts";
+import type { GroupId, NodeId } from "../group/spec.ts";
+import { CheckedGroups, type CheckedGroup, type Programs } from "../sim/checked-group.ts";
 import type { Coverage } from "../sim/coverage.ts";
 import type { Trace } from "../sim/trace.ts";
 import { WalkedLoad } from "./load.ts";
@@ -35,14 +33,8 @@ import { WalkedOperator } from "./operator.ts";
 import type { Step } from "./step.ts";
 import { quorumOf } from "./tolerance.ts";
 
-export interface WalkSettings {
-  /** The protocol of the first group, which has a replica on every node. */
-  readonly protocol: Protocol;
-  readonly options: object;
-  /** The state machine of the first group. The default is the key-value store. */
-  readonly stateMachine?: GroupSpec["machine"] | undefined;
-  /** Further groups on the same nodes. */
-  readonly moreGroups?: readonly GroupSpec[] | undefined;
+export interface WalkSettings extends Programs {
+  readonly partitioning?: Partitioning | undefined;
   readonly workload: Workload;
   readonly workloadOptions: object;
   readonly replicas: number;
@@ -75,6 +67,8 @@ export const trip: Micros = millisecond;
 export class Walk {
   readonly settings: WalkSettings;
   readonly trace: Trace | undefined;
+  readonly layout: Layout;
+  readonly checked: CheckedGroups;
   readonly groups: readonly CheckedGroup[];
   readonly nodes: readonly WalkedNode[];
   readonly load: WalkedLoad;
@@ -98,16 +92,15 @@ export class Walk {
   readonly #broken = new Set<number>();
 
   constructor(settings: WalkSettings, history: RecordedHistory, trace?: Trace) {
-    const { protocol, options, moreGroups = [], replicas, readBy } = settings;
-    const machine = settings.stateMachine ?? createKvMachine;
-    const first = { ...firstPlacement({ ...settings, initialLeader: 0 }), protocol, options, machine };
+    const layout = (this.layout = new Layout({ ...settings, spares: settings.spares ?? 0, initialLeader: 0 }));
     this.settings = settings;
     this.trace = trace;
-    this.groups = checkedGroups([first, ...moreGroups], { restarts: true, readBy }, trace);
-    this.operator = new WalkedOperator(first.members);
+    this.checked = new CheckedGroups(layout, settings, { restarts: true, readBy: settings.readBy }, trace);
+    this.groups = this.checked.all;
+    this.operator = new WalkedOperator(layout.groups[0]!.members);
     this.load = new WalkedLoad(this, history);
     this.clients = this.load.clients;
-    this.nodes = Array.from({ length: replicas }, (_, id) => new WalkedNode(this, id));
+    this.nodes = Array.from({ length: layout.nodes }, (_, id) => new WalkedNode(this, id));
     for (const node of this.nodes) node.start(false);
   }
 
@@ -115,7 +108,7 @@ export class Walk {
   get violation(): Violation | undefined {
     for (const { id, checks } of this.groups) {
       const { firstViolation } = checks;
-      if (firstViolation !== undefined) return inGroup(firstViolation, id, this.groups.length);
+      if (firstViolation !== undefined) return this.layout.inGroup(firstViolation, id);
     }
     return undefined;
   }
@@ -206,18 +199,18 @@ export class Walk {
     return true;
   }
 
-  /** A request is lost if the node has no replica of its group. */
+  /** A request for a group that the node does not hold goes to one of that group's nodes instead. */
   #request(clients: readonly number[], to: NodeId, held = false): boolean {
     if (!clients.every((client) => client in this.clients) || !this.#isUp(to)) return false;
-    const attempts = clients.map((client) => {
-      const attempt = this.load.attempt(client);
+    const attempts = clients.flatMap((client) => this.load.attempt(client));
+    for (const attempt of attempts) {
       this.trace?.requested(this.now, to, this.now, attempt.request);
       this.trace?.received(this.now, to, attempt.request);
-      return attempt;
-    });
-    for (const { id } of this.groups) {
+    }
+    for (const { id, spec } of this.groups) {
+      const node = spec.nodes.includes(to) ? to : spec.nodes[to % spec.nodes.length]!;
       const requests = attempts.filter(({ group }) => group === id).map(({ request }) => request);
-      if (requests.length > 0) this.nodes[to]!.step(id, (replica) => replica.request(requests, held));
+      if (requests.length > 0) this.nodes[node]!.step(id, (replica) => replica.request(requests, held));
     }
     return true;
   }

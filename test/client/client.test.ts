@@ -22,7 +22,7 @@ const setUp = (think: Think | null = null) => {
   const route = new Route([2, 0, 1]);
   const client = new Client(
     7,
-    [route],
+    route,
     source,
     timeout,
     {
@@ -90,7 +90,7 @@ test.each([
   { operation: { type: "putt", key: "k" }, shared: false },
   { operation: { type: "txn", operations: [] }, shared: false },
 ])("a workload that draws %j is to blame, not who would carry it out", (draw) => {
-  const client = new Client(0, [new Route([0])], { next: () => draw as never }, timeout, {} as never);
+  const client = new Client(0, new Route([0]), { next: () => draw as never }, timeout, {} as never);
   expect(() => client.start(0)).toThrow(
     new UsageError(
       `the workload's next(0) returned ${JSON.stringify(draw)}; allowed: { operation, shared }, a txn with operations`,
@@ -282,7 +282,7 @@ test("a workload's repeatedWrites is accepted, and every request is drawn with n
     ),
     repeatedWrites: () => 9,
   };
-  const client = new Client(7, [new Route([0])], source, timeout, host as never);
+  const client = new Client(7, new Route([0]), source, timeout, host as never);
   client.start(0);
   for (const sequence of [0, 1]) client.reply(sequence, { ok: true, value: null }, 0);
   expect([drawn, sent]).toEqual([

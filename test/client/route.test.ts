@@ -21,7 +21,7 @@ const started = (direction, operation = { type: "delete", key: "k" }) => {
     completed() {},
     failed() {},
   };
-  const client = new Client(7, [route], { next: () => ({ operation, shared: false }) }, timeout, host, 0, null);
+  const client = new Client(7, route, { next: () => ({ operation, shared: false }) }, timeout, host, 0, null);
   client.start(0);
   const direct = (next) => route.setHint(next) && client.hintChanged(0);
   return { client, direct, take: () => lines.splice(0) };

@@ -2,7 +2,8 @@ import { commandIdOf, operationsOf } from "paxbench";
 import { describe, expect, test } from "vitest";
 import { requestCountOf } from "../../src/core/request.ts";
 import { createKvMachine } from "../../src/machines/kv/machine.ts";
-import { call, encode, serviceKey } from "../../src/machines/service/calls.ts";
+import { encode } from "../../src/core/codec.ts";
+import { call, serviceKey } from "../../src/machines/service/calls.ts";
 import { createServiceMachine, serviceOf } from "../../src/machines/service/machine.ts";
 import { commandOf, get, put, started } from "./puppet.ts";
 

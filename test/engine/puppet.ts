@@ -206,14 +206,16 @@ export class Puppet {
         ),
       committed: (latency, requests) => void this.#lines.push(`committed ${latency}${times(requests)}`),
       executed: (latency, requests) => void this.#lines.push(`executed ${latency}${times(requests)}`),
-      applied: (key, readOnly, client, sequence, further) =>
-        void this.#lines.push(
-          `applied ${readOnly ? "read" : "write"} ${this.engine.keyOf(key)} ${client}.${sequence}${further ? " too" : ""}`,
-        ),
-      installed: () => {},
+      opened: (machine) => ({
+        applied: (key, readOnly, client, sequence, further) =>
+          void this.#lines.push(
+            `applied ${readOnly ? "read" : "write"} ${machine.keyOf(key)} ${client}.${sequence}${further ? " too" : ""}`,
+          ),
+        scanned: (client, sequence) => void this.#lines.push(`scanned ${client}.${sequence}`),
+        installed: () => {},
+      }),
       read: (latency, requests) => void this.#lines.push(`read ${latency}${times(requests)}`),
       membersChanged: (members, change) => void this.#lines.push(`members ${members} by change ${change}`),
-      scanned: (client, sequence) => void this.#lines.push(`scanned ${client}.${sequence}`),
       violated: (detail) => void this.#lines.push(`violated: ${detail}`),
       interfered: (requests, together) => void this.#lines.push(`interfered ${requests} of ${together}`),
       noted: (note, value) => void this.#lines.push(`noted ${note}${value === undefined ? "" : ` ${value}`}`),

@@ -1,6 +1,6 @@
 import { createRandom, firstReplicas, second, SnapshotTransfer } from "paxbench";
 import { expect, test } from "vitest";
-import { checksumOf } from "../../src/kit/checksum.ts";
+import { checksumOf } from "../../src/core/checksum.ts";
 
 const ascending = Uint8Array.from({ length: 64 }, (_, index) => index);
 const descending = ascending.toReversed();

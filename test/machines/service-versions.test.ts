@@ -1,6 +1,7 @@
 /** Calls stay in journals and digests in snapshots, so their bytes change only with their versions. */
 import { expect, test } from "vitest";
-import { answer, call, decode, decodeLatest, encode, encodeLatest } from "../../src/machines/service/calls.ts";
+import { decode, encode } from "../../src/core/codec.ts";
+import { answer, call, decodeLatest, encodeLatest } from "../../src/machines/service/calls.ts";
 import { ServiceState } from "../../src/machines/service/state.ts";
 import { digestOf } from "../../src/serve/http/calls.ts";
 

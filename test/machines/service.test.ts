@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { Reader, Writer } from "../../src/core/bytes.ts";
-import { call, decode, encode, reply, serviceLimits } from "../../src/machines/service/calls.ts";
+import { decode, encode } from "../../src/core/codec.ts";
+import { call, reply, serviceLimits } from "../../src/machines/service/calls.ts";
 import { ServiceState } from "../../src/machines/service/state.ts";
 import { isLong } from "../support/tiers.ts";
 

@@ -24,7 +24,7 @@ const recordAll = (recorder: Recorder, now: number, latency: number): void => {
 };
 
 test("nothing outside the window leaves a trace", () => {
-  const recorder = new Recorder(2);
+  const recorder = new Recorder();
   recordAll(recorder, 0.5 * second, 1000);
   recorder.open(second);
   recordAll(recorder, 2 * second, 2000);
@@ -59,7 +59,7 @@ test("nothing outside the window leaves a trace", () => {
 });
 
 test("of a request that was under way as the window ended the latency counts, and nothing else: not of one that came later", () => {
-  const recorder = new Recorder(2);
+  const recorder = new Recorder();
   recorder.open(0);
   recorder.completed(0, 5, false, 10);
   recorder.close(100);
@@ -80,7 +80,7 @@ describe("the longest stall", () => {
     ["between two replies", [1, 2, 8, 9], 6],
     ["from the last reply to the end of the window", [1, 3], 7],
   ])("%s", (_, replies, expected) => {
-    const recorder = new Recorder(1);
+    const recorder = new Recorder();
     recorder.completed(0, 1, false, 0); // in the warm-up
     recorder.open(100 * second);
     for (const reply of replies) recorder.completed(0, 1, false, (100 + reply) * second);
@@ -91,18 +91,18 @@ describe("the longest stall", () => {
 });
 
 test("stalls stand in the windows in which they end; a recorder that never saw one adds none", () => {
-  const recorder = new Recorder(1);
+  const recorder = new Recorder();
   recorder.open(0);
   for (const reply of [10_000, 30_000, 250_000, 260_000]) recorder.completed(0, 1, false, reply);
   recorder.close(400_000);
   expect(recorder.stalls).toEqual([20_000, 0, 220_000, 0, 140_000]);
-  const replica = new Recorder(1);
+  const replica = new Recorder();
   replica.open(0);
   replica.close(400_000);
   replica.counts.longestStall = 0;
   recorder.add(replica);
   expect(recorder.stalls).toEqual([20_000, 0, 220_000, 0, 140_000]);
-  const other = new Recorder(1);
+  const other = new Recorder();
   other.open(0);
   other.completed(0, 1, false, 50_000);
   other.close(400_000);
@@ -114,7 +114,7 @@ test.each(["the shorter", "the longer"])(
   "adding recorders adds counts and histograms site by site; of stalls the longer counts, added to %s",
   (which) => {
     const recorders = [1000, 2000].map((latency, i) => {
-      const recorder = new Recorder(2);
+      const recorder = new Recorder();
       recorder.open(0);
       recordAll(recorder, (i + 1) * second, latency);
       recorder.close((i + 1) * second);
@@ -146,7 +146,7 @@ test.each(["the shorter", "the longer"])(
 );
 
 test("the timeline counts replies by window, empty ones too, and adds up over recorders", () => {
-  const [one, other] = [new Recorder(1), new Recorder(1)];
+  const [one, other] = [new Recorder(), new Recorder()];
   for (const [recorder, start, replies] of [
     [one, 7_000, [0, 99_999, 100_000, 350_000]],
     [other, 900_000, [350_000, 410_000]],
@@ -163,7 +163,7 @@ test("the timeline counts replies by window, empty ones too, and adds up over re
 });
 
 test("the time with each number of copies counts within the window, by the highest epoch, and once for all loads", () => {
-  const recorder = new Recorder(1);
+  const recorder = new Recorder();
   const direct = (epoch, copies, at) => recorder.directed({ epoch, writes: 0, reads: null, copies }, at * second);
   direct(0, 5, 0);
   direct(1, 4, 1);
@@ -173,7 +173,7 @@ test("the time with each number of copies counts within the window, by the highe
   direct(4, 4, 5);
   recorder.close(9 * second);
   direct(5, 2, 10);
-  const total = new Recorder(1);
+  const total = new Recorder();
   total.add(recorder);
   total.add(recorder);
   expect(Object.fromEntries(total.timeByCopies)).toEqual({ 3: 2 * second, 4: 5 * second });

@@ -10,7 +10,7 @@ const sites = 3;
 const randomRecorder = (seed: number): Recorder => {
   const random = createRandom(seed, "recording");
   const latency = (): number => Math.floor(2 ** (random.unit() * 33)) - 1;
-  const recorder = new Recorder(sites);
+  const recorder = new Recorder();
   recorder.open(0);
   for (let i = 0; i < 300; i++) {
     recorder.committed(random.below(sites), latency(), 1);
@@ -39,9 +39,9 @@ const everythingIn = (recorder: Recorder): unknown => ({
 test("a recorder that crosses threads is the same recorder, and merges as if it had not", () => {
   for (let seed = 0; seed < 4; seed++) {
     const [here, there] = [randomRecorder(seed), randomRecorder(seed + 1000)];
-    const crossed = recorderOf(structuredClone(recordingOf(there, sites)), sites);
+    const crossed = recorderOf(structuredClone(recordingOf(there)));
     expect(everythingIn(crossed), `seed ${seed}`).toEqual(everythingIn(there));
-    const [direct, indirect] = [new Recorder(sites), new Recorder(sites)];
+    const [direct, indirect] = [new Recorder(), new Recorder()];
     for (const [sum, other] of [
       [direct, there],
       [indirect, crossed],

@@ -1,7 +1,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const file = "src/engine/engine.ts";
-const executor = "src/engine/executor.ts";
+const shard = "src/engine/shard.ts";
 const order = ["agreement", "durable", "ledger", "converged", "linearizable", "invariants"] as const;
 
 /** What every protocol relies on, and no protocol's test can show to be right. */
@@ -12,7 +12,7 @@ export const engine: readonly Mutant[] = [
     what: "a retry that comes through the log again takes effect again",
     edits: [
       {
-        file: executor,
+        file: shard,
         find: "const isNew = !this.#sessions.executed(session, sequence);",
         replace: "const isNew = true;",
       },
@@ -26,12 +26,12 @@ export const engine: readonly Mutant[] = [
     what: "sessions are forgotten where a retry is answered: it is proposed again, and executed",
     edits: [
       {
-        file: executor,
+        file: shard,
         find: "const isNew = !this.#sessions.executed(session, sequence);",
         replace: "const isNew = true;",
       },
       {
-        file: executor,
+        file: shard,
         find: "    if (session === undefined || !this.#sessions.executed(session, sequence)) return false;\n    this",
         replace: "    if (session === undefined || true) return false;\n    this",
       },

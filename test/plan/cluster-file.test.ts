@@ -108,7 +108,7 @@ describe("mistakes", () => {
       changed({ loads: "loads: [127.0.0.1:65536]" }),
       /:4:9: loads\.0: 127\.0\.0\.1:65536 is not an address/,
     ],
-    ["no replicas", changed({ replicas: "" }), /:1:1: replicas: /],
+    ["no replicas", changed({ replicas: "" }), /: replicas: missing; allowed: /],
     ["an empty list of replicas", changed({ replicas: "replicas: []" }), /:3:11: replicas: /],
     ["an empty list of loads", changed({ loads: "loads: []" }), /:4:8: loads: /],
     [

@@ -69,13 +69,11 @@ const restoredFrom = async (file: string): Promise<Restored[]> => {
       committed: nothing,
       read: nothing,
       executed: nothing,
-      installed: () => {},
       membersChanged: () => {},
-      scanned: nothing,
       violated: nothing,
       noted: nothing,
       interfered: nothing,
-      applied: () => void applied++,
+      opened: () => ({ applied: () => void applied++, scanned: nothing, installed: nothing }),
     };
     const settings = {
       self: replica,

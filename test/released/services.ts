@@ -86,15 +86,13 @@ export const restoredService = async (root: string, data: string) => {
       committed: nothing,
       read: nothing,
       executed: nothing,
-      installed: () => void snapshots++,
       membersChanged: (set) => void (members = set),
-      scanned: nothing,
       violated: (complaint) => {
         throw new Error(complaint);
       },
       noted: nothing,
       interfered: nothing,
-      applied: nothing,
+      opened: () => ({ applied: nothing, scanned: nothing, installed: () => void snapshots++ }),
     };
     const settings = {
       self: replica,

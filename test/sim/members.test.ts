@@ -4,7 +4,7 @@ import { evenTopology, simulateProtocol, type Fault } from "paxbench/testing";
 import { expect, test } from "vitest";
 import raft from "../../protocols/raft/index.ts";
 import { maxClients } from "../../src/runtime/client-numbers.ts";
-import { operatorNumber } from "../../src/sim/checked-replica.ts";
+import { operatorNumber } from "../../src/sim/checked-shard.ts";
 
 const changing = (replicas: number, spares: number, ...faults: readonly Fault[]) =>
   simulateProtocol(raft, {

@@ -2,6 +2,7 @@ import { createRandom } from "paxbench";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Condition } from "../../src/network/condition.ts";
+import { Layout } from "../../src/group/layout.ts";
 import { Network } from "../../src/sim/network.ts";
 import type { Topology } from "../../src/network/topology.ts";
 import { evenTopology } from "paxbench/testing";
@@ -17,7 +18,12 @@ const skewed: Topology = {
 };
 
 const networkOf = (topology: Topology, jitter = 0): Network =>
-  new Network({ topology, replicas: topology.sites.length, jitter }, createRandom(1, "network"), false);
+  new Network(
+    { topology, jitter },
+    new Layout({ replicas: topology.sites.length, initialLeader: 0 }),
+    createRandom(1, "network"),
+    false,
+  );
 
 describe("a link", () => {
   test("keeps its order, and is late by at most the jitter of some message before", () => {
@@ -25,7 +31,8 @@ describe("a link", () => {
     fc.assert(
       fc.property(sends, fc.nat({ max: 20_000 }), fc.integer(), (gaps, jitter, seed) => {
         const network = new Network(
-          { topology: evenTopology(2, 20), replicas: 2, jitter },
+          { topology: evenTopology(2, 20), jitter },
+          new Layout({ replicas: 2, initialLeader: 0 }),
           createRandom(seed, "network"),
           false,
         );

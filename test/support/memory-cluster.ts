@@ -152,9 +152,9 @@ export const memoryCluster = async (
       enter(phase.stop);
       if (protocol.orders !== false && ledger.violations.length > 0)
         throw new Error(`${name}: ${ledger.violations[0]!.detail}`);
-      const total = new Recorder(replicas);
+      const total = new Recorder();
       for (const report of runtimes.flatMap(({ reports }) => reports))
-        if (report.type === "replica" || report.type === "clients") total.add(recorderOf(report.recording, replicas));
+        if (report.type === "replica" || report.type === "clients") total.add(recorderOf(report.recording));
       return total.counts;
     },
   };

@@ -54,6 +54,8 @@ export class UnusualEvents {
     const gaps = this.#gaps;
     const hasVersion = (f === "read" || f === "write") && isVersion(record.fields["version"]);
     const version = hasVersion ? (record.take("version") as number) : undefined;
+    const isBounded = f === "scan" && typeof record.fields["before"] === "string";
+    const before = isBounded ? (record.take("before") as string) : undefined;
     const hasEnded = type === "fail" || type === "info";
     const all = record.unused(usual);
     // Jepsen says in `error` why an operation failed.
@@ -100,7 +102,7 @@ export class UnusualEvents {
       const ignored = this.#names.spell("ignore", contrary.name);
       reject(`type is ok, but ${contrary.name} is ${json(contrary.value)}; allowed: type fail or info, or ${ignored}`);
     }
-    return { version, reply: replyOf(stated?.value) };
+    return { version, before, reply: replyOf(stated?.value) };
   }
 
   #follow({ process, type }: RecordedEvent, field: Unused | undefined): void {

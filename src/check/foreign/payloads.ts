@@ -17,6 +17,8 @@ import { isVersion, type VersionFacts } from "./versions.ts";
 export interface Facts extends VersionFacts {
   /** This pairs a call with its return, in place of the process. */
   readonly id?: string;
+  /** See `ScanOperation.end`. */
+  readonly before?: string | undefined;
   /** The success flag, or null if its record reports no outcome. */
   readonly flag?: boolean | null | undefined;
 }

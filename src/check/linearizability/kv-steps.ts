@@ -35,14 +35,23 @@ export const stepsIn = (
 };
 
 /** Returns whether a scan's result is well-formed: distinct keys in its range, in order, and within its limit. */
-export const isScanResult = ({ key: start, value: limit, result }: ScanOperation): boolean =>
-  result === null ||
-  (result.length <= limit && result.every(([key], i) => (i === 0 ? start <= key : result[i - 1]![0] < key)));
+export const isScanResult = (scan: ScanOperation): boolean => {
+  const { value: limit, result } = scan;
+  const isInPlace = (key: string, i: number): boolean => covers(scan, key) && (i === 0 || result![i - 1]![0] < key);
+  return result === null || (result.length <= limit && result.every(([key], i) => isInPlace(key, i)));
+};
+
+/** Returns whether the key lies within the scan's bounds. */
+export const covers = ({ key: start, end }: ScanOperation, key: string): boolean =>
+  start <= key && (end === undefined || key < end);
 
 /** Returns those of the sorted `keys` that the scan saw, or saw to be absent. */
-const rangeOf = ({ key: start, value: limit, result }: ScanOperation, keys: readonly string[]): readonly string[] => {
+const rangeOf = (
+  { key: start, end, value: limit, result }: ScanOperation,
+  keys: readonly string[],
+): readonly string[] => {
   if (limit === 0) return [];
-  const inRange = keys.slice(firstFrom(keys, start));
+  const inRange = keys.slice(firstFrom(keys, start), end === undefined ? undefined : firstFrom(keys, end));
   const last = result!.length < limit ? undefined : result!.at(-1)![0];
   return last === undefined ? inRange : inRange.filter((key) => key <= last);
 };

@@ -2,7 +2,7 @@
 import { invariant } from "../../core/assert.ts";
 import type { Access, HistoryOperation, KeyOperation, ScanOperation, Value } from "../history.ts";
 import { KvMachine } from "./kv-machine.ts";
-import { isOnOneKey, isScanResult, stepsIn } from "./kv-steps.ts";
+import { covers, isOnOneKey, isScanResult, stepsIn } from "./kv-steps.ts";
 import type { DescribedModel } from "./model.ts";
 import { StoreMachine } from "./store-machine.ts";
 import { Store } from "./store.ts";
@@ -72,7 +72,8 @@ export const kv: DescribedModel<HistoryOperation> = {
     const known = operation.returned < Infinity;
     switch (operation.f) {
       case "scan": {
-        const asked = `scan ${operation.value} from ${show(operation.key)}`;
+        const end = operation.end === undefined ? "" : ` before ${show(operation.end)}`;
+        const asked = `scan ${operation.value} from ${show(operation.key)}${end}`;
         return known ? `${asked} → ${showEntries(operation.result!)}` : asked;
       }
       case "txn":
@@ -118,8 +119,9 @@ const accessed = (
 type Entries = NonNullable<ScanOperation["result"]>;
 
 /** Returns what a scan sees. In a single-key partition, the key is the one in the result, or else it is absent. */
-const entriesSeen = (state: Value | Store, { key: start, value: limit, result }: ScanOperation): Entries => {
-  if (state instanceof Store) return state.entries.filter(([key]) => key >= start).slice(0, limit);
+const entriesSeen = (state: Value | Store, scan: ScanOperation): Entries => {
+  const { value: limit, result } = scan;
+  if (state instanceof Store) return state.entries.filter(([key]) => covers(scan, key)).slice(0, limit);
   return state === null ? [] : [[result![0]?.[0] ?? "", state]];
 };
 

@@ -8,6 +8,7 @@ import Completion from "./completion.ts";
 import Fuzz from "./fuzz.ts";
 import List from "./list.ts";
 import Load from "./load.ts";
+import Manager from "./manager.ts";
 import Members from "./members.ts";
 import Rank from "./rank.ts";
 import Replica from "./replica.ts";
@@ -28,6 +29,7 @@ export default {
   fuzz: Fuzz,
   list: List,
   load: Load,
+  manager: Manager,
   members: Members,
   rank: Rank,
   replica: Replica,

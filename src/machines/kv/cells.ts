@@ -160,14 +160,19 @@ export class Cells {
     this.#words[cell * wordsEach + 4]!++;
   }
 
-  /** Writes the version and value of each key that is present or was ever written. */
-  write(writer: Writer): void {
-    const isUsed = (cell: number): boolean => this.has(cell) || this.versionOf(cell) > 0;
-    let left = 0;
-    for (let cell = 0; cell < this.#count; cell++) if (isUsed(cell)) left++;
-    writer.uint(left);
-    for (let cell = 0; cell < this.#count; cell++) {
-      if (!isUsed(cell)) continue;
+  /**
+   * Writes the version and value of each key that is present or was ever written. With `canonical` their order does not
+   * depend on the order in which the keys first appeared.
+   */
+  write(writer: Writer, canonical = false): void {
+    const all = new Uint32Array(this.#count);
+    let count = 0;
+    for (let cell = 0; cell < this.#count; cell++) if (this.has(cell) || this.versionOf(cell) > 0) all[count++] = cell;
+    const used = all.subarray(0, count);
+    const hashAt = (cell: number): number => this.#words[cell * wordsEach]!;
+    if (canonical) used.sort((a, b) => hashAt(a) - hashAt(b) || (this.keyOf(a) < this.keyOf(b) ? -1 : 1));
+    writer.uint(count);
+    for (const cell of used) {
       const start = this.#startOf(cell);
       const [key, value] = [this.#words[cell * wordsEach + 2]!, this.#words[cell * wordsEach + 3]!];
       writer.raw(this.#bytes, key, start); // The encoded key begins with its length.

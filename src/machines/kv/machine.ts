@@ -75,8 +75,8 @@ export class KvMachine implements StateMachine {
     return this.#store.digest(excludedKey);
   }
 
-  snapshot(writer: Writer): void {
-    this.#store.write(writer);
+  snapshot(writer: Writer, canonical?: boolean): void {
+    this.#store.write(writer, canonical);
   }
 
   /** Snapshots of format 1 do not have the versions of keys. */

@@ -90,8 +90,8 @@ export class Store {
     return { ok: true, value: this.#cells.get(cell) };
   }
 
-  write(writer: Writer): void {
-    this.#cells.write(writer);
+  write(writer: Writer, canonical?: boolean): void {
+    this.#cells.write(writer, canonical);
   }
 
   /** Replaces the contents by what `write` wrote. Keys keep their numbers. */

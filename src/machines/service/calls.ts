@@ -4,8 +4,21 @@
  * and snapshots contain answers, so these tables may only grow at their ends. Any other change needs a new
  * `callVersion` or a new snapshot format.
  */
-import { DecodeError, Reader, Writer } from "../../core/bytes.ts";
-import { bool, bytes, list, nullable, struct, text, uint, union, type Codec, type Infer } from "../../core/codec.ts";
+import { DecodeError } from "../../core/bytes.ts";
+import {
+  bool,
+  bytes,
+  decode,
+  encode,
+  list,
+  nullable,
+  struct,
+  text,
+  uint,
+  union,
+  type Codec,
+  type Infer,
+} from "../../core/codec.ts";
 import { mebibyte } from "../../core/option.ts";
 
 export const serviceKey = "\0service";
@@ -158,17 +171,3 @@ export const change = union({
   message: { revision: uint, key: text, value: bytes },
 });
 export type Change = Infer<typeof change>;
-
-export const encode = <T>(codec: Codec<T>, value: T): Uint8Array => {
-  const writer = new Writer();
-  codec.write(writer, value);
-  return writer.copy();
-};
-
-/** Byte arrays in the result are views of `encoded`. Throws a `DecodeError`. */
-export const decode = <T>(codec: Codec<T>, encoded: Uint8Array): T => {
-  const reader = new Reader(encoded);
-  const value = codec.read(reader);
-  reader.expectDone();
-  return value;
-};

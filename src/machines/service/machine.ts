@@ -68,8 +68,8 @@ export class ServiceMachine implements StateMachine {
     return this.#kv.digest(serviceKey);
   }
 
-  snapshot(writer: Writer): void {
-    this.#kv.snapshot(writer);
+  snapshot(writer: Writer, canonical?: boolean): void {
+    this.#kv.snapshot(writer, canonical);
   }
 
   install(reader: Reader, format: number): void {

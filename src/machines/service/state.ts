@@ -1,10 +1,10 @@
 /** The replicated state of `paxbench serve`: keys with their revisions, the change feed and the idempotency cache. */
 import type { Reader, Writer } from "../../core/bytes.ts";
-import { list, struct, uint } from "../../core/codec.ts";
+import { decode, encode, list, struct, uint } from "../../core/codec.ts";
 import { mebibyte } from "../../core/option.ts";
 import { hashText } from "../../core/random.ts";
 import { KeyIndex } from "../kv/key-index.ts";
-import { answer, call, change, decode, encode, entry, isSameDigest, reply, serviceLimits } from "./calls.ts";
+import { answer, call, change, entry, isSameDigest, reply, serviceLimits } from "./calls.ts";
 import type { Answer, Call, Change, Cursor, Entry } from "./calls.ts";
 import { Draft, holds, storedSizeOf } from "./draft.ts";
 import { Feed } from "./feed.ts";

@@ -1,11 +1,13 @@
 /** Feeds what the replicas of one group report during a live run to that group's checkers, and asks for their verdict. */
 import type { Verdicts } from "../../check/journal-loss.ts";
+import type { Ledger } from "../../check/ledger.ts";
 import type { Violation } from "../../check/violation.ts";
 import type { ReplicaId } from "../../core/ids.ts";
 import { GroupChecks, type GroupState } from "../../group/checks.ts";
+import type { PartitionOf } from "../../group/ledgers.ts";
 import { replicaOn, type NodeId } from "../../group/spec.ts";
 import { ExecutionReader } from "../node/executions.ts";
-import type { GroupReport } from "../node/reports.ts";
+import type { GroupReport, ShardReport } from "../node/reports.ts";
 import type { GroupSettings } from "../node/settings.ts";
 import { Membership } from "./membership.ts";
 
@@ -31,22 +33,29 @@ export class GroupMonitor {
   readonly members: Membership;
   /** The number of commands that each replica had executed when it last reported its state. */
   readonly executedCommands: number[];
-  readonly #group: Required<GroupSettings>;
+  readonly #group: GroupSettings;
   readonly #run: MonitoredRun;
   readonly #checks: GroupChecks;
-  readonly #executions: ExecutionReader[];
+  /** The reader of each replica's present incarnation, for each ledger. */
+  readonly #executions: Map<Ledger, ExecutionReader>[];
   /** How often each replica was restarted. */
   readonly #incarnations: number[];
   /** The latest digest of each replica that is settling. */
   readonly #digests = new Map<ReplicaId, string>();
 
-  constructor(group: Required<GroupSettings>, run: MonitoredRun) {
+  constructor(group: GroupSettings, run: MonitoredRun, partition?: PartitionOf) {
     const { nodes, witnesses, orders } = group;
     this.#group = group;
     this.#run = run;
-    this.#checks = new GroupChecks({ replicas: nodes.length, witnesses, restarts: run.restarts, converges: orders });
-    this.members = new Membership(group, this.#checks.ledger, run.restarts);
-    this.#executions = nodes.map((_, replica) => new ExecutionReader(this.#checks.ledger, replica));
+    this.#checks = new GroupChecks({
+      replicas: nodes.length,
+      witnesses,
+      restarts: run.restarts,
+      converges: orders,
+      partition,
+    });
+    this.members = new Membership(group, this.#checks.ledgers, run.restarts);
+    this.#executions = nodes.map(() => new Map());
     this.#incarnations = nodes.map(() => 0);
     this.executedCommands = nodes.map(() => 0);
   }
@@ -57,11 +66,10 @@ export class GroupMonitor {
     const replica = replicaOn(this.#group, node);
     switch (report.type) {
       case "executed":
-        if (this.members.follows(replica)) this.#executions[replica]!.take(report.chunk);
-        return;
       case "installed":
-        if (this.members.follows(replica)) this.#executions[replica]!.take(report.executed);
-        return;
+      case "received":
+      case "released":
+        return this.members.follows(replica) ? this.#onShardReport(replica, report) : undefined;
       case "members":
         return this.members.onReport(report);
       case "led":
@@ -76,9 +84,9 @@ export class GroupMonitor {
     }
   }
 
-  /** The group has acknowledged this many requests of each client. */
+  /** The group, which is no partition, has acknowledged this many requests of each client. */
   acknowledged(requestsByClient: ReadonlyMap<number, number>): void {
-    for (const [client, requests] of requestsByClient) this.#checks.ledger.acknowledged(client, requests);
+    for (const [client, requests] of requestsByClient) this.#checks.ledgers.own.acknowledged(client, requests);
   }
 
   violated(violation: Violation): void {
@@ -93,7 +101,7 @@ export class GroupMonitor {
   killed(node: NodeId): void {
     const replica = replicaOn(this.#group, node);
     if (replica < 0) return;
-    this.#checks.ledger.markDown(replica);
+    this.#checks.ledgers.markDown(replica);
     this.#digests.delete(replica);
   }
 
@@ -101,8 +109,8 @@ export class GroupMonitor {
     const replica = replicaOn(this.#group, node);
     if (replica < 0) return;
     this.#incarnations[replica]!++;
-    this.#checks.ledger.restart(replica);
-    this.#executions[replica] = new ExecutionReader(this.#checks.ledger, replica);
+    this.#checks.ledgers.restart(replica);
+    this.#executions[replica]!.clear();
   }
 
   // --- The end of the run. ---
@@ -156,6 +164,22 @@ export class GroupMonitor {
     const isSilent = (node: NodeId, replica: ReplicaId): boolean =>
       this.#run.hasStarted(node) && this.#run.isUp(node) && !this.#digests.has(replica);
     const nothingMore = this.#haveAllReported && !this.#group.nodes.some(isSilent);
-    for (const executions of this.#executions) executions.release(nothingMore);
+    for (const readers of this.#executions) for (const reader of readers.values()) reader.release(nothingMore);
+  }
+
+  #onShardReport(replica: ReplicaId, report: ShardReport): void {
+    const { ledgers } = this.#checks;
+    const ledger = ledgers.of(report.tenure ?? null);
+    if (report.type === "released") return ledgers.released(replica, report.tenure, imageName(report));
+    if (report.type === "received") {
+      ledgers.received(replica, report.tenure, imageName(report));
+      return ledger.installed(replica, report.executed);
+    }
+    const readers = this.#executions[replica]!;
+    if (!readers.has(ledger)) readers.set(ledger, new ExecutionReader(ledger, replica));
+    readers.get(ledger)!.take(report.type === "executed" ? report.chunk : report.executed);
   }
 }
+
+const imageName = ({ checksum }: { readonly checksum: number }): string =>
+  `an image with the checksum ${checksum.toString(16)}`;

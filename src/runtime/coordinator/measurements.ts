@@ -1,5 +1,6 @@
 /** Adds up what the nodes of a live run have measured. */
 import type { Micros } from "../../core/ids.ts";
+import { nodeCountOf } from "../../group/layout.ts";
 import { addBuckets, createHistogram } from "../../measure/histograms.ts";
 import { Recorder } from "../../measure/recorder.ts";
 import { recorderOf } from "../../measure/recording.ts";
@@ -25,9 +26,9 @@ export class Measurements {
   readonly #historyParts: string[] = [];
 
   constructor(counts: NodeCounts) {
-    this.#replicas = counts.replicas;
-    this.recorder = new Recorder(counts.replicas);
-    this.replicaWork = Array.from({ length: counts.replicas }, () => null);
+    this.#replicas = nodeCountOf(counts);
+    this.recorder = new Recorder();
+    this.replicaWork = Array.from({ length: this.#replicas }, () => null);
     this.usage = Array.from({ length: nodesIn(counts) }, () => null);
   }
 
@@ -52,14 +53,14 @@ export class Measurements {
         return void addBuckets(this.lateness, report.histogram);
       case "replica":
         this.replicaWork[node] = report.work;
-        return this.recorder.add(recorderOf(report.recording, this.#replicas));
+        return this.recorder.add(recorderOf(report.recording));
       case "clients":
         this.failed += report.failed;
         this.unknown += report.open;
         this.recoveredAfter = earliest(this.recoveredAfter, report.recoveredAfter);
         if (report.work !== null) this.loadWork.push(report.work);
         this.measured = Math.max(this.measured, report.measured);
-        return this.recorder.add(recorderOf(report.recording, this.#replicas));
+        return this.recorder.add(recorderOf(report.recording));
     }
   }
 }

@@ -1,6 +1,6 @@
 /** Tracks the members of one group during a run, and the replicas whose executions its ledger follows. */
-import type { Ledger } from "../../check/ledger.ts";
 import { hasReplica, membersOf, type ReplicaId, type ReplicaSet } from "../../core/ids.ts";
+import type { Ledgers } from "../../group/ledgers.ts";
 import type { Members } from "../../transport/replies.ts";
 import type { GroupSettings } from "../node/settings.ts";
 
@@ -10,7 +10,7 @@ export class Membership {
   /** The members after each change since the clients began. */
   readonly changedTo: ReplicaId[][] = [];
   readonly #replicas: number;
-  readonly #ledger: Ledger;
+  readonly #ledger: Pick<Ledgers, "markDown">;
   readonly #keepsAll: boolean;
   /** Witnesses have no state, so they do not count as members here. */
   readonly #witnesses: ReplicaSet;
@@ -21,8 +21,8 @@ export class Membership {
 
   /** `keepsAll` says that the ledger drops nothing, so that it can also follow a new member. */
   constructor(
-    { nodes, members, witnesses }: Pick<Required<GroupSettings>, "nodes" | "members" | "witnesses">,
-    ledger: Ledger,
+    { nodes, members, witnesses }: Pick<GroupSettings, "nodes" | "members" | "witnesses">,
+    ledger: Pick<Ledgers, "markDown">,
     keepsAll: boolean,
   ) {
     this.latest = { members, changes: 0 };

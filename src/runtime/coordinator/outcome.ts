@@ -57,7 +57,7 @@ export interface RunOutcome {
    * The commands that each replica of the first group had executed when the run stopped waiting for them to catch up.
    */
   readonly executedCommands: readonly number[];
-  /** The same for each of `RunSettings.moreGroups`. */
+  /** The same for each further group. */
   readonly executedInMoreGroups?: readonly (readonly number[])[];
   /**
    * The work of the measured window. A replica's entry is null if it did not live to report it. `judge` is the

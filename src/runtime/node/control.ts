@@ -1,5 +1,6 @@
 /** The messages that control a node. The coordinator, an operator and a gateway use the same ones, in every transport. */
 import type { MaintenanceRequest } from "../../faults/maintenance.ts";
+import type { MoveOrder } from "../../group/range-map.ts";
 import type { LinkCondition } from "../../network/condition.ts";
 import type { ConfChangeRequest } from "./members.ts";
 
@@ -12,4 +13,6 @@ export type ControlMessage =
   | { readonly type: "members"; readonly change: ConfChangeRequest | null }
   /** Asks that replica for its `ReplicaState`. */
   | { readonly type: "status" }
+  /** Asks a node of the manager to move a range. */
+  | { readonly type: "move"; readonly order: MoveOrder }
   | MaintenanceRequest;

@@ -1,35 +1,41 @@
 /**
  * A node that holds replicas in real time, at most one of each group. It owns what they share: the runtime with its clock
- * and links, the timers and the meters. Operators, gateways and scenarios address its replica of the first group.
+ * and links, the timers, the meters and the agent. Operators, gateways and scenarios address its first replica.
  */
+import { agentInterval } from "../../client/agent.ts";
 import { DecodeError } from "../../core/bytes.ts";
+import { capabilitiesOf } from "../../core/capabilities.ts";
 import { replicaSetOf, type ReplicaSet } from "../../core/ids.ts";
 import type { Protocol } from "../../core/protocol.ts";
+import { firstAgent } from "../../core/ranges.ts";
 import type { MaintenanceRequest } from "../../faults/maintenance.ts";
-import { firstPlacement, replicaOn, type NodeId } from "../../group/spec.ts";
+import { Layout } from "../../group/layout.ts";
+import type { MoveOrder } from "../../group/range-map.ts";
+import { replicaOn, type GroupId, type NodeId } from "../../group/spec.ts";
 import { createServiceMachine } from "../../machines/service/machine.ts";
 import { Recorder } from "../../measure/recorder.ts";
 import { recordingOf } from "../../measure/recording.ts";
 import type { OpenedJournal } from "../../storage/journal.ts";
-import { groupOfFrame } from "../../transport/group-prefix.ts";
+import { agentPrefix, groupOfFrame } from "../../transport/group-prefix.ts";
 import type { Reply } from "../../transport/replies.ts";
 import { firstOperator } from "../client-numbers.ts";
 import { GatewayHandler, type GatewayMessage } from "./gateway-handler.ts";
+import { LiveAgent } from "./live-agent.ts";
 import { LiveReplica, type ReplicaOwner } from "./live-replica.ts";
 import type { ConfChangeRequest } from "./members.ts";
 import { phase, type Phase } from "./phase.ts";
 import { ReplicaMeter } from "./replica-meter.ts";
 import { RequestStats, type ReplicaState } from "./request-stats.ts";
 import type { NodeRole, NodeRuntime } from "./runtime.ts";
-import type { ReplicaSettings, Shared } from "./settings.ts";
+import { nearestTo, type ReplicaSettings, type Shared } from "./settings.ts";
 import { Timers } from "./timers.ts";
 
 export class LiveNode implements NodeRole, ReplicaOwner {
   readonly runtime: NodeRuntime;
   readonly id: NodeId;
   readonly settings: ReplicaSettings;
-  readonly groups: number;
-  /** The timers of all replicas. Each replica has a range of their numbers. */
+  readonly layout: Layout;
+  /** The timers of all replicas. Each replica has a range of their numbers, and the agent the last one. */
   readonly timers: Timers;
   readonly work: ReplicaMeter;
   recorder: Recorder;
@@ -38,15 +44,20 @@ export class LiveNode implements NodeRole, ReplicaOwner {
   /** The replica of each group, or undefined if the group has none on this node. */
   readonly byGroup: readonly (LiveReplica | undefined)[];
   readonly #replicas: readonly LiveReplica[];
-  /** The first group has a replica on every node. */
   readonly #first: LiveReplica;
   readonly #timerOwners: LiveReplica[] = [];
+  readonly #witnesses: readonly ReplicaSet[];
+  /** This is null without partitions, and before the start. */
+  #agent: LiveAgent | null = null;
   /** This is null until a gateway connects. */
   #gateways: GatewayHandler | null = null;
   #started = false;
   #settling = false;
 
-  /** `protocols` and `journals` are by group. A replica without a journal keeps no records. */
+  /**
+   * `protocols` has that of the partitions, and then the manager's. `journals` is by group, and a replica without one keeps
+   * no records.
+   */
   constructor(
     runtime: NodeRuntime,
     id: NodeId,
@@ -54,36 +65,53 @@ export class LiveNode implements NodeRole, ReplicaOwner {
     protocols: readonly Protocol[],
     journals: readonly (OpenedJournal | null)[] = [],
   ) {
-    const groups = [{ ...firstPlacement(settings), options: settings.protocolOptions }, ...(settings.moreGroups ?? [])];
+    const layout = (this.layout = new Layout(settings));
+    const specs = layout.groups.map((placement, group) => ({
+      ...placement,
+      machine: createServiceMachine,
+      ...(group === layout.manager
+        ? { protocol: protocols[1]!, options: settings.manager!.options }
+        : { protocol: protocols[0]!, options: settings.protocolOptions }),
+    }));
+    const own = layout.groupsOn(id).map((group) => specs[group]!);
     this.runtime = runtime;
     this.id = id;
     this.settings = settings;
-    this.groups = groups.length;
-    this.timers = new Timers(protocols.reduce((sum, { timers }) => sum + timers.length, 0));
-    this.recorder = new Recorder(settings.replicas);
-    this.work = new ReplicaMeter(settings.replicas, runtime, () => this.#first.engine.executedCommands);
-    this.byGroup = groups.map((placement, group) => {
-      if (replicaOn(placement, id) < 0) return undefined;
-      const spec = { ...placement, protocol: protocols[group]!, machine: createServiceMachine };
+    this.#witnesses = specs.map(({ protocol, nodes, options }) =>
+      capabilitiesOf(protocol).witnesses(nodes.length, options),
+    );
+    this.timers = new Timers(own.reduce((sum, { protocol }) => sum + protocol.timers.length, 1));
+    this.recorder = new Recorder();
+    this.work = new ReplicaMeter(layout.nodes, runtime, () => this.#first.engine.executedCommands);
+    this.byGroup = specs.map((spec, group) => {
+      if (replicaOn(spec, id) < 0) return undefined;
       const replica = new LiveReplica(this, spec, group, journals[group] ?? null, this.#timerOwners.length);
       this.#timerOwners.push(...spec.protocol.timers.map(() => replica));
       return replica;
     });
     this.#replicas = this.byGroup.filter((replica) => replica !== undefined);
-    this.#first = this.byGroup[0]!;
+    this.#first = this.#replicas[0]!;
   }
 
   /** Restores and starts all replicas. It must precede every input. */
   start(): void {
     this.#started = true;
     for (const replica of this.#replicas) replica.start();
+    if (this.layout.manager !== null) this.#startAgent();
   }
 
   /** Begins a run on a cluster that also serves other clients. What happened before is neither measured nor checked. */
   attach({ firstClient }: Shared): void {
-    this.recorder = new Recorder(this.settings.replicas);
+    this.recorder = new Recorder();
     this.#settling = false;
     for (const replica of this.#replicas) replica.attach(firstClient);
+  }
+
+  /** Throws a `DecodeError` if the node has no replica of the group. */
+  replicaOf(group: GroupId): LiveReplica {
+    const replica = this.byGroup[group];
+    if (replica === undefined) throw new DecodeError(`a frame for group ${group}, which has no replica here`);
+    return replica;
   }
 
   // --- NodeRole ---
@@ -100,10 +128,11 @@ export class LiveNode implements NodeRole, ReplicaOwner {
         return;
       case phase.measure:
         this.work.open();
-        return this.recorder.open(now);
+        // Results show the work for clients, which the manager does not do.
+        return this.layout.isManager(this.id) ? undefined : this.recorder.open(now);
       case phase.drain:
         this.work.close();
-        return this.recorder.close(now);
+        return this.layout.isManager(this.id) ? undefined : this.recorder.close(now);
       case phase.settle:
         this.#settling = true;
         return;
@@ -113,19 +142,24 @@ export class LiveNode implements NodeRole, ReplicaOwner {
   }
 
   receive(from: NodeId, bytes: Uint8Array, start: number, end: number): void {
-    if (this.groups === 1) return this.#first.receive(from, bytes, start, end);
-    const group = groupOfFrame(bytes, start, end, this.groups);
-    const replica = this.byGroup[group];
-    if (replica === undefined) throw new DecodeError(`a frame for group ${group}, which has no replica here`);
-    replica.receive(from, bytes, start + 1, end);
+    const { manager, groups } = this.layout;
+    if (manager === null) return this.#first.receive(from, bytes, start, end);
+    if (start < end && bytes[start] === agentPrefix) return this.#agent!.receive(bytes, start + 1, end);
+    this.replicaOf(groupOfFrame(bytes, start, end, groups.length)).receive(from, bytes, start + 1, end);
   }
 
   timer(timer: number): void {
-    this.#timerOwners[timer]!.timer(timer);
+    if (timer < this.#timerOwners.length) this.#timerOwners[timer]!.timer(timer);
+    else this.#tickAgent();
   }
 
   linked(node: NodeId, up: boolean): void {
     for (const replica of this.#replicas) replica.linked(node, up);
+    if (!up) this.#agent?.agent.disconnected(node);
+  }
+
+  move(order: MoveOrder): void {
+    if (this.layout.isManager(this.id)) this.#agent?.agent.move(order);
   }
 
   onMembersRequest(change: ConfChangeRequest | null): void {
@@ -152,26 +186,48 @@ export class LiveNode implements NodeRole, ReplicaOwner {
   }
 
   endTurn(): void {
-    for (const { engine } of this.#replicas) engine.propose();
-    this.#gateways?.endTurn();
-    for (const replica of this.#replicas) replica.persist();
+    do {
+      for (const { engine } of this.#replicas) engine.propose();
+      this.#gateways?.endTurn();
+      for (const replica of this.#replicas) replica.persist();
+    } while (this.#agent?.deliverOwn() === true);
     this.work.endTurn();
     if (this.#settling) for (const replica of this.#replicas) replica.reportState();
   }
 
   // --- ReplicaOwner ---
 
-  respondOutsideRun(reply: Reply): void {
+  respondOutsideRun(group: GroupId, reply: Reply): void {
+    if (reply.client >= firstAgent) return this.#agent?.respond(group, reply);
     if (this.#gateways?.respond(reply) === true) return;
     if (reply.client >= firstOperator) this.runtime.report({ type: "answered", ...reply });
   }
 
   // --- Helpers. ---
 
+  #startAgent(): void {
+    const { layout, id: node, runtime, settings } = this;
+    const about = { layout, node, address: settings.address ?? layout.nameOf(node), witnesses: this.#witnesses };
+    const sites = nearestTo(layout.sites[node]!, settings);
+    this.#agent = new LiveAgent(
+      runtime,
+      { ...about, sites, partBytes: settings.partitioning!.partBytes },
+      (group, request) => this.replicaOf(group).engine.request(request, runtime.now),
+    );
+    this.#tickAgent();
+  }
+
+  #tickAgent(): void {
+    const { agent } = this.#agent!;
+    agent.tick(this.byGroup[this.layout.manager!]?.engine.machine);
+    if (!agent.isDone) this.timers.set(this.#timerOwners.length, this.runtime.now + agentInterval);
+  }
+
+  /** Returns the replicas of the node's groups that its messages reach. */
   #reachablePeers(): ReplicaSet {
-    const { runtime } = this;
-    const peers = Array.from({ length: this.settings.replicas }, (_, node) => node).filter((node) => node !== this.id);
-    return replicaSetOf(peers.filter((peer) => runtime.reaches(peer) && runtime.isCut?.(peer) !== true));
+    const { runtime, id, layout } = this;
+    const isReached = (node: NodeId): boolean => node !== id && runtime.reaches(node) && runtime.isCut?.(node) !== true;
+    return replicaSetOf(layout.peersOf(id).flatMap((node, replica) => (isReached(node) ? [replica] : [])));
   }
 
   #state(): ReplicaState {
@@ -191,7 +247,7 @@ export class LiveNode implements NodeRole, ReplicaOwner {
     this.#settling = false;
     for (const replica of this.#replicas) replica.flushExecutions();
     this.recorder.counts.longestStall = 0; // A stall is a gap between replies, and only clients receive those.
-    const recording = recordingOf(this.recorder, this.settings.replicas);
+    const recording = recordingOf(this.recorder);
     this.runtime.report({ type: "replica", recording, work: this.work.window });
   }
 }

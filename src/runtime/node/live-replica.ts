@@ -7,12 +7,14 @@ import { capabilitiesOf } from "../../core/capabilities.ts";
 import { hasReplica, type Micros, type ReplicaSet } from "../../core/ids.ts";
 import type { OperationResult } from "../../core/operation.ts";
 import type { Note, RoutingHint } from "../../core/protocol.ts";
+import type { Tenure } from "../../core/ranges.ts";
 import type { ReadKind, ResponseHeader } from "../../core/read-kind.ts";
 import type { Puts } from "../../core/request.ts";
-import type { Executed } from "../../core/sequence-sets.ts";
 import type { Engine } from "../../engine/engine.ts";
 import type { Breach, EngineHost, Observer } from "../../engine/host.ts";
+import type { StateMachine } from "../../engine/machine.ts";
 import type { MaintenanceRequest, SnapshotTaken } from "../../faults/maintenance.ts";
+import type { Layout } from "../../group/layout.ts";
 import { createEngine, startEngine } from "../../group/replica.ts";
 import { replicaOn, type GroupId, type GroupSpec, type NodeId } from "../../group/spec.ts";
 import type { Recorder } from "../../measure/recorder.ts";
@@ -26,14 +28,14 @@ import {
   type Members,
   type Reply,
 } from "../../transport/replies.ts";
-import { firstGatewayClient, maxClients } from "../client-numbers.ts";
+import { firstGatewayClient } from "../client-numbers.ts";
 import { loadOfClient, nodeOfLoad, siteOfClient } from "../nodes.ts";
-import { ExecutionLog } from "./executions.ts";
 import type { ReplicaMeter } from "./replica-meter.ts";
 import type { GroupReport } from "./reports.ts";
 import type { RequestStats } from "./request-stats.ts";
 import type { NodeRuntime } from "./runtime.ts";
 import { nearestTo, sitesOf, type ReplicaSettings } from "./settings.ts";
+import { ShardReporter } from "./shard-reporter.ts";
 import { Snapshots } from "./snapshots.ts";
 import type { Timers } from "./timers.ts";
 
@@ -42,14 +44,13 @@ export interface ReplicaOwner {
   readonly runtime: NodeRuntime;
   readonly id: NodeId;
   readonly settings: ReplicaSettings;
-  /** The number of groups in the cluster. */
-  readonly groups: number;
+  readonly layout: Layout;
   readonly timers: Timers;
   readonly work: ReplicaMeter;
   readonly recorder: Recorder;
   readonly stats: RequestStats | null;
-  /** Replies to a gateway's client or to an operator. */
-  respondOutsideRun(reply: Reply): void;
+  /** Replies to a gateway's client, an operator or an agent. */
+  respondOutsideRun(group: GroupId, reply: Reply): void;
 }
 
 export class LiveReplica implements EngineHost, Observer {
@@ -68,6 +69,9 @@ export class LiveReplica implements EngineHost, Observer {
   readonly #replicaOn: readonly number[];
   readonly #loads: number;
   readonly #sites: number;
+  readonly #site: number;
+  /** Each client uses this many numbers. */
+  readonly #ranges: number;
   /** The node's number for this replica's timer 0. */
   readonly #firstTimer: number;
   readonly #journal: Journal | null;
@@ -75,7 +79,8 @@ export class LiveReplica implements EngineHost, Observer {
   readonly #snapshots: Snapshots | null;
   /** The journal's records, which are released once they are restored. */
   #records: readonly Uint8Array[];
-  #executions: ExecutionLog;
+  /** The reporter of the latest shard of each range. A group that is no partition has one, as range 0. */
+  readonly #shards = new Map<number, ShardReporter>();
   /** The run's clients have the `maxClients` numbers from here on. Requests of others are not reported. */
   #firstClient = 0;
   /** This is true if the cluster also serves clients that are not the run's. */
@@ -87,16 +92,18 @@ export class LiveReplica implements EngineHost, Observer {
   readonly #frame = new Writer();
 
   constructor(node: ReplicaOwner, spec: GroupSpec, group: GroupId, opened: OpenedJournal | null, firstTimer: number) {
-    const { id, settings } = node;
+    const { id, settings, layout } = node;
     this.#node = node;
     this.#runtime = node.runtime;
     this.#work = node.work;
     this.#group = group;
-    this.#prefix = prefixOf(group, node.groups);
+    this.#prefix = prefixOf(group, layout.groups.length);
     this.#nodes = spec.nodes;
-    this.#replicaOn = Array.from({ length: settings.replicas }, (_, each) => replicaOn(spec, each));
+    this.#replicaOn = Array.from({ length: layout.nodes }, (_, each) => replicaOn(spec, each));
     this.#loads = settings.loads;
     this.#sites = sitesOf(settings);
+    this.#site = layout.sites[id]!;
+    this.#ranges = layout.ranges;
     this.#firstTimer = firstTimer;
     this.#journal = opened?.journal ?? null;
     this.#records = opened?.records ?? [];
@@ -104,10 +111,10 @@ export class LiveReplica implements EngineHost, Observer {
     this.#snapshots = capabilitiesOf(spec.protocol).snapshots
       ? new Snapshots(this.#journal, () => this.engine.compacted()!, taken)
       : null;
-    this.#executions = this.#newLog();
     this.members = { members: spec.members, changes: 0 };
     const { seed, batch } = settings;
-    const shared = { seed, batch, nearest: nearestTo(id, settings), incarnation: opened?.incarnation ?? 0 };
+    const nearest = layout.nearest(group, nearestTo(this.#site, settings), id);
+    const shared = { seed, batch, nearest, incarnation: opened?.incarnation ?? 0 };
     this.engine = createEngine(spec, group, replicaOn(spec, id), shared, this);
   }
 
@@ -129,7 +136,7 @@ export class LiveReplica implements EngineHost, Observer {
   attach(firstClient: number): void {
     this.#firstClient = firstClient;
     this.#isShared = true;
-    this.#executions = this.#newLog();
+    for (const shard of this.#shards.values()) shard.attach(this.#firstClientOfShards);
     this.#reportedAt = -1;
     this.#report({ type: "members", ...this.members });
     if (this.led !== null) this.#report({ type: "led", ballot: this.led });
@@ -179,16 +186,16 @@ export class LiveReplica implements EngineHost, Observer {
   }
 
   flushExecutions(): void {
-    this.#executions.flush();
+    for (const shard of this.#shards.values()) shard.flush();
   }
 
   /** Reports the executions and the resulting state, but only after progress, because a digest reads the whole store. */
   reportState(): void {
     const { executedCommands } = this.engine;
-    const progress = this.#isShared ? this.#executions.size : executedCommands;
+    const progress = this.#isShared ? this.#shards.values().reduce((sum, { size }) => sum + size, 0) : executedCommands;
     if (progress === this.#reportedAt) return;
     this.#reportedAt = progress;
-    this.#executions.flush();
+    this.flushExecutions();
     this.#report({ type: "settled", digest: this.engine.digest(), executedCommands });
   }
 
@@ -235,10 +242,11 @@ export class LiveReplica implements EngineHost, Observer {
   }
 
   respond(client: number, sequence: number, result: OperationResult | null, header?: ResponseHeader): void {
-    if (client >= firstGatewayClient) return this.#node.respondOutsideRun({ client, sequence, result });
+    if (client >= firstGatewayClient) return this.#node.respondOutsideRun(this.#group, { client, sequence, result });
     this.#work.replied();
-    const load = this.#nodeOfLoad(loadOfClient(client, this.#loads));
-    const frames = this.#runtime.frames(load, siteOfClient(client, this.#sites));
+    const number = this.#ranges === 1 ? client : Math.floor(client / this.#ranges);
+    const load = this.#nodeOfLoad(loadOfClient(number, this.#loads));
+    const frames = this.#runtime.frames(load, siteOfClient(number, this.#sites));
     writeReply(joinFrame(frames, this.#prefix), { client, sequence, result, header });
   }
 
@@ -272,47 +280,31 @@ export class LiveReplica implements EngineHost, Observer {
   decided(): void {}
 
   committed(latency: Micros, requests: number): void {
-    this.#node.recorder.committed(this.#node.id, latency, requests);
+    this.#node.recorder.committed(this.#site, latency, requests);
   }
 
   executed(latency: Micros, requests: number): void {
-    const { id, recorder, stats } = this.#node;
-    recorder.executed(id, latency, requests);
+    const { recorder, stats } = this.#node;
+    recorder.executed(this.#site, latency, requests);
     stats?.handled(latency, requests);
   }
 
   read(latency: Micros, requests: number, path: ReadKind): void {
-    const { id, recorder, stats } = this.#node;
+    const { recorder, stats } = this.#node;
     this.#work.executed(requests);
-    recorder.read(id, latency, requests, path);
+    recorder.read(this.#site, latency, requests, path);
     stats?.handled(latency, requests);
   }
 
-  applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void {
-    if (!further) this.#work.executed();
-    const own = client - this.#firstClient;
-    if (own >= 0 && own < maxClients) this.#executions.add(key, readOnly, own, sequence, further);
-  }
-
-  appliedAll(puts: Puts): void {
-    this.#work.executed(puts.count);
-    this.#executions.addPuts(puts, this.#firstClient);
-  }
-
-  scanned(client: number, sequence: number): void {
-    this.#work.executed();
-    const own = client - this.#firstClient;
-    if (own >= 0 && own < maxClients) this.#executions.addScan(own, sequence);
-  }
-
-  installed(executed: Executed): void {
-    const own = [...executed].flatMap(([client, requests]) => {
-      const number = client - this.#firstClient;
-      return number >= 0 && number < maxClients ? [[number, requests] as const] : [];
+  opened(machine: StateMachine, tenure: Tenure | null): ShardReporter {
+    const shard = new ShardReporter(machine, tenure, this.#work, (report, transfer) => {
+      if (report.type !== "executed") this.#reportedAt = -1;
+      this.#report(report, transfer);
     });
-    this.#executions.flush();
-    this.#reportedAt = -1;
-    this.#report({ type: "installed", executed: new Map(own) });
+    this.#shards.get(tenure?.range ?? 0)?.flush();
+    this.#shards.set(tenure?.range ?? 0, shard);
+    shard.attach(this.#firstClientOfShards);
+    return shard;
   }
 
   /** Clients hear of it at once, because a removed replica never learns the outcome of the requests that it holds. */
@@ -354,10 +346,7 @@ export class LiveReplica implements EngineHost, Observer {
     frames.end();
   }
 
-  #newLog(): ExecutionLog {
-    return new ExecutionLog(
-      (chunk) => this.#report({ type: "executed", chunk }, [chunk.words.buffer]),
-      (writer, key) => this.engine.writeKey(writer, key),
-    );
+  get #firstClientOfShards(): number {
+    return this.#group === this.#node.layout.manager ? this.#firstClient : this.#firstClient / this.#ranges;
   }
 }

@@ -1,5 +1,4 @@
 /** Takes the CPU profiles of `--profile`. */
-import { nodeName } from "../nodes.ts";
 import { writeFileSync } from "node:fs";
 import type { Profiler } from "node:inspector";
 import { phase, type Phase } from "./phase.ts";
@@ -73,8 +72,8 @@ export class NodeProfile {
   #opened = 0;
   #taken: Profiler.Profile | null = null;
 
-  constructor(prefix: string, node: number, replicas: number) {
-    this.#file = `${prefix}-${nodeName(node, replicas).replace(" ", "-")}.cpuprofile`;
+  constructor(prefix: string, node: string) {
+    this.#file = `${prefix}-${node.replaceAll(" ", "-")}.cpuprofile`;
   }
 
   enter(entered: Phase): void {

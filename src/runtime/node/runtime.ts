@@ -4,6 +4,7 @@
  */
 import type { Micros } from "../../core/ids.ts";
 import type { MaintenanceRequest } from "../../faults/maintenance.ts";
+import type { MoveOrder } from "../../group/range-map.ts";
 import type { FrameQueue } from "../../transport/frames.ts";
 import type { GatewayMessage } from "./gateway-handler.ts";
 import type { Phase } from "./phase.ts";
@@ -50,11 +51,12 @@ export interface NodeRole {
   onHealth?(healthy: boolean): void;
   /**
    * An operator asks who the members are, and may request a change. Only nodes with replicas have this method and the
-   * next three.
+   * next four.
    */
   onMembersRequest?(change: ConfChangeRequest | null): void;
   /** A scenario requests a leadership transfer or a snapshot. */
   maintain?(request: MaintenanceRequest): void;
+  move?(order: MoveOrder): void;
   /** The coordinator asks for a `state` report. */
   onStatusRequest?(): void;
   /** A gateway has sent a message, or has disconnected if `message` is null. */

@@ -6,9 +6,9 @@ import { readFileSync } from "node:fs";
 import { sizeOf, type ReplicaId } from "../../core/ids.ts";
 import type { OptionValue } from "../../core/option.ts";
 import type { Protocol } from "../../core/protocol.ts";
+import type { Layout } from "../../group/layout.ts";
 import { replicaOn, type GroupId, type NodeId } from "../../group/spec.ts";
 import type { Owner } from "../../storage/header.ts";
-import type { GroupSettings } from "../node/settings.ts";
 import { fingerprintOf, type ClusterConfig } from "./config.ts";
 
 type Values = Readonly<Record<string, OptionValue>>;
@@ -37,15 +37,18 @@ export const journalOwner = (config: ClusterConfig, protocol: Protocol, replica:
   };
 };
 
-/** Returns the owner of a node's journal of a further group. All options of such a group count as chosen. */
+/** Returns the owner of a node's journal in a cluster with partitions. */
 export const groupJournalOwner = (
   config: ClusterConfig,
   protocol: Protocol,
-  settings: GroupSettings,
+  layout: Layout,
   group: GroupId,
   node: NodeId,
 ): Owner => {
-  const { nodes, members, initialLeader, options } = settings;
+  const settings = layout.groups[group]!;
+  const { nodes, members, initialLeader } = settings;
+  const { options, chosen } =
+    group === layout.manager ? config.manager! : { ...config, options: config.protocolOptions };
   return {
     identity: {
       cluster: config.name,
@@ -57,7 +60,7 @@ export const groupJournalOwner = (
       spares: nodes.length - sizeOf(members),
       leader: initialLeader,
       options: options as Values,
-      chosen: Object.keys(options),
+      chosen,
     },
     replica: replicaOn(settings, node),
     isFormer: () => false,

@@ -3,24 +3,34 @@
  */
 import { fork, type ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { Layout } from "../../group/layout.ts";
 import { inheritedScratch } from "../../plugins/scratch-files.ts";
+import { nodeName } from "../nodes.ts";
 import { collectorOptions } from "../tuning/v8.ts";
-import { startedByRun } from "./config.ts";
+import { shapeOf, startedByRun, type ClusterConfig } from "./config.ts";
 
-/** How a node is started: `paxbench replica …` or `paxbench load …`. */
+/** How a node is started: `paxbench replica …`, `paxbench manager …` or `paxbench load …`. */
 export interface Launch {
   readonly name: string;
   readonly file: string;
   readonly args: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** Returns the launch of one node of the cluster that the file describes. */
-export const launchOf = (command: "replica" | "load", cluster: string, id: number): Launch => ({
-  name: `${command} ${id}`,
-  file: fileURLToPath(new URL("../../../bin/run.js", import.meta.url)),
-  args: [command, "--cluster", cluster, "--id", String(id)],
-});
+export const launchOf = (file: string, config: ClusterConfig, node: number): Launch => {
+  const layout = new Layout(shapeOf(config));
+  const [command, id] =
+    node >= layout.nodes
+      ? ["load", node - layout.nodes]
+      : layout.isManager(node)
+        ? ["manager", layout.peersOf(node).indexOf(node)]
+        : ["replica", node];
+  return {
+    name: nodeName(node, layout),
+    file: fileURLToPath(new URL("../../../bin/run.js", import.meta.url)),
+    args: [command, "--cluster", file, "--id", String(id)],
+  };
+};
 
 /** This many lines from the end of a node's stderr are shown when it fails. */
 const tailLines = 20;
@@ -30,11 +40,11 @@ const exitTimeout = 2000;
 type Ended = (code: number | null, signal: string | null, tail: readonly string[]) => void;
 
 /** Calls `ended` once the node has exited and all its output has arrived. */
-export const startNode = ({ file, args, env }: Launch, ended: Ended, tuning = true): ChildProcess => {
+export const startNode = ({ file, args }: Launch, ended: Ended, tuning = true): ChildProcess => {
   const child = fork(file, args, {
     stdio: ["ignore", "ignore", "pipe", "ipc", ...inheritedScratch(4)],
     execArgv: [...(tuning ? collectorOptions() : []), ...process.execArgv],
-    env: { ...process.env, ...env, [startedByRun]: "1" },
+    env: { ...process.env, [startedByRun]: "1" },
   });
   let tail: string[] = [];
   child.stderr!.setEncoding("utf8").on("data", (text: string) => {

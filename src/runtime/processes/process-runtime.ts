@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { DecodeError } from "../../core/bytes.ts";
 import type { Micros } from "../../core/ids.ts";
 import type { MaintenanceRequest } from "../../faults/maintenance.ts";
+import { Layout } from "../../group/layout.ts";
 import type { FrameQueue } from "../../transport/frames.ts";
 import { Endpoint, isAbsence, type Address, type EndpointListener } from "../../transport/tcp/endpoint.ts";
 import { decodeMessage, type FromGateway } from "../node/gateway-handler.ts";
@@ -16,13 +17,14 @@ import type { ConfChangeRequest } from "../node/members.ts";
 import { phase, type Phase } from "../node/phase.ts";
 import type { NodeRuntime, NodeRole } from "../node/runtime.ts";
 import { NodeProfile } from "../node/profile.ts";
-import type { Report } from "../node/reports.ts";
+import { isShardReport, type Report } from "../node/reports.ts";
 import type { ReplicaSettings, RunSettings } from "../node/settings.ts";
 import { Shaping } from "../node/shaping.ts";
 import type { LinkCondition } from "../../network/condition.ts";
 import { Alarm } from "../node/alarm.ts";
+import { nodeName } from "../nodes.ts";
 import { inlineMore } from "../tuning/v8.ts";
-import { addressesOf, coordinatorNode, operatorNode, type ClusterConfig } from "./config.ts";
+import { addressesOf, coordinatorNode, operatorNode, shapeOf, type ClusterConfig } from "./config.ts";
 import { decodeControl, encodeReport, type NodeReport, type ProcessControl } from "./control.ts";
 import { KeepAlive, silenceLimit } from "./keep-alive.ts";
 
@@ -199,6 +201,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     if (message.type === "enter") this.#enter(message.phase);
     else if (message.type === "conditions") this.#impose(message.links);
     else if (message.type === "healthy") this.#role?.onHealth?.(message.healthy);
+    else if (message.type === "move") this.#role?.move?.(message.order);
     else if (message.type === "status") this.#role?.onStatusRequest?.();
     else if (message.type === "transfer" || message.type === "snapshot") this.#maintain(message);
     else this.#onControl(message);
@@ -219,7 +222,8 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   #attach(settings: RunSettings): void {
     this.#attached = true;
     this.#settings = settings;
-    this.#profile = settings.profile === null ? null : new NodeProfile(settings.profile, this.#self, settings.replicas);
+    this.#profile =
+      settings.profile === null ? null : new NodeProfile(settings.profile, nodeName(this.#self, new Layout(settings)));
     if (!this.#keepsShaping) {
       this.#shaping?.finish(this.#direct);
       this.#shaping = null;
@@ -247,10 +251,10 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   /** A message that arrives before the replica has started is dropped, and the gateway sends it again. */
   #onGatewayMessage(gateway: number, message: FromGateway): void {
     if (message.type !== "conditions") return this.#role?.onGatewayMessage?.(gateway, message);
-    const { replicas, loads } = this.#config;
+    const { loads } = this.#config;
     this.#keepsShaping = true;
     if (this.#shaping === null)
-      this.#shape({ ...this.#config, replicas: replicas.length, loads: loads.length, topology: null });
+      this.#shape({ ...this.#config, ...shapeOf(this.#config), loads: loads.length, topology: null });
     this.#impose(message.links);
   }
 
@@ -299,7 +303,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   #send(report: NodeReport): void {
     if ((report.type === "members" && report.group === undefined) || report.type === "answered")
       this.#sendToOperator(report);
-    if (!this.#attached && report.type !== "executed" && report.type !== "installed") return;
+    if (!this.#attached && !isShardReport(report)) return;
     const bytes = encodeReport(report);
     if (this.#attached) this.frames(this.#coordinator).push(bytes, bytes.length);
     else this.#early.push(bytes);

@@ -2,26 +2,16 @@
 import { coordinate, type ClusterFactory } from "../coordinator/coordinate.ts";
 import type { RunHooks, RunOutcome } from "../coordinator/outcome.ts";
 import type { RunSettings } from "../node/settings.ts";
-import { moreGroupsVariable, type ClusterConfig } from "./config.ts";
+import type { ClusterConfig } from "./config.ts";
 import { launchOf } from "./node-process.ts";
 import { ProcessCluster } from "./process-cluster.ts";
 import { RemoteCluster } from "./remote-cluster.ts";
 
 /** Starts all nodes of the cluster that `file` describes. `config` is that file's content. */
 export const processes = (file: string, config: ClusterConfig): ClusterFactory => {
-  const launches = [
-    ...config.replicas.map((_, id) => launchOf("replica", file, id)),
-    ...config.loads.map((_, id) => launchOf("load", file, id)),
-  ];
-  return (settings, listener) => {
-    const env = { [moreGroupsVariable]: JSON.stringify(settings.moreGroups ?? []) };
-    return new ProcessCluster(
-      settings,
-      config,
-      launches.map((launch) => ({ ...launch, env })),
-      listener,
-    );
-  };
+  const nodes = config.replicas.length + config.loads.length;
+  const launches = Array.from({ length: nodes }, (_, node) => launchOf(file, config, node));
+  return (settings, listener) => new ProcessCluster(settings, config, launches, listener);
 };
 
 export const runInProcesses = (

@@ -2,6 +2,7 @@
 import { parentPort } from "node:worker_threads";
 import type { Micros } from "../../core/ids.ts";
 import type { MaintenanceRequest } from "../../faults/maintenance.ts";
+import { Layout } from "../../group/layout.ts";
 import type { FrameHandler, FrameQueue } from "../../transport/frames.ts";
 import { Inlet, Outlet } from "../../transport/link.ts";
 import { Ring } from "../../transport/ring.ts";
@@ -13,6 +14,7 @@ import type { Report } from "../node/reports.ts";
 import type { RunSettings } from "../node/settings.ts";
 import { Shaping } from "../node/shaping.ts";
 import { UsageMeter } from "../node/usage-meter.ts";
+import { nodeName } from "../nodes.ts";
 import { Signals } from "./signals.ts";
 import type { ThreadClock } from "./thread-clock.ts";
 
@@ -82,7 +84,8 @@ export class ThreadRuntime implements NodeRuntime {
       () => clock.idle,
       false,
     );
-    this.#profile = settings.profile === null ? null : new NodeProfile(settings.profile, node, settings.replicas);
+    this.#profile =
+      settings.profile === null ? null : new NodeProfile(settings.profile, nodeName(node, new Layout(settings)));
     this.#shaping = settings.topology === null ? null : new Shaping(node, settings);
   }
 
@@ -152,6 +155,10 @@ export class ThreadRuntime implements NodeRuntime {
         if (this.#paused) return; // The operator will try another replica.
         this.now = this.#clock.now;
         return this.#role.onMembersRequest?.(message.change);
+      case "move":
+        if (this.#paused) return; // The order will be repeated.
+        this.now = this.#clock.now;
+        return this.#role.move?.(message.order);
       case "status":
         if (this.#paused) return;
         this.now = this.#clock.now;

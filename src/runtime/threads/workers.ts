@@ -2,6 +2,7 @@
 import { availableParallelism } from "node:os";
 import { getHeapStatistics } from "node:v8";
 import { Worker } from "node:worker_threads";
+import type { Layout } from "../../group/layout.ts";
 
 /** Returns the thread of each node. Without `apart` there are no more threads than cores. */
 export const threadsOf = (replicas: number, apart: boolean): number[] => {
@@ -9,15 +10,13 @@ export const threadsOf = (replicas: number, apart: boolean): number[] => {
   return Array.from({ length: replicas + 1 }, (_, node) => node % count);
 };
 
-export const nodeNameIn = (node: number, replicas: number): string => (node < replicas ? `replica ${node}` : "clients");
-
-const namesIn = (thread: number, threads: readonly number[]): string[] =>
-  threads.flatMap((its, node) => (its === thread ? [nodeNameIn(node, threads.length - 1)] : []));
+export const nodeNameIn = (node: number, layout: Layout): string =>
+  node < layout.nodes ? layout.nameOf(node) : "clients";
 
 /** Starts the workers and returns them by thread. Each waits for a message with its `ThreadData`. */
-export const workersFor = (threads: readonly number[]): Worker[] =>
+export const workersFor = (threads: readonly number[], layout: Layout): Worker[] =>
   [...new Set(threads)].map((thread) => {
-    const names = namesIn(thread, threads);
+    const names = threads.flatMap((its, node) => (its === thread ? [nodeNameIn(node, layout)] : []));
     return new Worker(new URL("./entry.ts", import.meta.url), {
       name: names.join(", "),
       // Each node gets as much heap as it would have alone.

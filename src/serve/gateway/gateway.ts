@@ -7,16 +7,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { hasReplica, membersOf, type ReplicaId, type ReplicaSet } from "../../core/ids.ts";
 import { mebibyte } from "../../core/option.ts";
 import type { ReadKind } from "../../core/read-kind.ts";
-import {
-  call,
-  decode,
-  decodeLatest,
-  encode,
-  isForeign,
-  reply,
-  serviceKey,
-  serviceLimits,
-} from "../../machines/service/calls.ts";
+import { decode, encode } from "../../core/codec.ts";
+import { call, decodeLatest, isForeign, reply, serviceKey, serviceLimits } from "../../machines/service/calls.ts";
 import type { Call, Cursor, Reply } from "../../machines/service/calls.ts";
 import type { Found, Query } from "../../machines/service/state.ts";
 import type { Question } from "../../runtime/node/gateway-handler.ts";

@@ -135,7 +135,7 @@ export class Sessions implements ClientHost {
   #newSession(home: ReplicaId): Session {
     const index = this.#sessions.length;
     const route = this.#routes[home]!;
-    const client = new Client(this.#firstClient + index, [route], { next: neverCalled }, attemptTimeout, this, index);
+    const client = new Client(this.#firstClient + index, route, { next: neverCalled }, attemptTimeout, this, index);
     this.#sessions.push({ client });
     return this.#sessions[index]!;
   }

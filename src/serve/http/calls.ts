@@ -3,8 +3,8 @@ import { hash } from "node:crypto";
 import { z } from "zod";
 import { mebibyte } from "../../core/option.ts";
 import { excerpt } from "../../core/spelling.ts";
+import { encode } from "../../core/codec.ts";
 import {
-  encode,
   serviceLimits,
   unversionedCall,
   type Answer,

@@ -16,7 +16,7 @@ afterEach(() => void vi.useRealTimers());
 const second = 1_000_000;
 const replicas = [0, 1];
 const load = 2;
-const recording = recordingOf(new Recorder(2), 2);
+const recording = recordingOf(new Recorder());
 
 /** Two replicas and a load with one request, of which there is nothing but what they say. */
 class Script implements Cluster, Machines {

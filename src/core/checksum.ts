@@ -1,4 +1,4 @@
-import { mixBits } from "../core/random.ts";
+import { mixBits } from "./random.ts";
 
 /**
  * Returns a 52-bit checksum that depends on the bytes and on their order. It is not cryptographic. The CRC of `node:zlib`

@@ -1,0 +1,82 @@
+/** Cuts the key space into ranges. */
+import { UsageError } from "../core/errors.ts";
+import { isOperation, keysOf } from "../core/operation.ts";
+import { createRandom } from "../core/random.ts";
+import { rangeOf } from "../core/ranges.ts";
+import type { Workload } from "../core/workload.ts";
+
+/** A sample has at least this many operations, and this many for each range. That keeps shares within about 5 %. */
+const [minSample, perRange] = [20_000, 1000];
+/** At most this many clients are sampled. */
+const maxClients = 20_000;
+
+export interface SampledLoad {
+  readonly workload: Pick<Workload, "name" | "create">;
+  readonly workloadOptions: object;
+  readonly clients: number;
+  readonly sites: number;
+  readonly seed: number;
+}
+
+/** Returns splits that give each range the same share of the workload's operations. May throw a `UsageError`. */
+export const sampledSplits = (load: SampledLoad, ranges: number): string[] => {
+  const sample = sampleOf(load, Math.max(minSample, perRange * ranges));
+  const weights = new Map<string, number>();
+  for (const [key] of sample) weights.set(key!, (weights.get(key!) ?? 0) + 1);
+  const { name } = load.workload;
+  if (weights.size < ranges)
+    throw new UsageError(
+      `--partitions ${ranges}: the clients of the workload ${name} use ${weights.size} ${weights.size === 1 ? "key" : "keys"}; allowed: at most as many partitions as keys`,
+    );
+  const splits = cut(weights, ranges);
+  const spanning = sample.find((keys) => new Set(keys.map((key) => rangeOf(splits, key))).size > 1);
+  if (spanning !== undefined)
+    throw new UsageError(
+      `--partitions ${ranges}: the workload ${name} has transactions across ranges, such as one on ${[...new Set(spanning)].slice(0, 3).join(", ")}; allowed: operations within one range, and scans`,
+    );
+  return splits;
+};
+
+/** Returns splits for a store whose keys are not known. They divide the lower-case letters evenly. */
+export const evenSplits = (ranges: number): string[] =>
+  Array.from({ length: ranges - 1 }, (_, split) => {
+    const at = Math.round(((split + 1) * 26 * 26) / ranges);
+    const letters = [Math.floor(at / 26), ...(ranges > 26 ? [at % 26] : [])];
+    return String.fromCodePoint(...letters.map((letter) => 97 + letter));
+  });
+
+/** Returns the keys of each sampled operation. A scan counts for its first key. */
+const sampleOf = ({ workload, workloadOptions, clients, sites, seed }: SampledLoad, size: number): string[][] => {
+  const sampled = Math.min(clients, maxClients);
+  const sample: string[][] = [];
+  for (let index = 0; index < sampled; index++) {
+    const client = Math.floor((index * clients) / sampled);
+    const random = createRandom(seed, `sample of client ${client}`);
+    const source = workload.create({ client, clients, site: client % sites, sites, random }, workloadOptions);
+    for (let sequence = 0; sequence < size / sampled; sequence++) {
+      const operation = source.next(sequence)?.operation;
+      // The run reports an invalid draw.
+      if (isOperation(operation)) sample.push(operation.type === "scan" ? [operation.key] : [...keysOf(operation)!]);
+    }
+  }
+  return sample;
+};
+
+/** Each range takes its share of what the earlier ones have left, so a hot key does not starve the ranges after it. */
+const cut = (weights: ReadonlyMap<string, number>, ranges: number): string[] => {
+  const keys = [...weights.keys()].sort();
+  const splits: string[] = [];
+  let left = weights.values().reduce((sum, weight) => sum + weight, 0);
+  // A key that is hotter than a whole share fills a range by itself, wherever it lies.
+  const fair = left / ranges;
+  const weightOf = (key: string): number => Math.min(weights.get(key)!, fair);
+  left = keys.reduce((sum, key) => sum + weightOf(key), 0);
+  for (let at = 0, open = ranges; open > 1; open--) {
+    const share = left / open;
+    let taken = weightOf(keys[at++]!);
+    while (keys.length - at >= open && taken + weightOf(keys[at]!) / 2 < share) taken += weightOf(keys[at++]!);
+    splits.push(keys[at]!);
+    left -= taken;
+  }
+  return splits;
+};

@@ -1,0 +1,87 @@
+/** Shows every execution of one shard to its ledger and to the trace. */
+import type { Ledger } from "../check/ledger.ts";
+import type { Micros, ReplicaId } from "../core/ids.ts";
+import type { Tenure } from "../core/ranges.ts";
+import type { Executed } from "../core/sequence-sets.ts";
+import type { EngineState, RangeObserver } from "../engine/host.ts";
+import type { StateMachine } from "../engine/machine.ts";
+import type { Ledgers } from "../group/ledgers.ts";
+import type { WorkCounter } from "../measure/work.ts";
+import type { Coverage } from "./coverage.ts";
+import type { Trace } from "./trace.ts";
+
+/** The operator's client number. No ledger sees the clients from here on, which are the operator and the agents. */
+export const operatorNumber = 2 ** 21;
+
+/** Where a run's events are recorded, and the clock for their times. */
+export interface Recording {
+  readonly clock: { readonly now: Micros };
+  readonly trace: Trace | undefined;
+  readonly coverage: Coverage | undefined;
+  /** Counts the executed requests, where work takes time. */
+  readonly work?: Pick<WorkCounter, "executed"> | undefined;
+}
+
+export class CheckedShard implements RangeObserver {
+  readonly #self: ReplicaId;
+  readonly #machine: StateMachine;
+  readonly #tenure: Tenure | null;
+  readonly #ledgers: Ledgers;
+  readonly #ledger: Ledger;
+  readonly #recording: Recording;
+  /** Maps the number of a key in the machine to its number in the ledger. */
+  readonly #ledgerKeys: number[] = [];
+
+  constructor(self: ReplicaId, machine: StateMachine, tenure: Tenure | null, ledgers: Ledgers, recording: Recording) {
+    this.#self = self;
+    this.#machine = machine;
+    this.#tenure = tenure;
+    this.#ledgers = ledgers;
+    this.#ledger = ledgers.of(tenure);
+    this.#recording = recording;
+  }
+
+  applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void {
+    const { clock, trace, work } = this.#recording;
+    const ledger = this.#ledger;
+    if (!further) work?.executed();
+    if (client >= operatorNumber) return;
+    const ledgerKey = (this.#ledgerKeys[key] ??= ledger.numberOf(this.#machine.keyOf(key)));
+    trace?.executed(clock.now, this.#self, this.#machine.keyOf(key), readOnly, client, sequence);
+    ledger.executedOn(ledgerKey, this.#self, readOnly, client, sequence, further);
+    trace?.newViolations(clock.now, this.#self, ledger.violations);
+  }
+
+  scanned(client: number, sequence: number): void {
+    const { clock, trace, work } = this.#recording;
+    work?.executed();
+    trace?.executed(clock.now, this.#self, null, true, client, sequence);
+    this.#ledger.scanned(this.#self, client, sequence);
+    trace?.newViolations(clock.now, this.#self, this.#ledger.violations);
+  }
+
+  installed(executed: Executed): void {
+    const { clock, trace } = this.#recording;
+    trace?.installed(clock.now, this.#self);
+    this.#ledger.installed(this.#self, new Map([...executed].filter(([client]) => client < operatorNumber)));
+    trace?.newViolations(clock.now, this.#self, this.#ledger.violations);
+  }
+
+  received(executed: Executed, checksum: number): void {
+    this.installed(executed);
+    this.#ledgers.received(this.#self, this.#tenure!, this.#stateWith(checksum));
+  }
+
+  released(checksum: number): void {
+    this.#ledgers.released(this.#self, this.#tenure!, this.#stateWith(checksum));
+  }
+
+  reached(state: EngineState): void {
+    this.#recording.coverage?.reached(state);
+  }
+
+  /** The digest does not depend on the encoding, so it shows what a move has lost. */
+  #stateWith(checksum: number): string {
+    return `${this.#machine.digest()} in an image with the checksum ${checksum.toString(16)}`;
+  }
+}

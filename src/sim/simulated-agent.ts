@@ -1,0 +1,70 @@
+/**
+ * Hosts the agent of one start of a simulated node. Its inputs go through the node's inbox, so it pauses and crashes with
+ * the node. Like the links of clients, its links have the delays of the topology and are never cut.
+ */
+import { Agent, agentInterval, type AgentHost } from "../client/agent.ts";
+import type { Micros } from "../core/ids.ts";
+import type { RangeMap } from "../group/range-map.ts";
+import type { Request } from "../core/request.ts";
+import type { GroupId, NodeId } from "../group/spec.ts";
+import { nearestFirst, oneWay } from "../network/topology.ts";
+import { eventFor, nodeEvent } from "./node-events.ts";
+import type { SimulatedNode } from "./simulated-node.ts";
+import type { World } from "./world.ts";
+
+export type AgentInput = (agent: Agent) => void;
+
+export class SimulatedAgent implements AgentHost {
+  readonly agent: Agent;
+  readonly #world: World;
+  readonly #node: SimulatedNode;
+
+  constructor(world: World, node: SimulatedNode) {
+    const { layout, groups, settings } = world;
+    this.#world = world;
+    this.#node = node;
+    this.agent = new Agent(
+      {
+        layout,
+        node: node.id,
+        start: node.incarnation,
+        address: settings.topology.sites[node.site]!,
+        sites: nearestFirst(settings.topology, settings.replicas, node.site),
+        witnesses: groups.map(({ witnesses }) => witnesses),
+        partBytes: settings.partitioning!.partBytes,
+      },
+      this,
+    );
+    this.#awaitTick();
+  }
+
+  // --- AgentHost ---
+
+  get now(): Micros {
+    return this.#world.queue.now;
+  }
+
+  reachable(node: NodeId): boolean {
+    // When the cluster starts, the later nodes are not up yet.
+    return this.#world.nodes[node]!.up || this.now === 0;
+  }
+
+  send(to: NodeId, group: GroupId, request: Request): void {
+    const { queue, nodes, settings } = this.#world;
+    const arrival = this.now + oneWay(settings.topology, this.#node.site, nodes[to]!.site);
+    queue.push(arrival, nodes[to]!, eventFor(group, nodeEvent.request), 0, 0, request);
+  }
+
+  mapChanged(map: RangeMap): void {
+    this.#world.operator.moves.mapChanged(map);
+  }
+
+  #awaitTick(): void {
+    this.#node.toAgent(this.now + agentInterval, (agent) => {
+      if (agent !== this.agent) return;
+      const { manager } = this.#world.layout;
+      agent.tick(this.#node.byGroup[manager!]?.engine!.machine);
+      if (!agent.isDone) this.#awaitTick();
+    });
+  }
+}

@@ -1,0 +1,119 @@
+/** Partitions, their manager and moves of ranges, in the simulator and in walks. The live hosts are in test/runtime. */
+import { createRandom, parseOptions, second } from "paxbench";
+import { settingsFor } from "paxbench/testing";
+import { describe, expect, test } from "vitest";
+import epaxos from "../../protocols/epaxos/index.ts";
+import raft from "../../protocols/raft/index.ts";
+import { checkLinearizability, kv } from "../../src/check/index.ts";
+import { RecordedHistory } from "../../src/check/recorded-history.ts";
+import { createKvMachine } from "../../src/machines/kv/machine.ts";
+import { noCosts } from "../../src/sim/costs.ts";
+import { simulate } from "../../src/sim/simulation.ts";
+import { Draw } from "../../src/walk/draw.ts";
+import { settle } from "../../src/walk/settle.ts";
+import { Walk } from "../../src/walk/walk.ts";
+import { seeds } from "../support/tiers.ts";
+
+const programOf = (protocol) => ({ protocol, options: parseOptions(protocol.name, protocol.options, new Map()) });
+
+/** The keys k0 to k5 lie in three ranges, which move in many parts. */
+const partitioning = { splits: ["k2", "k4"], spread: false, managers: 3, partBytes: 16 };
+const mixed = { keys: "6", txns: "0" };
+const baseOf = (protocol) => ({ ...settingsFor(protocol, { mixed, warmup: 0, duration: 6 * second }), partitioning });
+const base = { ...baseOf(raft), manager: programOf(epaxos) };
+
+const move = (at, range, to) => ({ at, fault: { type: "move", range, to } });
+const crash = { at: second, fault: { type: "crash", replica: 0, unsynced: "lost" } };
+const restart = { at: 4 * second, fault: { type: "restart", replica: 0 } };
+const thereAndBack = [move(0.9 * second, 1, 0), move(second, 1, 1), move(2 * second, 0, 2)];
+
+const run = (steps, changes = {}) => {
+  const history = new RecordedHistory();
+  const settings = { ...base, ...changes, scenario: { name: "steps", steps } };
+  return { history, ...simulate(settings, { history }) };
+};
+
+const expectCorrect = ({ history, violations, unknown, moves }) => {
+  expect({ violations, unknown }).toEqual({ violations: [], unknown: 0 });
+  expect(moves.filter(({ to }) => to === Infinity)).toEqual([]);
+  expect(checkLinearizability(history.operations, kv).linearizable).toBe(true);
+};
+
+const corrupting = () => {
+  const machine = createKvMachine();
+  const install = machine.install.bind(machine);
+  machine.install = (reader, format) => {
+    install(reader, format);
+    machine.applyDecoded({ type: "put", key: "k3", value: new Uint8Array(1) }, { accessed() {} });
+  };
+  return machine;
+};
+
+describe("in the simulator", () => {
+  test.each([
+    ["Raft serves and EPaxos manages", {}],
+    ["EPaxos serves and Raft manages", { ...baseOf(epaxos), manager: programOf(raft) }],
+    ["each partition has its own nodes", { partitioning: { ...partitioning, spread: true } }],
+    ["the groups share a slow disk", { sync: 2000, compacts: true }],
+    ["they share a CPU", { costs: { ...noCosts, wake: 50, receive: 20 }, batch: 8 }],
+    ["reads bypass the log", { readBy: "index" }],
+    ["requests arrive in an open loop", { openLoop: { rate: 30, arrivals: "poisson", outstanding: 2 } }],
+  ])("ranges move through a crash where %s", (_, changes) => {
+    const outcome = run([crash, restart, ...thereAndBack], changes);
+    expectCorrect(outcome);
+    expect(outcome.moves.map(({ source, target }) => `${source} to ${target}`)).toEqual(["1 to 0", "0 to 1", "0 to 2"]);
+    for (const counts of [outcome.executedCommands, ...outcome.executedInMoreGroups])
+      expect(counts).toEqual([counts[0], counts[0], counts[0]]);
+  });
+
+  test("a scan is one operation of the history for each range that it reads", () => {
+    const scans = run([]).history.operations.filter(({ f }) => f === "scan");
+    expect(new Set(scans.map(({ end }) => end))).toEqual(new Set(["k2", "k4", undefined]));
+    const continued = scans.filter((scan) =>
+      scans.some(
+        ({ client, end, returned }) => client === scan.client && end === scan.key && returned + 1 === scan.called,
+      ),
+    );
+    expect(continued.length).toBeGreaterThan(0);
+  });
+
+  test("each client asks the manager once if nothing moves", () => {
+    const { executedInMoreGroups } = run([], { clientsPerSite: 2 });
+    const [clients, registrations] = [6, 6];
+    expect(executedInMoreGroups.at(-1)[0]).toBe(clients + registrations);
+  });
+
+  test("a range that changes on its way is found", () => {
+    const { violations } = run([move(second, 1, 0)], { stateMachine: corrupting, duration: 2 * second });
+    expect(violations[0]).toEqual({
+      check: "ledger",
+      detail: expect.stringMatching(
+        /^partition 0: range 1, move 1: replica \d of partition 0 received .*, but .* sent /,
+      ),
+    });
+  });
+
+  test("a transaction across ranges is refused", () => {
+    const { workloadOptions } = settingsFor(raft, { mixed: { keys: "6", txns: "1" } });
+    expect(() => run([], { workloadOptions })).toThrow("several ranges");
+  });
+});
+
+test("in a walk, the partitions and the manager settle after random steps", () => {
+  let answered = 0;
+  for (const seed of seeds(10, 200)) {
+    const history = new RecordedHistory();
+    const { protocolOptions: options, workload, workloadOptions, manager } = base;
+    const settings = { protocol: raft, options, workload, workloadOptions, replicas: 3, clients: 6, batch: 4, seed };
+    const walk = new Walk({ ...settings, partitioning, manager }, history);
+    const draw = new Draw(walk, createRandom(seed, "steps"), []);
+    for (let step = 0; step < 600; step++) {
+      const next = step === 300 ? { type: "crash", replica: seed % 3, records: 0 } : draw.next();
+      if (next !== null) walk.do(next);
+    }
+    expect([settle(walk), walk.violation], `seed ${seed}`).toEqual([true, undefined]);
+    expect(checkLinearizability(history.operations, kv).linearizable, `seed ${seed}`).toBe(true);
+    answered += history.operations.length;
+  }
+  expect(answered).toBeGreaterThan(60);
+});

@@ -1,0 +1,96 @@
+/** Partitions of Raft with a manager of EPaxos, on live nodes. test/group has the other hosts. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseOptions, second } from "paxbench";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import checkTask from "../../src/experiment/check-task.ts";
+import { readCluster } from "../../src/plan/cluster-file.ts";
+import { loadProtocol, loadWorkload, resolvePlugin } from "../../src/plugins/modules.ts";
+import { freePorts } from "../../src/runtime/processes/ports.ts";
+import { runInProcesses } from "../../src/runtime/processes/run.ts";
+import { runInThreads } from "../../src/runtime/threads/run.ts";
+import { isLong } from "../support/tiers.ts";
+import { settingsWith } from "./fixtures/settings.ts";
+
+const use = async (name) => {
+  const protocol = resolvePlugin("protocol", name, ".");
+  return { protocol, options: parseOptions(name, (await loadProtocol(protocol)).options, new Map()) };
+};
+const [raft, epaxos] = [await use("raft"), await use("epaxos")];
+
+const workload = resolvePlugin("workload", "mixed", ".");
+const mixed = new Map(Object.entries({ keys: "6", txns: "0" }));
+const workloadOptions = parseOptions("mixed", (await loadWorkload(workload)).options, mixed);
+
+const settingsFor = (steps, duration, spread = false) =>
+  settingsWith({
+    protocol: raft.protocol,
+    protocolOptions: raft.options,
+    partitioning: { splits: ["k3"], spread, managers: 3 },
+    manager: epaxos,
+    workload,
+    workloadOptions,
+    history: true,
+    clientsPerSite: 2,
+    think: 2000,
+    warmup: 0,
+    duration,
+    requestTimeout: second / 2,
+    faults: { steps },
+  });
+
+const moved = [{ range: 1, source: 1, target: 0 }];
+
+/** Returns the moves that have completed. */
+const expectCorrect = ({ violations, undecided, unknown, failed, lagging, history, faults }) => {
+  expect({ violations, unknown, failed, lagging }).toEqual({ violations: [], unknown: 0, failed: 0, lagging: false });
+  expect(undecided.filter((check) => check !== "leaders")).toEqual(["agreement", "invariants"]); // EPaxos has no leaders.
+  expect(checkTask({ jsonLines: history, readBy: "log" })).toMatchObject({ history: { linearizable: true } });
+  return faults.moves.filter(({ to }) => to < Infinity);
+};
+
+const move = (at) => ({ at, fault: { type: "move", range: 1, to: 0 } });
+const crash = (replica) => ({ at: second, fault: { type: "crash", replica, unsynced: "lost" } });
+const restart = (replica) => ({ at: 2 * second, fault: { type: "restart", replica } });
+
+test.each(isLong ? [false, true] : [false])("in threads a range moves under load, with spread %s", async (spread) => {
+  expect(expectCorrect(await runInThreads(settingsFor([move(second / 5)], second / 2, spread)))).toMatchObject(moved);
+});
+
+describe.runIf(isLong)("over TCP", () => {
+  let folder: string;
+  beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), "paxbench-"))));
+  afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+  const run = async (settings, durability = "fsync") => {
+    const ports = (await freePorts(7)).map((port) => `127.0.0.1:${port}`);
+    const file = join(folder, "cluster.yaml");
+    const nodes = { replicas: ports.slice(0, 3), manager: { replicas: ports.slice(3, 6), protocol: "epaxos" } };
+    const cluster = { name: "test", protocol: "raft", partitions: [{}, { from: "k3" }], loads: [ports[6]], durability };
+    writeFileSync(file, JSON.stringify({ ...cluster, ...nodes }));
+    return runInProcesses(file, await readCluster(file), settings);
+  };
+
+  const powerCut = [0, 1, 2].flatMap((replica) => [crash(replica), restart(replica)]);
+
+  test("a range moves although the node of its target's leader has crashed", async () => {
+    const outcome = await run(settingsFor([crash(0), move(second)], 4 * second));
+    expect(expectCorrect(outcome)).toMatchObject(moved);
+    expect(outcome.gone).toEqual([0]);
+  });
+
+  test("after a power cut on all nodes, a range that has moved recovers from the journals alone", async () => {
+    expect(expectCorrect(await run(settingsFor([move(second / 2), ...powerCut], 6 * second)))).toMatchObject(moved);
+  });
+
+  test("without fsync that power cut loses writes of both partitions", async () => {
+    const { violations } = await run(settingsFor(powerCut, 6 * second), "wal");
+    expect(violations).toEqual(
+      [0, 1].map((group) => ({
+        check: "durable",
+        detail: expect.stringMatching(`^partition ${group}: .*not a power cut`),
+      })),
+    );
+  });
+});
