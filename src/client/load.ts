@@ -163,7 +163,7 @@ export class Load implements ClientHost, OpenLoopHost {
       for (const [group, { members }] of groups.entries())
         this.#routes[group]!.push(new Route(orders[site]![group]!, members));
       if (directory !== null)
-        this.#views.push({ directory, routes: this.#routes.map((all) => all.at(-1)!), map: null });
+        this.#views.push({ directory, routes: this.#routes.map((all) => all.at(-1)!), known: { map: null } });
       if (openLoop !== null) this.#sessionSources.push(shareable(source));
       this.#sources.push(this.#sessionSources.at(-1)?.(0) ?? source);
       if (openLoop === null) this.#clientAt(own.length);

@@ -48,7 +48,8 @@ export interface View {
   readonly directory: Directory;
   /** The route to each group. */
   readonly routes: readonly Route[];
-  map: RangeMap | null;
+  /** Holds the latest map. Several views may share it. */
+  readonly known: { map: RangeMap | null };
 }
 
 /** While a range moves, the wait before the next attempt doubles from the first of these times to the last. */
@@ -136,7 +137,7 @@ export class RoutedClient extends Client {
     if (this.open === null || this.hasGivenUp) return super.timer(now);
     if (this.#isDisplaced || this.#owner !== this.group) return this.#sendToOwner(now);
     // A group that does not reply may have given the range away before it failed.
-    if (this.#view.map !== null && !this.wasRejected) this.#lookUp(now);
+    if (this.#view.known.map !== null && !this.wasRejected) this.#lookUp(now);
     super.timer(now);
   }
 
@@ -190,7 +191,7 @@ export class RoutedClient extends Client {
 
   /** The group that the client's next attempt should go to. */
   get #owner(): GroupId {
-    return this.#view.map?.ranges[this.range]!.owner ?? this.#view.directory.manager;
+    return this.#view.known.map?.ranges[this.range]!.owner ?? this.#view.directory.manager;
   }
 
   #aim(): void {
@@ -233,7 +234,7 @@ export class RoutedClient extends Client {
     }
     this.#lookup = null;
     const map = view.directory.decode((result as KeyResult).value);
-    if (view.map === null || map.version > view.map.version) view.map = map;
+    if (view.known.map === null || map.version > view.known.map.version) view.known.map = map;
     if (this.open !== null && !this.hasGivenUp && this.#owner !== this.group) this.#sendToOwner(now);
   }
 }

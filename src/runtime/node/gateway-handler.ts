@@ -3,7 +3,10 @@ import { deserialize, serialize } from "node:v8";
 import { DecodeError } from "../../core/bytes.ts";
 import { second, type Micros } from "../../core/ids.ts";
 import type { Engine } from "../../engine/engine.ts";
+import type { RangeId } from "../../core/ranges.ts";
 import type { Request } from "../../core/request.ts";
+import type { MoveOrder } from "../../group/range-map.ts";
+import type { GroupId } from "../../group/spec.ts";
 import { serviceOf } from "../../machines/service/machine.ts";
 import type { Found, Query } from "../../machines/service/state.ts";
 import type { Reply } from "../../transport/replies.ts";
@@ -16,6 +19,8 @@ export const queryTimeout: Micros = second;
 
 export interface Question {
   readonly query: Query;
+  /** The range whose store is asked. The default is 0. A node that does not serve it answers as one that lags. */
+  readonly range?: RangeId;
   /** The query is answered once the replica has this revision. */
   readonly atLeast: number;
   /**
@@ -25,15 +30,15 @@ export interface Question {
 }
 
 export type FromGateway =
-  | { readonly type: "request"; readonly request: Request }
+  | { readonly type: "request"; readonly group?: GroupId; readonly request: Request }
   | ({ readonly type: "question"; readonly id: number } & Question)
-  | Extract<ControlMessage, { type: "conditions" | "members" | "status" }>;
+  | Extract<ControlMessage, { type: "conditions" | "members" | "move" | "status" }>;
 
 /** The runtime applies link conditions itself, and passes the rest on. */
 export type GatewayMessage = Exclude<FromGateway, { type: "conditions" }>;
 
 export type ToGateway =
-  | ({ readonly type: "reply" } & Reply)
+  | ({ readonly type: "reply"; readonly group: GroupId } & Reply)
   /** `found` is null if the replica has not reached the revision. */
   | { readonly type: "found"; readonly id: number; readonly found: Found | null }
   | { readonly type: "state"; readonly state: ReplicaState };
@@ -56,22 +61,25 @@ interface Waiting extends Question {
 }
 
 interface GatewayHost {
+  /** The engines of the node's replicas. */
+  readonly engines: readonly Engine[];
+  /** The default is the node's first group. Throws a `DecodeError` if the node has no replica of the group. */
+  engineOf(group?: GroupId): Engine;
+  move(order: MoveOrder): void;
   state(): ReplicaState;
   handled(latency: Micros): void;
 }
 
 export class GatewayHandler {
   readonly #runtime: NodeRuntime;
-  readonly #engine: Engine;
   readonly #host: GatewayHost;
   /** The node number of each client's gateway. */
   readonly #gatewayOf = new Map<number, number>();
   readonly #present = new Set<number>();
   #waiting: Waiting[] = [];
 
-  constructor(runtime: NodeRuntime, engine: Engine, host: GatewayHost) {
+  constructor(runtime: NodeRuntime, host: GatewayHost) {
     this.#runtime = runtime;
-    this.#engine = engine;
     this.#host = host;
   }
 
@@ -80,13 +88,15 @@ export class GatewayHandler {
     switch (message.type) {
       case "request":
         this.#gatewayOf.set(message.request.client, gateway);
-        return this.#engine.request(message.request, now);
+        return this.#host.engineOf(message.group).request(message.request, now);
       case "members": {
         if (message.change === null) return; // Every status names the members.
         const { client, sequence, members } = message.change;
         this.#gatewayOf.set(client, gateway);
-        return this.#engine.change(client, sequence, members, now);
+        return this.#host.engineOf().change(client, sequence, members, now);
       }
+      case "move":
+        return this.#host.move(message.order);
       case "question":
         this.#waiting.push({ ...message, gateway, since: now });
         return;
@@ -97,9 +107,10 @@ export class GatewayHandler {
   }
 
   /** Returns whether the client has sent a request to this replica. If it has not, the reply goes to all gateways. */
-  respond(reply: Reply): boolean {
+  respond(group: GroupId, reply: Reply): boolean {
     const gateway = this.#gatewayOf.get(reply.client);
-    for (const each of gateway === undefined ? this.#present : [gateway]) this.#send(each, { type: "reply", ...reply });
+    for (const each of gateway === undefined ? this.#present : [gateway])
+      this.#send(each, { type: "reply", group, ...reply });
     return gateway !== undefined;
   }
 
@@ -115,9 +126,9 @@ export class GatewayHandler {
    */
   endTurn(): void {
     const { now } = this.#runtime;
-    const service = serviceOf(this.#engine.machine);
-    this.#waiting = this.#waiting.filter(({ gateway, id, query, atLeast, counts, since }) => {
-      const isReady = service.revision >= atLeast;
+    this.#waiting = this.#waiting.filter(({ gateway, id, query, range = 0, atLeast, counts, since }) => {
+      const service = this.#serviceOf(range);
+      const isReady = service !== undefined && service.revision >= atLeast;
       if (!isReady && now - since < queryTimeout) return true;
       // Answers may be long, so a gateway that does not read them gets none and asks another replica.
       const found = isReady && this.#runtime.frames(gateway).length < maxUnsent ? service.find(query) : null;
@@ -125,6 +136,14 @@ export class GatewayHandler {
       if (found !== null && counts) this.#host.handled(now - since);
       return false;
     });
+  }
+
+  #serviceOf(range: RangeId): ReturnType<typeof serviceOf> | undefined {
+    for (const engine of this.#host.engines) {
+      const machine = engine.machineOf(range);
+      if (machine !== undefined) return serviceOf(machine);
+    }
+    return undefined;
   }
 
   #send(gateway: number, message: ToGateway): void {

@@ -25,7 +25,7 @@ import { LiveReplica, type ReplicaOwner } from "./live-replica.ts";
 import type { ConfChangeRequest } from "./members.ts";
 import { phase, type Phase } from "./phase.ts";
 import { ReplicaMeter } from "./replica-meter.ts";
-import { RequestStats, type ReplicaState } from "./request-stats.ts";
+import { RequestStats, type GroupReplicaState, type ReplicaState } from "./request-stats.ts";
 import type { NodeRole, NodeRuntime } from "./runtime.ts";
 import { nearestTo, type ReplicaSettings, type Shared } from "./settings.ts";
 import { Timers } from "./timers.ts";
@@ -177,7 +177,10 @@ export class LiveNode implements NodeRole, ReplicaOwner {
   }
 
   onGatewayMessage(gateway: number, message: GatewayMessage | null): void {
-    this.#gateways ??= new GatewayHandler(this.runtime, this.#first.engine, {
+    this.#gateways ??= new GatewayHandler(this.runtime, {
+      engines: this.layout.isManager(this.id) ? [] : this.#replicas.map(({ engine }) => engine),
+      engineOf: (group) => (group === undefined ? this.#first : this.replicaOf(group)).engine,
+      move: (order) => this.move(order),
       state: () => this.#state(),
       handled: (latency) => this.stats?.handled(latency, 1),
     });
@@ -199,7 +202,7 @@ export class LiveNode implements NodeRole, ReplicaOwner {
 
   respondOutsideRun(group: GroupId, reply: Reply): void {
     if (reply.client >= firstAgent) return this.#agent?.respond(group, reply);
-    if (this.#gateways?.respond(reply) === true) return;
+    if (this.#gateways?.respond(group, reply) === true) return;
     if (reply.client >= firstOperator) this.runtime.report({ type: "answered", ...reply });
   }
 
@@ -232,13 +235,18 @@ export class LiveNode implements NodeRole, ReplicaOwner {
 
   #state(): ReplicaState {
     const { now } = this.runtime;
-    const { members, engine, led } = this.#first;
+    const { layout, id } = this;
+    const isManager = layout.isManager(id);
+    const groupStateOf = (group: GroupId) => {
+      const replica = this.replicaOf(group);
+      const all = Array.from({ length: isManager ? 0 : layout.ranges }, (_, range) => range);
+      return { ...stateOf(replica), group, ranges: all.filter((range) => replica.engine.machineOf(range)) };
+    };
     return {
-      ...members,
-      status: engine.status(),
-      executedCommands: engine.executedCommands,
+      ...stateOf(this.#first),
+      ...(layout.manager !== null && { groups: layout.groupsOn(id).map(groupStateOf) }),
+      ...(isManager && this.#agent !== null && { map: this.#agent.agent.map }),
       reaches: this.#reachablePeers(),
-      led,
       ...(this.stats ??= new RequestStats(now)).take(now),
     };
   }
@@ -251,3 +259,10 @@ export class LiveNode implements NodeRole, ReplicaOwner {
     this.runtime.report({ type: "replica", recording, work: this.work.window });
   }
 }
+
+const stateOf = ({ members, engine, led }: LiveReplica): GroupReplicaState => ({
+  ...members,
+  status: engine.status(),
+  executedCommands: engine.executedCommands,
+  led,
+});

@@ -1,17 +1,29 @@
 /** The status that a replica reports to the live view and to gateways, and the request counts that go into it. */
 import { second, type Micros, type ReplicaSet } from "../../core/ids.ts";
 import type { Status } from "../../core/protocol.ts";
+import type { RangeId } from "../../core/ranges.ts";
+import type { RangeMap } from "../../group/range-map.ts";
+import type { GroupId } from "../../group/spec.ts";
 import { bucketsOf, createHistogram, type Buckets } from "../../measure/histograms.ts";
 import { record } from "../../measure/latency.ts";
 import type { Members } from "../../transport/replies.ts";
 
-export interface ReplicaState extends Members {
+/** The state of one replica. */
+export interface GroupReplicaState extends Members {
   readonly status: Status;
   readonly executedCommands: number;
-  /** The replicas that its messages reach. */
-  readonly reaches: ReplicaSet;
   /** The ballot or term that this incarnation led last, or null. */
   readonly led: number | null;
+}
+
+/** The state of a node, with that of its first replica. */
+export interface ReplicaState extends GroupReplicaState {
+  /** With partitions, this has each replica of the node, and the ranges that it serves. */
+  readonly groups?: readonly (GroupReplicaState & { readonly group: GroupId; readonly ranges: readonly RangeId[] })[];
+  /** A node of the manager adds the latest map that it has seen. */
+  readonly map?: RangeMap;
+  /** The replicas that its messages reach. */
+  readonly reaches: ReplicaSet;
   /** The requests that arrived at this replica and were answered, since the first status request. */
   readonly handled: number;
   /** The requests per second, and their time from arrival to reply, in the last complete second. */

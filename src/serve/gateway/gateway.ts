@@ -91,7 +91,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
     this.#links = links;
     this.#settings = settings;
     this.members = settings.members;
-    this.#sessions = new Sessions(links, settings.members, settings.witnesses, settings.readBy);
+    this.#sessions = new Sessions(links, settings.witnesses, settings.readBy);
     this.#questions = new Questions(links);
     links.on("received", (_, message) => {
       if (message.type !== "state" || message.state.changes <= this.members.changes) return;

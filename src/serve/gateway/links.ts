@@ -4,8 +4,9 @@
  */
 import { EventEmitter } from "node:events";
 import type { ReplicaId } from "../../core/ids.ts";
+import { Layout } from "../../group/layout.ts";
 import { decodeMessage, encodeMessage, type FromGateway, type ToGateway } from "../../runtime/node/gateway-handler.ts";
-import { addressesOf, gatewayNode, type ClusterConfig } from "../../runtime/processes/config.ts";
+import { addressesOf, gatewayNode, shapeOf, type ClusterConfig } from "../../runtime/processes/config.ts";
 import { Endpoint, type Address, type EndpointListener } from "../../transport/tcp/endpoint.ts";
 
 /** Each replica is polled at this interval, in ms. */
@@ -22,6 +23,9 @@ interface LinkEvents {
 }
 
 export class Links extends EventEmitter<LinkEvents> implements EndpointListener {
+  readonly config: ClusterConfig;
+  readonly layout: Layout;
+  /** All nodes that hold replicas. Without partitions, replica n is on node n. */
   readonly replicas: readonly ReplicaId[];
   /** The address and the latest error of each replica that could not be dialed. */
   readonly dialErrors = new Map<ReplicaId, string>();
@@ -35,6 +39,8 @@ export class Links extends EventEmitter<LinkEvents> implements EndpointListener 
   constructor(config: ClusterConfig) {
     super();
     const { fingerprint, replicas, secure } = config;
+    this.config = config;
+    this.layout = new Layout(shapeOf(config));
     this.replicas = [...replicas.keys()];
     this.#lastHeard = replicas.map(() => -Infinity);
     this.#linkedAt = replicas.map(() => 0);

@@ -4,12 +4,16 @@
  */
 import { Client, type ClientHost } from "../../client/client.ts";
 import { askOrder, Route } from "../../client/route.ts";
-import type { ReadObserver } from "../../client/session.ts";
+import { Directory, RoutedClient, type View } from "../../client/routed-client.ts";
+import { Session as Numbering, type ReadObserver } from "../../client/session.ts";
 import { InvariantError } from "../../core/assert.ts";
 import { millisecond, second, type Micros, type ReplicaId, type ReplicaSet } from "../../core/ids.ts";
 import type { KeyResult, Operation, OperationResult } from "../../core/operation.ts";
+import type { RangeId } from "../../core/ranges.ts";
 import type { ReadKind } from "../../core/read-kind.ts";
 import type { Request } from "../../core/request.ts";
+import type { RangeMap } from "../../group/range-map.ts";
+import type { GroupId, NodeId } from "../../group/spec.ts";
 import { firstGatewayClient, randomClientOffset } from "../../runtime/client-numbers.ts";
 import { nearestTo } from "../../runtime/node/settings.ts";
 import type { Members } from "../../transport/replies.ts";
@@ -20,91 +24,118 @@ const attemptTimeout: Micros = second;
 
 const now = (): Micros => Math.round(performance.now() * millisecond);
 
-const neverCalled = (): never => {
-  throw new InvariantError("a session of a gateway asks by itself");
+const noWorkload = {
+  next: (): never => {
+    throw new InvariantError("a session of a gateway has no workload");
+  },
 };
 
-export interface Answered {
-  readonly result: KeyResult;
-  /** The replica that has answered. */
+export interface Answered<Result = KeyResult> {
+  readonly result: Result;
+  /** The replica that has answered, by its number in its group, and that group. */
   readonly replica: ReplicaId;
+  readonly group: GroupId;
 }
 
 interface Session {
   readonly client: Client;
   timer?: NodeJS.Timeout;
-  settle?: (answered: Answered | null) => void;
+  settle?: (answered: Answered<OperationResult> | null) => void;
 }
 
 export class Sessions implements ClientHost {
+  /** The latest map that a session has got from the manager. It is null before the first, and without partitions. */
+  map: RangeMap | null = null;
   readonly readObservers: readonly ReadObserver[];
   readonly #links: Links;
   /**
    * Client numbers are random, because replicas remember the sessions of other gateways and of earlier incarnations of
    * this one.
    */
-  readonly #firstClient = firstGatewayClient + randomClientOffset();
+  readonly #firstClient: number;
   readonly #sessions: Session[] = [];
-  /** These two are indexed by home, which is the replica that a session tries first. */
-  readonly #routes: readonly Route[];
+  /** The route to each group, and the idle sessions. Both are indexed by home, the replica that a session tries first. */
+  readonly #routes: readonly (readonly Route[])[];
   readonly #idle: readonly Session[][];
-  #answering: ReplicaId = 0;
+  readonly #idleOfManager: Session[] = [];
+  /** This is null without partitions. */
+  readonly #directory: Directory | null;
+  #answering = { replica: 0, group: 0 };
 
-  constructor(links: Links, { members }: Members, witnesses: ReplicaSet, readBy: ReadKind) {
-    const { replicas } = links;
-    this.readObservers = [{ by: readBy, hasReads: false, began: () => {}, answered: () => {} }];
+  /** `witnesses` are those of a partition. */
+  constructor(links: Links, witnesses: ReplicaSet, readBy: ReadKind) {
+    const { layout, config } = links;
+    const { groups, ranges, manager } = layout;
+    const homes = groups[0]!.nodes;
+    const observer = { by: readBy, hasReads: false, began: () => {}, answered: () => {} };
+    this.readObservers = Array.from({ length: ranges }, () => observer);
     this.#links = links;
-    this.#routes = replicas.map(
-      (home) =>
-        new Route(
-          askOrder("nearest", home, nearestTo(home, { replicas: replicas.length, topology: null }), witnesses),
+    this.#firstClient = Math.ceil((firstGatewayClient + randomClientOffset()) / ranges) * ranges;
+    this.#directory = config.partitioning === undefined ? null : new Directory(config.partitioning.splits);
+    this.#routes = homes.map((_, home) =>
+      groups.map(({ nodes, members }, group) => {
+        const order = nearestTo(home % nodes.length, { replicas: nodes.length, topology: null });
+        return new Route(
+          askOrder("nearest", home, order, group === manager ? config.manager!.witnesses : witnesses),
           members,
-        ),
+        );
+      }),
     );
-    this.#idle = replicas.map(() => []);
-    links.on("linked", (replica, up) => {
-      if (!up) for (const { client } of this.#sessions) client.disconnected(replica);
+    this.#idle = homes.map(() => []);
+    links.on("linked", (node, up) => {
+      if (!up) for (const { client } of this.#sessions) client.disconnected(this.#replicaOn(node, client.group));
     });
-    links.on("received", (replica, message) => {
+    links.on("received", (node, message) => {
       if (message.type !== "reply") return;
-      this.#answering = replica;
-      this.#sessions[message.client - this.#firstClient]?.client.reply(message.sequence, message.result, now());
+      const { client, sequence, result, group } = message;
+      this.#answering = { replica: this.#replicaOn(node, group), group };
+      const session = this.#sessions[Math.floor((client - this.#firstClient) / ranges)];
+      session?.client.reply(sequence, result, now(), undefined, group, client % ranges);
     });
   }
 
   /**
-   * Submits an operation on one key. Resolves to null if there is no reply by `deadline`, in ms. The operation may then
-   * have taken effect, or may do so later.
+   * Submits an operation on one key of a range. Resolves to null if there is no reply by `deadline`, in ms. The operation may
+   * then have taken effect, or may do so later.
    */
-  submit(operation: Operation, home: ReplicaId, deadline: number): Promise<Answered | null> {
-    const session = this.#idle[home]!.pop() ?? this.#newSession(home);
-    return new Promise((resolve) => {
-      const timer = setTimeout(() => {
-        session.client.abandon(now());
-        session.settle!(null);
-      }, deadline - performance.now()).unref();
-      session.settle = (answered) => {
-        clearTimeout(timer);
-        this.#idle[home]!.push(session);
-        resolve(answered);
-      };
-      session.client.submit(operation, now());
-    });
+  submit(operation: Operation, home: ReplicaId, deadline: number, range: RangeId = 0): Promise<Answered | null> {
+    const idle = this.#idle[home]!;
+    const session = idle.pop() ?? this.#newSession((number, index) => this.#clientOf(number, home, index));
+    const { client } = session;
+    return this.#run(session, idle, deadline, () =>
+      client instanceof RoutedClient ? client.submitTo(range, operation, now()) : client.submit(operation, now()),
+    );
   }
 
-  membersChanged({ members, changes }: Members): void {
-    for (const route of this.#routes) route.membersChanged(members, changes);
+  /** Is like `submit`, for the manager's own keys. */
+  submitToManager<Result = KeyResult>(operation: Operation, deadline: number): Promise<Answered<Result> | null> {
+    const manager = this.#links.layout.manager!;
+    const route = this.#routes[0]![manager]!;
+    const session =
+      this.#idleOfManager.pop() ??
+      this.#newSession((number, index) => {
+        const client = new Client(number, route, noWorkload, attemptTimeout, this, index);
+        client.group = manager;
+        // The manager is read through its log, because its protocol may lack the partitions' kind of read.
+        client.session = new Numbering(number);
+        return client;
+      });
+    return this.#run(session, this.#idleOfManager, deadline, () => session.client.submit(operation, now()));
+  }
+
+  membersChanged({ members, changes }: Members, group: GroupId = 0): void {
+    for (const routes of this.#routes) routes[group]!.membersChanged(members, changes);
     for (const { client } of this.#sessions) client.membersChanged();
   }
 
   // --- ClientHost ---
 
-  reachable(replica: ReplicaId): boolean {
-    return this.#links.isResponsive(replica);
+  reachable(replica: ReplicaId, _index: number, group: GroupId): boolean {
+    return this.#links.isResponsive(this.#nodeOf(replica, group));
   }
 
-  send(to: ReplicaId, request: Request): void {
-    this.#links.send(to, { type: "request", request });
+  send(to: ReplicaId, request: Request, _index: number, group: GroupId): void {
+    this.#links.send(this.#nodeOf(to, group), { type: "request", group, request });
   }
 
   setTimer(delay: Micros, index: number): void {
@@ -125,18 +156,53 @@ export class Sessions implements ClientHost {
     _sent: Micros,
     index: number,
   ): void {
-    this.#sessions[index]!.settle!({ result: result as KeyResult, replica: this.#answering });
+    this.#sessions[index]!.settle!({ result, ...this.#answering });
   }
 
   failed(): void {
     // A client fails only after `giveUp`, and these clients are abandoned instead.
   }
 
-  #newSession(home: ReplicaId): Session {
+  // --- Helpers. ---
+
+  #run<Result>(
+    session: Session,
+    idle: Session[],
+    deadline: number,
+    begin: () => void,
+  ): Promise<Answered<Result> | null> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => {
+        session.client.abandon(now());
+        session.settle!(null);
+      }, deadline - performance.now()).unref();
+      session.settle = (answered) => {
+        clearTimeout(timer);
+        idle.push(session);
+        resolve(answered as Answered<Result> | null);
+      };
+      begin();
+    });
+  }
+
+  #newSession(create: (number: number, index: number) => Client): Session {
     const index = this.#sessions.length;
-    const route = this.#routes[home]!;
-    const client = new Client(this.#firstClient + index, route, { next: neverCalled }, attemptTimeout, this, index);
-    this.#sessions.push({ client });
+    this.#sessions.push({ client: create(this.#firstClient + index * this.#links.layout.ranges, index) });
     return this.#sessions[index]!;
+  }
+
+  #clientOf(number: number, home: ReplicaId, index: number): Client {
+    const routes = this.#routes[home]!;
+    if (this.#directory === null) return new Client(number, routes[0]!, noWorkload, attemptTimeout, this, index);
+    const view: View = { directory: this.#directory, routes, known: this };
+    return new RoutedClient(number, view, noWorkload, attemptTimeout, this, index);
+  }
+
+  #nodeOf(replica: ReplicaId, group: GroupId): NodeId {
+    return this.#links.layout.groups[group]!.nodes[replica]!;
+  }
+
+  #replicaOn(node: NodeId, group: GroupId): ReplicaId {
+    return this.#links.layout.groups[group]!.nodes.indexOf(node);
   }
 }
