@@ -19,6 +19,7 @@ export const summaries = {
   manager: "Run one node of the manager of a cluster with partitions.",
   load: "Run one load generator of a cluster.",
   members: "Show or change the members of a running cluster.",
+  partitions: "Show or move the ranges of a running cluster.",
   calibrate: "Measure this machine's CPU costs for the simulator.",
   completion: "Print a completion script for bash, zsh or fish.",
 };

@@ -10,6 +10,7 @@ import List from "./list.ts";
 import Load from "./load.ts";
 import Manager from "./manager.ts";
 import Members from "./members.ts";
+import Partitions from "./partitions.ts";
 import Rank from "./rank.ts";
 import Replica from "./replica.ts";
 import Report from "./report.ts";
@@ -31,6 +32,7 @@ export default {
   load: Load,
   manager: Manager,
   members: Members,
+  partitions: Partitions,
   rank: Rank,
   replica: Replica,
   report: Report,

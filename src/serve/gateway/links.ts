@@ -3,8 +3,10 @@
  * respond.
  */
 import { EventEmitter } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { ReplicaId } from "../../core/ids.ts";
 import { Layout } from "../../group/layout.ts";
+import type { NodeId } from "../../group/spec.ts";
 import { decodeMessage, encodeMessage, type FromGateway, type ToGateway } from "../../runtime/node/gateway-handler.ts";
 import { addressesOf, gatewayNode, shapeOf, type ClusterConfig } from "../../runtime/processes/config.ts";
 import { Endpoint, type Address, type EndpointListener } from "../../transport/tcp/endpoint.ts";
@@ -59,6 +61,24 @@ export class Links extends EventEmitter<LinkEvents> implements EndpointListener 
   /** Returns whether the replica has sent something recently, so it has started and is not paused. */
   isResponsive(replica: ReplicaId): boolean {
     return performance.now() - this.#lastHeard[replica]! < silentAfter;
+  }
+
+  /** Resolves to true as soon as one of the nodes responds, and to false after `timeout` ms. */
+  async untilResponsive(nodes: readonly NodeId[], timeout: number): Promise<boolean> {
+    const isThere = (): boolean => nodes.some((node) => this.isResponsive(node));
+    for (const end = performance.now() + timeout; !isThere() && performance.now() < end;) await sleep(10);
+    return isThere();
+  }
+
+  /** Lists those of the nodes that do not respond, with the reasons. It is empty if all do. */
+  unreached(nodes: readonly NodeId[]): string {
+    return nodes
+      .filter((node) => !this.isResponsive(node))
+      .map(
+        (node) =>
+          `${this.layout.nameOf(node)} ${this.dialErrors.has(node) ? `at ${this.dialErrors.get(node)}` : "is silent"}`,
+      )
+      .join("; ");
   }
 
   /** The messages of one turn of the event loop are flushed together. Without a connection the message is lost. */
