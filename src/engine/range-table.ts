@@ -83,8 +83,13 @@ export class RangeTable implements StateMachine {
     return this.keyOf();
   }
 
+  /** Leaves out the ranges in transit, which an operator may be moving while a run is checked. Checksums cover those. */
   digest(): string {
-    return this.#sorted.map(([range, slot]) => `range ${range}.${slot.epoch}: ${digestOf(slot)}`).join("; ");
+    return this.#sorted
+      .flatMap(([range, slot]) =>
+        slot.type === "serving" ? `range ${range}.${slot.epoch}: ${slot.shard.machine.digest()}` : [],
+      )
+      .join("; ");
   }
 
   snapshot(writer: Writer): void {
@@ -212,10 +217,4 @@ const bytesOf = (slot: Exclude<Slot, { type: "dropped" }>): Uint8Array => {
   const whole = new Uint8Array(slot.length);
   slot.parts.reduce((at, part) => (whole.set(part, at), at + part.length), 0);
   return whole;
-};
-
-const digestOf = (slot: Slot): string => {
-  if (slot.type === "serving") return slot.shard.machine.digest();
-  if (slot.type === "frozen") return `frozen as ${slot.checksum.toString(16)}`;
-  return slot.type === "loading" ? `${slot.length} bytes loaded` : "dropped";
 };

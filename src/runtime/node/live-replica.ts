@@ -192,7 +192,9 @@ export class LiveReplica implements EngineHost, Observer {
   /** Reports the executions and the resulting state, but only after progress, because a digest reads the whole store. */
   reportState(): void {
     const { executedCommands } = this.engine;
-    const progress = this.#isShared ? this.#shards.values().reduce((sum, { size }) => sum + size, 0) : executedCommands;
+    const progress = this.#isShared
+      ? this.#shards.values().reduce((sum, shard) => sum + shard.progress, 0)
+      : executedCommands;
     if (progress === this.#reportedAt) return;
     this.#reportedAt = progress;
     this.flushExecutions();
@@ -299,6 +301,7 @@ export class LiveReplica implements EngineHost, Observer {
   opened(machine: StateMachine, tenure: Tenure | null): ShardReporter {
     const shard = new ShardReporter(machine, tenure, this.#work, (report, transfer) => {
       if (report.type !== "executed") this.#reportedAt = -1;
+      if (report.type === "released") this.#shards.delete(report.tenure.range);
       this.#report(report, transfer);
     });
     this.#shards.get(tenure?.range ?? 0)?.flush();

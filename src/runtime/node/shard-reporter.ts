@@ -1,5 +1,5 @@
 /** Reports what one shard of a live replica executes to the coordinator, as far as the requests are the run's. */
-import type { Tenure } from "../../core/ranges.ts";
+import { firstAgent, type Tenure } from "../../core/ranges.ts";
 import type { Puts } from "../../core/request.ts";
 import type { Executed } from "../../core/sequence-sets.ts";
 import type { RangeObserver } from "../../engine/host.ts";
@@ -19,6 +19,7 @@ export class ShardReporter implements RangeObserver {
   #executions: ExecutionLog;
   /** The run's clients have the `maxClients` numbers from here on. */
   #firstClient = 0;
+  #agentWrites = 0;
 
   constructor(machine: StateMachine, tenure: Tenure | null, work: Pick<WorkCounter, "executed">, report: Report) {
     this.#machine = machine;
@@ -28,9 +29,9 @@ export class ShardReporter implements RangeObserver {
     this.#executions = this.#newLog();
   }
 
-  /** The number of accesses that it has reported for this run. */
-  get size(): number {
-    return this.#executions.size;
+  /** This grows whenever the run's clients or the nodes' agents may have changed the state. */
+  get progress(): number {
+    return this.#executions.size + this.#agentWrites;
   }
 
   /** Begins a run whose clients have the numbers from `firstClient` on, as the shard counts them. */
@@ -49,6 +50,7 @@ export class ShardReporter implements RangeObserver {
     if (!further) this.#work.executed();
     const own = client - this.#firstClient;
     if (own >= 0 && own < maxClients) this.#executions.add(key, readOnly, own, sequence, further);
+    else if (client >= firstAgent && !readOnly) this.#agentWrites++;
   }
 
   appliedAll(puts: Puts): void {
