@@ -22,6 +22,11 @@ interface SharedFlags {
   /** The sites that get a replica. */
   sites: OneOrMore<string>;
   replicas: number;
+  /** The number of ranges, each with a replica group of its own. */
+  partitions: number;
+  /** Gives each partition nodes of its own. */
+  spread: boolean;
+  "manager-replicas": number;
   /** The site or the number of the initial leader. */
   leader: string | number;
   /** CPU costs for the simulator: a built-in name or a file. */
