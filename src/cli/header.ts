@@ -9,6 +9,7 @@ import { lines } from "../report/text.ts";
 import { optionsNote, type NamedRuns } from "../result/caveats.ts";
 import { detectionNote } from "../result/failure-detection.ts";
 import { leaderTitle } from "../result/leaders.ts";
+import { partitionTerms } from "../result/partitions.ts";
 import type { RunResult } from "../result/result.ts";
 import { placementLines, type Placement } from "./placement.ts";
 import { figure } from "./table.ts";
@@ -54,6 +55,7 @@ const conditions = (runs: readonly RunResult[]): string[] => {
       runs.map(({ replicas }) => replicas),
       "replica",
     ),
+    ...partitionTerms(runs),
     ...(led.length === 0 ? [] : [`${leaderTitle(led)} ${names(({ leader }) => leader, led)}`]),
     `${offered}${counted(
       runs.map(({ clientsPerSite }) => clientsPerSite),

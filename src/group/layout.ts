@@ -84,6 +84,12 @@ export class Layout {
     return this.groups[this.groupsOn(node)[0]!]!.nodes;
   }
 
+  /** Returns the nodes that have one of these replicas of some group, in ascending order. */
+  nodesOf(replicasOf: (group: GroupId) => readonly ReplicaId[]): NodeId[] {
+    const all = this.groups.flatMap(({ nodes }, group) => replicasOf(group).map((replica) => nodes[replica]!));
+    return [...new Set(all)].sort((a, b) => a - b);
+  }
+
   isManager(node: NodeId): boolean {
     return this.groupsOn(node)[0] === this.manager;
   }

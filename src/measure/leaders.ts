@@ -7,16 +7,22 @@ export interface Elected {
   readonly replica: ReplicaId;
 }
 
-/** Records which replica led when the measured window opened, and every election in the window. */
+/** Records which replica led each group when the measured window opened, and every election in the window. */
 export class LeaderHistory {
-  #all: Elected[] = [];
+  /** The leader from before the window, if there was one, is a group's first entry and has the time 0. */
+  readonly byGroup: Elected[][];
+  readonly #highestBallots: number[];
   #opened: Micros | null = null;
   #isClosed = false;
-  #highestBallot = -Infinity;
 
-  /** The leader from before the window, if there was one, is the first entry and has the time 0. */
+  constructor(groups: number) {
+    this.byGroup = Array.from({ length: groups }, () => []);
+    this.#highestBallots = this.byGroup.map(() => -Infinity);
+  }
+
+  /** The leaders of the first group. */
   get all(): readonly Elected[] {
-    return this.#all;
+    return this.byGroup[0]!;
   }
 
   open(now: Micros): void {
@@ -28,12 +34,12 @@ export class LeaderHistory {
   }
 
   /** Returns false for an outdated report. The replicas of a running cluster report their past ballots in any order. */
-  led(replica: ReplicaId, now: Micros, ballot = this.#highestBallot): boolean {
+  led(group: number, replica: ReplicaId, now: Micros, ballot = this.#highestBallots[group]!): boolean {
     if (this.#opened === null) {
-      if (ballot < this.#highestBallot) return false;
-      this.#highestBallot = ballot;
-      this.#all = [{ at: 0, replica }];
-    } else if (!this.#isClosed) this.#all.push({ at: Math.round(now - this.#opened), replica });
+      if (ballot < this.#highestBallots[group]!) return false;
+      this.#highestBallots[group] = ballot;
+      this.byGroup[group] = [{ at: 0, replica }];
+    } else if (!this.#isClosed) this.byGroup[group]!.push({ at: Math.round(now - this.#opened), replica });
     return true;
   }
 }

@@ -102,7 +102,9 @@ export class Recorder {
   #opened: Micros = 0;
   #closed: Micros = -Infinity;
   #lastReply: Micros = 0;
-  #hint: RoutingHint | null = null;
+  /** The latest hint of each partition, and the fewest copies that any of them keeps. */
+  readonly #hints = new Map<number, RoutingHint>();
+  #copies = Infinity;
   #hintedAt: Micros = 0;
 
   open(now: Micros): void {
@@ -199,10 +201,11 @@ export class Recorder {
   }
 
   /** Records a routing hint that clients received. A lagging replica may still send one from an earlier epoch. */
-  directed(hint: RoutingHint, now: Micros): void {
-    if (hint.epoch <= (this.#hint?.epoch ?? -1)) return;
+  directed(hint: RoutingHint, now: Micros, partition = 0): void {
+    if (hint.epoch <= (this.#hints.get(partition)?.epoch ?? -1)) return;
     this.#countCopies(now);
-    this.#hint = hint;
+    this.#hints.set(partition, hint);
+    this.#copies = Math.min(...Array.from(this.#hints.values(), ({ copies = Infinity }) => copies));
     this.#hintedAt = now;
   }
 
@@ -271,9 +274,9 @@ export class Recorder {
   }
 
   #countCopies(now: Micros): void {
-    const copies = this.#hint?.copies;
+    const copies = this.#copies;
     const time = now - Math.max(this.#hintedAt, this.#opened);
-    if (this.#open && copies !== undefined && time > 0)
+    if (this.#open && copies < Infinity && time > 0)
       this.timeByCopies.set(copies, (this.timeByCopies.get(copies) ?? 0) + time);
   }
 

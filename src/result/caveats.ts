@@ -104,6 +104,7 @@ const phrases = new Map([
   ["maintenance", "a transfer or snapshot of the scenario was not done"],
   ["leaderChanges", "the leader changed without a fault"],
   ["batches", "batching added conflicts"],
+  ["uneven", "uneven load on the partitions"],
   ["profiler", "measured under a profiler"],
 ]);
 

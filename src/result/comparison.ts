@@ -2,6 +2,7 @@
  * Compares two results: where B differs from A, by how much, and whether the difference is statistically significant.
  */
 import { metrics, negligible, type Metric } from "./metric.ts";
+import { partitionCount, partitionSettings } from "./partitions.ts";
 import { parametersOf, type RunResult } from "./result.ts";
 
 /** The metrics that `compare` uses. Each is positive in a run with any load. */
@@ -85,9 +86,11 @@ export const compareResults = (a: readonly RunResult[], b: readonly RunResult[])
 const dependents: Readonly<Record<string, RegExp>> = {
   protocol: /^(?:leader|readBy)$/,
   transport: /^(?:topology|distances|leader|costs)$/,
-  topology: /^(?:distances|sites|leader|replicas)$/,
-  distances: /^(?:sites|leader|replicas)$/,
-  sites: /^(?:leader|replicas)$/,
+  topology: /^(?:distances|sites|leader|(?:manager-)?replicas)$/,
+  distances: /^(?:sites|leader|(?:manager-)?replicas)$/,
+  sites: /^(?:leader|(?:manager-)?replicas)$/,
+  partitions: /^(?:spread|manager-replicas)$/,
+  replicas: /^manager-replicas$/,
   rate: /^(?:arrivals|outstanding)$/,
   workload: /^workload\./,
   scenario: /^steps$/,
@@ -156,6 +159,7 @@ const omitted: Readonly<Record<string, string>> = {
   durability: "none",
   costs: "none",
   scenario: "none",
+  partitions: "1",
 };
 
 const differencesOf = (a: Settings, b: Settings): Difference[] => {
@@ -190,6 +194,9 @@ const nameOf = (run: RunResult, ignored: readonly Difference[]): string => {
     part("protocol"),
     part("transport") + part("topology", " on ") + part("distances", " (", ")"),
     counted("replicas") + part("sites", " at "),
+    counted("partitions"),
+    conditions.get("spread") === "true" ? "spread" : "",
+    part("manager-replicas", "manager of "),
     part("leader", "leader "),
     counted("clients", " per site"),
     part("rate", "", " ops/s"),
@@ -217,6 +224,7 @@ const keyOf = (run: RunResult, ignored: readonly Difference[]): string => {
     ...(topology !== null && { topology, distances: run.distances, leader: run.leader }),
     sites: run.replicaSites?.join("+"),
     replicas: run.replicas,
+    ...(partitionCount(run) > 1 && partitionSettings(run)),
     clients: run.clientsPerSite,
     rate: openLoop?.rateOpsPerSec,
     arrivals: openLoop?.arrivals,

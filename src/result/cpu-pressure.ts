@@ -4,9 +4,10 @@
  */
 import type { Work } from "../measure/work.ts";
 import type { Costs } from "../sim/costs.ts";
+import { nodeNameIn } from "./partitions.ts";
 import type { CpuTime, RunResult } from "./result.ts";
 
-type Observed = Pick<RunResult, "transport" | "costs" | "nodes" | "durationMs"> & {
+type Observed = Pick<RunResult, "transport" | "costs" | "nodes" | "durationMs" | "partitioning"> & {
   readonly work: NonNullable<RunResult["work"]>;
 };
 
@@ -52,7 +53,7 @@ export const cpuPressureOf = (run: Observed, { cores, batch, loadCosts }: CpuSet
     return liveShare(node, run.transport === "inproc" ? turnInThreads : turnOverTcp, isReplica);
   };
   const replicas = work.replicas.map((node) =>
-    described(node, `replica ${node.replica}`, shareOf(node, costs && costs.micros, true)),
+    described(node, nodeNameIn(run, node.replica), shareOf(node, costs && costs.micros, true)),
   );
   const loads = work.loads.map((node, load) => described(node, `load ${load}`, shareOf(node, loadCosts, false)));
   const all = [...replicas, ...loads];

@@ -1,4 +1,5 @@
 /** Describes which replica led a run, and when. */
+import { leadersRotate } from "./partitions.ts";
 import type { RunResult } from "./result.ts";
 import { throughputDuring } from "./throughput.ts";
 
@@ -17,7 +18,7 @@ export interface Tenure extends LeaderResult {
   readonly opsPerSec: number | null;
 }
 
-type Led = Pick<RunResult, "leader" | "leaders" | "leaderChanges">;
+type Led = Pick<RunResult, "leader" | "leaders" | "leaderChanges" | "partitions" | "partitioning">;
 
 /** Returns true unless the replica that was asked to lead did so throughout. Older results only count elections. */
 export const hasOtherLeaders = ({ leader, leaders, leaderChanges }: Led): boolean =>
@@ -36,8 +37,11 @@ export const tenuresOf = (run: RunResult): Tenure[] => {
   });
 };
 
-/** Returns "leader", or "first leader" if another one followed in any of the runs. */
-export const leaderTitle = (runs: readonly Led[]): string => (runs.some(hasOtherLeaders) ? "first leader" : "leader");
+/** Returns the words before the site that was asked to lead: "leader", or "first leader" if another one followed. */
+export const leaderTitle = (runs: readonly Led[]): string => {
+  const title = runs.some(hasOtherLeaders) ? "first leader" : "leader";
+  return runs.some(leadersRotate) ? `${title}s in turn from` : title;
+};
 
 /** Steps name replicas by number, so a site whose name does not show the number gets it: "S2", but "VA (2)". */
 export const leaderName = ({ replica, site }: LeaderResult): string =>

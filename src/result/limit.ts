@@ -1,5 +1,6 @@
 /** Determines what limited the throughput of a run. docs/load.md explains the verdicts. */
 import { cpuPressureOf, type CpuSetup } from "./cpu-pressure.ts";
+import { nodeNameIn } from "./partitions.ts";
 import type { Limit, LinkResult, RunResult } from "./result.ts";
 
 type Observed = Pick<
@@ -21,6 +22,7 @@ type Observed = Pick<
   | "latencyMs"
   | "sites"
   | "replicas"
+  | "partitioning"
   | "environment"
 >;
 
@@ -78,25 +80,27 @@ const outsideLimit = ({ nodes }: Observed): Limit | null => {
 const isBypassed = ({ utilization }: LinkResult, { durationMs, latencyMs }: Observed): boolean =>
   (utilization - 1) * durationMs > 20 * latencyMs.response.mean;
 
-const linkName = ({ from, to }: LinkResult): string => `the link from replica ${from} to replica ${to}`;
+const linkName = ({ from, to }: LinkResult, run: Observed): string =>
+  `the link from ${nodeNameIn(run, from)} to ${nodeNameIn(run, to)}`;
 
 const networkLimit = (run: Observed): Limit | null => {
   const awaited = (run.links ?? []).filter((link) => !isBypassed(link, run));
   const link = highest(awaited, ({ utilization }) => utilization);
   if (link === undefined || link.utilization < (keptUp(run) ? full : nearlyFull)) return null;
   const used = percent(Math.min(1, link.utilization));
-  return { by: "network", detail: `${linkName(link)} was ${used} utilized` };
+  return { by: "network", detail: `${linkName(link, run)} was ${used} utilized` };
 };
 
 /** Without syncs a replica writes in its own thread, so it seems busy while it waits for a disk that is full of work. */
-const blockedWrites = ({ disks = [], work, environment }: Observed): Limit | null => {
+const blockedWrites = (run: Observed): Limit | null => {
+  const { disks = [], work, environment } = run;
   const disk = highest(disks, ({ busy }) => busy);
   const cpu = work?.replicas.find(({ replica }) => replica === disk?.replica)?.cpu ?? 1;
   if (environment.durability !== "wal" || disk === undefined || disk.busy < nearlyFull || cpu > disk.busy / 2)
     return null;
   return {
     by: "disk",
-    detail: `replica ${disk.replica} waited for its disk to take writes ${percent(disk.busy)} of the time`,
+    detail: `${nodeNameIn(run, disk.replica)} waited for its disk to take writes ${percent(disk.busy)} of the time`,
   };
 };
 
@@ -121,7 +125,7 @@ const cpuLimit = (run: Observed, setup: Setup, cycleMs: number): Limit | null =>
   const inTurn = shared === "" && replica.cpu < nearlyFull ? "; the nodes work on the same batches in turn" : "";
   return {
     by: "replica",
-    detail: `replica ${replica.replica} used ${percent(replica.cpu)} of a core${others}${shared}${inTurn}`,
+    detail: `${nodeNameIn(run, replica.replica)} used ${percent(replica.cpu)} of a core${others}${shared}${inTurn}`,
   };
 };
 
@@ -147,20 +151,20 @@ const syncLimit = (run: Observed, cycleMs: number): Limit | null => {
   const sync = `${Number(disk.syncMs.toPrecision(3))} ms`;
   return {
     by: "disk",
-    detail: `the disk of replica ${disk.replica} was busy ${percent(disk.busy)} of the time, with ${sync} per sync; more clients would share each sync`,
+    detail: `the disk of ${nodeNameIn(run, disk.replica)} was busy ${percent(disk.busy)} of the time, with ${sync} per sync; more clients would share each sync`,
   };
 };
 
 const headroomOf = (run: Observed): string => {
   const link = highest(run.links ?? [], ({ utilization }) => utilization);
   if (link !== undefined && isBypassed(link, run))
-    return `${linkName(link)} was overloaded, but most requests did not wait for it`;
+    return `${linkName(link, run)} was overloaded, but most requests did not wait for it`;
   const replica = highest(run.work?.replicas ?? [], ({ cpu }) => cpu);
   const batches = (replica?.cpu ?? 0) >= nearlyFull ? " on batches that can still grow" : "";
   const cpu =
     replica === undefined
       ? "work takes no CPU time without --costs"
-      : `replica ${replica.replica} used ${percent(replica.cpu)} of a core${batches}`;
+      : `${nodeNameIn(run, replica.replica)} used ${percent(replica.cpu)} of a core${batches}`;
   const network = link === undefined ? "" : `, the busiest link used ${percent(link.utilization)} of its bandwidth`;
   return `nothing was saturated (${cpu}${network})`;
 };

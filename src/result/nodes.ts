@@ -3,6 +3,7 @@ import type { Micros } from "../core/ids.ts";
 import type { Layout } from "../group/layout.ts";
 import { nodeName } from "../runtime/nodes.ts";
 import type { IoUsage, MachineUsage, Usage } from "../measure/usage.ts";
+import { isManagerIn } from "./partitions.ts";
 import type { CpuPerOperation, MachineResult, NodeResult, RunResult } from "./result.ts";
 
 export const nodesOf = (usage: readonly (Usage | null)[], layout: Layout): NodeResult[] =>
@@ -34,14 +35,15 @@ export const machineUsageOf = (
 };
 
 /** Returns null for an external system, if a killed replica's counters were lost, or if simulated work took no time. */
-export const cpuOf = ({
-  work,
-  messages,
-  completed,
-}: Pick<RunResult, "work" | "messages" | "completed">): CpuPerOperation | null => {
+export const cpuOf = (
+  run: Pick<RunResult, "work" | "messages" | "completed" | "partitions">,
+): CpuPerOperation | null => {
+  const { work, messages, completed } = run;
   // `messages` is null if a replica was killed.
   if (work === null || messages === null || completed === 0) return null;
-  const micros = work.replicas.map(({ cpuMs }) => (cpuMs * 1000) / completed);
+  const micros = work.replicas
+    .filter(({ replica }) => !isManagerIn(run, replica))
+    .map(({ cpuMs }) => (cpuMs * 1000) / completed);
   return { busiest: rounded(Math.max(...micros)), replicas: rounded(micros.reduce((sum, each) => sum + each, 0)) };
 };
 

@@ -2,6 +2,7 @@
 import { readKinds } from "../core/read-kind.ts";
 import { latencyKinds, openLoopKinds, operationKinds, type LatencySummary } from "../measure/latency.ts";
 import { csvText } from "./csv.ts";
+import { partitionCount } from "./partitions.ts";
 import { readByIn, type Latencies, type RunResult } from "./result.ts";
 
 const latencyColumns = ["count", "mean", "min", "p50", "p90", "p95", "p99", "p999", "max"] as const;
@@ -73,6 +74,10 @@ const laterColumns: readonly string[] = [
   "warnings",
   "lastLeader",
   "replicaSites",
+  "partitions",
+  "spread",
+  "managerReplicas",
+  "busiestPartitionShare",
 ];
 
 /** Returns the text of `runs.csv`. Each key in `varied` gets a column `vary.<key>`. */
@@ -93,6 +98,9 @@ const rowsOf = (run: RunResult): Row[] => {
     topology: run.topology,
     replicas: run.replicas,
     replicaSites: run.replicaSites?.join("+") ?? null,
+    partitions: partitionCount(run),
+    spread: run.partitioning ? String(run.partitioning.spread) : null,
+    managerReplicas: partitionCount(run) > 1 ? run.partitioning!.managerReplicas : null,
     leader: run.leader,
     lastLeader: run.leaders?.at(-1)?.site ?? null,
     workload: run.workload.name,
@@ -138,6 +146,7 @@ const rowsOf = (run: RunResult): Row[] => {
     messagesPerCommand: run.messages?.perCommand ?? null,
     leaderChanges: run.leaderChanges,
     longestStallMs: run.longestStallMs,
+    busiestPartitionShare: busiestShare(run),
     ...openLoop(run.openLoop),
     ...readPaths(run),
     ...Object.fromEntries(Object.entries(run.checks).map(([check, verdict]) => [check, String(verdict)])),
@@ -151,6 +160,9 @@ const rowsOf = (run: RunResult): Row[] => {
   }));
   return [all, ...sites];
 };
+
+const busiestShare = ({ partitions, completed }: RunResult): number | null =>
+  partitions && completed > 0 ? Math.max(...partitions.map((each) => each.completed)) / completed : null;
 
 const readPaths = ({ readPaths: paths }: RunResult): Row =>
   paths === undefined ? {} : Object.fromEntries(readKinds.map((kind) => [`readPaths.${kind}`, paths[kind] ?? 0]));

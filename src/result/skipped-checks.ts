@@ -57,7 +57,8 @@ const warned = ({ warnings }: RunResult, wanted: string): boolean => warnings.so
 
 /** Returns why the final states of the replicas cannot be compared. */
 const unfinished = (run: RunResult): string => {
-  if (run.replicas > 1 && run.gone.length >= run.replicas - 1) return "fewer than two replicas left";
+  const gone = run.partitions?.map(({ nodes }) => nodes.filter((node) => run.gone.includes(node))) ?? [run.gone];
+  if (run.replicas > 1 && gone.some(({ length }) => length >= run.replicas - 1)) return "fewer than two replicas left";
   if (warned(run, "lagging")) return "a replica was still at work";
   if (run.failed + run.unknown > 0) return "requests left open";
   if (run.checks.converged === true) return "all members were replaced";

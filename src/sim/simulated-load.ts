@@ -75,7 +75,7 @@ export class SimulatedLoad implements Actor, LoadHost {
   }
 
   sendHint({ node, group }: SimulatedReplica, hint: RoutingHint): void {
-    if (group.id === 0) this.#world.recorder.directed(hint, this.now);
+    if (group.id !== this.#world.layout.manager) this.#world.recorder.directed(hint, this.now, group.id);
     this.#toEachSite(node.id, (site) => this.generator.hinted(group.id, hint, site));
   }
 

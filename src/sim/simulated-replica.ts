@@ -186,9 +186,10 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
     const world = this.#world;
     super.noted(note, value);
     this.node.recorder.noted(note, value);
-    if (note !== "leader" || this.group.id > 0) return;
+    if (note !== "leader") return;
+    world.leaderHistory.led(this.group.id, this.self, world.queue.now);
+    if (this.group.id > 0) return;
     world.leader = this.self;
-    world.leaderHistory.led(this.self, world.queue.now);
     world.maintenance.led(this.self);
     this.node.becameLeader();
     world.hooks.led?.(world.queue.now, this.self);

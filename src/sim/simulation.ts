@@ -51,7 +51,7 @@ export interface SimulationOutcome extends SimulatedUsage {
   readonly executedCommands: readonly (number | null)[];
   /** The same for each further group. */
   readonly executedInMoreGroups: readonly (readonly (number | null)[])[];
-  /** The members that are down. */
+  /** The nodes that are down although they have a member of some group. */
   readonly gone: readonly ReplicaId[];
   readonly events: number;
   /** The last status of each replica, or null if it is down. The list is empty if the run has settled. */
@@ -74,6 +74,9 @@ export interface SimulationOutcome extends SimulatedUsage {
   readonly maintenance: readonly MaintenanceStep[];
   readonly moves: readonly Move[];
   readonly elected: readonly Elected[];
+  readonly electedByGroup: readonly (readonly Elected[])[];
+  /** The group that served each range at the end. */
+  readonly owners: readonly number[];
   /** The changes that did not complete in time, the drain included. This is null if the scenario requested none. */
   readonly openChanges: readonly OpenChange[] | null;
   /**
@@ -104,7 +107,7 @@ class Simulation implements World {
   readonly layout: Layout;
   readonly groups: readonly CheckedGroup[];
   readonly recovery = new Recovery();
-  readonly leaderHistory = new LeaderHistory();
+  readonly leaderHistory: LeaderHistory;
   readonly maintenance: Maintenance;
   readonly catchUps: CatchUps | null;
   readonly changes: Changes | null;
@@ -136,6 +139,7 @@ class Simulation implements World {
     this.groups = this.#checked.all;
     this.network = new Network(settings, layout, createRandom(seed, "network"), hooks.course !== undefined);
     this.recorder = new Recorder();
+    this.leaderHistory = new LeaderHistory(layout.groups.length);
     this.machine = settings.machine && new SharedMachine(settings.machine, layout.nodes, this.queue);
     this.catchUps =
       restarts && settings.measured !== false
@@ -180,7 +184,9 @@ class Simulation implements World {
       unknown,
       executedCommands,
       executedInMoreGroups,
-      gone: membersOf(this.#keepersOf(first)).filter((member) => !this.nodes[member]!.up),
+      gone: this.layout
+        .nodesOf((id) => membersOf(this.#keepersOf(this.groups[id]!)))
+        .filter((node) => !this.nodes[node]!.up),
       events: this.#events,
       statuses:
         failed + unknown === 0 && settledAfter !== null
@@ -189,6 +195,8 @@ class Simulation implements World {
       ...faults,
       moves: this.operator.moves.all.map((move) => ({ ...move, from: move.from - opens, to: move.to - opens })),
       elected: this.leaderHistory.all,
+      electedByGroup: this.leaderHistory.byGroup,
+      owners: this.operator.moves.map.ranges.map(({ owner }) => owner),
       openChanges: this.operator.openChanges(opens, faults.faultEvents),
       recoveredAfter: this.recovery.after,
       settledAfter,

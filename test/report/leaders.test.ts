@@ -53,12 +53,14 @@ test("throughput before and after a fault does not count from a transfer", () =>
 });
 
 test("the history begins with the leader of the highest ballot, and ends with the measured window", () => {
-  const history = new LeaderHistory();
-  expect([history.led(1, 10, 7), history.led(0, 20, 5)]).toEqual([true, false]);
+  const history = new LeaderHistory(2);
+  expect([history.led(0, 1, 10, 7), history.led(0, 0, 20, 5)]).toEqual([true, false]);
+  history.led(1, 2, 30, 1);
   history.open(100);
-  history.led(2, 150, 8);
+  history.led(0, 2, 150, 8);
   history.close();
-  history.led(0, 300, 9);
+  history.led(0, 0, 300, 9);
+  expect(history.byGroup[1]).toEqual([{ at: 0, replica: 2 }]);
   expect(history.all).toEqual([
     { at: 0, replica: 1 },
     { at: 50, replica: 2 },

@@ -7,7 +7,7 @@ import { panelOf } from "../series/families.ts";
 import { sitesDiffer } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
 import { panelName, panelsIn, titleOf, valuesIn } from "../series/sweep-points.ts";
-import { groupedBars } from "./grouped-bars.ts";
+import { type Bar, groupedBars } from "./grouped-bars.ts";
 import { figure, hover, words } from "./hover.ts";
 import type { Medium } from "./medium.ts";
 import { frame, unit } from "./theme.ts";
@@ -23,8 +23,8 @@ export interface SitePanel {
 /** If a whisker is this many times as high as a typical bar, a linear axis would leave nothing of the bars. */
 const longTail = 12;
 
-const whisker = "M-.12,1.3V-1.06H-.8V-1.3H.8V-1.06H.12V1.3Z";
-const level = "M-1.2,-.16H1.2V.16H-1.2Z";
+export const whisker = "M-.12,1.3V-1.06H-.8V-1.3H.8V-1.06H.12V1.3Z";
+export const level = "M-1.2,-.16H1.2V.16H-1.2Z";
 
 const response = ({ latencyMs }: SiteResult): LatencySummary => latencyMs.response;
 
@@ -57,12 +57,7 @@ export function siteBars(
   if (bars.length === 0) return null;
   const sites = distinct(bars.map(({ x }) => x));
   const floors = bars.flatMap(({ floor }) => floor ?? []);
-  const [medians, tails] = [bars.map((bar) => bar.median), bars.map(({ high }) => high)];
-  const [name, values] = [unit("response latency, ms", setting, medium), [...medians, ...tails, ...floors]];
-  const y =
-    Math.max(...tails) > longTail * median(medians)
-      ? tailAxis("median", name, values)
-      : axisOver("median", name, rangeOf(values, Infinity));
+  const y = latencyAxis(bars, setting, medium);
   const chart = {
     series: setting.series,
     groups: sites,
@@ -85,6 +80,16 @@ export function siteBars(
   ];
   const repeated = bars.some(({ runs }) => runs > 1) ? ", the median of all runs" : "";
   return { ...body, ...frame(title + repeated, setting, medium, { notes, parts }) };
+}
+
+/** Returns the axis for bars that show a median, with whiskers to the p99. */
+export function latencyAxis(bars: readonly Bar[], setting: Setting, medium: Medium) {
+  const [medians, tails] = [bars.map((bar) => bar.median), bars.map(({ high }) => high)];
+  const values = [...medians, ...tails, ...bars.flatMap(({ floor }) => floor ?? [])];
+  const name = unit("response latency, ms", setting, medium);
+  return Math.max(...tails) > longTail * median(medians)
+    ? tailAxis("median", name, values)
+    : axisOver("median", name, rangeOf(values, Infinity));
 }
 
 /** Returns a bar per series and site, with the median over the series' runs. */

@@ -20,6 +20,7 @@ import { catchUpTable } from "../tables/catch-ups.ts";
 import { changeTable } from "../tables/changes.ts";
 import { leaderTable } from "../tables/leaders.ts";
 import { maintenanceTable } from "../tables/maintenance.ts";
+import { partitionTable } from "../tables/partitions.ts";
 import { kindTable } from "../tables/kinds.ts";
 import { conditionTable, faultTable, runTable, verdictTable } from "../tables/tables.ts";
 import { number, plural } from "../text.ts";
@@ -108,6 +109,7 @@ function measuredTables(sources: readonly Source[], ofRuns: boolean): (Table | n
     kneeTable(sources),
     openLoopTable(runs),
     ofRuns ? kindTable(runs) : null,
+    partitionTable(runs),
     faultTable(runs),
     maintenanceTable(runs),
     leaderTable(runs),

@@ -45,7 +45,9 @@ export interface RunOutcome {
   readonly measured: Micros;
   readonly warmedUp: WarmedUp;
   /** See `LeaderHistory`. */
-  readonly elected: readonly Elected[];
+  readonly electedByGroup: readonly (readonly Elected[])[];
+  /** The group that served each range at the end. */
+  readonly owners: readonly number[];
   readonly violations: readonly Violation[];
   /** Checks that this run could not decide, unless they are among the violations. */
   readonly undecided: readonly CheckName[];
@@ -72,7 +74,7 @@ export interface RunOutcome {
   readonly usage: readonly (Usage | null)[];
   readonly machine: MachineUsage;
   readonly io?: IoUsage;
-  /** The members that were down at the end. What they lack is not checked. */
+  /** The nodes with members that were down at the end. What they lack is not checked. */
   readonly gone: readonly ReplicaId[];
   readonly lost: readonly LostReplica[];
   /** The members after each change, whether a scenario or an operator requested it. */

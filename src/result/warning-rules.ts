@@ -1,0 +1,34 @@
+/** The warnings in `result.json`. */
+
+/** docs/load.md says when each rule causes a warning. */
+export type WarningRule =
+  | "silent"
+  | "stolen"
+  | "disk"
+  | "errors"
+  | "remains"
+  | "generator"
+  | "behind"
+  | "dropped"
+  | "late"
+  | "timeouts"
+  | "unsteady"
+  | "warmup"
+  | "dispersion"
+  | "machine"
+  | "lagging"
+  | "members"
+  | "maintenance"
+  | "reads"
+  | "history"
+  | "leaderChanges"
+  | "copies"
+  | "batches"
+  | "uneven"
+  | "profiler";
+
+export interface Warning {
+  readonly rule: WarningRule;
+  /** What was observed, and the rule. */
+  readonly detail: string;
+}
