@@ -1,4 +1,4 @@
-/** Creates and starts the engine of one replica. Every host boots its replicas through these two functions. */
+/** Creates the engine of one replica for any host, and starts one that has a journal to itself. */
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import { createRandom } from "../core/random.ts";
 import { Engine } from "../engine/engine.ts";

@@ -1,6 +1,8 @@
 /**
  * The header of a journal, which says whose it is. Numbers are little-endian.
  *
+ *   version 3   as version 2, for clusters with partitions. The JSON also names the node, and each record begins
+ *               with its group (node-journal.ts)
  *   version 2   magic 8, version 4, replica 4, length of the identity 4, salt 12, the identity as JSON,
  *               zeros up to 4 bytes before a multiple of 16, checksum of all that 4
  *   version 1   magic 8, version 4, replica 4, fingerprint of the cluster 16, salt 12, checksum of all that 4
@@ -11,11 +13,14 @@ import { differenceOf, type Identity } from "./identity.ts";
 
 const magic = Buffer.from("pxjournl");
 /** Raise this with every change to the layout of the header or of records (format.ts). */
-const version = 2;
+const version = 3;
+/** Clusters without partitions keep this version, so that their journals stay as they were. */
+const oneGroupVersion = 2;
 const saltBytes = 12;
 const checksumBytes = 4;
 const identityAt = 32;
 const version1Bytes = 48;
+export const shortestHeader = version1Bytes;
 const alignment = 16;
 
 /** The journal must not be used. The message says what is wrong, and at which byte. */
@@ -27,6 +32,8 @@ export class DamageError extends Error {
 export interface Owner {
   readonly identity: Identity;
   readonly replica: number;
+  /** With partitions, this is the node's name, such as `manager 1`. */
+  readonly node?: string;
   /**
    * Returns whether a journal of version 1 is this cluster's. That version stored a fingerprint of the cluster file
    * instead of an identity.
@@ -34,11 +41,11 @@ export interface Owner {
   readonly isFormer: (fingerprint: Uint8Array) => boolean;
 }
 
-export const newHeader = ({ identity, replica }: Owner): Buffer => {
-  const text = Buffer.from(JSON.stringify(identity));
+export const newHeader = ({ identity, replica, node }: Owner): Buffer => {
+  const text = Buffer.from(JSON.stringify({ ...identity, node }));
   const header = Buffer.alloc(version2Bytes(text.length));
   magic.copy(header);
-  header.writeUInt32LE(version, 8);
+  header.writeUInt32LE(identity.partitions === undefined ? oneGroupVersion : version, 8);
   header.writeUInt32LE(replica, 12);
   header.writeUInt32LE(text.length, 16);
   randomBytes(saltBytes).copy(header, 20);
@@ -54,8 +61,8 @@ export const headerLength = (file: Buffer): number =>
 /** Returns the seed of the checksums of the file's records, which is the header's checksum. */
 export const seedOf = (file: Buffer): number => file.readUInt32LE(headerLength(file) - checksumBytes);
 
-/** Throws a `DamageError` unless the header is intact and names this owner. */
-export const expectOwner = (file: Buffer, { identity, replica, isFormer }: Owner): void => {
+/** Returns whose journal this is. Version 1 has no identity. Throws a `DamageError` unless the header is intact. */
+export const readHeader = (file: Buffer): { readonly identity: Identity | null; readonly node: string } => {
   if (file.length < identityAt || !file.subarray(0, 8).equals(magic))
     throw new DamageError("no journal of paxbench, or damaged at byte 0");
   const found = file.readUInt32LE(8);
@@ -65,16 +72,32 @@ export const expectOwner = (file: Buffer, { identity, replica, isFormer }: Owner
   if (length > file.length || checksumOf(file.subarray(0, length)) !== seedOf(file)) {
     throw new DamageError("damaged at byte 0: the checksum of its header is wrong");
   }
-  if (found === 1) {
-    if (!isFormer(file.subarray(16, 32))) throw new DamageError(`the journal of another cluster, or ${changedSince1}`);
-  } else {
-    const text = file.toString("utf8", identityAt, identityAt + file.readUInt32LE(16));
-    const difference = differenceOf(JSON.parse(text) as Identity, identity);
-    if (difference !== null) throw new DamageError(`the journal of another cluster: ${difference}`);
-  }
-  const number = file.readUInt32LE(12);
-  if (number !== replica)
-    throw new DamageError(`the journal of replica ${number}; allowed: that of replica ${replica}`);
+  const replica = `replica ${file.readUInt32LE(12)}`;
+  if (found === 1) return { identity: null, node: replica };
+  const text = file.toString("utf8", identityAt, identityAt + file.readUInt32LE(16));
+  const { node = replica, ...identity } = JSON.parse(text) as Identity & Pick<Owner, "node">;
+  // Before version 3 each group had a file of its own, which must not pass for that of a whole cluster.
+  if ("group" in identity) throw new DamageError("the journal of a single partition; allowed: that of a node");
+  return { identity, node };
+};
+
+/** Throws a `DamageError` unless the header is intact and names this owner. */
+export const expectOwner = (
+  file: Buffer,
+  { identity, replica, node = `replica ${replica}`, isFormer }: Owner,
+): void => {
+  const found = readHeader(file);
+  if (found.identity === null && identity.partitions === undefined && !isFormer(file.subarray(16, 32)))
+    throw new DamageError(`the journal of another cluster, or ${changedSince1}`);
+  const difference = differenceIn(found.identity, identity);
+  if (difference !== null) throw new DamageError(`the journal of another cluster: ${difference}`);
+  if (found.node !== node) throw new DamageError(`the journal of ${found.node}; allowed: that of ${node}`);
+};
+
+/** Is like `differenceOf`. Of a journal without an identity it is only known that it has no partitions. */
+export const differenceIn = (journal: Identity | null, cluster: Identity): string | null => {
+  const { partitions: _, ...oneGroup } = cluster;
+  return differenceOf(journal ?? oneGroup, cluster);
 };
 
 const changedSince1 =

@@ -5,48 +5,76 @@
 import type { ReplicaId } from "../core/ids.ts";
 import type { OptionValue } from "../core/option.ts";
 
-export interface Identity {
-  readonly cluster: string;
-  /** The number of the group, and its nodes as a list in text. The first group has neither. */
-  readonly group?: number;
-  readonly nodes?: string;
+/** Says what a group runs. */
+export interface Program {
   readonly protocol: string;
   /** The version of the protocol's records. */
   readonly records: number;
   readonly replicas: number;
   /** How many of the replicas began as spares. The default is 0. */
   readonly spares?: number;
-  readonly leader: ReplicaId;
   /** The values that the protocol's options had. */
   readonly options: Readonly<Record<string, OptionValue>>;
   /** The options that the cluster file sets. All others follow the protocol's defaults, which a version may change. */
   readonly chosen: readonly string[];
 }
 
+/** With partitions, the `Program` is that of each partition. All nodes of a cluster have the same identity. */
+export interface Identity extends Program {
+  readonly cluster: string;
+  readonly leader: ReplicaId;
+  readonly partitions?: {
+    /** The first key of each range but the first. */
+    readonly splits: readonly string[];
+    readonly spread: boolean;
+    readonly manager: Program;
+  };
+}
+
 /**
  * Describes the first difference that keeps the cluster from using the journal, or returns null if there is none. An
  * option that only one side knows is ignored, because a version has added or removed it.
  */
-export const differenceOf = (journal: Identity, cluster: Identity): string | null => {
+export const differenceOf = (journal: Identity, cluster: Identity): string | null =>
+  differing("name", journal.cluster, cluster.cluster) ??
+  ofPartitions(journal, cluster) ??
+  ofProgram("", journal, cluster) ??
+  differing("leader", journal.leader, cluster.leader) ??
+  (journal.partitions ? ofProgram("manager's ", journal.partitions.manager, cluster.partitions!.manager) : null);
+
+const differing = (name: string, was: OptionValue, is: OptionValue): string | null =>
+  was === is ? null : `its ${name} is ${was}; allowed: ${is}`;
+
+const ofPartitions = ({ partitions: was }: Identity, { partitions: is }: Identity): string | null => {
+  if (was === undefined) return is === undefined ? null : "it has no partitions; allowed: partitions and a manager";
+  if (is === undefined) return "it has partitions and a manager; allowed: none";
+  const split = was.splits.findIndex((key, index) => key !== is.splits[index]);
+  const [wasKey, isKey] = [was, is].map(({ splits }) => JSON.stringify(splits[split] ?? ""));
+  return (
+    differing("number of partitions", was.splits.length + 1, is.splits.length + 1) ??
+    differing(`first key of range ${split + 1}`, wasKey!, isKey!) ??
+    (was.spread === is.spread ? null : `its partitions have ${nodesOf(was)}; allowed: ${nodesOf(is)}`)
+  );
+};
+
+const nodesOf = ({ spread }: { readonly spread: boolean }): string => (spread ? "nodes of their own" : "shared nodes");
+
+const ofProgram = (whose: string, journal: Program, cluster: Program): string | null => {
   for (const [key, name] of Object.entries(names)) {
     const [was = 0, is = 0] = [journal[key as keyof typeof names], cluster[key as keyof typeof names]];
-    if (was !== is) return `its ${name} is ${was}; allowed: ${is}`;
+    if (was !== is) return differing(whose + name, was, is);
   }
   for (const [option, was] of Object.entries(journal.options)) {
     const is = cluster.options[option];
     const byDefault = !journal.chosen.includes(option) && !cluster.chosen.includes(option);
-    if (is !== undefined && is !== was && !byDefault) return `its option ${option} is ${was}; allowed: ${is}`;
+    if (is !== undefined && is !== was && !byDefault) return differing(`${whose}option ${option}`, was, is);
   }
   return null;
 };
 
 const names = {
-  cluster: "name",
-  group: "group",
-  nodes: "list of nodes",
   protocol: "protocol",
   records: "version of records",
   replicas: "number of replicas",
   spares: "number of spares",
-  leader: "leader",
 } as const;

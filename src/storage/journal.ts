@@ -1,4 +1,4 @@
-/** A replica's write-ahead log: one file with the records of all its incarnations. The layout is in format.ts. */
+/** A node's write-ahead log: one file with the records of all its incarnations. The layout is in format.ts. */
 import {
   close,
   closeSync,

@@ -1,6 +1,7 @@
 /** The messages that control a node. The coordinator, an operator and a gateway use the same ones, in every transport. */
 import type { MaintenanceRequest } from "../../faults/maintenance.ts";
 import type { MoveOrder } from "../../group/range-map.ts";
+import type { GroupId } from "../../group/spec.ts";
 import type { LinkCondition } from "../../network/condition.ts";
 import type { ConfChangeRequest } from "./members.ts";
 
@@ -9,10 +10,10 @@ export type ControlMessage =
   | { readonly type: "conditions"; readonly links: readonly LinkCondition[] }
   /** Tells a load whether the cluster is free of faults from now on. */
   | { readonly type: "healthy"; readonly healthy: boolean }
-  /** Asks the replica of the first group who the members are, and to change them unless `change` is null. */
-  | { readonly type: "members"; readonly change: ConfChangeRequest | null }
-  /** Asks that replica for its `ReplicaState`. */
+  /** Asks the replica of `group`, by default the node's first, who the members are, and to change them unless `change` is null. */
+  | { readonly type: "members"; readonly change: ConfChangeRequest | null; readonly group?: GroupId }
+  /** Asks the node for its `ReplicaState`. */
   | { readonly type: "status" }
   /** Asks a node of the manager to move a range. */
   | { readonly type: "move"; readonly order: MoveOrder }
-  | MaintenanceRequest;
+  | (MaintenanceRequest & { readonly group?: GroupId });

@@ -1,6 +1,6 @@
 /**
  * A node that holds replicas in real time, at most one of each group. It owns what they share: the runtime with its clock
- * and links, the timers, the meters and the agent. Operators, gateways and scenarios address its first replica.
+ * and links, the timers, the journal, the meters and the agent. A request that names no group is for its first replica.
  */
 import { agentInterval } from "../../client/agent.ts";
 import { DecodeError } from "../../core/bytes.ts";
@@ -16,6 +16,7 @@ import { createServiceMachine } from "../../machines/service/machine.ts";
 import { Recorder } from "../../measure/recorder.ts";
 import { recordingOf } from "../../measure/recording.ts";
 import type { OpenedJournal } from "../../storage/journal.ts";
+import { NodeJournal } from "../../storage/node-journal.ts";
 import { agentPrefix, groupOfFrame } from "../../transport/group-prefix.ts";
 import type { Reply } from "../../transport/replies.ts";
 import { firstOperator } from "../client-numbers.ts";
@@ -28,6 +29,7 @@ import { ReplicaMeter } from "./replica-meter.ts";
 import { RequestStats, type GroupReplicaState, type ReplicaState } from "./request-stats.ts";
 import type { NodeRole, NodeRuntime } from "./runtime.ts";
 import { nearestTo, type ReplicaSettings, type Shared } from "./settings.ts";
+import { Snapshots } from "./snapshots.ts";
 import { Timers } from "./timers.ts";
 
 export class LiveNode implements NodeRole, ReplicaOwner {
@@ -37,6 +39,7 @@ export class LiveNode implements NodeRole, ReplicaOwner {
   readonly layout: Layout;
   /** The timers of all replicas. Each replica has a range of their numbers, and the agent the last one. */
   readonly timers: Timers;
+  readonly journal: NodeJournal | null;
   readonly work: ReplicaMeter;
   recorder: Recorder;
   /** This is null until the first status request. */
@@ -45,6 +48,8 @@ export class LiveNode implements NodeRole, ReplicaOwner {
   readonly byGroup: readonly (LiveReplica | undefined)[];
   readonly #replicas: readonly LiveReplica[];
   readonly #first: LiveReplica;
+  /** This is null if the protocol takes no snapshots. */
+  readonly #snapshots: Snapshots | null;
   readonly #timerOwners: LiveReplica[] = [];
   readonly #witnesses: readonly ReplicaSet[];
   /** This is null without partitions, and before the start. */
@@ -54,16 +59,13 @@ export class LiveNode implements NodeRole, ReplicaOwner {
   #started = false;
   #settling = false;
 
-  /**
-   * `protocols` has that of the partitions, and then the manager's. `journals` is by group, and a replica without one keeps
-   * no records.
-   */
+  /** `protocols` has that of the partitions, and then the manager's. A node without a `journal` keeps no records. */
   constructor(
     runtime: NodeRuntime,
     id: NodeId,
     settings: ReplicaSettings,
     protocols: readonly Protocol[],
-    journals: readonly (OpenedJournal | null)[] = [],
+    journal: OpenedJournal | null = null,
   ) {
     const layout = (this.layout = new Layout(settings));
     const specs = layout.groups.map((placement, group) => ({
@@ -77,6 +79,7 @@ export class LiveNode implements NodeRole, ReplicaOwner {
     this.runtime = runtime;
     this.id = id;
     this.settings = settings;
+    this.journal = journal && new NodeJournal(journal, layout.manager !== null);
     this.#witnesses = specs.map(({ protocol, nodes, options }) =>
       capabilitiesOf(protocol).witnesses(nodes.length, options),
     );
@@ -85,19 +88,28 @@ export class LiveNode implements NodeRole, ReplicaOwner {
     this.work = new ReplicaMeter(layout.nodes, runtime, () => this.#first.engine.executedCommands);
     this.byGroup = specs.map((spec, group) => {
       if (replicaOn(spec, id) < 0) return undefined;
-      const replica = new LiveReplica(this, spec, group, journals[group] ?? null, this.#timerOwners.length);
+      const replica = new LiveReplica(this, spec, group, this.#timerOwners.length);
       this.#timerOwners.push(...spec.protocol.timers.map(() => replica));
       return replica;
     });
     this.#replicas = this.byGroup.filter((replica) => replica !== undefined);
     this.#first = this.#replicas[0]!;
+    this.#snapshots = capabilitiesOf(own[0]!.protocol).snapshots ? new Snapshots(this.journal, this.#replicas) : null;
   }
 
   /** Restores and starts all replicas. It must precede every input. */
   start(): void {
     this.#started = true;
-    for (const replica of this.#replicas) replica.start();
+    const { journal, runtime } = this;
+    for (const { engine, group } of this.#replicas) engine.restore(journal?.takeRecords(group) ?? [], runtime.now);
+    if (journal !== null) this.#compact(journal);
+    for (const { engine } of this.#replicas) engine.start(runtime.now);
     if (this.layout.manager !== null) this.#startAgent();
+  }
+
+  /** The journal's first `records` records of this incarnation are durable. */
+  durable(records: number): void {
+    this.journal!.distribute(records, this.#advance);
   }
 
   /** Begins a run on a cluster that also serves other clients. What happened before is neither measured nor checked. */
@@ -162,14 +174,17 @@ export class LiveNode implements NodeRole, ReplicaOwner {
     if (this.layout.isManager(this.id)) this.#agent?.agent.move(order);
   }
 
-  onMembersRequest(change: ConfChangeRequest | null): void {
-    const { members, engine } = this.#first;
-    this.runtime.report({ type: "members", ...members, reaches: this.#reachablePeers() });
+  onMembersRequest(change: ConfChangeRequest | null, group?: GroupId): void {
+    const replica = this.#addressed(group);
+    const { engine } = replica;
+    replica.reportMembers(this.#reachablePeers());
     if (change !== null) engine.change(change.client, change.sequence, change.members, this.runtime.now);
   }
 
-  maintain(request: MaintenanceRequest): void {
-    this.#first.maintain(request);
+  maintain(request: MaintenanceRequest & { readonly group?: GroupId }): void {
+    const replica = this.#addressed(request.group);
+    if (request.type === "snapshot") this.#snapshots?.request(replica);
+    else replica.engine.transfer(request.to, this.runtime.now);
   }
 
   onStatusRequest(): void {
@@ -179,7 +194,7 @@ export class LiveNode implements NodeRole, ReplicaOwner {
   onGatewayMessage(gateway: number, message: GatewayMessage | null): void {
     this.#gateways ??= new GatewayHandler(this.runtime, {
       engines: this.layout.isManager(this.id) ? [] : this.#replicas.map(({ engine }) => engine),
-      engineOf: (group) => (group === undefined ? this.#first : this.replicaOf(group)).engine,
+      engineOf: (group) => this.#addressed(group).engine,
       move: (order) => this.move(order),
       state: () => this.#state(),
       handled: (latency) => this.stats?.handled(latency, 1),
@@ -192,7 +207,8 @@ export class LiveNode implements NodeRole, ReplicaOwner {
     do {
       for (const { engine } of this.#replicas) engine.propose();
       this.#gateways?.endTurn();
-      for (const replica of this.#replicas) replica.persist();
+      this.#snapshots?.takeIfDue();
+      this.journal?.flush();
     } while (this.#agent?.deliverOwn() === true);
     this.work.endTurn();
     if (this.#settling) for (const replica of this.#replicas) replica.reportState();
@@ -207,6 +223,24 @@ export class LiveNode implements NodeRole, ReplicaOwner {
   }
 
   // --- Helpers. ---
+
+  #addressed(group: GroupId | undefined): LiveReplica {
+    return group === undefined ? this.#first : this.replicaOf(group);
+  }
+
+  readonly #advance = (group: GroupId, records: number): void =>
+    this.byGroup[group]!.engine.durable(records, this.runtime.now);
+
+  /** Compacts the journal at the start, if the protocol provides the records for that. */
+  #compact(journal: NodeJournal): void {
+    const records = new Map<GroupId, Iterable<Uint8Array>>();
+    for (const replica of this.#replicas) {
+      const compacted = replica.compacted();
+      if (compacted === null) return;
+      records.set(replica.group, compacted);
+    }
+    journal.compact(records);
+  }
 
   #startAgent(): void {
     const { layout, id: node, runtime, settings } = this;

@@ -1,9 +1,8 @@
 /**
- * One replica on a live node. It connects its engine to the node's links, timers and meters and to its own journal, and
+ * One replica on a live node. It connects its engine to the node's links, timers, meters and journal, and
  * reports what it executes to the coordinator. It translates between the group's replica ids and node numbers.
  */
 import { DecodeError, Reader, Writer } from "../../core/bytes.ts";
-import { capabilitiesOf } from "../../core/capabilities.ts";
 import { hasReplica, type Micros, type ReplicaSet } from "../../core/ids.ts";
 import type { OperationResult } from "../../core/operation.ts";
 import type { Note, RoutingHint } from "../../core/protocol.ts";
@@ -13,12 +12,12 @@ import type { Puts } from "../../core/request.ts";
 import type { Engine } from "../../engine/engine.ts";
 import type { Breach, EngineHost, Observer } from "../../engine/host.ts";
 import type { StateMachine } from "../../engine/machine.ts";
-import type { MaintenanceRequest, SnapshotTaken } from "../../faults/maintenance.ts";
+import type { SnapshotTaken } from "../../faults/maintenance.ts";
 import type { Layout } from "../../group/layout.ts";
-import { createEngine, startEngine } from "../../group/replica.ts";
+import { createEngine } from "../../group/replica.ts";
 import { replicaOn, type GroupId, type GroupSpec, type NodeId } from "../../group/spec.ts";
 import type { Recorder } from "../../measure/recorder.ts";
-import type { Journal, OpenedJournal } from "../../storage/journal.ts";
+import type { NodeJournal } from "../../storage/node-journal.ts";
 import { beginFrame, joinFrame, prefixOf, type GroupPrefix } from "../../transport/group-prefix.ts";
 import {
   writeDone,
@@ -36,7 +35,7 @@ import type { RequestStats } from "./request-stats.ts";
 import type { NodeRuntime } from "./runtime.ts";
 import { nearestTo, sitesOf, type ReplicaSettings } from "./settings.ts";
 import { ShardReporter } from "./shard-reporter.ts";
-import { Snapshots } from "./snapshots.ts";
+import type { SnapshotSource } from "./snapshots.ts";
 import type { Timers } from "./timers.ts";
 
 /** Gives a replica access to its node. */
@@ -46,6 +45,8 @@ export interface ReplicaOwner {
   readonly settings: ReplicaSettings;
   readonly layout: Layout;
   readonly timers: Timers;
+  /** This is null if the node keeps no records. */
+  readonly journal: NodeJournal | null;
   readonly work: ReplicaMeter;
   readonly recorder: Recorder;
   readonly stats: RequestStats | null;
@@ -53,7 +54,8 @@ export interface ReplicaOwner {
   respondOutsideRun(group: GroupId, reply: Reply): void;
 }
 
-export class LiveReplica implements EngineHost, Observer {
+export class LiveReplica implements EngineHost, Observer, SnapshotSource {
+  readonly group: GroupId;
   readonly engine: Engine;
   members: Members;
   /** The ballot or term that this incarnation led last, or null. */
@@ -61,7 +63,6 @@ export class LiveReplica implements EngineHost, Observer {
   readonly #node: ReplicaOwner;
   readonly #runtime: NodeRuntime;
   readonly #work: ReplicaMeter;
-  readonly #group: GroupId;
   readonly #prefix: GroupPrefix;
   /** The node of each replica of the group. */
   readonly #nodes: readonly NodeId[];
@@ -74,11 +75,7 @@ export class LiveReplica implements EngineHost, Observer {
   readonly #ranges: number;
   /** The node's number for this replica's timer 0. */
   readonly #firstTimer: number;
-  readonly #journal: Journal | null;
-  /** This is null if the protocol takes no snapshots. */
-  readonly #snapshots: Snapshots | null;
-  /** The journal's records, which are released once they are restored. */
-  #records: readonly Uint8Array[];
+  readonly #journal: NodeJournal | null;
   /** The reporter of the latest shard of each range. A group that is no partition has one, as range 0. */
   readonly #shards = new Map<number, ShardReporter>();
   /** The run's clients have the `maxClients` numbers from here on. Requests of others are not reported. */
@@ -91,12 +88,12 @@ export class LiveReplica implements EngineHost, Observer {
   readonly #reader = new Reader(new Uint8Array(0));
   readonly #frame = new Writer();
 
-  constructor(node: ReplicaOwner, spec: GroupSpec, group: GroupId, opened: OpenedJournal | null, firstTimer: number) {
+  constructor(node: ReplicaOwner, spec: GroupSpec, group: GroupId, firstTimer: number) {
     const { id, settings, layout } = node;
     this.#node = node;
     this.#runtime = node.runtime;
     this.#work = node.work;
-    this.#group = group;
+    this.group = group;
     this.#prefix = prefixOf(group, layout.groups.length);
     this.#nodes = spec.nodes;
     this.#replicaOn = Array.from({ length: layout.nodes }, (_, each) => replicaOn(spec, each));
@@ -105,31 +102,19 @@ export class LiveReplica implements EngineHost, Observer {
     this.#site = layout.sites[id]!;
     this.#ranges = layout.ranges;
     this.#firstTimer = firstTimer;
-    this.#journal = opened?.journal ?? null;
-    this.#records = opened?.records ?? [];
-    const taken = (snapshot: SnapshotTaken): void => this.#report({ type: "snapshot", ...snapshot });
-    this.#snapshots = capabilitiesOf(spec.protocol).snapshots
-      ? new Snapshots(this.#journal, () => this.engine.compacted()!, taken)
-      : null;
+    this.#journal = node.journal;
     this.members = { members: spec.members, changes: 0 };
     const { seed, batch } = settings;
     const nearest = layout.nearest(group, nearestTo(this.#site, settings), id);
-    const shared = { seed, batch, nearest, incarnation: opened?.incarnation ?? 0 };
+    const shared = { seed, batch, nearest, incarnation: node.journal?.incarnation ?? 0 };
     this.engine = createEngine(spec, group, replicaOn(spec, id), shared, this);
   }
 
   // --- For the node. ---
 
-  start(): void {
-    const journal = this.#journal;
-    const records = this.#records;
-    this.#records = [];
-    startEngine(this.engine, records, journal && ((compacted) => journal.compact(compacted)), this.#runtime.now);
-  }
-
-  /** The first `records` records of this incarnation are durable. */
-  durable(records: number): void {
-    this.engine.durable(records, this.#runtime.now);
+  /** Answers an operator. `reaches` has the peers that the node's messages reach. */
+  reportMembers(reaches: ReplicaSet): void {
+    this.#report({ type: "members", ...this.members, reaches });
   }
 
   /** See `LiveNode.attach`. */
@@ -147,7 +132,7 @@ export class LiveReplica implements EngineHost, Observer {
     const { now } = this.#runtime;
     if (from < this.#replicaOn.length) {
       const peer = this.#replicaOn[from]!;
-      if (peer < 0) throw new DecodeError(`a frame of group ${this.#group} from a node that has no replica of it`);
+      if (peer < 0) throw new DecodeError(`a frame of group ${this.group} from a node that has no replica of it`);
       this.#work.received(from, end - start);
       return this.engine.receive(peer, bytes, start, end, now);
     }
@@ -170,19 +155,8 @@ export class LiveReplica implements EngineHost, Observer {
     } else if (peer >= 0) this.engine.link(peer, up, this.#runtime.now);
   }
 
-  maintain(request: MaintenanceRequest): void {
-    if (request.type === "snapshot") this.#snapshots?.request();
-    else this.engine.transfer(request.to, this.#runtime.now);
-  }
-
   repeatHint(): void {
     if (this.#hint !== null) this.hintRoute(this.#hint);
-  }
-
-  /** Takes a snapshot if one is due, and writes the records of this turn. */
-  persist(): void {
-    this.#snapshots?.takeIfDue();
-    this.#journal?.flush();
   }
 
   flushExecutions(): void {
@@ -199,6 +173,16 @@ export class LiveReplica implements EngineHost, Observer {
     this.#reportedAt = progress;
     this.flushExecutions();
     this.#report({ type: "settled", digest: this.engine.digest(), executedCommands });
+  }
+
+  // --- SnapshotSource ---
+
+  compacted(): Iterable<Uint8Array> | null {
+    return this.engine.compacted();
+  }
+
+  snapshotTaken(taken: SnapshotTaken): void {
+    this.#report({ type: "snapshot", ...taken });
   }
 
   // --- EngineHost ---
@@ -231,7 +215,7 @@ export class LiveReplica implements EngineHost, Observer {
 
   append(bytes: Uint8Array, length: number): boolean {
     this.#work.persisted(length);
-    this.#journal!.append(bytes, length);
+    this.#journal!.append(this.group, bytes, length);
     return false;
   }
 
@@ -244,7 +228,7 @@ export class LiveReplica implements EngineHost, Observer {
   }
 
   respond(client: number, sequence: number, result: OperationResult | null, header?: ResponseHeader): void {
-    if (client >= firstGatewayClient) return this.#node.respondOutsideRun(this.#group, { client, sequence, result });
+    if (client >= firstGatewayClient) return this.#node.respondOutsideRun(this.group, { client, sequence, result });
     this.#work.replied();
     const number = this.#ranges === 1 ? client : Math.floor(client / this.#ranges);
     const load = this.#nodeOfLoad(loadOfClient(number, this.#loads));
@@ -336,7 +320,7 @@ export class LiveReplica implements EngineHost, Observer {
   // --- Helpers. ---
 
   #report(report: GroupReport, transfer?: readonly ArrayBuffer[]): void {
-    this.#runtime.report(this.#group === 0 ? report : { ...report, group: this.#group }, transfer);
+    this.#runtime.report(this.group === 0 ? report : { ...report, group: this.group }, transfer);
   }
 
   #nodeOfLoad(load: number): NodeId {
@@ -350,6 +334,6 @@ export class LiveReplica implements EngineHost, Observer {
   }
 
   get #firstClientOfShards(): number {
-    return this.#group === this.#node.layout.manager ? this.#firstClient : this.#firstClient / this.#ranges;
+    return this.group === this.#node.layout.manager ? this.#firstClient : this.#firstClient / this.#ranges;
   }
 }

@@ -5,6 +5,7 @@
 import type { Micros } from "../../core/ids.ts";
 import type { MaintenanceRequest } from "../../faults/maintenance.ts";
 import type { MoveOrder } from "../../group/range-map.ts";
+import type { GroupId } from "../../group/spec.ts";
 import type { FrameQueue } from "../../transport/frames.ts";
 import type { GatewayMessage } from "./gateway-handler.ts";
 import type { Phase } from "./phase.ts";
@@ -53,9 +54,9 @@ export interface NodeRole {
    * An operator asks who the members are, and may request a change. Only nodes with replicas have this method and the
    * next four.
    */
-  onMembersRequest?(change: ConfChangeRequest | null): void;
+  onMembersRequest?(change: ConfChangeRequest | null, group?: GroupId): void;
   /** A scenario requests a leadership transfer or a snapshot. */
-  maintain?(request: MaintenanceRequest): void;
+  maintain?(request: MaintenanceRequest & { readonly group?: GroupId }): void;
   move?(order: MoveOrder): void;
   /** The coordinator asks for a `state` report. */
   onStatusRequest?(): void;

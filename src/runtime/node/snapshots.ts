@@ -1,46 +1,53 @@
-/** Takes a replica's snapshots and compacts its journal with them, when the journal is long or a scenario asks. */
+/** Takes the snapshots of a node's replicas and compacts its journal with them, when that is long or a scenario asks. */
 import type { SnapshotTaken } from "../../faults/maintenance.ts";
-import type { Journal } from "../../storage/journal.ts";
+import type { GroupId } from "../../group/spec.ts";
+import type { NodeJournal } from "../../storage/node-journal.ts";
+
+export interface SnapshotSource {
+  readonly group: GroupId;
+  /** Returns the records that stand for the replica's present state. */
+  compacted(): Iterable<Uint8Array> | null;
+  /** This is called once for each `request`. */
+  snapshotTaken(taken: SnapshotTaken): void;
+}
 
 export class Snapshots {
-  readonly #journal: Journal | null;
-  readonly #records: () => Iterable<Uint8Array>;
-  readonly #taken: (taken: SnapshotTaken) => void;
-  #requested = 0;
+  readonly #journal: NodeJournal | null;
+  readonly #replicas: readonly SnapshotSource[];
+  readonly #requests: SnapshotSource[] = [];
 
-  /** `taken` is called once for each `request`. */
-  constructor(journal: Journal | null, records: () => Iterable<Uint8Array>, taken: (taken: SnapshotTaken) => void) {
+  constructor(journal: NodeJournal | null, replicas: readonly SnapshotSource[]) {
     this.#journal = journal;
-    this.#records = records;
-    this.#taken = taken;
+    this.#replicas = replicas;
   }
 
-  request(): void {
-    this.#requested++;
+  request(replica: SnapshotSource): void {
+    this.#requests.push(replica);
   }
 
   /** Call this between steps. A request waits for a rewrite that is in progress, because that has an older state. */
   takeIfDue(): void {
     const journal = this.#journal;
-    if ((this.#requested === 0 && journal?.isLong !== true) || journal?.isRewriting === true) return;
-    const requests = this.#requested;
-    this.#requested = 0;
-    const size = { bytes: 0 };
-    const records = counted(this.#records(), size);
+    if ((this.#requests.length === 0 && journal?.isLong !== true) || journal?.isRewriting === true) return;
+    const requests = this.#requests.splice(0);
+    const sizes = new Map<GroupId, number>();
+    // The new file replaces the records of all groups, whichever of them has asked.
+    const replicas = journal === null ? [...new Set(requests)] : this.#replicas;
+    const records = new Map(replicas.map((each) => [each.group, counted(each.compacted()!, each.group, sizes)]));
     const report = (outcome: SnapshotTaken["journal"]): void => {
-      for (let request = 0; request < requests; request++) this.#taken({ ...size, journal: outcome });
+      for (const replica of requests) replica.snapshotTaken({ bytes: sizes.get(replica.group) ?? 0, journal: outcome });
     };
     if (journal !== null)
       return journal.rewrite(records, (isRewritten) => report(isRewritten ? "compacted" : "failed"));
     // Without a journal the records are still encoded, because that is part of what a snapshot costs.
-    while (records.next().done !== true);
+    for (const each of records.values()) while (each.next().done !== true);
     report("none");
   }
 }
 
-function* counted(records: Iterable<Uint8Array>, size: { bytes: number }): Generator<Uint8Array> {
+function* counted(records: Iterable<Uint8Array>, group: GroupId, sizes: Map<GroupId, number>): Generator<Uint8Array> {
   for (const record of records) {
-    size.bytes += record.length;
+    sizes.set(group, (sizes.get(group) ?? 0) + record.length);
     yield record;
   }
 }

@@ -1,15 +1,15 @@
-/** Injects a scenario's disk faults into the journals of a node whose process has ended. */
+/** Injects a scenario's disk faults into the journal of a node whose process has ended. */
 import { createRandom } from "../../core/random.ts";
 import type { Fault } from "../../faults/scenario.ts";
+import { Layout } from "../../group/layout.ts";
 import type { GroupId, NodeId } from "../../group/spec.ts";
 import { cutPower, damage, prepareDiskFaults } from "../../storage/disk-faults.ts";
-import { groupsOf, type RunSettings } from "../node/settings.ts";
+import type { RunSettings } from "../node/settings.ts";
 import { journalFolder, type ClusterConfig } from "./config.ts";
 
 export interface Disks {
-  /** Cuts all journals of the node. Returns the groups that lost records which their replica had treated as durable. */
-  cutPower(node: NodeId, torn: boolean): GroupId[];
-  /** Damages the first group's journal, which is enough to keep the node from starting. */
+  /** Returns the groups that may have lost records which their replica had treated as durable. */
+  cutPower(node: NodeId, torn: boolean): readonly GroupId[];
   damage(node: NodeId): void;
 }
 
@@ -17,17 +17,12 @@ export interface Disks {
 export const disksOf = (settings: RunSettings, config: ClusterConfig): Disks | null => {
   const { faults, seed } = settings;
   if (config.durability === "none" || !(faults?.steps.some(({ fault }) => isDiskFault(fault)) ?? false)) return null;
-  const groups = groupsOf(settings);
-  const groupsOn = (node: NodeId): GroupId[] =>
-    [...groups.keys()].filter((group) => groups[group]!.nodes.includes(node));
-  for (const node of config.replicas.keys())
-    for (const group of groupsOn(node)) prepareDiskFaults(journalFolder(config, node, group));
+  const layout = new Layout(settings);
+  for (const node of config.replicas.keys()) prepareDiskFaults(journalFolder(config, node));
   const random = createRandom(seed, "disks");
   return {
     cutPower: (node, torn) =>
-      groupsOn(node).filter(
-        (group) => cutPower(journalFolder(config, node, group), torn, random) && config.durability === "wal",
-      ),
+      cutPower(journalFolder(config, node), torn, random) && config.durability === "wal" ? layout.groupsOn(node) : [],
     damage: (node) => damage(journalFolder(config, node), random),
   };
 };

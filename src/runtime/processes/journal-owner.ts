@@ -1,33 +1,51 @@
 /**
- * Describes the owner of a replica's journal, in a form that later versions of paxbench and of the protocol still
+ * Describes the owner of a node's journal, in a form that later versions of paxbench and of the protocol still
  * accept.
  */
 import { readFileSync } from "node:fs";
-import { sizeOf, type ReplicaId } from "../../core/ids.ts";
 import type { OptionValue } from "../../core/option.ts";
 import type { Protocol } from "../../core/protocol.ts";
-import type { Layout } from "../../group/layout.ts";
-import { replicaOn, type GroupId, type NodeId } from "../../group/spec.ts";
+import { Layout } from "../../group/layout.ts";
+import type { NodeId } from "../../group/spec.ts";
 import type { Owner } from "../../storage/header.ts";
-import { fingerprintOf, type ClusterConfig } from "./config.ts";
+import { fingerprintOf, shapeOf, type ClusterConfig } from "./config.ts";
 
 type Values = Readonly<Record<string, OptionValue>>;
 
-export const journalOwner = (config: ClusterConfig, protocol: Protocol, replica: ReplicaId): Owner => {
-  const { name, replicas, spares, initialLeader, chosen } = config;
+/** `protocol` is that of the partitions, also on the manager's nodes. */
+export const journalOwner = (
+  config: ClusterConfig,
+  protocol: Protocol,
+  node: NodeId,
+  managerProtocol = protocol,
+): Owner => {
+  const { name, spares, initialLeader, chosen, partitioning, manager } = config;
   const options = config.protocolOptions as Values;
+  const shape = shapeOf(config);
+  const layout = new Layout(shape);
+  const partitions = partitioning && {
+    splits: partitioning.splits,
+    spread: partitioning.spread,
+    manager: {
+      ...recordsOf(managerProtocol),
+      replicas: partitioning.managers,
+      options: manager!.options as Values,
+      chosen: manager!.chosen,
+    },
+  };
   return {
     identity: {
       cluster: name,
-      protocol: protocol.name,
-      records: protocol.recordsVersion ?? 1,
-      replicas: replicas.length,
+      ...recordsOf(protocol),
+      replicas: shape.replicas,
       ...(spares > 0 && { spares }),
       leader: initialLeader,
       options,
       chosen,
+      ...(partitions && { partitions }),
     },
-    replica,
+    replica: layout.peersOf(node).indexOf(node),
+    ...(partitions && { node: layout.nameOf(node) }),
     isFormer: (fingerprint) => {
       for (const former of optionsOf0_2_0(protocol.name, options, chosen)) {
         if (Buffer.compare(fingerprint, fingerprintOf("0.2.0", protocol.name, former, config)) === 0) return true;
@@ -37,35 +55,7 @@ export const journalOwner = (config: ClusterConfig, protocol: Protocol, replica:
   };
 };
 
-/** Returns the owner of a node's journal in a cluster with partitions. */
-export const groupJournalOwner = (
-  config: ClusterConfig,
-  protocol: Protocol,
-  layout: Layout,
-  group: GroupId,
-  node: NodeId,
-): Owner => {
-  const settings = layout.groups[group]!;
-  const { nodes, members, initialLeader } = settings;
-  const { options, chosen } =
-    group === layout.manager ? config.manager! : { ...config, options: config.protocolOptions };
-  return {
-    identity: {
-      cluster: config.name,
-      group,
-      nodes: nodes.join(", "),
-      protocol: protocol.name,
-      records: protocol.recordsVersion ?? 1,
-      replicas: nodes.length,
-      spares: nodes.length - sizeOf(members),
-      leader: initialLeader,
-      options: options as Values,
-      chosen,
-    },
-    replica: replicaOn(settings, node),
-    isFormer: () => false,
-  };
-};
+const recordsOf = ({ name, recordsVersion = 1 }: Protocol) => ({ protocol: name, records: recordsVersion });
 
 /** At most this many options are tried as later additions, because every subset of them is hashed. */
 const maxLeftOut = 12;

@@ -7,7 +7,7 @@ import { Layout } from "../../group/layout.ts";
 import { inheritedScratch } from "../../plugins/scratch-files.ts";
 import { nodeName } from "../nodes.ts";
 import { collectorOptions } from "../tuning/v8.ts";
-import { shapeOf, startedByRun, type ClusterConfig } from "./config.ts";
+import { commandOf, shapeOf, startedByRun, type ClusterConfig } from "./config.ts";
 
 /** How a node is started: `paxbench replica …`, `paxbench manager …` or `paxbench load …`. */
 export interface Launch {
@@ -18,17 +18,18 @@ export interface Launch {
 
 /** Returns the launch of one node of the cluster that the file describes. */
 export const launchOf = (file: string, config: ClusterConfig, node: number): Launch => {
-  const layout = new Layout(shapeOf(config));
-  const [command, id] =
-    node >= layout.nodes
-      ? ["load", node - layout.nodes]
-      : layout.isManager(node)
-        ? ["manager", layout.peersOf(node).indexOf(node)]
-        : ["replica", node];
+  const { command, partition, id } = commandOf(config, node);
   return {
-    name: nodeName(node, layout),
+    name: nodeName(node, new Layout(shapeOf(config))),
     file: fileURLToPath(new URL("../../../bin/run.js", import.meta.url)),
-    args: [command, "--cluster", file, "--id", String(id)],
+    args: [
+      command,
+      "--cluster",
+      file,
+      ...(partition === null ? [] : ["--partition", String(partition)]),
+      "--id",
+      String(id),
+    ],
   };
 };
 

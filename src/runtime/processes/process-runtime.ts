@@ -8,6 +8,7 @@ import { DecodeError } from "../../core/bytes.ts";
 import type { Micros } from "../../core/ids.ts";
 import type { MaintenanceRequest } from "../../faults/maintenance.ts";
 import { Layout } from "../../group/layout.ts";
+import type { GroupId } from "../../group/spec.ts";
 import type { FrameQueue } from "../../transport/frames.ts";
 import { Endpoint, isAbsence, type Address, type EndpointListener } from "../../transport/tcp/endpoint.ts";
 import { decodeMessage, type FromGateway } from "../node/gateway-handler.ts";
@@ -191,7 +192,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     if (node > this.#operator)
       return this.#onGatewayMessage(node, decodeMessage(bytes.subarray(start, end)) as FromGateway);
     const message = decodeControl(bytes.subarray(start, end));
-    if (message.type === "members") return this.#onMembersRequest(message.change);
+    if (message.type === "members") return this.#onMembersRequest(message.change, message.group);
     if (node === this.#operator) throw new DecodeError(`an operator's order to ${message.type}`);
     this.#keepAlive?.heard(node);
     if (message.type === "alive") return this.#send(message);
@@ -258,9 +259,9 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     this.#impose(message.links);
   }
 
-  #onMembersRequest(change: ConfChangeRequest | null): void {
-    if (this.#role !== null) this.#role.onMembersRequest?.(change);
-    else this.#inputs.push(() => this.#onMembersRequest(change));
+  #onMembersRequest(change: ConfChangeRequest | null, group: GroupId | undefined): void {
+    if (this.#role !== null) this.#role.onMembersRequest?.(change, group);
+    else this.#inputs.push(() => this.#onMembersRequest(change, group));
   }
 
   #maintain(message: MaintenanceRequest): void {
@@ -301,8 +302,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   readonly #direct = (to: number): FrameQueue => this.endpoint.frames(to);
 
   #send(report: NodeReport): void {
-    if ((report.type === "members" && report.group === undefined) || report.type === "answered")
-      this.#sendToOperator(report);
+    if (report.type === "members" || report.type === "answered") this.#sendToOperator(report);
     if (!this.#attached && !isShardReport(report)) return;
     const bytes = encodeReport(report);
     if (this.#attached) this.frames(this.#coordinator).push(bytes, bytes.length);

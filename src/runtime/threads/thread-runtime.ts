@@ -154,7 +154,7 @@ export class ThreadRuntime implements NodeRuntime {
       case "members":
         if (this.#paused) return; // The operator will try another replica.
         this.now = this.#clock.now;
-        return this.#role.onMembersRequest?.(message.change);
+        return this.#role.onMembersRequest?.(message.change, message.group);
       case "move":
         if (this.#paused) return; // The order will be repeated.
         this.now = this.#clock.now;

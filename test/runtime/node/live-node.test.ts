@@ -40,7 +40,7 @@ const rewrites = (protocol: Protocol): string[] => {
     batch: 16,
     topology: null,
   };
-  const host = new LiveNode(runtime, 0, settings, [protocol], [{ journal, records: [], incarnation: 0 }]);
+  const host = new LiveNode(runtime, 0, settings, [protocol], { journal, records: [], incarnation: 0 });
   host.start();
   for (; turns < 3; turns++) host.endTurn();
   return seen;
