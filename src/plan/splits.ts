@@ -26,7 +26,7 @@ export const sampledSplits = (load: SampledLoad, ranges: number): string[] => {
   const { name } = load.workload;
   if (weights.size < ranges)
     throw new UsageError(
-      `--partitions ${ranges}: the clients of the workload ${name} use ${weights.size} ${weights.size === 1 ? "key" : "keys"}; allowed: at most as many partitions as keys`,
+      `--partitions ${ranges}: the clients of the workload ${name} use ${weights.size} ${weights.size === 1 ? "key" : "keys"} in ${sample.length} operations; allowed: at most as many partitions as keys`,
     );
   const splits = cut(weights, ranges);
   const spanning = sample.find((keys) => new Set(keys.map((key) => rangeOf(splits, key))).size > 1);
@@ -62,21 +62,46 @@ const sampleOf = ({ workload, workloadOptions, clients, sites, seed }: SampledLo
   return sample;
 };
 
-/** Each range takes its share of what the earlier ones have left, so a hot key does not starve the ranges after it. */
-const cut = (weights: ReadonlyMap<string, number>, ranges: number): string[] => {
+/**
+ * Makes the busiest range as light as possible, because it limits the throughput. Within that bound, each range takes its
+ * share of what the earlier ones have left. There must be at least as many keys as ranges, and weights must be whole.
+ */
+export const cut = (weights: ReadonlyMap<string, number>, ranges: number): string[] => {
   const keys = [...weights.keys()].sort();
+  const own = keys.map((key) => weights.get(key)!);
+  let [tooLow, bound] = [0, sum(own)];
+  while (tooLow + 1 < bound) {
+    const middle = Math.floor((tooLow + bound) / 2);
+    if (earliestStarts(own, ranges, middle)[ranges] === 0) bound = middle;
+    else tooLow = middle;
+  }
+  const earliest = earliestStarts(own, ranges, bound);
+  // A key that is hotter than a whole share counts as one share, so that it does not starve the ranges after it.
+  const fair = sum(own) / ranges;
+  const counted = own.map((weight) => Math.min(weight, fair));
   const splits: string[] = [];
-  let left = weights.values().reduce((sum, weight) => sum + weight, 0);
-  // A key that is hotter than a whole share fills a range by itself, wherever it lies.
-  const fair = left / ranges;
-  const weightOf = (key: string): number => Math.min(weights.get(key)!, fair);
-  left = keys.reduce((sum, key) => sum + weightOf(key), 0);
-  for (let at = 0, open = ranges; open > 1; open--) {
+  for (let at = 0, open = ranges, left = sum(counted); open > 1; open--) {
     const share = left / open;
-    let taken = weightOf(keys[at++]!);
-    while (keys.length - at >= open && taken + weightOf(keys[at]!) / 2 < share) taken += weightOf(keys[at++]!);
+    let [load, taken] = [0, 0];
+    const takesNext = (): boolean =>
+      keys.length - at >= open &&
+      (at < earliest[open - 1]! || (load + own[at]! <= bound && taken + counted[at]! / 2 < share));
+    do {
+      load += own[at]!;
+      taken += counted[at++]!;
+    } while (takesNext());
     splits.push(keys[at]!);
     left -= taken;
   }
   return splits;
 };
+
+/** Returns, for each n up to `ranges`, the first key that the last n ranges can hold if none exceeds `bound`. */
+const earliestStarts = (weights: readonly number[], ranges: number, bound: number): number[] => {
+  const starts = [weights.length];
+  for (let at = weights.length; starts.length <= ranges; starts.push(at))
+    for (let load = 0; at > 0 && load + weights[at - 1]! <= bound;) load += weights[--at]!;
+  return starts;
+};
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
