@@ -1,0 +1,16 @@
+name: partition-scaling
+summary: "throughput of 1 to 64 groups on nodes of their own; Raft and EPaxos in a LAN, simulated with CPU costs"
+run:
+  protocol: [raft, epaxos]
+  transport: sim
+  topology: lan
+  costs: even-serial
+  spread: true
+  # A shared key would lie in one range, and that group would limit all others.
+  conflict: 0
+  # These clients saturate 64 groups. With fewer groups they only wait longer.
+  clients: 512
+  duration: 500ms
+  warmup: 500ms
+vary:
+  partitions: [1, 2, 4, 8, 16, 32, 64]

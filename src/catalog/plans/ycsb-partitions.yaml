@@ -1,0 +1,17 @@
+name: ycsb-partitions
+summary: "YCSB A to F with 1, 3 and 5 replicas and 1, 3 and 5 partitions; Raft in a LAN, simulated with CPU costs"
+run:
+  protocol: raft
+  transport: sim
+  topology: lan
+  # On one machine the groups would share its cores, so the figures would show the machine.
+  costs: even-serial
+  spread: true
+  workload: ycsb
+  clients: 30
+  duration: 500ms
+  warmup: 250ms
+vary:
+  partitions: [1, 3, 5]
+  replicas: [1, 3, 5]
+  mix: [a, b, c, d, e, f]
