@@ -58,15 +58,14 @@ export class Agent {
   /** Lane r moves range r, and the last one registers the node. So a group that is down holds up no other move. */
   readonly #lanes = new Map<number, Lane>();
   readonly #movers: Mover[] = [];
-  /** For each range, when its entry last changed or was last looked into. */
-  readonly #since: Micros[];
+  /** For each range that has moved, when its entry last changed or was last looked into. */
+  readonly #since: Micros[] = [];
 
   constructor(settings: AgentSettings, host: AgentHost) {
     const { layout, node, address } = settings;
     this.#settings = settings;
     this.#host = host;
     this.map = decodeMap(null, layout.ranges);
-    this.#since = this.map.ranges.map(() => host.now);
     const operation = { type: "put", key: nodeKey(node), value: new TextEncoder().encode(address) } as const;
     this.#lane(layout.ranges).run(once({ group: layout.manager!, operation }));
   }

@@ -27,6 +27,7 @@ import { ownPart, prefixed, renamed } from "./prefixed.ts";
 import { Preparing, type Submit } from "./preparing.ts";
 import { askOrder, Route } from "./route.ts";
 import { Directory, RoutedClient, type View } from "./routed-client.ts";
+import { Routes } from "./routes.ts";
 import { thinkOf, type Think } from "./think.ts";
 
 /** Closed-loop clients start within this time, so that they do not march in step. */
@@ -109,11 +110,11 @@ export class Load implements ClientHost, OpenLoopHost {
   /** The site of each index, and the nodes of each group. Every request needs both, so they are one load away. */
   readonly #sites: Uint16Array;
   readonly #nodes: readonly (readonly NodeId[])[];
+  readonly #routes: Routes;
   /**
-   * The routes by group and client, and the source of each client's first session. They are flat lists, because further
-   * objects per client would lie between those that every request touches, and cause cache misses.
+   * The source of each client's first session. It is a flat list, because further objects per client would lie between
+   * those that every request touches, and cause cache misses.
    */
-  readonly #routes: readonly Route[][];
   readonly #sources: OperationSource[] = [];
   /** These two are null and empty without partitions. Each client has a view. */
   readonly #directory: Directory | null;
@@ -144,15 +145,15 @@ export class Load implements ClientHost, OpenLoopHost {
     this.#ranges = plan.layout.ranges;
     const splits = plan.partitioning?.splits.map((split) => (keyPrefix ?? "") + split);
     const directory = (this.#directory = splits === undefined ? null : new Directory(splits));
-    this.#routes = groups.map(() => []);
     this.readObservers = groups.map(({ reads }) => reads);
-    // The clients of a site share these lists, to save cache misses.
-    const orders = sites.map((site) => {
-      const nearest = plan.nearest(site);
-      return groups.map(({ initialLeader, witnesses }, group) =>
-        askOrder(ask, initialLeader, plan.layout.nearest(group, nearest), witnesses),
-      );
+    // The clients of a site share the lists of replicas, to save cache misses.
+    const nearest = sites.map((site) => [site, plan.nearest(site)] as const);
+    const first = groups.map(({ initialLeader, witnesses, members }, group) => {
+      const routeBy = (order: readonly number[]): Route =>
+        new Route(askOrder(ask, initialLeader, plan.layout.nearest(group, order), witnesses), members);
+      return new Map(nearest.map(([site, order]) => [site, routeBy(order)]));
     });
+    this.#routes = new Routes(first, (client) => this.siteOf(client));
     const own: number[] = [];
     for (let client = generator; client < clients; client += generators) {
       const site = client % sites.length;
@@ -160,10 +161,7 @@ export class Load implements ClientHost, OpenLoopHost {
       if (drawsStarts) this.starts.push(random.below(startSpread));
       const drawn = workload.create({ client, clients, site, sites: sites.length, random }, workloadOptions);
       const source = keyPrefix === undefined ? drawn : prefixed(drawn, keyPrefix);
-      for (const [group, { members }] of groups.entries())
-        this.#routes[group]!.push(new Route(orders[site]![group]!, members));
-      if (directory !== null)
-        this.#views.push({ directory, routes: this.#routes.map((all) => all.at(-1)!), known: { map: null } });
+      if (directory !== null) this.#views.push(this.#viewOf(own.length, directory));
       if (openLoop !== null) this.#sessionSources.push(shareable(source));
       this.#sources.push(this.#sessionSources.at(-1)?.(0) ?? source);
       if (openLoop === null) this.#clientAt(own.length);
@@ -255,19 +253,20 @@ export class Load implements ClientHost, OpenLoopHost {
   }
 
   hinted(group: GroupId, hint: RoutingHint, site?: number): void {
-    const isNews = this.#routes[group]!.map((route, index) => this.#isAt(site, index) && route.setHint(hint));
+    const replaced = this.#routes.setHint(group, hint, site);
     this.#forEachAt(site, (client, index) => {
-      if (isNews[index % this.#stride]! && client.group === group) client.hintChanged(this.#host.now);
+      if (replaced.has(index % this.#stride) && client.group === group) client.hintChanged(this.#host.now);
     });
   }
 
   /** With `index`, only that session and its route hear of the change. */
   membersChanged(group: GroupId, members: ReplicaSet, changes: number, index?: number): void {
-    const routes = this.#routes[group]!;
-    for (const route of index === undefined ? routes : [routes[index % this.#stride]!])
-      route.membersChanged(members, changes);
-    if (index === undefined) this.clients.forEach((client) => client.membersChanged());
-    else this.clients[index]!.membersChanged();
+    if (index === undefined) {
+      this.#routes.membersChanged(group, members, changes);
+      return this.clients.forEach((client) => client.membersChanged());
+    }
+    this.#routes.of(group, index % this.#stride).membersChanged(members, changes);
+    this.clients[index]!.membersChanged();
   }
 
   /** The outcome of the client's open request will never be known, so it goes on with the next one. */
@@ -369,6 +368,10 @@ export class Load implements ClientHost, OpenLoopHost {
     return operation.type === "scan" ? splits?.[rangeOf(splits, operation.key)] : undefined;
   }
 
+  #viewOf(client: number, directory: Directory): View {
+    return { directory, routes: { at: (group) => this.#routes.of(group, client) }, known: { map: null } };
+  }
+
   #clientAt(index: number): Client {
     return (this.clients[index] ??= this.#createClient(index));
   }
@@ -382,7 +385,7 @@ export class Load implements ClientHost, OpenLoopHost {
     const think = this.#host.think === undefined ? usual : this.#host.think(usual);
     const first = this.#firstClient + number * this.#ranges;
     return this.#directory === null
-      ? new Client(first, this.#routes[0]![client]!, source, requestTimeout, this, index, think)
+      ? new Client(first, this.#routes.of(0, client), source, requestTimeout, this, index, think)
       : new RoutedClient(first, this.#views[client]!, source, requestTimeout, this, index, think);
   }
 

@@ -42,6 +42,15 @@ export class Route {
         : order.filter((replica) => hasReplica(members, replica));
   }
 
+  /** Returns a route with the same members and hint, on which no request has failed. */
+  copy(): Route {
+    const copy = new Route(this.#order);
+    copy.replicas = this.replicas;
+    copy.#changes = this.#changes;
+    copy.hint = this.hint;
+    return copy;
+  }
+
   /**
    * Takes the hint unless it is outdated, and returns whether it replaces an earlier one. Only then must open requests be
    * sent again, because replicas forward those that were sent without any hint.

@@ -47,7 +47,7 @@ export class Directory {
 export interface View {
   readonly directory: Directory;
   /** The route to each group. */
-  readonly routes: readonly Route[];
+  readonly routes: Pick<readonly Route[], "at">;
   /** Holds the latest map. Several views may share it. */
   readonly known: { map: RangeMap | null };
 }
@@ -62,7 +62,7 @@ export class RoutedClient extends Client {
   range: RangeId = 0;
   readonly #number: number;
   readonly #view: View;
-  readonly #sessions: Session[] = [];
+  readonly #sessions = new Map<RangeId, Session>();
   /** The parts of the operation that are still to be sent. */
   #parts: Operation[] = [];
   /** The range that `submitTo` has named. */
@@ -87,14 +87,14 @@ export class RoutedClient extends Client {
     index = 0,
     think: Think | null = null,
   ) {
-    super(number, view.routes[view.directory.manager]!, source, timeout, host, index, think);
+    super(number, view.routes.at(view.directory.manager)!, source, timeout, host, index, think);
     this.#number = number;
     this.#view = view;
     this.#lookups = new Session(number);
   }
 
   override acknowledgedBy(range: RangeId): number {
-    return this.#sessions[range]?.acknowledged ?? 0;
+    return this.#sessions.get(range)?.acknowledged ?? 0;
   }
 
   /** A transaction may have keys of several ranges here. It is then atomic only within each. */
@@ -151,7 +151,9 @@ export class RoutedClient extends Client {
 
   protected override begin(operation: Operation, now: Micros): void {
     const range = (this.range = this.#named ?? this.#rangeOf(operation));
-    this.session = this.#sessions[range] ??= new Session(this.#number + range, this.host.readObservers?.[range]);
+    if (!this.#sessions.has(range))
+      this.#sessions.set(range, new Session(this.#number + range, this.host.readObservers?.[range]));
+    this.session = this.#sessions.get(range)!;
     this.#backoff = firstBackoff;
     this.#aim();
     super.begin(operation, now);
@@ -196,7 +198,7 @@ export class RoutedClient extends Client {
 
   #aim(): void {
     this.group = this.#owner;
-    this.route = this.#view.routes[this.group]!;
+    this.route = this.#view.routes.at(this.group)!;
   }
 
   #sendToOwner(now: Micros): void {
@@ -212,7 +214,7 @@ export class RoutedClient extends Client {
   /** Asks for the map beside the open request, which does not wait for it. */
   #lookUp(now: Micros): void {
     const { manager } = this.#view.directory;
-    const { replicas } = this.#view.routes[manager]!;
+    const { replicas } = this.#view.routes.at(manager)!;
     const isReachable = (): boolean => this.host.reachable(replicas[this.#lookupAt]!, this.index, manager);
     if (this.#lookup !== null) {
       if (now - this.#lookupSince < this.timeout && isReachable()) return;

@@ -37,8 +37,14 @@ export const isMoving = ({ to, from }: RangeEntry): boolean => to !== null || fr
 
 export const encodeMap = (map: RangeMap): Uint8Array => encode(rangeMap, map);
 
+/** The first map for each number of ranges. All nodes of a simulation share it. */
+const firstMaps: RangeMap[] = [];
+
 /** The key is absent until the first move. Until then, group g serves range g. */
 export const decodeMap = (stored: Uint8Array | null, ranges: number): RangeMap =>
   stored === null
-    ? { version: 0, ranges: Array.from({ length: ranges }, (_, owner) => ({ owner, epoch: 0, to: null, from: null })) }
+    ? (firstMaps[ranges] ??= {
+        version: 0,
+        ranges: Array.from({ length: ranges }, (_, owner) => ({ owner, epoch: 0, to: null, from: null })),
+      })
     : decode(rangeMap, stored);

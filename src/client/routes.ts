@@ -1,0 +1,42 @@
+/**
+ * The route of each client of a load to each group. A route is created when it is first used, so that clients which use
+ * few of many groups take little memory.
+ */
+import type { ReplicaSet } from "../core/ids.ts";
+import type { RoutingHint } from "../core/protocol.ts";
+import type { GroupId } from "../group/spec.ts";
+import type { Route } from "./route.ts";
+
+export class Routes {
+  /** For each group and site, the route of a client that has heard all news but has never sent a request there. */
+  readonly #unused: readonly ReadonlyMap<number, Route>[];
+  /** For each group, the routes by client. */
+  readonly #used: readonly Map<number, Route>[];
+  readonly #siteOf: (client: number) => number;
+
+  constructor(first: readonly ReadonlyMap<number, Route>[], siteOf: (client: number) => number) {
+    this.#unused = first;
+    this.#used = first.map(() => new Map());
+    this.#siteOf = siteOf;
+  }
+
+  of(group: GroupId, client: number): Route {
+    const used = this.#used[group]!;
+    if (!used.has(client)) used.set(client, this.#unused[group]!.get(this.#siteOf(client))!.copy());
+    return used.get(client)!;
+  }
+
+  /** Gives a hint to the clients at `site`, or to all. Returns those for which it replaces an earlier one. */
+  setHint(group: GroupId, hint: RoutingHint, site: number | undefined): Set<number> {
+    const replaced = new Set<number>();
+    for (const [at, route] of this.#unused[group]!) if ((site ?? at) === at) route.setHint(hint);
+    for (const [client, route] of this.#used[group]!)
+      if ((site === undefined || this.#siteOf(client) === site) && route.setHint(hint)) replaced.add(client);
+    return replaced;
+  }
+
+  membersChanged(group: GroupId, members: ReplicaSet, changes: number): void {
+    for (const routes of [this.#unused[group]!, this.#used[group]!])
+      for (const route of routes.values()) route.membersChanged(members, changes);
+  }
+}
