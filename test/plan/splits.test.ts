@@ -69,7 +69,9 @@ describe("the ranges of a built-in workload", () => {
     { workload: "conflict", conflict: "0.2" },
     { workload: "ycsb", set: ["mix=d"] },
     ...[..."abcef"].map((mix) => ({ workload: "ycsb", set: [`mix=${mix}`] })),
-    ...["zipf", "hotspot", "conflict-fantoch", "conflict-paxi", "conflict-revisited"].map((workload) => ({ workload })),
+    ...["zipf", "conflict-fantoch", "conflict-paxi", "conflict-revisited"].map((workload) => ({ workload })),
+    // No cut can follow a hot spot that moves.
+    { workload: "hotspot", set: ["every=1000000", "hot=100"] },
     { workload: "mixed", set: ["txns=0", "keys=100"] },
   ];
 

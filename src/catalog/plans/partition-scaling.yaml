@@ -1,7 +1,7 @@
 name: partition-scaling
-summary: "throughput of 1 to 64 groups on nodes of their own; Raft and EPaxos in a LAN, simulated with CPU costs"
+summary: "throughput of 1 to 64 groups on nodes of their own; four protocols in a LAN, simulated with CPU costs"
 run:
-  protocol: [raft, epaxos]
+  protocol: [multipaxos, omnipaxos, raft, epaxos]
   transport: sim
   topology: lan
   costs: even-serial
@@ -10,7 +10,7 @@ run:
   conflict: 0
   # These clients saturate 64 groups. With fewer groups they only wait longer.
   clients: 512
-  duration: 500ms
-  warmup: 500ms
+  duration: 250ms
+  warmup: 250ms
 vary:
   partitions: [1, 2, 4, 8, 16, 32, 64]

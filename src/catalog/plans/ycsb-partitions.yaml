@@ -1,7 +1,7 @@
 name: ycsb-partitions
-summary: "YCSB A to F with 1, 3 and 5 replicas and 1, 3 and 5 partitions; Raft in a LAN, simulated with CPU costs"
+summary: "YCSB A to F with 1, 3 and 5 replicas and 1, 3 and 5 partitions; four protocols in a LAN, simulated with CPU costs"
 run:
-  protocol: raft
+  protocol: [multipaxos, omnipaxos, raft, epaxos]
   transport: sim
   topology: lan
   # On one machine the groups would share its cores, so the figures would show the machine.
@@ -9,7 +9,7 @@ run:
   spread: true
   workload: ycsb
   clients: 30
-  duration: 500ms
+  duration: 250ms
   warmup: 250ms
 vary:
   partitions: [1, 3, 5]

@@ -1,0 +1,15 @@
+name: ycsb-partition-clients
+summary: "YCSB A with 1 to 30 clients per site and 1, 3 and 5 partitions; four protocols in a LAN, simulated with CPU costs"
+run:
+  protocol: [multipaxos, omnipaxos, raft, epaxos]
+  transport: sim
+  topology: lan
+  costs: even-serial
+  spread: true
+  workload: ycsb
+  duration: 250ms
+  warmup: 250ms
+  set: { mix: a }
+vary:
+  clients: [1, 2, 5, 10, 15, 20, 25, 30]
+  partitions: [1, 3, 5]
