@@ -100,21 +100,33 @@ describe("a result", async () => {
   });
 });
 
+const swept = (...vary) => planSweep({ flags: flagsOf(), typed: new Set(), vary }, ".");
+
 test("a sweep varies the partition flags", async () => {
-  const plan = (...vary) => planSweep({ flags: flagsOf(), typed: new Set(), vary }, ".");
-  const { points } = await plan("partitions=1,2", "spread=false,true", "manager-replicas=1");
+  const { points } = await swept("partitions=1,2", "spread=false,true", "manager-replicas=1");
   expect(points.map((point) => point.plan.partitioning)).toMatchObject([
     undefined,
     undefined,
     { spread: false, managers: 1 },
     { spread: true },
   ]);
-  await expect(plan("partitions=2", "spread=maybe")).rejects.toThrow("--vary spread=maybe: allowed: true, false");
+  await expect(swept("partitions=2", "spread=maybe")).rejects.toThrow("--vary spread=maybe: allowed: true, false");
 });
 
-describe("with CPU costs and nodes of their own", () => {
-  const saturated = { topology: "lan", costs: "even-serial", spread: true, duration: "60ms", warmup: "140ms" };
+const saturated = { topology: "lan", costs: "even-serial", spread: true, duration: "60ms", warmup: "140ms" };
 
+/** Returns the requests, the turns and the routes of a run, each divided by its groups. */
+const perGroup = async (groups) => {
+  let routes;
+  const before = queryObjects(Route);
+  const flags = { partitions: String(groups), clients: String(2 * groups), conflict: "0", topology: "even-20ms" };
+  const { completed, work } = await run({ ...saturated, ...flags, duration: "1s" }, () => {
+    routes ??= queryObjects(Route) - before;
+  });
+  return [completed, sum(work.replicas.map(({ done }) => done.turn)), routes].map((count) => count / groups);
+};
+
+describe("with CPU costs and nodes of their own", () => {
   test.each(byTier(["raft"], ["raft", "epaxos", "multipaxos"]))(
     "four groups of %s give 3.5 times the throughput of one",
     async (name) => {
@@ -126,15 +138,6 @@ describe("with CPU costs and nodes of their own", () => {
   );
 
   test("work and routes grow linearly with groups and load", async () => {
-    const perGroup = async (groups) => {
-      let routes;
-      const before = queryObjects(Route);
-      const flags = { partitions: String(groups), clients: String(2 * groups), conflict: "0", topology: "even-20ms" };
-      const { completed, work } = await run({ ...saturated, ...flags, duration: "1s" }, () => {
-        routes ??= queryObjects(Route) - before;
-      });
-      return [completed, sum(work.replicas.map(({ done }) => done.turn)), routes].map((count) => count / groups);
-    };
     const [few, many] = [await perGroup(4), await perGroup(byTier(16, 64))];
     for (const [index, count] of few.entries()) expect(Math.abs(many[index] / count - 1)).toBeLessThan(0.25);
   });

@@ -41,7 +41,7 @@ test("no range is empty, and no other cut has a lighter busiest range", () => {
 });
 
 test("a hot key gets a range to itself, and the others share the rest", () => {
-  const weights = new Map([..."abcdefghi"].map((key) => [key, key === "d" ? 100 : 1]));
+  const weights = new Map("abcdefghi".split("").map((key) => [key, key === "d" ? 100 : 1]));
   expect(loadsOf(weights, cut(weights, 4))).toEqual([3, 100, expect.toBeOneOf([2, 3]), expect.toBeOneOf([2, 3])]);
 });
 
@@ -68,7 +68,7 @@ describe("the ranges of a built-in workload", () => {
     { workload: "conflict" },
     { workload: "conflict", conflict: "0.2" },
     { workload: "ycsb", set: ["mix=d"] },
-    ...[..."abcef"].map((mix) => ({ workload: "ycsb", set: [`mix=${mix}`] })),
+    ...["a", "b", "c", "e", "f"].map((mix) => ({ workload: "ycsb", set: [`mix=${mix}`] })),
     ...["zipf", "conflict-fantoch", "conflict-paxi", "conflict-revisited"].map((workload) => ({ workload })),
     // No cut can follow a hot spot that moves.
     { workload: "hotspot", set: ["every=1000000", "hot=100"] },
