@@ -3,7 +3,6 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Registry } from "prom-client";
-import { capabilitiesOf } from "../core/capabilities.ts";
 import { UsageError } from "../core/errors.ts";
 import { quorumsOf } from "../faults/quorums.ts";
 import { Layout } from "../group/layout.ts";
@@ -15,8 +14,8 @@ import { shapeOf } from "../runtime/processes/config.ts";
 import { launchOf } from "../runtime/processes/node-process.ts";
 import { Controls } from "./controls.ts";
 import { Changes } from "./gateway/changes.ts";
-import { Gateway } from "./gateway/gateway.ts";
 import { Links } from "./gateway/links.ts";
+import { Store } from "./gateway/store.ts";
 import { addAdmin, measureRequests } from "./http/admin.ts";
 import { addPage, addTraffic } from "./http/page.ts";
 import { addReads } from "./http/reads.ts";
@@ -48,10 +47,8 @@ export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: Abor
   const members = membersAtFirst({ replicas, spares: config.spares });
   const nodes = new LocalNodes(new Map(plan.starts.map((node) => [node, launchOf(file, config, node)])));
   const links = new Links(config);
-  const homes = plan.starts.filter((node) => node < replicas);
-  const witnesses = capabilitiesOf(protocol).witnesses(replicas, config.protocolOptions);
-  const gateway = new Gateway(links, { members, witnesses, homes, readBy, timeout, identifiesStore });
-  const traffic = new Traffic(gateway, (text) => {
+  const store = new Store(links, { protocol, homes: plan.starts, readBy, timeout, identifiesStore });
+  const traffic = new Traffic(store.ranges[0]!, (text) => {
     monitor.overview.note("info", text);
     hooks.log(text);
   });
@@ -67,16 +64,16 @@ export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: Abor
   links.on("linked", (replica) => monitor.lost(replica));
   links.on("received", (replica, message) => message.type === "state" && monitor.record(replica, message.state));
   const controls = new Controls(config, protocol, links, nodes, monitor);
-  const changes = new Changes(gateway);
+  const changes = new Changes(store);
 
   const server = new HttpServer(listening);
   const registry = new Registry();
   measureRequests(server, registry, changes);
   addTraffic(server, traffic);
-  addReads(server, gateway);
-  addWrites(server, gateway);
-  addStreams(server, gateway, changes);
-  addAdmin(server, gateway, controls, replicas);
+  addReads(server, store);
+  addWrites(server, store);
+  addStreams(server, store, changes);
+  addAdmin(server, store, controls, replicas);
   addPage(
     server,
     registry,
@@ -97,7 +94,7 @@ export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: Abor
   try {
     const url = await server.listen();
     await started(plan, links, nodes, hooks, signal);
-    void changes.follow(replicas);
+    changes.follow();
     if (signal.aborted) return;
     hooks.ready(url);
     await new Promise((resolve) => signal.addEventListener("abort", resolve));

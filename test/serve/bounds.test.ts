@@ -22,9 +22,9 @@ test("unread answers to writes use up the budget for bodies, and a refusal says 
   const c = { env: { outgoing }, req: { header: () => undefined }, header: () => {} };
   // In JSON these zeros take more than half of the budget.
   const results = [{ key: "k", value: new Uint8Array(6 * 2 ** 20), revision: 1 }];
-  const store = { gateway: { call: async () => ({ type: "done", results }) }, bodyBudget: new BodyBudget() };
+  const context = { store: { call: async () => ({ type: "done", results }) }, bodyBudget: new BodyBudget() };
   const ask = (type) =>
-    submit(c, store, 0, [{ type, key: "k" }]).then(
+    submit(c, context, 0, [{ type, key: "k" }]).then(
       ({ type: done }) => done,
       ({ reason }) => reason,
     );

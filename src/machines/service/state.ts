@@ -147,7 +147,8 @@ export class ServiceState {
   }
 }
 
-const asManyAsFit = (entries: readonly Entry[], limit: number): Pick<Found, "entries" | "next"> => {
+/** Cuts the entries to the limits of one answer. */
+export const asManyAsFit = (entries: readonly Entry[], limit: number): Pick<Found, "entries" | "next"> => {
   let bytes = 0;
   const end = entries.findIndex(({ value }, i) => i === limit || (bytes += value?.length ?? 0) > serviceLimits.values);
   return end < 0 ? { entries, next: null } : { entries: entries.slice(0, end), next: entries[end]!.key };

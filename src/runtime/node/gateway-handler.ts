@@ -19,7 +19,7 @@ export const queryTimeout: Micros = second;
 
 export interface Question {
   readonly query: Query;
-  /** The range whose store is asked. The default is 0. A node that does not serve it answers as one that lags. */
+  /** The range whose store is asked. The default is 0. A node that does not have it says so at once. */
   readonly range?: RangeId;
   /** The query is answered once the replica has this revision. */
   readonly atLeast: number;
@@ -129,7 +129,7 @@ export class GatewayHandler {
     this.#waiting = this.#waiting.filter(({ gateway, id, query, range = 0, atLeast, counts, since }) => {
       const service = this.#serviceOf(range);
       const isReady = service !== undefined && service.revision >= atLeast;
-      if (!isReady && now - since < queryTimeout) return true;
+      if (!isReady && service !== undefined && now - since < queryTimeout) return true;
       // Answers may be long, so a gateway that does not read them gets none and asks another replica.
       const found = isReady && this.#runtime.frames(gateway).length < maxUnsent ? service.find(query) : null;
       this.#send(gateway, { type: "found", id, found });

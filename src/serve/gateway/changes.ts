@@ -1,9 +1,10 @@
-/** A gateway's copy of the change feed. All its subscribers read from this copy, each at its own pace. */
+/** A gateway's copy of each range's change feed. All its subscribers read from these copies, each at its own pace. */
 import { EventEmitter } from "node:events";
-import type { Change, Cursor } from "../../machines/service/calls.ts";
+import type { RangeId } from "../../core/ranges.ts";
+import type { Change } from "../../machines/service/calls.ts";
 import { Feed } from "../../machines/service/feed.ts";
-import { gone, otherStore } from "./cursor.ts";
-import type { Gateway } from "./gateway.ts";
+import { gone, otherStore, type Position } from "./cursor.ts";
+import type { Store } from "./store.ts";
 
 /**
  * A subscriber gets about this many bytes at a time. It has no buffer of its own, so a slow one holds no more than
@@ -11,97 +12,111 @@ import type { Gateway } from "./gateway.ts";
  */
 const batchBytes = 2 ** 16;
 
-/** The next changes that match a subscription, in order. The subscriber then has all up to the batch's cursor. */
-export interface Batch extends Cursor {
+/** The next changes of one range that match a subscription, in order. The subscriber then has all up to `position`. */
+export interface Batch {
+  readonly range: RangeId;
   readonly changes: readonly Change[];
+  readonly position: Position;
 }
 
 export class Changes {
-  readonly #gateway: Gateway;
-  #feed = new Feed();
-  readonly #news = new EventEmitter<{ news: [] }>().setMaxListeners(0);
+  readonly #store: Store;
+  /** The copy of each range's feed. */
+  readonly #feeds: Feed[];
+  readonly #news = new EventEmitter<{ news: [range?: RangeId] }>().setMaxListeners(0);
   #isClosed = false;
 
-  constructor(gateway: Gateway) {
-    this.#gateway = gateway;
-    gateway.on("replaced", () => {
-      this.#feed = new Feed();
-      this.#news.emit("news");
-    });
+  constructor(store: Store) {
+    this.#store = store;
+    this.#feeds = store.ranges.map(() => new Feed());
+    for (const [range, gateway] of store.ranges.entries())
+      gateway.on("replaced", () => {
+        this.#feeds[range] = new Feed();
+        this.#news.emit("news", range);
+      });
   }
 
   get revision(): number {
-    return this.#feed.revision;
+    return this.#feeds.reduce((sum, { revision }) => sum + revision, 0);
   }
 
   get subscribers(): number {
     return this.#news.listenerCount("news");
   }
 
-  /** Keeps the copy up to date until `close`. It stays with one replica as long as that replica has new changes. */
-  async follow(replicas: number): Promise<void> {
-    for (let replica = 0; !this.#isClosed;) {
-      // If the store is replaced meanwhile, the changes go to the discarded copy.
-      const feed = this.#feed;
-      const after = feed.revision;
-      const question = { query: { type: "changes", after }, atLeast: after + 1, counts: false } as const;
-      const found = await this.#gateway.ask(question, replica, 0);
-      replica = found?.replica ?? (replica + 1) % replicas;
-      if (found === null) continue;
-      const first = found.changes[0]!.revision;
-      if (first > after + 1) feed.restart(first - 1);
-      for (const change of found.changes) feed.add(change);
-      this.#news.emit("news");
-    }
+  /** Keeps the copies up to date until `close`. */
+  follow(): void {
+    for (const range of this.#feeds.keys()) void this.#follow(range);
   }
 
-  /** Throws a `Refusal` if changes after this revision have been discarded. */
-  requireKept(after: number): void {
-    const { forgotten } = this.#feed;
-    if (after < forgotten) throw gone(`the changes up to revision ${forgotten} were discarded`, { forgotten });
+  /** Throws a `Refusal` if changes of the range after this revision have been discarded. */
+  requireKept(range: RangeId, after: number): void {
+    const { forgotten } = this.#feeds[range]!;
+    const whose = this.#feeds.length === 1 ? "" : ` of range ${range}`;
+    if (after < forgotten) throw gone(`the changes${whose} up to revision ${forgotten} were discarded`, { forgotten });
   }
 
   /**
-   * Yields the `wanted` changes after the cursor `after`, until `signal` aborts or `close` is called. It yields an empty
+   * Yields the `wanted` changes of the ranges in `after`, until `signal` aborts or `close` is called. It yields an empty
    * batch first, and after each `quiet` ms without one. Throws a `Refusal` if the subscriber falls too far behind, or if the store is replaced.
    */
   async *subscribe(
-    after: Cursor,
+    after: Position,
     wanted: (change: Change) => boolean,
     quiet: number,
     signal: AbortSignal,
   ): AsyncGenerator<Batch> {
-    const feed = this.#feed;
-    let { revision, store } = after;
+    const feeds = [...this.#feeds];
+    const position = new Map(after);
+    const batchOf = (range: RangeId, changes: readonly Change[]): Batch => ({
+      range,
+      changes,
+      position: new Map(position),
+    });
+    /** The ranges that may have more changes. They take turns, so a busy one does not hold up the others. */
+    const pending = new Set(after.keys());
+    const [first = 0] = pending;
     let isDue = false;
     let wake: (() => void) | null = null;
     const notify = (): void => wake?.();
+    const onNews = (range?: RangeId): void => {
+      if (range !== undefined && !position.has(range)) return;
+      pending.add(range ?? first);
+      notify();
+    };
     const timer = setInterval(() => {
       isDue = true;
-      notify();
+      onNews();
     }, quiet);
-    this.#news.on("news", notify);
+    this.#news.on("news", onNews);
     signal.addEventListener("abort", notify);
     try {
-      yield { changes: [], revision, store };
+      yield batchOf(first, []);
       while (!signal.aborted && !this.#isClosed) {
-        const current = this.#gateway.seen.store;
-        if (feed !== this.#feed || (revision > 0 && store !== current)) throw otherStore({ revision, store });
+        const [range] = pending;
+        if (range === undefined) {
+          await new Promise<void>((resolve) => (wake = resolve));
+          continue;
+        }
+        pending.delete(range);
+        const cursor = position.get(range)!;
         // An empty store gets its identity with its first change.
-        store = current;
-        this.requireKept(revision);
-        const next = feed.after(revision, batchBytes);
+        const { store } = this.#store.ranges[range]!.seen;
+        if (feeds[range] !== this.#feeds[range] || (cursor.revision > 0 && cursor.store !== store))
+          throw otherStore(cursor);
+        this.requireKept(range, cursor.revision);
+        const next = feeds[range]!.after(cursor.revision, batchBytes);
+        if (next.length > 0) pending.add(range);
+        position.set(range, { revision: next.at(-1)?.revision ?? cursor.revision, store });
         const changes = next.filter(wanted);
-        revision = next.at(-1)?.revision ?? revision;
-        if (changes.length > 0 || isDue) {
-          isDue = false;
-          timer.refresh();
-          yield { changes, revision, store };
-        } else if (next.length === 0) await new Promise<void>((resolve) => (wake = resolve));
+        if (changes.length === 0 && !isDue) continue;
+        isDue = false;
+        timer.refresh();
+        yield batchOf(range, changes);
       }
     } finally {
       clearInterval(timer);
-      this.#news.off("news", notify);
+      this.#news.off("news", onNews);
       signal.removeEventListener("abort", notify);
     }
   }
@@ -109,5 +124,23 @@ export class Changes {
   close(): void {
     this.#isClosed = true;
     this.#news.emit("news");
+  }
+
+  /** Stays with one replica as long as that replica has new changes. A feed moves with its range, so it has no gap there. */
+  async #follow(range: RangeId): Promise<void> {
+    const gateway = this.#store.ranges[range]!;
+    for (let replica = 0; !this.#isClosed;) {
+      // If the store is replaced meanwhile, the changes go to the discarded copy.
+      const feed = this.#feeds[range]!;
+      const after = feed.revision;
+      const question = { query: { type: "changes", after }, atLeast: after + 1, counts: false } as const;
+      const found = await gateway.ask(question, replica, 0);
+      replica = found?.replica ?? (replica + 1) % gateway.replicas;
+      if (found === null) continue;
+      const first = found.changes[0]!.revision;
+      if (first > after + 1) feed.restart(first - 1);
+      for (const change of found.changes) feed.add(change);
+      this.#news.emit("news", range);
+    }
   }
 }

@@ -4,6 +4,8 @@
  * `Number("3.0000000000000000482913507")` is exactly 3.
  */
 import { randomInt } from "node:crypto";
+import type { RangeId } from "../../core/ranges.ts";
+import { excerpt } from "../../core/spelling.ts";
 import type { Cursor } from "../../machines/service/calls.ts";
 import { Refusal } from "../refusal.ts";
 
@@ -20,6 +22,53 @@ export const cursorText = ({ revision, store }: Cursor): string =>
 export const parseCursor = (text: string): Cursor | undefined => {
   const [, revision, store = 0] = syntax.exec(text) ?? [];
   return revision === undefined ? undefined : { revision: Number(revision), store: Number(store) };
+};
+
+/** With partitions, each range counts its own revisions. A position has a cursor for each of some ranges, in their order. */
+export type Position = ReadonlyMap<RangeId, Cursor>;
+
+const partSyntax = /^(0|[1-9]\d{0,2}):(0|[1-9]\d{0,14})(?:\.([1-9]\d{0,14}))?$/;
+
+/** Writes `RANGE:REVISION.IDENTITY` for each range, with underscores between them. */
+export const positionText = (position: Position): string =>
+  Array.from(
+    position,
+    ([range, { revision, store }]) => `${range}:${revision}${revision === 0 || store === 0 ? "" : `.${store}`}`,
+  ).join("_");
+
+export const parsePosition = (text: string): Position | undefined => {
+  const position = new Map<RangeId, Cursor>();
+  for (const part of text.split("_")) {
+    const [, range, revision, store = 0] = partSyntax.exec(part) ?? [];
+    if (range === undefined || position.has(Number(range))) return undefined;
+    position.set(Number(range), { revision: Number(revision), store: Number(store) });
+  }
+  return position;
+};
+
+/** The revision of several ranges is the number of their changes. */
+export const revisionOf = (position: Position): number =>
+  position.values().reduce((sum, { revision }) => sum + revision, 0);
+
+/**
+ * Returns what a client's `after` says about the ranges of its request. `count` is the number of all ranges. Throws a
+ * `Refusal`.
+ */
+export const cursorsFor = (
+  after: Cursor | Position | undefined,
+  ranges: readonly RangeId[],
+  count: number,
+): Position => {
+  if (after === undefined) return new Map();
+  if (!("revision" in after)) {
+    if (count > 1 && after.keys().every((range) => range < count)) return after;
+    throw gone(`${excerpt(positionText(after))} is from a store with other partitions`, { otherStore: true });
+  }
+  if (ranges.length === 1 || after.revision === 0) return new Map(ranges.map((range) => [range, after]));
+  throw new Refusal(
+    "bad-request",
+    `after: the request spans ${ranges.length} ranges, and each has its own revisions; allowed: 0, an event's id, or a Paxbench-Cursor header`,
+  );
 };
 
 /** Returns the refusal for a client that cannot continue from its cursor. */

@@ -1,24 +1,24 @@
 /**
- * The replicated store as the HTTP routes see it: sends calls and reads to the replicas, and limits how many are in
- * progress.
+ * The store of one range: sends calls and reads to the replicas that serve it, and limits how many are in progress. Each
+ * range has its own limits, so requests that wait for a failed group do not hold up the others.
  */
 import { EventEmitter } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { hasReplica, membersOf, type ReplicaId, type ReplicaSet } from "../../core/ids.ts";
 import { mebibyte } from "../../core/option.ts";
-import type { ReadKind } from "../../core/read-kind.ts";
+import type { RangeId } from "../../core/ranges.ts";
 import { decode, encode } from "../../core/codec.ts";
+import type { NodeId } from "../../group/spec.ts";
 import { call, decodeLatest, isForeign, reply, serviceKey, serviceLimits } from "../../machines/service/calls.ts";
 import type { Call, Cursor, Reply } from "../../machines/service/calls.ts";
 import type { Found, Query } from "../../machines/service/state.ts";
 import type { Question } from "../../runtime/node/gateway-handler.ts";
-import type { Members } from "../../transport/replies.ts";
 import { Refusal } from "../refusal.ts";
 import { Budget } from "./budget.ts";
 import { otherStore, randomIdentity, unknownRevision } from "./cursor.ts";
 import type { Links } from "./links.ts";
-import { Questions } from "./questions.ts";
-import { Sessions } from "./sessions.ts";
+import type { Questions } from "./questions.ts";
+import type { Sessions } from "./sessions.ts";
 
 /** The gateway refuses a request while this many are in progress. */
 const maxOpen = 2048;
@@ -34,22 +34,24 @@ const quorumWait = 1000;
 /** The gateway's own reads are retried for this many ms, and then begin again. */
 const recheckTimeout = 60_000;
 
-const noQuorum = (timeout: number): string => `no quorum of replicas has answered within ${timeout / 1000} s`;
-
 const neverConfirmed =
   "this gateway has seen no quorum since it started, so it cannot know which revisions it returned before; " +
   "try again later, or add after=REVISION with the oldest revision that you accept, or after=0 for any";
 
+/** The gateways of all ranges share these. */
+interface Transport {
+  readonly links: Links;
+  readonly sessions: Sessions;
+  readonly questions: Questions;
+}
+
 export interface GatewaySettings {
-  /** The initial members. */
-  readonly members: Members;
   /** Witnesses have no store, and get no requests. */
   readonly witnesses: ReplicaSet;
   /**
-   * These replicas get the requests in turn, unless a request names one. If none of them is a member, all members do.
+   * The replicas on these nodes get the requests in turn, unless a request names one. If none of them is a member, all members do.
    */
-  readonly homes: readonly ReplicaId[];
-  readonly readBy: ReadKind;
+  readonly homes: readonly NodeId[];
   /** A request is retried for this many ms. */
   readonly timeout: number;
   /** If this is false, a store whose first change comes through this gateway gets no identity. */
@@ -68,7 +70,7 @@ export type At<T> = T & { readonly replica: ReplicaId };
 
 /** Emits `replaced` when the replicas turn out to have another store than before. */
 export class Gateway extends EventEmitter<{ replaced: [] }> {
-  members: Members;
+  readonly #range: RangeId;
   readonly #links: Links;
   readonly #settings: GatewaySettings;
   readonly #sessions: Sessions;
@@ -80,25 +82,24 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
    * shown a higher revision.
    */
   #isConfirmed = false;
-  /** This is true if a replica has connected since `#recheck` began its latest read. */
+  /** This is true if a replica has connected since `recheck` began its latest read. */
   #mustRecheck = false;
   #isRechecking = false;
   #open = 0;
   #turn = 0;
 
-  constructor(links: Links, settings: GatewaySettings) {
+  constructor(range: RangeId, { links, sessions, questions }: Transport, settings: GatewaySettings) {
     super();
+    this.#range = range;
     this.#links = links;
     this.#settings = settings;
-    this.members = settings.members;
-    this.#sessions = new Sessions(links, settings.witnesses, settings.readBy);
-    this.#questions = new Questions(links);
-    links.on("received", (_, message) => {
-      if (message.type !== "state" || message.state.changes <= this.members.changes) return;
-      this.members = message.state;
-      this.#sessions.membersChanged(message.state);
-    });
-    links.on("linked", (_, up) => up && void this.#recheck());
+    this.#sessions = sessions;
+    this.#questions = questions;
+  }
+
+  /** The number of replicas in each partition, spares included. */
+  get replicas(): number {
+    return this.#nodes.length;
   }
 
   /** The latest cursor that this gateway may have shown to any client. */
@@ -120,14 +121,14 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
             "unavailable",
             "earlier requests used up the timeout, and this one was not accepted; try again later",
           );
-        return this.#sessions.submit(operation, home, deadline);
+        return this.#sessions.submit(operation, home, deadline, this.#range);
       });
       if (answered === null) {
         const advice =
           asked.idempotency === null ? "with an Idempotency-Key it is safe to repeat" : "repeat it as it is";
         throw new Refusal(
           "outcome-unknown",
-          `${noQuorum(this.#settings.timeout)}; the request may take effect or not: ${advice}`,
+          `${this.#noQuorum(this.#settings.timeout)}; the request may take effect or not: ${advice}`,
         );
       }
       const outcome = decode(reply, answered.result.value!);
@@ -154,7 +155,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
         const shown = atLeast === after?.revision ? "the request names in after" : "this gateway has already seen";
         const reason =
           atLeast === 0 ? "no replica responds" : `no reachable replica has revision ${atLeast}, which ${shown}`;
-        throw new Refusal("unavailable", `${reason}; try again later`);
+        throw new Refusal("unavailable", `${this.#where}${reason}; try again later`);
       }
       if (after !== undefined) requireOwn(after, found);
       return found;
@@ -173,9 +174,11 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
   async ask(question: Question, first: ReplicaId, deadline: number): Promise<At<Found> | null> {
     let next = first;
     do {
-      const answering = this.#dataMembers.filter((member) => this.#links.isResponsive(member));
+      const nodes = this.#nodes;
+      const answering = this.#dataMembers.filter((member) => this.#links.isResponsive(nodes[member]!));
       const replica = answering.find((member) => member >= next) ?? answering[0];
-      const found = replica === undefined ? null : await this.#questions.ask(replica, question);
+      const found =
+        replica === undefined ? null : await this.#questions.ask(nodes[replica]!, { ...question, range: this.#range });
       if (found !== null && this.#observe(found)) return { ...found, replica: replica! };
       next = (replica ?? next) + 1;
       await sleep(pause, null, { ref: false });
@@ -209,7 +212,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
    * Reads linearizably until that succeeds. This follows each new connection, so that sequential reads are possible
    * before the quorum is lost, and because replicas that have restarted may have another store.
    */
-  async #recheck(): Promise<void> {
+  async recheck(): Promise<void> {
     this.#mustRecheck = true;
     if (this.#isRechecking) return;
     this.#isRechecking = true;
@@ -231,23 +234,42 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
 
   async #requireLatest(home: ReplicaId, timeout: number, advice: string): Promise<At<Cursor>> {
     const latest = await this.#readLatest(home, timeout);
-    if (latest === null) throw new Refusal("unavailable", `${noQuorum(timeout)}; ${advice}`);
+    if (latest === null) throw new Refusal("unavailable", `${this.#noQuorum(timeout)}; ${advice}`);
     return latest;
   }
 
   /** Returns null if no quorum has replied within `timeout` ms. */
   async #readLatest(home: ReplicaId, timeout: number): Promise<At<Cursor> | null> {
     const before = this.#seen;
-    const answered = await this.#sessions.submit({ type: "get", key: serviceKey }, home, performance.now() + timeout);
+    const deadline = performance.now() + timeout;
+    const answered = await this.#sessions.submit({ type: "get", key: serviceKey }, home, deadline, this.#range);
     if (answered === null) return null;
     const latest = decodeLatest(answered.result.value);
     this.#confirm(latest, before);
     return { ...latest, replica: answered.replica };
   }
 
-  /** The members that have a store. */
+  /** With partitions, this begins a message with the range and its group. */
+  get #where(): string {
+    const { layout } = this.#links;
+    return layout.manager === null ? "" : `range ${this.#range}, in partition ${this.#sessions.ownerOf(this.#range)}: `;
+  }
+
+  #noQuorum(timeout: number): string {
+    const lacksMap = this.#links.layout.manager !== null && this.#sessions.map === null;
+    const who = lacksMap ? "no replica of the manager" : `${this.#where}no quorum of replicas`;
+    return `${who} has answered within ${timeout / 1000} s`;
+  }
+
+  /** The nodes of the group that serves the range. */
+  get #nodes(): readonly NodeId[] {
+    return this.#links.layout.groups[this.#sessions.ownerOf(this.#range)]!.nodes;
+  }
+
+  /** The members of that group that have a store. */
   get #dataMembers(): ReplicaId[] {
-    return membersOf(this.members.members).filter((member) => !hasReplica(this.#settings.witnesses, member));
+    const members = this.#sessions.membersOf(this.#sessions.ownerOf(this.#range));
+    return membersOf(members).filter((member) => !hasReplica(this.#settings.witnesses, member));
   }
 
   async #admitted<T>(work: (deadline: number) => Promise<T>): Promise<T> {
@@ -265,7 +287,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
   }
 
   #home(named?: ReplicaId): ReplicaId {
-    if (named !== undefined && named >= this.#links.replicas.length)
+    if (named !== undefined && named >= this.replicas)
       throw new Refusal("bad-request", `replica: there is no ${named}; allowed: ${this.#dataMembers.join(", ")}`);
     if (named !== undefined) return named;
     const homes = this.#homes;
@@ -274,7 +296,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
 
   get #homes(): ReplicaId[] {
     const dataMembers = this.#dataMembers;
-    const own = this.#settings.homes.filter((home) => dataMembers.includes(home));
+    const own = dataMembers.filter((member) => this.#settings.homes.includes(this.#nodes[member]!));
     return own.length > 0 ? own : dataMembers;
   }
 }

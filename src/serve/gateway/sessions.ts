@@ -15,6 +15,7 @@ import type { Request } from "../../core/request.ts";
 import type { RangeMap } from "../../group/range-map.ts";
 import type { GroupId, NodeId } from "../../group/spec.ts";
 import { firstGatewayClient, randomClientOffset } from "../../runtime/client-numbers.ts";
+import type { ReplicaState } from "../../runtime/node/request-stats.ts";
 import { nearestTo } from "../../runtime/node/settings.ts";
 import type { Members } from "../../transport/replies.ts";
 import type { Links } from "./links.ts";
@@ -44,10 +45,12 @@ interface Session {
 }
 
 export class Sessions implements ClientHost {
-  /** The latest map that a session has got from the manager. It is null before the first, and without partitions. */
+  /** The latest map that the manager has sent or reported. It is null before the first, and without partitions. */
   map: RangeMap | null = null;
   readonly readObservers: readonly ReadObserver[];
   readonly #links: Links;
+  /** The latest members that each group has reported. */
+  readonly #members: Members[];
   /**
    * Client numbers are random, because replicas remember the sessions of other gateways and of earlier incarnations of
    * this one.
@@ -70,6 +73,7 @@ export class Sessions implements ClientHost {
     const observer = { by: readBy, hasReads: false, began: () => {}, answered: () => {} };
     this.readObservers = Array.from({ length: ranges }, () => observer);
     this.#links = links;
+    this.#members = groups.map(({ members }) => ({ members, changes: 0 }));
     this.#firstClient = Math.ceil((firstGatewayClient + randomClientOffset()) / ranges) * ranges;
     this.#directory = config.partitioning === undefined ? null : new Directory(config.partitioning.splits);
     this.#routes = homes.map((_, home) =>
@@ -86,6 +90,7 @@ export class Sessions implements ClientHost {
       if (!up) for (const { client } of this.#sessions) client.disconnected(this.#replicaOn(node, client.group));
     });
     links.on("received", (node, message) => {
+      if (message.type === "state") this.#learn(message.state);
       if (message.type !== "reply") return;
       const { client, sequence, result, group } = message;
       this.#answering = { replica: this.#replicaOn(node, group), group };
@@ -123,9 +128,13 @@ export class Sessions implements ClientHost {
     return this.#run(session, this.#idleOfManager, deadline, () => session.client.submit(operation, now()));
   }
 
-  membersChanged({ members, changes }: Members, group: GroupId = 0): void {
-    for (const routes of this.#routes) routes[group]!.membersChanged(members, changes);
-    for (const { client } of this.#sessions) client.membersChanged();
+  /** Returns the group that serves the range, as far as is known. */
+  ownerOf(range: RangeId): GroupId {
+    return this.map?.ranges[range]!.owner ?? range;
+  }
+
+  membersOf(group: GroupId): ReplicaSet {
+    return this.#members[group]!.members;
   }
 
   // --- ClientHost ---
@@ -164,6 +173,17 @@ export class Sessions implements ClientHost {
   }
 
   // --- Helpers. ---
+
+  /** Queries do not go through sessions, so a gateway that only watches learns of moves from these reports. */
+  #learn(state: ReplicaState): void {
+    if (state.map !== undefined && state.map.version > (this.map?.version ?? -1)) this.map = state.map;
+    for (const { group, members, changes } of state.groups ?? [{ ...state, group: 0 }]) {
+      if (changes <= this.#members[group]!.changes) continue;
+      this.#members[group] = { members, changes };
+      for (const routes of this.#routes) routes[group]!.membersChanged(members, changes);
+      for (const { client } of this.#sessions) client.membersChanged();
+    }
+  }
 
   #run<Result>(
     session: Session,

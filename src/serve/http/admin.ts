@@ -11,7 +11,7 @@ import { faultShape } from "../../plan/scenario.ts";
 import { didYouMean } from "../../text/did-you-mean.ts";
 import type { Controls } from "../controls.ts";
 import type { Changes } from "../gateway/changes.ts";
-import type { Gateway } from "../gateway/gateway.ts";
+import type { Store } from "../gateway/store.ts";
 import { Refusal } from "../refusal.ts";
 import { checked } from "./api.ts";
 import type { HttpServer } from "./server.ts";
@@ -59,7 +59,7 @@ const requireOneOf = (allowed: readonly string[], body: object): void => {
   throw new Refusal("bad-request", `body: ${problem}; allowed: exactly one of ${allowed.join(", ")}`);
 };
 
-export const addAdmin = ({ api }: HttpServer, gateway: Gateway, controls: Controls, replicas: number): void => {
+export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, replicas: number): void => {
   const fault = faultShape(unnamedSites(replicas));
   api.add(
     {
@@ -100,8 +100,7 @@ export const addAdmin = ({ api }: HttpServer, gateway: Gateway, controls: Contro
       refusals: ["unavailable"],
     },
     async (c) => {
-      probe ??= gateway
-        .latest(probeTimeout)
+      probe ??= Promise.all(store.ranges.map((gateway) => gateway.latest(probeTimeout)))
         .then(
           () => true,
           () => false,

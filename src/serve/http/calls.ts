@@ -9,11 +9,10 @@ import {
   unversionedCall,
   type Answer,
   type Condition,
-  type Cursor,
   type Step,
 } from "../../machines/service/calls.ts";
-import { cursorText } from "../gateway/cursor.ts";
-import type { Gateway } from "../gateway/gateway.ts";
+import { revisionOf, type Position } from "../gateway/cursor.ts";
+import type { Store } from "../gateway/store.ts";
 import { Refusal } from "../refusal.ts";
 import type { Context } from "./api.ts";
 import { bytesIn, type BodyBudget } from "./body-budget.ts";
@@ -25,9 +24,9 @@ type Done = Extract<Answer, { type: "done" }>;
 
 const longestIdempotencyKey = 200;
 
-export const setCursorHeaders = (c: Context, cursor: Cursor): void => {
-  c.header("Paxbench-Revision", String(cursor.revision));
-  c.header("Paxbench-Cursor", cursorText(cursor));
+export const setCursorHeaders = (c: Context, store: Store, position: Position): void => {
+  c.header("Paxbench-Revision", String(revisionOf(position)));
+  c.header("Paxbench-Cursor", store.textOf(position));
 };
 
 /** The part of a route's definition that all writing routes share. */
@@ -59,7 +58,7 @@ export const digestOf = (conditions: readonly Condition[], steps: readonly Step[
 /** Applies the steps atomically if the conditions hold. `first` is the replica to try first. Throws a `Refusal`. */
 export const submit = async (
   c: Context,
-  { gateway, bodyBudget }: { readonly gateway: Gateway; readonly bodyBudget: BodyBudget },
+  { store, bodyBudget }: { readonly store: Store; readonly bodyBudget: BodyBudget },
   first: number | undefined,
   steps: readonly Step[],
   conditions: readonly Condition[] = [],
@@ -72,9 +71,9 @@ export const submit = async (
   if (key !== undefined && (key === "" || key.length > longestIdempotencyKey))
     throw new Refusal("bad-request", `Idempotency-Key: allowed: 1 to ${longestIdempotencyKey} characters`);
   const idempotency = key === undefined ? null : { key, digest: digestOf(conditions, steps) };
-  const answer = await gateway.call({ idempotency, conditions, steps }, first);
+  const answer = await store.call({ idempotency, conditions, steps }, first);
   c.header("Paxbench-Replica", String(answer.replica));
-  if ("revision" in answer) setCursorHeaders(c, answer);
+  if ("revision" in answer) setCursorHeaders(c, store, new Map([[answer.range, answer]]));
   if ("repeated" in answer && answer.repeated) c.header("Idempotent-Replayed", "true");
   if (answer.type === "unmet") {
     bodyBudget.take(c, bytesIn([answer.found]));

@@ -1,7 +1,8 @@
-/** Encodes changes as events for subscribers. Each change is encoded once, however many subscribers get it. */
-import type { Change, Cursor } from "../../machines/service/calls.ts";
+/** Encodes changes as events for subscribers. Each change is encoded once for all subscribers that follow only its range. */
+import type { Change } from "../../machines/service/calls.ts";
 import type { Batch } from "../gateway/changes.ts";
-import { cursorText } from "../gateway/cursor.ts";
+import { revisionOf } from "../gateway/cursor.ts";
+import type { Store } from "../gateway/store.ts";
 import type { Refusal } from "../refusal.ts";
 import { valueOf } from "./shapes.ts";
 
@@ -12,19 +13,24 @@ interface Event {
   readonly [field: string]: unknown;
 }
 
-const eventOf = (change: Change, store: number): Event => {
+const eventOf = (change: Change, { range, position }: Batch, store: Store): Event => {
   const { type, revision, key } = change;
   const about = type === "message" ? { topic: key } : { key };
   return {
     type,
+    ...(store.ranges.length > 1 && { range }),
     revision,
     ...about,
     ...(change.type !== "delete" && { value: valueOf(change.value) }),
-    id: cursorText({ revision, store }),
+    id: store.textOf(new Map(position).set(range, { revision, store: position.get(range)!.store })),
   };
 };
 
-const progress = (cursor: Cursor): Event => ({ type: "progress", revision: cursor.revision, id: cursorText(cursor) });
+const progress = ({ position }: Batch, store: Store): Event => ({
+  type: "progress",
+  revision: revisionOf(position),
+  id: store.textOf(position),
+});
 
 /**
  * An EventSource reconnects whenever a stream ends, and a plain revision of another store may have become valid by then.
@@ -51,14 +57,15 @@ export const asServerSent = (event: Event): Buffer => {
 };
 
 /** An empty batch becomes a progress event. */
-const batchEncoder = (encode: (event: Event) => Buffer): ((batch: Batch) => Buffer[]) => {
+const batchEncoder = (encode: (event: Event) => Buffer): ((batch: Batch, store: Store) => Buffer[]) => {
   const encoded = new WeakMap<Change, Buffer>();
-  return (batch) =>
-    batch.changes.length === 0
-      ? [encode(progress(batch))]
-      : batch.changes.map(
-          (change) => encoded.get(change) ?? encoded.set(change, encode(eventOf(change, batch.store))).get(change)!,
-        );
+  return (batch, store) => {
+    if (batch.changes.length === 0) return [encode(progress(batch, store))];
+    const anew = (change: Change): Buffer => encode(eventOf(change, batch, store));
+    // The ID also says how far this subscriber has come in its other ranges.
+    if (batch.position.size > 1) return batch.changes.map(anew);
+    return batch.changes.map((change) => encoded.get(change) ?? encoded.set(change, anew(change)).get(change)!);
+  };
 };
 
 export const batchAsMessages = batchEncoder(asMessage);

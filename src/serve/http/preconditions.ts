@@ -21,15 +21,18 @@ export const etagOf = (cursor: Cursor): string => `"${cursorText(cursor)}"`;
 /** A tag may contain commas, and a list may have empty members. */
 const listMember = /[ \t,]*(W\/)?"([^\0- "\x7f]*)"[ \t]*(?:,|$)/gy;
 
-/** Returns the cursors that the header's tags can match, or null if it is malformed. */
-const cursorsOf = (header: Header, value: string): Cursor[] | null => {
+/** Returns those of the header's tags that can match, without quotes, or null if it is malformed. */
+const tagsOf = (header: Header, value: string): string[] | null => {
   // Release 0.3.0 accepted a single revision without quotes.
   const list = header === "If-Match" && /^[\d.]+$/.test(value) ? `"${value}"` : value;
   if (/[^ \t,]/.test(list.replaceAll(listMember, ""))) return null;
   // If-Match uses the strong comparison, in which a weak tag matches nothing.
   const comparable = [...list.matchAll(listMember)].filter(([, weak]) => weak === undefined || header !== "If-Match");
-  return comparable.flatMap((tag) => parseCursor(tag[2]!) ?? []);
+  return comparable.map((tag) => tag[2]!);
 };
+
+const cursorsOf = (header: Header, value: string): Cursor[] | null =>
+  tagsOf(header, value)?.flatMap((tag) => parseCursor(tag) ?? []) ?? null;
 
 /**
  * Returns the conditions for a write to `key`. Idempotency keys store a digest of them, so the headers that 0.3.0
@@ -62,11 +65,15 @@ export const conditionalReads: MiddlewareHandler<{ Bindings: Context["env"] }> =
   await next();
   const isRead = (c.req.method === "GET" || c.req.method === "HEAD") && c.env.outgoing !== undefined;
   if (!isRead || c.res.status !== 200 || c.error !== undefined) return;
-  const current = parseCursor(c.res.headers.get("ETag")?.slice(1, -1) ?? "");
+  const etag = c.res.headers.get("ETag");
+  const current = parseCursor(etag?.slice(1, -1) ?? "");
   /** Returns undefined if the request does not have the header. */
   const isMatched = (header: Header): boolean | undefined => {
     const value = c.req.header(header);
     if (value === undefined) return undefined;
+    // The ETag of a page with partitions is no single cursor.
+    if (etag !== null && current === undefined && value !== "*")
+      return (tagsOf(header, value) ?? []).includes(etag.slice(1, -1));
     // A plain revision may be the ETag of an earlier store, and 304 would then confirm a value that this one never had.
     const isSame = (each: Cursor): boolean =>
       current !== undefined && matches(each, current) && (header === "If-Match" || each.store === current.store);
@@ -77,7 +84,7 @@ export const conditionalReads: MiddlewareHandler<{ Bindings: Context["env"] }> =
   // The new response inherits the headers, which for a stream include its framing.
   c.header("Transfer-Encoding", undefined);
   if (hasFailed) {
-    const reason = current === undefined ? "this route has no ETag" : `the current ETag is ${etagOf(current)}`;
+    const reason = etag === null ? "this route has no ETag" : `the current ETag is ${etag}`;
     throw (
       (current && foreignTags(c, current.store)) ??
       new Refusal("condition-failed", `If-Match: ${reason}; read without If-Match`)

@@ -2,8 +2,8 @@
 import { z } from "zod";
 import { excerpt } from "../../core/spelling.ts";
 import { serviceLimits } from "../../machines/service/calls.ts";
-import type { Found, Query } from "../../machines/service/state.ts";
-import type { Gateway, ReadOptions } from "../gateway/gateway.ts";
+import { revisionOf } from "../gateway/cursor.ts";
+import type { KeyQuery, Page, Store, StoreReadOptions } from "../gateway/store.ts";
 import { Refusal } from "../refusal.ts";
 import type { Context } from "./api.ts";
 import { bytesIn } from "./body-budget.ts";
@@ -34,20 +34,16 @@ const range = {
 };
 
 const page = {
-  revision: revision.describe("The revision of the store as it was read."),
+  revision: revision.describe("The revision of the store as it was read, or the sum of those of several ranges."),
   next: z.string().nullable().describe("The first key that did not fit, or null on the last page."),
 };
 
-const rangeOf = (asked: z.output<z.ZodObject<typeof range>>, values: boolean): Query => {
+const rangeOf = (asked: z.output<z.ZodObject<typeof range>>, values: boolean): KeyQuery => {
   const { prefix = "", from = "", to = null, limit } = asked;
   return { type: "range", prefix, from, to, limit, values };
 };
 
-/** A page includes the store's revision, so its ETag changes with every write. */
-const pageOf = (c: Context, found: Found, content: object): Response =>
-  c.json({ revision: found.revision, ...content, next: found.next }, 200, { ETag: etagOf(found) });
-
-export const addReads = ({ api, bodyBudget }: HttpServer, gateway: Gateway): void => {
+export const addReads = ({ api, bodyBudget }: HttpServer, store: Store): void => {
   const common = {
     method: "get",
     role: "read",
@@ -55,10 +51,14 @@ export const addReads = ({ api, bodyBudget }: HttpServer, gateway: Gateway): voi
     refusals: ["gone", "too-large", "unavailable"],
   } as const;
 
-  const read = async (c: Context, query: Query, asked: ReadOptions): Promise<Found> => {
-    const found = await gateway.read(query, asked);
+  /** A page includes the revision of its ranges, so its ETag changes with every write to them. */
+  const pageOf = (c: Context, { position, next }: Page, content: object): Response =>
+    c.json({ revision: revisionOf(position), ...content, next }, 200, { ETag: `"${store.textOf(position)}"` });
+
+  const read = async (c: Context, query: KeyQuery, asked: StoreReadOptions): Promise<Page> => {
+    const found = await store.read(query, asked);
     c.header("Paxbench-Replica", String(found.replica));
-    setCursorHeaders(c, found);
+    setCursorHeaders(c, store, found.position);
     c.header("Cache-Control", "no-store");
     bodyBudget.take(c, bytesIn(found.entries));
     return found;
@@ -78,10 +78,10 @@ export const addReads = ({ api, bodyBudget }: HttpServer, gateway: Gateway): voi
       refusals: ["not-found", ...common.refusals],
     },
     async (c, { name, query }) => {
-      const { entries, store } = await read(c, { type: "get", keys: [keyOf(name)] }, query);
+      const { entries, position } = await read(c, { type: "get", keys: [keyOf(name)] }, query);
       const found = entries[0]!;
       if (found.value === null) throw new Refusal("not-found", `no key ${excerpt(name)}; PUT writes one`);
-      c.header("ETag", etagOf({ revision: found.revision, store }));
+      c.header("ETag", etagOf({ revision: found.revision, store: position.get(store.rangeOf(name))!.store }));
       c.header("Accept-Ranges", "none");
       if (!query.raw) return c.json(entryOf(found));
       return c.body(found.value as Uint8Array<ArrayBuffer>, 200, { "Content-Type": "application/octet-stream" });
@@ -92,7 +92,7 @@ export const addReads = ({ api, bodyBudget }: HttpServer, gateway: Gateway): voi
     {
       ...common,
       path: "/v1/kv",
-      summary: "Read several keys, or a range of keys in order, as they were at one moment",
+      summary: "Read several keys, or a range of keys in order, as they were at one moment in each partition",
       query: {
         key: z
           .union([z.string(), z.array(z.string()).max(maxKeys)])
@@ -107,7 +107,7 @@ export const addReads = ({ api, bodyBudget }: HttpServer, gateway: Gateway): voi
       const { key, prefix, from, to } = query;
       if (key !== undefined && (prefix ?? from ?? to) !== undefined)
         throw new Refusal("bad-request", "query: allowed: key, or prefix, from and to; not both");
-      const asked: Query = key === undefined ? rangeOf(query, true) : { type: "get", keys: [key].flat().map(keyOf) };
+      const asked: KeyQuery = key === undefined ? rangeOf(query, true) : { type: "get", keys: [key].flat().map(keyOf) };
       const found = await read(c, asked, query);
       if (key !== undefined && found.next !== null) {
         const fitting = `only the first ${found.entries.length} keys fit`;

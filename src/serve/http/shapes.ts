@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { z } from "zod";
 import { excerpt, parseWhole } from "../../core/spelling.ts";
 import { serviceLimits, type Cursor, type Entry } from "../../machines/service/calls.ts";
-import { parseCursor } from "../gateway/cursor.ts";
+import { parseCursor, parsePosition, type Position } from "../gateway/cursor.ts";
 import { Refusal } from "../refusal.ts";
 
 /** The limit for a key or a topic's name, in bytes. */
@@ -29,9 +29,10 @@ export const keyField = z
   .meta({ type: "string" });
 
 /** A cursor in a URL or a header. A plain revision may be spelled like any other number. */
-export const cursor = z.string().transform((text, context): Cursor => {
+export const cursor = z.string().transform((text, context): Cursor | Position => {
   const plain = /\.\d*[1-9]/.test(text) ? undefined : parseWhole(text);
-  const parsed = plain === undefined ? parseCursor(text.replace(/^"(.*)"$/, "$1")) : { revision: plain, store: 0 };
+  const bare = text.replace(/^"(.*)"$/, "$1");
+  const parsed = plain === undefined ? (parseCursor(bare) ?? parsePosition(bare)) : { revision: plain, store: 0 };
   if (parsed !== undefined) return parsed;
   context.addIssue({ code: "custom", message: "allowed: a revision, an event's id, or a Paxbench-Cursor header" });
   return z.NEVER;

@@ -3,10 +3,11 @@ import { upgradeWebSocket } from "@hono/node-server";
 import { streamSSE } from "hono/streaming";
 import type { WebSocket } from "ws";
 import { z } from "zod";
+import type { RangeId } from "../../core/ranges.ts";
 import { isForeign, type Change, type Cursor } from "../../machines/service/calls.ts";
 import type { Batch, Changes } from "../gateway/changes.ts";
-import { gone, otherStore, unknownRevision } from "../gateway/cursor.ts";
-import type { Gateway } from "../gateway/gateway.ts";
+import { cursorsFor, gone, otherStore, unknownRevision, type Position } from "../gateway/cursor.ts";
+import type { Store } from "../gateway/store.ts";
 import { Refusal } from "../refusal.ts";
 import { checked, isEventSource, type Context } from "./api.ts";
 import { submit, done, writing } from "./calls.ts";
@@ -29,12 +30,18 @@ const closing = { goingAway: 1001, gone: 4410 };
 
 type Subscribe = (signal: AbortSignal) => AsyncIterable<Batch>;
 
+/** The changes that a subscriber wants, and the ranges in which they can occur. */
+interface Selection {
+  readonly ranges: readonly RangeId[];
+  readonly wanted: (change: Change) => boolean;
+}
+
 /** Publishes messages from a WebSocket atomically. Throws a `Refusal`. */
 type Publish = (values: readonly Uint8Array[]) => Promise<unknown>;
 
 const isSocket = (c: Context): boolean => c.env.outgoing === undefined;
 
-export const addStreams = ({ api, guard, bodyBudget }: HttpServer, gateway: Gateway, changes: Changes): void => {
+export const addStreams = ({ api, guard, bodyBudget }: HttpServer, store: Store, changes: Changes): void => {
   const common = {
     method: "get",
     role: "read",
@@ -49,25 +56,47 @@ export const addStreams = ({ api, guard, bodyBudget }: HttpServer, gateway: Gate
     token: z.string().optional().describe("The access token, because EventSource and WebSocket cannot set a header."),
   };
 
-  /** Returns the cursor that the subscription continues after. Throws a `Refusal`. */
-  const startOf = async (c: Context, given: Cursor | undefined): Promise<Cursor> => {
+  /** Returns the cursor that a subscription to the range continues after. Throws a `Refusal`. */
+  const startIn = async (range: RangeId, asked: Cursor | undefined, mayBeTyped: boolean): Promise<Cursor> => {
+    const gateway = store.ranges[range]!;
+    if (asked === undefined) return gateway.latest();
+    const isKnown = asked.revision <= gateway.seen.revision && !isForeign(asked, gateway.seen.store);
+    const latest = isKnown ? gateway.seen : await gateway.latest();
+    if (isForeign(asked, latest.store)) throw otherStore(asked);
+    if (asked.revision > latest.revision)
+      throw mayBeTyped && asked.store === 0 ? unknownRevision(asked.revision, latest.revision) : otherStore(asked);
+    changes.requireKept(range, asked.revision);
+    return { revision: asked.revision, store: latest.store };
+  };
+
+  /** Throws a `Refusal`. */
+  const startOf = async (
+    c: Context,
+    given: Cursor | Position | undefined,
+    ranges: readonly RangeId[],
+  ): Promise<Position> => {
     const last = c.req.header("Last-Event-ID") || undefined;
     if (last === goneId) throw gone("this subscription has ended with the error gone");
     const asked = last === undefined ? given : checked("Last-Event-ID", last, cursor);
-    if (asked === undefined) return gateway.latest();
-    const isKnown = asked.revision <= gateway.seen.revision && !isForeign(asked, gateway.seen.store);
-    const { revision: latest, store } = isKnown ? gateway.seen : await gateway.latest();
-    if (isForeign(asked, store)) throw otherStore(asked);
-    if (asked.revision > latest) {
-      const isTyped = last === undefined && asked.store === 0 && !isSocket(c) && !isEventSource(c);
-      throw isTyped ? unknownRevision(asked.revision, latest) : otherStore(asked);
-    }
-    changes.requireKept(asked.revision);
-    return { revision: asked.revision, store };
+    const cursors = cursorsFor(asked, ranges, store.ranges.length);
+    const unnamed = ranges.find((range) => !cursors.has(range));
+    if (asked !== undefined && unnamed !== undefined)
+      throw new Refusal(
+        "bad-request",
+        `after: the cursor does not cover range ${unnamed}; allowed: an event's id, or the Paxbench-Cursor of a read of the same keys`,
+      );
+    const mayBeTyped = last === undefined && !isSocket(c) && !isEventSource(c);
+    const starts = await Promise.all(ranges.map((range) => startIn(range, cursors.get(range), mayBeTyped)));
+    return new Map(ranges.map((range, index) => [range, starts[index]!]));
   };
 
-  const open = async (c: Context, given: Cursor | undefined, wanted: (change: Change) => boolean, publish: Publish) => {
-    const after = await startOf(c, given).catch((error: unknown) => {
+  const open = async (
+    c: Context,
+    given: Cursor | Position | undefined,
+    { ranges, wanted }: Selection,
+    publish: Publish,
+  ) => {
+    const after = await startOf(c, given, ranges).catch((error: unknown) => {
       // A browser does not show why a WebSocket was refused, so a WebSocket gets this error as an event.
       if (isSocket(c) && error instanceof Refusal && error.reason === "gone") return error;
       throw error;
@@ -78,8 +107,10 @@ export const addStreams = ({ api, guard, bodyBudget }: HttpServer, gateway: Gate
       if (after instanceof Refusal) throw after;
       return changes.subscribe(after, wanted, quiet, signal);
     };
-    if (!isSocket(c)) return serverSent(c, subscribe);
-    return upgradeWebSocket(c, { onOpen: (_, { raw }) => void overSocket(raw as WebSocket, subscribe, publish) });
+    if (!isSocket(c)) return serverSent(c, store, subscribe);
+    return upgradeWebSocket(c, {
+      onOpen: (_, { raw }) => void overSocket(raw as WebSocket, store, subscribe, publish),
+    });
   };
 
   api.add(
@@ -94,7 +125,8 @@ export const addStreams = ({ api, guard, bodyBudget }: HttpServer, gateway: Gate
         throw new Refusal("bad-request", "query: allowed: key or prefix, not both");
       const wanted = (change: Change): boolean =>
         change.type !== "message" && (key === undefined ? change.key.startsWith(prefix ?? "") : change.key === key);
-      return open(c, after, wanted, async () => {
+      const ranges = key === undefined ? store.rangesOf(prefix ?? "") : [store.rangeOf(key)];
+      return open(c, after, { ranges, wanted }, async () => {
         throw new Refusal("bad-request", "a watch takes no messages; write with PUT /v1/kv/{key}");
       });
     },
@@ -110,10 +142,10 @@ export const addStreams = ({ api, guard, bodyBudget }: HttpServer, gateway: Gate
     (c, { name, query }) => {
       const key = keyOf(name);
       const wanted = (change: Change): boolean => change.type === "message" && change.key === key;
-      return open(c, query.after, wanted, async (values) => {
+      return open(c, query.after, { ranges: [store.rangeOf(key)], wanted }, async (values) => {
         guard.require(c, "write");
         const steps = values.map((value) => ({ type: "publish", key, value }) as const);
-        return done(await gateway.call({ idempotency: null, conditions: [], steps }));
+        return done(await store.call({ idempotency: null, conditions: [], steps }));
       });
     },
   );
@@ -128,7 +160,7 @@ export const addStreams = ({ api, guard, bodyBudget }: HttpServer, gateway: Gate
       answer: z.object({ topic: z.string(), revision }),
     },
     async (c, { name, query, bytes }) => {
-      const answer = await submit(c, { gateway, bodyBudget }, query.replica, [
+      const answer = await submit(c, { store, bodyBudget }, query.replica, [
         { type: "publish", key: name, value: bytes },
       ]);
       return c.json({ topic: name, revision: answer.revision });
@@ -136,7 +168,7 @@ export const addStreams = ({ api, guard, bodyBudget }: HttpServer, gateway: Gate
   );
 };
 
-const serverSent = (c: Context, subscribe: Subscribe): Response =>
+const serverSent = (c: Context, store: Store, subscribe: Subscribe): Response =>
   streamSSE(c, async (stream) => {
     const left = new AbortController();
     const leave = (): void => {
@@ -148,7 +180,7 @@ const serverSent = (c: Context, subscribe: Subscribe): Response =>
     else c.env.outgoing!.once("close", leave);
     try {
       for await (const batch of subscribe(left.signal)) {
-        const events = batchAsServerSent(batch);
+        const events = batchAsServerSent(batch, store);
         await stream.write(events.length === 1 ? events[0]! : Buffer.concat(events));
       }
     } catch (error) {
@@ -157,7 +189,7 @@ const serverSent = (c: Context, subscribe: Subscribe): Response =>
     }
   });
 
-const overSocket = async (socket: WebSocket, subscribe: Subscribe, publish: Publish): Promise<void> => {
+const overSocket = async (socket: WebSocket, store: Store, subscribe: Subscribe, publish: Publish): Promise<void> => {
   const left = new AbortController();
   socket.once("close", () => left.abort());
   /** Resolves when the operating system has accepted all messages. */
@@ -187,7 +219,7 @@ const overSocket = async (socket: WebSocket, subscribe: Subscribe, publish: Publ
   };
   socket.on("message", (data: Buffer) => waiting.push(data) === 1 && void publishWaiting());
   try {
-    for await (const batch of subscribe(left.signal)) await send(batchAsMessages(batch));
+    for await (const batch of subscribe(left.signal)) await send(batchAsMessages(batch, store));
     socket.close(closing.goingAway);
   } catch (error) {
     await sendError(error);

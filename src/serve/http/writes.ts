@@ -2,7 +2,7 @@
 import { z } from "zod";
 import type { Condition, Entry, Step } from "../../machines/service/calls.ts";
 import { fields } from "../../text/shaped.ts";
-import type { Gateway } from "../gateway/gateway.ts";
+import type { Store } from "../gateway/store.ts";
 import type { Context } from "./api.ts";
 import { submit, writing } from "./calls.ts";
 import { conditionalHeaders, preconditionsOf } from "./preconditions.ts";
@@ -43,12 +43,12 @@ const stepOf = (given: z.infer<typeof step>): Step => {
 
 const writtenOf = (result: Entry): z.infer<typeof written> => ({ key: result.key, revision: result.revision });
 
-export const addWrites = ({ api, bodyBudget }: HttpServer, gateway: Gateway): void => {
-  const store = { gateway, bodyBudget };
+export const addWrites = ({ api, bodyBudget }: HttpServer, store: Store): void => {
+  const context = { store, bodyBudget };
   const headers = { ...writing.headers, ...conditionalHeaders };
   const ofKey = { ...writing, method: "post", headers } as const;
   const one = async (c: Context, first: number | undefined, only: Step, more: Condition[] = []): Promise<Entry> =>
-    (await submit(c, store, first, [only], [...preconditionsOf(c, only.key), ...more])).results[0]!;
+    (await submit(c, context, first, [only], [...preconditionsOf(c, only.key), ...more])).results[0]!;
 
   api.add(
     { ...ofKey, method: "put", path: "/v1/kv/{key}", summary: "Write a key", bytes: true, answer: written },
@@ -127,7 +127,7 @@ export const addWrites = ({ api, bodyBudget }: HttpServer, gateway: Gateway): vo
     },
     async (c, { query, body }) => {
       const steps = body.entries.map((each) => stepOf({ op: "put", ...each }));
-      return c.json({ revision: (await submit(c, store, query.replica, steps)).revision });
+      return c.json({ revision: (await submit(c, context, query.replica, steps)).revision });
     },
   );
 
@@ -146,7 +146,7 @@ export const addWrites = ({ api, bodyBudget }: HttpServer, gateway: Gateway): vo
       }),
     },
     async (c, { query, body }) => {
-      const answer = await submit(c, store, query.replica, body.do.map(stepOf), body.if.map(conditionOf));
+      const answer = await submit(c, context, query.replica, body.do.map(stepOf), body.if.map(conditionOf));
       return c.json({ revision: answer.revision, results: answer.results.map(entryOf) });
     },
   );
