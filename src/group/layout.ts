@@ -11,8 +11,9 @@ export interface Partitioning {
   readonly splits: readonly string[];
   /** If this is true, each partition has nodes of its own. Otherwise all share the same nodes. */
   readonly spread: boolean;
-  /** The number of the manager's replicas. */
+  /** The number of the manager's replicas, and how many of them, the last ones, begin as spares. The default is none. */
   readonly managers: number;
+  readonly managerSpares?: number | undefined;
   /** A range moves in parts of this many bytes. The default is 256 KiB. */
   readonly partBytes?: number | undefined;
 }
@@ -46,7 +47,7 @@ export class Layout {
 
   constructor(shape: ClusterShape) {
     const { replicas, spares = 0, initialLeader, partitioning } = shape;
-    const { splits = [], spread = false, managers = 0 } = partitioning ?? {};
+    const { splits = [], spread = false, managers = 0, managerSpares = 0 } = partitioning ?? {};
     const members = replicas - spares;
     const count = splits.length + 1;
     const firstManager = nodeCountOf(shape) - managers;
@@ -58,7 +59,11 @@ export class Layout {
       ...(partitioning && { ranges: { count, first } }),
     }));
     if (partitioning !== undefined)
-      groups.push({ nodes: numbers(firstManager, managers), members: firstReplicas(managers), initialLeader: 0 });
+      groups.push({
+        nodes: numbers(firstManager, managers),
+        members: firstReplicas(managers - managerSpares),
+        initialLeader: 0,
+      });
     this.groups = groups;
     this.manager = partitioning === undefined ? null : count;
     this.ranges = count;

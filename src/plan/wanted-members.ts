@@ -2,19 +2,45 @@
 import { capabilitiesOf } from "../core/capabilities.ts";
 import { UsageError } from "../core/errors.ts";
 import type { ReplicaId } from "../core/ids.ts";
+import type { GroupId } from "../group/spec.ts";
 import { loadProtocol } from "../plugins/modules.ts";
-import type { ClusterConfig } from "../runtime/processes/config.ts";
+import { groupIn, type ClusterConfig } from "../runtime/processes/config.ts";
+import { partitionOf } from "./cluster-file.ts";
 
 /** Computes the new members from the current ones. May throw a `UsageError`. */
 export type WantedMembers = (members: readonly ReplicaId[]) => readonly ReplicaId[];
 
 const forms = "list, add 3, remove 2, replace 2 3, or all members, such as 0,1,3";
 
+interface GroupFlags {
+  readonly cluster: string;
+  readonly partition: string | undefined;
+  readonly manager: boolean | undefined;
+}
+
+/** Returns the group that `--partition` or `--manager` names. May throw a `UsageError`. */
+export const wantedGroupOf = ({ cluster, partition, manager = false }: GroupFlags, config: ClusterConfig): GroupId => {
+  const { partitioning } = config;
+  if (partitioning === undefined) {
+    if (partition === undefined && !manager) return 0;
+    const flag = manager ? "--manager" : `--partition ${partition}`;
+    throw new UsageError(`${flag}: ${cluster} has no partitions; allowed: members without that flag`);
+  }
+  const last = partitioning.splits.length;
+  if (manager === (partition !== undefined))
+    throw new UsageError(
+      `members: each group of ${cluster} has members of its own; allowed: either --partition in 0..${last}, or --manager`,
+    );
+  return manager ? last + 1 : partitionOf(partition!, partitioning);
+};
+
 /** Returns null if the members should only be listed. May throw a `UsageError`. */
 export const wantedMembersOf = async (
   words: readonly string[],
-  { protocol, replicas }: Pick<ClusterConfig, "protocol" | "replicas">,
+  config: ClusterConfig,
+  group: GroupId,
 ): Promise<WantedMembers | null> => {
+  const { protocol, nodes: replicas } = groupIn(config, group);
   const refusal = (reason: string): UsageError => new UsageError(`members ${words.join(" ")}: ${reason}`);
   const verb = /^[a-z]/i.test(words[0] ?? "") ? words[0]!.toLowerCase() : null;
   if (words.length === 0 || (verb === "list" && words.length === 1)) return null;

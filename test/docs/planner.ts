@@ -7,7 +7,7 @@ import commands from "../../src/cli/commands/index.ts";
 import { oneLine } from "../../src/cli/errors.ts";
 import { parseSettings } from "../../src/core/option.ts";
 import { readCluster } from "../../src/plan/cluster-file.ts";
-import { wantedMembersOf } from "../../src/plan/wanted-members.ts";
+import { wantedGroupOf, wantedMembersOf } from "../../src/plan/wanted-members.ts";
 import { protocolSuite } from "../../src/testing/suite.ts";
 import { root } from "./markdown.ts";
 
@@ -22,7 +22,14 @@ const planned = new Error("the command has been planned");
 
 interface Parsed {
   readonly argv: string[];
-  readonly flags: { cluster: string; protocol: string; only: string; set: string[] };
+  readonly flags: {
+    cluster: string;
+    partition: string;
+    manager: boolean;
+    protocol: string;
+    only: string;
+    set: string[];
+  };
 }
 
 /** Runs the command in this process, without output. With `parseOnly` it returns the parsed flags and arguments. */
@@ -45,7 +52,8 @@ const plan = async (name: string, words: readonly string[], parseOnly: boolean):
   if (parseOnly || readsResults(name, words)) return;
   // `members` and `test` begin their work without a handler for Ctrl-C, so their planning is repeated here.
   if (name === "members") {
-    await wantedMembersOf(argv, await readCluster(flags.cluster));
+    const cluster = await readCluster(flags.cluster);
+    await wantedMembersOf(argv, cluster, wantedGroupOf(flags, cluster));
   } else if (name === "test") {
     const suite = await protocolSuite(flags.protocol, { options: Object.fromEntries(parseSettings(flags.set)) });
     if (!suite.some((each) => each.name.includes(flags.only))) throw new UsageError(`--only ${flags.only}: no case`);

@@ -1,4 +1,4 @@
-/** `paxbench members`: shows or changes the members of a running cluster. */
+/** `paxbench members`: shows or changes the members of a running cluster, or of one of its groups. */
 import * as Args from "@oclif/core/args";
 import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../core/errors.ts";
@@ -14,6 +14,7 @@ export default class Members extends Command {
   static override examples = [
     "paxbench members --cluster cluster.yaml list",
     "paxbench members --cluster cluster.yaml replace 2 3",
+    "paxbench members --cluster partitioned.yaml --partition 1 replace 2 3",
   ];
   static override enableJsonFlag = true;
   static override strict = false;
@@ -24,6 +25,8 @@ export default class Members extends Command {
   };
   static override flags = {
     cluster: Flags.string({ required: true, helpValue: "FILE", description: "cluster file that the nodes use" }),
+    partition: Flags.string({ helpValue: "P", description: "show or change the members of this partition, from 0" }),
+    manager: Flags.boolean({ description: "show or change the members of the manager" }),
     force: Flags.boolean({
       description: "request the change even if no quorum is reachable, and wait for the missing replicas",
     }),
@@ -33,12 +36,13 @@ export default class Members extends Command {
   async run(): Promise<{ readonly replicas: readonly RunningReplica[] }> {
     const { argv, flags } = await this.parse(Members);
     const words = argv as string[];
-    const { wantedMembersOf } = await import("../../plan/wanted-members.ts");
+    const { wantedGroupOf, wantedMembersOf } = await import("../../plan/wanted-members.ts");
     const { readCluster } = await import("../../plan/cluster-file.ts");
     const config = await readCluster(flags.cluster);
-    const change = await wantedMembersOf(words, config);
+    const group = wantedGroupOf(flags, config);
+    const change = await wantedMembersOf(words, config, group);
     const { RunningMembers } = await import("../../runtime/processes/running-members.ts");
-    const running = new RunningMembers(config);
+    const running = new RunningMembers(config, group);
     try {
       let replicas = await running.look();
       if (change !== null) {

@@ -29,6 +29,7 @@ export const journalOwner = (
     manager: {
       ...recordsOf(managerProtocol),
       replicas: partitioning.managers,
+      spares: partitioning.managerSpares ?? 0,
       options: manager!.options as Values,
       chosen: manager!.chosen,
     },

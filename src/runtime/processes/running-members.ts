@@ -1,5 +1,5 @@
 /**
- * The connections of `paxbench members`: asks the replicas of a running cluster who the members are, and changes them.
+ * The connections of `paxbench members`: asks the replicas of one running group who the members are, and changes them.
  */
 import { UsageError } from "../../core/errors.ts";
 import {
@@ -11,13 +11,14 @@ import {
   type ReplicaSet,
 } from "../../core/ids.ts";
 import { missingQuorum, quorumsOf } from "../../faults/quorums.ts";
+import type { GroupId, NodeId } from "../../group/spec.ts";
 import { loadProtocol } from "../../plugins/modules.ts";
 import { Endpoint, type Address, type EndpointListener } from "../../transport/tcp/endpoint.ts";
 import type { Members } from "../../transport/replies.ts";
 import { LiveOperator } from "../coordinator/operator.ts";
 import { Waiter } from "../coordinator/waiter.ts";
 import type { ConfChangeRequest } from "../node/members.ts";
-import { addressesOf, operatorNode, type ClusterConfig } from "./config.ts";
+import { addressesOf, groupIn, operatorNode, type ClusterConfig } from "./config.ts";
 import { decodeReport, encodeControl } from "./control.ts";
 
 /** A reachable replica must report the members within this time. */
@@ -36,6 +37,9 @@ export interface RunningReplica {
 
 export class RunningMembers implements EndpointListener {
   readonly #config: ClusterConfig;
+  readonly #group: GroupId;
+  /** The node of each replica. */
+  readonly #nodes: readonly NodeId[];
   readonly #endpoint: Endpoint;
   readonly #waiter = new Waiter();
   readonly #missed = new Map<ReplicaId, string>();
@@ -45,21 +49,24 @@ export class RunningMembers implements EndpointListener {
   #members: Members | null = null;
   #operator: LiveOperator | null = null;
 
-  constructor(config: ClusterConfig) {
+  constructor(config: ClusterConfig, group: GroupId = 0) {
     const { fingerprint, replicas, secure } = config;
     this.#config = config;
+    this.#group = group;
+    this.#nodes = groupIn(config, group).nodes;
     this.#endpoint = new Endpoint(
       { self: operatorNode(config), addresses: addressesOf(config), replicas: replicas.length, fingerprint, secure },
       this,
     );
-    this.#endpoint.dial([...replicas.keys()]);
+    this.#endpoint.dial(this.#nodes);
   }
 
   /**
    * Resolves when every replica has reported the members or is unreachable. Throws a `UsageError` if none is reachable.
    */
   async look(): Promise<readonly RunningReplica[]> {
-    const { name, replicas } = this.#config;
+    const { name } = this.#config;
+    const replicas = this.#nodes.map((node) => this.#config.replicas[node]!);
     const allAnswered = (): boolean =>
       replicas.every((_, replica) => this.#heard.has(replica) || this.#missed.has(replica));
     await this.#waiter.until(allAnswered, statusTimeout);
@@ -76,17 +83,17 @@ export class RunningMembers implements EndpointListener {
 
   /** Returns why a change to these members has no reachable quorum, or null if it has one. Call `look` first. */
   async missingQuorum(members: ReplicaSet): Promise<string | null> {
-    const { protocol, protocolOptions, replicas } = this.#config;
-    const quorums = quorumsOf(await loadProtocol(protocol), replicas.length, protocolOptions);
+    const { protocol, options, nodes: replicas } = groupIn(this.#config, this.#group);
+    const quorums = quorumsOf(await loadProtocol(protocol), replicas.length, options);
     const reaches = replicas.map((_, replica) => this.#heard.get(replica) ?? null);
     return missingQuorum(quorums, this.#members!.members, members, reaches);
   }
 
   /** Resolves once these are the members. Call `look` first. */
   async change(members: ReplicaSet): Promise<void> {
-    const everyone = this.#config.replicas.map((_, replica) => replica);
+    const everyone = [...this.#nodes.keys()];
     const operator = new LiveOperator(everyone, this.#members!, requestTimeout, {
-      reachable: (replica) => this.#endpoint.linked(replica),
+      reachable: (replica) => this.#endpoint.linked(this.#nodes[replica]!),
       ask: (replica, change) => this.#send(replica, change),
       changeCompleted: () => this.#waiter.notify(),
     });
@@ -102,7 +109,8 @@ export class RunningMembers implements EndpointListener {
 
   // --- EndpointListener ---
 
-  linked(replica: number, up: boolean): void {
+  linked(node: NodeId, up: boolean): void {
+    const replica = this.#nodes.indexOf(node);
     if (up) {
       this.#missed.delete(replica); // It may have been starting, and its answer is worth waiting for.
       return this.#send(replica, null);
@@ -111,19 +119,20 @@ export class RunningMembers implements EndpointListener {
     this.#operator?.lost(replica);
   }
 
-  received(replica: number, bytes: Uint8Array, start: number, end: number): void {
+  received(node: NodeId, bytes: Uint8Array, start: number, end: number): void {
+    const replica = this.#nodes.indexOf(node);
     const report = decodeReport(bytes.subarray(start, end));
     if (report.type === "answered") this.#operator?.replied(report);
-    if (report.type !== "members") return;
+    if (report.type !== "members" || (report.group ?? 0) !== this.#group) return;
     // A report that the replica sends by itself does not name its links.
-    this.#heard.set(replica, report.reaches ?? this.#heard.get(replica) ?? firstReplicas(this.#config.replicas.length));
+    this.#heard.set(replica, report.reaches ?? this.#heard.get(replica) ?? firstReplicas(this.#nodes.length));
     if (report.changes >= (this.#members?.changes ?? 0)) this.#members = report;
     this.#operator?.membersChanged(report.members, report.changes);
     this.#waiter.notify();
   }
 
-  missed(replica: number, _: Address, reason: string): void {
-    this.#missed.set(replica, reason);
+  missed(node: NodeId, _: Address, reason: string): void {
+    this.#missed.set(this.#nodes.indexOf(node), reason);
     this.#waiter.notify();
   }
 
@@ -134,8 +143,8 @@ export class RunningMembers implements EndpointListener {
   // --- Helpers. ---
 
   #send(replica: ReplicaId, change: ConfChangeRequest | null): void {
-    const bytes = encodeControl({ type: "members", change });
-    this.#endpoint.frames(replica).push(bytes, bytes.length);
+    const bytes = encodeControl({ type: "members", change, group: this.#group });
+    this.#endpoint.frames(this.#nodes[replica]!).push(bytes, bytes.length);
     this.#endpoint.flush();
   }
 }

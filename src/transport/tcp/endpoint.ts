@@ -196,7 +196,7 @@ export class Endpoint {
     if (said === gateway) while (this.linked(from)) from++;
     const refusal =
       Buffer.compare(theirs, fingerprint) !== 0
-        ? "another cluster, protocol, option or version"
+        ? "another cluster, protocol, option, partitioning or version"
         : to !== self
           ? `this is node ${self}, not ${to}`
           : said <= self || said > gateway

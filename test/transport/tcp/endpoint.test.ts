@@ -173,7 +173,7 @@ describe("a peer that fails the handshake is disconnected with one log line, and
     [
       "another cluster",
       frame(hello({ fingerprint: new Uint8Array(fingerprintBytes) })),
-      /^log another cluster, protocol, option or version: closed$/,
+      /^log another cluster, protocol, option, partitioning or version: closed$/,
     ],
     ["a peer that expects another node", frame(hello({ to: 1 })), /^log this is node 0, not 1: closed$/],
     ["a node that says it is me", frame(hello({ from: 0 })), /^log node 0 has no business here: closed$/],
