@@ -17,7 +17,12 @@ export const partitionsOf = (
 ): Pick<RunResult, "partitioning" | "partitions"> => {
   const { typed, sites } = plan;
   if (plan.partitioning === undefined && typed.partitions === undefined) return {};
-  const { splits, spread, managers } = plan.partitioning ?? {
+  const {
+    splits,
+    spread,
+    managers,
+    managerSpares = 0,
+  } = plan.partitioning ?? {
     splits: [],
     spread: typed.spread === true,
     managers: parseWhole(typed["manager-replicas"] ?? "", 1) ?? plan.replicas,
@@ -49,7 +54,7 @@ export const partitionsOf = (
     };
   });
   const nodes = layout.sites.map((_, node) => layout.nameOf(node));
-  return { partitioning: { spread, managerReplicas: managers, splits, nodes }, partitions };
+  return { partitioning: { spread, managerReplicas: managers - managerSpares, splits, nodes }, partitions };
 };
 
 export const leadersOf = (elected: readonly Elected[], sites: readonly string[]): LeaderResult[] =>

@@ -49,7 +49,9 @@ export const partitioningOf = async (plan: Plan): Promise<Partitioning | undefin
   const workload = await loadWorkload(plan.workload.url);
   const workloadOptions = withFiles(workload, plan.workload.options);
   // A run has keys of its own, so even on a running cluster it chooses which of them go to which range.
-  return { splits: sampledSplits({ workload, workloadOptions, clients, sites, seed }, count), spread, managers };
+  const load = { workload, workloadOptions, clients, sites, seed };
+  const splits = sampledSplits(load, count, running && `${flag}, which has ${count} partitions`);
+  return { ...running, splits, spread, managers };
 };
 
 /** Throws a `UsageError` unless the protocol runs with these options on the manager's replicas. */

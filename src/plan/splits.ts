@@ -19,20 +19,20 @@ export interface SampledLoad {
 }
 
 /** Returns splits that give each range the same share of the workload's operations. May throw a `UsageError`. */
-export const sampledSplits = (load: SampledLoad, ranges: number): string[] => {
+export const sampledSplits = (load: SampledLoad, ranges: number, flag = `--partitions ${ranges}`): string[] => {
   const sample = sampleOf(load, Math.max(minSample, perRange * ranges));
   const weights = new Map<string, number>();
   for (const [key] of sample) weights.set(key!, (weights.get(key!) ?? 0) + 1);
   const { name } = load.workload;
   if (weights.size < ranges)
     throw new UsageError(
-      `--partitions ${ranges}: the clients of the workload ${name} use ${weights.size} ${weights.size === 1 ? "key" : "keys"} in ${sample.length} operations; allowed: at most as many partitions as keys`,
+      `${flag}: the clients of the workload ${name} use ${weights.size} ${weights.size === 1 ? "key" : "keys"} in ${sample.length} operations; allowed: at most as many partitions as keys`,
     );
   const splits = cut(weights, ranges);
   const spanning = sample.find((keys) => new Set(keys.map((key) => rangeOf(splits, key))).size > 1);
   if (spanning !== undefined)
     throw new UsageError(
-      `--partitions ${ranges}: the workload ${name} has transactions across ranges, such as one on ${[...new Set(spanning)].slice(0, 3).join(", ")}; allowed: operations within one range, and scans`,
+      `${flag}: the workload ${name} has transactions across ranges, such as one on ${[...new Set(spanning)].slice(0, 3).join(", ")}; allowed: operations within one range, and scans`,
     );
   return splits;
 };
