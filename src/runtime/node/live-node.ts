@@ -136,7 +136,7 @@ export class LiveNode implements NodeRole, ReplicaOwner {
         return this.runtime.report({ type: "started" });
       case phase.prepare:
         // The clients of this run did not exist before.
-        for (const replica of this.#replicas) replica.repeatHint();
+        for (const replica of this.#replicas) replica.repeatNotices();
         return;
       case phase.measure:
         this.work.open();

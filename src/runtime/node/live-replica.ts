@@ -155,7 +155,10 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
     } else if (peer >= 0) this.engine.link(peer, up, this.#runtime.now);
   }
 
-  repeatHint(): void {
+  /** Tells the loads again where requests should go. */
+  repeatNotices(): void {
+    if (this.members.changes > 0)
+      for (let load = 0; load < this.#loads; load++) this.#sendMembers(this.#nodeOfLoad(load));
     if (this.#hint !== null) this.hintRoute(this.#hint);
   }
 
