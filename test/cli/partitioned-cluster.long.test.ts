@@ -34,7 +34,7 @@ const paxbench = async (words: string) => {
     [launcher, ...words.split(" "), "--cluster", file, "--json", "--quiet"],
     folder,
   );
-  expect([code, stderr], stdout).toEqual([0, ""]);
+  expect([code, stderr], `${words}: ${stdout}`).toEqual([0, ""]);
   return JSON.parse(stdout);
 };
 const owners = async (words = "partitions") => (await paxbench(words)).ranges.map(({ partition }) => partition);
@@ -61,7 +61,8 @@ it("nothing is lost if all nodes are killed during a move, and again after it", 
     await start("replica 0", "replica 1", "replica 2", "manager 0");
     const keys = await keysOf(config);
     try {
-      for (const [key, value] of acknowledged) expect((await keys.get(key)) === value, key).toBe(true);
+      for (const [key, value] of acknowledged)
+        expect((await keys.get(key)) === value, `the value of ${key}`).toBe(true);
       for (let index = 0; index < 32; index++) {
         const [key, value] = [`${index % 8 === 0 ? "a" : "z"}-${round}-${index}`, `${index} `.padEnd(bytes, round)];
         await keys.put(key, value);
