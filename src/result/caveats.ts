@@ -13,13 +13,16 @@ export const isGeneratorLimited = ({ limit, warnings }: RunResult): boolean =>
 
 export const loadKeys: readonly string[] = ["clients", "rate"];
 
-/** Returns true if the run is a simulated step of rising load in which neither CPUs nor links have a finite capacity. */
+/** A sweep over one of these shows nothing unless something can saturate. */
+export const scalingKeys: readonly string[] = [...loadKeys, "partitions"];
+
+/** Returns true if the run is a simulated step of scaling in which neither CPUs nor links have a finite capacity. */
 export const cannotSaturate = ({ simulated, costs, links, faults, varied = {} }: RunResult): boolean =>
   simulated &&
   !costs &&
   links === undefined &&
   !faults?.injected.slow &&
-  loadKeys.some((key) => Object.hasOwn(varied, key));
+  scalingKeys.some((key) => Object.hasOwn(varied, key));
 
 /** Returns true for a live run of one of our protocols with V8 options and a scheduling policy that paxbench chose. */
 export const isTuned = ({ simulated, external, nonDefault }: RunResult): boolean =>

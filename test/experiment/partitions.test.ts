@@ -9,7 +9,8 @@ import { Route } from "../../src/client/route.ts";
 import { resultOf } from "../../src/experiment/outcome.ts";
 import { readResult } from "../../src/experiment/read-result.ts";
 import simulateTask from "../../src/experiment/simulate-task.ts";
-import { planSweep } from "../../src/experiment/sweep/plan.ts";
+import { capacityWarning } from "../../src/experiment/sweep/capacity.ts";
+import { planSweep, sweepJobs } from "../../src/experiment/sweep/plan.ts";
 import { recorderOf } from "../../src/measure/recording.ts";
 import { planOf, runsOf } from "../../src/plan/plan.ts";
 import { plainFigures } from "../../src/report/figures/figures.ts";
@@ -110,6 +111,7 @@ test("a sweep varies the partition flags", async () => {
     { spread: false, managers: 1 },
     { spread: true },
   ]);
+  expect(capacityWarning(sweepJobs({ points }))).toMatch(/^nothing can saturate in this sweep over partitions/);
   await expect(swept("partitions=2", "spread=maybe")).rejects.toThrow("--vary spread=maybe: allowed: true, false");
 });
 
