@@ -2,11 +2,15 @@
 import { capabilitiesOf } from "../core/capabilities.ts";
 import { hasReplica, millisecond, noReplicas, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { Protocol } from "../core/protocol.ts";
+import type { GroupId } from "../group/spec.ts";
 
 export type MaintenanceType = "transfer" | "snapshot";
 
-/** Asks a replica to transfer its leadership or to take a snapshot. */
-export type MaintenanceRequest = { readonly type: "transfer"; readonly to: ReplicaId } | { readonly type: "snapshot" };
+/** Asks a replica to transfer its leadership or to take a snapshot. By default it is the first one on its node. */
+export type MaintenanceRequest = { readonly group?: GroupId } & (
+  | { readonly type: "transfer"; readonly to: ReplicaId }
+  | { readonly type: "snapshot" }
+);
 
 /** A replica's reply to the request for a snapshot. */
 export interface SnapshotTaken {

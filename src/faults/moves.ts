@@ -1,6 +1,7 @@
 /** Asks the manager to move ranges, and records how long each move takes. The moves of one range run in order. */
 import { millisecond, type Micros } from "../core/ids.ts";
 import type { RangeId } from "../core/ranges.ts";
+import type { Layout } from "../group/layout.ts";
 import { decodeMap, isMoving, type MoveOrder, type RangeMap } from "../group/range-map.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
 
@@ -20,10 +21,9 @@ export interface Move {
 
 export interface MovesHost {
   readonly now: Micros;
-  /** The nodes of the manager. */
-  readonly managers: readonly NodeId[];
-  isUp(node: NodeId): boolean;
-  order(node: NodeId, order: MoveOrder): void;
+  readonly layout: Layout;
+  isRunning(node: NodeId): boolean;
+  orderMove(node: NodeId, order: MoveOrder): void;
 }
 
 type Entry = { -readonly [Key in keyof Move]: Move[Key] };
@@ -38,8 +38,8 @@ export class Moves {
   readonly #ordered = new Map<Entry, number>();
   #turn = 0;
 
-  constructor(ranges: number, host: MovesHost) {
-    this.map = decodeMap(null, ranges);
+  constructor(host: MovesHost) {
+    this.map = decodeMap(null, host.layout.ranges);
     this.#host = host;
   }
 
@@ -91,10 +91,11 @@ export class Moves {
       this.#ordered.delete(move);
       return true;
     }
-    const nodes = this.#host.managers.filter((node) => this.#host.isUp(node));
+    const { groups, manager } = this.#host.layout;
+    const nodes = groups[manager!]!.nodes.filter((node) => this.#host.isRunning(node));
     if (isMoving(entry) || this.#ordered.get(move) === entry.epoch || nodes.length === 0) return false;
     this.#ordered.set(move, entry.epoch);
-    this.#host.order(nodes[this.#turn % nodes.length]!, { range, to: target, epoch: entry.epoch });
+    this.#host.orderMove(nodes[this.#turn % nodes.length]!, { range, to: target, epoch: entry.epoch });
     return false;
   }
 }

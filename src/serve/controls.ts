@@ -81,12 +81,12 @@ export class Controls {
     this.#quorums = quorumsOf(protocol, replicas.length, config.protocolOptions);
     this.#operator = this.#newOperator(membersAtFirst({ replicas: replicas.length, spares: config.spares }).members);
     const cluster = { impose: this.#impose, setHealthy: () => {}, machines: nodes };
-    this.#faults = new SharedFaults({ steps: [], excludes }, new Layout(shapeOf(config)), cluster, {
+    this.#faults = new SharedFaults({ steps: [], excludes }, new Layout(shapeOf(config)), cluster, () => ({
       get wanted(): ReplicaSet {
         return monitor.members;
       },
       want: (to) => this.#change(to),
-    });
+    }));
     this.#faults.onFault = (fault) => monitor.overview.injecting(fault);
     this.#listen();
   }

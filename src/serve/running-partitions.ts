@@ -95,13 +95,13 @@ export class RunningPartitions {
   /** Resolves when the manager names the new owner. Rejects with a `UsageError` if the manager stops replying. */
   async move(range: RangeId, to: GroupId): Promise<void> {
     const links = this.#links;
-    const moves = new Moves(links.layout.ranges, {
+    const moves = new Moves({
       get now(): Micros {
         return performance.now() * 1000;
       },
-      managers: links.layout.groups.at(-1)!.nodes,
-      isUp: (node) => links.isResponsive(node),
-      order: (node, order) => links.send(node, { type: "move", order }),
+      layout: links.layout,
+      isRunning: (node) => links.isResponsive(node),
+      orderMove: (node, order) => links.send(node, { type: "move", order }),
     });
     moves.mapChanged(await this.#map());
     moves.want(range, to);

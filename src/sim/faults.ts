@@ -1,36 +1,65 @@
+import type { Operator } from "../client/operator.ts";
 import { capabilitiesOf } from "../core/capabilities.ts";
-import type { Micros, ReplicaId, ReplicaSet } from "../core/ids.ts";
+import type { Micros } from "../core/ids.ts";
 import { createRandom, type Random } from "../core/random.ts";
 import type { FaultEvent } from "../faults/bands.ts";
+import {
+  firstOn,
+  GroupSteps,
+  noteLink,
+  openChangesOf,
+  stepsOutcomeOf,
+  type GroupStepsHost,
+  type StepsOutcome,
+} from "../faults/group-steps.ts";
 import { Injector, type FaultHost } from "../faults/injector.ts";
-import { Maintenance, maintenanceOf, type MaintenanceHost, type MaintenanceRequest } from "../faults/maintenance.ts";
+import { lastFaultOf } from "../faults/liveness.ts";
+import { maintenanceOf, type MaintenanceRequest } from "../faults/maintenance.ts";
+import { Moves, orderInterval, type MovesHost } from "../faults/moves.ts";
+import { quorumsOf } from "../faults/quorums.ts";
 import type { Fault, MachineFault, Unsynced } from "../faults/scenario.ts";
+import type { Layout } from "../group/layout.ts";
+import type { MoveOrder } from "../group/range-map.ts";
+import type { GroupId, NodeId } from "../group/spec.ts";
 import type { Condition } from "../network/condition.ts";
+import { oneWay } from "../network/topology.ts";
 import type { Actor } from "./event-queue.ts";
 import { RareMessages, type Interruption } from "./interruption.ts";
-import { nodeEvent } from "./node-events.ts";
+import { eventFor, nodeEvent } from "./node-events.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import type { SimulationOutcome } from "./simulation.ts";
 import type { World } from "./world.ts";
 
 /** Injects a scenario's faults into nodes and links, and reports to each node what its connections would show it. */
-export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
-  readonly maintenance: Maintenance;
+export class SimulatedFaults implements Actor, FaultHost, GroupStepsHost, MovesHost {
+  readonly layout: Layout;
+  readonly groups: readonly GroupSteps[];
+  readonly moves: Moves;
   readonly #world: World;
   readonly #random: Random;
   readonly #injector: Injector;
   readonly #events: FaultEvent[] = [];
   /** The nodes that refused to restart, each with its reason. */
-  readonly #lost = new Map<ReplicaId, string>();
+  readonly #lost = new Map<NodeId, string>();
   /** When the measured window opens. */
   #opens: Micros = 0;
   /** When the pause of each paused node ends. */
-  readonly #paused = new Map<ReplicaId, Micros>();
+  readonly #paused = new Map<NodeId, Micros>();
+  #repeatsOrders = false;
 
   constructor(world: World) {
     this.#world = world;
-    const { seed, protocol, protocolOptions, replicas, requestTimeout } = world.settings;
-    this.maintenance = new Maintenance(this, maintenanceOf(protocol, replicas, protocolOptions, requestTimeout));
+    const { seed, protocol, scenario, measured = true, requestTimeout } = world.settings;
+    this.layout = world.layout;
+    this.groups = world.groups.map(
+      ({ id, spec }) =>
+        new GroupSteps(id, this, {
+          quorums: quorumsOf(spec.protocol, spec.nodes.length, spec.options),
+          maintenance: maintenanceOf(spec.protocol, spec.nodes.length, spec.options, requestTimeout),
+          measured: measured && scenario !== null,
+        }),
+    );
+    this.moves = new Moves(this);
     this.#random = createRandom(seed, "faults");
     this.#injector = new Injector(this, capabilitiesOf(protocol).excludes);
   }
@@ -44,33 +73,38 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
   }
 
   /** Returns the faults and their effects, with times from the opening of the measured window. */
-  get outcome(): Pick<
-    SimulationOutcome,
-    "faults" | "excluded" | "faultEvents" | "catchUps" | "changes" | "maintenance" | "lost"
-  > {
+  get outcome(): StepsOutcome &
+    Pick<SimulationOutcome, "faults" | "excluded" | "faultEvents" | "lost" | "moves" | "openChanges"> {
     const { injected: faults, excluded } = this.#injector;
-    const lost = Array.from(this.#lost, ([replica, reason]) => ({ replica, reason }));
-    const counted = <T extends { readonly from: Micros; readonly to: Micros }>(all: readonly T[] = []): T[] =>
-      all.map((each) => ({ ...each, from: each.from - this.#opens, to: each.to - this.#opens }));
-    const catchUps = counted(this.#world.catchUps?.all);
-    const changes = counted(this.#world.changes?.all);
-    const maintenance = counted(this.maintenance.all);
-    return { faults, excluded, faultEvents: this.#events, catchUps, changes, maintenance, lost };
+    const opens = this.#opens;
+    const end = {
+      loadEnd: opens + this.#world.settings.duration,
+      lastFault: opens + lastFaultOf(this.#events),
+      interrupted: false,
+    };
+    return {
+      faults,
+      excluded,
+      faultEvents: this.#events,
+      ...stepsOutcomeOf(this.groups, opens),
+      lost: Array.from(this.#lost, ([replica, reason]) => ({ replica, reason })),
+      moves: this.moves.all.map((move) => ({ ...move, from: move.from - opens, to: move.to - opens })),
+      openChanges: openChangesOf(this.groups, end, opens),
+    };
   }
 
-  /** Samples how far the first group's replicas have executed, to see when one has caught up. */
+  /** Samples how far the replicas have executed, to see when one has caught up. */
   sampleProgress(now: Micros): void {
-    const { catchUps, nodes, leader } = this.#world;
-    if (catchUps === null) return;
-    catchUps.leader = leader;
-    for (const { id, byGroup } of nodes.slice(0, this.replicas)) {
-      const { engine } = byGroup[0]!;
-      if (engine !== null) catchUps.executed(id, engine.executedCommands, now);
+    if (this.groups[0]!.catchUps === null) return;
+    for (const { id, replicas } of this.#world.nodes) {
+      const { engine, self } = replicas[0]!;
+      if (engine !== null) firstOn(this, id).steps.catchUps!.executed(self, engine.executedCommands, now);
     }
-    for (const [replica, until] of this.#paused) {
+    for (const [node, until] of this.#paused) {
       if (until > now) continue;
-      this.#paused.delete(replica);
-      catchUps.back(replica, now);
+      this.#paused.delete(node);
+      const { steps, replica } = firstOn(this, node);
+      steps.catchUps!.back(replica, now);
     }
   }
 
@@ -79,101 +113,102 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
   }
 
   /** Heals what the scenario has left broken, because the load is over. */
-  end(): void {
-    this.maintenance.end();
+  end(now: Micros): void {
+    for (const steps of this.groups) steps.end(now);
     this.#injector.end();
   }
 
-  // --- MaintenanceHost ---
+  // --- GroupStepsHost and MovesHost ---
 
   get now(): Micros {
     return this.#world.queue.now;
   }
 
-  isRunning(replica: ReplicaId): boolean {
-    return this.isUp(replica);
+  isRunning(node: NodeId): boolean {
+    return this.isUp(node);
   }
 
-  order(replica: ReplicaId, order: MaintenanceRequest): void {
+  isCut(from: NodeId, to: NodeId): boolean {
+    return this.#world.network.isCut(from, to);
+  }
+
+  order(node: NodeId, group: GroupId, order: MaintenanceRequest): void {
     const successor = order.type === "transfer" ? order.to : 0;
-    this.#world.queue.push(this.now, this.#node(replica), nodeEvent[order.type], successor);
+    this.#world.queue.push(this.now, this.#node(node), eventFor(group, nodeEvent[order.type]), successor);
+  }
+
+  orderMove(to: NodeId, order: MoveOrder): void {
+    const node = this.#node(to);
+    node.toAgent(this.now + oneWay(this.#world.settings.topology, 0, node.site), (agent) => agent.move(order));
+  }
+
+  operatorOf(group: GroupId): Operator {
+    return this.#world.operators[group]!.operator;
   }
 
   // --- FaultHost ---
-
-  get replicas(): number {
-    return this.#world.settings.replicas;
-  }
-
-  get leader(): ReplicaId {
-    return this.#world.leader ?? this.#world.settings.initialLeader;
-  }
-
-  get asked(): ReplicaId {
-    return this.#world.asked ?? this.leader;
-  }
 
   get healthy(): boolean {
     return this.#healthyFrom() <= this.#world.queue.now; // A pause may outlast the run.
   }
 
-  isUp(replica: ReplicaId): boolean {
-    return this.#node(replica).up;
+  isUp(id: NodeId): boolean {
+    return this.#node(id).up;
   }
 
-  crash(replica: ReplicaId, fate?: Unsynced): void {
-    const { nodes, network, load, operator } = this.#world;
-    const node = this.#node(replica);
+  crash(id: NodeId, fate?: Unsynced): void {
+    const { nodes, network, load } = this.#world;
+    const node = this.#node(id);
     node.crash(({ journal, group }) => {
       const lost = fate === undefined ? journal.unsynced : this.#lostInPowerCut(journal.atRisk, fate);
       if (lost > journal.unsynced) group.checks.recordsLost();
       return lost;
     });
-    this.maintenance.crashed(replica);
-    this.#world.catchUps?.down(replica, this.#world.queue.now);
-    for (const peer of this.#world.layout.peersOf(replica)) {
-      if (peer === replica) continue;
+    for (const { group, self } of node.replicas) this.groups[group.id]!.crashed(self);
+    for (const peer of this.#world.layout.peersOf(id)) {
+      if (peer === id) continue;
       // What the node has sent is on the wire and still arrives, but what was sent to it is lost.
-      network.breakSession(peer, replica);
-      this.#reportLink(peer, replica, false);
+      network.breakSession(peer, id);
+      this.#reportLink(peer, id, false);
     }
-    load.linked(replica, false);
-    operator.lost(replica);
+    load.linked(id, false);
+    // As in a live run, the operators know of a crash at once.
+    for (const { group, self } of node.replicas) this.operatorOf(group.id).lost(self);
     if (this.#world.layout.manager === null) return;
-    for (const other of nodes) other.toAgent(this.now, (agent) => agent.disconnected(replica));
+    for (const other of nodes) other.toAgent(this.now, (agent) => agent.disconnected(id));
   }
 
-  wipe(replica: ReplicaId): void {
-    this.#node(replica).wipe();
+  wipe(id: NodeId): void {
+    this.#node(id).wipe();
   }
 
-  damage(replica: ReplicaId): void {
-    this.#node(replica).damage(this.#random);
+  damage(id: NodeId): void {
+    this.#node(id).damage(this.#random);
   }
 
-  restart(replica: ReplicaId): void {
-    const { catchUps, queue, load } = this.#world;
-    const reason = this.#node(replica).refusal;
-    if (reason !== null) return void this.#lost.set(replica, reason);
-    this.#node(replica).start();
-    const { engine } = this.#node(replica).byGroup[0]!;
+  restart(id: NodeId): void {
+    const { queue, load } = this.#world;
+    const reason = this.#node(id).refusal;
+    if (reason !== null) return void this.#lost.set(id, reason);
+    this.#node(id).start();
+    const { engine, self } = this.#node(id).replicas[0]!;
     if (engine === null) return; // It became leader at once, and `crashNewLeader` has crashed it again.
     this.sampleProgress(queue.now);
-    catchUps?.restarted(replica, engine.executedCommands, queue.now);
-    for (const peer of this.#world.layout.peersOf(replica)) if (peer !== replica) this.#reportLink(peer, replica, true);
-    load.linked(replica, true);
+    firstOn(this, id).steps.catchUps?.restarted(self, engine.executedCommands, queue.now);
+    for (const peer of this.#world.layout.peersOf(id)) if (peer !== id) this.#reportLink(peer, id, true);
+    load.linked(id, true);
   }
 
-  injectAt(replica: ReplicaId, fault: MachineFault): void {
-    const node = this.#node(replica);
+  injectAt(id: NodeId, fault: MachineFault): void {
+    const node = this.#node(id);
     switch (fault.type) {
       case "crashBeforeSync":
         return node.crashBeforeSync(() => {
-          this.crash(replica);
+          this.crash(id);
           this.injected();
         });
       case "pause":
-        this.#paused.set(replica, Math.max(this.#world.queue.now + fault.for, this.#paused.get(replica) ?? 0));
+        this.#paused.set(id, Math.max(this.#world.queue.now + fault.for, this.#paused.get(id) ?? 0));
         return node.pause(fault.for);
       case "slow":
         return node.slow(fault.each);
@@ -185,46 +220,39 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
     }
   }
 
-  crashNewLeader(): void {
-    const nodes = this.#world.nodes.slice(0, this.replicas);
-    for (const [replica, node] of nodes.entries()) {
+  crashNewLeader(group: GroupId): void {
+    const nodes = this.groups[group]!.nodes.map((node) => this.#node(node));
+    for (const node of nodes) {
       node.crashOnceLeading(() => {
         for (const other of nodes) other.crashOnceLeading(null);
-        this.crash(replica);
+        this.crash(node.id);
         this.injected();
-      });
+      }, group);
     }
   }
 
-  get wantedMembers(): ReplicaSet {
-    return this.#world.operator.wanted;
+  move(range: number, to: GroupId): void {
+    this.moves.want(range, to);
+    if (!this.#repeatsOrders) this.#awaitRepeat();
   }
 
-  changeMembers(members: ReplicaSet): void {
-    this.#world.operator.want(members);
+  healMachines(nodes: readonly NodeId[]): void {
+    for (const node of nodes) this.#node(node).heal();
   }
 
-  move(range: number, to: number): void {
-    this.#world.operator.move(range, to);
-  }
-
-  healMachines(): void {
-    for (const node of this.#world.nodes) node.heal();
-  }
-
-  impair(from: ReplicaId, to: ReplicaId, change: Partial<Condition>): void {
-    const { network, catchUps, queue } = this.#world;
-    network.impair(from, to, change);
-    if (change.cut === true) catchUps?.cut(from, to, queue.now);
+  impair(from: NodeId, to: NodeId, change: Partial<Condition>): void {
+    this.#world.network.impair(from, to, change);
+    if (change.cut === true) noteLink(this, from, to, "cut");
   }
 
   /** If the link was cut, both ends see it go down and up again, which tells them that messages were lost. */
-  healLink(from: ReplicaId, to: ReplicaId): void {
-    const { network, catchUps, queue } = this.#world;
+  healLink(from: NodeId, to: NodeId): void {
+    const { network, queue } = this.#world;
     const wasCut = network.isCut(from, to);
     network.heal(from, to);
+    if (!this.layout.peersOf(from).includes(to)) return;
     this.sampleProgress(queue.now);
-    catchUps?.healed(from, to, queue.now);
+    noteLink(this, from, to, "healed");
     if (!wasCut) return;
     for (const [end, peer] of [
       [from, to],
@@ -246,6 +274,15 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
 
   // --- Helpers. ---
 
+  #awaitRepeat(): void {
+    this.#repeatsOrders = this.moves.open.length > 0;
+    const handle = (): void => {
+      this.moves.repeat();
+      this.#awaitRepeat();
+    };
+    if (this.#repeatsOrders) this.#world.queue.push(this.now + orderInterval, { handle }, 0);
+  }
+
   #lostInPowerCut(atRisk: number, fate: Unsynced): number {
     if (fate === "torn") return atRisk - this.#random.below(atRisk + 1);
     return fate === "lost" ? atRisk : 0;
@@ -254,7 +291,7 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
   #interruptRareMessages(interruption: Interruption): void {
     const { queue, network, nodes, hooks } = this.#world;
     const rare = new RareMessages(interruption);
-    for (const [receiver, node] of nodes.slice(0, this.replicas).entries()) {
+    for (const [receiver, node] of nodes.slice(0, this.#world.settings.replicas).entries()) {
       node.interrupts = (sender, type) => {
         const replica = interruption.victim === "sender" ? sender : receiver;
         if (!this.isUp(replica) || !rare.isDue(queue.now - this.#opens, sender, receiver, type)) return false;
@@ -268,9 +305,9 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
     }
   }
 
-  #reportLink(replica: ReplicaId, peer: ReplicaId, up: boolean): void {
+  #reportLink(id: NodeId, peer: NodeId, up: boolean): void {
     const { queue, network, nodes } = this.#world;
-    queue.push(queue.now + network.path(peer, replica).trip, nodes[replica]!, nodeEvent.link, peer, up ? 1 : 0);
+    queue.push(queue.now + network.path(peer, id).trip, nodes[id]!, nodeEvent.link, peer, up ? 1 : 0);
   }
 
   /** Returns when the last fault ends by itself, or Infinity if one lasts until it is healed. */
@@ -279,7 +316,7 @@ export class SimulatedFaults implements Actor, FaultHost, MaintenanceHost {
     return network.isHealthy ? Math.max(queue.now, ...nodes.map((node) => node.healthyFrom)) : Infinity;
   }
 
-  #node(replica: ReplicaId): SimulatedNode {
-    return this.#world.nodes[replica]!;
+  #node(id: NodeId): SimulatedNode {
+    return this.#world.nodes[id]!;
   }
 }

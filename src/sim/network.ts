@@ -16,7 +16,7 @@ export interface Link {
   session: number;
 }
 
-/** The directed links between the nodes of each group. A cut link loses what is in flight and what is sent later. */
+/** The directed links between the nodes. A cut link loses what is in flight and what is sent later. */
 export class Network {
   readonly #nodes: number;
   /** This is indexed by `from × nodes + to`, and has only the links that exist. */
@@ -34,7 +34,8 @@ export class Network {
       return new Path(trip, random, jitter, microsPerByte(topology, ...sites));
     };
     for (const from of layout.sites.keys()) {
-      for (const to of layout.peersOf(from)) {
+      for (const to of layout.sites.keys()) {
+        if (to !== from && !layout.areLinked(from, to)) continue;
         const path = recorded ? new RecordedPath(pathOf(from, to), random) : pathOf(from, to);
         if (path instanceof RecordedPath) this.#recorded.set(linkName(from, to), path);
         this.#links.set(from * this.#nodes + to, { path, session: 0 });

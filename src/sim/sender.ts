@@ -16,12 +16,12 @@ export class Sender {
   readonly #hasListeners: boolean;
 
   constructor(world: World, self: NodeId, recorder: Recorder) {
-    const { network, catchUps, hooks } = world;
+    const { network, steps, hooks } = world;
     this.#world = world;
     this.#self = self;
     this.#links = network.linksFrom(self);
     this.#recorder = recorder;
-    this.#hasListeners = catchUps !== null || hooks.sent !== undefined || hooks.trace !== undefined;
+    this.#hasListeners = steps[0]!.catchUps !== null || hooks.sent !== undefined || hooks.trace !== undefined;
   }
 
   send(to: NodeId, group: GroupId, frame: Slice): void {
@@ -29,7 +29,7 @@ export class Sender {
     const { path, session } = this.#links[to]!;
     const bytes = frame.end - frame.start;
     this.#recorder.sent(bytes);
-    if (this.#hasListeners) this.#notify(to, frame);
+    if (this.#hasListeners) this.#notify(to, group, frame);
     let copies: number = path.copies();
     // The contract promises that a forwarded command arrives at most once.
     if (copies > 1 && isForwarding(frame.bytes[frame.start])) copies = 1;
@@ -39,10 +39,11 @@ export class Sender {
       queue.push(path.arrival(queue.now, bytes), nodes[to]!, kind, this.#self, session, frame);
   }
 
-  #notify(to: NodeId, frame: Slice): void {
-    const { queue, catchUps, hooks } = this.#world;
+  #notify(to: NodeId, group: GroupId, frame: Slice): void {
+    const { queue, steps, hooks } = this.#world;
+    const { catchUps, nodes } = steps[group]!;
     const { bytes, start, end } = frame;
-    if (to < this.#world.settings.replicas) catchUps?.sent(this.#self, to, end - start, queue.now);
+    catchUps?.sent(nodes.indexOf(this.#self), nodes.indexOf(to), end - start, queue.now);
     hooks.sent?.(queue.now, this.#self, to, bytes.subarray(start, end));
     hooks.trace?.sent(queue.now, this.#self, to, queue.now + this.#links[to]!.path.trip, frame);
   }

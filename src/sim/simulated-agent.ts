@@ -1,6 +1,6 @@
 /**
  * Hosts the agent of one start of a simulated node. Its inputs go through the node's inbox, so it pauses and crashes with
- * the node. Like the links of clients, its links have the delays of the topology and are never cut.
+ * the node. Its links have the delays of the topology, and of their faults only cuts affect it.
  */
 import { Agent, agentInterval, type AgentHost } from "../client/agent.ts";
 import type { Micros } from "../core/ids.ts";
@@ -50,13 +50,14 @@ export class SimulatedAgent implements AgentHost {
   }
 
   send(to: NodeId, group: GroupId, request: Request): void {
-    const { queue, nodes, settings } = this.#world;
+    const { queue, nodes, network, settings } = this.#world;
+    if (network.isCut(this.#node.id, to)) return;
     const arrival = this.now + oneWay(settings.topology, this.#node.site, nodes[to]!.site);
     queue.push(arrival, nodes[to]!, eventFor(group, nodeEvent.request), 0, 0, request);
   }
 
   mapChanged(map: RangeMap): void {
-    this.#world.operator.moves.mapChanged(map);
+    this.#world.moves.mapChanged(map);
   }
 
   #awaitTick(): void {

@@ -6,7 +6,7 @@ import type { Agent } from "../client/agent.ts";
 import type { Micros } from "../core/ids.ts";
 import type { Random } from "../core/random.ts";
 import type { Slice } from "../core/slice.ts";
-import { replicaOn, type NodeId } from "../group/spec.ts";
+import { replicaOn, type GroupId, type NodeId } from "../group/spec.ts";
 import { Recorder } from "../measure/recorder.ts";
 import type { WorkDone } from "../measure/work.ts";
 import { nearestFirst } from "../network/topology.ts";
@@ -50,6 +50,8 @@ export class SimulatedNode implements Actor {
   /** The crash that follows the step in which a replica becomes leader, and whether the current step is that one. */
   #crashAsLeader: (() => void) | null = null;
   #isCrashDue = false;
+  /** The group whose leader is to crash. */
+  #awaitedLeader: GroupId = 0;
 
   constructor(world: World, id: NodeId) {
     const { scenario, sync, lostWithPower, costs } = world.settings;
@@ -122,16 +124,16 @@ export class SimulatedNode implements Actor {
     if (this.up) this.disk.beforeSync = crash;
   }
 
-  /** Calls `crash` right after the step in which the node becomes leader, even after a restart. Null cancels that. */
-  crashOnceLeading(crash: (() => void) | null): void {
+  /** Calls `crash` right after the step in which the node comes to lead the group, even after a restart. Null cancels that. */
+  crashOnceLeading(crash: (() => void) | null, group = 0): void {
+    this.#awaitedLeader = group;
     this.#crashAsLeader = crash;
     this.disk.syncsLater = crash !== null;
     if (crash === null) this.#isCrashDue = false;
   }
 
-  /** The first group's replica calls this. */
-  becameLeader(): void {
-    this.#isCrashDue = this.#crashAsLeader !== null;
+  becameLeader(group: GroupId): void {
+    if (group === this.#awaitedLeader) this.#isCrashDue = this.#crashAsLeader !== null;
   }
 
   /** Empties the journals. The node must be down. */

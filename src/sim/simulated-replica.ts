@@ -20,6 +20,7 @@ import type { Request } from "../core/request.ts";
 import { Slice } from "../core/slice.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { EngineHost } from "../engine/host.ts";
+import type { GroupSteps } from "../faults/group-steps.ts";
 import { incarnationName, type NodeSettings } from "../group/replica.ts";
 import { replicaOn } from "../group/spec.ts";
 import { oneWay } from "../network/topology.ts";
@@ -38,6 +39,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   readonly node: SimulatedNode;
   timers: Timers;
   readonly #world: World;
+  readonly #steps: GroupSteps;
   readonly #turn: Turn | null;
   /** The replica of this group on each node, or -1. */
   readonly #replicaOn: readonly ReplicaId[];
@@ -47,6 +49,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
     const { trace, coverage } = world.hooks;
     super(group, self, node.disk.createJournal(), { clock: world.queue, trace, coverage, work: node.turn?.work });
     this.#world = world;
+    this.#steps = world.steps[group.id]!;
     this.node = node;
     this.#turn = node.turn;
     this.journals = node.journals;
@@ -107,7 +110,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   }
 
   sendReply(client: number, sequence: number, result: OperationResult | null, header?: ResponseHeader): void {
-    if (client === operatorNumber) this.#world.operator.replyFrom(this, sequence, result);
+    if (client === operatorNumber) this.#world.operators[this.group.id]!.replyFrom(this, sequence, result);
     else if (client >= firstAgent) this.#replyToAgent(client, sequence, result);
     else this.#world.load.replyFrom(this, client, sequence, result, header);
   }
@@ -173,13 +176,13 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   }
 
   override membersChanged(members: ReplicaSet, change: number): void {
-    const { hooks, queue, load, operator } = this.#world;
+    const { hooks, queue, load, operators } = this.#world;
     super.membersChanged(members, change);
     hooks.changed?.(queue.now, this.self);
     if (hasReplica(members, this.self)) return;
     // A removed replica will not learn the outcome of the requests that it has taken in, so their clients must move on.
     load.sendMembers(this);
-    operator.sendMembers(this);
+    operators[this.group.id]!.sendMembers(this);
   }
 
   override noted(note: Note, value: number | undefined): void {
@@ -188,10 +191,9 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
     this.node.recorder.noted(note, value);
     if (note !== "leader") return;
     world.leaderHistory.led(this.group.id, this.self, world.queue.now);
+    this.#steps.led(this.self);
+    this.node.becameLeader(this.group.id);
     if (this.group.id > 0) return;
-    world.leader = this.self;
-    world.maintenance.led(this.self);
-    this.node.becameLeader();
     world.hooks.led?.(world.queue.now, this.self);
   }
 
@@ -199,7 +201,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
 
   #request(engine: Engine, request: Request, now: Micros): void {
     const { queue, settings } = this.#world;
-    if (this.group.id === 0) this.#world.asked = this.self;
+    this.#steps.lastAsked = this.self;
     this.trace?.received(queue.now, this.self, request);
     this.#turn?.requested(request);
     if (settings.gather !== undefined) {
@@ -211,8 +213,9 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   }
 
   #replyToAgent(client: number, sequence: number, result: OperationResult | null): void {
-    const { queue, nodes, settings } = this.#world;
+    const { queue, nodes, network, settings } = this.#world;
     const node = nodes[nodeOfAgent(client)]!;
+    if (network.isCut(this.node.id, node.id)) return;
     const delay = Math.max(oneWay(settings.topology, this.node.site, node.site), 1);
     node.toAgent(queue.now + delay, (agent) => agent.reply(this.group.id, client, sequence, result));
   }
@@ -223,7 +226,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
     for (const { length } of records) this.#turn?.work.persisted(length);
     this.journal.rewrite(records);
     const bytes = records.reduce((sum, { length }) => sum + length, 0);
-    this.#world.maintenance.snapshotTaken(this.self, { bytes, journal: "compacted" });
+    this.#steps.maintenance.snapshotTaken(this.self, { bytes, journal: "compacted" });
   }
 
   #createTimers(): Timers {

@@ -12,13 +12,11 @@ import { hasReplica, membersOf, second, sizeOf, type Micros, type ReplicaId, typ
 import type { Status } from "../core/protocol.ts";
 import { createRandom } from "../core/random.ts";
 import type { FaultEvent } from "../faults/bands.ts";
-import { CatchUps, type CatchUp } from "../faults/catch-ups.ts";
-import { Changes, type Change } from "../faults/changes.ts";
+import type { GroupSteps, StepsOutcome } from "../faults/group-steps.ts";
 import { changeLimit, type OpenChange } from "../faults/liveness.ts";
-import type { Maintenance, MaintenanceStep } from "../faults/maintenance.ts";
-import type { Move } from "../faults/moves.ts";
+import type { Move, Moves } from "../faults/moves.ts";
 import { Recovery } from "../faults/recovery.ts";
-import type { FaultCounts } from "../faults/scenario.ts";
+import type { FaultCounts, Scope } from "../faults/scenario.ts";
 import { clusterVerdict, type GroupState } from "../group/checks.ts";
 import { Layout } from "../group/layout.ts";
 import { LeaderHistory, type Elected } from "../measure/leaders.ts";
@@ -38,7 +36,7 @@ import { usageMeter, type SimulatedUsage } from "./usage.ts";
 import type { SimulationHooks, SimulationSettings, World } from "./world.ts";
 
 /** Usage is that of the measured window, and times count from its opening. Replicas are those of the first group. */
-export interface SimulationOutcome extends SimulatedUsage {
+export interface SimulationOutcome extends SimulatedUsage, StepsOutcome {
   readonly recorder: Recorder;
   readonly warmedUp: WarmedUp;
   readonly violations: readonly Violation[];
@@ -67,18 +65,13 @@ export interface SimulationOutcome extends SimulatedUsage {
    * reply. When the load ends, all faults but crashes are healed.
    */
   readonly recoveredAfter: Micros | null;
-  readonly catchUps: readonly CatchUp[];
-  /** The changes of members. */
-  readonly changes: readonly Change[];
-  /** The leadership transfers and snapshots. */
-  readonly maintenance: readonly MaintenanceStep[];
   readonly moves: readonly Move[];
   readonly elected: readonly Elected[];
   readonly electedByGroup: readonly (readonly Elected[])[];
   /** The group that served each range at the end. */
   readonly owners: readonly number[];
   /** The changes that did not complete in time, the drain included. This is null if the scenario requested none. */
-  readonly openChanges: readonly OpenChange[] | null;
+  readonly openChanges: readonly (OpenChange & Scope)[] | null;
   /**
    * The time from the end of the load until no request was open and all replicas had the same state, in steps of 100 ms.
    * It is null if that did not happen within 30 s.
@@ -108,15 +101,12 @@ class Simulation implements World {
   readonly groups: readonly CheckedGroup[];
   readonly recovery = new Recovery();
   readonly leaderHistory: LeaderHistory;
-  readonly maintenance: Maintenance;
-  readonly catchUps: CatchUps | null;
-  readonly changes: Changes | null;
+  readonly steps: readonly GroupSteps[];
+  readonly moves: Moves;
   readonly nodes: readonly SimulatedNode[];
   readonly load: SimulatedLoad;
-  readonly operator: SimulatedOperator;
+  readonly operators: readonly SimulatedOperator[];
   readonly machine: SharedMachine | null;
-  leader: ReplicaId | null = null;
-  asked: ReplicaId | null = null;
   readonly #checked: CheckedGroups;
   readonly #faults: SimulatedFaults;
   /** When the load began. */
@@ -130,7 +120,7 @@ class Simulation implements World {
   #flood = 0;
 
   constructor(settings: SimulationSettings, hooks: SimulationHooks) {
-    const { replicas, seed, protocolOptions: options, readBy } = settings;
+    const { seed, protocolOptions: options, readBy } = settings;
     const restarts = settings.scenario !== null;
     const layout = (this.layout = new Layout(settings));
     this.settings = settings;
@@ -141,16 +131,12 @@ class Simulation implements World {
     this.recorder = new Recorder();
     this.leaderHistory = new LeaderHistory(layout.groups.length);
     this.machine = settings.machine && new SharedMachine(settings.machine, layout.nodes, this.queue);
-    this.catchUps =
-      restarts && settings.measured !== false
-        ? new CatchUps(replicas, (from, to) => this.network.isCut(from, to))
-        : null;
-    this.changes = this.catchUps && new Changes(this.catchUps);
+    this.#faults = new SimulatedFaults(this);
+    this.steps = this.#faults.groups;
+    this.moves = this.#faults.moves;
     this.nodes = Array.from({ length: layout.nodes }, (_, id) => new SimulatedNode(this, id));
     this.load = new SimulatedLoad(this);
-    this.operator = new SimulatedOperator(this);
-    this.#faults = new SimulatedFaults(this);
-    this.maintenance = this.#faults.maintenance;
+    this.operators = this.groups.map(({ id }) => new SimulatedOperator(this, id));
   }
 
   run(): SimulationOutcome {
@@ -193,11 +179,9 @@ class Simulation implements World {
           ? []
           : this.#replicasOf(first).map(({ engine }) => engine?.status() ?? null),
       ...faults,
-      moves: this.operator.moves.all.map((move) => ({ ...move, from: move.from - opens, to: move.to - opens })),
       elected: this.leaderHistory.all,
       electedByGroup: this.leaderHistory.byGroup,
-      owners: this.operator.moves.map.ranges.map(({ owner }) => owner),
-      openChanges: this.operator.openChanges(opens, faults.faultEvents),
+      owners: this.moves.map.ranges.map(({ owner }) => owner),
       recoveredAfter: this.recovery.after,
       settledAfter,
       ...usage,
@@ -242,13 +226,11 @@ class Simulation implements World {
   }
 
   #measure(opens: Micros, closes: Micros): void {
-    for (let at = opens; this.catchUps !== null && at < closes; at += catchUpStep) {
+    for (let at = opens; this.steps[0]!.catchUps !== null && at < closes; at += catchUpStep) {
       this.#runUntil(at);
       this.#faults.sampleProgress(at);
     }
     this.#runUntil(closes);
-    this.catchUps?.end(closes);
-    this.changes?.end(closes);
   }
 
   /** Fills the store, and returns when that is done. */
@@ -341,15 +323,17 @@ class Simulation implements World {
     const { generator } = this.load;
     const { lastLook: sample } = this.hooks;
     generator.stop();
-    this.#faults.end();
+    this.#faults.end(from);
     // Each change of members that completes gives the next one, and the new members, their own time.
-    const limit = (): Micros => Math.max(from + drainLimit, this.operator.completedAt + changeLimit);
+    const limit = (): Micros =>
+      Math.max(from + drainLimit, ...this.operators.map(({ completedAt }) => completedAt + changeLimit));
     for (let end = from + drainStep; end <= limit(); end += drainStep) {
       this.#runUntil(end);
-      if (generator.open > 0 || this.operator.isWorking || this.operator.moves.open.length > 0) continue;
+      if (generator.open > 0 || this.steps.some(({ expectsChange }) => expectsChange) || this.moves.open.length > 0)
+        continue;
       if (sample !== undefined && generator.beginSample(sample)) continue;
       const isSettled = (group: CheckedGroup): boolean => group.checks.isSettled(this.#stateOf(group));
-      if (!this.operator.busy && this.groups.every(isSettled)) return end - from;
+      if (this.operators.every(({ operator }) => !operator.busy) && this.groups.every(isSettled)) return end - from;
     }
     generator.giveUp();
     // The last attempts may still be answered or rejected.

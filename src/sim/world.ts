@@ -5,9 +5,8 @@ import type { Writer } from "../core/bytes.ts";
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import type { Protocol } from "../core/protocol.ts";
 import type { Workload } from "../core/workload.ts";
-import type { CatchUps } from "../faults/catch-ups.ts";
-import type { Changes } from "../faults/changes.ts";
-import type { Maintenance } from "../faults/maintenance.ts";
+import type { GroupSteps } from "../faults/group-steps.ts";
+import type { Moves } from "../faults/moves.ts";
 import type { Recovery } from "../faults/recovery.ts";
 import type { Scenario } from "../faults/scenario.ts";
 import type { Layout } from "../group/layout.ts";
@@ -103,16 +102,12 @@ export interface World {
   readonly groups: readonly CheckedGroup[];
   readonly nodes: readonly SimulatedNode[];
   readonly load: SimulatedLoad;
-  readonly operator: SimulatedOperator;
+  /** These two are by group. */
+  readonly operators: readonly SimulatedOperator[];
+  readonly steps: readonly GroupSteps[];
+  readonly moves: Moves;
   readonly machine: SharedMachine | null;
   readonly recorder: Recorder;
   readonly recovery: Recovery;
   readonly leaderHistory: LeaderHistory;
-  readonly maintenance: Maintenance;
-  /** These two are null unless the run has a scenario and is measured. */
-  readonly catchUps: CatchUps | null;
-  readonly changes: Changes | null;
-  /** The latest leader of the first group, and the node that last took a request. Scenarios can aim at both. */
-  leader: ReplicaId | null;
-  asked: NodeId | null;
 }

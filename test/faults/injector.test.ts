@@ -1,16 +1,27 @@
 import { describe, expect, test } from "vitest";
 import { membersOf, replicaSetOf } from "../../src/core/ids.ts";
-import { Injector, type FaultHost } from "../../src/faults/injector.ts";
+import { Injector, type FaultGroup, type FaultHost } from "../../src/faults/injector.ts";
 import type { Fault } from "../../src/faults/scenario.ts";
+import { Layout } from "../../src/group/layout.ts";
 
 /** Takes down what it is asked to do. Replica 1 of four leads, 3 was asked last. */
 const createHost = (down: readonly number[] = [], healthy = true) => {
   const calls: string[] = [];
   const isDown = new Set(down);
-  const host: FaultHost = {
-    replicas: 4,
+  const group: FaultGroup = {
+    nodes: [0, 1, 2, 3],
     leader: 1,
     asked: 3,
+    wantedMembers: replicaSetOf([0, 1, 2]),
+    changeMembers: (members) => void calls.push(`members ${membersOf(members).join(" ")}`),
+    maintenance: {
+      supports: (type) => type === "snapshot",
+      request: (type, replica) => calls.push(`${type} ${replica}`),
+    },
+  };
+  const host: FaultHost = {
+    layout: new Layout({ replicas: 4, initialLeader: 0 }),
+    groups: [group],
     healthy,
     isUp: (replica) => !isDown.has(replica),
     crash: (replica, unsynced) => {
@@ -24,16 +35,10 @@ const createHost = (down: readonly number[] = [], healthy = true) => {
       calls.push(`restart ${replica}`);
     },
     injectAt: (replica, { type }) => calls.push(`${type} ${replica}`),
-    wantedMembers: replicaSetOf([0, 1, 2]),
-    changeMembers: (members) => void calls.push(`members ${membersOf(members).join(" ")}`),
     crashNewLeader: () => calls.push("crash new leader"),
     healMachines: () => calls.push("heal machines"),
     impair: (from, to, change) => calls.push(`${from}→${to} ${JSON.stringify(change)}`),
     healLink: (from, to) => calls.push(`heal ${from}→${to}`),
-    maintenance: {
-      supports: (type) => type === "snapshot",
-      request: (type, replica) => calls.push(`${type} ${replica}`),
-    },
     injecting: () => {},
     injected: () => {},
   };
@@ -150,7 +155,7 @@ test("in the end all is healed, uncounted, if something is broken", () => {
 
 test("followers are members; where these are fewer, others stand for those that a scenario names", () => {
   const { host, calls } = createHost();
-  const injector = new Injector({ ...host, wantedMembers: replicaSetOf([1, 3]) });
+  const injector = new Injector({ ...host, groups: [{ ...host.groups[0]!, wantedMembers: replicaSetOf([1, 3]) }] });
   for (const replica of ["follower", "follower1", "follower2"] as const)
     injector.inject({ type: "pause", replica, for: 1 });
   expect(calls).toEqual(["pause 3", "pause 3", "pause 0"]);

@@ -2,15 +2,15 @@ import { expect, test } from "vitest";
 import { replicaSetOf } from "../../src/core/ids.ts";
 import { bandsOf } from "../../src/faults/bands.ts";
 import { Injector } from "../../src/faults/injector.ts";
+import { Layout } from "../../src/group/layout.ts";
 
 /** Returns the links of four replicas after the faults, and the last fault as it was recorded. Replica 1 leads. */
 const after = (...faults) => {
   const links = new Map();
   const events = [];
   const injector = new Injector({
-    replicas: 4,
-    leader: 1,
-    wantedMembers: replicaSetOf([0, 1, 2, 3]),
+    layout: new Layout({ replicas: 4, initialLeader: 0 }),
+    groups: [{ nodes: [0, 1, 2, 3], leader: 1, wantedMembers: replicaSetOf([0, 1, 2, 3]) }],
     impair: (from, to, change) => links.set(`${from}${to}`, { ...links.get(`${from}${to}`), ...change }),
     healLink: (from, to) => links.delete(`${from}${to}`),
     healMachines: () => {},

@@ -3,7 +3,7 @@ import type { Histogram } from "hdr-histogram-js";
 import type { CheckName, Violation } from "../../check/violation.ts";
 import type { Micros, ReplicaId } from "../../core/ids.ts";
 import type { OpenChange } from "../../faults/liveness.ts";
-import type { Fault } from "../../faults/scenario.ts";
+import type { Fault, Scope } from "../../faults/scenario.ts";
 import type { Elected } from "../../measure/leaders.ts";
 import type { Recorder } from "../../measure/recorder.ts";
 import type { WarmedUp } from "../../measure/steady.ts";
@@ -93,7 +93,7 @@ export interface RunOutcome {
     | (LiveFaultsOutcome & {
         readonly recoveredAfter: Micros | null;
         /** This is null if no membership change was requested. */
-        readonly openChanges: readonly OpenChange[] | null;
+        readonly openChanges: readonly (OpenChange & Scope)[] | null;
       })
     | null;
   /** For an external system, these describe what the run has left in it and the errors of its adapter. */

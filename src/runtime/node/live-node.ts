@@ -181,7 +181,7 @@ export class LiveNode implements NodeRole, ReplicaOwner {
     if (change !== null) engine.change(change.client, change.sequence, change.members, this.runtime.now);
   }
 
-  maintain(request: MaintenanceRequest & { readonly group?: GroupId }): void {
+  maintain(request: MaintenanceRequest): void {
     const replica = this.#addressed(request.group);
     if (request.type === "snapshot") this.#snapshots?.request(replica);
     else replica.engine.transfer(request.to, this.runtime.now);
