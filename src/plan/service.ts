@@ -12,17 +12,20 @@ import { parseOptions, parseSettings, type OptionValue } from "../core/option.ts
 import type { Protocol } from "../core/protocol.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import { parseList } from "../core/spelling.ts";
+import { Layout, type Partitioning } from "../group/layout.ts";
 import { builtInPlugin, listPlugins, loadProtocol, resolvePlugin, validateOptions } from "../plugins/modules.ts";
 import { durabilities } from "../runtime/node/settings.ts";
-import type { ClusterConfig } from "../runtime/processes/config.ts";
+import { shapeOf, type ClusterConfig } from "../runtime/processes/config.ts";
 import { freePorts } from "../runtime/processes/ports.ts";
 import { lockFolder } from "../storage/lock.ts";
-import { memberOf, readCluster, readClusterFile, type ClusterFile } from "./cluster-file.ts";
+import { memberOf, nodesInFile, readCluster, readClusterFile, type ClusterFile } from "./cluster-file.ts";
 import { listeningOf, type ListenFlags, type Listening } from "./listening.ts";
+import { partitionFlagsOf, requireManager, type PartitionFlags } from "./partitions.ts";
 import { duration, oneOf, protocolOf, wholeNumber } from "./plan.ts";
 import { readByOf } from "./read-by.ts";
+import { evenSplits } from "./splits.ts";
 
-export interface ServeFlags extends ListenFlags {
+export interface ServeFlags extends ListenFlags, PartitionFlags {
   readonly protocol?: string | undefined;
   readonly replicas?: string | undefined;
   readonly spares?: string | undefined;
@@ -60,7 +63,7 @@ export const servicePlanOf = async (flags: ServeFlags, cwd: string): Promise<Ser
   const file = flags.cluster === undefined ? await ownCluster(flags, cwd) : resolve(cwd, flags.cluster);
   const config = await readCluster(file);
   const protocol = await loadProtocol(config.protocol);
-  const readBy = await fitFor(protocol, config, config.replicas.length - config.spares, flags);
+  const readBy = await fitFor(protocol, config, shapeOf(config).replicas - config.spares, flags);
   const all = [...config.replicas, ...config.loads].map((_, node) => node);
   const { id = flags.cluster === undefined ? "all" : null } = flags;
   const named = (ids: string): number[] => [...new Set(parseList(ids).map((each) => memberOf(each, config.replicas)))];
@@ -80,9 +83,9 @@ export const servicePlanOf = async (flags: ServeFlags, cwd: string): Promise<Ser
 const refuseMixed = (flags: ServeFlags): void => {
   if (flags.cluster === undefined && flags.id !== undefined)
     throw new UsageError(`--id ${flags.id}: names replicas of a cluster's file; allowed with --cluster`);
-  const decided = (["protocol", "replicas", "spares", "durability", "data"] as const).find(
-    (name) => flags[name] !== undefined,
-  );
+  const decided = (
+    ["protocol", "replicas", "spares", "durability", "data", "partitions", "spread", "manager-replicas"] as const
+  ).find((name) => flags[name] !== undefined);
   const refused = decided ?? (flags.set.length > 0 ? "set" : undefined);
   if (flags.cluster !== undefined && refused !== undefined)
     throw new UsageError(`--${refused} with --cluster: ${flags.cluster} decides that; allowed without --cluster`);
@@ -128,13 +131,14 @@ const ownCluster = async (flags: ServeFlags, cwd: string): Promise<string> => {
   const protocol = await loadProtocol(url);
   const before = earlier && {
     protocol: earlier.name.slice(namePrefix.length),
-    replicas: earlier.replicas!.length - earlier.spares,
+    replicas: (earlier.replicas ?? earlier.partitions![0]!.replicas!).length - earlier.spares,
     spares: earlier.spares,
     durability: earlier.durability,
     set: settingsText(earlier.options),
+    ...partitionValuesOf(partitioningIn(earlier)),
   };
   // The earlier settings are binding only if there are journals.
-  const kept = before !== null && readdirSync(folder).some((name) => name.startsWith("replica-")) ? before : null;
+  const kept = before !== null && readdirSync(folder).some((name) => name.includes("replica-")) ? before : null;
   const defaults = before?.protocol === protocol.name ? earlier : null;
   const replicas = wholeNumber(
     "--replicas",
@@ -148,19 +152,30 @@ const ownCluster = async (flags: ServeFlags, cwd: string): Promise<string> => {
     throw new UsageError(`--spares ${spares}: the members of ${protocol.name} do not change; allowed: 0`);
   const durability = oneOf("--durability", flags.durability ?? defaults?.durability ?? "fsync", durabilities);
   const { options, chosen } = optionsOf(protocol, defaults?.options ?? {}, flags.set);
-  const now = { protocol: protocol.name, replicas, spares, durability, set: settingsText(chosen) };
+  const partitioning = partitioningFor(flags, replicas, defaults === null ? undefined : partitioningIn(defaults));
+  const now = {
+    protocol: protocol.name,
+    replicas,
+    spares,
+    durability,
+    set: settingsText(chosen),
+    ...partitionValuesOf(partitioning),
+  };
   if (kept !== null) refuseOther(data!, kept, now);
   validateOptions(protocol, replicas, options);
   await fitFor(protocol, { protocol: url, protocolOptions: options }, replicas, flags);
 
+  if (partitioning !== undefined) await requireManager(url, options, partitioning.managers);
+
   await takeFolder(data!, folder);
-  const addresses = (await freePorts(replicas + spares + 1)).map((port) => `127.0.0.1:${port}`);
+  const layout = new Layout({ replicas: replicas + spares, spares, initialLeader: 0, partitioning });
+  const addresses = (await freePorts(layout.nodes + 1)).map((port) => `127.0.0.1:${port}`);
   const isBuiltIn = listPlugins("protocol").includes(protocol.name) && builtInPlugin("protocol", protocol.name) === url;
   const cluster: ClusterFile = {
     name: namePrefix + protocol.name,
     protocol: isBuiltIn ? protocol.name : `./${relative(folder, fileURLToPath(url))}`,
     options: chosen,
-    replicas: addresses.slice(0, -1),
+    ...nodesInFile(layout, partitioning, addresses),
     spares,
     loads: addresses.slice(-1),
     durability,
@@ -177,6 +192,36 @@ const ownCluster = async (flags: ServeFlags, cwd: string): Promise<string> => {
 const namePrefix = "serve-";
 
 type Values = Readonly<Record<string, OptionValue>>;
+
+const partitioningIn = ({
+  replicas,
+  partitions,
+  manager,
+}: ReturnType<typeof readClusterFile>): Partitioning | undefined =>
+  manager && {
+    splits: (partitions ?? []).slice(1).map(({ from }) => from),
+    spread: replicas === undefined,
+    managers: manager.replicas.length,
+  };
+
+/** Flags that are not given keep their `earlier` values. May throw a `UsageError`. */
+const partitioningFor = (flags: PartitionFlags, replicas: number, earlier?: Partitioning): Partitioning | undefined => {
+  const defaults = earlier && {
+    partitions: String(earlier.splits.length + 1),
+    spread: earlier.spread,
+    "manager-replicas": String(earlier.managers),
+  };
+  const wanted = partitionFlagsOf({ ...defaults, ...flags }, replicas);
+  if (wanted === undefined) return undefined;
+  const { count, spread, managers } = wanted;
+  return { splits: earlier?.splits.length === count - 1 ? earlier.splits : evenSplits(count), spread, managers };
+};
+
+const partitionValuesOf = (partitioning: Partitioning | undefined): Values => ({
+  partitions: (partitioning?.splits.length ?? 0) + 1,
+  spread: partitioning?.spread ?? false,
+  "manager-replicas": partitioning?.managers ?? 0,
+});
 
 const settingsText = (options: Values): string =>
   Object.entries(options)
@@ -209,9 +254,10 @@ const refuseOther = (data: string, before: Values, now: Values): void => {
     name === "durability" ? now[name] === "none" : before[name] !== now[name],
   );
   if (differs === undefined) return;
-  const had = before[differs] === "" ? `no --${differs}` : `--${differs} ${before[differs]}`;
+  const had =
+    before[differs] === "" || before[differs] === false ? `no --${differs}` : `--${differs} ${before[differs]}`;
   throw new UsageError(
-    `--${differs} ${now[differs]}: the data in ${data} were written with ${had}; allowed: that, or another --data`,
+    `--${differs}${now[differs] === true ? "" : ` ${now[differs]}`}: the data in ${data} were written with ${had}; allowed: that, or another --data`,
   );
 };
 

@@ -22,6 +22,8 @@ export interface Surroundings {
   processOf(replica: ReplicaId): Seen["process"];
   /** Returns the age of the oldest open write, in ms. */
   waited(): number;
+  /** Returns the monitors whose replicas the samples cover. */
+  sampled(): readonly Monitor[];
   /** This is null if the requests do not pass through this program. `failed` counts from its start. */
   readonly requests: { readonly failed: number; readonly waiting: number } | null;
 }
@@ -155,8 +157,9 @@ export class Monitor {
   }
 
   #sample(): void {
-    if (this.#latest.every((latest) => latest === null)) return;
-    const states = this.#latest.flatMap((_, replica) => this.#current(replica) ?? []);
+    const sampled = this.surroundings.sampled();
+    if (sampled.every((each) => each.#latest.every((latest) => latest === null))) return;
+    const states = sampled.flatMap((each) => each.#latest.flatMap((_, replica) => each.#current(replica) ?? []));
     const buckets = states.flatMap(({ latency }) => latency ?? []);
     const summary = buckets.length === 0 ? null : summarize(addBuckets(createHistogram(), buckets));
     const { requests } = this.surroundings;

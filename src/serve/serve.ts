@@ -7,11 +7,12 @@ import { UsageError } from "../core/errors.ts";
 import { quorumsOf } from "../faults/quorums.ts";
 import { Layout } from "../group/layout.ts";
 import type { ServicePlan } from "../plan/service.ts";
+import { loadProtocol } from "../plugins/modules.ts";
 import { version } from "../result/environment.ts";
-import { membersAtFirst } from "../runtime/node/members.ts";
 import { nodeName } from "../runtime/nodes.ts";
 import { shapeOf } from "../runtime/processes/config.ts";
 import { launchOf } from "../runtime/processes/node-process.ts";
+import { ClusterMonitor } from "./cluster-monitor.ts";
 import { Controls } from "./controls.ts";
 import { Changes } from "./gateway/changes.ts";
 import { Links } from "./gateway/links.ts";
@@ -23,7 +24,6 @@ import { HttpServer } from "./http/server.ts";
 import { addStreams } from "./http/streams.ts";
 import { addWrites } from "./http/writes.ts";
 import { LocalNodes } from "./local-nodes.ts";
-import { Monitor } from "./monitor.ts";
 import { Traffic } from "./traffic.ts";
 
 /** If this service starts no replica, one must respond within this many ms. */
@@ -43,27 +43,31 @@ export interface ServiceHooks {
  */
 export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: AbortSignal): Promise<void> => {
   const { file, config, protocol, listening, readBy, timeout, identifiesStore } = plan;
-  const replicas = config.replicas.length;
-  const members = membersAtFirst({ replicas, spares: config.spares });
+  const shape = shapeOf(config);
+  const { replicas, partitioning } = shape;
+  const quorums = quorumsOf(protocol, replicas, config.protocolOptions);
+  const managerQuorums =
+    config.manager &&
+    quorumsOf(await loadProtocol(config.manager.protocol), partitioning!.managers, config.manager.options);
   const nodes = new LocalNodes(new Map(plan.starts.map((node) => [node, launchOf(file, config, node)])));
   const links = new Links(config);
   const store = new Store(links, { protocol, homes: plan.starts, readBy, timeout, identifiesStore });
-  const traffic = new Traffic(store.ranges[0]!, (text) => {
-    monitor.overview.note("info", text);
+  const traffic = new Traffic(store.ranges, (text) => {
+    monitor.note(text);
     hooks.log(text);
   });
-  const monitor: Monitor = new Monitor(replicas, members, {
-    quorums: quorumsOf(protocol, replicas, config.protocolOptions),
-    processOf: (replica) => {
-      const process = nodes.processOf(replica);
+  const monitor: ClusterMonitor = new ClusterMonitor(shape, {
+    quorumsOf: (group) => (group === links.layout.manager ? managerQuorums! : quorums),
+    processOf: (node) => {
+      const process = nodes.processOf(node);
       return process && (process.pid === null ? "down" : process.paused ? "paused" : "running");
     },
-    waited: () => traffic.waited,
+    waited: (group) => traffic.waited(monitor.rangesOf(group)),
     requests: traffic,
   });
   links.on("linked", (replica) => monitor.lost(replica));
   links.on("received", (replica, message) => message.type === "state" && monitor.record(replica, message.state));
-  const controls = new Controls(config, protocol, links, nodes, monitor);
+  const controls = new Controls(config, protocol, links, nodes, monitor.groups[0]!);
   const changes = new Changes(store);
 
   const server = new HttpServer(listening);
@@ -136,14 +140,17 @@ const started = async (
     if (own.length > 0 || performance.now() - began < reachLimit) continue;
     const dialErrors = [...links.dialErrors]
       .sort(([a], [b]) => a - b)
-      .map(([replica, error]) => `replica ${replica} at ${error}`);
+      .map(([replica, error]) => `${links.layout.nameOf(replica)} at ${error}`);
     throw new UsageError(
       `--cluster ${file}: no replica is reached: ${dialErrors.join("; ")}; --id all starts them here`,
     );
   }
-  // The service starts even if a minority has failed, for example because of a damaged journal.
-  const failed = own.filter((replica) => ended.has(replica));
-  if (failed.length > 0 && 2 * failed.length >= own.length) throw new UsageError(ended.get(failed[0]!));
+  // The service starts even if a minority of a group has failed, for example because of a damaged journal.
+  for (const group of links.layout.groups) {
+    const local = own.filter((node) => group.nodes.includes(node));
+    const failed = local.filter((node) => ended.has(node));
+    if (failed.length > 0 && 2 * failed.length >= local.length) throw new UsageError(ended.get(failed[0]!));
+  }
   hasBegun = true;
   for (const line of ended.values()) hooks.log(line);
 };

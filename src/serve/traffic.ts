@@ -3,13 +3,14 @@
  * out whether the cluster is in service.
  */
 import type { ReplicaId } from "../core/ids.ts";
+import type { RangeId } from "../core/ranges.ts";
 import type { Gateway } from "./gateway/gateway.ts";
 import { Refusal } from "./refusal.ts";
 
 /** The light load sends this many writes per second, and stops by itself after this many ms. */
 const loadRate = 20;
 const loadLimit = 600_000;
-/** The load leaves out writes while this many of its own are open, so that an outage leaves no backlog. */
+/** The load leaves out writes while this many of its own are open in a range, so that an outage leaves no backlog. */
 const maxOpenLoad = 20;
 /** A request counts as waiting once it has been open for this many ms. */
 const waitingAfter = 1000;
@@ -28,16 +29,20 @@ interface Open {
 export class Traffic {
   /** The number of requests that have failed through no fault of their own. Probes do not count. */
   failed = 0;
-  readonly #gateway: Pick<Gateway, "call">;
+  readonly #ranges: readonly Pick<Gateway, "call">[];
   readonly #loadChanged: (text: string) => void;
   /** The open requests, oldest first. */
   readonly #open = new Set<Open>();
-  #probeSince: number | null = null;
+  /** When the open probe of each range began. */
+  readonly #probes = new Map<RangeId, number>();
+  #turn = 0;
   #load: { readonly timer: NodeJS.Timeout; readonly until: number } | null = null;
-  #openLoad = 0;
+  /** The open writes of the load, by range. */
+  readonly #openLoad: number[];
 
-  constructor(gateway: Pick<Gateway, "call">, loadChanged: (text: string) => void) {
-    this.#gateway = gateway;
+  constructor(ranges: readonly Pick<Gateway, "call">[], loadChanged: (text: string) => void) {
+    this.#ranges = ranges;
+    this.#openLoad = ranges.map(() => 0);
     this.#loadChanged = loadChanged;
   }
 
@@ -46,10 +51,11 @@ export class Traffic {
     return [...this.#open].filter(({ since }) => since < limit).length;
   }
 
-  /** The age of the oldest open write or probe, in ms. */
-  get waited(): number {
+  /** Returns the age of the oldest open write or probe, in ms. With partitions, only probes are known by their range. */
+  waited(ranges: readonly RangeId[]): number {
     const now = performance.now();
-    return now - Math.min([...this.#open].find(({ writes }) => writes)?.since ?? now, this.#probeSince ?? now);
+    const write = this.#ranges.length === 1 ? [...this.#open].find(({ writes }) => writes) : undefined;
+    return now - Math.min(write?.since ?? now, ...ranges.map((range) => this.#probes.get(range) ?? now));
   }
 
   get load(): LoadView {
@@ -68,11 +74,11 @@ export class Traffic {
     }
   }
 
-  /** Sends one write, unless the previous probe is still open. */
-  probe(replica: ReplicaId): void {
-    if (this.#probeSince !== null) return;
-    this.#probeSince = performance.now();
-    void this.#write(replica).finally(() => (this.#probeSince = null));
+  /** Sends one write to the range, unless its previous probe is still open. */
+  probe(range: RangeId, replica: ReplicaId): void {
+    if (this.#probes.has(range)) return;
+    this.#probes.set(range, performance.now());
+    void this.#write(range, replica).finally(() => this.#probes.delete(range));
   }
 
   startLoad(): void {
@@ -80,9 +86,10 @@ export class Traffic {
     const until = performance.now() + loadLimit;
     const send = (): void => {
       if (performance.now() >= until) return this.stopLoad();
-      if (this.#openLoad >= maxOpenLoad) return;
-      this.#openLoad++;
-      void this.count(true, () => this.#write()).finally(() => this.#openLoad--);
+      const range = this.#turn++ % this.#ranges.length;
+      if (this.#openLoad[range]! >= maxOpenLoad) return;
+      this.#openLoad[range]!++;
+      void this.count(true, () => this.#write(range)).finally(() => this.#openLoad[range]!--);
     };
     this.#load = { timer: setInterval(send, 1000 / loadRate).unref(), until };
     this.#loadChanged(`load started: ${loadRate} writes/s for ${loadLimit / 60_000} min`);
@@ -99,9 +106,9 @@ export class Traffic {
    * Commits an empty transaction, and resolves to whether that worked. The protocol orders it like any write, but it
    * changes no key, takes no revision and reaches no subscriber.
    */
-  async #write(replica?: ReplicaId): Promise<boolean> {
+  async #write(range: RangeId, replica?: ReplicaId): Promise<boolean> {
     try {
-      await this.#gateway.call({ idempotency: null, conditions: [], steps: [] }, replica);
+      await this.#ranges[range]!.call({ idempotency: null, conditions: [], steps: [] }, replica);
       return true;
     } catch (error) {
       if (error instanceof Refusal) return false;

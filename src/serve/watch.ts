@@ -3,18 +3,17 @@
  * injects the faults.
  */
 import { Registry } from "prom-client";
-import type { ReplicaId } from "../core/ids.ts";
 import { majorities, type Quorums } from "../faults/quorums.ts";
 import type { Fault } from "../faults/scenario.ts";
+import type { NodeId } from "../group/spec.ts";
 import type { Listening } from "../plan/listening.ts";
 import type { Plan, PlannedRun } from "../plan/plan.ts";
 import { plural } from "../report/text.ts";
 import { version } from "../result/environment.ts";
 import type { RunHooks } from "../runtime/coordinator/outcome.ts";
-import { membersAtFirst } from "../runtime/node/members.ts";
+import { ClusterMonitor } from "./cluster-monitor.ts";
 import { addPage } from "./http/page.ts";
 import { HttpServer } from "./http/server.ts";
-import { Monitor } from "./monitor.ts";
 
 export class WatchedRuns {
   readonly #server: HttpServer;
@@ -59,11 +58,10 @@ export class WatchedRuns {
 
 class WatchedRun {
   readonly title: string;
-  readonly monitor: Monitor;
-  readonly #replicas: readonly ReplicaId[];
-  readonly #down = new Set<ReplicaId>();
-  /** The end of each replica's pause, in ms. */
-  readonly #pausedUntil = new Map<ReplicaId, number>();
+  readonly monitor: ClusterMonitor;
+  readonly #down = new Set<NodeId>();
+  /** The end of each node's pause, in ms. */
+  readonly #pausedUntil = new Map<NodeId, number>();
   /** When a replica last replied to a client, in ms. */
   #repliedAt = Infinity;
 
@@ -76,29 +74,37 @@ class WatchedRun {
     progress: ({ phase }) => phase === "drain" && this.monitor.stop(),
   };
 
-  constructor({ replicas: members, spares = 0, harness, openLoop, cluster }: Plan, title: string, quorums: Quorums) {
+  constructor(
+    { replicas: members, spares = 0, harness, openLoop, cluster, partitioning }: Plan,
+    title: string,
+    quorums: Quorums,
+  ) {
     const replicas = members + spares;
     // Clients that think or send rarely leave gaps between replies, which are no stall.
     const gap = harness.think + (openLoop === null ? 0 : 10_000 / openLoop.rate);
     this.title = title;
-    this.#replicas = Array.from({ length: replicas }, (_, replica) => replica);
-    this.monitor = new Monitor(replicas, membersAtFirst({ replicas, spares }), {
-      quorums,
-      processOf: (replica) => {
-        if (this.#down.has(replica)) return "down";
-        if (performance.now() < (this.#pausedUntil.get(replica) ?? 0)) return "paused";
-        return cluster === null ? "running" : null;
+    this.monitor = new ClusterMonitor(
+      { replicas, spares, initialLeader: 0, partitioning },
+      {
+        quorumsOf: (group) => (group === (partitioning && partitioning.splits.length + 1) ? majorities : quorums),
+        processOf: (replica) => {
+          if (this.#down.has(replica)) return "down";
+          if (performance.now() < (this.#pausedUntil.get(replica) ?? 0)) return "paused";
+          return cluster === null ? "running" : null;
+        },
+        waited: (group) => (this.monitor.rangesOf(group).length === 0 ? 0 : performance.now() - this.#repliedAt - gap),
+        requests: null,
       },
-      waited: () => performance.now() - this.#repliedAt - gap,
-      requests: null,
-    });
+    );
   }
 
   #injecting(fault: Fault): void {
-    this.monitor.overview.injecting(fault);
+    this.monitor.injecting(fault, [0]);
     if (fault.type === "heal" && fault.from === undefined) this.#pausedUntil.clear();
     if (!("replica" in fault)) return;
-    for (const replica of this.#replicas.filter((each) => fault.replica === each || fault.replica === "all")) {
+    for (const replica of this.monitor.layout.groups[0]!.nodes.filter(
+      (each) => fault.replica === each || fault.replica === "all",
+    )) {
       if (fault.type === "restart") this.#down.delete(replica);
       if (fault.type === "pause") this.#pausedUntil.set(replica, performance.now() + fault.for / 1000);
       if (fault.type !== "crash" && fault.type !== "damage") continue;

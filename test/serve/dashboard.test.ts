@@ -92,7 +92,7 @@ describe("the light load", () => {
       vi.fn<(call: object) => Promise<object>>(async () => ({})),
       vi.fn<(text: string) => void>(),
     ];
-    const traffic = new Traffic({ call }, changed);
+    const traffic = new Traffic([{ call }], changed);
     traffic.startLoad();
     traffic.startLoad();
     await vi.advanceTimersByTimeAsync(1000);
@@ -107,13 +107,13 @@ describe("the light load", () => {
 
   test("keeps a bounded number of writes waiting, and counts those that fail", async () => {
     const { promise, reject } = Promise.withResolvers();
-    const traffic = new Traffic({ call: () => promise }, () => {});
+    const traffic = new Traffic([{ call: () => promise }], () => {});
     traffic.startLoad();
-    traffic.probe(0);
+    traffic.probe(0, 0);
     vi.advanceTimersByTime(60_000);
-    expect([traffic.waiting, traffic.waited, traffic.failed]).toEqual([20, 60_000, 0]);
+    expect([traffic.waiting, traffic.waited([0]), traffic.failed]).toEqual([20, 60_000, 0]);
     reject(new Refusal("outcome-unknown", "no reply"));
     await vi.advanceTimersByTimeAsync(0);
-    expect([traffic.waiting, traffic.waited, traffic.failed]).toEqual([0, 0, 20]);
+    expect([traffic.waiting, traffic.waited([0]), traffic.failed]).toEqual([0, 0, 20]);
   });
 });

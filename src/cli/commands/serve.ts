@@ -3,7 +3,7 @@ import { relative } from "node:path";
 import * as Flags from "@oclif/core/flags";
 import { Command } from "../command.ts";
 import { onInterrupt } from "../interrupt.ts";
-import { byDefault, inGroup, listenFlags, repeatable } from "../run-flags.ts";
+import { byDefault, inGroup, listenFlags, partitionFlags, repeatable } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
 
 export default class Serve extends Command {
@@ -11,6 +11,7 @@ export default class Serve extends Command {
   static override examples = [
     "paxbench serve -p NAME",
     "paxbench serve -p NAME --replicas 5 --data ./data --listen 127.0.0.1:8080",
+    "paxbench serve -p NAME --partitions 4",
     "paxbench serve --cluster cluster.yaml --id 0",
   ];
   static override flags = {
@@ -42,6 +43,7 @@ export default class Serve extends Command {
         description: "folder for the journals and the cluster file; a restart continues from it",
       }),
     }),
+    ...partitionFlags,
     ...inGroup("existing cluster", {
       cluster: Flags.string({ helpValue: "FILE", description: "serve the cluster that this file describes" }),
       id: Flags.string({
@@ -76,7 +78,8 @@ export default class Serve extends Command {
     const { serve } = await import("../../serve/serve.ts");
     const { protocol, config, file } = plan;
     const inside = relative("", file);
-    const about = `${protocol.title}, durability ${config.durability}, cluster ${inside.startsWith("..") ? file : inside}`;
+    const parts = config.partitioning === undefined ? "" : `, ${config.partitioning.splits.length + 1} partitions`;
+    const about = `${protocol.title}${parts}, durability ${config.durability}, cluster ${inside.startsWith("..") ? file : inside}`;
     const hooks = {
       ready: (url: string) => this.log(`${about}: open ${url}`),
       log: (line: string) => this.logToStderr(`paxbench: ${line}`),

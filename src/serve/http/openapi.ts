@@ -38,7 +38,10 @@ const forgotten = revision.optional().describe("The changes up to this revision 
 /** The meaning of each error, its additional fields and its headers. */
 const errors: Record<Reason, readonly [meaning: string, fields?: z.ZodRawShape, headers?: readonly ResponseHeader[]]> =
   {
-    "bad-request": ["The request is malformed."],
+    "bad-request": [
+      "The request is malformed, or would have to be atomic across ranges.",
+      { severalRanges: z.literal(true).optional().describe("The keys lie in several ranges.") },
+    ],
     unauthorized: ["The token is missing or unknown.", {}, ["WWW-Authenticate"]],
     forbidden: ["The token's role, the Origin or the Host is not allowed."],
     "not-found": ["The key is absent.", {}, cursorHeaders],
@@ -77,11 +80,13 @@ const ordinal = z
   .optional()
   .describe("Of messages sent on a WebSocket, first to last have failed, counting from 1.");
 
+const range = z.number().int().optional().describe("With partitions, this is the range that counts the revision.");
+
 const event = z
   .discriminatedUnion("type", [
-    z.object({ type: z.literal("put"), revision, key: z.string(), value, id }),
-    z.object({ type: z.literal("delete"), revision, key: z.string(), id }),
-    z.object({ type: z.literal("message"), revision, topic: z.string(), value, id }),
+    z.object({ type: z.literal("put"), range, revision, key: z.string(), value, id }),
+    z.object({ type: z.literal("delete"), range, revision, key: z.string(), id }),
+    z.object({ type: z.literal("message"), range, revision, topic: z.string(), value, id }),
     z.object({ type: z.literal("progress"), revision, id }),
     z.object({
       type: z.literal("error"),
@@ -101,6 +106,7 @@ const event = z
 const overview = [
   "Every GET route also answers HEAD, and every path answers OPTIONS. Other methods get 405 with an Allow header.",
   "A cursor is a revision together with the identity of its store. Wherever one is accepted, so is a plain revision.",
+  "With partitions, each range of keys has its own revisions, and a cursor names one for each range that it covers.",
   "Range and Content-Encoding are ignored, and a write with Content-Range gets 400. The dashboard is at /.",
 ].join(" ");
 

@@ -21,7 +21,7 @@ const colourOf = (name) => {
   return getComputedStyle(document.querySelector("#palette")).color;
 };
 
-const markColours = { fault: "warn", repair: "good", leader: "lead" };
+const markColours = { fault: "warn", repair: "good", leader: "lead", info: "faint" };
 
 const drawOutages = (plot, { events }) => {
   const { ctx, bbox } = plot;

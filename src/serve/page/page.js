@@ -1,16 +1,31 @@
 // The dashboard. It polls /v1/cluster twice a second. Preact escapes all text.
 import { Figures } from "./charts.js";
+import { Groups, isDegraded, isOut } from "./groups.js";
 import { Keys } from "./keys.js";
 import { render } from "./preact.js";
 import { Links, Replicas } from "./replicas.js";
-import { act, clock, html, may, poll, request, session, signIn, signOut } from "./session.js";
+import { act, clock, html, may, poll, request, session, shownGroup, signIn, signOut, stepsUrl } from "./session.js";
 
 const minutes = (seconds) => `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
+
+/** Is like `stateOf`, for a running cluster with partitions. */
+const stateOfGroups = ({ groups, ranges }) => {
+  const names = (some) => (some.length > 3 ? `${some.length} groups` : some.map(({ name }) => name).join(", "));
+  const [out, degraded] = [groups.filter(isOut), groups.filter(isDegraded)];
+  const served = ranges.filter(({ partition }) => !isOut(groups[partition])).length;
+  const share = `${served} of ${ranges.length} ranges`;
+  if (served < ranges.length) return ["outage", `Serving ${share}`, `Out of service: ${names(out)}.`];
+  if (out.length > 0) return ["degraded", "Serving", `Out of service, without a range to serve: ${names(out)}.`];
+  return degraded.length > 0
+    ? ["degraded", "Serving", `Members are missing: ${names(degraded)}.`]
+    : ["serving", "Serving", share];
+};
 
 /** Returns the state's class, its headline, and a sentence that explains it. */
 const stateOf = ({ cluster, isGone }) => {
   if (isGone) return ["ended", "Ended", "paxbench does not answer: it has ended, or is out of reach."];
   const { state, connected, members, quorum, outageSince, time, changing } = cluster;
+  if (cluster.groups !== undefined && state !== "starting" && state !== "ended") return stateOfGroups(cluster);
   const share = `${connected.length} of ${members} ${members === 1 ? "member" : "members"}`;
   const out = `Out of service for ${Math.round(time - outageSince)} s.`;
   return {
@@ -59,7 +74,7 @@ const submitToken = (event) => {
 
 const Refusal = ({ refusal, forceable }) => html`<div class="refusal" hidden=${refusal === ""}>
   <p role="alert">${refusal}</p>
-  ${forceable !== null && may("admin") && html`<button onClick=${() => act("POST", "v1/cluster/steps?force=true", forceable)}>force the change</button>`}
+  ${forceable !== null && may("admin") && html`<button onClick=${() => act("POST", stepsUrl(true), forceable)}>force the change</button>`}
 </div>`;
 
 const Page = ({ cluster, isGone, token, needsToken }) => {
@@ -95,12 +110,13 @@ const Page = ({ cluster, isGone, token, needsToken }) => {
     ${
       cluster !== null &&
       html`<div class="panels ${isGone ? "gone" : ""}">
-        <${Replicas} replicas=${cluster.replicas} />
+        ${cluster.groups && html`<${Groups} groups=${cluster.groups} />`}
+        <${Replicas} replicas=${shownGroup().replicas} />
         <${Figures} cluster=${cluster} />
         <div class="below">
           ${cluster.load !== null && html`<${Keys} />`}
           <${Events} events=${cluster.events} />
-          ${cluster.replicas.length > 1 && html`<${Links} replicas=${cluster.replicas} />`}
+          ${shownGroup().replicas.length > 1 && html`<${Links} replicas=${shownGroup().replicas} />`}
         </div>
       </div>`
     }

@@ -1,5 +1,5 @@
 // The cards of the replicas and the table of their links, with the buttons that inject faults.
-import { count, html, inject, may, session } from "./session.js";
+import { count, html, inject, may, session, shownGroup } from "./session.js";
 
 const allows = (step) => may("admin") && session.cluster.steps.includes(Object.keys(step)[0]);
 
@@ -15,7 +15,7 @@ const linkOf = (from, to) => (!runs(from) || !runs(to) ? "absent" : from.reaches
 
 const Replica = ({ shown }) => {
   const { replica, member, executed, handled, handledPerSec, status, process } = shown;
-  const { replicas, leader } = session.cluster;
+  const { replicas, leader, manager } = shownGroup();
   const condition = conditionOf(shown);
   const role = replica === leader && condition === "up" ? "leader" : member ? "member" : "spare";
   const of = `replica ${replica}`;
@@ -41,7 +41,7 @@ const Replica = ({ shown }) => {
         replicas.length > 1 &&
         html`<${Step} label=${hasCut && condition === "cut-off" ? "heal" : "cut off"} steps=${hasCut && condition === "cut-off" ? heals : [{ isolate: replica }]} of=${of} disabled=${!runs(shown)} />`
       }
-      <${Step} label=${member ? "remove" : "add"} steps=${[member ? { remove: replica } : { add: replica }]} of=${of} />
+      ${!manager && html`<${Step} label=${member ? "remove" : "add"} steps=${[member ? { remove: replica } : { add: replica }]} of=${of} />`}
     </p>
   </article>`;
 };

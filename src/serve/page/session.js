@@ -16,7 +16,8 @@ const stored = sessionStorage.getItem("token");
 
 /**
  * `cluster` is the latest reply of /v1/cluster, and `isGone` says that the poll after it has failed. `refusal` is the
- * error of the last action, and `forceable` is the refused step, if it can be forced. `changed` redraws the page.
+ * error of the last action, and `forceable` is the refused step, if it can be forced. `selected` is the index
+ * of the group that is shown. `changed` redraws the page.
  */
 export const session = {
   cluster: null,
@@ -25,8 +26,12 @@ export const session = {
   needsToken: false,
   refusal: "",
   forceable: null,
+  selected: 0,
   changed: () => {},
 };
+
+/** Returns the selected group. Without partitions, that is the cluster. */
+export const shownGroup = () => session.cluster.groups?.[session.selected] ?? session.cluster;
 
 /** Returns whether the service is there, and the visitor's token has at least this role. */
 export const may = (role) => {
@@ -88,6 +93,13 @@ export const act = async (method, path, step) => {
   await poll();
 };
 
+/** Returns the URL for a step in the selected group. */
+export const stepsUrl = (force = false) => {
+  const { partition, manager } = shownGroup();
+  const query = Object.entries({ partition, manager, force: force || undefined }).filter(([, is]) => is !== undefined);
+  return `v1/cluster/steps${query.length === 0 ? "" : `?${new URLSearchParams(query)}`}`;
+};
+
 export const inject = async (...steps) => {
-  for (const step of steps) await act("POST", "v1/cluster/steps", step);
+  for (const step of steps) await act("POST", "move" in step ? "v1/cluster/steps" : stepsUrl(), step);
 };

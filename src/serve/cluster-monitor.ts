@@ -1,0 +1,121 @@
+/** Keeps a `Monitor` for each group of a cluster, and the latest map of its ranges. */
+import type { ReplicaId } from "../core/ids.ts";
+import type { RangeId } from "../core/ranges.ts";
+import type { Quorums } from "../faults/quorums.ts";
+import type { Fault } from "../faults/scenario.ts";
+import { Layout, type ClusterShape } from "../group/layout.ts";
+import { decodeMap, type RangeMap } from "../group/range-map.ts";
+import type { GroupId, NodeId } from "../group/spec.ts";
+import type { ReplicaState } from "../runtime/node/request-stats.ts";
+import { Monitor, type Surroundings } from "./monitor.ts";
+import type { ClusterEvent, Seen } from "./overview.ts";
+import type { RunningRange } from "./running-partitions.ts";
+
+const maxEvents = 100;
+
+export interface ClusterSurroundings extends Pick<Surroundings, "requests"> {
+  quorumsOf(group: GroupId): Quorums;
+  processOf(node: NodeId): Seen["process"];
+  /** Returns the age of the group's oldest open write, in ms. */
+  waited(group: GroupId): number;
+}
+
+export class ClusterMonitor {
+  readonly layout: Layout;
+  /** The first has the samples of the whole cluster. */
+  readonly groups: readonly Monitor[];
+  /** The latest map that a node of the manager has reported. */
+  map: RangeMap;
+  readonly #starts: readonly string[];
+  readonly #notes: ClusterEvent[] = [];
+
+  constructor(shape: ClusterShape, surroundings: ClusterSurroundings) {
+    const layout = (this.layout = new Layout(shape));
+    this.#starts = ["", ...(shape.partitioning?.splits ?? [])];
+    this.map = decodeMap(null, layout.ranges);
+    // A node counts its requests once for all its groups, and the manager's are not part of the load.
+    const counted = (): Monitor[] => this.groups.slice(0, shape.partitioning?.spread === true ? layout.ranges : 1);
+    this.groups = layout.groups.map(
+      ({ nodes, members }, group) =>
+        new Monitor(
+          nodes.length,
+          { members, changes: 0 },
+          {
+            quorums: surroundings.quorumsOf(group),
+            processOf: (replica) => surroundings.processOf(nodes[replica]!),
+            waited: () => surroundings.waited(group),
+            requests: surroundings.requests,
+            sampled: () => (group === 0 ? counted() : []),
+          },
+        ),
+    );
+  }
+
+  get ranges(): RunningRange[] {
+    return this.map.ranges.map(({ owner, to }, range) => ({
+      range,
+      from: this.#starts[range]!,
+      partition: owner,
+      movingTo: to,
+    }));
+  }
+
+  /** The latest events of all groups, oldest first. */
+  get events(): ClusterEvent[] {
+    const { layout } = this;
+    const all = this.groups.flatMap(({ overview }, group) =>
+      overview.events.flatMap((event) => {
+        const sharing = layout.groupsOn(layout.groups[group]!.nodes[0]!);
+        // Groups that share a node all notice its faults.
+        if (sharing.length > 1 && (event.kind === "fault" || event.kind === "repair")) return group === 0 ? event : [];
+        return layout.manager === null ? event : { ...event, text: `${this.nameOf(group)}: ${event.text}` };
+      }),
+    );
+    return [...all, ...this.#notes].sort((a, b) => a.time - b.time).slice(-maxEvents);
+  }
+
+  rangesOf(group: GroupId): RangeId[] {
+    return this.map.ranges.flatMap(({ owner }, range) => (owner === group ? range : []));
+  }
+
+  nameOf(group: GroupId): string {
+    return group === this.layout.manager ? "manager" : `partition ${group}`;
+  }
+
+  /** Notes an event of the whole cluster. */
+  note(text: string, mark?: string): void {
+    this.#notes.push({ time: Date.now() / 1000, kind: "info", text, ...(mark !== undefined && { mark }) });
+    if (this.#notes.length > maxEvents) this.#notes.shift();
+  }
+
+  record(node: NodeId, state: ReplicaState): void {
+    const replica = this.#replicaOn(node);
+    for (const own of state.groups ?? [{ group: 0 }]) this.groups[own.group]!.record(replica, { ...state, ...own });
+    const [before, map] = [this.map, state.map];
+    if (map === undefined || map.version <= before.version) return;
+    this.map = map;
+    for (const [range, { owner }] of map.ranges.entries())
+      if (owner !== before.ranges[range]!.owner)
+        this.note(`range ${range} has moved to partition ${owner}`, `range ${range} moved`);
+  }
+
+  /** See `Monitor.lost`. */
+  lost(node: NodeId): void {
+    for (const group of this.layout.groupsOn(node)) this.groups[group]!.lost(this.#replicaOn(node));
+  }
+
+  /** Notes a step that is about to be injected into these groups, and so into all that share their nodes. */
+  injecting(fault: Fault, groups: readonly GroupId[]): void {
+    if (fault.type === "move") return this.note(`move range ${fault.range} to partition ${fault.to}`);
+    const hit = groups.flatMap((group) => this.layout.groupsOn(this.layout.groups[group]!.nodes[0]!));
+    for (const group of new Set(hit)) this.groups[group]!.overview.injecting(fault);
+  }
+
+  stop(): void {
+    for (const monitor of this.groups) monitor.stop();
+  }
+
+  #replicaOn(node: NodeId): ReplicaId {
+    return this.layout.peersOf(node).indexOf(node);
+  }
+}
