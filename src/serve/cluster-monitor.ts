@@ -2,10 +2,11 @@
 import type { ReplicaId } from "../core/ids.ts";
 import type { RangeId } from "../core/ranges.ts";
 import type { Quorums } from "../faults/quorums.ts";
-import type { Fault } from "../faults/scenario.ts";
+import { changesMembers, groupOfScope, isClusterWide, type Fault } from "../faults/scenario.ts";
 import { Layout, type ClusterShape } from "../group/layout.ts";
 import { decodeMap, type RangeMap } from "../group/range-map.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
+import { faultText } from "../report/faults.ts";
 import type { ReplicaState } from "../runtime/node/request-stats.ts";
 import { Monitor, type Surroundings } from "./monitor.ts";
 import type { ClusterEvent, Seen } from "./overview.ts";
@@ -67,7 +68,9 @@ export class ClusterMonitor {
       overview.events.flatMap((event) => {
         const sharing = layout.groupsOn(layout.groups[group]!.nodes[0]!);
         // Groups that share a node all notice its faults.
-        if (sharing.length > 1 && (event.kind === "fault" || event.kind === "repair")) return group === 0 ? event : [];
+        const isOfNode =
+          (event.kind === "fault" || event.kind === "repair") && !/^(?:members|add|remove|replace) /.test(event.text);
+        if (sharing.length > 1 && isOfNode) return group === 0 ? event : [];
         return layout.manager === null ? event : { ...event, text: `${this.nameOf(group)}: ${event.text}` };
       }),
     );
@@ -104,11 +107,20 @@ export class ClusterMonitor {
     for (const group of this.layout.groupsOn(node)) this.groups[group]!.lost(this.#replicaOn(node));
   }
 
-  /** Notes a step that is about to be injected into these groups, and so into all that share their nodes. */
-  injecting(fault: Fault, groups: readonly GroupId[]): void {
-    if (fault.type === "move") return this.note(`move range ${fault.range} to partition ${fault.to}`);
-    const hit = groups.flatMap((group) => this.layout.groupsOn(this.layout.groups[group]!.nodes[0]!));
-    for (const group of new Set(hit)) this.groups[group]!.overview.injecting(fault);
+  /** Returns the groups that a step hits, which include all that share their nodes. */
+  groupsHitBy(fault: Fault): readonly GroupId[] {
+    const { layout } = this;
+    if (isClusterWide(fault)) return [...layout.groups.keys()];
+    return layout.groupsOn(layout.groups[groupOfScope(fault, layout.manager)]!.nodes[0]!);
+  }
+
+  /** Notes a step that is about to be injected. */
+  injecting(fault: Fault): void {
+    if (fault.type === "move") return this.note(faultText(fault));
+    // An event gets the name of the group that notes it.
+    const { partition: _partition, manager: _manager, ...unscoped } = fault;
+    const groups = changesMembers(fault) ? [groupOfScope(fault, this.layout.manager)] : this.groupsHitBy(fault);
+    for (const group of groups) this.groups[group]!.overview.injecting(unscoped);
   }
 
   stop(): void {

@@ -46,9 +46,8 @@ export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: Abor
   const shape = shapeOf(config);
   const { replicas, partitioning } = shape;
   const quorums = quorumsOf(protocol, replicas, config.protocolOptions);
-  const managerQuorums =
-    config.manager &&
-    quorumsOf(await loadProtocol(config.manager.protocol), partitioning!.managers, config.manager.options);
+  const manager = config.manager === undefined ? null : await loadProtocol(config.manager.protocol);
+  const managerQuorums = manager && quorumsOf(manager, partitioning!.managers, config.manager!.options);
   const nodes = new LocalNodes(new Map(plan.starts.map((node) => [node, launchOf(file, config, node)])));
   const links = new Links(config);
   const store = new Store(links, { protocol, homes: plan.starts, readBy, timeout, identifiesStore });
@@ -67,7 +66,7 @@ export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: Abor
   });
   links.on("linked", (replica) => monitor.lost(replica));
   links.on("received", (replica, message) => message.type === "state" && monitor.record(replica, message.state));
-  const controls = new Controls(config, protocol, links, nodes, monitor.groups[0]!);
+  const controls = new Controls(protocol, manager, links, nodes, monitor);
   const changes = new Changes(store);
 
   const server = new HttpServer(listening);
@@ -77,7 +76,7 @@ export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: Abor
   addReads(server, store);
   addWrites(server, store);
   addStreams(server, store, changes);
-  addAdmin(server, store, controls, replicas);
+  addAdmin(server, store, controls, links.layout);
   addPage(
     server,
     registry,

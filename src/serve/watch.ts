@@ -99,18 +99,20 @@ class WatchedRun {
   }
 
   #injecting(fault: Fault): void {
-    this.monitor.injecting(fault, [0]);
-    if (fault.type === "heal" && fault.from === undefined) this.#pausedUntil.clear();
+    this.monitor.injecting(fault);
+    const { groups } = this.monitor.layout;
+    const hit = this.monitor.groupsHitBy(fault).map((group) => groups[group]!.nodes);
+    if (fault.type === "heal" && fault.from === undefined)
+      for (const node of hit.flat()) this.#pausedUntil.delete(node);
     if (!("replica" in fault)) return;
-    for (const replica of this.monitor.layout.groups[0]!.nodes.filter(
-      (each) => fault.replica === each || fault.replica === "all",
-    )) {
-      if (fault.type === "restart") this.#down.delete(replica);
-      if (fault.type === "pause") this.#pausedUntil.set(replica, performance.now() + fault.for / 1000);
+    const isMeant = (_: NodeId, replica: number): boolean => fault.replica === replica || fault.replica === "all";
+    for (const node of hit.flatMap((nodes) => nodes.filter(isMeant))) {
+      if (fault.type === "restart") this.#down.delete(node);
+      if (fault.type === "pause") this.#pausedUntil.set(node, performance.now() + fault.for / 1000);
       if (fault.type !== "crash" && fault.type !== "damage") continue;
-      this.#down.add(replica);
-      this.#pausedUntil.delete(replica);
-      this.monitor.lost(replica);
+      this.#down.add(node);
+      this.#pausedUntil.delete(node);
+      this.monitor.lost(node);
     }
   }
 }

@@ -49,7 +49,7 @@ test("a watch continues after a page or an event, and refuses a cursor that says
   expect((await ask("GET", "/v1/keys", undefined, whole)).status).toBe(200);
   await ask("DELETE", "/v1/kv/b");
   const [, first, second] = await service.events(`/v1/watch?after=${headers.get("Paxbench-Cursor")}`, 3);
-  expect([first, second].map(({ key, range }) => key + range).sort()).toEqual(["b0", "t2"]);
+  expect(new Set([first, second].map(({ key, range }) => key + range))).toEqual(new Set(["b0", "t2"]));
   expect((await service.events("/v1/watch", 2, { "Last-Event-ID": first.id }))[1]).toEqual(second);
   const statusOf = async (after) => (await ask("GET", `/v1/watch?after=${after}`)).status;
   const cursors = ["2", written.headers.get("Paxbench-Cursor"), "0:1_0:1", "0:1.5_1:0_2:0", "7:1"];

@@ -93,7 +93,7 @@ export class GatewayHandler {
         if (message.change === null) return; // Every status names the members.
         const { client, sequence, members } = message.change;
         this.#gatewayOf.set(client, gateway);
-        return this.#host.engineOf().change(client, sequence, members, now);
+        return this.#host.engineOf(message.group).change(client, sequence, members, now);
       }
       case "move":
         return this.#host.move(message.order);

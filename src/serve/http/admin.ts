@@ -6,6 +6,8 @@ import { routePath } from "hono/route";
 import { collectDefaultMetrics, Gauge, Histogram, type Registry } from "prom-client";
 import { z } from "zod";
 import { excerpt } from "../../core/spelling.ts";
+import { hasScope, type Scope } from "../../faults/scenario.ts";
+import type { Layout } from "../../group/layout.ts";
 import { unnamedSites } from "../../network/topology.ts";
 import { faultShape } from "../../plan/scenario.ts";
 import { didYouMean } from "../../text/did-you-mean.ts";
@@ -45,6 +47,7 @@ const stepShapes: Record<string, z.ZodType> = {
   add: target,
   remove: target,
   replace: z.object({ old: target, new: target }),
+  move: z.object({ range: z.number().int().min(0), to: z.number().int().min(0).describe("A partition.") }),
 };
 
 /** Refuses a body that is not a single step. The message of `faultShape` would also list steps that a service lacks. */
@@ -59,8 +62,21 @@ const requireOneOf = (allowed: readonly string[], body: object): void => {
   throw new Refusal("bad-request", `body: ${problem}; allowed: exactly one of ${allowed.join(", ")}`);
 };
 
-export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, replicas: number): void => {
-  const fault = faultShape(unnamedSites(replicas));
+/** Throws a `Refusal` unless the scope is empty or names one group of the cluster. */
+const requireGroup = (scope: Scope, layout: Layout): void => {
+  const { partition = 0, manager } = scope;
+  if (layout.manager === null && hasScope(scope))
+    throw new Refusal("bad-request", "this cluster has no partitions; allowed: a step without partition and manager");
+  if (manager === true && scope.partition !== undefined)
+    throw new Refusal("bad-request", "allowed: partition or manager, not both");
+  if (partition >= layout.ranges)
+    throw new Refusal("bad-request", `partition: there is no ${partition}; allowed: 0..${layout.ranges - 1}`);
+};
+
+export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, layout: Layout): void => {
+  const [ofPartition, ofManager] = [0, -1].map((group) =>
+    faultShape(unnamedSites(layout.groups.at(group)!.nodes.length)),
+  );
   api.add(
     {
       method: "post",
@@ -72,6 +88,13 @@ export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, 
           .boolean()
           .default(false)
           .describe("Change the members even without a reachable quorum, or while another change is open."),
+        partition: z
+          .number()
+          .int()
+          .min(0)
+          .optional()
+          .describe("The partition whose replicas the step names. The default is 0, but all alone means every node."),
+        manager: z.boolean().default(false).describe("The step names the manager's replicas."),
       },
       body: z.looseObject({}),
       documentedBody: z.union(controls.allowed.map((type) => z.strictObject({ [type]: stepShapes[type]! }))),
@@ -80,9 +103,15 @@ export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, 
       refusals: ["conflict", "too-large"],
     },
     async (c, { query, body }) => {
+      const fault = query.manager ? ofManager! : ofPartition!;
       // `Controls` explains why a valid step is not possible.
       if (!fault.safeParse(body).success) requireOneOf(controls.allowed, body);
-      const step = checked("body", body, fault);
+      const step = {
+        ...checked("body", body, fault),
+        ...(query.partition !== undefined && { partition: query.partition }),
+        ...(query.manager && { manager: true as const }),
+      };
+      requireGroup(step, layout);
       await controls.submit(step, query.force);
       return c.json({ step: step.type }, 202);
     },

@@ -8,9 +8,10 @@ import { act, clock, html, may, poll, request, session, shownGroup, signIn, sign
 
 const minutes = (seconds) => `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
 
+const names = (some) => (some.length > 3 ? `${some.length} groups` : some.map(({ name }) => name).join(", "));
+
 /** Is like `stateOf`, for a running cluster with partitions. */
 const stateOfGroups = ({ groups, ranges }) => {
-  const names = (some) => (some.length > 3 ? `${some.length} groups` : some.map(({ name }) => name).join(", "));
   const [out, degraded] = [groups.filter(isOut), groups.filter(isDegraded)];
   const served = ranges.filter(({ partition }) => !isOut(groups[partition])).length;
   const share = `${served} of ${ranges.length} ranges`;
