@@ -43,6 +43,10 @@ export interface ServicePlan {
   readonly file: string;
   readonly config: ClusterConfig;
   readonly protocol: Protocol;
+  /** The manager's protocol, or null without partitions. */
+  readonly manager: Protocol | null;
+  /** This is true if the file was written for journals that had none, so it may contradict them. */
+  readonly isFileGuessed: boolean;
   /** The nodes that this command starts. */
   readonly starts: readonly number[];
   readonly listening: Listening;
@@ -60,7 +64,10 @@ export const servicePlanOf = async (flags: ServeFlags, cwd: string): Promise<Ser
   const listening = listeningOf(flags, defaultPort);
   const timeout = duration("--timeout", flags.timeout, millisecond) / millisecond;
   refuseMixed(flags);
-  const file = flags.cluster === undefined ? await ownCluster(flags, cwd) : resolve(cwd, flags.cluster);
+  const { file, isFileGuessed } =
+    flags.cluster === undefined
+      ? await ownCluster(flags, cwd)
+      : { file: resolve(cwd, flags.cluster), isFileGuessed: false };
   const config = await readCluster(file);
   const protocol = await loadProtocol(config.protocol);
   const readBy = await fitFor(protocol, config, shapeOf(config).replicas - config.spares, flags);
@@ -72,6 +79,8 @@ export const servicePlanOf = async (flags: ServeFlags, cwd: string): Promise<Ser
     file,
     config,
     protocol,
+    manager: config.manager === undefined ? null : await loadProtocol(config.manager.protocol),
+    isFileGuessed,
     starts,
     listening,
     readBy,
@@ -108,10 +117,10 @@ const fitFor = async (
 };
 
 /**
- * Writes the cluster file and returns its path. Flags that are not given keep the values of the folder's earlier
+ * Writes the cluster file. Flags that are not given keep the values of the folder's earlier
  * service.
  */
-const ownCluster = async (flags: ServeFlags, cwd: string): Promise<string> => {
+const ownCluster = async (flags: ServeFlags, cwd: string): Promise<Pick<ServicePlan, "file" | "isFileGuessed">> => {
   const typedUrl = flags.protocol === undefined ? null : resolvePlugin("protocol", flags.protocol, cwd);
   const named = typedUrl === null ? null : (await loadProtocol(typedUrl)).name;
   const data = flags.data ?? (named === null ? null : join("results", "serve", named.replaceAll(/[^\w-]/g, "_")));
@@ -138,7 +147,7 @@ const ownCluster = async (flags: ServeFlags, cwd: string): Promise<string> => {
     ...partitionValuesOf(partitioningIn(earlier)),
   };
   // The earlier settings are binding only if there are journals.
-  const kept = before !== null && readdirSync(folder).some((name) => name.includes("replica-")) ? before : null;
+  const kept = before !== null && hasJournals(folder) ? before : null;
   const defaults = before?.protocol === protocol.name ? earlier : null;
   const replicas = wholeNumber(
     "--replicas",
@@ -186,8 +195,10 @@ const ownCluster = async (flags: ServeFlags, cwd: string): Promise<string> => {
     writeFileSync(`${file}.new`, text, { flush: true });
     renameSync(`${file}.new`, file);
   });
-  return file;
+  return { file, isFileGuessed: earlier === null && hasJournals(folder) };
 };
+
+const hasJournals = (folder: string): boolean => readdirSync(folder).some((name) => name.includes("replica-"));
 
 const namePrefix = "serve-";
 

@@ -71,7 +71,9 @@ export class ClusterMonitor {
         const isOfNode =
           (event.kind === "fault" || event.kind === "repair") && !/^(?:members|add|remove|replace) /.test(event.text);
         if (sharing.length > 1 && isOfNode) return group === 0 ? event : [];
-        return layout.manager === null ? event : { ...event, text: `${this.nameOf(group)}: ${event.text}` };
+        if (layout.manager === null) return event;
+        const mark = event.mark && `${group === layout.manager ? "M" : `P${group}`} ${event.mark}`;
+        return { ...event, group, text: `${this.nameOf(group)}: ${event.text}`, ...(mark && { mark }) };
       }),
     );
     return [...all, ...this.#notes].sort((a, b) => a.time - b.time).slice(-maxEvents);

@@ -7,7 +7,6 @@ import { UsageError } from "../core/errors.ts";
 import { quorumsOf } from "../faults/quorums.ts";
 import { Layout } from "../group/layout.ts";
 import type { ServicePlan } from "../plan/service.ts";
-import { loadProtocol } from "../plugins/modules.ts";
 import { version } from "../result/environment.ts";
 import { nodeName } from "../runtime/nodes.ts";
 import { shapeOf } from "../runtime/processes/config.ts";
@@ -42,11 +41,10 @@ export interface ServiceHooks {
  * started has ended.
  */
 export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: AbortSignal): Promise<void> => {
-  const { file, config, protocol, listening, readBy, timeout, identifiesStore } = plan;
+  const { file, config, protocol, manager, listening, readBy, timeout, identifiesStore } = plan;
   const shape = shapeOf(config);
   const { replicas, partitioning } = shape;
   const quorums = quorumsOf(protocol, replicas, config.protocolOptions);
-  const manager = config.manager === undefined ? null : await loadProtocol(config.manager.protocol);
   const managerQuorums = manager && quorumsOf(manager, partitioning!.managers, config.manager!.options);
   const nodes = new LocalNodes(new Map(plan.starts.map((node) => [node, launchOf(file, config, node)])));
   const links = new Links(config);

@@ -1,6 +1,8 @@
 /** `paxbench serve`: runs a replicated key-value service with a REST API. */
+import { rmSync } from "node:fs";
 import { relative } from "node:path";
 import * as Flags from "@oclif/core/flags";
+import { UsageError } from "../../core/errors.ts";
 import { Command } from "../command.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { byDefault, inGroup, listenFlags, partitionFlags, repeatable } from "../run-flags.ts";
@@ -86,6 +88,10 @@ export default class Serve extends Command {
     };
     if (plan.listening.origins.includes("*") && plan.listening.tokens === null)
       hooks.log("--allow-origin * without --tokens: any web site that you visit can read, write and inject faults");
-    await serve(plan, hooks, onInterrupt());
+    await serve(plan, hooks, onInterrupt()).catch((error: unknown) => {
+      // A file that the journals contradict would refuse the right flags at the next start.
+      if (error instanceof UsageError && plan.isFileGuessed) rmSync(file);
+      throw error;
+    });
   }
 }

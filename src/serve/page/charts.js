@@ -23,7 +23,8 @@ const colourOf = (name) => {
 
 const markColours = { fault: "warn", repair: "good", leader: "lead", info: "faint" };
 
-const drawOutages = (plot, { events }) => {
+/** `events` are those of one group. */
+const drawOutages = (plot, events) => {
   const { ctx, bbox } = plot;
   const end = plot.scales.x.max;
   const xOf = (at) => Math.max(bbox.left, plot.valToPos(at, "x", true));
@@ -116,7 +117,10 @@ class Chart extends Component {
       legend: { show: false },
       cursor: { drag: { x: false }, y: false },
       hooks: {
-        drawClear: [(plot) => drawOutages(plot, this.props.cluster)],
+        drawClear: [
+          (plot) =>
+            Map.groupBy(this.props.cluster.events, ({ group }) => group).forEach((events) => drawOutages(plot, events)),
+        ],
         draw: [(plot) => drawMarks(plot, this.props.cluster)],
         setCursor: [({ cursor }) => this.setState({ pointed: cursor.idx ?? null })],
       },
