@@ -101,7 +101,7 @@ export class ClusterMonitor {
     this.map = map;
     for (const [range, { owner }] of map.ranges.entries())
       if (owner !== before.ranges[range]!.owner)
-        this.note(`range ${range} has moved to partition ${owner}`, `range ${range} moved`);
+        this.note(`partition ${owner} serves range ${range}`, `P${owner} range ${range}`);
   }
 
   /** See `Monitor.lost`. */
