@@ -6,6 +6,7 @@ import { z } from "zod";
 import { mebibyte } from "../core/option.ts";
 import { readKinds } from "../core/read-kind.ts";
 import { fault } from "../experiment/read-result.ts";
+import { maxFuzzedPartitions } from "../fuzz/partitions.ts";
 import type { Kept, Traced } from "../fuzz/task.ts";
 import { readShaped } from "../text/shaped.ts";
 
@@ -15,6 +16,7 @@ const count = z.number().min(0);
 const whole = count.int();
 const size = z.number().int().min(1).max(32);
 const maxClients = 2 ** 16;
+const maxRounds = 10_000;
 
 const step = z.discriminatedUnion("type", [
   z.object({ type: z.literal("message"), from: whole, to: whole, place: whole, again: z.boolean().optional() }),
@@ -35,6 +37,8 @@ const step = z.discriminatedUnion("type", [
   z.object({ type: z.literal("restart"), replica: whole, compacts: z.boolean() }),
   z.object({ type: z.literal("transfer"), replica: whole, to: whole }),
   z.object({ type: z.literal("partition"), groups: z.array(z.array(whole)) }),
+  z.object({ type: z.literal("move"), replica: whole, range: whole, to: whole }),
+  z.object({ type: z.literal("run"), rounds: whole.max(maxRounds), asleep: z.array(whole) }),
   z.object({ type: z.literal("link"), between: z.tuple([whole, whole]), up: z.boolean() }),
 ]);
 
@@ -54,6 +58,17 @@ const conditions = {
       ballast: count.max(1),
       puts: count.max(1),
       readsOnly: span,
+    })
+    .optional(),
+  partitioning: z
+    .object({
+      splits: z
+        .array(z.string())
+        .min(1)
+        .max(maxFuzzedPartitions - 1),
+      spread: z.boolean(),
+      managers: size,
+      minParts: whole.min(1).optional(),
     })
     .optional(),
 };

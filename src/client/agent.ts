@@ -39,7 +39,9 @@ export interface AgentSettings {
   readonly sites: readonly number[];
   /** The witnesses of each group, which get no requests. */
   readonly witnesses: readonly ReplicaSet[];
+  /** See `Partitioning` for these two. */
   readonly partBytes?: number | undefined;
+  readonly minParts?: number | undefined;
 }
 
 export interface AgentHost {
@@ -70,10 +72,15 @@ export class Agent {
     this.#lane(layout.ranges).run(once({ group: layout.manager!, operation }));
   }
 
+  /** This is true while the agent waits for a reply. */
+  get isBusy(): boolean {
+    return this.#lanes.values().some(({ isBusy }) => isBusy);
+  }
+
   /** This is true if the agent needs no more ticks. */
   get isDone(): boolean {
     const { layout, node } = this.#settings;
-    return !layout.isManager(node) && !this.#lane(layout.ranges).isBusy;
+    return !layout.isManager(node) && !this.isBusy;
   }
 
   /** Repeats overdue calls. On a node of the manager, `state` is that of its replica, which shows the open moves. */
@@ -115,8 +122,8 @@ export class Agent {
   }
 
   #mover(range: RangeId): Mover {
-    const { layout, partBytes = defaultPartBytes } = this.#settings;
-    const settings = { manager: layout.manager!, ranges: layout.ranges, partBytes, seen: this.#see };
+    const { layout, partBytes = defaultPartBytes, minParts = 1 } = this.#settings;
+    const settings = { manager: layout.manager!, ranges: layout.ranges, partBytes, minParts, seen: this.#see };
     return (this.#movers[range] ??= new Mover(range, settings));
   }
 

@@ -34,6 +34,7 @@ export interface MoverSettings {
   readonly manager: GroupId;
   readonly ranges: number;
   readonly partBytes: number;
+  readonly minParts: number;
   /** Gets each map that the mover reads or writes. */
   seen(map: RangeMap): void;
 }
@@ -88,9 +89,10 @@ export class Mover {
     if (wanted.type !== "loading") return true;
     const frozen = yield* ask(source, { type: "freeze", ...tenure });
     if (frozen.type !== "frozen") return false;
+    const limit = Math.min(this.#settings.partBytes, Math.ceil(frozen.length / this.#settings.minParts));
     while (wanted.type === "loading") {
       const offset: number = wanted.offset;
-      const fetched = yield* ask(source, { type: "fetch", ...tenure, offset, limit: this.#settings.partBytes });
+      const fetched = yield* ask(source, { type: "fetch", ...tenure, offset, limit });
       if (fetched.type !== "part") return false;
       wanted = yield* ask(target, { type: "load", ...tenure, image: frozen, offset, part: fetched.part });
     }

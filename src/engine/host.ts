@@ -49,6 +49,8 @@ export type EngineState =
   | "retry answered from its session"
   | "snapshot installed"
   | "request for a range that has moved"
+  | "frozen range restored from a snapshot"
+  | "partly copied range restored from a snapshot"
   | "journal compacted"
   | "restart";
 

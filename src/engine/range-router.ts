@@ -7,7 +7,7 @@ import { done, moved, readOperation } from "../core/operation.ts";
 import { firstAgent, type RangeId, type Tenure } from "../core/ranges.ts";
 import { minRows, Puts, RequestHeader, type Request } from "../core/request.ts";
 import type { Contention } from "./contention.ts";
-import type { EngineHost, Observer, ShardObserver } from "./host.ts";
+import type { EngineHost, EngineState, Observer, ShardObserver } from "./host.ts";
 import type { StateMachine } from "./machine.ts";
 import { RangeTable, type HostedRange, type RangeHost } from "./range-table.ts";
 import { Shard, type Progress, type RequestExecutor } from "./shard.ts";
@@ -137,6 +137,10 @@ export class RangeRouter implements RequestExecutor, RangeHost {
     this.#host.contention?.forgetKeys();
   }
 
+  reached(state: EngineState): void {
+    this.#host.observer.reached?.(state);
+  }
+
   // --- Helpers. ---
 
   #shardOf(client: number): Shard | undefined {
@@ -162,7 +166,7 @@ export class RangeRouter implements RequestExecutor, RangeHost {
   }
 
   #refuse(client: number, sequence: number): void {
-    this.#host.observer.reached?.("request for a range that has moved");
+    this.reached("request for a range that has moved");
     this.#host.replier.respond(client, sequence, moved);
   }
 }

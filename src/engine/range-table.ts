@@ -8,7 +8,7 @@ import { checksumOf } from "../core/checksum.ts";
 import { bytes, decode, encode, list, uint, union } from "../core/codec.ts";
 import { readOperation, type OperationResult } from "../core/operation.ts";
 import type { RangeId, Tenure } from "../core/ranges.ts";
-import type { RangeObserver } from "./host.ts";
+import type { EngineState, RangeObserver } from "./host.ts";
 import type { StateMachine } from "./machine.ts";
 import { moveCall, moveReply, type MoveCall, type MoveReply } from "./move-calls.ts";
 import type { Shard } from "./shard.ts";
@@ -23,6 +23,7 @@ export interface RangeHost {
   open(tenure: Tenure): HostedRange;
   /** A shard has been discarded. */
   closed(): void;
+  reached(state: EngineState): void;
 }
 
 /** A group's part in one range. `epoch` is that of the tenure which it has, receives, or has handed over. */
@@ -107,6 +108,7 @@ export class RangeTable implements StateMachine {
       if (stored.type === "dropped") this.#set(range, { type: "dropped", epoch });
       else if (stored.type === "serving") this.#installShard({ range, epoch }, stored.image);
       else {
+        this.#host.reached(`${stored.type === "frozen" ? "frozen" : "partly copied"} range restored from a snapshot`);
         const image = stored.image.slice(); // The copy lets the snapshot be freed.
         if (stored.type === "frozen") this.#set(range, { type: "frozen", epoch, image, checksum: checksumOf(image) });
         else this.#set(range, { type: "loading", epoch, parts: [image], length: image.length });

@@ -34,6 +34,11 @@ export interface CaseLimits {
   readonly changesMembers?: boolean | undefined;
   /** Says whether all runs or none have the service. By default some do. */
   readonly service?: boolean | undefined;
+  /** A run has one group by default. A campaign then also runs some seeds with partitions: see `limitsOf`. */
+  readonly partitions?: number | undefined;
+  /** With partitions, these two are drawn unless they are set. */
+  readonly spread?: boolean | undefined;
+  readonly managers?: number | undefined;
   readonly clients?: number | undefined;
   /** Each client stops after this many requests. By default only the duration limits the load. */
   readonly commands?: number | undefined;
@@ -80,6 +85,8 @@ export const sizeOf = (random: Random, accepted: readonly number[] = sizes): num
   return choices[random.below(choices.length)] ?? 3;
 };
 
+const noChanges: Changes = { spares: 0, steps: [] };
+
 export const caseOf = (seed: number, limits: CaseLimits = {}): FuzzCase => {
   const random = createRandom(seed, "fuzz");
   // Every value is drawn even if a limit overrides it, so that a limit does not shift the other draws.
@@ -94,7 +101,7 @@ export const caseOf = (seed: number, limits: CaseLimits = {}): FuzzCase => {
   const changes =
     limits.changesMembers === true
       ? changesOf(createRandom(seed, "fuzz members"), members, drawn.duration - second)
-      : { spares: 0, steps: [] };
+      : noChanges;
   const replicas = members + changes.spares;
   const rttMs = distancesOf(createRandom(seed, "fuzz distances"), replicas);
   const duration = limits.duration ?? drawn.duration;
@@ -157,7 +164,7 @@ const syncOf = (random: Random): Micros => {
  * crashes permanently in the last second, after everything is healed, and the others must do without what only it knew.
  * Runs that lose a disk have no such crash, because a wiped replica may need all the others.
  */
-const faultsOf = (random: Random, members: number, duration: Micros, changes: Changes): Step[] => {
+export const faultsOf = (random: Random, members: number, duration: Micros, changes: Changes = noChanges): Step[] => {
   const rng = new FaultRandom(random, members + changes.spares, fewestOf(changes.steps, members));
   const { tolerated } = rng;
   const wait = (): Micros => random.below(duration / (random.below(2) === 0 ? 4 : 40));

@@ -3,6 +3,7 @@ import { capabilitiesOf } from "../core/capabilities.ts";
 import type { OptionValue } from "../core/option.ts";
 import type { Random } from "../core/random.ts";
 import type { ReadKind } from "../core/read-kind.ts";
+import type { Partitioning } from "../group/layout.ts";
 import { accepts } from "../plugins/modules.ts";
 import { quorumOf } from "../walk/tolerance.ts";
 import { mixOf, type Mix } from "./mix.ts";
@@ -21,6 +22,7 @@ export interface Conditions {
   readonly mix?: Mix | undefined;
   /** If this is set, the replicas have the service's state machine, and this share of the operations goes to it. */
   readonly service?: number | undefined;
+  readonly partitioning?: Partitioning | undefined;
 }
 
 /** Says how far a kind of run departs from the defaults. Each field is the probability of what its comment says. */

@@ -42,7 +42,7 @@ export function* withExtras(
   splits: boolean,
 ): Generator<WalkStep> {
   if (random.below(rarity) > 0) return yield* steps;
-  const { length: replicas } = walk.nodes;
+  const { replicas } = walk.settings;
   const transfers = capabilitiesOf(walk.settings.protocol).transfersLeadership;
   let healsIn = Infinity;
   for (const step of steps) {

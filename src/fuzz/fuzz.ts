@@ -76,15 +76,15 @@ export const fuzz = async (
   const runSome = async (some: readonly number[]): Promise<void> => {
     const outcome = await run({ subject, seeds: some, limits, shrink: false });
     if ("result" in outcome) return add(outcome.result);
-    const runs = limitsOf(limits);
-    const index = Math.floor(outcome.index / runs.length);
+    const runs = some.flatMap((seed, index) => limitsOf(limits, seed).map((ofRun) => ({ index, ofRun })));
+    const { index, ofRun } = runs[outcome.index]!;
     const { kind, why } = outcome;
     next = seeds; // The campaign stops, because other seeds may hang too.
     if (kind === "interrupted") {
       inProgress.push(some[index]!);
       return;
     }
-    const failure = { seed: some[index]!, finding: { kind, detail: why }, limits: runs[outcome.index % runs.length]! };
+    const failure = { seed: some[index]!, finding: { kind, detail: why }, limits: ofRun };
     add([{ ...sumOf([]), first: failure.seed, seeds: 1, failure, fatal: true }]);
     if (index > 0) await runSome(some.slice(0, index)); // The results of the earlier seeds were lost with the thread.
   };

@@ -27,6 +27,9 @@ export interface Mix {
   readonly readsOnly: readonly [from: number, to: number];
 }
 
+/** This mix changes nothing. */
+export const plainMix: Mix = { bytes: 0, keys: 1, wideReads: 0, ballast: 0, puts: 0, readsOnly: [0, 0] };
+
 /** Returns undefined for a run that takes the workload as it is. Registers have neither compare-and-swap nor transactions. */
 export const mixOf = (random: Random, share: number, registers: boolean): Mix | undefined => {
   const of = (...choices: readonly number[]): number => choices[random.below(choices.length)]!;

@@ -12,6 +12,9 @@ export const replayOf = (
   { seed, limits }: Pick<Failure, "seed" | "limits">,
 ): string => {
   const words = ["paxbench fuzz", `-p ${quoted(protocol)}`, `--seed ${seed} --seeds 1`];
+  if (limits.partitions !== undefined) words.push(`--partitions ${limits.partitions}`);
+  if (limits.spread !== undefined) words.push(limits.spread ? "--spread" : "--no-spread");
+  if (limits.managers !== undefined) words.push(`--manager-replicas ${limits.managers}`);
   if (limits.replicas !== undefined) words.push(`--replicas ${limits.replicas}`);
   if (limits.clients !== undefined) words.push(`--clients ${limits.clients}`);
   if (limits.duration !== undefined) words.push(`--duration ${limits.duration / 1000}ms`);

@@ -3,6 +3,7 @@ import { RecordedHistory } from "../check/recorded-history.ts";
 import { checkLinearizability } from "../check/linearizability/check.ts";
 import { kv } from "../check/linearizability/kv.ts";
 import { witnessText } from "../check/linearizability/witness-text.ts";
+import { checkScansContinue } from "../check/scans.ts";
 import { checkSequential, sequentialText } from "../check/sequential/check.ts";
 import { statusLines } from "../check/status-text.ts";
 import type { CheckName } from "../check/violation.ts";
@@ -12,6 +13,7 @@ import type { Protocol } from "../core/protocol.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import type { Workload } from "../core/workload.ts";
 import type { FaultCounts, Step } from "../faults/scenario.ts";
+import { Layout } from "../group/layout.ts";
 import { Coverage } from "../sim/coverage.ts";
 import { simulate } from "../sim/simulation.ts";
 import type { Trace } from "../sim/trace.ts";
@@ -19,6 +21,7 @@ import type { SimulationHooks } from "../sim/world.ts";
 import { outlastsLoss, quorumOf } from "../walk/tolerance.ts";
 import { fewestOf, type FuzzCase } from "./case.ts";
 import { mixed } from "./mix.ts";
+import { managerOf, withinRanges } from "./partitions.ts";
 import { ServiceHistory } from "./service-checker.ts";
 import { withService } from "./service-load.ts";
 import type { WalkCase } from "./walked.ts";
@@ -70,7 +73,7 @@ const memory = 256 * 2 ** 20;
 /** The same arguments always give the same outcome. */
 export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationHooks = {}): CaseOutcome => {
   const { replicas, spares = 0, clients, commands, rttMs, jitter, sync, duration, seed, course, readBy } = fuzzCase;
-  const { batch = 1, gather, pauses, shift = 0, interruption, mix, service } = fuzzCase;
+  const { batch = 1, gather, pauses, shift = 0, interruption, mix, service, partitioning } = fuzzCase;
   const { protocol, workloadOptions } = subject;
   const options = { ...subject.options, ...fuzzCase.options };
   const coverage = new Coverage(firstReplicas(replicas - spares));
@@ -83,7 +86,9 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
     protocol,
     protocolOptions: options,
     stateMachine: serviceHistory?.createMachine,
-    workload: withService(mixed(subject.workload, mix, coverage), service, seed),
+    partitioning,
+    manager: managerOf(subject, fuzzCase),
+    workload: withinRanges(withService(mixed(subject.workload, mix, coverage), service, seed), partitioning),
     workloadOptions,
     topology: { name: "fuzz", sites: rttMs.map((_, site) => `S${site}`), rttMs },
     replicas,
@@ -116,29 +121,39 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
     machine: null,
   };
   try {
-    const { violations, failed, unknown, settledAfter, faults, excluded, statuses } = simulate(settings, {
-      ...hooks,
-      history,
-      coverage,
-    });
+    const { violations, failed, unknown, settledAfter, faults, excluded, statuses, stalledGroup, moves } = simulate(
+      settings,
+      {
+        ...hooks,
+        history,
+        coverage,
+      },
+    );
     countAbsentReads(history, coverage);
     const { findings, undecided } = historyFindings(history, hooks.trace, readBy);
     const open = failed + unknown;
     // A membership change may need a replica that stays down, so it must finish only if none does.
     const wantsMembers = spares > 0 && steps.at(-1)?.fault.type === "heal";
+    const move = moves.find(({ to }) => to === Infinity);
+    const layout = new Layout(settings);
     const late =
       open > 0
-        ? `${open} requests open`
-        : wantsMembers && settledAfter === null
-          ? "a change of members is open, or some member has not heard of it,"
-          : null;
+        ? layout.inGroup({ detail: `${open} requests open` }, stalledGroup).detail
+        : move !== undefined
+          ? `the move of range ${move.range} to partition ${move.target} is open`
+          : wantsMembers && settledAfter === null
+            ? "a change of members is open, or some member has not heard of it,"
+            : null;
     const liveness: Finding[] =
       late === null
         ? []
         : [
             {
               kind: "liveness",
-              detail: [`${late} 30 s after everything was healed`, ...statusLines(statuses)].join("\n"),
+              detail: [
+                `${late} 30 s after everything was healed`,
+                ...(open === 0 && layout.manager !== null ? [] : statusLines(statuses)),
+              ].join("\n"),
             },
           ];
     const violated = violations.map(({ check, detail }): Finding => ({ kind: check, detail }));
@@ -167,7 +182,9 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
 const toleratedIn = (fuzzCase: FuzzCase, protocol: Protocol, options: object): FuzzCase["steps"] => {
   const { steps, replicas, spares = 0 } = fuzzCase;
   let hasSpare = outlastsLoss(protocol, fuzzCase.options ?? {});
-  for (let members = Math.max(1, fewestOf(steps, replicas - spares)); members <= replicas; members++)
+  const partition = steps.findLast(({ fault }) => fault.partition !== undefined)?.fault.partition;
+  const own = steps.filter(({ fault }) => fault.partition === partition);
+  for (let members = Math.max(1, fewestOf(own, replicas - spares)); members <= replicas; members++)
     hasSpare &&= quorumOf(protocol, options, members) < members;
   return hasSpare ? steps : steps.slice(0, 1 + steps.findLastIndex(({ fault }) => fault.type === "heal"));
 };
@@ -191,6 +208,8 @@ export const historyFindings = (
 ): { findings: Finding[]; undecided: number } => {
   const ofService = history instanceof ServiceHistory ? history.findings() : [];
   if (ofService.length > 0) return { findings: ofService, undecided: 0 };
+  const [short] = checkScansContinue(history.operations);
+  if (short !== undefined) return { findings: [{ kind: short.check, detail: short.detail }], undecided: 0 };
   let turns = 0;
   if (readBy === "local") {
     const found = checkSequential(history.operations, { clock: () => turns++, deadline: maxSequentialTurns, memory });

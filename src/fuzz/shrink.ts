@@ -1,5 +1,6 @@
 /** Shrinks a failing case of the mode `time`. Walks are shrunk in walked.ts. */
 import { second, type Micros } from "../core/ids.ts";
+import type { Partitioning } from "../group/layout.ts";
 import type { CaseLimits, FuzzCase } from "./case.ts";
 import type { Finding } from "./run-case.ts";
 import { faultCountOf } from "./timed.ts";
@@ -16,7 +17,7 @@ type Draw = (limits: CaseLimits) => FuzzCase;
 type Attempt = (fuzzCase: FuzzCase) => Finding | undefined;
 
 /**
- * Tries fewer faults, clients, replicas and commands and a shorter load, as long as the same checker reports a
+ * Tries fewer partitions, faults, clients, replicas and commands and a shorter load, as long as the same checker reports a
  * violation. `draw` returns the seed's case within the given limits.
  */
 export const shrink = (draw: Draw, given: CaseLimits, finding: Finding, attempt: Attempt): Shrunk => {
@@ -35,7 +36,10 @@ export const shrink = (draw: Draw, given: CaseLimits, finding: Finding, attempt:
 };
 
 const firstThatFails = (current: Shrunk, draw: Draw, attempt: Attempt): Shrunk | undefined => {
-  for (const limits of candidates(current)) {
+  for (const candidate of candidates(current)) {
+    // A smaller cluster may have fewer faults, and `--faults` refuses an index that does not exist.
+    const count = faultCountOf(current.fuzzCase.seed, candidate);
+    const limits = { ...candidate, faults: candidate.faults!.filter((index) => index < count) };
     const fuzzCase = draw(limits);
     const finding = attempt(fuzzCase);
     if (finding !== undefined) return { limits, fuzzCase, finding };
@@ -53,6 +57,7 @@ const candidates = ({ limits, fuzzCase }: Shrunk): CaseLimits[] => {
     ...faults.map((_, dropped) => faults.filter((__, index) => index !== dropped)),
   ].map((kept) => ({ ...limits, faults: kept }));
   return [
+    ...smallerLayouts(limits, fuzzCase.partitioning),
     ...[2, 3, 4, 5]
       .filter((replicas) => replicas < members && limits.sizes?.includes(replicas) !== false)
       .map((replicas) => ({ ...limits, replicas })),
@@ -60,6 +65,20 @@ const candidates = ({ limits, fuzzCase }: Shrunk): CaseLimits[] => {
     ...(fuzzCase.clients > 1 ? [{ ...limits, clients: 1 }] : []),
     ...fewerCommands(limits.commands ?? Infinity).map((commands) => ({ ...limits, commands })),
     ...shorter(fuzzCase.duration).map((duration) => ({ ...limits, duration })),
+  ];
+};
+
+/** Returns limits with fewer partitions, with shared nodes, or with a smaller manager. */
+const smallerLayouts = (limits: CaseLimits, partitioning: Partitioning | undefined): CaseLimits[] => {
+  if (partitioning === undefined) return [];
+  const { splits, spread, managers } = partitioning;
+  // A protocol may refuse a manager of one replica, and a limit that has had no effect must not be tried again.
+  const smallerManagers = [1, 3].filter((size) => size < Math.min(managers, limits.managers ?? managers));
+  return [
+    { ...limits, partitions: 1, spread: undefined, managers: undefined },
+    ...[2, 3].filter((count) => count <= splits.length).map((partitions) => ({ ...limits, partitions })),
+    ...(spread ? [{ ...limits, spread: false }] : []),
+    ...smallerManagers.map((size) => ({ ...limits, managers: size })),
   ];
 };
 

@@ -7,6 +7,8 @@ import { createRandom, type Random } from "../core/random.ts";
 import type { Interruption } from "../sim/interruption.ts";
 import { caseOf, type CaseLimits, type FuzzCase } from "./case.ts";
 import { conditionsOf } from "./conditions.ts";
+import { addedStepsOf, partitioned } from "./moves.ts";
+import { hasPartitions } from "./partitions.ts";
 import type { Subject } from "./run-case.ts";
 import { serviceShareOf } from "./service-load.ts";
 
@@ -24,7 +26,7 @@ export const timedCaseOf = (subject: Subject, seed: number, limits: CaseLimits):
   const whole = caseOf(seed, { ...limits, faults: undefined });
   // The interruption has the index after the drawn faults, so that `--faults` and shrinking can leave it out.
   const isLeftOut = limits.faults?.includes(whole.faults.length) === false;
-  return {
+  const ofOneGroup = {
     ...drawn,
     ...conditions,
     service: serviceShareOf(subject.protocol, createRandom(seed, "fuzz service"), limits.service),
@@ -34,12 +36,17 @@ export const timedCaseOf = (subject: Subject, seed: number, limits: CaseLimits):
     shift,
     interruption: isLeftOut ? undefined : interruptionOf(whole),
   };
+  if (!hasPartitions(limits)) return ofOneGroup;
+  // The steps that partitions add have the last indexes.
+  const first = faultCountOf(seed, { ...limits, partitions: 1 });
+  const added = addedStepsOf(whole, limits).filter((_, index) => limits.faults?.includes(first + index) !== false);
+  return partitioned(subject, ofOneGroup, added, limits);
 };
 
 /** Returns the number of faults that a seed draws. `CaseLimits.faults` refers to them by index. */
 export const faultCountOf = (seed: number, limits: CaseLimits): number => {
   const whole = caseOf(seed, { ...limits, faults: undefined });
-  return whole.faults.length + (interruptionOf(whole) === undefined ? 0 : 1);
+  return whole.faults.length + (interruptionOf(whole) === undefined ? 0 : 1) + addedStepsOf(whole, limits).length;
 };
 
 const pausesOf = (random: Random): FuzzCase["pauses"] => {

@@ -14,6 +14,7 @@ import type { Trace } from "../sim/trace.ts";
 import { acts } from "../walk/acts.ts";
 import { Draw } from "../walk/draw.ts";
 import { Episodes } from "../walk/episodes.ts";
+import { moves } from "../walk/moves.ts";
 import { Relay } from "../walk/relay.ts";
 import { settle, whyUnsettled } from "../walk/settle.ts";
 import type { Step } from "../walk/step.ts";
@@ -24,6 +25,7 @@ import { sparesOf } from "./changes.ts";
 import { conditionsOf, type Conditions, type Variety } from "./conditions.ts";
 import { withExtras } from "./extras.ts";
 import { mixed } from "./mix.ts";
+import { hasPartitions, managerOf, placementOf, withinRanges, withPartitions } from "./partitions.ts";
 import { countAbsentReads, historyFindings, type CaseOutcome, type Finding, type Subject } from "./run-case.ts";
 import { ServiceHistory } from "./service-checker.ts";
 import { serviceShareOf, withService } from "./service-load.ts";
@@ -31,7 +33,7 @@ import { serviceShareOf, withService } from "./service-load.ts";
 /** All that is needed to replay one walk. */
 export interface WalkCase extends Conditions {
   readonly seed: number;
-  /** The walk's index in `kinds`. */
+  /** The walk's index in `kindsOf`. */
   readonly nth: number;
   readonly replicas: number;
   /** The last `spares` replicas are not members at first. */
@@ -73,15 +75,23 @@ const inEpisodes: Kind = {
   isLarge: true,
 };
 
+const withMoves: Kind = {
+  steps: (walk, random) => moves(walk, random, excludesOf(walk)),
+  variety: { options: 1, tries: 0.2, largerQuorums: 0.6, mix: 0.4, usualReads: 0.4 },
+};
+
 const repeated = (kind: Kind, times: number): Kind[] => Array.from({ length: times }, () => kind);
 
-/** The kinds of a seed's walks. They run from the last to the first, because the short ones finish sooner. */
-const kinds = [...repeated(long, 3), ...repeated(inActs, 4), ...repeated(relay, 4), ...repeated(inEpisodes, 3)];
+/** Returns the kinds of a seed's walks. They run from the last to the first, because the short ones finish sooner. */
+const kindsOf = (limits: CaseLimits): Kind[] =>
+  hasPartitions(limits)
+    ? repeated(withMoves, 2)
+    : [...repeated(long, 3), ...repeated(inActs, 4), ...repeated(relay, 4), ...repeated(inEpisodes, 3)];
 
 /** Runs the seed's walks until one has a finding. */
 export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits): CaseOutcome => {
   const outcomes: CaseOutcome[] = [];
-  for (let nth = kinds.length - 1; nth >= 0 && (outcomes.at(-1)?.findings.length ?? 0) === 0; nth--)
+  for (let nth = kindsOf(limits).length - 1; nth >= 0 && (outcomes.at(-1)?.findings.length ?? 0) === 0; nth--)
     outcomes.push(walkOnce(subject, seed, nth, limits));
   const faults: FaultCounts = {};
   const reached = new Map<string, number>();
@@ -97,7 +107,7 @@ export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits): Ca
 export const walkAgain = (subject: Subject, given: WalkCase, trace?: Trace): CaseOutcome =>
   runWalk(subject, given, () => given.steps, trace);
 
-/** Removes halves, then quarters, and finally single steps, as long as the same checker reports a violation. */
+/** Removes halves, then quarters, and finally single steps and partitions, as long as the same checker reports a violation. */
 export const shrinkWalk = (
   given: WalkCase,
   finding: Finding,
@@ -116,7 +126,16 @@ export const shrinkWalk = (
     // A step may be needless only once another is gone.
     if (size > 1 || best.walk.steps.length === before || left === 0) size = Math.floor(size / 2);
   }
-  return best;
+  const walk = withoutLastPartition(best.walk);
+  const found = walk && attempt(walk);
+  return found === undefined ? best : shrinkWalk(walk!, found, attempt);
+};
+
+/** Its range joins the one before it, and the moves that name it become impossible. */
+const withoutLastPartition = (walk: WalkCase): WalkCase | undefined => {
+  const { partitioning } = walk;
+  if (partitioning === undefined || partitioning.splits.length === 1) return undefined;
+  return { ...walk, partitioning: { ...partitioning, splits: partitioning.splits.slice(0, -1) } };
 };
 
 /** This many attempts take a second or two. */
@@ -125,10 +144,11 @@ const maxAttempts = 2000;
 const sumOf = (outcomes: readonly CaseOutcome[], name: "commands" | "undecided"): number =>
   outcomes.reduce((sum, outcome) => sum + outcome[name], 0);
 
-/** Runs one of a seed's walks: see `kinds`. */
+/** Runs one of a seed's walks: see `kindsOf`. */
 export const walkOnce = (subject: Subject, seed: number, nth: number, limits: CaseLimits): CaseOutcome => {
   const random = createRandom(seed, `walk ${nth}`);
-  const { steps, variety, isLarge = false } = kinds[nth]!;
+  const kind = kindsOf(limits)[nth]!;
+  const { steps, variety, isLarge = false } = kind;
   const drawn = sizeOf(random, limits.sizes);
   // Five is the fewest at which a minority has a leader and a follower, or can count a vote twice and win.
   const preferred = isLarge ? [3, 5, 5, drawn][random.below(4)]! : drawn;
@@ -140,7 +160,7 @@ export const walkOnce = (subject: Subject, seed: number, nth: number, limits: Ca
   const isCrowded = (conditions.mix?.puts ?? 0) > 0;
   const clients = members * (limits.clients ?? (isCrowded ? 3 : 1 + random.below(3)));
   const service = serviceShareOf(subject.protocol, createRandom(seed, `walk ${nth} service`), limits.service);
-  const given = {
+  const ofOneGroup = {
     seed,
     nth,
     replicas,
@@ -150,11 +170,16 @@ export const walkOnce = (subject: Subject, seed: number, nth: number, limits: Ca
     service,
     steps: [],
   };
+  const forPartitions = createRandom(seed, `walk ${nth} partitions`);
+  const given = hasPartitions(limits)
+    ? {
+        ...ofOneGroup,
+        ...withPartitions(subject, ofOneGroup, placementOf(forPartitions, limits), limits, forPartitions),
+      }
+    : ofOneGroup;
   const forExtras = createRandom(seed, `walk ${nth} extras`);
   // The other kinds of walk split the cluster by themselves, and rely on the links that they have left standing.
-  return runWalk(subject, given, (walk) =>
-    withExtras(steps(walk, random, given), walk, forExtras, kinds[nth] === long),
-  );
+  return runWalk(subject, given, (walk) => withExtras(steps(walk, random, given), walk, forExtras, kind === long));
 };
 
 function* anySteps(walk: Walk, random: Random): Generator<Step> {
@@ -173,7 +198,7 @@ const runWalk = (
   trace?: Trace,
 ): CaseOutcome => {
   const { protocol, workload, workloadOptions } = subject;
-  const { seed, nth, replicas, spares, clients, readBy, options, batch, mix, service } = given;
+  const { seed, nth, replicas, spares, clients, readBy, options, batch, mix, service, partitioning } = given;
   const coverage = new Coverage(firstReplicas(replicas - (spares ?? 0)));
   const serviceHistory = service === undefined ? null : new ServiceHistory(coverage, readBy);
   const history = serviceHistory ?? new RecordedHistory();
@@ -182,7 +207,12 @@ const runWalk = (
       protocol,
       options: { ...subject.options, ...options },
       stateMachine: serviceHistory?.createMachine,
-      workload: withService(mixed(workload, mix, coverage), service, seed * seedsApart + nth),
+      partitioning,
+      manager: managerOf(subject, given),
+      workload: withinRanges(
+        withService(mixed(workload, mix, coverage), service, seed * seedsApart + nth),
+        partitioning,
+      ),
       workloadOptions,
       replicas,
       spares,
@@ -238,6 +268,7 @@ const faultOf = (step: Step): keyof FaultCounts | null => {
     case "crash":
     case "restart":
     case "transfer":
+    case "move":
       return step.type;
     default:
       return null;

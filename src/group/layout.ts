@@ -16,6 +16,8 @@ export interface Partitioning {
   readonly managerSpares?: number | undefined;
   /** A range moves in parts of this many bytes. The default is 256 KiB. */
   readonly partBytes?: number | undefined;
+  /** Even a small range moves in this many parts. The default is 1. */
+  readonly minParts?: number | undefined;
 }
 
 export interface ClusterShape {

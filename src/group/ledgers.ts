@@ -20,12 +20,13 @@ interface Entry {
 export class Ledgers {
   /** This has all executions of a group that is no partition, and the changes of members of any group. */
   readonly own: Ledger;
+  /** The violations that lie between tenures. */
+  readonly ofMoves: Violation[] = [];
   readonly #replicas: number;
   readonly #restarts: boolean;
   readonly #partition: PartitionOf | undefined;
   readonly #entries = new Map<string, Entry>();
   readonly #down = new Set<ReplicaId>();
-  readonly #ofMoves: Violation[] = [];
 
   constructor(replicas: number, restarts: boolean, partition?: PartitionOf) {
     this.own = new Ledger(replicas, { restarts });
@@ -36,7 +37,7 @@ export class Ledgers {
 
   get violations(): readonly Violation[] {
     if (this.#entries.size === 0) return this.own.violations;
-    return [...this.#ofMoves, ...this.#all.flatMap(({ violations }) => violations)];
+    return [...this.ofMoves, ...this.#all.flatMap(({ violations }) => violations)];
   }
 
   /** Returns the ledger of a tenure, or with null the group's own. */
@@ -103,6 +104,6 @@ export class Ledgers {
   }
 
   #note(violation: Violation | null): void {
-    if (violation !== null) this.#ofMoves.push(violation);
+    if (violation !== null) this.ofMoves.push(violation);
   }
 }

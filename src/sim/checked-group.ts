@@ -1,14 +1,12 @@
 /** The groups of a host that runs all replicas in its own thread, and so can show the checkers every step. */
 import { Tenures } from "../check/tenures.ts";
 import type { TargetGroup } from "../client/load.ts";
-import { invariant } from "../core/assert.ts";
 import { capabilitiesOf } from "../core/capabilities.ts";
 import type { ReplicaSet } from "../core/ids.ts";
 import { GroupChecks, type CheckSettings } from "../group/checks.ts";
 import type { Layout } from "../group/layout.ts";
 import type { GroupId, GroupSpec } from "../group/spec.ts";
 import { createKvMachine } from "../machines/kv/machine.ts";
-import type { Trace } from "./trace.ts";
 
 export interface CheckedGroup {
   readonly id: GroupId;
@@ -30,8 +28,7 @@ export class CheckedGroups {
   readonly all: readonly CheckedGroup[];
   readonly #tenures = new Tenures();
 
-  constructor(layout: Layout, programs: Programs, settings: Pick<CheckSettings, "restarts" | "readBy">, trace?: Trace) {
-    invariant(trace === undefined || layout.manager === null, "a trace is of one group");
+  constructor(layout: Layout, programs: Programs, settings: Pick<CheckSettings, "restarts" | "readBy">) {
     const { stateMachine = createKvMachine, manager = programs } = programs;
     this.all = layout.groups.map((placement, id) => {
       const { protocol, options } = id === layout.manager ? manager : programs;

@@ -20,7 +20,7 @@ import { CheckedShard, type Recording } from "./checked-shard.ts";
 import type { Coverage } from "./coverage.ts";
 import type { Journal } from "./journal.ts";
 import { RequestFrames } from "./request-frames.ts";
-import type { Trace } from "./trace.ts";
+import type { Lane, Trace } from "./trace.ts";
 
 /** A protocol that breaks its contract does so all the time, and more reports would only bury the first. */
 const maxViolations = 10;
@@ -28,6 +28,8 @@ const maxViolations = 10;
 export abstract class CheckedReplica implements Observer {
   readonly group: CheckedGroup;
   readonly self: ReplicaId;
+  /** The replica's lane in the trace. */
+  readonly lane: Lane;
   readonly journal: Journal;
   readonly requests = new RequestFrames();
   /** This is null while the replica is down. */
@@ -47,6 +49,7 @@ export abstract class CheckedReplica implements Observer {
     this.#recording = recording;
     this.group = group;
     this.self = self;
+    this.lane = trace?.laneOf(group.id, group.spec.nodes[self]!) ?? self;
     this.journal = journal;
     this.trace = trace;
     this.#clock = clock;
@@ -59,7 +62,7 @@ export abstract class CheckedReplica implements Observer {
     if (node.incarnation > 0) group.checks.ledgers.restart(self);
     this.#incarnation = node.incarnation;
     this.changes = 0;
-    this.trace?.started(this.#clock.now, self);
+    this.trace?.started(this.#clock.now, this.lane);
     this.engine = createEngine(group.spec, group.id, self, { ...node, probe: this.#coverage?.probe }, host);
     journal.start();
     startEngine(this.engine, journal.records, compacts ? (records) => journal.replace([...records]) : null, now);
@@ -67,7 +70,8 @@ export abstract class CheckedReplica implements Observer {
 
   /** Loses everything but the journal, and the last `lost` records of that. */
   crash(lost: number): void {
-    this.trace?.crashed(this.#clock.now, this.self, lost);
+    this.trace?.crashed(this.#clock.now, this.lane, lost);
+    this.#coverage?.crashed(this.group.id);
     this.engine = null;
     this.journal.crash(lost);
     this.requests.clear();
@@ -83,13 +87,16 @@ export abstract class CheckedReplica implements Observer {
 
   decided(position: number, command: CommandId, attributes: Attributes | null): void {
     const { agreement } = this.group.checks;
-    this.trace?.decided(this.#clock.now, this.self, position, command, attributes);
+    this.trace?.decided(this.#clock.now, this.lane, position, command, attributes);
     agreement.decided(this.self, position, command, attributes);
-    this.trace?.newViolations(this.#clock.now, this.self, agreement.violations);
+    this.trace?.newViolations(this.#clock.now, this.lane, agreement.violations);
   }
 
   opened(machine: StateMachine, tenure: Tenure | null): CheckedShard {
-    return new CheckedShard(this.self, machine, tenure, this.group.checks.ledgers, this.#recording);
+    return new CheckedShard(this.self, machine, tenure, this.group.checks.ledgers, {
+      ...this.#recording,
+      lane: this.lane,
+    });
   }
 
   membersChanged(members: ReplicaSet, change: number): void {
@@ -98,7 +105,7 @@ export abstract class CheckedReplica implements Observer {
     this.changes = change;
     if (this.group.id === 0) this.#coverage?.membersChanged(members, change);
     ledger.changed(this.self, members, change);
-    this.trace?.newViolations(this.#clock.now, this.self, ledger.violations);
+    this.trace?.newViolations(this.#clock.now, this.lane, ledger.violations);
   }
 
   violated(detail: string, check: Breach): void {
@@ -106,11 +113,11 @@ export abstract class CheckedReplica implements Observer {
   }
 
   noted(note: Note, value: number | undefined): void {
-    this.trace?.noted(this.#clock.now, this.self, note, value ?? null);
+    this.trace?.noted(this.#clock.now, this.lane, note, value ?? null);
     if (note !== "leader" || value === undefined) return;
     const { leaders } = this.group.checks;
     leaders.led(this.self, this.#incarnation, value);
-    this.trace?.newViolations(this.#clock.now, this.self, leaders.violations);
+    this.trace?.newViolations(this.#clock.now, this.lane, leaders.violations);
   }
 
   proposed(command: Command): void {
@@ -128,7 +135,7 @@ export abstract class CheckedReplica implements Observer {
 
   #report(check: CheckName, detail: string): void {
     this.group.checks.reported.push({ check, detail });
-    this.trace?.violated(this.#clock.now, this.self, check, detail);
+    this.trace?.violated(this.#clock.now, this.lane, check, detail);
   }
 }
 

@@ -8,7 +8,7 @@ import type { StateMachine } from "../engine/machine.ts";
 import type { Ledgers } from "../group/ledgers.ts";
 import type { WorkCounter } from "../measure/work.ts";
 import type { Coverage } from "./coverage.ts";
-import type { Trace } from "./trace.ts";
+import type { Lane, Trace } from "./trace.ts";
 
 /** The operator's client number. No ledger sees the clients from here on, which are the operator and the agents. */
 export const operatorNumber = 2 ** 21;
@@ -28,11 +28,17 @@ export class CheckedShard implements RangeObserver {
   readonly #tenure: Tenure | null;
   readonly #ledgers: Ledgers;
   readonly #ledger: Ledger;
-  readonly #recording: Recording;
+  readonly #recording: Recording & { readonly lane: Lane };
   /** Maps the number of a key in the machine to its number in the ledger. */
   readonly #ledgerKeys: number[] = [];
 
-  constructor(self: ReplicaId, machine: StateMachine, tenure: Tenure | null, ledgers: Ledgers, recording: Recording) {
+  constructor(
+    self: ReplicaId,
+    machine: StateMachine,
+    tenure: Tenure | null,
+    ledgers: Ledgers,
+    recording: Recording & { readonly lane: Lane },
+  ) {
     this.#self = self;
     this.#machine = machine;
     this.#tenure = tenure;
@@ -42,42 +48,56 @@ export class CheckedShard implements RangeObserver {
   }
 
   applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void {
-    const { clock, trace, work } = this.#recording;
+    const { clock, trace, lane, work } = this.#recording;
     const ledger = this.#ledger;
     if (!further) work?.executed();
     if (client >= operatorNumber) return;
     const ledgerKey = (this.#ledgerKeys[key] ??= ledger.numberOf(this.#machine.keyOf(key)));
-    trace?.executed(clock.now, this.#self, this.#machine.keyOf(key), readOnly, client, sequence);
+    trace?.executed(clock.now, lane, this.#machine.keyOf(key), readOnly, client, sequence, this.#tenure?.range);
     ledger.executedOn(ledgerKey, this.#self, readOnly, client, sequence, further);
-    trace?.newViolations(clock.now, this.#self, ledger.violations);
+    trace?.newViolations(clock.now, lane, ledger.violations);
   }
 
   scanned(client: number, sequence: number): void {
-    const { clock, trace, work } = this.#recording;
+    const { clock, trace, lane, work } = this.#recording;
     work?.executed();
-    trace?.executed(clock.now, this.#self, null, true, client, sequence);
+    trace?.executed(clock.now, lane, null, true, client, sequence, this.#tenure?.range);
     this.#ledger.scanned(this.#self, client, sequence);
-    trace?.newViolations(clock.now, this.#self, this.#ledger.violations);
+    trace?.newViolations(clock.now, lane, this.#ledger.violations);
   }
 
   installed(executed: Executed): void {
-    const { clock, trace } = this.#recording;
-    trace?.installed(clock.now, this.#self);
-    this.#ledger.installed(this.#self, new Map([...executed].filter(([client]) => client < operatorNumber)));
-    trace?.newViolations(clock.now, this.#self, this.#ledger.violations);
+    const { clock, trace, lane } = this.#recording;
+    trace?.installed(clock.now, lane);
+    this.#continueAfter(executed);
   }
 
   received(executed: Executed, checksum: number): void {
-    this.installed(executed);
+    const { clock, trace, lane } = this.#recording;
+    trace?.handedOver(clock.now, lane, "received", this.#tenure!.range);
+    this.#continueAfter(executed);
     this.#ledgers.received(this.#self, this.#tenure!, this.#stateWith(checksum));
+    trace?.newViolations(clock.now, lane, this.#ledgers.ofMoves);
   }
 
   released(checksum: number): void {
+    const { clock, trace, lane } = this.#recording;
+    trace?.handedOver(clock.now, lane, "released", this.#tenure!.range);
     this.#ledgers.released(this.#self, this.#tenure!, this.#stateWith(checksum));
+    trace?.newViolations(clock.now, lane, this.#ledgers.ofMoves);
   }
 
   reached(state: EngineState): void {
-    this.#recording.coverage?.reached(state);
+    const { coverage } = this.#recording;
+    coverage?.reached(state);
+    if (state === "retry answered from its session" && (this.#tenure?.epoch ?? 0) > 0)
+      coverage?.reached("retry answered by a range's later owner");
+  }
+
+  #continueAfter(executed: Executed): void {
+    const { clock, trace, lane } = this.#recording;
+    this.#ledger.installed(this.#self, new Map([...executed].filter(([client]) => client < operatorNumber)));
+    trace?.newViolations(clock.now, lane, this.#ledger.violations);
   }
 
   /** The digest does not depend on the encoding, so it shows what a move has lost. */

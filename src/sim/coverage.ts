@@ -2,7 +2,8 @@
 import { type Capabilities, capabilitiesOf } from "../core/capabilities.ts";
 import type { ReplicaSet } from "../core/ids.ts";
 import type { Protocol } from "../core/protocol.ts";
-import type { EngineState } from "../engine/host.ts";
+import { isMoving, type RangeMap } from "../group/range-map.ts";
+import type { GroupId } from "../group/spec.ts";
 
 type Applies = (capabilities: Capabilities) => boolean;
 
@@ -17,7 +18,6 @@ const harnessStates = {
   "table of puts executed": executes,
   "retry answered from its session": executes,
   "snapshot installed": ({ snapshots, registers }) => snapshots && !registers,
-  "request for a range that has moved": () => false,
   "journal compacted": ({ snapshots }) => snapshots,
   restart: always,
   "crash between messages of a rare type": always,
@@ -31,13 +31,29 @@ const harnessStates = {
   "service restored from a snapshot": ({ snapshots, registers }) => snapshots && !registers,
   "change to other members": changesMembers,
   "change to the same members": changesMembers,
-} satisfies Record<EngineState, Applies> & Record<string, Applies>;
+} satisfies Record<string, Applies>;
 
-export type HarnessState = keyof typeof harnessStates;
+/** Only runs with partitions reach these. Ranges do not move on registers. */
+const partitionStates = {
+  "move completed": executes,
+  "move back to a former owner": executes,
+  "move beside another move": executes,
+  "move with a crash at its source": executes,
+  "move with a crash at its target": executes,
+  "move with a crash at the manager": executes,
+  "request for a range that has moved": executes,
+  "retry answered by a range's later owner": executes,
+  "frozen range restored from a snapshot": ({ snapshots, registers }) => snapshots && !registers,
+  "partly copied range restored from a snapshot": ({ snapshots, registers }) => snapshots && !registers,
+} satisfies Record<string, Applies>;
+
+export type HarnessState = keyof typeof harnessStates | keyof typeof partitionStates;
 
 /** Returns all states that a campaign should reach with this protocol. */
-export const statesOf = (protocol: Protocol): string[] => [
-  ...Object.entries(harnessStates).flatMap(([state, applies]) => (applies(capabilitiesOf(protocol)) ? [state] : [])),
+export const statesOf = (protocol: Protocol, hasPartitions = false): string[] => [
+  ...Object.entries({ ...harnessStates, ...(hasPartitions ? partitionStates : {}) }).flatMap(([state, applies]) =>
+    applies(capabilitiesOf(protocol)) ? [state] : [],
+  ),
   ...(protocol.probes ?? []),
 ];
 
@@ -46,6 +62,9 @@ export class Coverage {
   readonly counts = new Map<string, number>();
   #members: ReplicaSet;
   #changes = 0;
+  /** The latest map of ranges, and for each range the groups that it has left. */
+  #map: RangeMap | null = null;
+  readonly #formerOwners: Set<GroupId>[] = [];
 
   /** `members` are the cluster's first members. */
   constructor(members: ReplicaSet) {
@@ -69,6 +88,31 @@ export class Coverage {
     this.reached(members === this.#members ? "change to the same members" : "change to other members");
     this.#members = members;
     this.#changes = change;
+  }
+
+  /** Every node of the manager reports each map, so only the first report counts. */
+  mapChanged(map: RangeMap): void {
+    if (map.version <= (this.#map?.version ?? 0)) return;
+    for (const [range, { owner, epoch, to, from }] of map.ranges.entries()) {
+      const before = this.#map?.ranges[range] ?? { owner: range, epoch: 0 };
+      const formerOwners = (this.#formerOwners[range] ??= new Set());
+      if (epoch > before.epoch && map.ranges.filter(isMoving).length > 1) this.reached("move beside another move");
+      if (owner === before.owner || to !== null) continue;
+      this.reached("move completed");
+      if (formerOwners.has(owner)) this.reached("move back to a former owner");
+      formerOwners.add(from ?? before.owner);
+    }
+    this.#map = map;
+  }
+
+  /** A replica of this group has crashed. The manager's group follows the partitions. */
+  crashed(group: GroupId): void {
+    const { ranges = [] } = this.#map ?? {};
+    for (const { owner, to, from } of ranges.filter(isMoving)) {
+      if (group === (from ?? owner)) this.reached("move with a crash at its source");
+      if (group === (to ?? owner)) this.reached("move with a crash at its target");
+      if (group === ranges.length) this.reached("move with a crash at the manager");
+    }
   }
 
   #count(state: string): void {

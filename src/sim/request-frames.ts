@@ -28,7 +28,10 @@ export class RequestFrames {
   deliver(engine: Engine, now: Micros): void {
     const reader = new Reader(this.#writer.bytes, 0, this.#writer.length);
     this.#writer.reset();
-    this.#owed.push(...this.#collected.splice(0));
+    // A retry is answered at once. Later its range may have moved, and the engine would no longer know it.
+    this.#owed.push(
+      ...this.#collected.splice(0).filter(({ client, sequence }) => !engine.hasExecuted(client, sequence)),
+    );
     engine.requestEncoded(reader, now);
   }
 

@@ -45,6 +45,13 @@ export class Sender {
     const { bytes, start, end } = frame;
     catchUps?.sent(nodes.indexOf(this.#self), nodes.indexOf(to), end - start, queue.now);
     hooks.sent?.(queue.now, this.#self, to, bytes.subarray(start, end));
-    hooks.trace?.sent(queue.now, this.#self, to, queue.now + this.#links[to]!.path.trip, frame);
+    const { trace } = hooks;
+    trace?.sent(
+      queue.now,
+      trace.laneOf(group, this.#self),
+      trace.laneOf(group, to),
+      queue.now + this.#links[to]!.path.trip,
+      frame,
+    );
   }
 }

@@ -32,6 +32,7 @@ export class SimulatedAgent implements AgentHost {
         sites: nearestFirst(settings.topology, settings.replicas, node.site),
         witnesses: groups.map(({ witnesses }) => witnesses),
         partBytes: settings.partitioning!.partBytes,
+        minParts: settings.partitioning!.minParts,
       },
       this,
     );
@@ -50,14 +51,16 @@ export class SimulatedAgent implements AgentHost {
   }
 
   send(to: NodeId, group: GroupId, request: Request): void {
-    const { queue, nodes, network, settings } = this.#world;
-    if (network.isCut(this.#node.id, to)) return;
+    const { queue, nodes, network, settings, hooks } = this.#world;
     const arrival = this.now + oneWay(settings.topology, this.#node.site, nodes[to]!.site);
-    queue.push(arrival, nodes[to]!, eventFor(group, nodeEvent.request), 0, 0, request);
+    hooks.trace?.requested(this.now, hooks.trace.laneOf(group, to), arrival, request);
+    if (!network.isCut(this.#node.id, to))
+      queue.push(arrival, nodes[to]!, eventFor(group, nodeEvent.request), 0, 0, request);
   }
 
   mapChanged(map: RangeMap): void {
     this.#world.moves.mapChanged(map);
+    this.#world.hooks.coverage?.mapChanged(map);
   }
 
   #awaitTick(): void {

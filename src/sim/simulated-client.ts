@@ -52,7 +52,7 @@ export class SimulatedClient implements Actor {
     const { queue, settings, nodes, hooks } = this.#world;
     this.#sentAt = queue.now;
     const arrival = queue.now + oneWay(settings.topology, this.site, nodes[node]!.site);
-    hooks.trace?.requested(queue.now, node, arrival, request);
+    hooks.trace?.requested(queue.now, hooks.trace.laneOf(group, node), arrival, request);
     queue.push(arrival, nodes[node]!, eventFor(group, nodeEvent.request), 0, 0, request);
   }
 
@@ -69,7 +69,7 @@ export class SimulatedClient implements Actor {
       queue.now + oneWay(settings.topology, replica.node.site, this.site),
       this.#sentAt + settings.shortestTurn,
     );
-    hooks.trace?.answered(queue.now, node, this.#index, sequence, arrival, result);
+    hooks.trace?.answered(queue.now, replica.lane, this.#numberAt(range), sequence, arrival, result);
     if (replica.changes > 0) this.sendMembers(replica);
     const reply: Reply = { group: replica.group.id, range, result, header };
     queue.push(arrival, this, clientEvent.reply, sequence, node, reply);
@@ -108,7 +108,8 @@ export class SimulatedClient implements Actor {
         return this.#client.start(now);
       case clientEvent.reply: {
         const { group, range, result, header } = payload as Reply;
-        this.#world.hooks.trace?.replied(now, b, this.#index, a);
+        const { trace } = this.#world.hooks;
+        trace?.replied(now, trace.laneOf(group, b), this.#numberAt(range), a);
         return this.#client.reply(a, result, now, header, group, range);
       }
       case clientEvent.timer:
@@ -116,6 +117,10 @@ export class SimulatedClient implements Actor {
         this.#deadline = Infinity;
         this.#client.timer(now);
     }
+  }
+
+  #numberAt(range: RangeId): number {
+    return this.#index * this.#world.layout.ranges + range;
   }
 
   #isTimerDue(): boolean {

@@ -136,10 +136,14 @@ export class SimulatedLoad implements Actor, LoadHost {
     };
   }
 
-  returned({ operation }: Request, result: OperationResult, index: number): void {
+  returned({ client, operation }: Request, result: OperationResult, index: number): void {
     const { trace } = this.#world.hooks;
     trace?.returned(this.now, index, operation, result);
-    trace?.clientViolations(this.now, index, this.#world.groups[0]!.checks.reads.violations);
+    trace?.clientViolations(
+      this.now,
+      index,
+      this.#world.groups[client % this.#world.layout.ranges]!.checks.reads.violations,
+    );
   }
 
   // --- Helpers. ---

@@ -70,12 +70,12 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   /** Gives the engine one input. These are the busiest lines of a simulation, so they are one switch. */
   take(type: number, a: number, b: number, payload: unknown, now: Micros): void {
     const { queue } = this.#world;
-    const { trace, self } = this;
+    const { trace } = this;
     const engine = this.engine!;
     switch (type) {
       case nodeEvent.frame: {
         const frame = payload as Slice;
-        trace?.delivered(queue.now, self, frame);
+        trace?.delivered(queue.now, this.lane, frame);
         this.#turn?.work.received(a, frame.end - frame.start);
         return engine.receive(this.#replicaOn[a]!, frame.bytes, frame.start, frame.end, now);
       }
@@ -93,14 +93,14 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
       case nodeEvent.snapshot:
         return this.#snapshot(engine);
       case nodeEvent.timer:
-        trace?.timer(queue.now, self, a);
+        trace?.timer(queue.now, this.lane, a);
         return engine.timer(a, now);
       case nodeEvent.synced:
-        trace?.synced(queue.now, self);
+        trace?.synced(queue.now, this.lane);
         return engine.durable(this.journal.durableSinceStart, now);
       case nodeEvent.link:
         if (this.#replicaOn[a]! < 0) return;
-        trace?.link(queue.now, self, a, b === 1);
+        trace?.link(queue.now, this.lane, this.#replicaOn[a]!, b === 1);
         return engine.link(this.#replicaOn[a]!, b === 1, now);
     }
   }
@@ -134,7 +134,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   }
 
   append(bytes: Uint8Array, length: number): boolean {
-    this.trace?.persisted(this.#world.queue.now, this.self, bytes.subarray(0, length));
+    this.trace?.persisted(this.#world.queue.now, this.lane, bytes.subarray(0, length));
     this.#turn?.work.persisted(length);
     return this.node.disk.append(this.journal, bytes, length);
   }
@@ -202,7 +202,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   #request(engine: Engine, request: Request, now: Micros): void {
     const { queue, settings } = this.#world;
     this.#steps.lastAsked = this.self;
-    this.trace?.received(queue.now, this.self, request);
+    this.trace?.received(queue.now, this.lane, request);
     this.#turn?.requested(request);
     if (settings.gather !== undefined) {
       if (this.requests.isEmpty) this.#schedule(queue.now + settings.gather, nodeEvent.gathered);
@@ -215,9 +215,13 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   #replyToAgent(client: number, sequence: number, result: OperationResult | null): void {
     const { queue, nodes, network, settings } = this.#world;
     const node = nodes[nodeOfAgent(client)]!;
-    if (network.isCut(this.node.id, node.id)) return;
     const delay = Math.max(oneWay(settings.topology, this.node.site, node.site), 1);
-    node.toAgent(queue.now + delay, (agent) => agent.reply(this.group.id, client, sequence, result));
+    this.trace?.answered(queue.now, this.lane, client, sequence, queue.now + delay, result);
+    if (network.isCut(this.node.id, node.id)) return;
+    node.toAgent(queue.now + delay, (agent) => {
+      this.trace?.replied(queue.now, this.lane, client, sequence);
+      agent.reply(this.group.id, client, sequence, result);
+    });
   }
 
   /** Where work takes time, the snapshot costs as much as persisting its records. */

@@ -52,7 +52,9 @@ export interface SimulationOutcome extends SimulatedUsage, StepsOutcome {
   /** The nodes that are down although they have a member of some group. */
   readonly gone: readonly ReplicaId[];
   readonly events: number;
-  /** The last status of each replica, or null if it is down. The list is empty if the run has settled. */
+  /** The first group at which a request is open, or else the first of all. */
+  readonly stalledGroup: number;
+  /** The last status of each of that group's replicas, or null if it is down. The list is empty if the run has settled. */
   readonly statuses: readonly (Status | null)[];
   /** The steps of the scenario that were injected, and those that the protocol's fault model excludes. */
   readonly faults: FaultCounts;
@@ -125,7 +127,7 @@ class Simulation implements World {
     const layout = (this.layout = new Layout(settings));
     this.settings = settings;
     this.hooks = hooks;
-    this.#checked = new CheckedGroups(layout, { ...settings, options }, { restarts, readBy }, hooks.trace);
+    this.#checked = new CheckedGroups(layout, { ...settings, options }, { restarts, readBy });
     this.groups = this.#checked.all;
     this.network = new Network(settings, layout, createRandom(seed, "network"), hooks.course !== undefined);
     this.recorder = new Recorder();
@@ -157,7 +159,7 @@ class Simulation implements World {
     this.#noteAcknowledgements();
     const { outcome: faults } = this.#faults;
     const [executedCommands = [], ...executedInMoreGroups] = this.groups.map((group) => this.#executedCommands(group));
-    const first = this.groups[0]!;
+    const stalled = this.groups.find(({ id }) => unknown > 0 && this.load.generator.openAt(id) > 0) ?? this.groups[0]!;
     this.hooks.course?.(this.network.course);
     return {
       recorder: this.recorder,
@@ -174,10 +176,11 @@ class Simulation implements World {
         .nodesOf((id) => membersOf(this.#keepersOf(this.groups[id]!)))
         .filter((node) => !this.nodes[node]!.up),
       events: this.#events,
+      stalledGroup: stalled.id,
       statuses:
         failed + unknown === 0 && settledAfter !== null
           ? []
-          : this.#replicasOf(first).map(({ engine }) => engine?.status() ?? null),
+          : this.#replicasOf(stalled).map(({ engine }) => engine?.status() ?? null),
       ...faults,
       elected: this.leaderHistory.all,
       electedByGroup: this.leaderHistory.byGroup,
@@ -324,9 +327,13 @@ class Simulation implements World {
     const { lastLook: sample } = this.hooks;
     generator.stop();
     this.#faults.end(from);
-    // Each change of members that completes gives the next one, and the new members, their own time.
+    // Each change of members that completes gives the next one, and the new members, their own time. So does each move.
     const limit = (): Micros =>
-      Math.max(from + drainLimit, ...this.operators.map(({ completedAt }) => completedAt + changeLimit));
+      Math.max(
+        from + drainLimit,
+        ...this.moves.all.map(({ to }) => (to < Infinity ? to + drainLimit : 0)),
+        ...this.operators.map(({ completedAt }) => completedAt + changeLimit),
+      );
     for (let end = from + drainStep; end <= limit(); end += drainStep) {
       this.#runUntil(end);
       if (generator.open > 0 || this.steps.some(({ expectsChange }) => expectsChange) || this.moves.open.length > 0)

@@ -1,17 +1,22 @@
 /** Records every event of a run as plain data with readable text, from which the space-time diagram is drawn. */
 import type { CheckName, Violation } from "../check/violation.ts";
+import { nodeOfAgent } from "../client/agent.ts";
 import { Reader } from "../core/bytes.ts";
 import { commandName, type CommandId } from "../core/command.ts";
 import type { Micros, ReplicaId } from "../core/ids.ts";
-import type { Operation, OperationResult } from "../core/operation.ts";
+import type { KeyResult, Operation, OperationResult } from "../core/operation.ts";
 import type { Attributes, Note, Protocol, Tagged } from "../core/protocol.ts";
+import { firstAgent, type RangeId } from "../core/ranges.ts";
 import type { Request } from "../core/request.ts";
 import type { Slice } from "../core/slice.ts";
 import { readFrame } from "../engine/frames.ts";
-import type { Fault } from "../faults/scenario.ts";
-import { contentOf, operationText, resultText } from "./trace-text.ts";
+import type { Fault, Scope } from "../faults/scenario.ts";
+import { Layout, type Partitioning } from "../group/layout.ts";
+import { decodeMap, mapKey } from "../group/range-map.ts";
+import type { GroupId, NodeId } from "../group/spec.ts";
+import { contentOf, mapText, operationText, resultText, type Naming } from "./trace-text.ts";
 
-/** A column of the diagram. Replicas are 0 … n-1, and client c is n+c. */
+/** A column of the diagram. The replicas of one group after the other are 0 … n-1, and client c is n+c. */
 export type Lane = number;
 
 /** Faults have no lane, because one may affect several replicas. */
@@ -38,6 +43,8 @@ export type TraceEvent = { readonly at: Micros; readonly lane: Lane } & (
   /** `key` is null for a scan. */
   | { readonly type: "executed"; readonly request: string; readonly key: string | null; readonly readOnly: boolean }
   | { readonly type: "noted"; readonly note: Note; readonly value: number | null }
+  /** The replica has stopped or begun to serve a range. */
+  | { readonly type: "released" | "received"; readonly range: RangeId }
   /** `lost` counts the records that were not durable. */
   | { readonly type: "crashed"; readonly lost: number }
   | { readonly type: "called"; readonly request: string; readonly operation: string }
@@ -47,9 +54,18 @@ export type TraceEvent = { readonly at: Micros; readonly lane: Lane } & (
   | { readonly type: "violated"; readonly check: CheckName; readonly detail: string }
 );
 
+export interface Place {
+  readonly group: GroupId;
+  readonly replica: ReplicaId;
+  readonly node: NodeId;
+}
+
 /** A run as plain data. */
 export interface TracedRun {
+  /** The replicas of all groups together. */
   readonly replicas: number;
+  /** With partitions, this has the group and the node of each replica. The manager is the last group. */
+  readonly places?: readonly Place[];
   readonly clients: number;
   readonly events: readonly TraceEvent[];
 }
@@ -57,7 +73,8 @@ export interface TracedRun {
 export class Trace {
   readonly events: TraceEvent[] = [];
   readonly #protocol: Protocol;
-  readonly #replicas: number;
+  readonly #layout: Layout;
+  readonly #places: readonly Place[];
   /** The index of the latest `sent` event of each frame, request and reply. */
   readonly #frames = new Map<Slice, number>();
   readonly #requests = new Map<string, number>();
@@ -65,14 +82,33 @@ export class Trace {
   readonly #reported = new Map<readonly Violation[], number>();
   readonly #operations = new Map<string, Operation>();
 
-  constructor(protocol: Protocol, replicas: number) {
+  /** `replicas` is the size of each partition. */
+  constructor(protocol: Protocol, replicas: number, partitioning?: Partitioning) {
     this.#protocol = protocol;
-    this.#replicas = replicas;
+    this.#layout = new Layout({ replicas, initialLeader: 0, partitioning });
+    this.#places = this.#layout.groups.flatMap(({ nodes }, group) =>
+      nodes.map((node, replica) => ({ group, replica, node })),
+    );
+  }
+
+  /** Returns the lane of the group's replica on that node. */
+  laneOf(group: GroupId, node: NodeId): Lane {
+    return this.#places.findIndex((place) => place.group === group && place.node === node);
+  }
+
+  runOf(clients: number): TracedRun {
+    const places = this.#places;
+    return {
+      replicas: places.length,
+      ...(this.#layout.manager === null ? {} : { places }),
+      clients,
+      events: this.events,
+    };
   }
 
   // --- Between replicas. ---
 
-  sent(at: Micros, lane: ReplicaId, to: ReplicaId, due: Micros, frame: Slice): void {
+  sent(at: Micros, lane: Lane, to: Lane, due: Micros, frame: Slice): void {
     this.#frames.set(frame, this.events.length);
     this.#push({
       at,
@@ -80,85 +116,107 @@ export class Trace {
       type: "sent",
       to,
       due,
-      ...this.#words(() => readFrame(this.#protocol, new Reader(frame.bytes, frame.start, frame.end))),
+      ...this.#words(lane, () => readFrame(this.#protocol, new Reader(frame.bytes, frame.start, frame.end))),
     });
   }
 
-  delivered(at: Micros, lane: ReplicaId, frame: Slice): void {
+  delivered(at: Micros, lane: Lane, frame: Slice): void {
     this.#push({ at, lane, type: "delivered", message: this.#frames.get(frame)! });
   }
 
-  // --- Between clients and replicas. ---
+  // --- Between replicas and clients or agents. `client` is the number that a request carries. ---
 
-  requested(at: Micros, to: ReplicaId, due: Micros, request: Request): void {
+  requested(at: Micros, to: Lane, due: Micros, request: Request): void {
     const { client, sequence, operation } = request;
-    const [lane, name, text] = [this.#replicas + client, `${client}.${sequence}`, operationText(operation)];
-    if (!this.#operations.has(name)) this.#push({ at, lane, type: "called", request: name, operation: text });
-    this.#operations.set(name, operation);
-    this.#requests.set(`${name}>${to}`, this.events.length);
-    this.#sent(at, lane, to, due, "request", `${name} ${text}`);
+    const [lane, name] = [this.#laneOfClient(client), this.#nameAt(to)(client, sequence)];
+    const text =
+      this.#isForMap(to, operation) && operation.type === "cas"
+        ? `cas ${this.#mapText(operation.value)}`
+        : operationText(operation);
+    const key = this.#keyOf(to, client, sequence);
+    // Requests for the map go beside a client's operation, and are none themselves.
+    if (!this.#operations.has(key) && client < firstAgent && !this.#isManager(to))
+      this.#push({ at, lane, type: "called", request: name, operation: text });
+    this.#operations.set(key, operation);
+    this.#requests.set(`${key}>${to}`, this.events.length);
+    if (client < firstAgent) this.#sent(at, lane, to, due, "request", `${name} ${text}`);
+    else this.#sent(at, lane, to, due, "agent", text);
   }
 
-  received(at: Micros, lane: ReplicaId, { client, sequence }: Request): void {
-    this.#push({ at, lane, type: "delivered", message: this.#requests.get(`${client}.${sequence}>${lane}`)! });
+  received(at: Micros, lane: Lane, { client, sequence }: Request): void {
+    const message = this.#requests.get(`${this.#keyOf(lane, client, sequence)}>${lane}`)!;
+    this.#push({ at, lane, type: "delivered", message });
   }
 
   /** A reply leaves for `client`. A null `result` is a rejection. */
   answered(
     at: Micros,
-    lane: ReplicaId,
+    lane: Lane,
     client: number,
     sequence: number,
     due: Micros,
     result: OperationResult | null,
   ): void {
-    const request = `${client}.${sequence}`;
-    this.#requests.set(`${request}<${lane}`, this.events.length);
-    const content = `${request} ${resultText(this.#operations.get(request)!, result)}`;
-    this.#sent(at, lane, this.#replicas + client, due, result === null ? "reject" : "reply", content);
+    const key = this.#keyOf(lane, client, sequence);
+    const operation = this.#operations.get(key)!;
+    const isMap = this.#isForMap(lane, operation) && operation.type === "get" && result !== null;
+    const text = isMap ? `→ ${this.#mapText((result as KeyResult).value)}` : resultText(operation, result);
+    const to = this.#laneOfClient(client);
+    this.#requests.set(`${key}<${lane}`, this.events.length);
+    if (client >= firstAgent) this.#sent(at, lane, to, due, "to agent", text);
+    else
+      this.#sent(
+        at,
+        lane,
+        to,
+        due,
+        result === null ? "reject" : "reply",
+        `${this.#nameAt(lane)(client, sequence)} ${text}`,
+      );
   }
 
-  /** The client has accepted a reply as the result of its operation. */
-  returned(at: Micros, client: number, operation: Operation, result: OperationResult): void {
-    this.#push({ at, lane: this.#replicas + client, type: "returned", result: resultText(operation, result) });
+  replied(at: Micros, from: Lane, client: number, sequence: number): void {
+    const message = this.#requests.get(`${this.#keyOf(from, client, sequence)}<${from}`)!;
+    this.#push({ at, lane: this.#laneOfClient(client), type: "delivered", message });
   }
 
-  replied(at: Micros, from: ReplicaId, client: number, sequence: number): void {
-    this.#push({
-      at,
-      lane: this.#replicas + client,
-      type: "delivered",
-      message: this.#requests.get(`${client}.${sequence}<${from}`)!,
-    });
+  /** The client with this index has accepted a reply as the result of its operation. */
+  returned(at: Micros, index: number, operation: Operation, result: OperationResult): void {
+    this.#push({ at, lane: this.#places.length + index, type: "returned", result: resultText(operation, result) });
   }
 
   // --- At a replica. ---
 
-  started(at: Micros, lane: ReplicaId): void {
+  started(at: Micros, lane: Lane): void {
     this.#push({ at, lane, type: "started" });
   }
 
-  crashed(at: Micros, lane: ReplicaId, lost: number): void {
+  crashed(at: Micros, lane: Lane, lost: number): void {
     this.#push({ at, lane, type: "crashed", lost });
   }
 
-  timer(at: Micros, lane: ReplicaId, timer: number): void {
+  timer(at: Micros, lane: Lane, timer: number): void {
     this.#push({ at, lane, type: "timer", name: this.#protocol.timers[timer]! });
   }
 
-  synced(at: Micros, lane: ReplicaId): void {
+  synced(at: Micros, lane: Lane): void {
     this.#push({ at, lane, type: "synced" });
   }
 
-  link(at: Micros, lane: ReplicaId, peer: ReplicaId, up: boolean): void {
+  link(at: Micros, lane: Lane, peer: ReplicaId, up: boolean): void {
     this.#push({ at, lane, type: "link", peer, up });
   }
 
-  persisted(at: Micros, lane: ReplicaId, bytes: Uint8Array): void {
-    this.#push({ at, lane, type: "persisted", ...this.#words(() => this.#protocol.records.read(new Reader(bytes))) });
+  persisted(at: Micros, lane: Lane, bytes: Uint8Array): void {
+    this.#push({
+      at,
+      lane,
+      type: "persisted",
+      ...this.#words(lane, () => this.#protocol.records.read(new Reader(bytes))),
+    });
   }
 
-  decided(at: Micros, lane: ReplicaId, position: number, command: CommandId, attributes: Attributes | null): void {
+  decided(at: Micros, lane: Lane, position: number, command: CommandId, attributes: Attributes | null): void {
     this.#push({
       at,
       lane,
@@ -169,15 +227,29 @@ export class Trace {
     });
   }
 
-  executed(at: Micros, lane: ReplicaId, key: string | null, readOnly: boolean, client: number, sequence: number): void {
-    this.#push({ at, lane, type: "executed", request: `${client}.${sequence}`, key, readOnly });
+  /** A shard numbers its clients without their `range`. */
+  executed(
+    at: Micros,
+    lane: Lane,
+    key: string | null,
+    readOnly: boolean,
+    client: number,
+    sequence: number,
+    range?: RangeId,
+  ): void {
+    const request = this.#nameAt(lane)(range === undefined ? client : client * this.#layout.ranges + range, sequence);
+    this.#push({ at, lane, type: "executed", request, key, readOnly });
   }
 
-  installed(at: Micros, lane: ReplicaId): void {
+  handedOver(at: Micros, lane: Lane, type: "released" | "received", range: RangeId): void {
+    this.#push({ at, lane, type, range });
+  }
+
+  installed(at: Micros, lane: Lane): void {
     this.#push({ at, lane, type: "installed" });
   }
 
-  noted(at: Micros, lane: ReplicaId, note: Note, value: number | null): void {
+  noted(at: Micros, lane: Lane, note: Note, value: number | null): void {
     this.#push({ at, lane, type: "noted", note, value });
   }
 
@@ -187,12 +259,21 @@ export class Trace {
     this.#push({ at, lane: noLane, type: "fault", fault });
   }
 
-  violated(at: Micros, lane: ReplicaId, check: CheckName, detail: string): void {
+  /** Records that the link between two nodes was cut or healed, if they hold replicas of the same group. */
+  linkFault(at: Micros, a: NodeId, b: NodeId, up: boolean): void {
+    const layout = this.#layout;
+    const [from, to] = [layout.peersOf(a).indexOf(a), layout.peersOf(a).indexOf(b)];
+    const partition = layout.groupsOn(a)[0]!;
+    const scope: Scope = layout.isManager(a) ? { manager: true } : layout.manager === null ? {} : { partition };
+    if (to >= 0) this.injected(at, { ...(up ? { type: "heal" } : { type: "cut", from, to }), ...scope });
+  }
+
+  violated(at: Micros, lane: Lane, check: CheckName, detail: string): void {
     this.#push({ at, lane, type: "violated", check, detail });
   }
 
   /** Records those of a checker's `violations` that are new. They follow from the replica's latest event. */
-  newViolations(at: Micros, lane: ReplicaId, violations: readonly Violation[]): void {
+  newViolations(at: Micros, lane: Lane, violations: readonly Violation[]): void {
     for (const { check, detail } of violations.slice(this.#reported.get(violations) ?? 0))
       this.violated(at, lane, check, detail);
     this.#reported.set(violations, violations.length);
@@ -200,22 +281,60 @@ export class Trace {
 
   /** Does the same after a client has accepted a reply. */
   clientViolations(at: Micros, client: number, violations: readonly Violation[]): void {
-    this.newViolations(at, this.#replicas + client, violations);
+    this.newViolations(at, this.#places.length + client, violations);
   }
 
   /** Inserts a violation that was found after the run, at the reply that `client` got at that time. */
   refuted(at: Micros, client: number, check: CheckName, detail: string): void {
-    const lane = this.#replicas + client;
+    const lane = this.#places.length + client;
     const next = this.events.findIndex((event) => event.at > at);
     const index = next === -1 ? this.events.length : next;
     this.events.splice(index, 0, { at, lane, type: "violated", check, detail });
+    for (const [later, event] of this.events.entries())
+      if (event.type === "delivered" && event.message >= index)
+        this.events[later] = { ...event, message: event.message + 1 };
+  }
+
+  // --- Helpers. ---
+
+  /** An agent shares the lane of the first replica on its node. */
+  #laneOfClient(client: number): Lane {
+    if (client < firstAgent) return this.#places.length + Math.floor(client / this.#layout.ranges);
+    return this.#places.findIndex(({ node }) => node === nodeOfAgent(client));
+  }
+
+  #isManager(lane: Lane): boolean {
+    return this.#places[lane]!.group === this.#layout.manager;
+  }
+
+  #isForMap(lane: Lane, operation: Operation): boolean {
+    return this.#isManager(lane) && operation.type !== "txn" && operation.key === mapKey;
+  }
+
+  #mapText(stored: Uint8Array | null): string {
+    return mapText(decodeMap(stored, this.#layout.ranges));
+  }
+
+  /** A client's request is the same at every partition, but an agent has a session with each group. */
+  #keyOf(lane: Lane, client: number, sequence: number): string {
+    return `${client}.${sequence}@${client >= firstAgent || this.#isManager(lane) ? this.#places[lane]!.group : ""}`;
+  }
+
+  /** With partitions, `2.5/r1` is request 5 of client 2 to range 1. */
+  #nameAt(lane: Lane): Naming {
+    const { manager, ranges } = this.#layout;
+    return (client, sequence) => {
+      if (manager === null) return `${client}.${sequence}`;
+      if (client >= firstAgent) return "agent";
+      return `${Math.floor(client / ranges)}.${sequence}/${this.#isManager(lane) ? "m" : `r${client % ranges}`}`;
+    };
   }
 
   /** A broken protocol may write what cannot be decoded, and tracing must not change the run by throwing. */
-  #words(read: () => Tagged): { readonly name: string; readonly content: string } {
+  #words(lane: Lane, read: () => Tagged): { readonly name: string; readonly content: string } {
     try {
       const tagged = read();
-      return { name: tagged.type, content: contentOf(tagged) };
+      return { name: tagged.type, content: contentOf(tagged, this.#nameAt(lane)) };
     } catch (error) {
       return { name: "unreadable", content: String(error) };
     }

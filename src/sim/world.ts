@@ -72,7 +72,7 @@ export interface SimulationHooks {
   readonly history?: RecordedHistory;
   /** Records the final sample. Without it, clients take none. */
   readonly lastLook?: RecordedHistory;
-  /** Records all events. A trace is of one protocol, so it cannot be combined with partitions. */
+  /** Records all events. A trace is of one protocol, so a manager must run the same one. */
   readonly trace?: Trace;
   /** Counts the rare states that the run reaches. */
   readonly coverage?: Coverage;

@@ -5,7 +5,7 @@
  * meanwhile. A phase ends early when no message can arrive.
  */
 import { capabilitiesOf } from "../core/capabilities.ts";
-import { hasReplica, noReplicas, withReplica, type ReplicaId } from "../core/ids.ts";
+import { hasReplica, type ReplicaId } from "../core/ids.ts";
 import type { FaultKind } from "../core/protocol.ts";
 import type { Random } from "../core/random.ts";
 import { nextMembers } from "./other-members.ts";
@@ -49,12 +49,13 @@ export class Draw {
   /** These messages of the previous phase are to be lost. */
   #dropped: Flight[] = [];
 
-  constructor(walk: Walk, random: Random, excludes: readonly FaultKind[]) {
+  /** `nodes` are those of one group. By default the steps concern all nodes. */
+  constructor(walk: Walk, random: Random, excludes: readonly FaultKind[], nodes?: readonly ReplicaId[]) {
     const of = (...choices: readonly number[]): number => choices[random.below(choices.length)]!;
     this.#walk = walk;
     this.#random = random;
     this.#excludes = excludes;
-    this.#all = [...walk.nodes.keys()];
+    this.#all = nodes ?? [...walk.nodes.keys()];
     this.#length = of(20, 100, 2000);
     this.#crashes = of(0, 0.002, 0.01);
     this.#links = of(0, 0.005);
@@ -65,7 +66,8 @@ export class Draw {
     this.#again = excludes.includes("duplicate") ? 0 : of(0, 0.05);
     this.#late = of(0, 0.05, 0.3);
     this.#maxInFlight = of(12, 40, 150);
-    this.#changes = (walk.settings.spares ?? 0) > 0 ? of(0.004, 0.02) : 0;
+    // The operator acts on the first group.
+    this.#changes = (walk.settings.spares ?? 0) > 0 && this.#all[0] === 0 ? of(0.004, 0.02) : 0;
   }
 
   /** Returns null if the step that was drawn is impossible now. */
@@ -79,7 +81,7 @@ export class Draw {
     if ((draw -= this.#crashes) < 0)
       return {
         type: "crash",
-        replica: this.#random.below(this.#walk.nodes.length),
+        replica: this.#all[this.#random.below(this.#all.length)]!,
         records: this.#random.below(2) * this.#random.below(8),
       };
     if ((draw -= restarts) < 0) return this.#restart();
@@ -126,14 +128,11 @@ export class Draw {
    */
   #free(): Flight[] {
     const { nodes, flights } = this.#walk;
-    let senders = noReplicas;
-    let receivers = noReplicas;
-    for (const replica of this.#awake) {
-      senders = withReplica(senders, replica);
-      if (nodes[replica]!.up) receivers = withReplica(receivers, replica);
-    }
+    const isAwake = new Uint8Array(nodes.length);
+    for (const replica of this.#awake) isAwake[replica] = 1;
     return flights.filter(
-      ({ from, to, waitsUntil }) => hasReplica(senders, from) && hasReplica(receivers, to) && waitsUntil <= this.#steps,
+      ({ from, to, waitsUntil }) =>
+        isAwake[from] === 1 && isAwake[to] === 1 && nodes[to]!.up && waitsUntil <= this.#steps,
     );
   }
 
@@ -143,7 +142,7 @@ export class Draw {
 
   /** Returns a member that takes part in the phase, as clients would choose, or any such replica if no member does. */
   #member(): ReplicaId {
-    const members = this.#awake.filter((replica) => hasReplica(this.#walk.operator.members, replica));
+    const members = this.#awake.filter((replica) => hasReplica(this.#walk.operator.members, replica - this.#all[0]!));
     return members.length === 0 ? this.#replica() : members[this.#random.below(members.length)]!;
   }
 

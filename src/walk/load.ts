@@ -1,6 +1,6 @@
 /**
  * Hosts the load generator in a walk. The clients' timers never fire and their routes are ignored, because the steps
- * decide when a request is sent, and to which node.
+ * decide when a request is sent, and to which node. Only with partitions does a client act on a reply by itself.
  */
 import type { RecordedHistory } from "../check/recorded-history.ts";
 import type { Client } from "../client/client.ts";
@@ -44,7 +44,8 @@ export class WalkedLoad implements LoadHost {
   readonly #walk: Walk;
   readonly #sources: Lookahead[] = [];
   readonly #load: Load;
-  #attempts: Attempt[] = [];
+  /** This is null except during `attempt`. */
+  #attempts: Attempt[] | null = null;
 
   constructor(walk: Walk, history: RecordedHistory) {
     const { replicas, clients, seed, workload, workloadOptions, partitioning } = walk.settings;
@@ -65,7 +66,8 @@ export class WalkedLoad implements LoadHost {
         seed,
         ask: "nearest",
         openLoop: null,
-        requestTimeout: Infinity,
+        // A lost request for the map is then repeated with the next attempt.
+        requestTimeout: 0,
         think: 0,
         drawsStarts: false,
         history,
@@ -93,11 +95,12 @@ export class WalkedLoad implements LoadHost {
 
   /** Makes the client send its open request again, or else its next one. A request for the map may come with it. */
   attempt(index: number): Attempt[] {
-    this.#attempts = [];
+    const attempts: Attempt[] = (this.#attempts = []);
     const client = this.clients[index]!;
     if (client.busy) client.timer(this.now);
     else client.sendNext(this.now, this.now);
-    return this.#attempts.splice(0);
+    this.#attempts = null;
+    return attempts;
   }
 
   // --- LoadHost ---
@@ -110,8 +113,9 @@ export class WalkedLoad implements LoadHost {
     return true;
   }
 
-  send(_node: NodeId, group: GroupId, request: Request): void {
-    this.#attempts.push({ group, request });
+  send(node: NodeId, group: GroupId, request: Request): void {
+    if (this.#attempts !== null) this.#attempts.push({ group, request });
+    else if (this.#walk.layout.manager !== null) this.#walk.agents.send(null, node, group, request);
   }
 
   setTimer(): void {}

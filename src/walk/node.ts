@@ -52,6 +52,7 @@ export class WalkedNode {
     const nearest = peers.map((_, distance) => (peers.indexOf(this.id) + distance) % peers.length);
     this.up = true;
     this.stepAll((replica) => replica.start({ seed, batch, nearest, incarnation: this.#incarnation }, compacts));
+    this.#walk.agents.started(this, this.#incarnation);
   }
 
   /** Each journal keeps up to `kept` of its unsynced records. */
@@ -59,6 +60,7 @@ export class WalkedNode {
     this.up = false;
     this.#incarnation++;
     for (const replica of this.replicas) replica.crash(Math.max(0, replica.journal.unsynced - kept));
+    this.#walk.agents.crashed(this.id);
   }
 
   /** Fires the next timer. If it is not due yet, the node's clock jumps ahead. */

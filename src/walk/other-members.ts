@@ -27,5 +27,5 @@ export const otherMembers = (random: Random, members: ReplicaSet, replicas: numb
 };
 
 /** Draws the next request of a walk's operator, which usually repeats the one that is still open. */
-export const nextMembers = ({ operator: { pending, members }, nodes }: Walk, random: Random): ReplicaId[] =>
-  membersOf(pending !== null && random.below(4) > 0 ? pending : otherMembers(random, members, nodes.length));
+export const nextMembers = ({ operator: { pending, members }, settings }: Walk, random: Random): ReplicaId[] =>
+  membersOf(pending !== null && random.below(4) > 0 ? pending : otherMembers(random, members, settings.replicas));

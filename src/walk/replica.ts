@@ -4,6 +4,7 @@ import type { CommandId } from "../core/command.ts";
 import { lowestOf, noReplicas, withoutReplica, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import { done, type OperationResult } from "../core/operation.ts";
 import type { Attributes, Note } from "../core/protocol.ts";
+import { firstAgent } from "../core/ranges.ts";
 import type { ResponseHeader } from "../core/read-kind.ts";
 import type { Puts, Request } from "../core/request.ts";
 import { Slice } from "../core/slice.ts";
@@ -59,6 +60,7 @@ export class WalkedReplica extends CheckedReplica implements EngineHost {
   request(requests: readonly Request[], held: boolean): void {
     const isEncoded = this.#walk.settings.batch !== undefined;
     for (const request of requests) {
+      this.trace?.received(this.#walk.now, this.lane, request);
       if (isEncoded) this.requests.add(request);
       else this.engine!.request(request, this.#node.now);
     }
@@ -78,7 +80,7 @@ export class WalkedReplica extends CheckedReplica implements EngineHost {
 
   sync(records: number): void {
     this.journal.sync(records);
-    this.trace?.synced(this.#walk.now, this.self);
+    this.trace?.synced(this.#walk.now, this.lane);
     this.engine!.durable(this.journal.durableSinceStart, this.#node.now);
     this.#endInput();
   }
@@ -91,7 +93,7 @@ export class WalkedReplica extends CheckedReplica implements EngineHost {
   link(node: NodeId, up: boolean): void {
     const peer = replicaOn(this.group.spec, node);
     if (peer < 0) return;
-    this.trace?.link(this.#walk.now, this.self, peer, up);
+    this.trace?.link(this.#walk.now, this.lane, peer, up);
     this.engine!.link(peer, up, this.#node.now);
     this.#endInput();
   }
@@ -100,7 +102,7 @@ export class WalkedReplica extends CheckedReplica implements EngineHost {
   fire(): void {
     const timer = this.#deadlines.indexOf(this.deadline);
     this.#deadlines[timer] = Infinity;
-    this.trace?.timer(this.#walk.now, this.self, timer);
+    this.trace?.timer(this.#walk.now, this.lane, timer);
     this.engine!.timer(timer, this.#node.now);
     this.#endInput();
   }
@@ -123,7 +125,7 @@ export class WalkedReplica extends CheckedReplica implements EngineHost {
   }
 
   append(bytes: Uint8Array, length: number): boolean {
-    this.trace?.persisted(this.#walk.now, this.self, bytes.subarray(0, length));
+    this.trace?.persisted(this.#walk.now, this.lane, bytes.subarray(0, length));
     this.journal.append(bytes, length);
     return false;
   }
@@ -138,11 +140,12 @@ export class WalkedReplica extends CheckedReplica implements EngineHost {
 
   /** Replies arrive at once. */
   respond(client: number, sequence: number, result: OperationResult | null, header?: ResponseHeader): void {
-    const { now, operator, load } = this.#walk;
+    const { now, operator, load, agents } = this.#walk;
     if (client === operatorNumber) return operator.reply(sequence, result);
-    this.trace?.answered(now, this.self, client, sequence, now, result);
-    this.trace?.replied(now, this.self, client, sequence);
-    load.reply(this.group.id, client, sequence, result, header);
+    this.trace?.answered(now, this.lane, client, sequence, now, result);
+    this.trace?.replied(now, this.lane, client, sequence);
+    if (client >= firstAgent) agents.reply(this.group.id, client, sequence, result);
+    else load.reply(this.group.id, client, sequence, result, header);
   }
 
   /** Like a live host, this one takes tables whole. The simulator does not, so the two modes run both paths. */

@@ -9,11 +9,11 @@ import type { GroupState } from "../group/checks.ts";
 import type { CheckedGroup } from "../sim/checked-group.ts";
 import { statesOf } from "../sim/checked-replica.ts";
 import { quorumOf } from "./tolerance.ts";
-import { trip, type Walk } from "./walk.ts";
+import type { Walk } from "./walk.ts";
 
 const drainLimit: Micros = 30 * second;
 const requestTimeout: Micros = 2 * second;
-/** A walk that sends more messages than this will not settle. A correct protocol sends about a hundredth of it. */
+/** A walk that sends more messages than this for each group will not settle. A correct protocol sends about a hundredth of it. */
 const maxMessages = 300_000;
 
 /** Returns false if the walk did not settle in time. A violation ends it early, and then the result is true. */
@@ -24,7 +24,8 @@ export const settle = (walk: Walk): boolean => {
   // A protocol need not complete a change to members of which one is gone for good.
   if (((operator.pending ?? 0) & lost) !== 0) operator.pending = null;
   if (!drain(walk, false)) return false;
-  if (settings.spares === undefined || walk.violation !== undefined) return true;
+  // With partitions the nodes cannot be unplugged, because other groups may need them.
+  if (settings.spares === undefined || settings.partitioning !== undefined || walk.violation !== undefined) return true;
   // The spares replace all members. Without spares, half of the members stay.
   const [all, spares] = [alive(walk, firstReplicas(nodes.length)), sparesOf(walk)];
   const members = spares.length > 0 ? spares : all.slice(all.length >> 1);
@@ -43,6 +44,11 @@ export const whyUnsettled = (walk: Walk): { readonly kind: CheckName | "liveness
     const lines = [`${what} open ${drainLimit / second} s after everything was healed`, ...statusLines(statuses)];
     return walk.layout.inGroup({ kind: "liveness", detail: lines.join("\n") } as const, group.id);
   }
+  if (walk.agents.areBusy) {
+    const { movingRange } = walk.agents;
+    const what = movingRange < 0 ? "a request of a node's agent" : `the move of range ${movingRange}`;
+    return { kind: "liveness", detail: `${what} is open ${drainLimit / second} s after everything was healed` };
+  }
   const [violation] = groups.flatMap((each) => {
     const state = stateOf(walk, each);
     const found = [...each.checks.divergences(state), ...each.checks.missingRequests(state)];
@@ -54,7 +60,7 @@ export const whyUnsettled = (walk: Walk): { readonly kind: CheckName | "liveness
 /** With `unplugs`, all nodes but a quorum of the new members go away as soon as the open change is answered. */
 const drain = (walk: Walk, unplugs: boolean): boolean => {
   const { clients, nodes, operator } = walk;
-  const [end, maxSent] = [walk.now + drainLimit, walk.sent + maxMessages];
+  const [end, maxSent] = [walk.now + drainLimit, walk.sent + maxMessages * walk.groups.length];
   const wanted = clients.map(({ requests }, client) => requests + (client < nodes.length ? 1 : 0));
   const isOpen = (client: number): boolean => clients[client]!.answered < wanted[client]!;
   for (let round = 0, retryAt = walk.now, isPlugged = unplugs; walk.now < end && walk.sent <= maxSent;) {
@@ -67,30 +73,18 @@ const drain = (walk: Walk, unplugs: boolean): boolean => {
     if (isDue && operator.pending !== null)
       walk.apply({ type: "change", replica: members[round % members.length]!, members: membersOf(operator.pending) });
     if (isDue) [round, retryAt] = [round + 1, retryAt + requestTimeout];
-    advance(walk, retryAt);
+    walk.advance(retryAt);
     if (isPlugged && operator.pending === null) {
       isPlugged = false;
       unplugAllButQuorum(walk);
     }
     if (walk.violation !== undefined) return true;
-    const isAnswered = operator.pending === null && !clients.some((_, client) => isOpen(client));
+    const isAnswered =
+      operator.pending === null && !walk.agents.areBusy && !clients.some((_, client) => isOpen(client));
     const isSettled = (group: CheckedGroup): boolean => group.checks.isSettled(stateOf(walk, group));
     if (walk.flights.length === 0 && isAnswered && walk.groups.every(isSettled)) return true;
   }
   return false;
-};
-
-/** Delivers all messages, syncs all disks and fires the due timers. An idle walk skips to its next timer, or to `end`. */
-const advance = (walk: Walk, end: Micros): void => {
-  const arrived = walk.flights.splice(0);
-  const isIdle = arrived.length === 0 && walk.nodes.every(({ unsynced }) => unsynced === 0);
-  const untilTimer = (): Micros => walk.nodes.reduce((least, { wait }) => Math.min(least, wait), end - walk.now);
-  walk.now += isIdle ? Math.max(trip, untilTimer()) : trip;
-  for (const flight of arrived) walk.deliver(flight);
-  for (const node of walk.nodes) {
-    node.sync(Infinity);
-    if (node.wait === 0) node.fire();
-  }
 };
 
 /** An answered change promises that no other replica is needed. What the unplugged nodes have just sent is lost, too. */

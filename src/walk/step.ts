@@ -57,5 +57,12 @@ export type Step =
   | { readonly type: "transfer"; readonly replica: ReplicaId; readonly to: ReplicaId }
   /** Only the links within each group work. The replicas in no group form one more, so an empty list heals all links. */
   | { readonly type: "partition"; readonly groups: readonly (readonly ReplicaId[])[] }
+  /** A node of the manager gets the order to move a range to the partition `to`. */
+  | { readonly type: "move"; readonly replica: ReplicaId; readonly range: number; readonly to: number }
+  /**
+   * The nodes run normally, except those that are `asleep`. In each round their messages and the agents' requests
+   * arrive, their disks sync, and their due timers fire.
+   */
+  | { readonly type: "run"; readonly rounds: number; readonly asleep: readonly ReplicaId[] }
   /** The link breaks, which loses the messages in flight, or is healed. Both ends are told. */
   | { readonly type: "link"; readonly between: readonly [ReplicaId, ReplicaId]; readonly up: boolean };

@@ -27,6 +27,7 @@ import type { GroupId, NodeId } from "../group/spec.ts";
 import { CheckedGroups, type CheckedGroup, type Programs } from "../sim/checked-group.ts";
 import type { Coverage } from "../sim/coverage.ts";
 import type { Trace } from "../sim/trace.ts";
+import { WalkedAgents } from "./agents.ts";
 import { WalkedLoad } from "./load.ts";
 import { WalkedNode } from "./node.ts";
 import { WalkedOperator } from "./operator.ts";
@@ -62,7 +63,10 @@ export interface Flight {
 const pace: Micros = 5 * millisecond;
 
 /** The delay of a message once all faults are healed. */
-export const trip: Micros = millisecond;
+const trip: Micros = millisecond;
+
+/** An idle round of a `run` step takes at most this long. */
+const longestRound: Micros = 100 * millisecond;
 
 export class Walk {
   readonly settings: WalkSettings;
@@ -74,6 +78,7 @@ export class Walk {
   readonly load: WalkedLoad;
   readonly clients: readonly Client[];
   readonly operator: WalkedOperator;
+  readonly agents: WalkedAgents;
   /** All frames are written here, and stay unchanged while they are in flight. */
   readonly frames = new Writer();
   /** The oldest comes first. */
@@ -95,9 +100,10 @@ export class Walk {
     const layout = (this.layout = new Layout({ ...settings, spares: settings.spares ?? 0, initialLeader: 0 }));
     this.settings = settings;
     this.trace = trace;
-    this.checked = new CheckedGroups(layout, settings, { restarts: true, readBy: settings.readBy }, trace);
+    this.checked = new CheckedGroups(layout, settings, { restarts: true, readBy: settings.readBy });
     this.groups = this.checked.all;
     this.operator = new WalkedOperator(layout.groups[0]!.members);
+    this.agents = new WalkedAgents(this);
     this.load = new WalkedLoad(this, history);
     this.clients = this.load.clients;
     this.nodes = Array.from({ length: layout.nodes }, (_, id) => new WalkedNode(this, id));
@@ -138,7 +144,8 @@ export class Walk {
         return true;
       case "change":
         return (
-          step.members.every((member) => member in this.nodes) && this.#change(step.replica, replicaSetOf(step.members))
+          step.members.every((member) => member < this.settings.replicas) &&
+          this.#change(step.replica, replicaSetOf(step.members))
         );
       case "timer":
         return this.#fire(step.replica);
@@ -158,21 +165,41 @@ export class Walk {
         return this.#partition(step.groups);
       case "transfer":
         return this.#transfer(step.replica, step.to);
+      case "move":
+        return this.agents.move(step.replica, step.range, step.to);
+      case "run":
+        for (let round = 0; round < step.rounds && this.violation === undefined; round++)
+          this.advance(this.now + longestRound, step.asleep);
+        return true;
     }
   }
 
-  /** Hands a message to its receiver, unless that is down. The caller has taken it out of `flights`. */
-  deliver({ from, to, group, frame }: Flight): void {
-    if (!this.#isUp(to)) return;
-    this.trace?.delivered(this.now, to, frame);
-    this.nodes[to]!.step(group, (replica) => replica.receive(from, frame));
+  /**
+   * Delivers all messages, syncs all disks and fires the due timers, except at the nodes that are `asleep`. An idle walk
+   * skips to its next timer, or to `end`.
+   */
+  advance(end: Micros, asleep: readonly NodeId[] = []): void {
+    const awake = asleep.length === 0 ? this.nodes : this.nodes.filter(({ id }) => !asleep.includes(id));
+    const arrived = this.#take(({ from, to }) => !asleep.includes(from) && !asleep.includes(to));
+    const isIdle =
+      arrived.length === 0 && !this.agents.hasRequests(asleep) && awake.every(({ unsynced }) => unsynced === 0);
+    const untilTimer = (): Micros =>
+      awake.reduce((least, { wait }) => Math.min(least, wait), Math.min(end - this.now, this.agents.wait));
+    this.now += isIdle ? Math.max(trip, untilTimer()) : trip;
+    // The agents come first, so that their next calls wait for the next round, and their nodes can fall asleep before it.
+    this.agents.advance(asleep);
+    for (const flight of arrived) this.#deliver(flight);
+    for (const node of awake) {
+      node.sync(Infinity);
+      if (node.wait === 0) node.fire();
+    }
   }
 
   // --- Called by replicas. ---
 
   send(from: NodeId, to: NodeId, group: GroupId, frame: Slice): void {
     this.sent++;
-    this.trace?.sent(this.now, from, to, this.now + trip, frame);
+    this.trace?.sent(this.now, this.trace.laneOf(group, from), this.trace.laneOf(group, to), this.now + trip, frame);
     if (!this.isBroken(from, to)) this.flights.push({ from, to, group, frame, waitsUntil: 0 });
   }
 
@@ -195,28 +222,41 @@ export class Walk {
     const stays = step.type === "message" && step.again === true && !isForwarding(bytes[start]);
     if (stays) this.settings.coverage?.reached("message duplicated");
     else this.flights.splice(at, 1);
-    if (type === "message") this.deliver(flight);
+    if (type === "message") this.#deliver(flight);
     return true;
   }
 
-  /** A request for a group that the node does not hold goes to one of that group's nodes instead. */
+  /** Hands a message to its receiver, unless that is down. The caller has taken it out of `flights`. */
+  #deliver({ from, to, group, frame }: Flight): void {
+    if (!this.#isUp(to)) return;
+    this.trace?.delivered(this.now, this.trace.laneOf(group, to), frame);
+    this.nodes[to]!.step(group, (replica) => replica.receive(from, frame));
+  }
+
   #request(clients: readonly number[], to: NodeId, held = false): boolean {
     if (!clients.every((client) => client in this.clients) || !this.#isUp(to)) return false;
     const attempts = clients.flatMap((client) => this.load.attempt(client));
-    for (const attempt of attempts) {
-      this.trace?.requested(this.now, to, this.now, attempt.request);
-      this.trace?.received(this.now, to, attempt.request);
-    }
-    for (const { id, spec } of this.groups) {
-      const node = spec.nodes.includes(to) ? to : spec.nodes[to % spec.nodes.length]!;
+    for (const { id } of this.groups) {
       const requests = attempts.filter(({ group }) => group === id).map(({ request }) => request);
-      if (requests.length > 0) this.nodes[node]!.step(id, (replica) => replica.request(requests, held));
+      if (requests.length === 0) continue;
+      const node = this.#nodeFor(id, to);
+      for (const request of requests) this.trace?.requested(this.now, this.trace.laneOf(id, node), this.now, request);
+      this.nodes[node]!.step(id, (replica) => replica.request(requests, held));
     }
     return true;
   }
 
+  /** Steps aim at the first group. With partitions, a member of the request's group stands in for any other node. */
+  #nodeFor(group: GroupId, node: NodeId): NodeId {
+    const { spec, witnesses } = this.groups[group]!;
+    if (group === 0 && spec.nodes.includes(node)) return node;
+    const members = group === 0 ? this.operator.members : ((spec.members & ~witnesses) as ReplicaSet);
+    const nodes = membersOf(members).map((member) => spec.nodes[member]!);
+    return nodes.includes(node) ? node : nodes[node % nodes.length]!;
+  }
+
   #change(to: NodeId, members: ReplicaSet): boolean {
-    if (!this.#isUp(to) || members === noReplicas) return false;
+    if (!this.#isUp(to) || to >= this.settings.replicas || members === noReplicas) return false;
     if (members !== this.operator.pending && (members & this.lost) !== 0) return false;
     const sequence = this.operator.request(members);
     this.trace?.injected(this.now, { type: "members", members: membersOf(members) });
@@ -242,7 +282,7 @@ export class Walk {
   #crash(id: NodeId, records: number): boolean {
     if (!this.#isUp(id)) return false;
     this.nodes[id]!.crash(records);
-    this.#lose(({ to }) => to === id);
+    this.#take(({ to }) => to === id);
     this.#reportToPeers(id, false);
     return true;
   }
@@ -289,8 +329,8 @@ export class Walk {
     if (Math.max(a, b) >= this.nodes.length || this.isBroken(a, b) !== up) return false;
     if (up) this.#broken.delete(linkOf(a, b));
     else this.#broken.add(linkOf(a, b));
-    this.trace?.injected(this.now, up ? { type: "heal" } : { type: "cut", from: a, to: b });
-    this.#lose(({ from, to }) => (from === a && to === b) || (from === b && to === a));
+    this.trace?.linkFault(this.now, a, b, up);
+    this.#take(({ from, to }) => (from === a && to === b) || (from === b && to === a));
     // While one end is down there is no connection to report on, and `#restart` reports its state afterwards.
     if (!this.#isUp(a) || !this.#isUp(b)) return true;
     this.#reportLink(a, b, up);
@@ -312,12 +352,13 @@ export class Walk {
     for (const peer of this.nodes.keys()) if (peer !== id && !this.isBroken(id, peer)) this.#reportLink(peer, id, up);
   }
 
-  #lose(isLost: (flight: Flight) => boolean): void {
-    const left = this.flights.filter((flight) => !isLost(flight));
-    this.flights.length = 0;
-    this.flights.push(...left);
+  /** Takes these messages out of `flights`, and returns them. */
+  #take(isTaken: (flight: Flight) => boolean): Flight[] {
+    const taken: Flight[] = [];
+    for (const flight of this.flights.splice(0)) (isTaken(flight) ? taken : this.flights).push(flight);
+    return taken;
   }
 }
 
 /** Returns one number for both directions of a link. */
-const linkOf = (a: NodeId, b: NodeId): number => Math.min(a, b) * 32 + Math.max(a, b);
+const linkOf = (a: NodeId, b: NodeId): number => Math.min(a, b) * 2 ** 16 + Math.max(a, b);

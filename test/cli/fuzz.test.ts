@@ -108,6 +108,9 @@ export default { ...sound, name: "moody", create };`,
   it.each(
     everyNth(3, [
       ["--faults 99", /^paxbench: --faults 99: seed 1 has \d+ faults; allowed: indexes below that, or none\n$/],
+      ["--partitions 17", /^paxbench: --partitions 17: allowed: a whole number in 1\.\.16\n$/],
+      ["--no-spread", /^paxbench: --no-spread: allowed with --partitions\n$/],
+      ["--partitions 2 --read-by local", /^paxbench: --partitions 2: local reads of several partitions/],
       ["--mode wild", /^paxbench: --mode wild: allowed: time, steps, both\n$/],
       ["--mode steps --duration 3s", /^paxbench: --duration: allowed with --mode time, because/],
       ["--commands 0", /^paxbench: --commands 0: allowed: a whole number/],

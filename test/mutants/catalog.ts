@@ -14,6 +14,7 @@ import { multipaxos } from "./multipaxos.ts";
 import type { Mutant } from "./mutant.ts";
 import { omnipaxos } from "./omnipaxos.ts";
 import { omnipaxosMembers } from "./omnipaxos-members.ts";
+import { partitions } from "./partitions.ts";
 import { quorums } from "./quorums.ts";
 import { raft } from "./raft.ts";
 import { mutants as reads } from "./reads.ts";
@@ -30,6 +31,7 @@ export const mutants: readonly Mutant[] = [
   ...engine,
   ...batching,
   ...service,
+  ...partitions,
   ...snapshots,
   ...journals,
   ...members,

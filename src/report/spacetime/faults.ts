@@ -1,8 +1,8 @@
 /** Finds the duration of each fault in a trace, and the replicas that it affects. */
 import type { Micros, ReplicaId } from "../../core/ids.ts";
 import { bandsOf as faultBands } from "../../faults/bands.ts";
-import type { Fault } from "../../faults/scenario.ts";
-import type { TraceEvent } from "../../sim/trace.ts";
+import { groupOfScope, type Fault } from "../../faults/scenario.ts";
+import type { Lane, Place, TracedRun } from "../../sim/trace.ts";
 import { faultText } from "../faults.ts";
 
 /** A fault and its duration. */
@@ -15,7 +15,7 @@ export interface Band {
   /** This equals `from` for an instantaneous fault. */
   readonly until: Micros;
   /** The replicas that it affects. */
-  readonly replicas: readonly ReplicaId[];
+  readonly replicas: readonly Lane[];
 }
 
 const crashes: ReadonlySet<Fault["type"]> = new Set(["crash", "crashBeforeSync", "crashNewLeader", "damage"]);
@@ -24,7 +24,7 @@ const crashes: ReadonlySet<Fault["type"]> = new Set(["crash", "crashBeforeSync",
  * Returns the bands in order. A crash counts as instantaneous here, because the replica's own line shows that it is
  * down.
  */
-export const bandsOf = (events: readonly TraceEvent[], replicas: number): Band[] => {
+export const bandsOf = ({ events, replicas, places }: TracedRun): Band[] => {
   const faults = events.flatMap((event, index) =>
     event.type === "fault" ? [{ at: event.at, fault: event.fault, index }] : [],
   );
@@ -34,8 +34,15 @@ export const bandsOf = (events: readonly TraceEvent[], replicas: number): Band[]
     event: faults[event]!.index,
     from,
     until: crashes.has(fault.type) ? from : until,
-    replicas: affectedBy(fault, replicas),
+    replicas: places === undefined ? affectedBy(fault, replicas) : lanesOf(fault, places),
   }));
+};
+
+/** A fault names replicas of one group, and hits all replicas on their nodes. */
+const lanesOf = (fault: Fault, places: readonly Place[]): Lane[] => {
+  const own = places.filter(({ group }) => group === groupOfScope(fault, places.at(-1)!.group));
+  const nodes = new Set(affectedBy(fault, own.length).map((replica) => own[replica]?.node));
+  return places.flatMap(({ node }, lane) => (nodes.has(node) ? [lane] : []));
 };
 
 /** For a link between one replica and all others, this returns that one replica. */

@@ -55,7 +55,7 @@ export const sceneOf = (run: TracedRun): Scene => {
   );
   const rows = new Map(shown.map((index, i) => [index, axis.ys[i]!]));
   const [from, until] = [events[first]?.at ?? 0, events[end - 1]?.at ?? 0];
-  const faulty = bandsOf(events, replicas).some((band) => band.until >= from && band.from <= until);
+  const faulty = bandsOf(run).some((band) => band.until >= from && band.from <= until);
   const gutter = faulty ? gutters.faults : gutters.none;
   const { xs, width } = lanesOf(run, gutter);
   const y = (index: number): number => {
@@ -115,8 +115,8 @@ export const executesMore = (events: readonly TraceEvent[], index: number): bool
 };
 
 /** Lays out one site after another, each with its clients and then its replica. */
-const lanesOf = ({ replicas, clients }: TracedRun, gutter: number): { xs: number[]; width: number } => {
-  const perSite = clients / replicas;
+const lanesOf = ({ replicas, places, clients }: TracedRun, gutter: number): { xs: number[]; width: number } => {
+  const perSite = places === undefined ? clients / replicas : Math.ceil(clients / replicas);
   const [least, most] = [site.least, site.most].map((width) => width * (1 + clientShare * Math.max(0, perSite - 1)));
   const siteWidth = Math.floor(Math.min(most!, Math.max(least!, (windowWidth - gutter - edge) / replicas)));
   const clientWidth = (siteWidth * clientShare) / (1 + clientShare * Math.max(0, perSite - 1));
@@ -132,9 +132,13 @@ const lanesOf = ({ replicas, clients }: TracedRun, gutter: number): { xs: number
   return { xs, width: gutter + replicas * siteWidth + edge };
 };
 
-/** Returns, for example, `replica 0` or `client 3`. */
-export const laneName = ({ replicas }: TracedRun, lane: Lane): string =>
-  lane < replicas ? `replica ${lane}` : `client ${lane - replicas}`;
+/** Returns, for example, `replica 0`, `client 3`, `partition 1, replica 0` or `manager 2`. */
+export const laneName = ({ replicas, places }: TracedRun, lane: Lane): string => {
+  if (lane >= replicas) return `client ${lane - replicas}`;
+  if (places === undefined) return `replica ${lane}`;
+  const { group, replica } = places[lane]!;
+  return group === places.at(-1)!.group ? `manager ${replica}` : `partition ${group}, replica ${replica}`;
+};
 
 /** Formats a time in ms with one decimal. */
 export const clock = (at: Micros): string => `${(at / 1000).toFixed(1)} ms`;

@@ -9,7 +9,16 @@ export interface Causes {
 }
 
 const inputs = new Set<TraceEvent["type"]>(["started", "synced", "delivered", "timer", "link"]);
-const actions = new Set<TraceEvent["type"]>(["persisted", "decided", "executed", "installed", "noted", "violated"]);
+const actions = new Set<TraceEvent["type"]>([
+  "persisted",
+  "decided",
+  "executed",
+  "installed",
+  "released",
+  "received",
+  "noted",
+  "violated",
+]);
 
 /**
  * A step matters if it persisted, executed, decided or served a client, or if it sent a message to a step that matters.

@@ -1,0 +1,17 @@
+/** Checks that scans cross the bounds of ranges. A history has one operation for each range that a scan reads. */
+import type { HistoryOperation } from "./history.ts";
+import type { Violation } from "./violation.ts";
+
+/** Returns a violation if a scan reached the end of its range below its limit, and did not go on in the next range. */
+export const checkScansContinue = (operations: readonly HistoryOperation[]): Violation[] => {
+  for (const own of Map.groupBy(operations, ({ client }) => client).values()) {
+    for (const [index, scan] of own.entries()) {
+      if (scan.f !== "scan" || scan.end === undefined || scan.result === null) continue;
+      const [left, next] = [scan.value - scan.result.length, own[index + 1]];
+      if (left === 0 || (next?.f === "scan" && next.key === scan.end && next.value === left)) continue;
+      const detail = `client ${scan.client}: a scan from ${JSON.stringify(scan.key)} had room for ${left} more keys at the end of its range, and did not continue at ${JSON.stringify(scan.end)}`;
+      return [{ check: "linearizable", detail }];
+    }
+  }
+  return [];
+};
