@@ -75,6 +75,7 @@ export class RoutedClient extends Client {
   #lookupSince: Micros = 0;
   /** This is true if the latest attempt was told that its range has moved. */
   #isDisplaced = false;
+  #displacedAt: Micros = 0;
   #backoff = firstBackoff;
 
   /** The client uses the numbers from `number` on, one for each range. It must be a multiple of their count. */
@@ -128,13 +129,14 @@ export class RoutedClient extends Client {
     if (result === null) return super.reply(sequence, result, now);
     if (this.#isDisplaced || this.hasGivenUp) return;
     this.#isDisplaced = true;
-    this.host.setTimer(this.#backoff, this.index);
-    this.#backoff = Math.min(2 * this.#backoff, lastBackoff);
-    this.#lookUp(now);
+    this.#displacedAt = now;
+    this.#awaitMove(now);
   }
 
   override timer(now: Micros): void {
     if (this.open === null || this.hasGivenUp) return super.timer(now);
+    // While the range is copied, each attempt would take room in the log through which its parts are fetched.
+    if (this.#isDisplaced && this.#isLeaving && now - this.#displacedAt < this.timeout) return this.#awaitMove(now);
     if (this.#isDisplaced || this.#owner !== this.group) return this.#sendToOwner(now);
     // A group that does not reply may have given the range away before it failed.
     if (this.#view.known.map !== null && !this.wasRejected) this.#lookUp(now);
@@ -194,6 +196,18 @@ export class RoutedClient extends Client {
   /** The group that the client's next attempt should go to. */
   get #owner(): GroupId {
     return this.#view.known.map?.ranges[this.range]!.owner ?? this.#view.directory.manager;
+  }
+
+  /** This is true if the map says that the range is being copied from the group that was asked. */
+  get #isLeaving(): boolean {
+    const { owner, to } = this.#view.known.map!.ranges[this.range]!;
+    return owner === this.group && to !== null;
+  }
+
+  #awaitMove(now: Micros): void {
+    this.host.setTimer(this.#backoff, this.index);
+    this.#backoff = Math.min(2 * this.#backoff, lastBackoff);
+    this.#lookUp(now);
   }
 
   #aim(): void {

@@ -6,8 +6,10 @@ import epaxos from "../../protocols/epaxos/index.ts";
 import raft from "../../protocols/raft/index.ts";
 import { checkLinearizability, kv } from "../../src/check/index.ts";
 import { RecordedHistory } from "../../src/check/recorded-history.ts";
+import { firstReplicas } from "../../src/core/ids.ts";
 import { createKvMachine } from "../../src/machines/kv/machine.ts";
 import { noCosts } from "../../src/sim/costs.ts";
+import { Coverage } from "../../src/sim/coverage.ts";
 import { simulate } from "../../src/sim/simulation.ts";
 import { Draw } from "../../src/walk/draw.ts";
 import { settle } from "../../src/walk/settle.ts";
@@ -81,6 +83,16 @@ describe("in the simulator", () => {
     const { executedInMoreGroups } = run([], { clientsPerSite: 2 });
     const [clients, registrations] = [6, 6];
     expect(executedInMoreGroups.at(-1)[0]).toBe(clients + registrations);
+  });
+
+  test("while a range is copied, its clients ask the manager and spare the source", () => {
+    const coverage = new Coverage(firstReplicas(3));
+    const scenario = { name: "move", steps: [move(second, 1, 0)] };
+    const slowly = { ...base, partitioning: { ...partitioning, minParts: 40 }, scenario };
+    const { moves } = simulate(slowly, { coverage });
+    expect(moves[0].to - moves[0].from).toBeGreaterThan(second);
+    // Each of the three clients is refused a few times before it has the new map. Retries would be refused 12 times a second.
+    expect(coverage.counts.get("request for a range that has moved")).toBeLessThanOrEqual(15);
   });
 
   test("a range that changes on its way is found", () => {
