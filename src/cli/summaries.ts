@@ -18,6 +18,7 @@ export const summaries = {
   replica: "Run one replica of a cluster.",
   manager: "Run one node of the manager of a cluster with partitions.",
   load: "Run one load generator of a cluster.",
+  client: "Read and write the keys of a running cluster, with commands from standard input.",
   members: "Show or change the members of a running cluster.",
   partitions: "Show or move the ranges of a running cluster.",
   calibrate: "Measure this machine's CPU costs for the simulator.",

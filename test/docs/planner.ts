@@ -8,6 +8,7 @@ import { oneLine } from "../../src/cli/errors.ts";
 import { parseSettings } from "../../src/core/option.ts";
 import { readCluster } from "../../src/plan/cluster-file.ts";
 import { wantedGroupOf, wantedMembersOf } from "../../src/plan/wanted-members.ts";
+import { wantedMoveOf } from "../../src/plan/wanted-move.ts";
 import { protocolSuite } from "../../src/testing/suite.ts";
 import { root } from "./markdown.ts";
 
@@ -50,10 +51,14 @@ const start = (name: string, words: readonly string[], parseOnly: boolean): Prom
 const plan = async (name: string, words: readonly string[], parseOnly: boolean): Promise<void> => {
   const { argv, flags } = await start(name, words, true);
   if (parseOnly || readsResults(name, words)) return;
-  // `members` and `test` begin their work without a handler for Ctrl-C, so their planning is repeated here.
+  // These commands begin their work without a handler for Ctrl-C, so their planning is repeated here.
   if (name === "members") {
     const cluster = await readCluster(flags.cluster);
     await wantedMembersOf(argv, cluster, wantedGroupOf(flags, cluster));
+  } else if (name === "partitions") {
+    await wantedMoveOf(argv, await readCluster(flags.cluster));
+  } else if (name === "client") {
+    await readCluster(flags.cluster);
   } else if (name === "test") {
     const suite = await protocolSuite(flags.protocol, { options: Object.fromEntries(parseSettings(flags.set)) });
     if (!suite.some((each) => each.name.includes(flags.only))) throw new UsageError(`--only ${flags.only}: no case`);

@@ -3,6 +3,7 @@ import type { Command } from "../command.ts";
 import type { summaries } from "../summaries.ts";
 import Calibrate from "./calibrate.ts";
 import Check from "./check.ts";
+import Client from "./client.ts";
 import Compare from "./compare.ts";
 import Completion from "./completion.ts";
 import Fuzz from "./fuzz.ts";
@@ -25,6 +26,7 @@ import Test from "./test.ts";
 export default {
   calibrate: Calibrate,
   check: Check,
+  client: Client,
   compare: Compare,
   completion: Completion,
   fuzz: Fuzz,

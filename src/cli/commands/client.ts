@@ -1,0 +1,30 @@
+/** `paxbench client`: executes the commands on standard input in a running cluster, one after the other. */
+import * as Flags from "@oclif/core/flags";
+import { UsageError } from "../../core/errors.ts";
+import { millisecond } from "../../core/ids.ts";
+import { Command } from "../command.ts";
+import { reportError } from "../errors.ts";
+import { summaries } from "../summaries.ts";
+
+export default class Client extends Command {
+  static override summary = summaries.client;
+  static override description =
+    "The commands are PUT KEY VALUE, GET KEY, SWAP KEY VALUE, DELETE KEY, SCAN FIRST LAST and STOP, one per line.";
+  static override examples = ["paxbench client --cluster cluster.yaml"];
+  static override flags = {
+    cluster: Flags.string({ required: true, helpValue: "FILE", description: "cluster file that the nodes use" }),
+    timeout: Flags.string({ default: "30s", helpValue: "TIME", description: "how long to retry a command" }),
+  };
+
+  async run(): Promise<void> {
+    const { flags } = await this.parse(Client);
+    const timeout = (await import("../../plan/plan.ts")).duration("--timeout", flags.timeout, millisecond);
+    const config = await (await import("../../plan/cluster-file.ts")).readCluster(flags.cluster);
+    const { runLines } = await import("../../serve/line-session.ts");
+    await runLines(config, timeout / millisecond, {
+      input: process.stdin,
+      output: process.stdout,
+      failed: (message) => (process.exitCode = reportError(new UsageError(message))),
+    });
+  }
+}
