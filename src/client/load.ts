@@ -14,6 +14,7 @@ import { createRandom } from "../core/random.ts";
 import { rangeOf, type RangeId } from "../core/ranges.ts";
 import type { Request } from "../core/request.ts";
 import type { OperationSource, Workload } from "../core/workload.ts";
+import type { OpenRequest } from "../faults/range-liveness.ts";
 import type { Recovery } from "../faults/recovery.ts";
 import type { Layout } from "../group/layout.ts";
 import { replicaOn, type GroupId, type NodeId, type Placement } from "../group/spec.ts";
@@ -100,6 +101,8 @@ export class Load implements ClientHost, OpenLoopHost {
   answered = 0;
   rejected = 0;
   abandoned = 0;
+  /** With partitions, the requests that were open at `giveUp`. */
+  givenUp: readonly OpenRequest[] = [];
   readonly #plan: LoadPlan;
   readonly #host: LoadHost;
   readonly #generator: number;
@@ -205,11 +208,6 @@ export class Load implements ClientHost, OpenLoopHost {
     return acknowledged;
   }
 
-  /** Returns how many requests are open at the group. */
-  openAt(group: GroupId): number {
-    return this.clients.reduce((sum, client) => sum + Number(client.busy && client.group === group), 0);
-  }
-
   // --- Phases. ---
 
   /** Starts the operations that fill the store. */
@@ -229,6 +227,9 @@ export class Load implements ClientHost, OpenLoopHost {
   }
 
   giveUp(): void {
+    this.givenUp = this.clients.flatMap((client) =>
+      client instanceof RoutedClient && client.busy ? [{ range: client.range, group: client.group }] : [],
+    );
     this.clients.forEach((client) => client.giveUp());
   }
 

@@ -1,5 +1,6 @@
 /** Works out how long each fault lasted, so that figures can shade that time. */
-import { firstReplicas, membersOf, type Micros, type ReplicaId } from "../core/ids.ts";
+import { firstReplicas, membersOf, type Micros } from "../core/ids.ts";
+import type { NodeId } from "../group/spec.ts";
 import type { Fault } from "./scenario.ts";
 
 /** A fault that was injected. Words such as `leader` are resolved to numbers. */
@@ -21,22 +22,31 @@ export interface Band {
 const links: ReadonlySet<Fault["type"]> = new Set(["cut", "isolate", "only", "loss", "duplicate", "reorder", "delay"]);
 const machines: ReadonlySet<Fault["type"]> = new Set(["slow", "slowDisk", "clock", "pause"]);
 
+/** Returns the nodes of the group that a fault is for. */
+export type NodesOf = (fault: Fault) => readonly NodeId[];
+
 /**
  * Returns one band for each event. A fault of links or machines lasts until it is healed, and a crash until all its
  * replicas have restarted. A fault that never ends lasts until `end`.
  */
-export const bandsOf = (events: readonly FaultEvent[], replicas: number, end: Micros): Band[] =>
-  events.map(({ at, fault }, event) => ({
-    fault,
-    event,
-    from: at,
-    until: endOf(fault, at, events.slice(event + 1), replicas, end),
-  }));
+export const bandsOf = (
+  events: readonly FaultEvent[],
+  replicas: number,
+  end: Micros,
+  nodesOf: NodesOf = () => membersOf(firstReplicas(replicas)),
+): Band[] =>
+  events.map(({ at, fault }, event) => {
+    const own = nodesOf(fault);
+    const later = events.slice(event + 1).filter((other) => nodesOf(other.fault).some((node) => own.includes(node)));
+    return { fault, event, from: at, until: endOf(fault, at, later, nodesOf, end) };
+  });
 
-const endOf = (fault: Fault, at: Micros, later: readonly FaultEvent[], replicas: number, end: Micros): Micros => {
+const endOf = (fault: Fault, at: Micros, later: readonly FaultEvent[], nodesOf: NodesOf, end: Micros): Micros => {
   if (fault.type === "crash" || fault.type === "crashBeforeSync") {
-    const back = crashed(fault.replica, replicas).map(
-      (replica) => later.find((other) => restarts(other.fault, replica))?.at ?? end,
+    const restarts = (other: Fault, node: NodeId): boolean =>
+      other.type === "restart" && named(other.replica, nodesOf(other)).includes(node);
+    const back = named(fault.replica, nodesOf(fault)).map(
+      (node) => later.find((other) => restarts(other.fault, node))?.at ?? end,
     );
     return Math.max(at, ...back);
   }
@@ -51,11 +61,9 @@ const endOf = (fault: Fault, at: Micros, later: readonly FaultEvent[], replicas:
   return fault.type === "pause" ? Math.min(at + fault.for, healed) : healed;
 };
 
-const crashed = (replica: unknown, replicas: number): ReplicaId[] =>
-  typeof replica === "number" ? [replica] : membersOf(firstReplicas(replicas));
-
-const restarts = (fault: Fault, replica: ReplicaId): boolean =>
-  fault.type === "restart" && (fault.replica === "all" || fault.replica === replica);
+/** A spare has no entry in the nodes of a run without partitions, and is on the node with its number. */
+const named = (replica: unknown, nodes: readonly NodeId[]): readonly NodeId[] =>
+  typeof replica === "number" ? [nodes[replica] ?? replica] : nodes;
 
 /** A heal that names a link ends the faults of that link, and any other heal ends all. */
 const heals = (heal: Fault, fault: Fault): boolean =>

@@ -2,10 +2,15 @@ import { firstReplicas, replicaSetOf, sizeOf, withoutReplica, withReplica, type 
 import type { Step, Target } from "./scenario.ts";
 
 /**
- * Returns a lower bound on the number of members after each step of a scenario, which begins with the first `members`
- * replicas. It is a bound because a word such as `leader` may name any member.
+ * Returns a lower bound on the number of members that each step of a scenario leaves in its partition. Each begins with
+ * the first `members` replicas. It is a bound because a word such as `leader` may name any member.
  */
 export const fewestMembers = (steps: readonly Step[], members: number): number[] => {
+  const counters: ((fault: Step["fault"]) => number)[] = [];
+  return steps.map(({ fault }) => (counters[fault.partition ?? 0] ??= counterOf(members))(fault));
+};
+
+const counterOf = (members: number) => {
   let named = firstReplicas(members);
   let removedByWord = 0;
   const add = (replica: Target): void => {
@@ -30,8 +35,8 @@ export const fewestMembers = (steps: readonly Step[], members: number): number[]
         add(fault.new satisfies ReplicaId);
     }
   };
-  return steps.map(({ fault }) => {
+  return (fault: Step["fault"]): number => {
     change(fault);
     return sizeOf(named) - removedByWord;
-  });
+  };
 };

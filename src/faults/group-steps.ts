@@ -5,7 +5,7 @@ import type { GroupId, NodeId } from "../group/spec.ts";
 import { CatchUps, type CatchUp } from "./catch-ups.ts";
 import { Changes, type Change } from "./changes.ts";
 import type { FaultGroup } from "./injector.ts";
-import { Liveness, type OpenChange, type RunEnd } from "./liveness.ts";
+import { areDown, Liveness, type OpenChange, type RunEnd } from "./liveness.ts";
 import {
   Maintenance,
   type MaintenanceHost,
@@ -38,7 +38,6 @@ export interface GroupStepsSettings {
 export class GroupSteps implements FaultGroup, MaintenanceHost {
   readonly nodes: readonly NodeId[];
   readonly scope: Scope;
-  readonly quorums: Quorums;
   readonly maintenance: Maintenance;
   readonly liveness: Liveness;
   readonly catchUps: CatchUps | null;
@@ -47,15 +46,16 @@ export class GroupSteps implements FaultGroup, MaintenanceHost {
   /** The replica that last took a client's request. Only the simulator knows it. */
   lastAsked: ReplicaId | null = null;
   readonly #id: GroupId;
+  readonly #witnesses: ReplicaSet;
   readonly #host: GroupStepsHost;
 
   constructor(id: GroupId, host: GroupStepsHost, { quorums, maintenance, measured }: GroupStepsSettings) {
     const { nodes, initialLeader } = host.layout.groups[id]!;
     this.#id = id;
+    this.#witnesses = maintenance.witnesses;
     this.#host = host;
     this.nodes = nodes;
     this.scope = scopeOf(id, host.layout.manager);
-    this.quorums = quorums;
     this.leader = initialLeader;
     this.maintenance = new Maintenance(this, maintenance);
     this.liveness = new Liveness(quorums);
@@ -65,6 +65,13 @@ export class GroupSteps implements FaultGroup, MaintenanceHost {
 
   get down(): ReplicaSet {
     return replicaSetOf([...this.nodes.keys()].filter((replica) => !this.#host.isUp(this.nodes[replica]!)));
+  }
+
+  /** The reason why the group cannot serve, or null if it can. */
+  get outage(): string | null {
+    const { down, wantedMembers: members } = this;
+    const hasState = (members & ~down & ~this.#witnesses) !== 0;
+    return hasState && this.liveness.canServe(members, down) ? null : areDown(down);
   }
 
   /** This is true while a change is open that the running replicas can complete. */

@@ -55,7 +55,7 @@ export interface FaultHost {
   healLink(from: NodeId, to: NodeId): void;
   /** This fault is about to be injected. Its words are resolved to numbers. */
   injecting(fault: Fault): void;
-  /** The fault is injected. This is not called after maintenance, which breaks and heals nothing. */
+  /** The fault is injected. This is not called after maintenance and moves, which break and heal nothing. */
   injected(): void;
 }
 
@@ -95,7 +95,7 @@ export class Injector {
     const resolved = this.#resolved(fault);
     this.#host.injecting(resolved);
     this.#inject(resolved, this.#targetsOf(fault));
-    this.#host.injected();
+    if (fault.type !== "move") this.#host.injected();
   }
 
   #inject(fault: Exclude<Fault, { type: MaintenanceType }>, targets: Targets): void {

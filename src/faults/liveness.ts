@@ -62,6 +62,12 @@ export class Liveness {
     return (needed & down) === noReplicas && [before, after].every((set) => hasQuorum(this.#quorums, set, down));
   }
 
+  /** Returns whether the group can serve without the replicas that are `down`. `members` are those that it should have. */
+  canServe(members: ReplicaSet, down: ReplicaSet): boolean {
+    if (this.#open.length > 0 && !this.expectsCompletion(down)) return false;
+    return this.#quorums.needsAll ? (members & down) === noReplicas : hasQuorum(this.#quorums, members, down);
+  }
+
   /** Returns null if no change was requested. */
   check(end: RunEnd): OpenChange[] | null {
     if (this.#completed.length + this.#open.length === 0) return null;
@@ -97,7 +103,7 @@ export const lastFaultOf = (events: readonly FaultEvent[]): Micros =>
     0,
   );
 
-const areDown = (set: number): string => {
+export const areDown = (set: number): string => {
   const replicas = membersOf(set as ReplicaSet);
   return replicas.length === 1 ? `replica ${replicas[0]} is down` : `replicas ${replicas.join(", ")} are down`;
 };

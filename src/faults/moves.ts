@@ -1,6 +1,6 @@
 /** Asks the manager to move ranges, and records how long each move takes. The moves of one range run in order. */
 import { millisecond, type Micros } from "../core/ids.ts";
-import type { RangeId } from "../core/ranges.ts";
+import type { RangeId, Tenure } from "../core/ranges.ts";
 import type { Layout } from "../group/layout.ts";
 import { decodeMap, isMoving, type MoveOrder, type RangeMap } from "../group/range-map.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
@@ -15,6 +15,8 @@ export interface Move {
   readonly target: GroupId;
   /** When the move was requested. */
   readonly from: Micros;
+  /** When the source stopped serving the range, or null if it has not. */
+  readonly frozen: Micros | null;
   /** When the manager named the new owner. It is Infinity until then. */
   readonly to: Micros;
 }
@@ -31,11 +33,15 @@ type Entry = { -readonly [Key in keyof Move]: Move[Key] };
 export class Moves {
   /** The latest map that a node of the manager has reported. */
   map: RangeMap;
+  /** When the latest move completed. */
+  completedAt: Micros = 0;
   readonly #host: MovesHost;
   readonly #all: Entry[] = [];
   #open: Entry[] = [];
   /** The epoch for which each open move was last ordered. */
   readonly #ordered = new Map<Entry, number>();
+  /** The epoch of the range when each move was last ordered. Unlike `#ordered`, it outlasts a repeat. */
+  readonly #epochs = new WeakMap<Entry, number>();
   #turn = 0;
 
   constructor(host: MovesHost) {
@@ -53,7 +59,7 @@ export class Moves {
   }
 
   want(range: RangeId, target: GroupId): void {
-    const move = { range, source: null, target, from: this.#host.now, to: Infinity };
+    const move = { range, source: null, target, from: this.#host.now, frozen: null, to: Infinity };
     this.#all.push(move);
     this.#open.push(move);
     this.#advance();
@@ -63,6 +69,12 @@ export class Moves {
     if (map.version <= this.map.version) return;
     this.map = map;
     this.#advance();
+  }
+
+  /** A replica has frozen a range, which ends this tenure. A restarted one does that again for earlier moves. */
+  frozen({ range, epoch }: Tenure): void {
+    const move = this.#open.find((each) => each.range === range && this.#epochs.get(each) === epoch);
+    if (move !== undefined) move.frozen ??= this.#host.now;
   }
 
   /** Call this every `orderInterval` while a move is open. */
@@ -87,7 +99,7 @@ export class Moves {
     const { range, target } = move;
     move.source ??= entry.to ?? entry.owner;
     if (entry.owner === target && entry.to === null) {
-      move.to = this.#host.now;
+      move.to = this.completedAt = this.#host.now;
       this.#ordered.delete(move);
       return true;
     }
@@ -95,6 +107,7 @@ export class Moves {
     const nodes = groups[manager!]!.nodes.filter((node) => this.#host.isRunning(node));
     if (isMoving(entry) || this.#ordered.get(move) === entry.epoch || nodes.length === 0) return false;
     this.#ordered.set(move, entry.epoch);
+    this.#epochs.set(move, entry.epoch);
     this.#host.orderMove(nodes[this.#turn % nodes.length]!, { range, to: target, epoch: entry.epoch });
     return false;
   }

@@ -1,4 +1,4 @@
-/** Validates the membership changes in a scenario before the run starts. */
+/** Validates the membership changes and moves in a scenario before the run starts. */
 import { capabilitiesOf } from "../core/capabilities.ts";
 import { UsageError } from "../core/errors.ts";
 import { millisecond } from "../core/ids.ts";
@@ -34,5 +34,14 @@ export const refuseNoMembers = ({ name, steps }: Scenario, replicas: number): vo
   if (emptying === undefined) return;
   throw new UsageError(
     `--scenario ${name}: ${emptying.fault.type} at ${emptying.at / millisecond}ms leaves no member; allowed: replacing the last one`,
+  );
+};
+
+/** Throws a `UsageError` if a range is to move, and a protocol cannot order that move with the requests. */
+export const refuseUnorderedMoves = (protocols: readonly SubjectUse[], { name, steps }: Scenario): void => {
+  const unordered = protocols.find(({ orders, external }) => external === null && !orders);
+  if (unordered === undefined || !steps.some(({ fault }) => fault.type === "move")) return;
+  throw new UsageError(
+    `--scenario ${name}: no range can move, because ${unordered.name} does not order commands; allowed with a protocol that does`,
   );
 };

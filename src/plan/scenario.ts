@@ -4,11 +4,12 @@ import type { Micros, ReplicaId } from "../core/ids.ts";
 import { inputLimits } from "../core/limits.ts";
 import { parseDuration, share as shareOption } from "../core/option.ts";
 import { spelled } from "../core/spelling.ts";
-import type { Fault, Scenario, Step, Target } from "../faults/scenario.ts";
+import { changesMembers, type Fault, type Scenario, type Step, type Target } from "../faults/scenario.ts";
 import { unnamedSites } from "../network/topology.ts";
 import { builtIn, fileOf } from "./catalog.ts";
 import { fields, nameField, readShaped } from "../text/shaped.ts";
 import { replicaNamed } from "./replica-name.ts";
+import { numberBelow, oneGroup, scoped, type GroupCounts } from "./step-scope.ts";
 
 export const scenarioNames = (): string[] => [...builtIn("scenarios").keys()];
 
@@ -48,9 +49,10 @@ const either = <A, B>(word: z.ZodType<A>, mapping: z.ZodType<B>) =>
 
 /**
  * Returns the schema of each fault under its type, as in `crash: leader` or `loss: { from: leader, to: all, share: 0.1
- * }`. A replica is named by its number, its site, or a role of `Target`.
+ * }`. A replica is named by its number, its site, or a role of `Target`. `mappings` has the form beside a scope, if that
+ * is another one.
  */
-const faultsAt = (sites: readonly string[]) => {
+const faultsAt = (sites: readonly string[], groupCounts?: GroupCounts) => {
   const followers = sites.slice(1).map((_, index): Word => `follower${index + 1}`);
   const replicaOr = <const W extends Word | "all">(words: readonly W[], more: readonly W[] = []) =>
     z.unknown().transform((given, context): ReplicaId | W => {
@@ -59,7 +61,8 @@ const faultsAt = (sites: readonly string[]) => {
       const meant = named.find((word) => word === text) ?? replicaNamed(text, sites) ?? spelled(text, named);
       if (meant !== undefined) return meant;
       const allowed = [...words, `0..${sites.length - 1}`, ...sites, ...more].join(", ");
-      context.addIssue({ code: "custom", message: `no replica ${JSON.stringify(given)}: allowed: ${allowed}` });
+      const problem = given === undefined ? "missing" : `no replica ${JSON.stringify(given)}`;
+      context.addIssue({ code: "custom", message: `${problem}: allowed: ${allowed}` });
       return z.NEVER;
     });
   const target = replicaOr<Word>(["leader", "asked", "follower"], followers);
@@ -77,7 +80,9 @@ const faultsAt = (sites: readonly string[]) => {
   const alone = target.transform((replica) => ({ replica }));
   const crashed = end.transform((replica) => ({ replica }));
   const withFate = fields({ replica: end, unsynced });
-  return {
+  const ranges = groupCounts?.count ?? 0;
+  const move = fields({ range: numberBelow(ranges, "range"), to: numberBelow(ranges, "partition") });
+  const plain = {
     crash: either(crashed, withFate).transform((given): Fault => ({ type: "crash", ...given })),
     restart: replicaOr(["all"]).transform((replica): Fault => ({ type: "restart", replica })),
     crashBeforeSync: alone.transform((given): Fault => ({ type: "crashBeforeSync", ...given })),
@@ -104,7 +109,7 @@ const faultsAt = (sites: readonly string[]) => {
       .min(1, { error: groups })
       .superRefine(refuseRepeated)
       .transform((groups): Fault => ({ type: "partition", groups })),
-    move: fields({ range: z.int().min(0), to: z.int().min(0) }).transform((given): Fault => ({
+    move: (ranges === 0 ? z.never({ error: oneGroup }) : move).transform((given): Fault => ({
       type: "move",
       ...given,
     })),
@@ -122,6 +127,63 @@ const faultsAt = (sites: readonly string[]) => {
       link.transform(([from, to]): Fault => ({ type: "heal", from, to })),
     ),
   };
+  const under = (field: string, shape: z.ZodType<Fault>) =>
+    fields({ [field]: shape }).transform((given) => given[field]!);
+  const ends = { from: end, to: end };
+  const mappings: Partial<Record<Kind, z.ZodType<Fault>>> = {
+    ...Object.fromEntries(Object.entries(mainFields).map(([kind, field]) => [kind, under(field, plain[kind as Kind])])),
+    crash: fields({ replica: end, unsynced: unsynced.exactOptional() }).transform((given): Fault => ({
+      type: "crash",
+      ...given,
+    })),
+    crashNewLeader: fields({}).transform((): Fault => ({ type: "crashNewLeader" })),
+    isolate: fields({ replica: end }).transform((given): Fault => ({ type: "isolate", ...given })),
+    cut: fields(ends).transform((given): Fault => ({ type: "cut", ...given })),
+    heal: fields({ from: end.exactOptional(), to: end.exactOptional() }).transform(({ from, to }): Fault =>
+      from === undefined && to === undefined
+        ? { type: "heal" }
+        : { type: "heal", from: from ?? "all", to: to ?? "all" },
+    ),
+  };
+  return { plain, mappings };
+};
+
+type Kind = Fault["type"];
+
+/** Beside a scope, the value of these steps moves into a field. */
+const mainFields: Partial<Record<Kind, string>> = {
+  restart: "replica",
+  crashBeforeSync: "replica",
+  wipe: "replica",
+  damage: "replica",
+  transfer: "replica",
+  snapshot: "replica",
+  add: "replica",
+  remove: "replica",
+  only: "pairs",
+  partition: "groups",
+  members: "members",
+};
+const withReplica: readonly Kind[] = ["crash", "isolate", "pause", "slow", "slowDisk", "clock"];
+
+/** Returns the schema of each fault under its type, with an optional scope. */
+const scopedFaultsAt = (sites: readonly string[], groups: GroupCounts | undefined): Record<Kind, z.ZodType<Fault>> => {
+  const own = faultsAt(sites, groups);
+  const ofManager = groups === undefined ? own : faultsAt(unnamedSites(groups.managers));
+  const shapeOf = (kind: Kind): z.ZodType<Fault> => {
+    const fieldsFor = (isManager: boolean): z.ZodType<Fault> | string => {
+      if (kind === "move") return "a move has no such field: allowed: range, to";
+      if (isManager && changesMembers({ type: kind })) return "the manager keeps its members: allowed for a partition";
+      const { plain, mappings } = isManager ? ofManager : own;
+      return mappings[kind] ?? plain[kind];
+    };
+    const main = mainFields[kind] ?? (withReplica.includes(kind) ? "replica" : null);
+    return scoped({ plain: own.plain[kind], fieldsFor, main }, groups);
+  };
+  return Object.fromEntries(Object.keys(own.plain).map((kind) => [kind, shapeOf(kind as Kind)])) as Record<
+    Kind,
+    z.ZodType<Fault>
+  >;
 };
 
 const refuseRepeated = (groups: readonly (readonly Target[])[], context: z.RefinementCtx): void => {
@@ -142,14 +204,14 @@ const onlyFault = (given: Record<string, Fault | undefined>, kinds: object, cont
 };
 
 /** Returns the schema of a step without its time. */
-export const faultShape = (sites: readonly string[]): z.ZodType<Fault> => {
-  const faults = faultsAt(sites);
+export const faultShape = (sites: readonly string[], groups?: GroupCounts): z.ZodType<Fault> => {
+  const faults = scopedFaultsAt(sites, groups);
   return fields(z.object(faults).partial().shape).transform((given, context) => onlyFault(given, faults, context));
 };
 
 /** Returns the schema of a file: a `name`, and `steps` that each have a time after the warm-up and one fault. */
-const shapeFor = (sites: readonly string[]): z.ZodType<Scenario> => {
-  const faults = faultsAt(sites);
+const shapeFor = (sites: readonly string[], groups: GroupCounts | undefined): z.ZodType<Scenario> => {
+  const faults = scopedFaultsAt(sites, groups);
   const step = fields({ at: duration, ...z.object(faults).partial().shape }).transform(
     ({ at, ...given }, context): Step => ({ at, fault: onlyFault(given, faults, context) }),
   );
@@ -161,8 +223,8 @@ const shapeFor = (sites: readonly string[]): z.ZodType<Scenario> => {
 };
 
 /** Loads a built-in scenario by name, or a file. May throw a `UsageError`. */
-export const loadScenario = (spec: string, sites: readonly string[]): Scenario => {
+export const loadScenario = (spec: string, sites: readonly string[], groups?: GroupCounts): Scenario => {
   const file = fileOf("--scenario", spec, builtIn("scenarios"));
   // Built-in scenarios name replicas by number, whatever the sites are called.
-  return readShaped(file, shapeFor(file === spec ? sites : unnamedSites(sites.length)));
+  return readShaped(file, shapeFor(file === spec ? sites : unnamedSites(sites.length), groups));
 };

@@ -1,6 +1,7 @@
 /** Computes what each membership change of a run cost in throughput and stalls. */
 import { membersOf, millisecond, type Micros } from "../core/ids.ts";
 import type { Change } from "../faults/changes.ts";
+import { scopeIn, type Scope } from "../faults/scenario.ts";
 import type { ChangeResult, Faults, RunResult } from "./result.ts";
 import { throughputBefore } from "./throughput.ts";
 
@@ -16,7 +17,7 @@ const beyondChance = 2;
 
 /** Measures each change until the next change or fault, or the end of the load. `stalls` is as in `Recorder`. */
 export const changesOf = (
-  changes: readonly Change[],
+  changes: readonly (Change & Scope)[],
   events: Faults["events"],
   timeline: Timeline,
   stalls: readonly Micros[],
@@ -36,6 +37,7 @@ export const changesOf = (
     return {
       before: membersOf(change.before),
       after: membersOf(change.after),
+      ...scopeIn(change),
       fromMs,
       toMs,
       carriedOut: change.done,

@@ -2,9 +2,11 @@
 import { hasReplica, membersOf, millisecond, noReplicas, type Micros } from "../core/ids.ts";
 import type { CatchUp } from "../faults/catch-ups.ts";
 import type { OpenChange } from "../faults/liveness.ts";
+import type { Scope } from "../faults/scenario.ts";
 import type { RunOutcome } from "../runtime/coordinator/outcome.ts";
 import { changesOf } from "./changes.ts";
 import { maintenanceOf } from "./maintenance.ts";
+import { movesOf } from "./moves.ts";
 import type { CatchUpResult, Faults, OpenChangeResult, RunResult } from "./result.ts";
 import { throughputBefore, throughputDuring } from "./throughput.ts";
 
@@ -15,7 +17,17 @@ export type FaultsOutcome = NonNullable<RunOutcome["faults"]>;
  * initial number of members.
  */
 export const faultsOf = (
-  { faults, excluded, faultEvents, recoveredAfter, catchUps, changes, openChanges, maintenance }: FaultsOutcome,
+  {
+    faults,
+    excluded,
+    faultEvents,
+    recoveredAfter,
+    catchUps,
+    changes,
+    openChanges,
+    maintenance,
+    ...ranges
+  }: FaultsOutcome,
   timeline: RunResult["timeline"],
   stalls: readonly Micros[],
   external: boolean,
@@ -31,33 +43,39 @@ export const faultsOf = (
     ...(maintenance.length > 0 && { maintenance: maintenanceOf(maintenance, events, timeline, stalls) }),
   };
   if (external) return result;
+  const { moves, openRequests } = ranges;
+  const isMember = ({ replica, partition, manager }: CatchUp & Scope): boolean =>
+    manager === true || replica < members || changes.some((change) => change.partition === partition);
   return {
     ...result,
     // `CatchUps` learns from the first change which replicas are spares. Witnesses execute nothing.
     catchUps: catchUps
-      .filter(({ replica }) => (changes.length > 0 || replica < members) && !hasReplica(witnesses, replica))
+      .filter((each) => isMember(each) && !hasReplica(witnesses, each.replica))
       .map((each) => catchUpOf(each, events, timeline)),
     changes: changesOf(changes, events, timeline, stalls),
     ...(openChanges && { openChanges: openChanges.map(openChangeOf) }),
+    ...(openRequests && { openRequests, ...(moves.length > 0 && { moves: movesOf(moves) }) }),
   };
 };
 
-const openChangeOf = ({ before, after, since, stuck, reason }: OpenChange): OpenChangeResult => ({
+const openChangeOf = ({ before, after, since, stuck, reason, ...scope }: OpenChange & Scope): OpenChangeResult => ({
   before: membersOf(before),
   after: membersOf(after),
   sinceMs: since / millisecond,
   stuck,
   reason,
+  ...scope,
 });
 
 const catchUpOf = (
-  { replica, from, to, done, sent, leader }: CatchUp,
+  { replica, from, to, done, sent, leader, ...scope }: CatchUp & Scope,
   events: Faults["events"],
   timeline: RunResult["timeline"],
 ): CatchUpResult => {
   const [fromMs, toMs] = [from / millisecond, to / millisecond];
   return {
     replica,
+    ...scope,
     fromMs,
     toMs,
     caughtUp: done,

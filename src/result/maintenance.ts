@@ -1,12 +1,13 @@
 /** Computes the outcome and the cost of a scenario's leadership transfers and snapshots. */
 import { millisecond, type Micros } from "../core/ids.ts";
 import type { MaintenanceStep, MaintenanceType } from "../faults/maintenance.ts";
-import { isMaintenance } from "../faults/scenario.ts";
+import { isMaintenance, type Scope } from "../faults/scenario.ts";
 import { longestStall } from "./changes.ts";
 import type { Faults, RunResult } from "./result.ts";
 
 /** Times count from the start of the measured window. */
-export interface MaintenanceResult extends Pick<MaintenanceStep, "type" | "replica" | "done" | "note" | "bytes"> {
+export interface MaintenanceResult
+  extends Pick<MaintenanceStep, "type" | "replica" | "done" | "note" | "bytes">, Scope {
   readonly fromMs: number;
   /** When it was done or had failed. */
   readonly toMs: number;
@@ -32,6 +33,8 @@ export const maintenanceOf = (
 export const maintenanceText = (type: MaintenanceType, replica: number | string): string =>
   `${type} ${type === "transfer" ? "to" : "of"} ${replica}`;
 
-/** Returns whether the run had a scenario with more than transfers and snapshots. */
+/** Returns whether the run had a scenario with more than transfers, snapshots and moves. */
 export const hasFaults = ({ faults }: Pick<RunResult, "faults">): boolean =>
-  Boolean(faults) && (faults!.maintenance === undefined || faults!.events.some(({ fault }) => !isMaintenance(fault)));
+  Boolean(faults) &&
+  ((faults!.maintenance ?? faults!.moves) === undefined ||
+    faults!.events.some(({ fault }) => !isMaintenance(fault) && fault.type !== "move"));

@@ -3,6 +3,8 @@
  * system.
  */
 import type { CheckName } from "../check/violation.ts";
+import { noQuorum } from "../faults/range-liveness.ts";
+import { leftOpen } from "./liveness.ts";
 import type { RunResult } from "./result.ts";
 
 export interface SkippedCheck {
@@ -30,7 +32,12 @@ const ofSimulator: readonly CheckName[] = ["agreement", "invariants"];
 
 const reasonOf = (check: CheckName, run: RunResult): Reason => {
   const { checks, external, simulated } = run;
-  if (check === "liveness") return missing("interrupted with a change of members open");
+  if (check === "liveness")
+    return missing(
+      withoutQuorum(run)
+        ? "a group has no quorum"
+        : `interrupted with ${run.faults?.openRequests ? "work" : "a change of members"} open`,
+    );
   const lost = checks.durable === false;
   if (external && inside.includes(check)) return cannot("not seen from outside");
   if (external && (check === "reads" || (check === "converged" && unfinished(run) === "cut short")))
@@ -53,12 +60,15 @@ const reasonOf = (check: CheckName, run: RunResult): Reason => {
     : cannot("no leader");
 };
 
+const withoutQuorum = ({ faults }: RunResult): boolean => leftOpen(faults).some(({ text }) => text.includes(noQuorum));
+
 const warned = ({ warnings }: RunResult, wanted: string): boolean => warnings.some(({ rule }) => rule === wanted);
 
 /** Returns why the final states of the replicas cannot be compared. */
 const unfinished = (run: RunResult): string => {
   const gone = run.partitions?.map(({ nodes }) => nodes.filter((node) => run.gone.includes(node))) ?? [run.gone];
   if (run.replicas > 1 && gone.some(({ length }) => length >= run.replicas - 1)) return "fewer than two replicas left";
+  if (withoutQuorum(run)) return "a group has no quorum";
   if (warned(run, "lagging")) return "a replica was still at work";
   if (run.failed + run.unknown > 0) return "requests left open";
   if (run.checks.converged === true) return "all members were replaced";

@@ -5,6 +5,7 @@ import type { Tenure } from "../core/ranges.ts";
 import type { Executed } from "../core/sequence-sets.ts";
 import type { EngineState, RangeObserver } from "../engine/host.ts";
 import type { StateMachine } from "../engine/machine.ts";
+import type { Moves } from "../faults/moves.ts";
 import type { Ledgers } from "../group/ledgers.ts";
 import type { WorkCounter } from "../measure/work.ts";
 import type { Coverage } from "./coverage.ts";
@@ -18,6 +19,7 @@ export interface Recording {
   readonly clock: { readonly now: Micros };
   readonly trace: Trace | undefined;
   readonly coverage: Coverage | undefined;
+  readonly moves?: Pick<Moves, "frozen">;
   /** Counts the executed requests, where work takes time. */
   readonly work?: Pick<WorkCounter, "executed"> | undefined;
 }
@@ -81,7 +83,8 @@ export class CheckedShard implements RangeObserver {
   }
 
   released(checksum: number): void {
-    const { clock, trace, lane } = this.#recording;
+    const { clock, trace, lane, moves } = this.#recording;
+    moves?.frozen(this.#tenure!);
     trace?.handedOver(clock.now, lane, "released", this.#tenure!.range);
     this.#ledgers.released(this.#self, this.#tenure!, this.#stateWith(checksum));
     trace?.newViolations(clock.now, lane, this.#ledgers.ofMoves);

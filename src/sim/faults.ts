@@ -17,6 +17,7 @@ import { lastFaultOf } from "../faults/liveness.ts";
 import { maintenanceOf, type MaintenanceRequest } from "../faults/maintenance.ts";
 import { Moves, orderInterval, type MovesHost } from "../faults/moves.ts";
 import { quorumsOf } from "../faults/quorums.ts";
+import { RangeLiveness, type RangesOutcome } from "../faults/range-liveness.ts";
 import type { Fault, MachineFault, Unsynced } from "../faults/scenario.ts";
 import type { Layout } from "../group/layout.ts";
 import type { MoveOrder } from "../group/range-map.ts";
@@ -35,6 +36,7 @@ export class SimulatedFaults implements Actor, FaultHost, GroupStepsHost, MovesH
   readonly layout: Layout;
   readonly groups: readonly GroupSteps[];
   readonly moves: Moves;
+  readonly ranges = new RangeLiveness(this);
   readonly #world: World;
   readonly #random: Random;
   readonly #injector: Injector;
@@ -74,7 +76,8 @@ export class SimulatedFaults implements Actor, FaultHost, GroupStepsHost, MovesH
 
   /** Returns the faults and their effects, with times from the opening of the measured window. */
   get outcome(): StepsOutcome &
-    Pick<SimulationOutcome, "faults" | "excluded" | "faultEvents" | "lost" | "moves" | "openChanges"> {
+    RangesOutcome &
+    Pick<SimulationOutcome, "faults" | "excluded" | "faultEvents" | "lost" | "openChanges"> {
     const { injected: faults, excluded } = this.#injector;
     const opens = this.#opens;
     const end = {
@@ -88,7 +91,7 @@ export class SimulatedFaults implements Actor, FaultHost, GroupStepsHost, MovesH
       faultEvents: this.#events,
       ...stepsOutcomeOf(this.groups, opens),
       lost: Array.from(this.#lost, ([replica, reason]) => ({ replica, reason })),
-      moves: this.moves.all.map((move) => ({ ...move, from: move.from - opens, to: move.to - opens })),
+      ...this.ranges.check(this.#world.load.generator.givenUp, false, opens),
       openChanges: openChangesOf(this.groups, end, opens),
     };
   }

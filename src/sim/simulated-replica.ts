@@ -47,7 +47,13 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
 
   constructor(world: World, node: SimulatedNode, group: CheckedGroup, self: ReplicaId) {
     const { trace, coverage } = world.hooks;
-    super(group, self, node.disk.createJournal(), { clock: world.queue, trace, coverage, work: node.turn?.work });
+    super(group, self, node.disk.createJournal(), {
+      clock: world.queue,
+      trace,
+      coverage,
+      moves: world.moves,
+      work: node.turn?.work,
+    });
     this.#world = world;
     this.#steps = world.steps[group.id]!;
     this.node = node;

@@ -14,7 +14,8 @@ import { createRandom } from "../core/random.ts";
 import type { FaultEvent } from "../faults/bands.ts";
 import type { GroupSteps, StepsOutcome } from "../faults/group-steps.ts";
 import { changeLimit, type OpenChange } from "../faults/liveness.ts";
-import type { Move, Moves } from "../faults/moves.ts";
+import type { Moves } from "../faults/moves.ts";
+import type { RangesOutcome } from "../faults/range-liveness.ts";
 import { Recovery } from "../faults/recovery.ts";
 import type { FaultCounts, Scope } from "../faults/scenario.ts";
 import { clusterVerdict, type GroupState } from "../group/checks.ts";
@@ -36,7 +37,7 @@ import { usageMeter, type SimulatedUsage } from "./usage.ts";
 import type { SimulationHooks, SimulationSettings, World } from "./world.ts";
 
 /** Usage is that of the measured window, and times count from its opening. Replicas are those of the first group. */
-export interface SimulationOutcome extends SimulatedUsage, StepsOutcome {
+export interface SimulationOutcome extends SimulatedUsage, StepsOutcome, RangesOutcome {
   readonly recorder: Recorder;
   readonly warmedUp: WarmedUp;
   readonly violations: readonly Violation[];
@@ -67,7 +68,6 @@ export interface SimulationOutcome extends SimulatedUsage, StepsOutcome {
    * reply. When the load ends, all faults but crashes are healed.
    */
   readonly recoveredAfter: Micros | null;
-  readonly moves: readonly Move[];
   readonly elected: readonly Elected[];
   readonly electedByGroup: readonly (readonly Elected[])[];
   /** The group that served each range at the end. */
@@ -266,11 +266,14 @@ class Simulation implements World {
   #verdict(group: CheckedGroup, unanswered: number): Verdicts {
     const { checks, spec, witnesses } = group;
     const replicas = this.#replicasOf(group);
+    const own =
+      this.layout.manager === null ? null : this.#faults.ranges.endingOf(group.id, this.load.generator.givenUp);
     const ending = {
       ...this.#stateOf(group),
       statusOf: (replica: ReplicaId) => statusText(replicas[replica]!.engine!.status()),
       copies: spec.nodes.length - sizeOf(witnesses),
-      unanswered,
+      unanswered: own?.unanswered ?? unanswered,
+      isFinal: own?.hasQuorum ?? true,
     };
     const durability = this.settings.lostWithPower === "journal" ? "none" : "wal";
     return checks.blameLostRecords(checks.verdict(ending), ending, durability);
@@ -327,16 +330,19 @@ class Simulation implements World {
     const { lastLook: sample } = this.hooks;
     generator.stop();
     this.#faults.end(from);
-    // Each change of members that completes gives the next one, and the new members, their own time. So does each move.
+    // Each move or change of members that completes gives the next one, and the new members, their own time.
     const limit = (): Micros =>
       Math.max(
         from + drainLimit,
-        ...this.moves.all.map(({ to }) => (to < Infinity ? to + drainLimit : 0)),
-        ...this.operators.map(({ completedAt }) => completedAt + changeLimit),
+        ...[this.moves, ...this.operators].map(({ completedAt }) => completedAt + changeLimit),
       );
     for (let end = from + drainStep; end <= limit(); end += drainStep) {
       this.#runUntil(end);
-      if (generator.open > 0 || this.steps.some(({ expectsChange }) => expectsChange) || this.moves.open.length > 0)
+      if (
+        generator.open > 0 ||
+        this.steps.some(({ expectsChange }) => expectsChange) ||
+        this.#faults.ranges.expectsMove
+      )
         continue;
       if (sample !== undefined && generator.beginSample(sample)) continue;
       const isSettled = (group: CheckedGroup): boolean => group.checks.isSettled(this.#stateOf(group));

@@ -150,7 +150,7 @@ describe("formats", () => {
         .replace("from: …, to: …", "from: 0, to: all")
         .replace("[FROM, TO]", "[0, all]");
       writeFileSync(file, `{ name: one, steps: [{ at: 1s, ${text} }] }`);
-      expect(loadScenario(file, ["A", "B", "C", "D"]).steps).toHaveLength(1);
+      expect(loadScenario(file, ["A", "B", "C", "D"], { count: 2, managers: 3 }).steps).toHaveLength(1);
     }
   });
 

@@ -142,10 +142,11 @@ describe("the built-in ones", () => {
     const { name: own, steps } = loadScenario(
       name,
       Array.from({ length: clusters[name] ?? 3 }, (_, site) => `S${site}`),
+      { count: 2, managers: 3 },
     );
     expect(own).toBe(name);
     expect(scenarioSummary(name)).toMatch(/^[^\n]{20,130}$/);
-    expect(steps.at(-1)!.fault.type).toMatch(/^(?:heal|restart|replace|members|transfer)$/);
+    expect(steps.at(-1)!.fault.type).toMatch(/^(?:heal|restart|replace|members|transfer|move)$/);
   });
 
   test("that need five replicas say so to three", () => {

@@ -58,6 +58,15 @@ test.each(isLong ? [false, true] : [false])("in threads a range moves under load
   expect(expectCorrect(await runInThreads(settingsFor([move(second / 5)], second / 2, spread)))).toMatchObject(moved);
 });
 
+test("in threads a manager that is cut off moves a range only after the heal", async () => {
+  const isolate = { at: 0, fault: { type: "isolate", replica: "all", manager: true } };
+  const outcome = await runInThreads(
+    settingsFor([isolate, move(second / 10), { at: second / 2, fault: { type: "heal" } }], second),
+  );
+  const healed = outcome.faults.faultEvents.find(({ fault }) => fault.type === "heal");
+  expect(expectCorrect(outcome)[0].frozen).toBeGreaterThan(healed.at);
+});
+
 describe.runIf(isLong)("over TCP", () => {
   let folder: string;
   beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), "paxbench-"))));
@@ -78,6 +87,16 @@ describe.runIf(isLong)("over TCP", () => {
     const outcome = await run(settingsFor([crash(0), move(second)], 4 * second));
     expect(expectCorrect(outcome)).toMatchObject(moved);
     expect(outcome.gone).toEqual([0]);
+  });
+
+  test("a range moves although a node of the manager and its source's leader have crashed", async () => {
+    const crashes = [{ manager: true }, { partition: 1 }].map((scope) => ({
+      at: second,
+      fault: { type: "crash", replica: "leader", ...scope },
+    }));
+    const outcome = await run(settingsFor([...crashes, move(second)], 4 * second));
+    expect(expectCorrect(outcome)).toMatchObject(moved);
+    expect(outcome.gone).toEqual([1, 3]);
   });
 
   test("after a power cut on all nodes, a range that has moved recovers from the journals alone", async () => {

@@ -1,11 +1,12 @@
 /** Places the labels of faults, membership changes, catch-ups and leaders above a run's throughput over time. */
 import { second } from "../../core/ids.ts";
-import { bandsOf } from "../../faults/bands.ts";
-import { changesMembers, isMaintenance } from "../../faults/scenario.ts";
+import { bandsOf, type NodesOf } from "../../faults/bands.ts";
+import { changesMembers, groupName, hasScope, isClusterWide, isMaintenance } from "../../faults/scenario.ts";
 import { leaderName, tenuresOf } from "../../result/leaders.ts";
 import { maintenanceText } from "../../result/maintenance.ts";
+import { isManagerIn } from "../../result/partitions.ts";
 import type { RunResult } from "../../result/result.ts";
-import { faultText } from "../faults.ts";
+import { faultText, replicaText } from "../faults.ts";
 import { distinct } from "../list.ts";
 import { duration } from "../text.ts";
 import { advance } from "./font.ts";
@@ -54,19 +55,25 @@ export function bandsIn(run: RunResult, panelWidth: number): Bands {
   const { faults, replicas, durationMs } = run;
   const events = (faults?.events ?? []).map(({ atMs, fault }) => ({ at: atMs * 1000, fault }));
   const end = durationMs * 1000;
-  const broken = bandsOf(events, replicas, end)
+  const broken = bandsOf(events, replicas, end, nodesIn(run))
     .filter(({ fault, from }) => !ends.has(fault.type) && !(faults?.changes && changesMembers(fault)) && from < end)
-    .filter(({ fault }) => !isMaintenance(fault))
+    .filter(({ fault }) => !isMaintenance(fault) && fault.type !== "move")
     .map(({ fault, from, until }) => ({ what: "faults" as const, from, until, text: faultText(fault) }));
-  const changed = (faults?.changes ?? []).map(({ after, fromMs, toMs, carriedOut }) => ({
+  const changed = (faults?.changes ?? []).map(({ after, fromMs, toMs, carriedOut, ...scope }) => ({
     what: "changes" as const,
     from: fromMs * 1000,
     until: toMs * 1000,
-    text: `members ${after.join(" ")} ${carriedOut ? "in" : "not in"} ${duration(toMs - fromMs)}`,
+    text: `members ${after.join(" ")}${hasScope(scope) ? ` of ${groupName(scope)}` : ""} ${carriedOut ? "in" : "not in"} ${duration(toMs - fromMs)}`,
+  }));
+  const moved = (faults?.moves ?? []).map(({ range, target, fromMs, toMs }) => ({
+    what: "changes" as const,
+    from: fromMs * 1000,
+    until: toMs === null ? end : toMs * 1000,
+    text: `range ${range} to partition ${target}${toMs === null ? ": not done" : ` in ${duration(toMs - fromMs)}`}`,
   }));
   // The snapshots of `snapshot: all` share a label, or they would take all tracks.
-  const together = Map.groupBy(faults?.maintenance ?? [], ({ type, done, fromMs }, i) =>
-    type === "snapshot" ? `${done} ${Math.round(fromMs / run.timeline.windowMs)}` : i,
+  const together = Map.groupBy(faults?.maintenance ?? [], ({ type, done, fromMs, ...scope }, i) =>
+    type === "snapshot" ? `${groupName(scope)} ${done} ${Math.round(fromMs / run.timeline.windowMs)}` : i,
   );
   const maintained = [...together.values()].map((steps) => {
     const { type, done, fromMs } = steps[0]!;
@@ -75,18 +82,18 @@ export function bandsIn(run: RunResult, panelWidth: number): Bands {
       what: "changes" as const,
       from: fromMs * 1000,
       until: Math.max(...steps.map(({ toMs }) => toMs)) * 1000,
-      text: `${maintenanceText(type, whose)}${done ? "" : ": not done"}`,
+      text: `${maintenanceText(type, hasScope(steps[0]!) ? replicaText(whose, steps[0]!) : whose)}${done ? "" : ": not done"}`,
     };
   });
-  const behind = (faults?.catchUps ?? []).map(({ replica, fromMs, toMs, caughtUp }) => ({
+  const behind = (faults?.catchUps ?? []).map(({ replica, fromMs, toMs, caughtUp, ...scope }) => ({
     what: "catchUps" as const,
     from: fromMs * 1000,
     until: toMs * 1000,
-    text: `replica ${replica} ${caughtUp ? `caught up in ${duration(toMs - fromMs)}` : "did not catch up"}`,
+    text: `${hasScope(scope) ? replicaText(replica, scope) : `replica ${replica}`} ${caughtUp ? `caught up in ${duration(toMs - fromMs)}` : "did not catch up"}`,
   }));
   const bands: Bands = { faults: [], changes: [], catchUps: [] };
   const busy: number[] = tenuresOf(run).length === 0 ? [] : [Infinity];
-  for (const { what, from, until, text } of [...broken, ...changed, ...maintained, ...behind].sort(
+  for (const { what, from, until, text } of [...broken, ...changed, ...moved, ...maintained, ...behind].sort(
     (a, b) => a.from - b.from,
   )) {
     const width = widthOf(text, end, panelWidth);
@@ -97,6 +104,19 @@ export function bandsIn(run: RunResult, panelWidth: number): Bands {
     bands[what].push({ from: from / second, until: Math.min(until, end) / second, text, at: at / second, track });
   }
   return bands;
+}
+
+/** Returns undefined without partitions. */
+function nodesIn(run: RunResult): NodesOf | undefined {
+  const { partitions = [], partitioning } = run;
+  if (partitions.length < 2) return undefined;
+  const all = [...partitioning!.nodes.keys()];
+  return (fault) => {
+    if (isClusterWide(fault)) return all;
+    return fault.manager
+      ? all.filter((node) => isManagerIn(run, node))
+      : (partitions[fault.partition ?? 0]?.nodes ?? []);
+  };
 }
 
 const ends: ReadonlySet<string> = new Set(["restart", "heal"]);

@@ -16,10 +16,11 @@ import { namer } from "../series/setting.ts";
 import { allRuns, type Source, sourceName } from "../series/source.ts";
 import { figureStyle, style } from "./style.ts";
 import { type CaveatedTable, htmlOf, type Table, withCaveats } from "../tables/table.ts";
-import { catchUpTable } from "../tables/catch-ups.ts";
-import { changeTable } from "../tables/changes.ts";
+import { catchUpSteps } from "../tables/catch-ups.ts";
+import { changeSteps } from "../tables/changes.ts";
 import { leaderTable } from "../tables/leaders.ts";
-import { maintenanceTable } from "../tables/maintenance.ts";
+import { maintenanceSteps } from "../tables/maintenance.ts";
+import { faultSteps, moveSteps, stepTable } from "../tables/steps.ts";
 import { partitionTable } from "../tables/partitions.ts";
 import { kindTable } from "../tables/kinds.ts";
 import { conditionTable, faultTable, runTable, verdictTable } from "../tables/tables.ts";
@@ -111,10 +112,12 @@ function measuredTables(sources: readonly Source[], ofRuns: boolean): (Table | n
     ofRuns ? kindTable(runs) : null,
     partitionTable(runs),
     faultTable(runs),
-    maintenanceTable(runs),
+    stepTable(faultSteps, runs),
+    stepTable(moveSteps, runs),
+    stepTable(maintenanceSteps, runs),
     leaderTable(runs),
-    changeTable(runs),
-    catchUpTable(runs),
+    stepTable(changeSteps, runs),
+    stepTable(catchUpSteps, runs),
     ofRuns ? runTable(runs) : null,
     conditionTable(runs),
     ofRuns ? nodeTable(runs) : null,

@@ -1,20 +1,10 @@
 /** The table of how replicas caught up after an absence. The terminal's summary shares its columns. */
-import type { CatchUpResult, RunResult } from "../../result/result.ts";
-import { namer } from "../series/setting.ts";
+import type { CatchUpResult } from "../../result/result.ts";
 import { duration, size } from "../text.ts";
-import {
-  type Cell,
-  type Column,
-  durationCell,
-  nameCell,
-  noCell,
-  numberCell,
-  plainCell,
-  plainColumn,
-  type Table,
-} from "./table.ts";
+import type { StepKind } from "./steps.ts";
+import { type Cell, type Column, durationCell, noCell, numberCell, plainCell } from "./table.ts";
 
-export const catchUpColumns: readonly Column[] = [
+const catchUpColumns: readonly Column[] = [
   { title: "replica", csv: ["replica"] },
   { title: "back at", csv: ["fromMs"] },
   { title: "caught up after", csv: ["tookMs", "caughtUp"] },
@@ -24,7 +14,7 @@ export const catchUpColumns: readonly Column[] = [
   { title: "ops/s meanwhile", csv: ["during.opsPerSec"] },
 ];
 
-export function catchUpCells({ replica, fromMs, toMs, caughtUp, sent, throughputOpsPerSec }: CatchUpResult): Cell[] {
+function catchUpCells({ replica, fromMs, toMs, caughtUp, sent, throughputOpsPerSec }: CatchUpResult): Cell[] {
   const took = toMs - fromMs;
   const { before, during } = throughputOpsPerSec;
   return [
@@ -38,21 +28,13 @@ export function catchUpCells({ replica, fromMs, toMs, caughtUp, sent, throughput
   ];
 }
 
-/** Returns null if no replica had to catch up. */
-export function catchUpTable(runs: readonly RunResult[]): Table | null {
-  const name = namer(runs);
-  const rows = runs.flatMap((run) =>
-    (run.faults?.catchUps ?? []).map((each) => [nameCell(name(run), run), plainCell(run.seed), ...catchUpCells(each)]),
-  );
-  return rows.length === 0
-    ? null
-    : {
-        name: "catch-ups",
-        title: "Catching up",
-        columns: [plainColumn("protocol"), plainColumn("seed"), ...catchUpColumns],
-        rows,
-      };
-}
+export const catchUpSteps: StepKind<CatchUpResult> = {
+  name: "catch-ups",
+  title: "Catching up",
+  columns: catchUpColumns,
+  of: ({ catchUps }) => catchUps,
+  cells: catchUpCells,
+};
 
 /** Shows the total of these byte counts. */
 export function sizeCell(sent: CatchUpResult["sent"]): Cell {

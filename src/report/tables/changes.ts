@@ -1,21 +1,11 @@
 /** The table of what membership changes cost. The terminal's summary shares its columns. */
-import type { ChangeResult, RunResult } from "../../result/result.ts";
-import { namer } from "../series/setting.ts";
+import type { ChangeResult } from "../../result/result.ts";
 import { duration, percent } from "../text.ts";
 import { sizeCell } from "./catch-ups.ts";
-import {
-  type Cell,
-  type Column,
-  durationCell,
-  nameCell,
-  noCell,
-  numberCell,
-  plainCell,
-  plainColumn,
-  type Table,
-} from "./table.ts";
+import type { StepKind } from "./steps.ts";
+import { type Cell, type Column, durationCell, noCell, numberCell } from "./table.ts";
 
-export const changeColumns: readonly Column[] = [
+const changeColumns: readonly Column[] = [
   { title: "members", csv: ["before", "after"] },
   { title: "asked at", csv: ["fromMs"] },
   { title: "completed after", csv: ["tookMs", "carriedOut"] },
@@ -26,7 +16,7 @@ export const changeColumns: readonly Column[] = [
   { title: "others sent", csv: ["others.bytes"] },
 ];
 
-export function changeCells(change: ChangeResult): Cell[] {
+function changeCells(change: ChangeResult): Cell[] {
   const { before, after, fromMs, toMs, carriedOut, sent, longestStallMs, throughputOpsPerSec } = change;
   const took = toMs - fromMs;
   return [
@@ -52,18 +42,10 @@ function reducedCell({ reducedMs, throughputOpsPerSec: { before, reduced } }: Ch
   return { text, values: [reducedMs, reduced] };
 }
 
-/** Returns null if no run changed its members. */
-export function changeTable(runs: readonly RunResult[]): Table | null {
-  const name = namer(runs);
-  const rows = runs.flatMap((run) =>
-    (run.faults?.changes ?? []).map((each) => [nameCell(name(run), run), plainCell(run.seed), ...changeCells(each)]),
-  );
-  return rows.length === 0
-    ? null
-    : {
-        name: "members",
-        title: "Changes of members",
-        columns: [plainColumn("protocol"), plainColumn("seed"), ...changeColumns],
-        rows,
-      };
-}
+export const changeSteps: StepKind<ChangeResult> = {
+  name: "members",
+  title: "Changes of members",
+  columns: changeColumns,
+  of: ({ changes }) => changes,
+  cells: changeCells,
+};

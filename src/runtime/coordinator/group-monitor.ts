@@ -24,9 +24,11 @@ export interface MonitoredRun {
 
 export interface RunEnd {
   readonly interrupted: boolean;
-  /** The requests of all groups that were rejected for good, and those that are still open. */
+  /** The requests that were rejected for good, and those that are still open. */
   readonly failed: number;
   readonly unknown: number;
+  /** Without a quorum, the replicas need not catch up with each other. The default is true. */
+  readonly hasQuorum?: boolean;
 }
 
 export class GroupMonitor {
@@ -120,14 +122,14 @@ export class GroupMonitor {
   }
 
   /** `lagging` says that the states differ because a replica was still at work, which is no violation. */
-  verdict({ interrupted, failed, unknown }: RunEnd): Verdicts & { readonly lagging: boolean } {
+  verdict({ interrupted, failed, unknown, hasQuorum = true }: RunEnd): Verdicts & { readonly lagging: boolean } {
     const checks = this.#checks;
     const state = this.#state;
     const wasRestarted = this.#incarnations.some((incarnation) => incarnation > 0);
     const lagging =
       checks.divergences(state).length > 0 &&
       (unknown > 0 || (wasRestarted && checks.missingRequests(state).length > 0));
-    const isFinal = !interrupted && this.#haveAllReported && !lagging;
+    const isFinal = !interrupted && hasQuorum && this.#haveAllReported && !lagging;
     const ending = { ...state, copies: this.members.all.length, unanswered: failed + unknown, isFinal };
     const { violations, undecided } = checks.verdict(ending);
     // Live replicas report no decisions, and the coordinator cannot look at their protocol's state.

@@ -1,5 +1,6 @@
 /** Adds up what the nodes of a live run have measured. */
 import type { Micros } from "../../core/ids.ts";
+import type { OpenRequest } from "../../faults/range-liveness.ts";
 import { nodeCountOf } from "../../group/layout.ts";
 import { addBuckets, createHistogram } from "../../measure/histograms.ts";
 import { Recorder } from "../../measure/recorder.ts";
@@ -16,6 +17,7 @@ export class Measurements {
   readonly replicaWork: (WorkDone | null)[];
   readonly loadWork: WorkDone[] = [];
   readonly usage: (Usage | null)[];
+  readonly givenUp: OpenRequest[] = [];
   failed = 0;
   unknown = 0;
   measured: Micros = 0;
@@ -57,6 +59,7 @@ export class Measurements {
       case "clients":
         this.failed += report.failed;
         this.unknown += report.open;
+        for (const request of report.givenUp ?? []) this.givenUp.push(request);
         this.recoveredAfter = earliest(this.recoveredAfter, report.recoveredAfter);
         if (report.work !== null) this.loadWork.push(report.work);
         this.measured = Math.max(this.measured, report.measured);

@@ -3,6 +3,7 @@ import type { Histogram } from "hdr-histogram-js";
 import type { CheckName, Violation } from "../../check/violation.ts";
 import type { Micros, ReplicaId } from "../../core/ids.ts";
 import type { OpenChange } from "../../faults/liveness.ts";
+import type { RangesOutcome } from "../../faults/range-liveness.ts";
 import type { Fault, Scope } from "../../faults/scenario.ts";
 import type { Elected } from "../../measure/leaders.ts";
 import type { Recorder } from "../../measure/recorder.ts";
@@ -90,11 +91,12 @@ export interface RunOutcome {
   readonly lagging: boolean;
   /** This is null if the run had no scenario. */
   readonly faults:
-    | (LiveFaultsOutcome & {
-        readonly recoveredAfter: Micros | null;
-        /** This is null if no membership change was requested. */
-        readonly openChanges: readonly (OpenChange & Scope)[] | null;
-      })
+    | (LiveFaultsOutcome &
+        RangesOutcome & {
+          readonly recoveredAfter: Micros | null;
+          /** This is null if no membership change was requested. */
+          readonly openChanges: readonly (OpenChange & Scope)[] | null;
+        })
     | null;
   /** For an external system, these describe what the run has left in it and the errors of its adapter. */
   readonly outside?: Readonly<Record<"remains" | "errors", string | null>>;

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { catchUpTable } from "../../../src/report/tables/catch-ups.ts";
+import { catchUpSteps } from "../../../src/report/tables/catch-ups.ts";
+import { stepTable } from "../../../src/report/tables/steps.ts";
 import { csvOfTable } from "../../../src/report/tables/table.ts";
 import { exported, pageOf, resultOf, run, sourceOf } from "../fixture.ts";
 
@@ -22,12 +23,14 @@ test("replicas that were away are a table on the page, and in CSV as numbers in 
   expect(pageOf(sourceOf(resultOf(caughtUp, run(1))))).toContain(
     "<td>2</td><td>4 s</td><td>1.5 s</td><td>2 KiB</td><td>15 B</td><td>1,000</td><td>900</td>",
   );
-  expect(csvOfTable(exported(catchUpTable([caughtUp])!))).toBe(
+  expect(csvOfTable(exported(stepTable(catchUpSteps, [caughtUp])!))).toBe(
     "protocol,seed,replica,fromMs,tookMs,caughtUp,leader.bytes,others.bytes,before.opsPerSec,during.opsPerSec,caveats\n" +
       "Protocol A,1,2,4000,1500,true,2048,15,1000,900,simulated\n",
   );
 });
 
 test("there is none where nobody had to catch up, and of older results", () => {
-  expect(catchUpTable([run(0, { faults: { ...faults, catchUps: [] } }), run(1, { faults }), run(2)])).toBeNull();
+  expect(
+    stepTable(catchUpSteps, [run(0, { faults: { ...faults, catchUps: [] } }), run(1, { faults }), run(2)]),
+  ).toBeNull();
 });

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { ChangeResult } from "../../../src/result/result.ts";
-import { changeTable } from "../../../src/report/tables/changes.ts";
+import { changeSteps } from "../../../src/report/tables/changes.ts";
+import { stepTable } from "../../../src/report/tables/steps.ts";
 import { csvOfTable } from "../../../src/report/tables/table.ts";
 import { exported, pageOf, resultOf, run, sourceOf } from "../fixture.ts";
 
@@ -21,7 +22,7 @@ const change: ChangeResult = {
   throughputOpsPerSec: { before: 1000, reduced: 250 },
 };
 const told = (changes: Partial<ChangeResult>) =>
-  changeTable([run(0, { faults: { ...faults, changes: [{ ...change, ...changes }] } })])!.rows[0]!.map(
+  stepTable(changeSteps, [run(0, { faults: { ...faults, changes: [{ ...change, ...changes }] } })])!.rows[0]!.map(
     ({ text }) => text,
   );
 
@@ -30,7 +31,7 @@ test("a change of members is a row on the page, and in CSV numbers in full", () 
   expect(pageOf(sourceOf(resultOf(changed, run(1))))).toContain(
     "<td>0 1 2 → 0 1 3</td><td>4 s</td><td>1.5 s</td><td>40 ms</td><td>1,000</td><td>by 75 % for 1.2 s</td><td>2 KiB</td><td>15 B</td>",
   );
-  expect(csvOfTable(exported(changeTable([changed])!))).toBe(
+  expect(csvOfTable(exported(stepTable(changeSteps, [changed])!))).toBe(
     "protocol,seed,before,after,fromMs,tookMs,carriedOut,longestStallMs,before.opsPerSec,reducedMs,reduced.opsPerSec,leader.bytes,others.bytes,caveats\n" +
       "Protocol A,1,0 1 2,0 1 3,4000,1500,true,40,1000,1200,250,2048,15,simulated\n",
   );
@@ -46,5 +47,7 @@ test("what did not happen, and what nobody knows", () => {
     "–",
     "–",
   ]);
-  expect(changeTable([run(0, { faults: { ...faults, changes: [] } }), run(1, { faults }), run(2)])).toBeNull();
+  expect(
+    stepTable(changeSteps, [run(0, { faults: { ...faults, changes: [] } }), run(1, { faults }), run(2)]),
+  ).toBeNull();
 });
