@@ -159,7 +159,7 @@ class Simulation implements World {
     this.#noteAcknowledgements();
     const { outcome: faults } = this.#faults;
     const [executedCommands = [], ...executedInMoreGroups] = this.groups.map((group) => this.#executedCommands(group));
-    const stalled = this.groups.find(({ id }) => unknown > 0 && this.load.generator.openAt(id) > 0) ?? this.groups[0]!;
+    const stalled = this.groups[this.load.generator.givenUp[0]?.group ?? 0]!;
     this.hooks.course?.(this.network.course);
     return {
       recorder: this.recorder,

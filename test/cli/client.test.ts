@@ -49,7 +49,8 @@ beforeAll(async () => {
       spawn(process.execPath, [launcher, ...name.split(" "), "--cluster", file, "--id", "0"], { stdio: "ignore" }),
     );
   // A busy machine may start the nodes more slowly than a client waits for them.
-  while ((await client("SCAN a z\n")).code !== 0) for (const node of nodes.values()) expect(node.exitCode).toBeNull();
+  while ((await client("SCAN a z\n")).code !== 0)
+    for (const [name, { exitCode }] of nodes) if (exitCode !== null) throw new Error(`${name} exited with ${exitCode}`);
 }, 120_000);
 
 afterAll(async () => {

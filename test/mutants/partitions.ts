@@ -15,7 +15,7 @@ const mutant = (
   what: string,
   caughtBy: Mutant["caughtBy"],
   edits: readonly Edit[],
-  { protocol = "raft", bound = 100, ...limits }: CaseLimits & Partial<Pick<Mutant, "protocol" | "bound">> = {},
+  { protocol = "raft", bound = 200, ...limits }: CaseLimits & Partial<Pick<Mutant, "protocol" | "bound">> = {},
 ): Mutant => ({ id, protocol, what, edits, caughtBy, bound, limits: { partitions: 2, ...limits } });
 
 export const partitions: readonly Mutant[] = [

@@ -16,22 +16,22 @@ const mutants = [
   {
     id: "ST-1",
     what: "a subscriber that asks for forgotten changes goes on with the oldest that is kept (etcd #18089)",
-    find: "        this.requireKept(revision);\n",
-    replace: "revision = Math.max(revision, this.#feed.forgotten);\n",
+    find: "this.requireKept(range, cursor.revision);",
+    replace: "cursor.revision = Math.max(cursor.revision, feeds[range]!.forgotten);",
     rule: "complete",
   },
   {
     id: "ST-2",
     what: "a subscriber that is behind counts as up to date after one batch (etcd #17529)",
-    find: "revision = next.at(-1)?.revision ?? revision;",
-    replace: "revision = Math.max(revision, this.#feed.revision);",
+    find: "revision: next.at(-1)?.revision ?? cursor.revision,",
+    replace: "revision: Math.max(cursor.revision, feeds[range]!.revision),",
     rule: "complete",
   },
   {
     id: "ST-3",
     what: "a subscriber that comes again gets its last event again (etcd #17247)",
-    find: "let { revision, store } = after;",
-    replace: "let [revision, store] = [Math.max(0, after.revision - 1), after.store];",
+    find: "const position = new Map(after);",
+    replace: "const position = new Map([[0, { ...after.get(0), revision: Math.max(0, after.get(0).revision - 1) }]]);",
     rule: "once",
   },
 ];
@@ -47,18 +47,18 @@ const violationsOf = async (Kind, seed) => {
     await turn();
     return state.revision < atLeast ? null : { ...state.find(query), replica: 0 };
   };
-  const changes = new Kind({ ask, seen: state, on: () => {} });
-  const following = changes.follow(1);
+  const changes = new Kind({ ranges: [{ ask, seen: state, replicas: 1, on: () => {} }] });
+  changes.follow();
   const acknowledged = [];
   let isOver = false;
   const subscribe = async (name, prefix, dawdles) => {
     const wants = ({ key }) => key.startsWith(prefix);
     const subscription = { name, after: 0, upTo: 0, wants, received: [] };
     const comeAgain = async () => {
-      const after = { revision: subscription.upTo, store: state.store };
+      const after = new Map([[0, { revision: subscription.upTo, store: state.store }]]);
       for await (const batch of changes.subscribe(after, wants, 60_000, new AbortController().signal)) {
         subscription.received.push(...batch.changes.map(eventOf));
-        subscription.upTo = Math.max(subscription.upTo, batch.revision);
+        subscription.upTo = Math.max(subscription.upTo, batch.position.get(0).revision);
         for (let turns = random.below(dawdles); turns > 0; turns--) await turn();
         if (random.below(10) === 0) break;
       }
@@ -78,7 +78,6 @@ const violationsOf = async (Kind, seed) => {
   while (changes.revision < state.revision) await turn();
   isOver = true;
   changes.close();
-  await following;
   const ended = await Promise.all(subscriptions);
   expect(ended[0].received.length).toBeGreaterThan(0);
   return checkStreams(acknowledged, ended);
