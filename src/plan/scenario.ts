@@ -47,6 +47,9 @@ const either = <A, B>(word: z.ZodType<A>, mapping: z.ZodType<B>) =>
     return z.NEVER;
   });
 
+const under = (field: string, shape: z.ZodType<Fault>) =>
+  fields({ [field]: shape }).transform((given) => given[field]!);
+
 /**
  * Returns the schema of each fault under its type, as in `crash: leader` or `loss: { from: leader, to: all, share: 0.1
  * }`. A replica is named by its number, its site, or a role of `Target`. `mappings` has the form beside a scope, if that
@@ -127,8 +130,6 @@ const faultsAt = (sites: readonly string[], groupCounts?: GroupCounts) => {
       link.transform(([from, to]): Fault => ({ type: "heal", from, to })),
     ),
   };
-  const under = (field: string, shape: z.ZodType<Fault>) =>
-    fields({ [field]: shape }).transform((given) => given[field]!);
   const ends = { from: end, to: end };
   const mappings: Partial<Record<Kind, z.ZodType<Fault>>> = {
     ...Object.fromEntries(Object.entries(mainFields).map(([kind, field]) => [kind, under(field, plain[kind as Kind])])),

@@ -31,6 +31,8 @@ export interface ScopedForms {
   readonly main: string | null;
 }
 
+const withScope = (fault: Fault | undefined, scope: Scope): Fault => (fault ? { ...fault, ...scope } : z.NEVER);
+
 /** Returns the schema of one kind of step, with or without a scope. */
 export const scoped = (forms: ScopedForms, groups: GroupCounts | undefined): z.ZodType<Fault> =>
   z.unknown().transform((given, context): Fault => {
@@ -55,7 +57,6 @@ export const scoped = (forms: ScopedForms, groups: GroupCounts | undefined): z.Z
     if (partition !== undefined && manager !== undefined) return refuse("allowed: partition or manager, not both");
     const shape = forms.fieldsFor(manager !== undefined);
     if (typeof shape === "string") return refuse(shape);
-    const withScope = (fault: Fault | undefined, scope: Scope): Fault => (fault ? { ...fault, ...scope } : z.NEVER);
     if (manager === undefined) {
       const number = parsed(numberBelow(groups.count, "partition"), partition, () => ["partition"]);
       return number === undefined ? z.NEVER : withScope(parsed(shape, rest), { partition: number });

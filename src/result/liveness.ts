@@ -6,10 +6,11 @@ import type { Checks, Faults } from "./result.ts";
 
 const at = (ms: number): string => `requested at ${Math.round(ms) / 1000} s`;
 
+const line = (what: string, { stuck, reason }: Excuse) => ({ stuck, text: `${what}: ${reason}` });
+
 /** Returns a sentence for each thing that did not complete. */
 export const leftOpen = (faults: Faults | null): { readonly stuck: boolean; readonly text: string }[] => {
   const { openChanges = [], moves = [], openRequests = [] } = faults ?? {};
-  const line = (what: string, { stuck, reason }: Excuse) => ({ stuck, text: `${what}: ${reason}` });
   return [
     ...openChanges.map((change) => {
       const members = `${change.before.join(" ")} → ${change.after.join(" ")}`;

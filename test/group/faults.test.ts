@@ -39,8 +39,12 @@ const run = (steps, changes = {}) => {
   const history = new RecordedHistory();
   const outcome = simulate({ ...base, ...changes, scenario: { name: "steps", steps } }, { history });
   const where = JSON.stringify(steps);
-  expect(outcome.violations, where).toEqual([]);
-  expect(checkLinearizability(history.operations, kv).linearizable, where).toBe(true);
+  const { linearizable } = checkLinearizability(history.operations, kv);
+  expect({ where, violations: outcome.violations, linearizable }).toEqual({
+    where,
+    violations: [],
+    linearizable: true,
+  });
   const { checks, violations } = livenessOf(faultsOf(outcome, { windowMs: 100, completed: [] }, [], false));
   const served = ["k0", "k2", "k4"].map((key) => history.operations.filter((each) => each.key === key).length);
   return { ...outcome, served, liveness: checks.liveness, stuck: violations.map(({ detail }) => detail) };
@@ -154,8 +158,10 @@ describe("a move under load survives a crash at any step", () => {
 
   test("the crashes fall before the freeze, into the copy and after it", () => {
     expect(new Set(times.map((at) => Number(at * second > frozen) + Number(at * second > to))).size).toBe(3);
-    // Each step is a round of consensus, which takes longer than this.
-    if (isLong) expect(interval).toBeLessThan(20 * millisecond);
+  });
+
+  test.runIf(isLong)("the crashes are less than a round of consensus apart, so every step has one", () => {
+    expect(interval).toBeLessThan(20 * millisecond);
   });
 
   test.each([

@@ -13,11 +13,12 @@ export interface StepKind<T> extends Pick<Table, "name" | "title"> {
   cells(each: T): Cell[];
 }
 
+const groupCell = (scope: Scope): Cell => (hasScope(scope) ? plainCell(groupName(scope)) : noCell);
+
 /** If some rows concern one of several groups, a further column names it. */
 export function stepRows<T extends object>(kind: StepKind<T>, runs: readonly RunResult[]) {
   const all = runs.flatMap((run) => ((run.faults && kind.of(run.faults)) ?? []).map((each) => ({ run, each })));
   const namesGroups = all.some(({ each }) => hasScope(each));
-  const groupCell = (scope: Scope): Cell => (hasScope(scope) ? plainCell(groupName(scope)) : noCell);
   return {
     columns: [...kind.columns, ...(namesGroups ? [plainColumn("group")] : [])],
     rows: all.map(({ run, each }) => ({
