@@ -1,4 +1,4 @@
-# Three replicas, three nodes of the manager and two loads, each in a container of its own. From the project's root:
+# Three replicas and two loads on one machine, each in a container of its own. From the project's root:
 #   docker compose -f deploy/compose.yaml up -d --build
 #   docker compose -f deploy/compose.yaml run --rm run
 #   docker compose -f deploy/compose.yaml down --volumes
@@ -35,24 +35,6 @@ services:
     volumes:
       - ./compose-cluster.yaml:/etc/paxbench/cluster.yaml:ro
       - journal-2:/var/lib/paxbench
-  manager-0:
-    <<: *node
-    command: [manager, --cluster, /etc/paxbench/cluster.yaml, --id, "0"]
-    volumes:
-      - ./compose-cluster.yaml:/etc/paxbench/cluster.yaml:ro
-      - manager-0:/var/lib/paxbench
-  manager-1:
-    <<: *node
-    command: [manager, --cluster, /etc/paxbench/cluster.yaml, --id, "1"]
-    volumes:
-      - ./compose-cluster.yaml:/etc/paxbench/cluster.yaml:ro
-      - manager-1:/var/lib/paxbench
-  manager-2:
-    <<: *node
-    command: [manager, --cluster, /etc/paxbench/cluster.yaml, --id, "2"]
-    volumes:
-      - ./compose-cluster.yaml:/etc/paxbench/cluster.yaml:ro
-      - manager-2:/var/lib/paxbench
   load-0:
     <<: *node
     command: [load, --cluster, /etc/paxbench/cluster.yaml, --id, "0"]
@@ -77,7 +59,4 @@ volumes:
   journal-0:
   journal-1:
   journal-2:
-  manager-0:
-  manager-1:
-  manager-2:
   results:

@@ -11,12 +11,6 @@ data:
       - paxbench-replica-0.paxbench:7000
       - paxbench-replica-1.paxbench:7000
       - paxbench-replica-2.paxbench:7000
-    partitions: 3
-    manager:
-      replicas:
-        - paxbench-manager-0.paxbench:7000
-        - paxbench-manager-1.paxbench:7000
-        - paxbench-manager-2.paxbench:7000
     loads:
       - paxbench-load-0.paxbench:7000
       - paxbench-load-1.paxbench:7000
