@@ -173,7 +173,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   /** Proposes a membership change. It is a request with a session like any other, in a command of its own. */
   change(client: number, sequence: number, members: ReplicaSet, now: Micros): void {
     this.#env.now = now;
-    if (this.#executor.requests.answerRetry(client, sequence)) return;
+    if (this.#executor.answerRetryOfChange(client, sequence)) return;
     this.#proposeAlone({ client, sequence, operation: nothing }, keysOfChange(members));
   }
 

@@ -97,19 +97,25 @@ export class Executor implements Progress {
     reader.bytes = command.payload.bytes;
     reader.position = command.payload.start;
     reader.end = command.payload.end;
-    this.requests.executeAll(reader, replies);
+    (members === null ? this.requests : this.#main).executeAll(reader, replies);
     return true;
   }
 
   /** Answers the requests of a command from their sessions. All of them must have been executed. */
   answerAllOf(command: Command): void {
-    for (const { client, sequence } of requestsOf(command)) this.requests.answerRetry(client, sequence);
+    const executor = this.#executorOf(command);
+    for (const { client, sequence } of requestsOf(command)) executor.answerRetry(client, sequence);
+  }
+
+  /** Is like `RequestExecutor.answerRetry`, for a request to change the members. */
+  answerRetryOfChange(client: number, sequence: number): boolean {
+    return this.#main.answerRetry(client, sequence);
   }
 
   /** Returns whether all requests of the command have been executed, in this command or in others. */
   hasExecutedAllOf(command: Command): boolean {
-    for (const { client, sequence } of requestsOf(command))
-      if (!this.requests.hasExecuted(client, sequence)) return false;
+    const executor = this.#executorOf(command);
+    for (const { client, sequence } of requestsOf(command)) if (!executor.hasExecuted(client, sequence)) return false;
     return true;
   }
 
@@ -149,6 +155,11 @@ export class Executor implements Progress {
   }
 
   // --- Internals. ---
+
+  /** A change of members concerns the group, so its session must not depend on a range, or move with one. */
+  #executorOf(command: Command): RequestExecutor {
+    return wantedMembers(command) === null ? this.requests : this.#main;
+  }
 
   #reportRepeat(command: Command): void {
     const on =

@@ -38,7 +38,7 @@ const unobserved: ShardObserver = { applied() {}, scanned() {}, installed() {} }
 const puts = new Puts();
 
 export class RangeRouter implements RequestExecutor, RangeHost {
-  /** The shard of the agents, whose machine is the table of ranges. */
+  /** The shard of the agents and the operators, whose machine is the table of ranges. */
   readonly control: Shard;
   readonly #table: RangeTable;
   readonly #count: number;

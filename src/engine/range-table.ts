@@ -63,6 +63,8 @@ export class RangeTable implements StateMachine {
 
   apply(encoded: Reader): OperationResult {
     const operation = readOperation(encoded);
+    // A change of members is an empty transaction.
+    if (operation.type === "txn" && operation.operations.length === 0) return { ok: true, results: [] };
     if (operation.type !== "swap") throw new DecodeError(`an agent's ${operation.type} in a partition`);
     return { ok: true, value: encode(moveReply, this.#run(decode(moveCall, operation.value))) };
   }

@@ -27,6 +27,7 @@ import { Batch } from "../../src/engine/batch.ts";
 import { Engine } from "../../src/engine/engine.ts";
 import { isForwarding, readForwarded } from "../../src/engine/frames.ts";
 import type { EngineHost, Observer } from "../../src/engine/host.ts";
+import type { RangeSettings } from "../../src/engine/range-router.ts";
 import type { Request } from "../../src/core/request.ts";
 import { createKvMachine } from "../../src/machines/kv/machine.ts";
 
@@ -71,6 +72,7 @@ export interface PuppetSettings {
   readonly registers?: boolean;
   readonly witnesses?: readonly ReplicaId[];
   readonly machine?: typeof createKvMachine;
+  readonly ranges?: RangeSettings;
 }
 
 export class Puppet {
@@ -98,6 +100,7 @@ export class Puppet {
     registers = false,
     witnesses = [],
     machine = createKvMachine,
+    ranges,
   }: PuppetSettings = {}) {
     const protocol = defineProtocol({
       name: "puppet",
@@ -128,7 +131,7 @@ export class Puppet {
       random: createRandom(1, "puppet"),
       nearest: Array.from({ length: replicas }, (_, i) => (self + i) % replicas),
     };
-    this.engine = new Engine(protocol, {}, { ...settings, machine }, this.#host(instant), this.#observer());
+    this.engine = new Engine(protocol, {}, { ...settings, machine, ranges }, this.#host(instant), this.#observer());
   }
 
   /** What happened since the last call. */

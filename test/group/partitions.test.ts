@@ -1,6 +1,6 @@
 /** Partitions, their manager and moves of ranges, in the simulator and in walks. The live hosts are in test/runtime. */
 import { createRandom, parseOptions, second } from "paxbench";
-import { settingsFor } from "paxbench/testing";
+import { evenTopology, settingsFor } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
 import epaxos from "../../protocols/epaxos/index.ts";
 import raft from "../../protocols/raft/index.ts";
@@ -25,6 +25,8 @@ const baseOf = (protocol) => ({ ...settingsFor(protocol, { mixed, warmup: 0, dur
 const base = { ...baseOf(raft), manager: programOf(epaxos) };
 
 const move = (at, range, to) => ({ at, fault: { type: "move", range, to } });
+const add = (at, partition) => ({ at, fault: { type: "add", replica: 3, partition } });
+const gather = (at, to) => [0, 1, 2].map((range) => move(at, range, to));
 const crash = { at: second, fault: { type: "crash", replica: 0, unsynced: "lost" } };
 const restart = { at: 4 * second, fault: { type: "restart", replica: 0 } };
 const thereAndBack = [move(0.9 * second, 1, 0), move(second, 1, 1), move(2 * second, 0, 2)];
@@ -66,6 +68,18 @@ describe("in the simulator", () => {
     expect(outcome.moves.map(({ source, target }) => `${source} to ${target}`)).toEqual(["1 to 0", "0 to 1", "0 to 2"]);
     for (const counts of [outcome.executedCommands, ...outcome.executedInMoreGroups])
       expect(counts).toEqual([counts[0], counts[0], counts[0]]);
+  });
+
+  test("a partition changes its members although a range has arrived from one that has changed its own", () => {
+    const steps = [...gather(second, 0), add(2 * second, 0), ...gather(3 * second, 1), add(5 * second, 1)];
+    const outcome = run(steps, {
+      replicas: 4,
+      spares: 1,
+      topology: evenTopology(4, 20),
+      partitioning: { ...partitioning, partBytes: undefined },
+    });
+    expectCorrect(outcome);
+    expect(outcome.executedInMoreGroups[0]).not.toContain(null);
   });
 
   test("a scan is one operation of the history for each range that it reads", () => {
