@@ -1,6 +1,8 @@
 import { Operator, type OperatorHost } from "../client/operator.ts";
 import type { Micros, ReplicaId, ReplicaSet } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
+import { firstAgent } from "../core/ranges.ts";
+import type { Layout } from "../group/layout.ts";
 import type { GroupId } from "../group/spec.ts";
 import { nearestFirst, oneWay } from "../network/topology.ts";
 import { operatorNumber } from "./checked-shard.ts";
@@ -9,6 +11,9 @@ import { eventFor, nodeEvent } from "./node-events.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import type { SimulatedReplica } from "./simulated-replica.ts";
 import type { World } from "./world.ts";
+
+/** With partitions each client has a number for every range, so the numbers of a large load pass `operatorNumber`. */
+export const operatorNumberIn = ({ manager }: Layout): number => (manager === null ? operatorNumber : firstAgent - 1);
 
 const operatorEvent = { reply: 0, timer: 1, members: 2 } as const;
 
@@ -26,7 +31,8 @@ export class SimulatedOperator implements Actor, OperatorHost {
     const order = layout.nearest(group, nearestFirst(settings.topology, settings.replicas, 0));
     this.#world = world;
     this.#group = group;
-    this.operator = new Operator(operatorNumber, order, layout.groups[group]!.members, settings.requestTimeout, this);
+    const { members } = layout.groups[group]!;
+    this.operator = new Operator(operatorNumberIn(layout), order, members, settings.requestTimeout, this);
   }
 
   /** Sends the operator the members that this replica knows. */

@@ -26,9 +26,9 @@ import { replicaOn } from "../group/spec.ts";
 import { oneWay } from "../network/topology.ts";
 import type { CheckedGroup } from "./checked-group.ts";
 import { CheckedReplica } from "./checked-replica.ts";
-import { operatorNumber } from "./checked-shard.ts";
 import { Compactions } from "./compactions.ts";
 import { eventFor, nodeEvent } from "./node-events.ts";
+import { operatorNumberIn } from "./operator.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import { Timers } from "./timers.ts";
 import type { Turn } from "./turn.ts";
@@ -43,6 +43,8 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   readonly #turn: Turn | null;
   /** The replica of this group on each node, or -1. */
   readonly #replicaOn: readonly ReplicaId[];
+  /** The client number of the operator. */
+  readonly #operator: number;
   #compactions: Compactions | null = null;
 
   constructor(world: World, node: SimulatedNode, group: CheckedGroup, self: ReplicaId) {
@@ -56,6 +58,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
     });
     this.#world = world;
     this.#steps = world.steps[group.id]!;
+    this.#operator = operatorNumberIn(world.layout);
     this.node = node;
     this.#turn = node.turn;
     this.journals = node.journals;
@@ -93,7 +96,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
       case nodeEvent.proposed:
         return this.requests.propose(engine);
       case nodeEvent.change:
-        return engine.change(operatorNumber, a, b as ReplicaSet, now);
+        return engine.change(this.#operator, a, b as ReplicaSet, now);
       case nodeEvent.transfer:
         return engine.transfer(a, now);
       case nodeEvent.snapshot:
@@ -116,7 +119,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   }
 
   sendReply(client: number, sequence: number, result: OperationResult | null, header?: ResponseHeader): void {
-    if (client === operatorNumber) this.#world.operators[this.group.id]!.replyFrom(this, sequence, result);
+    if (client === this.#operator) this.#world.operators[this.group.id]!.replyFrom(this, sequence, result);
     else if (client >= firstAgent) this.#replyToAgent(client, sequence, result);
     else this.#world.load.replyFrom(this, client, sequence, result, header);
   }

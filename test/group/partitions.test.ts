@@ -8,13 +8,14 @@ import { checkLinearizability, kv } from "../../src/check/index.ts";
 import { RecordedHistory } from "../../src/check/recorded-history.ts";
 import { firstReplicas } from "../../src/core/ids.ts";
 import { createKvMachine } from "../../src/machines/kv/machine.ts";
+import { operatorNumber } from "../../src/sim/checked-shard.ts";
 import { noCosts } from "../../src/sim/costs.ts";
 import { Coverage } from "../../src/sim/coverage.ts";
 import { simulate } from "../../src/sim/simulation.ts";
 import { Draw } from "../../src/walk/draw.ts";
 import { settle } from "../../src/walk/settle.ts";
 import { Walk } from "../../src/walk/walk.ts";
-import { seeds } from "../support/tiers.ts";
+import { isLong, seeds } from "../support/tiers.ts";
 
 const programOf = (protocol) => ({ protocol, options: parseOptions(protocol.name, protocol.options, new Map()) });
 
@@ -91,6 +92,15 @@ describe("in the simulator", () => {
       ),
     );
     expect(continued.length).toBeGreaterThan(0);
+  });
+
+  test.runIf(isLong)("no client of a large cluster is mistaken for the operator", () => {
+    const splits = Array.from({ length: 127 }, (_, split) => `z${100 + split}`);
+    const large = { ...baseOf(raft), partitioning: { ...partitioning, splits }, batch: 256, duration: 0.1 * second };
+    const { workloadOptions } = settingsFor(raft, { mixed: { ...mixed, scans: "0" } });
+    const clientsPerSite = Math.ceil((operatorNumber / 128 + 1) / 3);
+    const { violations, unknown } = simulate({ ...large, workloadOptions, clientsPerSite });
+    expect({ violations, unknown }).toEqual({ violations: [], unknown: 0 });
   });
 
   test("each client asks the manager once if nothing moves", () => {
