@@ -68,6 +68,15 @@ test("ETags and idempotency keys move with their range", async () => {
   expect([await put(), await put()]).toEqual([200, 412]);
 });
 
+test.each([
+  ["", { partition: 2 }, 202],
+  ["?manager=true", "all", 202],
+  ["", { partition: 3 }, 400],
+  ["?manager=true", { partition: 2 }, 400],
+])("a step names its group in either the query (%j) or the body (%j)", async (query, heal, status) => {
+  expect((await service.ask("POST", `/v1/cluster/steps${query}`, { heal })).status).toBe(status);
+});
+
 test("the data are refused with other partitions, and the cluster file stays", async () => {
   const file = () => readFileSync(join(folder, "data", "cluster.yaml"), "utf8");
   const before = file();

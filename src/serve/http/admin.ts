@@ -74,9 +74,9 @@ const requireGroup = (scope: Scope, layout: Layout): void => {
 };
 
 export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, layout: Layout): void => {
-  const [ofPartition, ofManager] = [0, -1].map((group) =>
-    faultShape(unnamedSites(layout.groups.at(group)!.nodes.length)),
-  );
+  const sizeOf = (group: number): number => layout.groups.at(group)!.nodes.length;
+  const groups = layout.manager === null ? undefined : { count: layout.ranges, managers: sizeOf(-1) };
+  const [ofPartition, ofManager] = [0, -1].map((group) => faultShape(unnamedSites(sizeOf(group)), groups));
   api.add(
     {
       method: "post",
@@ -106,8 +106,11 @@ export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, 
       const fault = query.manager ? ofManager! : ofPartition!;
       // `Controls` explains why a valid step is not possible.
       if (!fault.safeParse(body).success) requireOneOf(controls.allowed, body);
+      const written = checked("body", body, fault);
+      if (hasScope(written) && (query.manager || query.partition !== undefined))
+        throw new Refusal("bad-request", "the group is named twice; allowed: in the body or in the query");
       const step = {
-        ...checked("body", body, fault),
+        ...written,
         ...(query.partition !== undefined && { partition: query.partition }),
         ...(query.manager && { manager: true as const }),
       };
