@@ -27,6 +27,7 @@ export default defineConfig(({ mode }) => ({
     setupFiles: ["test/equality.ts"],
     // Only against what hangs: a busy machine may take its time.
     testTimeout: 120_000,
+    hookTimeout: 120_000,
     // Files of tests take turns in a worker: one of its own would load and compile all sources anew, a third of the CPU
     // time.
     isolate: false,

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { UsageError } from "../core/errors.ts";
+import type { Protocol } from "../core/protocol.ts";
 import { excerpt } from "../core/spelling.ts";
-import { loadProtocol } from "../plugins/modules.ts";
 import type { ClusterConfig } from "../runtime/processes/config.ts";
 import { Links } from "./gateway/links.ts";
 import { Store } from "./gateway/store.ts";
@@ -22,8 +22,12 @@ export interface Terminal {
 }
 
 /** Runs until STOP or the end of the input. `timeout` is in ms. Rejects with a `UsageError` if no node responds. */
-export const runLines = async (config: ClusterConfig, timeout: number, terminal: Terminal): Promise<void> => {
-  const protocol = await loadProtocol(config.protocol);
+export const runLines = async (
+  config: ClusterConfig,
+  protocol: Protocol,
+  timeout: number,
+  terminal: Terminal,
+): Promise<void> => {
   const links = new Links(config);
   try {
     const store = new Store(links, { protocol, timeout });

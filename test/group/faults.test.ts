@@ -76,7 +76,7 @@ describe("with a majority dead", () => {
     const reason = "partition 1 has no quorum (replicas 0, 1 are down)";
     expect(outcome).toMatchObject({
       liveness: "unknown",
-      openRequests: [{ range: 1, requests: 1, stuck: false, reason }],
+      openRequests: [{ range: 1, requests: 2, stuck: false, reason }],
       moves: [{ open: { stuck: false, reason }, frozen: null }, { source: 2 }],
       owners: [0, 1, 0],
     });
@@ -115,7 +115,7 @@ describe("the liveness check fails for a group that has a quorum and elects no l
   test("if it is a partition, although another one is dead", () => {
     const steps = [...crash(1, { partition: 1 }, 0, 1), ...crash(1, { partition: 2 }, "leader")];
     expect(run(steps, { workload: ownRanges, protocolOptions: options }).stuck).toEqual([
-      "1 request for range 2 got no reply: all faults were healed, and a quorum was up in partition 2",
+      "2 requests for range 2 got no reply: all faults were healed, and a quorum was up in partition 2",
     ]);
   });
 });

@@ -21,7 +21,8 @@ export default class Client extends Command {
     const timeout = (await import("../../plan/plan.ts")).duration("--timeout", flags.timeout, millisecond);
     const config = await (await import("../../plan/cluster-file.ts")).readCluster(flags.cluster);
     const { runLines } = await import("../../serve/line-session.ts");
-    await runLines(config, timeout / millisecond, {
+    const protocol = await (await import("../../plugins/modules.ts")).loadProtocol(config.protocol);
+    await runLines(config, protocol, timeout / millisecond, {
       input: process.stdin,
       output: process.stdout,
       failed: (message) => (process.exitCode = reportError(new UsageError(message))),
