@@ -43,17 +43,19 @@ export const differenceOf = (journal: Identity, cluster: Identity): string | nul
   (journal.partitions ? ofProgram("manager's ", journal.partitions.manager, cluster.partitions!.manager) : null);
 
 const differing = (name: string, was: OptionValue, is: OptionValue): string | null =>
-  was === is ? null : `its ${name} is ${was}; allowed: ${is}`;
+  was === is ? null : `its ${name} is ${was}, not ${is}; allowed: ${was}`;
 
 const ofPartitions = ({ partitions: was }: Identity, { partitions: is }: Identity): string | null => {
-  if (was === undefined) return is === undefined ? null : "it has no partitions; allowed: partitions and a manager";
-  if (is === undefined) return "it has partitions and a manager; allowed: none";
+  if (was === undefined) return is === undefined ? null : "it has no partitions; allowed: a cluster without them";
+  if (is === undefined) return "it has partitions and a manager; allowed: a cluster with the same";
   const split = was.splits.findIndex((key, index) => key !== is.splits[index]);
   const [wasKey, isKey] = [was, is].map(({ splits }) => JSON.stringify(splits[split] ?? ""));
   return (
     differing("number of partitions", was.splits.length + 1, is.splits.length + 1) ??
     differing(`first key of range ${split + 1}`, wasKey!, isKey!) ??
-    (was.spread === is.spread ? null : `its partitions have ${nodesOf(was)}; allowed: ${nodesOf(is)}`)
+    (was.spread === is.spread
+      ? null
+      : `its partitions have ${nodesOf(was)}, not ${nodesOf(is)}; allowed: ${nodesOf(was)}`)
   );
 };
 

@@ -126,7 +126,7 @@ describe("the planner", () => {
     ["sbatch --wrap 'paxbench fuzz -p raft --mode steps --duration 5s'", /: --duration/],
     ["paxbench serve -p epaxos --spares 1", /: --spares/],
     ["paxbench replica --cluster cluster.yaml --id 9", /: --id/],
-    ["paxbench members --cluster cluster.yaml --partition 0 add 9", /: members add 9/],
+    ["paxbench members --cluster cluster.yaml add 9", /: members add 9/],
     ["paxbench test -p raft --only nosuch", /: --only/],
     ["paxbench list nosuch", /: .*nosuch/],
   ])("refuses %s", async (line, message) => {

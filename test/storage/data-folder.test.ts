@@ -50,13 +50,16 @@ test("other addresses contradict nothing", async () =>
   expect(await refusals({ replicas: [other], manager: { replicas: [another] } })).toEqual([null, null]));
 
 test.each([
-  ["its number of partitions is 2; allowed: 3", { partitions: 3 }],
-  ['its first key of range 1 is "m"; allowed: "k"', { partitions: [{}, { from: "k" }] }],
-  ["its partitions have shared nodes; allowed: nodes of their own", spread],
-  ["it has partitions and a manager; allowed: none", oneGroup],
-  ["its protocol is raft; allowed: multipaxos", { protocol: "multipaxos" }],
-  ["its manager's number of replicas is 1; allowed: 2", { manager: { replicas: [other, another] } }],
-  ["its manager's protocol is raft; allowed: multipaxos", { manager: { replicas: [other], protocol: "multipaxos" } }],
+  ["its number of partitions is 2, not 3; allowed: 2", { partitions: 3 }],
+  ['its first key of range 1 is "m", not "k"; allowed: "m"', { partitions: [{}, { from: "k" }] }],
+  ["its partitions have shared nodes, not nodes of their own; allowed: shared nodes", spread],
+  ["it has partitions and a manager; allowed: a cluster with the same", oneGroup],
+  ["its protocol is raft, not multipaxos; allowed: raft", { protocol: "multipaxos" }],
+  ["its manager's number of replicas is 1, not 2; allowed: 1", { manager: { replicas: [other, another] } }],
+  [
+    "its manager's protocol is raft, not multipaxos; allowed: raft",
+    { manager: { replicas: [other], protocol: "multipaxos" } },
+  ],
 ])("every node refuses, and has another fingerprint: %s", async (reason, changes) => {
   for (const refusal of await refusals(changes))
     expect(refusal?.replace(/^[\w-]+\//, "")).toBe(`journal: the journal of another cluster: ${reason}`);
@@ -66,7 +69,7 @@ test.each([
 test("the journals of one group are refused by replicas and by the manager", async () => {
   const data = join(released, "0.2.0/journals/raft/data");
   const line =
-    "replica-0/journal: the journal of another cluster: it has no partitions; allowed: partitions and a manager";
+    "replica-0/journal: the journal of another cluster: it has no partitions; allowed: a cluster without them";
   expect(await refusals({ data })).toEqual([line, line]);
 });
 
@@ -90,7 +93,10 @@ test.each(["manager --id 0", "replica --partition 1 --id 0"])(
       globSync("data/**", { cwd: folder }).map((path) => [path, statSync(join(folder, path)).mtimeMs]);
     const before = onDisk();
     const { code, stderr } = await runNode([launcher, ...words.split(" "), "--cluster", file], folder, 60_000);
-    expect([code, stderr]).toEqual([2, expect.stringMatching(/^paxbench: .*allowed: nodes of their own\n$/)]);
+    expect([code, stderr]).toEqual([
+      2,
+      expect.stringMatching(/^paxbench: .*not nodes of their own; allowed: shared nodes\n$/),
+    ]);
     expect(onDisk()).toEqual(before);
   },
 );

@@ -171,7 +171,7 @@ describe("what is no journal of this replica is refused", () => {
       "another cluster's",
       file,
       { identity: { ...identity, cluster: "mine" } },
-      /^the journal of another cluster: its name is lab; allowed: mine$/,
+      /^the journal of another cluster: its name is lab, not mine; allowed: lab$/,
     ],
     ["another replica's", file, { replica: 2 }, /^the journal of replica 1; allowed: that of replica 2$/],
   ])("%s", (_, bytes, other, message) => {

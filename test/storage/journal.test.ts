@@ -257,7 +257,7 @@ describe("is refused in one line", () => {
     look();
     expect(line({ replica: 2 })).toBe("FILE: the journal of replica 1; allowed: that of replica 2");
     expect(line({ identity: { ...identity, protocol: "mine" } })).toBe(
-      "FILE: the journal of another cluster: its protocol is primary; allowed: mine",
+      "FILE: the journal of another cluster: its protocol is primary, not mine; allowed: primary",
     );
   });
 
