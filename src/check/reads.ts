@@ -50,11 +50,12 @@ export class ReadChecker {
 
   constructor(by: ReadKind = "log") {
     this.by = by;
-    this.hasReads = by !== "log";
+    this.hasReads = by !== "log" && by !== "snapshot";
   }
 
   /** Records that a client is about to send a read for the first time. */
   began(client: number, operation: Operation): void {
+    if (this.by === "snapshot") return; // These reads return old versions, so only a history can check them.
     this.hasReads = true;
     if (this.by === "local") return;
     let begun = this.#begun.get(client);
@@ -101,7 +102,7 @@ export class ReadChecker {
       const at = known === undefined ? row : index * shownWords;
       const answer = floor[at + answerAt]!;
       if (answer > 0 && answer <= (begun?.answers ?? 0) && isBelow(version, floor[at + versionAt]!)) {
-        this.#violated(
+        this.violated(
           `key ${JSON.stringify(keys[index])}: client ${client} read version ${version}, but client ${floor[at + clientAt]} had an ` +
             `answer with version ${floor[at + versionAt]} before that read began`,
         );
@@ -131,18 +132,19 @@ export class ReadChecker {
     if (position > before) this.#positions.set(client, position);
     if (!isReadOnly(operation)) return;
     if (position < before)
-      this.#violated(`client ${client} read the state after ${position} commands, but had seen that after ${before}`);
+      this.violated(`client ${client} read the state after ${position} commands, but had seen that after ${before}`);
     const other = this.#states.get(position % remembered);
     if (other?.position !== position) this.#states.set(position % remembered, { ...seen, client });
     else if (other.mark !== mark)
-      this.#violated(
+      this.violated(
         `clients ${other.client} and ${client} each read a state after ${position} commands, but not after the same: ` +
           "no one order has both",
       );
   }
 
-  #violated(detail: string): void {
-    if (this.violations.length < maxViolations) this.violations.push({ check: "reads", detail });
+  /** Clients also report here what their workload finds wrong with a read. */
+  violated(detail: string, check: Violation["check"] = "reads"): void {
+    if (this.violations.length < maxViolations) this.violations.push({ check, detail });
   }
 }
 

@@ -1,6 +1,7 @@
 /** The names of the checks that a run can fail, and the form in which checkers report a failure. */
 export type CheckName =
   | "linearizable"
+  | "serializable"
   | "reads"
   | "ledger"
   | "converged"

@@ -2,7 +2,6 @@
  * Each node of a cluster with partitions has an agent, which is a client of the groups. It registers the node with the
  * manager. On the manager's nodes it also moves ranges. Like a replica, it has no I/O and no clock of its own.
  */
-import { InvariantError } from "../core/assert.ts";
 import { hasReplica, millisecond, second, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { KeyResult, OperationResult } from "../core/operation.ts";
 import { firstAgent, type RangeId } from "../core/ranges.ts";
@@ -11,7 +10,7 @@ import type { StateMachine } from "../engine/machine.ts";
 import type { Layout } from "../group/layout.ts";
 import { decodeMap, isMoving, mapKey, nodeKey, type MoveOrder, type RangeMap } from "../group/range-map.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
-import { Client, type ClientHost } from "./client.ts";
+import { Client, noWorkload, type ClientHost } from "./client.ts";
 import { Mover, type Call, type Task } from "./mover.ts";
 import { Route } from "./route.ts";
 
@@ -142,10 +141,6 @@ function* once(call: Call): Task {
   yield call;
 }
 
-const noWorkload = (): never => {
-  throw new InvariantError("an agent has no workload");
-};
-
 /** Runs one task at a time. It has a client for each group, and uses the group as that client's index. */
 class Lane implements ClientHost {
   readonly #number: number;
@@ -228,7 +223,7 @@ class Lane implements ClientHost {
       .nearest(group, sites, node)
       .filter((replica) => !hasReplica(witnesses[group]!, replica))
       .sort((a, b) => isSpare(a) - isSpare(b));
-    return new Client(this.#number, new Route(order), { next: noWorkload }, callTimeout, this, group);
+    return new Client(this.#number, new Route(order), noWorkload, callTimeout, this, group);
   }
 
   #nodesOf(group: GroupId): readonly NodeId[] {

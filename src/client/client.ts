@@ -3,6 +3,7 @@
  * loop when `open-loop.ts` says so. After a timeout it sends the same request to the next replica, and its session in the
  * engine makes the request take effect once. Like a replica, a client has no I/O and no clock of its own.
  */
+import { InvariantError } from "../core/assert.ts";
 import { UsageError } from "../core/errors.ts";
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import { isOperation, type Operation, type OperationResult } from "../core/operation.ts";
@@ -52,6 +53,13 @@ const rejectionBackoff: Micros = 10_000;
  * try costs it one timeout.
  */
 const failbackTimeouts = 10;
+
+/** The source of a client that only gets operations through `submit`. */
+export const noWorkload: OperationSource = {
+  next: () => {
+    throw new InvariantError("this client has no workload");
+  },
+};
 
 const invalidDraw = (draw: unknown, request: number): UsageError =>
   new UsageError(
@@ -112,6 +120,11 @@ export class Client extends Session {
   /** Returns true while a request is open, so that its outcome is unknown. */
   get busy(): boolean {
     return this.open !== null;
+  }
+
+  /** The clients that send this one's requests, and need the news of their groups. See transactions/lanes.ts. */
+  get lanes(): readonly Client[] {
+    return [this];
   }
 
   /** See `Session.acknowledged`. A group without partitions has only range 0. */

@@ -3,6 +3,7 @@ import type { ReadKind } from "../core/read-kind.ts";
 import type { Partitioning } from "../group/layout.ts";
 import type { OpenLoopSettings } from "./open-loop.ts";
 import type { Ask } from "./route.ts";
+import type { TransactionSettings } from "./transactions/settings.ts";
 
 /** The settings that live and simulated runs have in common. */
 export interface LoadSettings {
@@ -22,6 +23,8 @@ export interface LoadSettings {
   readonly ask: Ask;
   /** The kind of read that clients use. The default is `log`. */
   readonly readBy?: ReadKind | undefined;
+  /** Transactions across ranges need this. Snapshot reads, and workloads with a model, have the defaults without it. */
+  readonly transactions?: TransactionSettings | undefined;
   /** This is null in a closed loop. */
   readonly openLoop: OpenLoopSettings | null;
   /** With `untilSteady` this is only the limit, and the warm-up ends as soon as throughput is steady. */

@@ -30,6 +30,9 @@ import { askOrder, Route } from "./route.ts";
 import { Directory, RoutedClient, type View } from "./routed-client.ts";
 import { Routes } from "./routes.ts";
 import { thinkOf, type Think } from "./think.ts";
+import type { TransactionClient } from "./transactions/client.ts";
+import { indexesWithTransactions, TransactionClients } from "./transactions/clients.ts";
+import { defaultTransactions } from "./transactions/settings.ts";
 
 /** Closed-loop clients start within this time, so that they do not march in step. */
 const startSpread: Micros = 100_000;
@@ -45,9 +48,17 @@ export interface TargetGroup extends Placement {
 
 export interface LoadPlan extends Pick<
   LoadSettings,
-  "workloadOptions" | "seed" | "ask" | "openLoop" | "requestTimeout" | "think" | "shift" | "partitioning"
+  | "workloadOptions"
+  | "seed"
+  | "ask"
+  | "openLoop"
+  | "requestTimeout"
+  | "think"
+  | "shift"
+  | "partitioning"
+  | "transactions"
 > {
-  readonly workload: Pick<Workload, "create" | "prepare">;
+  readonly workload: Pick<Workload, "create" | "prepare" | "model">;
   readonly layout: Layout;
   readonly groups: readonly TargetGroup[];
   /** The clients of all generators together. Client c is at `sites[c % sites.length]`. */
@@ -75,6 +86,8 @@ export interface LoadHost extends Pick<ClientHost, "setTimer" | "clearTimer"> {
   /** Returns false if a request of this client to that node would certainly be lost. */
   reachable(node: NodeId, index: number): boolean;
   send(node: NodeId, group: GroupId, request: Request, index: number): void;
+  /** Returns what a client's clock shows, in µs. All clocks of a cluster must agree within epsilon. */
+  clockOf(index: number): Micros;
   /** Lets the host lengthen a client's think times. */
   think?(think: Think | null): Think | null;
   /** A client has accepted a reply. */
@@ -127,6 +140,9 @@ export class Load implements ClientHost, OpenLoopHost {
   readonly #sessionSources: ((session: number) => OperationSource)[] = [];
   /** With `commands`, how many operations of the load each client has completed. */
   readonly #operations: number[] = [];
+  /** This is null in a load without transactions. */
+  readonly #transactions: TransactionClients | null;
+  readonly #readsSnapshots: boolean;
   #sample: FinalSample | null = null;
   /** This is true if an attempt at a write may still take effect although its client has a reply. */
   #hasOrphans = false;
@@ -141,7 +157,11 @@ export class Load implements ClientHost, OpenLoopHost {
     this.#generators = generators;
     this.#firstClient = firstClient;
     this.#stride = Math.ceil(clients / generators / sites.length) * sites.length;
-    this.capacity = this.#stride * (openLoop?.outstanding ?? 1);
+    const sessions = this.#stride * (openLoop?.outstanding ?? 1);
+    this.#readsSnapshots = groups[0]!.reads.by === "snapshot";
+    const hasTransactions = plan.transactions !== undefined || workload.model !== undefined || this.#readsSnapshots;
+    this.#transactions = hasTransactions ? this.#transactionClients(sessions) : null;
+    this.capacity = hasTransactions ? indexesWithTransactions(sessions) : sessions;
     this.#sites = new Uint16Array(this.capacity).map((_, index) => sites[this.numberOf(index) % sites.length]!);
     this.#nodes = groups.map(({ nodes }) => nodes);
     this.history = plan.history ?? null;
@@ -158,11 +178,12 @@ export class Load implements ClientHost, OpenLoopHost {
     });
     this.#routes = new Routes(first, (client) => this.siteOf(client));
     const own: number[] = [];
+    const ranges = directory && { partitions: directory.ranges };
     for (let client = generator; client < clients; client += generators) {
       const site = client % sites.length;
       const random = createRandom(seed, `client ${client}`);
       if (drawsStarts) this.starts.push(random.below(startSpread));
-      const drawn = workload.create({ client, clients, site, sites: sites.length, random }, workloadOptions);
+      const drawn = workload.create({ client, clients, site, sites: sites.length, ...ranges, random }, workloadOptions);
       const source = keyPrefix === undefined ? drawn : prefixed(drawn, keyPrefix);
       if (directory !== null) this.#views.push(this.#viewOf(own.length, directory));
       if (openLoop !== null) this.#sessionSources.push(shareable(source));
@@ -191,6 +212,10 @@ export class Load implements ClientHost, OpenLoopHost {
 
   siteOf(index: number): number {
     return this.#sites[index]!;
+  }
+
+  get now(): Micros {
+    return this.#host.now;
   }
 
   get open(): number {
@@ -227,9 +252,11 @@ export class Load implements ClientHost, OpenLoopHost {
   }
 
   giveUp(): void {
-    this.givenUp = this.clients.flatMap((client) =>
-      client instanceof RoutedClient && client.busy ? [{ range: client.range, group: client.group }] : [],
-    );
+    const routed = this.#directory === null ? [] : (this.clients as (RoutedClient | TransactionClient)[]);
+    this.givenUp = routed.flatMap((client) => {
+      const waiting = (client.lanes as readonly RoutedClient[]).filter(({ busy }) => busy);
+      return (waiting.length === 0 && client.busy ? [client] : waiting).map(({ range, group }) => ({ range, group }));
+    });
     this.clients.forEach((client) => client.giveUp());
   }
 
@@ -264,10 +291,10 @@ export class Load implements ClientHost, OpenLoopHost {
   membersChanged(group: GroupId, members: ReplicaSet, changes: number, index?: number): void {
     if (index === undefined) {
       this.#routes.membersChanged(group, members, changes);
-      return this.clients.forEach((client) => client.membersChanged());
+      return this.#forEachAt(undefined, (client) => client.membersChanged());
     }
     this.#routes.of(group, index % this.#stride).membersChanged(members, changes);
-    this.clients[index]!.membersChanged();
+    for (const client of this.clients[index]!.lanes) client.membersChanged();
   }
 
   /** The outcome of the client's open request will never be known, so it goes on with the next one. */
@@ -300,6 +327,7 @@ export class Load implements ClientHost, OpenLoopHost {
 
   began(operation: Operation, index: number): void {
     this.history?.called(this.numberOf(index), operation, this.#host.now, this.#endOf(operation));
+    if (this.#readsSnapshots) this.#transactions!.keepClosing();
   }
 
   completedPart(request: Request, result: OperationResult, index: number): void {
@@ -363,9 +391,9 @@ export class Load implements ClientHost, OpenLoopHost {
     history.returned(this.numberOf(index), ownPart(result, this.#plan.keyPrefix ?? ""), this.#host.now, position);
   }
 
-  /** Returns the key before which a scan ends, if its range has an end. */
+  /** Returns the key before which a scan ends, if its range has an end. A snapshot spans all ranges. */
   #endOf(operation: Operation): string | undefined {
-    const splits = this.#directory?.splits;
+    const splits = this.#readsSnapshots ? undefined : this.#directory?.splits;
     return operation.type === "scan" ? splits?.[rangeOf(splits, operation.key)] : undefined;
   }
 
@@ -384,10 +412,31 @@ export class Load implements ClientHost, OpenLoopHost {
     const source = this.#sessionSources[client]?.(Math.floor(index / this.#stride)) ?? this.#sources[client]!;
     const usual = thinkOf(this.#plan, number, sites.length);
     const think = this.#host.think === undefined ? usual : this.#host.think(usual);
+    if (this.#transactions !== null) return this.#transactions.create(index, source, think);
     const first = this.#firstClient + number * this.#ranges;
     return this.#directory === null
       ? new Client(first, this.#routes.of(0, client), source, requestTimeout, this, index, think)
       : new RoutedClient(first, this.#views[client]!, source, requestTimeout, this, index, think);
+  }
+
+  #transactionClients(sessions: number): TransactionClients {
+    const { transactions = defaultTransactions, requestTimeout: timeout, recorder, groups } = this.#plan;
+    return new TransactionClients(transactions, {
+      clients: this.clients,
+      sessions,
+      seatOf: (index) => ({
+        number: this.#firstClient + this.numberOf(index) * this.#ranges,
+        index,
+        route: this.#routes.of(0, index % this.#stride),
+        view: this.#views[index % this.#stride] ?? null,
+        timeout,
+        host: this,
+      }),
+      clockOf: (index) => this.#host.clockOf(index),
+      isStopped: () => this.#stopped,
+      counted: (event) => recorder?.counted(event),
+      violated: (detail) => groups[0]!.reads.violated(detail, "serializable"),
+    });
   }
 
   readonly #submit: Submit = (index, operation) => this.#clientAt(index).submit(operation, this.#host.now);
@@ -408,6 +457,8 @@ export class Load implements ClientHost, OpenLoopHost {
   }
 
   #forEachAt(site: number | undefined, visit: (client: Client, index: number) => void): void {
-    this.clients.forEach((client, index) => this.#isAt(site, index) && visit(client, index));
+    this.clients.forEach(({ lanes }, index) => {
+      if (this.#isAt(site, index)) for (const client of lanes) visit(client, index);
+    });
   }
 }

@@ -66,7 +66,7 @@ export class Route {
   /** Returns the index in `replicas` that the hint names for this request, or -1 if it names none. */
   hintedIndex({ read }: Request, now: Micros): number {
     const { hint } = this;
-    if (hint === null || now < this.ignoresHintUntil || read?.by === "local") return -1;
+    if (hint === null || now < this.ignoresHintUntil || read?.by === "local" || read?.by === "snapshot") return -1;
     return this.replicas.indexOf((read === undefined ? hint.writes : hint.reads) ?? -1);
   }
 

@@ -55,7 +55,7 @@ export interface View {
 /** While a range moves, the wait before the next attempt doubles from the first of these times to the last. */
 const [firstBackoff, lastBackoff] = [5 * millisecond, 80 * millisecond];
 
-export const severalRanges = "a transaction has keys in several ranges; allowed with partitions: keys of one range";
+export const severalRanges = "a transaction has keys in several ranges; allowed with --set transactions=on";
 
 export class RoutedClient extends Client {
   /** The range of the latest request. */
@@ -78,7 +78,10 @@ export class RoutedClient extends Client {
   #displacedAt: Micros = 0;
   #backoff = firstBackoff;
 
-  /** The client uses the numbers from `number` on, one for each range. It must be a multiple of their count. */
+  /**
+   * The client uses the numbers from `number` on, one for each range. It must be a multiple of their count. Clients that share
+   * `number`, and keep to one range each, need different numbers at the manager.
+   */
   constructor(
     number: number,
     view: View,
@@ -87,11 +90,12 @@ export class RoutedClient extends Client {
     host: ClientHost,
     index = 0,
     think: Think | null = null,
+    numberAtManager = number,
   ) {
     super(number, view.routes.at(view.directory.manager)!, source, timeout, host, index, think);
     this.#number = number;
     this.#view = view;
-    this.#lookups = new Session(number);
+    this.#lookups = new Session(numberAtManager);
   }
 
   override acknowledgedBy(range: RangeId): number {

@@ -47,7 +47,8 @@ export class Session {
         };
     }
     const sequence = (this.sequence = this.#logged++);
-    const wantsVersions = this.#observer !== undefined && this.#observer.by !== "log";
+    const wantsVersions =
+      this.#observer !== undefined && this.#observer.by !== "log" && this.#observer.by !== "snapshot";
     return wantsVersions ? { client, sequence, operation, wantsVersions: true } : { client, sequence, operation };
   }
 

@@ -17,7 +17,9 @@ export interface Capabilities {
   readonly changesMembers: boolean;
   /** The protocol's reason why its members cannot change, or null if it gives none. */
   readonly fixedMembersReason: string | null;
-  /** The kinds of read that the protocol supports, starting with `log`. */
+  /** Two-phase commit and snapshot reads need nothing but a state machine whose conflicting commands have one order. */
+  readonly transactions: boolean;
+  /** The kinds of read that the protocol implements, starting with `log`. */
   readonly readKinds: readonly ReadKind[];
   readonly defaultRead: ReadKind;
   readonly excludes: readonly FaultKind[];
@@ -47,13 +49,14 @@ const resolve = (protocol: Protocol): Capabilities => {
   return {
     orders: protocol.orders !== false,
     registers: protocol.registers === true,
+    transactions: protocol.orders !== false && protocol.registers !== true,
     commutative: protocol.commutative === true,
     ignoresKeys: protocol.ignoresKeys === true,
     snapshots: protocol.snapshots === true,
     transfersLeadership: protocol.transfersLeadership === true,
     changesMembers: changesMembers === true,
     fixedMembersReason: typeof changesMembers === "string" ? changesMembers : null,
-    readKinds: readKinds.filter((kind) => kind === "log" || protocol.reads?.[kind] === true),
+    readKinds: readKinds.filter((kind) => kind === "log" || (kind !== "snapshot" && protocol.reads?.[kind] === true)),
     defaultRead: protocol.readsBy ?? "log",
     excludes: protocol.excludes ?? excludedByDefault,
     witnesses: (replicas, options) => protocol.witnesses?.(replicas, options) ?? noReplicas,

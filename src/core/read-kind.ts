@@ -6,11 +6,11 @@ export type ReadPath = "index" | "lease" | "quorum";
 /**
  * How a read is served. A `log` read is ordered like a write. A `ReadPath` bypasses the log and is still linearizable.
  * A `local` read is served by the replica that the client asks, once that has executed as much as the client has seen,
- * which is sequentially consistent.
+ * which is sequentially consistent. A `snapshot` read is served by that replica too, from the versions of one time.
  */
-export type ReadKind = "log" | ReadPath | "local";
+export type ReadKind = "log" | ReadPath | "local" | "snapshot";
 
-export const readKinds: readonly ReadKind[] = ["log", "index", "lease", "quorum", "local"];
+export const readKinds: readonly ReadKind[] = ["log", "index", "lease", "quorum", "local", "snapshot"];
 
 /** Describes the state from which a response was served. */
 export interface ResponseHeader {

@@ -15,7 +15,10 @@ import { hashEncoded } from "./text.ts";
 /** Says how to answer a read that bypasses the log. */
 export interface ReadOptions {
   readonly by: Exclude<ReadKind, "log">;
-  /** The highest position that the client has seen. A local read waits until the replica has reached it. */
+  /**
+   * The highest position that the client has seen. A local read waits until the replica has reached it. For a snapshot read
+   * this is its time, and it waits until that is closed.
+   */
   readonly minPosition: number;
 }
 

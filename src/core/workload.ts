@@ -2,7 +2,7 @@
  * The contract of a workload, which generates each client's operations. It does no I/O, and takes its randomness from
  * `ClientEnv`.
  */
-import type { Operation } from "./operation.ts";
+import type { Operation, OperationResult } from "./operation.ts";
 import type { Option, Options, OptionValue } from "./option.ts";
 import type { Random } from "./random.ts";
 
@@ -13,6 +13,8 @@ export interface ClientEnv {
   readonly clients: number;
   readonly site: number;
   readonly sites: number;
+  /** The number of ranges; see `Workload.splits`. It is absent without partitions. */
+  readonly partitions?: number | undefined;
   readonly random: Random;
 }
 
@@ -26,6 +28,10 @@ export interface Draw {
   readonly shared: boolean;
   /** If this is set, results report the latency of this kind besides that of all reads and all writes. */
   readonly kind?: DrawKind;
+  /** In a workload with a `model`, this gets the operation's result, so that later operations can depend on it. */
+  onResult?(result: OperationResult): void;
+  /** In such a workload, this checks the result. It returns null, or says why no serial order can give it. */
+  audit?(result: OperationResult): string | null;
 }
 
 /** One client's stream of operations. */
@@ -73,6 +79,16 @@ export interface Workload<O = object> {
   readonly source: string;
   readonly options: Options<O>;
   readonly properties?: Properties<O>;
+  /**
+   * Makes it a workload of transactions, whose whole history is checked against this model. With `list-append`, each
+   * appended value must be unique and end with its only space. With `rw-register`, each written value must be unique.
+   */
+  readonly model?: "list-append" | "rw-register";
+  /**
+   * Returns the first key of each range but the first, in ascending order, for a workload that chooses the ranges of its keys.
+   * By default they are cut from a sample. May throw a `UsageError`.
+   */
+  splits?(partitions: number, options: O): readonly string[];
   /** Returns the operations that fill the store, which is otherwise empty at the start. May throw a `UsageError`. */
   prepare?(options: O): Preparation;
   create(env: ClientEnv, options: O): OperationSource;

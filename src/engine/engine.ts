@@ -319,7 +319,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#contention?.begin(command.readOnly, waiting ?? null);
     if (!this.#executor.execute(command, answers ?? waiting !== undefined)) return;
     this.#contention?.end();
-    this.#reads.executed(this.#env.now);
+    this.#reads.executed(command, this.#env.now);
     if (waiting !== undefined) this.#endWaiting(waiting);
   }
 

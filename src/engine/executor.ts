@@ -14,16 +14,9 @@ import { ConfChangeChecker } from "./conf-change-checker.ts";
 import type { Contention } from "./contention.ts";
 import type { EngineSettings } from "./env.ts";
 import type { EngineHost, Observer } from "./host.ts";
-import type { StateMachine } from "./machine.ts";
+import { plainFormat, transactionsFormat, type StateMachine } from "./machine.ts";
 import { RangeRouter } from "./range-router.ts";
 import { Shard, type Progress, type RequestExecutor } from "./shard.ts";
-
-/**
- * Journals contain snapshots, so all formats stay readable. Format 2 added the versions of keys, and format 3 the extension:
- *
- *     format | executed commands | machine | members | machine's extension | sessions
- */
-const snapshotFormat = 3;
 
 export class Executor implements Progress {
   readonly confChanges = new ConfChangeChecker();
@@ -128,9 +121,15 @@ export class Executor implements Progress {
 
   // --- Snapshots. ---
 
+  /**
+   * Journals contain snapshots, so all formats stay readable. Format 2 added the versions of keys, format 3 the extension, and
+   * format 4 the state of transactions at the end of the machine's section:
+   *
+   *     format | executed commands | machine | members | machine's extension | sessions
+   */
   snapshot(): Uint8Array {
     const writer = new Writer();
-    writer.byte(snapshotFormat);
+    writer.byte(this.machine.snapshotFormat ?? plainFormat);
     for (const { intervals } of this.#executed) writeIntervals(writer, intervals);
     this.machine.snapshot(writer);
     writer.uint(this.#changes);
@@ -143,8 +142,8 @@ export class Executor implements Progress {
   install(snapshot: Uint8Array): void {
     const reader = new Reader(snapshot);
     const format = reader.byte();
-    if (format < 1 || format > snapshotFormat)
-      throw new DecodeError(`a snapshot of format ${format}: known are 1 to ${snapshotFormat}`);
+    if (format < 1 || format > transactionsFormat)
+      throw new DecodeError(`a snapshot of format ${format}: known are 1 to ${transactionsFormat}`);
     this.#executed = this.#executed.map(() => IntervalSet.of(readIntervals(reader)));
     this.#position = this.#executed.reduce((sum, set) => sum + set.size, 0);
     this.machine.install(reader, format);

@@ -6,6 +6,9 @@ import type { Reader, Writer } from "../core/bytes.ts";
 import type { Operation, OperationResult } from "../core/operation.ts";
 import type { Puts } from "../core/request.ts";
 
+/** Snapshots have the first of these formats unless their machine has taken part in transactions. */
+export const [plainFormat, transactionsFormat] = [3, 4];
+
 /** A state machine reports here what an operation accesses. The checkers compare the order of conflicting accesses. */
 export interface AccessListener {
   /** `key` is a number for `StateMachine.keyOf`. `further` is true for all keys of an operation but its first. */
@@ -26,6 +29,10 @@ export interface StateMachine {
   /** Returns `ResponseHeader.versions` for the latest `apply` or `read`. */
   lastVersions(): readonly number[];
 
+  /** A machine that keeps versions has these two. It answers a read at any time up to `closedTime` as all replicas would. */
+  readonly closedTime?: number;
+  readAt?(operation: Operation, time: number): OperationResult;
+
   /** While this is true, the engine may call `applyPuts` instead of `apply`. */
   readonly acceptsPuts?: boolean;
   /** Applies all rows, each with the result `done`, and enters the numbers of their keys in `puts.cells`. */
@@ -38,6 +45,8 @@ export interface StateMachine {
   /** Replicas that have applied the same requests have the same digest. */
   digest(): string;
 
+  /** The format that `snapshot` needs for the present state (see executor.ts). The default is `plainFormat`. */
+  readonly snapshotFormat?: number;
   /** With `canonical`, replicas that have applied the same requests must write the same bytes. */
   snapshot(writer: Writer, canonical?: boolean): void;
   /** Replaces the state by what `snapshot` wrote in that format (see executor.ts). Throws a `DecodeError`. */

@@ -1,6 +1,6 @@
 /** Tracks the reads that bypass the log, from their arrival until they are answered or rejected. */
 import { capabilitiesOf } from "../core/capabilities.ts";
-import { commandIdOf, readCounters, type Command, type CommandId } from "../core/command.ts";
+import { commandIdOf, readCounters, touchesEveryKey, type Command, type CommandId } from "../core/command.ts";
 import type { Micros } from "../core/ids.ts";
 import { isReadOnly, keysOf } from "../core/operation.ts";
 import type { Protocol } from "../core/protocol.ts";
@@ -44,6 +44,8 @@ export class PendingReads {
   readonly #early = new Map<number, { readonly request: Request; readonly at: Micros }>();
   /** The lowest `minPosition` in `#early`. */
   #awaited = Infinity;
+  /** Holds each client's snapshot read whose time is not closed at this replica. */
+  readonly #unclosed = new Map<number, { readonly request: Request; readonly at: Micros }>();
 
   constructor(
     protocol: Protocol,
@@ -63,8 +65,9 @@ export class PendingReads {
   }
 
   add(request: Request, { by }: ReadOptions, now: Micros): void {
-    if (!this.#kinds.includes(by) || !isReadOnly(request.operation))
+    if ((by !== "snapshot" && !this.#kinds.includes(by)) || !isReadOnly(request.operation))
       return this.#host.respond(request.client, request.sequence, null);
+    if (by === "snapshot") return this.#answerIfClosed(request, now, now);
     if (by === "local") return this.#answerLocally(request, now, now);
     const group = by === "quorum" && readsOneKey(request) ? "independent" : by;
     let next = this.#batches.get(group);
@@ -106,12 +109,24 @@ export class PendingReads {
   /** A snapshot may cover reads that the protocol has ordered, and those are never executed here. Their clients retry. */
   installed(now: Micros): void {
     for (const id of this.#open.keys()) this.reject(id);
-    this.executed(now);
+    this.executed(null, now);
   }
 
-  /** Answers the local reads whose position has now been reached. */
-  executed(now: Micros): void {
+  /** Answers the reads that have waited for this command, or with null for a snapshot. */
+  executed(command: Command | null, now: Micros): void {
     if (this.#executor.executedCommands >= this.#awaited) this.#answerEarly(now);
+    // Only a command on every key closes a time or moves a range.
+    if (this.#unclosed.size > 0 && (command === null || touchesEveryKey(command)))
+      for (const { request, at } of this.#unclosed.values()) this.#answerIfClosed(request, at, now);
+  }
+
+  #answerIfClosed(request: Request, at: Micros, now: Micros): void {
+    const { client, read } = request;
+    if (this.#executor.requests.isOpen(client, read!.minPosition))
+      return void this.#unclosed.set(client, { request, at });
+    this.#unclosed.delete(client);
+    this.#executor.requests.read(request);
+    this.#observer.read(now - at, 1, "snapshot");
   }
 
   #answerEarly(now: Micros): void {

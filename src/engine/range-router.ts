@@ -87,6 +87,10 @@ export class RangeRouter implements RequestExecutor, RangeHost {
     else shard.read({ ...request, client: this.#inShard(request.client) });
   }
 
+  isOpen(client: number, time: number): boolean {
+    return this.#shardOf(client)?.isOpen(client, time) ?? false;
+  }
+
   answerRetry(client: number, sequence: number): boolean {
     return this.#shardOf(client)?.answerRetry(this.#inShard(client), sequence) ?? false;
   }

@@ -9,7 +9,7 @@ import { bytes, decode, encode, list, uint, union } from "../core/codec.ts";
 import { readOperation, type OperationResult } from "../core/operation.ts";
 import type { RangeId, Tenure } from "../core/ranges.ts";
 import type { EngineState, RangeObserver } from "./host.ts";
-import type { StateMachine } from "./machine.ts";
+import { plainFormat, transactionsFormat, type StateMachine } from "./machine.ts";
 import { moveCall, moveReply, type MoveCall, type MoveReply } from "./move-calls.ts";
 import type { Shard } from "./shard.ts";
 
@@ -43,9 +43,6 @@ const storedSlots = list(
     dropped: place,
   }),
 );
-
-/** The first byte of an encoded range. It is the snapshot format in which the machine's section is written. */
-const imageFormat = 3;
 
 const done: MoveReply = { type: "done" };
 
@@ -200,9 +197,10 @@ const frozen = ({ image, checksum }: Slot & { type: "frozen" }): MoveReply => ({
   checksum,
 });
 
+/** An encoded range begins with the snapshot format in which the machine's section is written. */
 const imageOf = (shard: Shard, canonical: boolean): Uint8Array => {
   const writer = new Writer();
-  writer.byte(imageFormat);
+  writer.byte(shard.machine.snapshotFormat ?? plainFormat);
   shard.machine.snapshot(writer, canonical);
   shard.writeRest(writer);
   return writer.bytes.subarray(0, writer.length);
@@ -211,7 +209,8 @@ const imageOf = (shard: Shard, canonical: boolean): Uint8Array => {
 const installImage = (shard: Shard, image: Uint8Array): ReturnType<Shard["installRest"]> => {
   const reader = new Reader(image);
   const format = reader.byte();
-  if (format !== imageFormat) throw new DecodeError(`a range of format ${format}: known is ${imageFormat}`);
+  if (format < plainFormat || format > transactionsFormat)
+    throw new DecodeError(`a range of format ${format}: known are ${plainFormat} to ${transactionsFormat}`);
   shard.machine.install(reader, format);
   return shard.installRest(reader);
 };

@@ -17,6 +17,8 @@ export interface RequestExecutor {
   executeAll(reader: Reader, replies: boolean): void;
   /** Answers a read from the current state, without recording it in a session. */
   read(request: Request): void;
+  /** Returns whether a write at this time or before may still be decided in the client's range. */
+  isOpen(client: number, time: number): boolean;
   /** Answers a retry from its session. Returns false if the request has not been executed. */
   answerRetry(client: number, sequence: number): boolean;
   hasExecuted(client: number, sequence: number): boolean;
@@ -78,10 +80,16 @@ export class Shard implements RequestExecutor, AccessListener {
   }
 
   read({ client, sequence, operation, read }: Request): void {
+    if (read?.by === "snapshot")
+      return this.#replier.respond(client, sequence, this.machine.readAt?.(operation, read.minPosition) ?? null);
     const result = this.machine.read(operation);
     const versions = this.machine.lastVersions();
     const mark = read?.by === "local" ? this.#progress.mark : 0;
     this.#replier.respond(client, sequence, result, { position: this.#progress.executedCommands, mark, versions });
+  }
+
+  isOpen(_client: number, time: number): boolean {
+    return (this.machine.closedTime ?? Infinity) < time;
   }
 
   answerRetry(client: number, sequence: number): boolean {

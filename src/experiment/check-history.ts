@@ -8,11 +8,18 @@ import { isCut, sampledFrom } from "../check/recorded-history.ts";
 import { checkSequential, sequentialText } from "../check/sequential/check.ts";
 import type { Violation } from "../check/violation.ts";
 import type { ReadKind } from "../core/read-kind.ts";
+import type { PlannedTransactions } from "../plan/transactions.ts";
 import type { RunHistory } from "./outcome.ts";
 
 export interface CheckedHistory {
   readonly history: RunHistory;
   readonly violations: readonly Violation[];
+}
+
+/** These settings of a run decide what its history must satisfy. */
+export interface Promised {
+  readonly readBy?: ReadKind | undefined;
+  readonly transactions?: PlannedTransactions | undefined;
 }
 
 /** Time limits in ms. A sample gets less, because the user did not ask for that check. */
@@ -33,7 +40,7 @@ export const checkHistory = (
   operations: readonly HistoryOperation[],
   invoked: number,
   jsonLines: string,
-  readBy?: ReadKind,
+  { readBy }: Promised = {},
 ): CheckedHistory => {
   const of = sampledFrom(jsonLines);
   const time = of === null ? timeout : sampleTimeout;

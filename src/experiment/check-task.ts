@@ -1,18 +1,11 @@
 /** Checks the history of a live run. It runs as a task in a worker pool, or is called directly. */
 import { HistoryReader } from "../check/history-reader.ts";
 import { linesIn } from "../history/records.ts";
-import type { ReadKind } from "../core/read-kind.ts";
-import { checkHistory, type CheckedHistory } from "./check-history.ts";
+import { checkHistory, type CheckedHistory, type Promised } from "./check-history.ts";
 
-export default ({
-  jsonLines,
-  readBy,
-}: {
-  readonly jsonLines: string;
-  readonly readBy: ReadKind | undefined;
-}): CheckedHistory => {
+export default ({ jsonLines, ...promised }: Promised & { readonly jsonLines: string }): CheckedHistory => {
   const reader = new HistoryReader();
   reader.read("history.jsonl", linesIn(jsonLines));
   if (jsonLines !== "") reader.end("lines");
-  return checkHistory(reader.operations, reader.invoked, jsonLines, readBy);
+  return checkHistory(reader.operations, reader.invoked, jsonLines, promised);
 };

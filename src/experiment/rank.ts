@@ -175,7 +175,7 @@ const theoryOf = (plan: Plan, protocol: Protocol): Latency => {
     const form = protocol.closedForm!(distancesFrom(spread, site), plan.protocols[0]!.options);
     // Every command on the shared key counts as conflicting, unless the workload only reads.
     const write = form.log + (reads === 1 ? 0 : conflict) * ((form.conflicting ?? form.log) - form.log);
-    const read = readBy === "local" ? 0 : readBy === "log" ? write : (form[readBy] ?? write);
+    const read = readBy === "local" ? 0 : readBy === "log" || readBy === "snapshot" ? write : (form[readBy] ?? write);
     const atClient = (micros: Micros): number => (clientTrip(spread, site) + micros) / 1000;
     const mean = atClient(reads * read + (1 - reads) * write);
     return { name: plan.sites[site]!, mean, read: atClient(read), write: atClient(write) };

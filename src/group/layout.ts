@@ -123,8 +123,8 @@ export class Layout {
   }
 
   /** Names the group in a violation, if the cluster has several. */
-  inGroup<V extends { readonly detail: string }>(violation: V, group: GroupId): V {
-    if (this.manager === null) return violation;
+  inGroup<V extends { readonly check?: string; readonly detail: string }>(violation: V, group: GroupId): V {
+    if (this.manager === null || violation.check === "serializable") return violation;
     return {
       ...violation,
       detail: `${group === this.manager ? "manager" : `partition ${group}`}: ${violation.detail}`,

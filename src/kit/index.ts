@@ -60,6 +60,7 @@ export {
   type SnapshotMessage,
   type SnapshotOptions,
 } from "./snapshot-transfer.ts";
+export { drawRanges, keyInRange, rangeSplits } from "./range-keys.ts";
 export { SendWindow } from "./send-window.ts";
 export { Watermark } from "./watermark.ts";
 

@@ -8,12 +8,13 @@ import type { RoutingHint, Note } from "../core/protocol.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import { drawKinds, type DrawKind } from "../core/workload.ts";
 import { Latencies, merged, recordedKinds, type LatencyKind, type RecordedKind } from "./latency.ts";
+import { noTransactions, type TransactionCounts, type TransactionEvent } from "./transactions.ts";
 
 /** Reads that asked for a path outside the log, by the path that they took. Replicas count them. */
 type ReadCounts = Record<ReadKind, number>;
 
 /** The counters of one run, over its measured window. */
-export interface Counts extends ReadCounts {
+export interface Counts extends ReadCounts, TransactionCounts {
   /** The requests that were answered, and how many of them used a key that clients share. */
   completed: number;
   shared: number;
@@ -59,6 +60,8 @@ export class Recorder {
     lease: 0,
     quorum: 0,
     local: 0,
+    snapshot: 0,
+    ...noTransactions,
     fast: 0,
     slow: 0,
     fastRequests: 0,
@@ -166,6 +169,10 @@ export class Recorder {
     if (!this.#open) return;
     this.counts.arrived++;
     (this.#latencies.late[site] ??= new Latencies()).add(late);
+  }
+
+  counted(event: TransactionEvent): void {
+    if (this.#open) this.counts[event]++;
   }
 
   dropped(): void {

@@ -1,5 +1,6 @@
 /** The options of the harness itself that `--set` can change. */
 import { arrivalKinds, type ArrivalKind } from "../client/arrivals.ts";
+import { defaultTransactions } from "../client/transactions/settings.ts";
 import { millisecond } from "../core/ids.ts";
 import {
   flag,
@@ -29,6 +30,11 @@ export interface HarnessOptions {
   readonly cores: number;
   /** This is absent in the sweeps of earlier versions, which were tuned. */
   readonly tuning?: boolean;
+  /** These four are absent in the sweeps of earlier versions. The times are in ms; see `TransactionSettings`. */
+  readonly transactions?: boolean;
+  readonly epsilon?: number;
+  readonly staleness?: number;
+  readonly versions?: number;
 }
 
 /** Declares a time in ms that may have a fraction. Users type it with a unit, or as a number of ms. */
@@ -69,4 +75,12 @@ export const harnessOptions: Options<Required<HarnessOptions>> = {
     "sim, with --costs: cores that replicas, clients and checker share; 0: each replica has one of its own, clients are free",
   ),
   tuning: flag(true, "live runs: nodes get V8 options and a scheduling policy that suit them; off uses the defaults"),
+  transactions: flag(false, "use two-phase commit even if a sample of the workload has no transaction across ranges"),
+  epsilon: time(0, 10_000, "clocks are within this of the true time, and each write waits out that uncertainty"),
+  staleness: time(0, 3_600_000, "with --read-by snapshot: reads see the state of this long ago"),
+  versions: time(
+    defaultTransactions.versions / millisecond,
+    3_600_000,
+    "with --read-by snapshot: how long replicas keep an overwritten value",
+  ),
 };

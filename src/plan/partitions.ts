@@ -7,7 +7,7 @@ import { withFiles } from "../plugins/option-files.ts";
 import { maxClients } from "../runtime/client-numbers.ts";
 import type { RunFlags } from "./flags.ts";
 import { wholeNumber, type Plan } from "./plan.ts";
-import { sampledSplits } from "./splits.ts";
+import { rangesOf } from "./splits.ts";
 
 export type PartitionFlags = Pick<RunFlags, "partitions" | "spread" | "manager-replicas">;
 
@@ -25,7 +25,9 @@ export const partitionFlagsOf = (
 };
 
 /** Returns undefined for a plan without partitions. May throw a `UsageError`. */
-export const partitioningOf = async (plan: Plan): Promise<Partitioning | undefined> => {
+export const partitioningOf = async (
+  plan: Plan,
+): Promise<(Partitioning & { readonly areSpanned: boolean }) | undefined> => {
   const { typed, cluster, replicas, topology, openLoop, seed } = plan;
   const running = cluster?.config.partitioning;
   const wanted = running ? { ...running, count: running.splits.length + 1 } : partitionFlagsOf(typed, replicas);
@@ -50,8 +52,8 @@ export const partitioningOf = async (plan: Plan): Promise<Partitioning | undefin
   const workloadOptions = withFiles(workload, plan.workload.options);
   // A run has keys of its own, so even on a running cluster it chooses which of them go to which range.
   const load = { workload, workloadOptions, clients, sites, seed };
-  const splits = sampledSplits(load, count, running && `${flag}, which has ${count} partitions`);
-  return { ...running, splits, spread, managers };
+  const ranges = rangesOf(load, count, running && `${flag}, which has ${count} partitions`);
+  return { ...running, ...ranges, spread, managers };
 };
 
 /** Throws a `UsageError` unless the protocol runs with these options on the manager's replicas. */

@@ -1,4 +1,5 @@
 /** Validates `--read-by` against the kinds of read that each protocol supports. */
+import { capabilitiesOf } from "../core/capabilities.ts";
 import { UsageError } from "../core/errors.ts";
 import { readKinds, type ReadKind } from "../core/read-kind.ts";
 import { loadExternal } from "../external/load.ts";
@@ -17,10 +18,11 @@ export const readByOf = async (
   for (const { name, url, external, options } of protocols) {
     const reads: Partial<Record<ReadKind, unknown>> =
       external === null
-        ? ((await loadProtocol(url)).reads ?? {})
+        ? { ...(await loadProtocol(url)).reads, snapshot: capabilitiesOf(await loadProtocol(url)).transactions }
         : { index: true, local: (await loadExternal(url)).localReads };
     const has = reads[kind];
-    if (has === true && external === null) validateOptions(await loadProtocol(url), replicas, options, kind);
+    if (has === true && external === null && kind !== "snapshot")
+      validateOptions(await loadProtocol(url), replicas, options, kind);
     if (has === true) continue;
     const why = typeof has === "string" ? `, because ${has}` : "";
     const allowed = readKinds.filter((each) => each === "log" || reads[each] === true);

@@ -113,6 +113,8 @@ const fitFor = async (
     throw new UsageError(
       "--read-by local: a request asks for that with consistency=sequential; allowed: log, index, lease, quorum",
     );
+  if (flags["read-by"]?.toLowerCase() === "snapshot")
+    throw new UsageError("--read-by snapshot: the service keeps no old versions; allowed: log, index, lease, quorum");
   return readByOf(flags["read-by"] ?? readsBy, [await protocolOf(use)], replicas);
 };
 

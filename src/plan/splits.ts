@@ -11,30 +11,48 @@ const [minSample, perRange] = [20_000, 1000];
 const maxClients = 20_000;
 
 export interface SampledLoad {
-  readonly workload: Pick<Workload, "name" | "create">;
+  readonly workload: Pick<Workload, "name" | "create" | "splits">;
   readonly workloadOptions: object;
   readonly clients: number;
   readonly sites: number;
   readonly seed: number;
 }
 
-/** Returns splits that give each range the same share of the workload's operations. May throw a `UsageError`. */
-export const sampledSplits = (load: SampledLoad, ranges: number, flag = `--partitions ${ranges}`): string[] => {
-  const sample = sampleOf(load, Math.max(minSample, perRange * ranges));
+export interface Ranges {
+  readonly splits: readonly string[];
+  /** This is true if the sample has a transaction with keys in several ranges. */
+  readonly areSpanned: boolean;
+}
+
+/** Returns the workload's own splits, or those that give each range the same share of it. May throw a `UsageError`. */
+export const rangesOf = (load: SampledLoad, ranges: number, flag = `--partitions ${ranges}`): Ranges => {
+  const own = ownSplits(load, ranges, flag);
+  const sample = sampleOf(load, ranges);
+  const splits = own ?? sampledSplits(sample, load.workload.name, ranges, flag);
+  return { splits, areSpanned: sample.some((keys) => new Set(keys.map((key) => rangeOf(splits, key))).size > 1) };
+};
+
+const sampledSplits = (sample: readonly string[][], name: string, ranges: number, flag: string): string[] => {
   const weights = new Map<string, number>();
   for (const [key] of sample) weights.set(key!, (weights.get(key!) ?? 0) + 1);
-  const { name } = load.workload;
   if (weights.size < ranges)
     throw new UsageError(
       `${flag}: the clients of the workload ${name} use ${weights.size} ${weights.size === 1 ? "key" : "keys"} in ${sample.length} operations; allowed: at most as many partitions as keys`,
     );
-  const splits = cut(weights, ranges);
-  const spanning = sample.find((keys) => new Set(keys.map((key) => rangeOf(splits, key))).size > 1);
-  if (spanning !== undefined)
-    throw new UsageError(
-      `${flag}: the workload ${name} has transactions across ranges, such as one on ${[...new Set(spanning)].slice(0, 3).join(", ")}; allowed: operations within one range, and scans`,
-    );
-  return splits;
+  return cut(weights, ranges);
+};
+
+const ownSplits = (
+  { workload, workloadOptions }: SampledLoad,
+  ranges: number,
+  flag: string,
+): readonly string[] | undefined => {
+  const splits = workload.splits?.(ranges, workloadOptions);
+  if (splits === undefined || (splits.length === ranges - 1 && splits.every((key, at) => key > (splits[at - 1] ?? ""))))
+    return splits;
+  throw new UsageError(
+    `${flag}: the workload ${workload.name} returned the splits ${JSON.stringify(splits)}; allowed: ${ranges - 1} keys in ascending order`,
+  );
 };
 
 /** Returns splits for a store whose keys are not known. They divide the lower-case letters evenly. */
@@ -46,13 +64,17 @@ export const evenSplits = (ranges: number): string[] =>
   });
 
 /** Returns the keys of each sampled operation. A scan counts for its first key. */
-const sampleOf = ({ workload, workloadOptions, clients, sites, seed }: SampledLoad, size: number): string[][] => {
+const sampleOf = ({ workload, workloadOptions, clients, sites, seed }: SampledLoad, partitions: number): string[][] => {
+  const size = Math.max(minSample, perRange * partitions);
   const sampled = Math.min(clients, maxClients);
   const sample: string[][] = [];
   for (let index = 0; index < sampled; index++) {
     const client = Math.floor((index * clients) / sampled);
     const random = createRandom(seed, `sample of client ${client}`);
-    const source = workload.create({ client, clients, site: client % sites, sites, random }, workloadOptions);
+    const source = workload.create(
+      { client, clients, site: client % sites, sites, partitions, random },
+      workloadOptions,
+    );
     for (let sequence = 0; sequence < size / sampled; sequence++) {
       const operation = source.next(sequence)?.operation;
       // The run reports an invalid draw.

@@ -29,6 +29,7 @@ import {
   options,
   readPath,
   text,
+  transactionModel,
   truth,
   truthOrReason,
   wholeFromOne,
@@ -158,6 +159,8 @@ export const loadWorkload = async (url: string): Promise<Workload> =>
     summary: text,
     source: text,
     options,
+    model: optional(transactionModel),
+    splits: optional(method),
     prepare: optional(method),
     create: method,
   })) as Workload;

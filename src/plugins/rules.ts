@@ -39,8 +39,12 @@ export const readPath: Rule = {
   allowed: "index, lease or quorum",
   holds: (value) => value === "index" || value === "lease" || value === "quorum",
 };
+export const transactionModel: Rule = {
+  allowed: "list-append or rw-register",
+  holds: (value) => value === "list-append" || value === "rw-register",
+};
 export const kindsOfRead: Rule = {
-  allowed: `an object that says of ${readKinds.slice(1).join(", ")}: true, or in a text why not`,
+  allowed: `an object that says of ${readKinds.slice(1, -1).join(", ")}: true, or in a text why not`,
   holds: (value) =>
     isObject(value) &&
     Object.entries(value).every(

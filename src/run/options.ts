@@ -10,7 +10,7 @@ interface SharedFlags {
   protocol: OneOrMore<string>;
   /** Options of the protocols, the workload and the harness, such as `{ reads: 0.9 }`. */
   set: Readonly<Record<string, Value>>;
-  "read-by": "log" | "index" | "lease" | "quorum" | "local";
+  "read-by": "log" | "index" | "lease" | "quorum" | "local" | "snapshot";
   durability: "none" | "wal" | "fsync";
   transport: "inproc" | "tcp" | "sim";
   /** A built-in name or a file. */

@@ -5,6 +5,8 @@ export class Clock {
   #setAt: Micros = 0;
   #setTo: Micros = 0;
   #rate = 1;
+  /** How far the clock was ahead when the present fault began. It is null without one. */
+  #aheadBeforeFault: Micros | null = null;
 
   get isHealthy(): boolean {
     return this.#rate === 1;
@@ -20,7 +22,18 @@ export class Clock {
     return this.#setAt + Math.ceil((reading - this.#setTo) / this.#rate);
   }
 
+  /** Returns how far faults have put the clock ahead since it was last synchronised, or null if there was none. */
+  faultAt(now: Micros): Micros | null {
+    return this.#aheadBeforeFault === null ? null : this.read(now) - now - this.#aheadBeforeFault;
+  }
+
+  /** Corrects the time of day, which `faultAt` describes. The readings that protocols get cannot go back. */
+  synchronise(): void {
+    this.#aheadBeforeFault = null;
+  }
+
   set(now: Micros, rate: number, jump: Micros): void {
+    this.#aheadBeforeFault ??= this.read(now) - now;
     this.#setTo = this.read(now) + jump;
     this.#setAt = now;
     this.#rate = rate;

@@ -12,6 +12,7 @@ import { targetOf } from "./checked-group.ts";
 import type { Actor } from "./event-queue.ts";
 import { SimulatedClient } from "./simulated-client.ts";
 import type { SimulatedReplica } from "./simulated-replica.ts";
+import { TrueTime } from "./true-time.ts";
 import type { World } from "./world.ts";
 
 export class SimulatedLoad implements Actor, LoadHost {
@@ -22,6 +23,9 @@ export class SimulatedLoad implements Actor, LoadHost {
   readonly #clients: SimulatedClient[] = [];
   /** For each site and node, this is 1 if the site's clients have no connection to the node. */
   readonly #unreachable: readonly Uint8Array[];
+
+  /** It is created when a client first reads its clock. */
+  #trueTime: TrueTime | null = null;
 
   constructor(world: World) {
     const { settings, hooks, recorder, recovery } = world;
@@ -103,6 +107,11 @@ export class SimulatedLoad implements Actor, LoadHost {
 
   get now(): Micros {
     return this.#world.queue.now;
+  }
+
+  clockOf(index: number): Micros {
+    const rank = Math.floor(index / this.#sites.length);
+    return (this.#trueTime ??= new TrueTime(this.#world)).read(this.generator.siteOf(index), rank);
   }
 
   reachable(node: NodeId, index: number): boolean {

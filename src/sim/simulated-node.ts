@@ -172,6 +172,7 @@ export class SimulatedNode implements Actor {
     this.disk.sync = this.#world.settings.sync;
     this.#inbox.heal();
     if (!this.clock.isHealthy) this.setClock(1, 0);
+    this.clock.synchronise();
   }
 
   /** When the node's last fault ends by itself, or Infinity if one lasts until it is healed. */

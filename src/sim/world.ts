@@ -56,6 +56,8 @@ export interface SimulationSettings extends LoadSettings, Pick<Programs, "stateM
   readonly gather?: Micros | undefined;
   /** In these spans of time the clients of a closed loop begin no request. */
   readonly pauses?: readonly (readonly [from: Micros, to: Micros])[] | undefined;
+  /** The time between two synchronisations of a clock; see true-time.ts. */
+  readonly clockSync?: Micros | undefined;
   readonly interruption?: Interruption | undefined;
   readonly scenario: Scenario | null;
   /** The CPU time of a node's work. With null, work takes no time. */

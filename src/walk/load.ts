@@ -109,6 +109,10 @@ export class WalkedLoad implements LoadHost {
     return this.#walk.now;
   }
 
+  clockOf(): Micros {
+    return this.#walk.now;
+  }
+
   reachable(): boolean {
     return true;
   }

@@ -5,19 +5,26 @@ import {
   isGetNext,
   isPutNext,
   isReadOnly,
+  keysOf,
   keysSeen,
   readOperation,
   type Operation,
   type OperationResult,
 } from "../../core/operation.ts";
 import type { Puts } from "../../core/request.ts";
-import type { AccessListener, StateMachine } from "../../engine/machine.ts";
+import { decodeCall, encodeReply, type DecodedCall } from "../../core/transaction-calls.ts";
+import { plainFormat, transactionsFormat, type AccessListener, type StateMachine } from "../../engine/machine.ts";
+import { Participant } from "./participant.ts";
 import { Store } from "./store.ts";
 
 export const createKvMachine = (): StateMachine => new KvMachine();
 
 export class KvMachine implements StateMachine {
   readonly #store = new Store();
+  /** The first call of a transaction creates this, so a load without them does not pay for it. */
+  #participant: Participant | null = null;
+  /** This is true while some key is locked. */
+  #hasLocks = false;
   /** The number of the latest operation's key, or -1 if its keys are in `#lastKeys`. */
   #lastKey = -1;
   #lastKeys: readonly string[] = [];
@@ -25,15 +32,20 @@ export class KvMachine implements StateMachine {
   /** Gets and puts, which most operations are, are applied without being decoded into objects. */
   apply(operation: Reader, listener: AccessListener): OperationResult {
     const isGet = isGetNext(operation);
-    if (!isGet && !isPutNext(operation)) return this.applyDecoded(readOperation(operation), listener);
+    if (this.#hasLocks || (!isGet && !isPutNext(operation)))
+      return this.applyDecoded(readOperation(operation), listener);
     const key = (this.#lastKey = isGet ? this.#store.skipGet(operation) : this.#store.applyPut(operation));
     this.#report(listener, key, isGet, false);
     return isGet ? this.#store.get(key) : done;
   }
 
   applyDecoded(operation: Operation, listener: AccessListener): OperationResult {
-    const result = this.#run(operation);
+    const call = decodeCall(operation);
+    if (call !== null) return this.#applyCall(call, listener);
+    const refusal = this.#refusalOf(operation);
+    const result = refusal ?? this.#run(operation);
     if (operation.type === "scan") listener.scanned();
+    else if (refusal !== null) this.#reportAll(listener, keysOf(operation)!, isReadOnly(operation));
     else if (operation.type !== "txn") this.#report(listener, this.#lastKey, isReadOnly(operation), false);
     else
       for (const [i, key] of this.#lastKeys.entries()) {
@@ -44,8 +56,17 @@ export class KvMachine implements StateMachine {
   }
 
   read(operation: Operation): OperationResult {
-    if (operation.type !== "get") return this.#run(operation);
+    const refusal = this.#refusalOf(operation);
+    if (refusal !== null || operation.type !== "get") return refusal ?? this.#run(operation);
     return this.#store.get((this.#lastKey = this.#store.numberOf(operation.key)));
+  }
+
+  get closedTime(): number {
+    return this.#participant?.versions.closed ?? 0;
+  }
+
+  readAt(operation: Operation, time: number): OperationResult {
+    return encodeReply((this.#participant ?? new Participant(this.#store)).readAt(operation, time));
   }
 
   lastVersions(): readonly number[] {
@@ -54,9 +75,9 @@ export class KvMachine implements StateMachine {
     return this.#lastKeys.map((key) => store.versionOf(store.numberOf(key)));
   }
 
-  /** The fast path does not maintain the index that scans need. */
+  /** The fast path ignores locks, and does not maintain the index that scans need. */
   get acceptsPuts(): boolean {
-    return !this.#store.isOrdered;
+    return !this.#hasLocks && !this.#store.isOrdered;
   }
 
   applyPuts(puts: Puts): void {
@@ -72,16 +93,55 @@ export class KvMachine implements StateMachine {
   }
 
   digest(excludedKey?: string): string {
-    return this.#store.digest(excludedKey);
+    const digest = this.#store.digest(excludedKey);
+    return this.#participant === null ? digest : `${digest}, ${this.#participant.digest()}`;
+  }
+
+  get snapshotFormat(): number {
+    return this.#participant === null ? plainFormat : transactionsFormat;
   }
 
   snapshot(writer: Writer, canonical?: boolean): void {
     this.#store.write(writer, canonical);
+    this.#participant?.write(writer);
   }
 
   /** Snapshots of format 1 do not have the versions of keys. */
   install(reader: Reader, format: number): void {
     this.#store.replace(reader, format > 1);
+    this.#participant = format < transactionsFormat ? null : new Participant(this.#store, reader);
+    this.#hasLocks = this.#participant?.locks.isEmpty === false;
+  }
+
+  /** To the checkers a call writes all its keys, because it changes their locks or their times. */
+  #applyCall({ call, key, operations }: DecodedCall, listener: AccessListener): OperationResult {
+    const participant = (this.#participant ??= new Participant(this.#store));
+    const reply = participant.run(call, operations);
+    const keys = new Set(operations.map((each) => each.key));
+    this.#hasLocks = !participant.locks.isEmpty;
+    this.#forgetKeys();
+    if (call.type === "close") listener.scanned();
+    else this.#reportAll(listener, [...(call.type === "decide" ? keys.add(key) : keys)], false);
+    return encodeReply(reply);
+  }
+
+  /** Returns null unless a lock is in the operation's way. */
+  #refusalOf(operation: Operation): OperationResult | null {
+    if (!this.#hasLocks) return null;
+    const holders = this.#participant!.blocking(operation);
+    if (holders.length === 0) return null;
+    this.#forgetKeys();
+    return encodeReply({ type: "locked", holders });
+  }
+
+  /** The reply shows no value, so it reports no versions. */
+  #forgetKeys(): void {
+    this.#lastKey = -1;
+    this.#lastKeys = [];
+  }
+
+  #reportAll(listener: AccessListener, keys: readonly string[], readOnly: boolean): void {
+    for (const [i, key] of keys.entries()) this.#report(listener, this.#store.numberOf(key), readOnly, i > 0);
   }
 
   #run(operation: Operation): OperationResult {

@@ -43,6 +43,14 @@ export class ServiceMachine implements StateMachine {
     return this.#kv.read(operation);
   }
 
+  get closedTime(): number {
+    return this.#kv.closedTime;
+  }
+
+  readAt(operation: Operation, time: number): OperationResult {
+    return this.#kv.readAt(operation, time);
+  }
+
   lastVersions(): readonly number[] {
     return this.#kv.lastVersions();
   }
@@ -66,6 +74,10 @@ export class ServiceMachine implements StateMachine {
   /** The digest leaves out the service, because its clients keep writing while a run on the same cluster is checked. */
   digest(): string {
     return this.#kv.digest(serviceKey);
+  }
+
+  get snapshotFormat(): number {
+    return this.#kv.snapshotFormat;
   }
 
   snapshot(writer: Writer, canonical?: boolean): void {

@@ -2,11 +2,10 @@
  * Submits operations to the replicas with the same client as a run uses. Each open operation has a session, which tries
  * one replica after another and makes the operation take effect once. Their timers do not keep the process alive.
  */
-import { Client, type ClientHost } from "../../client/client.ts";
+import { Client, noWorkload, type ClientHost } from "../../client/client.ts";
 import { askOrder, Route } from "../../client/route.ts";
 import { Directory, RoutedClient, type View } from "../../client/routed-client.ts";
 import { Session as Numbering, type ReadObserver } from "../../client/session.ts";
-import { InvariantError } from "../../core/assert.ts";
 import { millisecond, second, type Micros, type ReplicaId, type ReplicaSet } from "../../core/ids.ts";
 import type { KeyResult, Operation, OperationResult } from "../../core/operation.ts";
 import type { RangeId } from "../../core/ranges.ts";
@@ -24,12 +23,6 @@ import type { Links } from "./links.ts";
 const attemptTimeout: Micros = second;
 
 const now = (): Micros => Math.round(performance.now() * millisecond);
-
-const noWorkload = {
-  next: (): never => {
-    throw new InvariantError("a session of a gateway has no workload");
-  },
-};
 
 export interface Answered<Result = KeyResult> {
   readonly result: Result;

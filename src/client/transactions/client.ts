@@ -1,0 +1,233 @@
+/**
+ * A client whose operations are strictly serializable transactions, whatever ranges their keys are in. An operation within one
+ * range is one command. One across ranges takes two-phase commit, unless it is a snapshot read.
+ *
+ * Snapshot reads rest on TrueTime (Corbett et al., Spanner, §4.1.2): a transaction's time is not before its beginning, and it
+ * returns only once that time has passed. So the order of times respects real time, as long as clocks keep their promise.
+ */
+import type { Micros } from "../../core/ids.ts";
+import {
+  isReadOnly,
+  type Entry,
+  type KeyOperation,
+  type Operation,
+  type OperationResult,
+  type ScanResult,
+  type TxnResult,
+} from "../../core/operation.ts";
+import { rangeOf, type RangeId } from "../../core/ranges.ts";
+import { encodeCall, type CallReply } from "../../core/transaction-calls.ts";
+import type { Draw, OperationSource } from "../../core/workload.ts";
+import type { Think } from "../think.ts";
+import { Coordinator, type CoordinatorHost, type Done, type Part, type Task } from "./coordinator.ts";
+import { LanedClient, type Seat } from "./lanes.ts";
+import type { TransactionSettings } from "./settings.ts";
+
+export interface TransactionHost extends Pick<CoordinatorHost, "later" | "counted"> {
+  /** Returns what the client's clock shows. */
+  clock(): Micros;
+  /** The workload has found a result wrong. */
+  violated(detail: string): void;
+}
+
+type Outcome = Pick<Done, "time" | "result">;
+type Scan = Operation & { readonly type: "scan" };
+
+const failedCondition: TxnResult = { ok: false, results: [] };
+
+export class TransactionClient extends LanedClient {
+  readonly #settings: TransactionSettings;
+  readonly #load: TransactionHost;
+  readonly #coordinator: Coordinator;
+  readonly #splits: readonly string[];
+  readonly #hasVersions: boolean;
+  /** Holds the workload's latest draw until the client begins it. */
+  readonly #drawn: { draw: Draw | null };
+  /** The latest call of the open operation went to this range. */
+  range: RangeId = 0;
+
+  constructor(
+    seat: Seat,
+    source: OperationSource,
+    think: Think | null,
+    settings: TransactionSettings,
+    load: TransactionHost,
+  ) {
+    const drawn = { draw: null as Draw | null };
+    super(seat, { next: (sequence) => (drawn.draw = source.next(sequence)) }, think);
+    this.#drawn = drawn;
+    this.#settings = settings;
+    this.#load = load;
+    this.#splits = seat.view?.directory.splits ?? [];
+    const hasVersions = (this.#hasVersions = seat.host.readObservers?.[0]?.by === "snapshot");
+    this.#coordinator = new Coordinator(
+      { client: seat.number, timeout: seat.timeout, hasVersions },
+      {
+        ...load,
+        get now() {
+          return seat.host.now;
+        },
+        latest: () => this.#latest,
+      },
+    );
+  }
+
+  protected override begin(operation: Operation): void {
+    const { draw } = this.#drawn;
+    this.#drawn.draw = null;
+    this.isRead = isReadOnly(operation);
+    this.#record(operation);
+    this.#resume(this.#run(operation, draw), []);
+  }
+
+  // --- The steps of an operation. ---
+
+  *#run(operation: Operation, draw: Draw | null): Task<OperationResult> {
+    const began = this.#latest;
+    const parts = operation.type === "scan" ? [] : this.#partsOf(operation);
+    let outcome: Outcome;
+    if (this.isRead && this.#hasVersions) outcome = yield* this.#readSnapshot(operation, parts);
+    else if (operation.type === "scan") outcome = yield* this.#scanEachRange(operation);
+    else if (parts.length === 1) outcome = yield* this.#runInOneRange(operation, parts[0]!);
+    else {
+      const { time, results } = yield* this.#coordinator.commit(parts);
+      outcome = { time, result: results === null ? failedCondition : this.#joined(operation, parts, results) };
+    }
+    const { result } = outcome;
+    // A read waits too, if it has seen a write whose time has not certainly passed. A later read might miss that write.
+    yield* this.#commitWait(this.isRead ? outcome.time : Math.max(outcome.time, began));
+    this.#load.counted(result.ok ? "commits" : "aborts");
+    if (result.ok && parts.length > 1) this.#load.counted("crossGroup");
+    draw?.onResult?.(result);
+    if (draw?.audit !== undefined) {
+      const problem = draw.audit(result);
+      this.#load.counted("audits");
+      if (problem !== null) this.#load.violated(problem);
+    }
+    return result;
+  }
+
+  *#commitWait(time: Micros): Task {
+    while (this.#earliest < time) yield time - this.#earliest;
+  }
+
+  *#runInOneRange(operation: Operation, { range, operations }: Part): Task<Outcome> {
+    if (!this.#hasVersions) return yield* this.#sendOne(range, operation);
+    const call = encodeCall({ type: "write", time: this.#latest }, operations);
+    const { time, result } = yield* this.#sendOne(range, call);
+    if (operation.type === "txn") return { time, result };
+    return { time, result: (result as TxnResult).results[0] ?? { ok: false, value: null } };
+  }
+
+  /** Takes no locks. If a replica has dropped the versions of the read's time, the read begins again with a later one. */
+  *#readSnapshot(operation: Operation, parts: readonly Part[]): Task<Outcome> {
+    for (;;) {
+      const at = this.#latest - this.#settings.staleness;
+      const outcome = yield* operation.type === "scan"
+        ? this.#scanAt(operation, at)
+        : this.#readAt(operation, parts, at);
+      if (outcome !== null) return outcome;
+      this.#load.counted("expiredReads");
+      this.#load.counted("retries");
+    }
+  }
+
+  *#readAt(operation: Operation, parts: readonly Part[], at: Micros): Task<Outcome | null> {
+    const replies = yield* this.#coordinator.send(
+      parts.map(({ range, operations }) => ({
+        range,
+        operation: parts.length === 1 ? operation : { type: "txn", operations },
+        at,
+      })),
+    );
+    if (!replies.every((reply) => reply?.type === "done")) return null;
+    const results = replies.map(({ result }) => result);
+    const time = Math.max(...replies.map((reply) => reply.time));
+    return { time, result: parts.length === 1 ? results[0]! : this.#joined(operation, parts, results) };
+  }
+
+  *#scanAt(scan: Scan, at: Micros): Task<Outcome | null> {
+    const entries: Entry[] = [];
+    let time = 0;
+    for (let rest: Scan | null = scan; rest !== null;) {
+      const [reply] = yield* this.#coordinator.send([{ range: rangeOf(this.#splits, rest.key), operation: rest, at }]);
+      if (reply?.type !== "done") return null;
+      time = Math.max(time, reply.time);
+      for (const entry of (reply.result as ScanResult).entries) entries.push(entry);
+      rest = this.#restOf(rest, reply.result);
+    }
+    return { time, result: { ok: true, entries } };
+  }
+
+  /** Without a snapshot each range is read at a moment of its own, so the history has an operation for each. */
+  *#scanEachRange(scan: Scan): Task<Outcome> {
+    for (let part = scan; ;) {
+      const outcome = yield* this.#sendOne(rangeOf(this.#splits, part.key), part);
+      const rest = this.#restOf(part, outcome.result);
+      if (rest === null) return outcome;
+      this.host.completedPart?.(this.open!, outcome.result, this.index);
+      this.#record((part = rest));
+    }
+  }
+
+  *#sendOne(range: RangeId, operation: Operation): Task<Outcome> {
+    return (yield* this.#coordinator.send([{ range, operation }]))[0] as Done;
+  }
+
+  // --- Helpers. ---
+
+  #resume(task: Task<OperationResult>, replies: readonly CallReply[]): void {
+    const step = task.next(replies);
+    if (step.done === true) {
+      const open = this.open!;
+      this.open = null;
+      return this.finish(open, step.value, this.seat.host.now);
+    }
+    const calls = step.value;
+    if (typeof calls === "number") return this.setAlarm(calls, () => this.#resume(task, []));
+    const collected: CallReply[] = [];
+    let open = calls.length;
+    for (const [index, call] of calls.entries()) {
+      this.range = call.range;
+      this.call(call, (reply) => {
+        collected[index] = reply;
+        if (--open === 0) this.#resume(task, collected);
+      });
+    }
+  }
+
+  /** The lanes send the requests. This one only stands for the operation. */
+  #record(operation: Operation): void {
+    this.open = { client: this.seat.number, sequence: this.requests, operation };
+    this.host.began?.(operation, this.index);
+  }
+
+  get #earliest(): Micros {
+    return this.#load.clock() - this.#settings.epsilon;
+  }
+
+  get #latest(): Micros {
+    return this.#load.clock() + this.#settings.epsilon;
+  }
+
+  /** The part of the first key comes first, and its range coordinates. */
+  #partsOf(operation: Exclude<Operation, Scan>): Part[] {
+    const all: readonly KeyOperation[] = operation.type === "txn" ? operation.operations : [operation];
+    const byRange = Map.groupBy(all, ({ key }) => rangeOf(this.#splits, key));
+    return Array.from(byRange, ([range, operations]) => ({ range, operations }));
+  }
+
+  /** Puts the results of the parts into the order of the transaction's operations. */
+  #joined(operation: Operation, parts: readonly Part[], results: readonly OperationResult[]): TxnResult {
+    const left = new Map(parts.map(({ range }, index) => [range, (results[index] as TxnResult).results.values()]));
+    const { operations } = operation as Operation & { type: "txn" };
+    return { ok: true, results: operations.map(({ key }) => left.get(rangeOf(this.#splits, key))!.next().value!) };
+  }
+
+  /** A scan that has not reached its limit continues in the next range. */
+  #restOf(scan: Scan, result: OperationResult): Scan | null {
+    const key = this.#splits[rangeOf(this.#splits, scan.key)];
+    const limit = scan.limit - (result as ScanResult).entries.length;
+    return key !== undefined && limit > 0 ? { type: "scan", key, limit } : null;
+  }
+}
