@@ -1,4 +1,7 @@
-import type { Micros } from "../../core/ids.ts";
+import { second, type Micros } from "../../core/ids.ts";
+
+/** Sweeps are one timeout apart, so without this bound the samples of a long outage would delay catching up after it. */
+const maxRoundTrip: Micros = 4 * second;
 
 /**
  * The adaptive timeout after which a request is resent: `retry`, or twice the longest recent round trip if that is
@@ -21,7 +24,7 @@ export class RepeatTimeout {
 
   /** A sample at most doubles the timeout, because it may include a pause of either replica. */
   observe(roundTrip: Micros): void {
-    if (roundTrip > this.#longest) this.#longest = Math.min(roundTrip, this.#value);
+    if (roundTrip > this.#longest) this.#longest = Math.min(roundTrip, this.#value, maxRoundTrip);
   }
 
   update(): void {
