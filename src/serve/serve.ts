@@ -96,6 +96,7 @@ export const serve = async (plan: ServicePlan, hooks: ServiceHooks, signal: Abor
     const url = await server.listen();
     await started(plan, links, nodes, hooks, signal);
     changes.follow();
+    store.sweep(signal);
     if (signal.aborted) return;
     hooks.ready(url);
     await new Promise((resolve) => signal.addEventListener("abort", resolve));

@@ -16,8 +16,8 @@ const mutant = (id: string, what: string, caughtBy: Mutant["caughtBy"], edit: Mu
 export const service: readonly Mutant[] = [
   mutant("SV-1", "a snapshot of the service omits the idempotency cache", ["converged", "exactlyOnce"], {
     file: state,
-    find: "cached: this.#cache.all });\n  }\n\n  /** Replaces",
-    replace: "cached: [] });\n  }\n\n  /** Replaces",
+    find: "cached: this.#cache.all });",
+    replace: "cached: [] });",
   }),
   mutant("SV-2", "a snapshot of the service omits the change feed", ["converged"], {
     file: state,

@@ -10,6 +10,7 @@ import { askDescribed } from "./described.ts";
 const folder = mkdtempSync(join(tmpdir(), "paxbench-serve-"));
 let service;
 const ask = (...request) => askDescribed(service, ...request);
+const add = (key) => ({ op: "increment", key });
 
 beforeAll(async () => {
   const small = ["--replicas", "1", "--spares", "0", "--durability", "wal", "--data", "data"];
@@ -34,11 +35,23 @@ test.each([
   expect([json.entries.map(({ value }) => value).join(""), json.next]).toEqual([keys.toUpperCase(), next]);
 });
 
-test("an atomic request across ranges is refused, and has no effect", async () => {
-  const put = { op: "put", key: "a", value: "new" };
-  for (const body of [{ do: [put, { ...put, key: "s" }] }, { if: [{ key: "s", value: "S" }], do: [put] }])
-    expect(await ask("POST", "/v1/txn", body)).toMatchObject({ status: 400, json: { severalRanges: true } });
-  expect((await ask("GET", "/v1/kv/a")).json.value).toBe("A");
+test("a transaction across ranges takes effect once, or not at all", async () => {
+  const txn = (body, headers) => ask("POST", "/v1/txn", body, headers);
+  const both = { if: [{ key: "j", value: "J" }], do: [add("x"), add("c"), add("x")] };
+  const first = await txn(both, { "Idempotency-Key": "both" });
+  expect(first.json.results.map(({ value, revision }) => `${value}@${revision}`)).toEqual(["1@2", "1@3", "2@3"]);
+  expect([first.json.revision, first.headers.get("Paxbench-Cursor").replaceAll(/\.\d+/g, "")]).toEqual([
+    8,
+    "0:3_1:2_2:3",
+  ]);
+  const again = await txn(both, { "Idempotency-Key": "both" });
+  expect([again.json, again.headers.get("Idempotent-Replayed")]).toEqual([first.json, "true"]);
+  expect((await txn({ do: both.do }, { "Idempotency-Key": "both" })).status).toBe(422);
+  const unmet = await txn({ ...both, if: [{ key: "s", value: null }] });
+  expect(unmet).toMatchObject({ status: 412, json: { found: { key: "s", value: "S" } } });
+  expect((await txn({ do: [add("c"), add("s")] })).status).toBe(409);
+  expect((await ask("POST", "/v1/txn?replica=7", both)).status).toBe(400);
+  expect((await ask("GET", "/v1/kv?key=c&key=x")).json.entries.map(({ value }) => value)).toEqual(["1", "2"]);
 });
 
 test("a watch continues after a page or an event, and refuses a cursor that says too little", async () => {

@@ -141,7 +141,7 @@ export class Coordinator {
 }
 
 /** Aborts the attempts unless they have committed, and applies their decisions to the keys that they hold. */
-function* removeLocks(holders: readonly (Holder & { readonly range: RangeId })[]): Task {
+export function* removeLocks(holders: readonly (Holder & { readonly range: RangeId })[]): Task {
   const decisions = yield holders.map(({ ticket }) => ({
     range: ticket.coordinator,
     operation: encodeCall({ type: "decide", ...ticket, commit: null, forget: [] }, []),

@@ -113,9 +113,14 @@ export class KvMachine implements StateMachine {
     this.#hasLocks = this.#participant?.locks.isEmpty === false;
   }
 
+  /** From now on, snapshots have the format of transactions. */
+  joinTransactions(): Participant {
+    return (this.#participant ??= new Participant(this.#store));
+  }
+
   /** To the checkers a call writes all its keys, because it changes their locks or their times. */
   #applyCall({ call, key, operations }: DecodedCall, listener: AccessListener): OperationResult {
-    const participant = (this.#participant ??= new Participant(this.#store));
+    const participant = this.joinTransactions();
     const reply = participant.run(call, operations);
     const keys = new Set(operations.map((each) => each.key));
     this.#hasLocks = !participant.locks.isEmpty;

@@ -143,26 +143,42 @@ export const answer = union({
 });
 export type Answer = Infer<typeof answer>;
 
-/** Appends the store's identity unless it is 0, so the bytes of a store without one are those of earlier versions. */
-const withStore = <T extends object>(codec: Codec<T>): Codec<T & { readonly store: number }> => ({
+/**
+ * The result of the swap that carries a call. It ends with the store's identity unless that is 0, so the bytes of a store
+ * without one are those of earlier versions.
+ */
+export const reply: Codec<Answer & { readonly store: number }> = {
   write(writer, value) {
-    codec.write(writer, value);
+    answer.write(writer, value);
     if (value.store !== 0) writer.uint(value.store);
   },
-  read: (reader) => ({ ...codec.read(reader), store: reader.done ? 0 : reader.uint() }),
-  sample: (random) => ({ ...codec.sample(random), store: uint.sample(random) }),
-});
-
-/** The result of the swap that carries a call. */
-export const reply = withStore(answer);
+  read: (reader) => ({ ...answer.read(reader), store: reader.done ? 0 : reader.uint() }),
+  sample: (random) => ({ ...answer.sample(random), store: uint.sample(random) }),
+};
 export type Reply = Infer<typeof reply>;
 
-const storedCursor = withStore(struct({ revision: uint }));
+/** A prepare takes no revision, so a read also needs the number of phases (phases.ts) to tell whether a replica lags. */
+export type Latest = Cursor & { readonly phases?: number };
+
+/** Zeros at the end are left out, so a store without identity or transactions has the bytes of earlier versions. */
+const storedLatest: Codec<Latest> = {
+  write(writer, { revision, store, phases = 0 }) {
+    writer.uint(revision);
+    if (store !== 0 || phases !== 0) writer.uint(store);
+    if (phases !== 0) writer.uint(phases);
+  },
+  read: (reader) => ({
+    revision: reader.uint(),
+    store: reader.done ? 0 : reader.uint(),
+    ...(!reader.done && { phases: reader.uint() }),
+  }),
+  sample: (random) => cursor.sample(random),
+};
 
 /** The reserved key holds the store's latest cursor. It is absent before the first call. */
-export const encodeLatest = (latest: Cursor): Uint8Array => encode(storedCursor, latest);
-export const decodeLatest = (value: Uint8Array | null): Cursor =>
-  value === null ? { revision: 0, store: 0 } : decode(storedCursor, value);
+export const encodeLatest = (latest: Latest): Uint8Array => encode(storedLatest, latest);
+export const decodeLatest = (value: Uint8Array | null): Latest =>
+  value === null ? { revision: 0, store: 0 } : decode(storedLatest, value);
 
 /** Each change has a revision of its own. The first is 1. */
 export const change = union({

@@ -20,7 +20,7 @@ import { ServiceState } from "./state.ts";
 export const createServiceMachine = (): StateMachine => new ServiceMachine();
 
 /** Returns the part of a service machine that answers the queries of gateways. */
-export const serviceOf = (machine: StateMachine): Pick<ServiceState, "revision" | "find"> => {
+export const serviceOf = (machine: StateMachine): Pick<ServiceState, "revision" | "phases" | "find"> => {
   invariant(machine instanceof ServiceMachine, "gateways query only replicas that have the service machine");
   return machine.extension;
 };
@@ -33,10 +33,11 @@ export class ServiceMachine implements StateMachine {
     if (!isSwapNext(encoded)) return this.#kv.apply(encoded, listener);
     const operation = readOperation(encoded);
     if (operation.type !== "swap" || operation.key !== serviceKey) return this.#kv.applyDecoded(operation, listener);
-    const answer = this.extension.execute(operation.value);
+    const result = this.extension.apply(operation.value);
+    if (this.extension.phases > 0) this.#kv.joinTransactions();
     // The reserved key holds the latest cursor, so a gateway can learn it with an ordinary `get`.
     this.#kv.applyDecoded({ type: "put", key: serviceKey, value: encodeLatest(this.extension) }, listener);
-    return { ok: true, value: answer };
+    return result;
   }
 
   read(operation: Operation): OperationResult {
@@ -88,5 +89,6 @@ export class ServiceMachine implements StateMachine {
     this.#kv.install(reader, format);
     const { value } = this.#kv.read({ type: "get", key: serviceKey }) as KeyResult;
     this.extension.store = decodeLatest(value).store;
+    this.extension.phases = decodeLatest(value).phases ?? 0;
   }
 }

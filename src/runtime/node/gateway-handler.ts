@@ -23,6 +23,8 @@ export interface Question {
   readonly range?: RangeId;
   /** The query is answered once the replica has this revision. */
   readonly atLeast: number;
+  /** It also waits for this many phases of transactions. See `Latest`. */
+  readonly phases?: number;
   /**
    * This is true if the query is all that a client's request needs from the replica, so that it counts as a request.
    */
@@ -126,9 +128,9 @@ export class GatewayHandler {
    */
   endTurn(): void {
     const { now } = this.#runtime;
-    this.#waiting = this.#waiting.filter(({ gateway, id, query, range = 0, atLeast, counts, since }) => {
+    this.#waiting = this.#waiting.filter(({ gateway, id, query, range = 0, atLeast, phases = 0, counts, since }) => {
       const service = this.#serviceOf(range);
-      const isReady = service !== undefined && service.revision >= atLeast;
+      const isReady = service !== undefined && service.revision >= atLeast && service.phases >= phases;
       if (!isReady && service !== undefined && now - since < queryTimeout) return true;
       // Answers may be long, so a gateway that does not read them gets none and asks another replica.
       const found = isReady && this.#runtime.frames(gateway).length < maxUnsent ? service.find(query) : null;

@@ -5,16 +5,19 @@
 import { EventEmitter } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { hasReplica, membersOf, type ReplicaId, type ReplicaSet } from "../../core/ids.ts";
+import type { Operation } from "../../core/operation.ts";
 import { mebibyte } from "../../core/option.ts";
 import type { RangeId } from "../../core/ranges.ts";
 import { decode, encode } from "../../core/codec.ts";
+import { decodeReply, type CallReply } from "../../core/transaction-calls.ts";
 import type { NodeId } from "../../group/spec.ts";
 import { call, decodeLatest, isForeign, reply, serviceKey, serviceLimits } from "../../machines/service/calls.ts";
-import type { Call, Cursor, Reply } from "../../machines/service/calls.ts";
+import type { Call, Cursor, Latest, Reply } from "../../machines/service/calls.ts";
 import type { Found, Query } from "../../machines/service/state.ts";
 import type { Question } from "../../runtime/node/gateway-handler.ts";
 import { Refusal } from "../refusal.ts";
 import { Budget } from "./budget.ts";
+import { outcomeUnknown, valueIn } from "./coordinator.ts";
 import { otherStore, randomIdentity, unknownRevision } from "./cursor.ts";
 import type { Links } from "./links.ts";
 import type { Questions } from "./questions.ts";
@@ -107,13 +110,17 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
     return this.#seen;
   }
 
-  /** Throws a `Refusal`. */
-  call(asked: Call, replica?: ReplicaId): Promise<At<Reply>> {
-    return this.#admitted(async (deadline) => {
+  /** Each call draws again, because this gateway may outlive the store. See `Call.store`. */
+  proposeIdentity(): number {
+    return this.#settings.identifiesStore ? randomIdentity() : 0;
+  }
+
+  /** Returns null if a transaction has locked one of the call's keys. Throws a `Refusal`. */
+  call(asked: Call, replica?: ReplicaId): Promise<At<Reply> | null> {
+    return this.admitted(async (deadline) => {
       const home = this.#home(replica);
       const before = this.#seen;
-      // Each call draws again, because this gateway may outlive the store.
-      const store = this.#settings.identifiesStore ? randomIdentity() : 0;
+      const store = this.proposeIdentity();
       const operation = { type: "swap", key: serviceKey, value: encode(call, { ...asked, store }) } as const;
       const answered = await this.#answers.spend(longestAnswerTo(asked), () => {
         if (performance.now() >= deadline)
@@ -123,14 +130,8 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
           );
         return this.#sessions.submit(operation, home, deadline, this.#range);
       });
-      if (answered === null) {
-        const advice =
-          asked.idempotency === null ? "with an Idempotency-Key it is safe to repeat" : "repeat it as it is";
-        throw new Refusal(
-          "outcome-unknown",
-          `${this.#noQuorum(this.#settings.timeout)}; the request may take effect or not: ${advice}`,
-        );
-      }
+      if (answered === null) throw outcomeUnknown(this.noQuorum(this.#settings.timeout), asked.idempotency !== null);
+      if (!answered.result.ok) return null;
       const outcome = decode(reply, answered.result.value!);
       // A replayed answer has the revision of its first execution, which may be old.
       if ("revision" in outcome && outcome.repeated) this.#observe(outcome);
@@ -139,9 +140,22 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
     });
   }
 
-  /** Throws a `Refusal`. */
+  /** Sends a phase of a transaction whose part in this range is `part`. Returns null if there is no reply by `deadline`. */
+  async submit(phase: Operation, deadline: number, part?: Call, replica?: ReplicaId): Promise<At<CallReply> | null> {
+    const answered = await this.#answers.spend(part === undefined ? 0 : longestAnswerTo(part), async () =>
+      performance.now() < deadline ? this.#sessions.submit(phase, this.#home(replica), deadline, this.#range) : null,
+    );
+    if (answered === null) return null;
+    const found = decodeReply(answered.result);
+    const value = valueIn(found);
+    const outcome = value && decode(reply, value);
+    if (outcome !== null && "revision" in outcome) this.#observe(outcome);
+    return { ...found, replica: answered.replica };
+  }
+
+  /** The result may lack the writes of its `attempts`. Throws a `Refusal`. */
   read(query: Query, { consistency, after, replica }: ReadOptions): Promise<At<Found>> {
-    return this.#admitted(async (deadline) => {
+    return this.admitted(async (deadline) => {
       const home = this.#home(replica);
       const latest = await (consistency === "linearizable"
         ? this.#requireLatest(home, this.#settings.timeout, "try again later, or read with consistency=sequential")
@@ -150,7 +164,8 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
       // Without a quorum, the gateway goes by the store that it has seen.
       if (after !== undefined && this.#seen.revision > 0 && isForeign(after, this.#seen.store)) throw otherStore(after);
       const atLeast = Math.max(after?.revision ?? 0, this.#seen.revision);
-      const found = await this.ask({ query, atLeast, counts: latest === null }, latest?.replica ?? home, deadline);
+      const question = { query, atLeast, phases: latest?.phases ?? 0, counts: latest === null };
+      const found = await this.ask(question, latest?.replica ?? home, deadline);
       if (found === null) {
         const shown = atLeast === after?.revision ? "the request names in after" : "this gateway has already seen";
         const reason =
@@ -164,7 +179,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
 
   /** Reads the latest cursor linearizably. Throws a `Refusal`. */
   latest(timeout = this.#settings.timeout): Promise<Cursor> {
-    return this.#admitted(() => this.#requireLatest(this.#home(), timeout, "try again later"));
+    return this.admitted(() => this.#requireLatest(this.#home(), timeout, "try again later"));
   }
 
   /**
@@ -225,21 +240,21 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
   }
 
   /** Returns null if a sequential read goes on without a quorum. Throws a `Refusal`. */
-  async #latestIfNeeded(home: ReplicaId, after: Cursor | undefined): Promise<At<Cursor> | null> {
+  async #latestIfNeeded(home: ReplicaId, after: Cursor | undefined): Promise<At<Latest> | null> {
     const { timeout } = this.#settings;
     if (after === undefined) return this.#isConfirmed ? null : this.#requireLatest(home, timeout, neverConfirmed);
     const isKnown = this.#isConfirmed && after.revision <= this.#seen.revision && !isForeign(after, this.#seen.store);
     return isKnown ? null : this.#readLatest(home, Math.min(timeout, quorumWait));
   }
 
-  async #requireLatest(home: ReplicaId, timeout: number, advice: string): Promise<At<Cursor>> {
+  async #requireLatest(home: ReplicaId, timeout: number, advice: string): Promise<At<Latest>> {
     const latest = await this.#readLatest(home, timeout);
-    if (latest === null) throw new Refusal("unavailable", `${this.#noQuorum(timeout)}; ${advice}`);
+    if (latest === null) throw new Refusal("unavailable", `${this.noQuorum(timeout)}; ${advice}`);
     return latest;
   }
 
   /** Returns null if no quorum has replied within `timeout` ms. */
-  async #readLatest(home: ReplicaId, timeout: number): Promise<At<Cursor> | null> {
+  async #readLatest(home: ReplicaId, timeout: number): Promise<At<Latest> | null> {
     const before = this.#seen;
     const deadline = performance.now() + timeout;
     const answered = await this.#sessions.submit({ type: "get", key: serviceKey }, home, deadline, this.#range);
@@ -255,7 +270,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
     return layout.manager === null ? "" : `range ${this.#range}, in partition ${this.#sessions.ownerOf(this.#range)}: `;
   }
 
-  #noQuorum(timeout: number): string {
+  noQuorum(timeout: number): string {
     const lacksMap = this.#links.layout.manager !== null && this.#sessions.map === null;
     const who = lacksMap ? "no replica of the manager" : `${this.#where}no quorum of replicas`;
     return `${who} has answered within ${timeout / 1000} s`;
@@ -272,7 +287,8 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
     return membersOf(members).filter((member) => !hasReplica(this.#settings.witnesses, member));
   }
 
-  async #admitted<T>(work: (deadline: number) => Promise<T>): Promise<T> {
+  /** Counts the work as a request in progress. Throws a `Refusal`. */
+  async admitted<T>(work: (deadline: number) => Promise<T>): Promise<T> {
     if (this.#open >= maxOpen)
       throw new Refusal(
         "unavailable",
@@ -286,9 +302,14 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
     }
   }
 
-  #home(named?: ReplicaId): ReplicaId {
+  /** Throws a `Refusal`. */
+  requireReplica(named?: ReplicaId): void {
     if (named !== undefined && named >= this.replicas)
       throw new Refusal("bad-request", `replica: there is no ${named}; allowed: ${this.#dataMembers.join(", ")}`);
+  }
+
+  #home(named?: ReplicaId): ReplicaId {
+    this.requireReplica(named);
     if (named !== undefined) return named;
     const homes = this.#homes;
     return homes[this.#turn++ % homes.length]!;

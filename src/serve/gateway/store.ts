@@ -1,21 +1,21 @@
 /**
  * The whole key space, as the HTTP routes and `paxbench client` see it. Each range has its own revisions, change feed and
- * idempotency cache, which move with it. This routes each request to its range, and joins the parts of reads that span several.
+ * idempotency cache, which move with it. This routes each request to its range, and joins the parts of those that span several.
  */
 import { capabilitiesOf } from "../../core/capabilities.ts";
 import type { ReplicaId } from "../../core/ids.ts";
 import type { Protocol } from "../../core/protocol.ts";
 import { rangeOf, type RangeId } from "../../core/ranges.ts";
 import type { ReadKind } from "../../core/read-kind.ts";
-import { excerpt } from "../../core/spelling.ts";
-import type { Call, Cursor, Entry, Reply } from "../../machines/service/calls.ts";
-import { asManyAsFit, type Found, type Query } from "../../machines/service/state.ts";
-import { Refusal } from "../refusal.ts";
+import type { Call, Cursor, Entry } from "../../machines/service/calls.ts";
+import { asManyAsFit, type Found, type KeyQuery } from "../../machines/service/state.ts";
 import { cursorsFor, cursorText, positionText, type Position } from "./cursor.ts";
 import { Gateway, type At, type GatewaySettings, type ReadOptions } from "./gateway.ts";
 import type { Links } from "./links.ts";
+import { outcomeOf, SplitCall, type Outcome } from "./parts.ts";
 import { Questions } from "./questions.ts";
 import { Sessions } from "./sessions.ts";
+import { Transactions } from "./transactions.ts";
 
 export interface StoreOptions extends Partial<Pick<GatewaySettings, "homes" | "identifiesStore">> {
   readonly protocol: Protocol;
@@ -23,8 +23,6 @@ export interface StoreOptions extends Partial<Pick<GatewaySettings, "homes" | "i
   readonly timeout: number;
   readonly readBy?: ReadKind;
 }
-
-export type KeyQuery = Exclude<Query, { type: "changes" }>;
 
 /** Without partitions, and for a request within one range, `after` may be a plain cursor. */
 export type StoreReadOptions = Omit<ReadOptions, "after"> & { readonly after?: Cursor | Position | undefined };
@@ -42,6 +40,8 @@ export class Store {
   readonly ranges: readonly Gateway[];
   readonly sessions: Sessions;
   readonly #splits: readonly string[];
+  readonly #transactions: Transactions;
+  readonly #timeout: number;
 
   constructor(links: Links, { protocol, timeout, readBy = "log", homes = [], identifiesStore = true }: StoreOptions) {
     const { config, layout } = links;
@@ -51,6 +51,8 @@ export class Store {
     const settings = { witnesses, homes, timeout, identifiesStore };
     this.ranges = Array.from({ length: layout.ranges }, (_, range) => new Gateway(range, transport, settings));
     this.#splits = config.partitioning?.splits ?? [];
+    this.#transactions = new Transactions(this.ranges, timeout);
+    this.#timeout = timeout;
     links.on("linked", (_, up) => {
       if (up) for (const gateway of this.ranges) void gateway.recheck();
     });
@@ -72,18 +74,22 @@ export class Store {
     return this.ranges.length === 1 ? cursorText(position.get(0)!) : positionText(position);
   }
 
-  /** All keys of the call must lie in one range. Throws a `Refusal`. */
-  async call(asked: Call, replica?: ReplicaId): Promise<At<Reply> & { readonly range: RangeId }> {
+  /** Finishes the transactions that gateways have abandoned, until `signal` aborts. */
+  sweep(signal: AbortSignal): void {
+    if (this.ranges.length > 1) for (const range of this.ranges.keys()) void this.#transactions.sweep(range, signal);
+  }
+
+  /** A call within one range is a single command, unless it meets a lock. Throws a `Refusal`. */
+  async call(asked: Call, replica?: ReplicaId): Promise<At<Outcome>> {
+    const deadline = performance.now() + this.#timeout;
     const keys = [...asked.conditions, ...asked.steps].map(({ key }) => key);
     const range = this.rangeOf(keys[0] ?? "");
-    const other = keys.find((key) => this.rangeOf(key) !== range);
-    if (other !== undefined)
-      throw new Refusal(
-        "bad-request",
-        `${excerpt(keys[0]!)} is in range ${range} and ${excerpt(other)} in range ${this.rangeOf(other)}, and nothing has changed; allowed in one atomic request: keys of one range`,
-        { severalRanges: true },
-      );
-    return { ...(await this.ranges[range]!.call(asked, replica)), range };
+    if (keys.every((key) => this.rangeOf(key) === range)) {
+      const reply = await this.ranges[range]!.call(asked, replica);
+      if (reply !== null) return { ...outcomeOf(range, reply), replica: reply.replica };
+    }
+    const identify = (each: RangeId): number => this.ranges[each]!.proposeIdentity();
+    return this.#transactions.commit(new SplitCall(asked, (key) => this.rangeOf(key), identify), deadline, replica);
   }
 
   /** Reads each range at a moment of its own. Throws a `Refusal`. */
@@ -95,8 +101,12 @@ export class Store {
         : this.rangesOf(query.prefix, query.from, query.to);
     const after = cursorsFor(options.after, ranges, this.ranges.length);
     const parts = new Map<RangeId, At<Found>>();
-    const readPart = async (range: RangeId, part: Query): Promise<Found> => {
-      const found = await this.ranges[range]!.read(part, { ...options, after: after.get(range) });
+    const readPart = async (range: RangeId, part: KeyQuery): Promise<Found> => {
+      const deadline = performance.now() + this.#timeout;
+      const read = (): Promise<At<Found>> => this.ranges[range]!.read(part, { ...options, after: after.get(range) });
+      let found = await read();
+      if (found.attempts !== undefined && options.consistency === "linearizable")
+        found = await this.#transactions.read(range, part, deadline, read);
       parts.set(range, found);
       return found;
     };

@@ -73,7 +73,7 @@ export const submit = async (
   const idempotency = key === undefined ? null : { key, digest: digestOf(conditions, steps) };
   const answer = await store.call({ idempotency, conditions, steps }, first);
   c.header("Paxbench-Replica", String(answer.replica));
-  if ("revision" in answer) setCursorHeaders(c, store, new Map([[answer.range, answer]]));
+  if ("revision" in answer) setCursorHeaders(c, store, answer.position);
   if ("repeated" in answer && answer.repeated) c.header("Idempotent-Replayed", "true");
   if (answer.type === "unmet") {
     bodyBudget.take(c, bytesIn([answer.found]));

@@ -38,10 +38,7 @@ const forgotten = revision.optional().describe("The changes up to this revision 
 /** The meaning of each error, its additional fields and its headers. */
 const errors: Record<Reason, readonly [meaning: string, fields?: z.ZodRawShape, headers?: readonly ResponseHeader[]]> =
   {
-    "bad-request": [
-      "The request is malformed, or would have to be atomic across ranges.",
-      { severalRanges: z.literal(true).optional().describe("The keys lie in several ranges.") },
-    ],
+    "bad-request": ["The request is malformed."],
     unauthorized: ["The token is missing or unknown.", {}, ["WWW-Authenticate"]],
     forbidden: ["The token's role, the Origin or the Host is not allowed."],
     "not-found": ["The key is absent.", {}, cursorHeaders],
@@ -52,7 +49,10 @@ const errors: Record<Reason, readonly [meaning: string, fields?: z.ZodRawShape, 
       { forceable: z.literal(true).optional().describe("The same request succeeds with force=true.") },
       ["Paxbench-Replica"],
     ],
-    gone: ["The client cannot continue from its cursor, and must read the keys again.", { forgotten, otherStore }],
+    gone: [
+      "The changes after a cursor, or the reply to a repeated request, are no longer kept. Read the keys again.",
+      { forgotten, otherStore },
+    ],
     "condition-failed": [
       "A condition does not hold, and nothing has changed.",
       { found: entry.optional().describe("After a write, this is the key's current state."), otherStore },

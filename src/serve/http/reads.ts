@@ -2,8 +2,9 @@
 import { z } from "zod";
 import { excerpt } from "../../core/spelling.ts";
 import { serviceLimits } from "../../machines/service/calls.ts";
+import type { KeyQuery } from "../../machines/service/state.ts";
 import { revisionOf } from "../gateway/cursor.ts";
-import type { KeyQuery, Page, Store, StoreReadOptions } from "../gateway/store.ts";
+import type { Page, Store, StoreReadOptions } from "../gateway/store.ts";
 import { Refusal } from "../refusal.ts";
 import type { Context } from "./api.ts";
 import { bytesIn } from "./body-budget.ts";

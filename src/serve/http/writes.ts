@@ -14,6 +14,11 @@ const maxSteps = 1000;
 const by = z.number().int().default(1);
 const written = z.object({ key, revision });
 
+const total = revision.describe("The revision of the store afterwards, or the sum of those of the request's ranges.");
+
+/** A retry is `gone` if only some of its ranges remember its Idempotency-Key. */
+const acrossRanges = { refusals: [...writing.refusals, "gone"] } as const;
+
 const condition = z.union([z.strictObject({ key, value: value.nullable() }), z.strictObject({ key, revision })], {
   error: "allowed: a key in quotes with its value, null if absent, or with its revision, 0 if absent",
 });
@@ -120,10 +125,11 @@ export const addWrites = ({ api, bodyBudget }: HttpServer, store: Store): void =
     {
       ...writing,
       method: "put",
+      ...acrossRanges,
       path: "/v1/kv",
       summary: "Write several keys atomically",
       body: fields({ entries: z.array(fields({ key, value })).min(1).max(maxSteps) }),
-      answer: z.object({ revision }),
+      answer: z.object({ revision: total }),
     },
     async (c, { query, body }) => {
       const steps = body.entries.map((each) => stepOf({ op: "put", ...each }));
@@ -135,11 +141,12 @@ export const addWrites = ({ api, bodyBudget }: HttpServer, store: Store): void =
     {
       ...writing,
       method: "post",
+      ...acrossRanges,
       path: "/v1/txn",
-      summary: "Run several operations atomically and in order, if all conditions hold",
+      summary: "Run several operations atomically and in order, in any ranges, if all conditions hold",
       body: fields({ if: z.array(condition).max(maxSteps).default([]), do: z.array(step).min(1).max(maxSteps) }),
       answer: z.object({
-        revision,
+        revision: total,
         results: z
           .array(entry)
           .describe("The value is that of a get, the one before a swap or after an increment, and otherwise null."),
