@@ -71,6 +71,16 @@ const conditions = {
       minParts: whole.min(1).optional(),
     })
     .optional(),
+  transactions: z
+    .object({
+      epsilon: whole,
+      staleness: whole,
+      versions: whole,
+      clockSync: whole.min(1),
+      deaths: count.max(1),
+      workloadOptions: options,
+    })
+    .optional(),
 };
 
 const shape = z

@@ -33,6 +33,7 @@ import { thinkOf, type Think } from "./think.ts";
 import type { TransactionClient } from "./transactions/client.ts";
 import { indexesWithTransactions, TransactionClients } from "./transactions/clients.ts";
 import { defaultTransactions } from "./transactions/settings.ts";
+import type { TransactionWatcher } from "./transactions/watcher.ts";
 
 /** Closed-loop clients start within this time, so that they do not march in step. */
 const startSpread: Micros = 100_000;
@@ -74,7 +75,7 @@ export interface LoadPlan extends Pick<
   readonly keyPrefix?: string | undefined;
   /** A client stops after this many operations. By default it goes on until the load ends. */
   readonly commands?: number | undefined;
-  /** This is false if the host starts each request itself, so that clients draw no start times. */
+  /** This is false if the host starts each request itself, so that clients draw no start times and times are closed on demand. */
   readonly drawsStarts?: boolean;
   readonly history?: RecordedHistory | undefined;
   readonly recorder?: Recorder;
@@ -94,6 +95,7 @@ export interface LoadHost extends Pick<ClientHost, "setTimer" | "clearTimer"> {
   returned?(request: Request, result: OperationResult, index: number): void;
   /** One more operation of the preparation is done. */
   prepared?(): void;
+  readonly watcher?: TransactionWatcher | undefined;
 }
 
 export class Load implements ClientHost, OpenLoopHost {
@@ -421,6 +423,8 @@ export class Load implements ClientHost, OpenLoopHost {
 
   #transactionClients(sessions: number): TransactionClients {
     const { transactions = defaultTransactions, requestTimeout: timeout, recorder, groups } = this.#plan;
+    const { watcher } = this.#host;
+    watcher?.opened(sessions);
     return new TransactionClients(transactions, {
       clients: this.clients,
       sessions,
@@ -431,9 +435,11 @@ export class Load implements ClientHost, OpenLoopHost {
         view: this.#views[index % this.#stride] ?? null,
         timeout,
         host: this,
+        watcher,
       }),
       clockOf: (index) => this.#host.clockOf(index),
-      isStopped: () => this.#stopped,
+      isStopped: () => this.#stopped || this.#plan.drawsStarts === false,
+      abandon: (index) => this.abandon(index),
       counted: (event) => recorder?.counted(event),
       violated: (detail) => groups[0]!.reads.violated(detail, "serializable"),
     });

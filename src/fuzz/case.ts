@@ -15,6 +15,7 @@ import { changesOf, type Changes } from "./changes.ts";
 import type { Conditions } from "./conditions.ts";
 import { timedExtras } from "./extras.ts";
 import { FaultRandom, scriptedNemesisAt, nemesisAt } from "./nemesis.ts";
+import type { TransactionTimes } from "./transactions.ts";
 
 /**
  * In the mode `time`, simulated links, disks and clocks decide the next step. In `steps` it is drawn: see walked.ts.
@@ -39,6 +40,10 @@ export interface CaseLimits {
   /** With partitions, these two are drawn unless they are set. */
   readonly spread?: boolean | undefined;
   readonly managers?: number | undefined;
+  /** Says which runs have transactions across ranges and snapshot reads. By default none has: see `limitsOf`. */
+  readonly transactions?: "all" | "some" | undefined;
+  /** With transactions, these are drawn unless they are set. */
+  readonly times?: Partial<TransactionTimes> | undefined;
   readonly clients?: number | undefined;
   /** Each client stops after this many requests. By default only the duration limits the load. */
   readonly commands?: number | undefined;

@@ -8,6 +8,7 @@ import { accepts } from "../plugins/modules.ts";
 import { quorumOf } from "../walk/tolerance.ts";
 import { mixOf, type Mix } from "./mix.ts";
 import type { Subject } from "./run-case.ts";
+import type { DrawnTransactions } from "./transactions.ts";
 
 /** All of them are optional, because cases that earlier versions stored have none. */
 export interface Conditions {
@@ -23,6 +24,8 @@ export interface Conditions {
   /** If this is set, the replicas have the service's state machine, and this share of the operations goes to it. */
   readonly service?: number | undefined;
   readonly partitioning?: Partitioning | undefined;
+  /** If this is set, clients coordinate transactions across ranges. */
+  readonly transactions?: DrawnTransactions | undefined;
 }
 
 /** Says how far a kind of run departs from the defaults. Each field is the probability of what its comment says. */
@@ -59,7 +62,13 @@ export const conditionsOf = (
   // The engine builds no table from the writes of clients that read beside the log.
   const drawnRead = hasTables && random.below(4) > 0 ? "log" : readKindOf(subject, size.replicas, random, variety);
   const kind = readBy ?? drawnRead;
-  return { options: optionsOf(subject, size, kind, random, variety), readBy: kind, batch, mix };
+  // To the protocol, a run with snapshot reads has only commands.
+  return {
+    options: optionsOf(subject, size, kind === "snapshot" ? "log" : kind, random, variety),
+    readBy: kind,
+    batch,
+    mix,
+  };
 };
 
 const readKindOf = ({ protocol, options }: Subject, replicas: number, random: Random, variety: Variety): ReadKind => {

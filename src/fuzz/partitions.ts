@@ -13,6 +13,7 @@ import { sizeOf, type CaseLimits } from "./case.ts";
 import type { Conditions } from "./conditions.ts";
 import { mixed, plainMix } from "./mix.ts";
 import type { Subject } from "./run-case.ts";
+import { workloadOptionsIn } from "./transactions.ts";
 
 /** One seed in this many also runs with partitions. */
 const rarity = 4;
@@ -46,18 +47,30 @@ export const withPartitions = (
   random: Random,
 ): Pick<Conditions, "mix" | "readBy"> & { readonly partitioning: Partitioning } => {
   const minParts = [1, 2, 3, 3, 6][random.below(5)]!;
-  const hasTooFewKeys = keysIn(subject, given, random).length < count;
-  const mix = hasTooFewKeys ? { ...(given.mix ?? plainMix), keys: count } : given.mix;
-  const keys = keysIn(subject, { mix }, random).slice(1);
-  // A workload that draws nothing valid leaves ranges empty, and its clients report that.
-  while (keys.length < count - 1) keys.push(`${keys.at(-1) ?? ""}~`);
-  const splits = shuffled(keys, random).slice(0, count - 1);
+  const own = subject.workload.splits?.(count, workloadOptionsIn(subject, given));
+  const { mix, splits } =
+    own === undefined ? drawnSplits(subject, given, count, random) : { mix: given.mix, splits: own };
   const size = accepts(subject.protocol, subject.options, managers) ? managers : given.replicas - (given.spares ?? 0);
   return {
     mix,
     // Local reads of several groups are not sequentially consistent together.
     readBy: given.readBy === "local" ? "log" : given.readBy,
-    partitioning: { splits: splits.sort(), spread, managers: size, minParts },
+    partitioning: { splits, spread, managers: size, minParts },
+  };
+};
+
+/** Returns the mix too, because a workload with fewer keys than partitions gets more. */
+const drawnSplits = (subject: Subject, given: Conditions, count: number, random: Random) => {
+  const hasTooFewKeys = keysIn(subject, given, random).length < count && subject.workload.model === undefined;
+  const mix = hasTooFewKeys ? { ...(given.mix ?? plainMix), keys: count } : given.mix;
+  const keys = keysIn(subject, { ...given, mix }, random).slice(1);
+  // A workload that draws nothing valid leaves ranges empty, and its clients report that.
+  while (keys.length < count - 1) keys.push(`${keys.at(-1) ?? ""}~`);
+  return {
+    mix,
+    splits: shuffled(keys, random)
+      .slice(0, count - 1)
+      .sort(),
   };
 };
 
@@ -70,9 +83,9 @@ export const managerOf = (subject: Subject, { partitioning, options }: Condition
   );
 };
 
-/** Removes from each transaction the operations outside the range of its first, because it must stay within one. */
-export const withinRanges = (workload: Workload, partitioning: Partitioning | undefined): Workload => {
-  if (partitioning === undefined) return workload;
+/** Removes from each transaction the operations outside the range of its first, unless clients coordinate it. */
+export const withinRanges = (workload: Workload, { partitioning, transactions }: Conditions): Workload => {
+  if (partitioning === undefined || transactions !== undefined) return workload;
   const confined = (operation: Operation): Operation => {
     if (operation.type !== "txn") return operation;
     const ranges = operation.operations.map(({ key }) => rangeOf(partitioning.splits, key));
@@ -96,8 +109,9 @@ export const withinRanges = (workload: Workload, partitioning: Partitioning | un
 const [sampledClients, sampledOperations] = [2, 100];
 
 /** Returns the distinct keys in a sample of the run's operations, in order. */
-const keysIn = ({ workload, workloadOptions }: Subject, { mix }: Conditions, random: Random): string[] => {
-  const varied = mixed(workload, mix, new Coverage(firstReplicas(1)));
+const keysIn = (subject: Subject, given: Conditions, random: Random): string[] => {
+  const workloadOptions = workloadOptionsIn(subject, given);
+  const varied = mixed(subject.workload, given.mix, new Coverage(firstReplicas(1)));
   const keys = new Set<string>();
   for (let client = 0; client < sampledClients; client++) {
     const source = varied.create({ client, clients: sampledClients, site: 0, sites: 1, random }, workloadOptions);

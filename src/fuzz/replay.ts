@@ -1,6 +1,8 @@
 /** Builds the command line that reproduces a failure. */
+import { parseSettings } from "../core/option.ts";
 import { quoted } from "../text/shell.ts";
 import type { Failure } from "./task.ts";
+import { hasTransactions } from "./transactions.ts";
 
 /** `protocol`, `workload` and `set` are as the user typed them. */
 export const replayOf = (
@@ -25,5 +27,6 @@ export const replayOf = (
   if (limits.readBy !== undefined) words.push(`--read-by ${limits.readBy}`);
   if (workload !== "mixed") words.push(`--workload ${quoted(workload)}`);
   for (const setting of set) words.push(`--set ${quoted(setting)}`);
+  if (hasTransactions(limits) && !parseSettings(set).has("transactions")) words.push("--set transactions=on");
   return words.join(" ");
 };

@@ -1,4 +1,5 @@
 /** Runs one case of the mode `time` in the simulator, and collects what the checkers find. */
+import { backdated } from "../check/backdated.ts";
 import { RecordedHistory } from "../check/recorded-history.ts";
 import { checkLinearizability } from "../check/linearizability/check.ts";
 import { kv } from "../check/linearizability/kv.ts";
@@ -10,7 +11,6 @@ import type { CheckName } from "../check/violation.ts";
 import { capabilitiesOf } from "../core/capabilities.ts";
 import { firstReplicas, millisecond, second } from "../core/ids.ts";
 import type { Protocol } from "../core/protocol.ts";
-import type { ReadKind } from "../core/read-kind.ts";
 import type { Workload } from "../core/workload.ts";
 import type { FaultCounts, Step } from "../faults/scenario.ts";
 import { Layout } from "../group/layout.ts";
@@ -20,10 +20,12 @@ import type { Trace } from "../sim/trace.ts";
 import type { SimulationHooks } from "../sim/world.ts";
 import { outlastsLoss, quorumOf } from "../walk/tolerance.ts";
 import { fewestOf, type FuzzCase } from "./case.ts";
+import type { Conditions } from "./conditions.ts";
 import { mixed } from "./mix.ts";
 import { managerOf, withinRanges } from "./partitions.ts";
 import { ServiceHistory } from "./service-checker.ts";
 import { withService } from "./service-load.ts";
+import { transactionSettingsOf, workloadOptionsIn } from "./transactions.ts";
 import type { WalkCase } from "./walked.ts";
 
 /**
@@ -74,7 +76,7 @@ const memory = 256 * 2 ** 20;
 export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationHooks = {}): CaseOutcome => {
   const { replicas, spares = 0, clients, commands, rttMs, jitter, sync, duration, seed, course, readBy } = fuzzCase;
   const { batch = 1, gather, pauses, shift = 0, interruption, mix, service, partitioning } = fuzzCase;
-  const { protocol, workloadOptions } = subject;
+  const { protocol } = subject;
   const options = { ...subject.options, ...fuzzCase.options };
   const coverage = new Coverage(firstReplicas(replicas - spares));
   const drawn = toleratedIn(fuzzCase, protocol, options);
@@ -88,8 +90,9 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
     stateMachine: serviceHistory?.createMachine,
     partitioning,
     manager: managerOf(subject, fuzzCase),
-    workload: withinRanges(withService(mixed(subject.workload, mix, coverage), service, seed), partitioning),
-    workloadOptions,
+    workload: withinRanges(withService(mixed(subject.workload, mix, coverage), service, seed), fuzzCase),
+    workloadOptions: workloadOptionsIn(subject, fuzzCase),
+    ...transactionSettingsOf(fuzzCase, seed),
     topology: { name: "fuzz", sites: rttMs.map((_, site) => `S${site}`), rttMs },
     replicas,
     spares,
@@ -130,7 +133,7 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
       },
     );
     countAbsentReads(history, coverage);
-    const { findings, undecided } = historyFindings(history, hooks.trace, readBy);
+    const { findings, undecided } = historyFindings(subject, history, hooks.trace, fuzzCase);
     const open = failed + unknown;
     // A membership change may need a replica that stays down, so it must finish only if none does.
     const wantsMembers = spares > 0 && steps.at(-1)?.fault.type === "heal";
@@ -202,9 +205,10 @@ const withinDrift = ({ at, fault }: Step, drift: number): Step => ({
 
 /** Checks that the history is linearizable or, with local reads, sequentially consistent. */
 export const historyFindings = (
+  _subject: Subject,
   history: RecordedHistory,
   trace: Trace | undefined,
-  readBy?: ReadKind,
+  { readBy, transactions }: Conditions,
 ): { findings: Finding[]; undecided: number } => {
   const ofService = history instanceof ServiceHistory ? history.findings() : [];
   if (ofService.length > 0) return { findings: ofService, undecided: 0 };
@@ -217,11 +221,9 @@ export const historyFindings = (
     if (found.sequential !== false) return { findings: [], undecided: 0 };
     return { findings: [{ kind: "reads", detail: sequentialText(found.witness) }], undecided: 0 };
   }
-  const verdict = checkLinearizability(history.operations, kv, {
-    clock: () => turns++,
-    deadline: maxCheckerTurns,
-    memory,
-  });
+  const limits = { clock: () => turns++, deadline: maxCheckerTurns, memory };
+  const staleness = transactions?.staleness ?? 0;
+  const verdict = checkLinearizability(backdated(history.operations, staleness), kv, limits);
   if (verdict.linearizable === true) return { findings: [], undecided: 0 };
   if (verdict.linearizable === "unknown") return { findings: [], undecided: 1 };
   const detail = witnessText(verdict.witness, kv).trim();

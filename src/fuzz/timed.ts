@@ -11,6 +11,7 @@ import { addedStepsOf, partitioned } from "./moves.ts";
 import { hasPartitions } from "./partitions.ts";
 import type { Subject } from "./run-case.ts";
 import { serviceShareOf } from "./service-load.ts";
+import { hasTransactions, withTransactions } from "./transactions.ts";
 
 const variety = { options: 2 / 3, tries: 0.2, largerQuorums: 0.6, mix: 0.5, usualReads: 0.4 };
 
@@ -26,7 +27,7 @@ export const timedCaseOf = (subject: Subject, seed: number, limits: CaseLimits):
   const whole = caseOf(seed, { ...limits, faults: undefined });
   // The interruption has the index after the drawn faults, so that `--faults` and shrinking can leave it out.
   const isLeftOut = limits.faults?.includes(whole.faults.length) === false;
-  const ofOneGroup = {
+  const plain = {
     ...drawn,
     ...conditions,
     service: serviceShareOf(subject.protocol, createRandom(seed, "fuzz service"), limits.service),
@@ -36,17 +37,26 @@ export const timedCaseOf = (subject: Subject, seed: number, limits: CaseLimits):
     shift,
     interruption: isLeftOut ? undefined : interruptionOf(whole),
   };
+  const ofOneGroup = hasTransactions(limits) ? transacting(subject, plain, limits) : plain;
   if (!hasPartitions(limits)) return ofOneGroup;
-  // The steps that partitions add have the last indexes.
+  // The steps that partitions add have the next indexes.
   const first = faultCountOf(seed, { ...limits, partitions: 1 });
   const added = addedStepsOf(whole, limits).filter((_, index) => limits.faults?.includes(first + index) !== false);
   return partitioned(subject, ofOneGroup, added, limits);
 };
 
+/** The deaths of clients have the last index among the faults. */
+const transacting = (subject: Subject, given: FuzzCase, limits: CaseLimits): FuzzCase => {
+  const drawn = withTransactions(subject, given, limits, createRandom(given.seed, "fuzz transactions"));
+  const hasDeaths = hasPartitions(limits) && limits.faults?.includes(faultCountOf(given.seed, limits) - 1) !== false;
+  return { ...given, ...drawn, ...(!hasDeaths && { transactions: { ...drawn.transactions!, deaths: 0 } }) };
+};
+
 /** Returns the number of faults that a seed draws. `CaseLimits.faults` refers to them by index. */
 export const faultCountOf = (seed: number, limits: CaseLimits): number => {
   const whole = caseOf(seed, { ...limits, faults: undefined });
-  return whole.faults.length + (interruptionOf(whole) === undefined ? 0 : 1) + addedStepsOf(whole, limits).length;
+  const others = [interruptionOf(whole) !== undefined, hasTransactions(limits) && hasPartitions(limits)];
+  return whole.faults.length + addedStepsOf(whole, limits).length + others.filter(Boolean).length;
 };
 
 const pausesOf = (random: Random): FuzzCase["pauses"] => {

@@ -29,6 +29,7 @@ import { hasPartitions, managerOf, placementOf, withinRanges, withPartitions } f
 import { countAbsentReads, historyFindings, type CaseOutcome, type Finding, type Subject } from "./run-case.ts";
 import { ServiceHistory } from "./service-checker.ts";
 import { serviceShareOf, withService } from "./service-load.ts";
+import { hasTransactions, transactionSettingsOf, withTransactions, workloadOptionsIn } from "./transactions.ts";
 
 /** All that is needed to replay one walk. */
 export interface WalkCase extends Conditions {
@@ -86,7 +87,9 @@ const repeated = (kind: Kind, times: number): Kind[] => Array.from({ length: tim
 const kindsOf = (limits: CaseLimits): Kind[] =>
   hasPartitions(limits)
     ? repeated(withMoves, 2)
-    : [...repeated(long, 3), ...repeated(inActs, 4), ...repeated(relay, 4), ...repeated(inEpisodes, 3)];
+    : hasTransactions(limits)
+      ? [long, inActs, inEpisodes]
+      : [...repeated(long, 3), ...repeated(inActs, 4), ...repeated(relay, 4), ...repeated(inEpisodes, 3)];
 
 /** Runs the seed's walks until one has a finding. */
 export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits): CaseOutcome => {
@@ -126,10 +129,15 @@ export const shrinkWalk = (
     // A step may be needless only once another is gone.
     if (size > 1 || best.walk.steps.length === before || left === 0) size = Math.floor(size / 2);
   }
-  const walk = withoutLastPartition(best.walk);
-  const found = walk && attempt(walk);
-  return found === undefined ? best : shrinkWalk(walk!, found, attempt);
+  for (const walk of [withoutLastPartition(best.walk), withoutDeaths(best.walk)]) {
+    const found = walk && attempt(walk);
+    if (found !== undefined) return shrinkWalk(walk!, found, attempt);
+  }
+  return best;
 };
+
+const withoutDeaths = ({ transactions, ...walk }: WalkCase): WalkCase | undefined =>
+  (transactions?.deaths ?? 0) === 0 ? undefined : { ...walk, transactions: { ...transactions!, deaths: 0 } };
 
 /** Its range joins the one before it, and the moves that name it become impossible. */
 const withoutLastPartition = (walk: WalkCase): WalkCase | undefined => {
@@ -160,7 +168,7 @@ export const walkOnce = (subject: Subject, seed: number, nth: number, limits: Ca
   const isCrowded = (conditions.mix?.puts ?? 0) > 0;
   const clients = members * (limits.clients ?? (isCrowded ? 3 : 1 + random.below(3)));
   const service = serviceShareOf(subject.protocol, createRandom(seed, `walk ${nth} service`), limits.service);
-  const ofOneGroup = {
+  const plain = {
     seed,
     nth,
     replicas,
@@ -170,6 +178,10 @@ export const walkOnce = (subject: Subject, seed: number, nth: number, limits: Ca
     service,
     steps: [],
   };
+  const forTransactions = createRandom(seed, `walk ${nth} transactions`);
+  const ofOneGroup = hasTransactions(limits)
+    ? { ...plain, ...withTransactions(subject, plain, limits, forTransactions) }
+    : plain;
   const forPartitions = createRandom(seed, `walk ${nth} partitions`);
   const given = hasPartitions(limits)
     ? {
@@ -197,7 +209,7 @@ const runWalk = (
   draw: (walk: Walk) => Iterable<Step>,
   trace?: Trace,
 ): CaseOutcome => {
-  const { protocol, workload, workloadOptions } = subject;
+  const { protocol, workload } = subject;
   const { seed, nth, replicas, spares, clients, readBy, options, batch, mix, service, partitioning } = given;
   const coverage = new Coverage(firstReplicas(replicas - (spares ?? 0)));
   const serviceHistory = service === undefined ? null : new ServiceHistory(coverage, readBy);
@@ -209,11 +221,9 @@ const runWalk = (
       stateMachine: serviceHistory?.createMachine,
       partitioning,
       manager: managerOf(subject, given),
-      workload: withinRanges(
-        withService(mixed(workload, mix, coverage), service, seed * seedsApart + nth),
-        partitioning,
-      ),
-      workloadOptions,
+      workload: withinRanges(withService(mixed(workload, mix, coverage), service, seed * seedsApart + nth), given),
+      workloadOptions: workloadOptionsIn(subject, given),
+      ...transactionSettingsOf(given, seed * seedsApart + nth),
       replicas,
       spares,
       clients,
@@ -232,7 +242,7 @@ const runWalk = (
   }
   const { findings, undecided } =
     walk.violation === undefined && settle(walk) && walk.violation === undefined
-      ? historyFindings(history, trace, readBy)
+      ? historyFindings(subject, history, trace, given)
       : { findings: [findingOf(walk)], undecided: 0 };
   countAbsentReads(history, coverage);
   return {

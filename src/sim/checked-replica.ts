@@ -114,6 +114,7 @@ export abstract class CheckedReplica implements Observer {
 
   noted(note: Note, value: number | undefined): void {
     this.trace?.noted(this.#clock.now, this.lane, note, value ?? null);
+    if (note === "leader") this.#coverage?.ifPrepared(this.group.id, "new leader between prepare and commit");
     if (note !== "leader" || value === undefined) return;
     const { leaders } = this.group.checks;
     leaders.led(this.self, this.#incarnation, value);
@@ -126,6 +127,8 @@ export abstract class CheckedReplica implements Observer {
 
   reached(state: EngineState): void {
     this.#coverage?.reached(state);
+    if (state === "snapshot installed")
+      this.#coverage?.ifPrepared(this.group.id, "snapshot installed between prepare and commit");
   }
 
   abstract committed(latency: Micros, requests: number): void;

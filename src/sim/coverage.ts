@@ -2,6 +2,7 @@
 import { type Capabilities, capabilitiesOf } from "../core/capabilities.ts";
 import type { ReplicaSet } from "../core/ids.ts";
 import type { Protocol } from "../core/protocol.ts";
+import type { RangeId } from "../core/ranges.ts";
 import { isMoving, type RangeMap } from "../group/range-map.ts";
 import type { GroupId } from "../group/spec.ts";
 
@@ -47,19 +48,53 @@ const partitionStates = {
   "partly copied range restored from a snapshot": ({ snapshots, registers }) => snapshots && !registers,
 } satisfies Record<string, Applies>;
 
-export type HarnessState = keyof typeof harnessStates | keyof typeof partitionStates;
+/** Only runs with transactions and partitions reach these. */
+const commitStates = {
+  "commit across ranges": always,
+  "operation that meets a lock": always,
+  "transaction aborted by another": always,
+  "commit applied by another client": always,
+  "crash between prepare and commit": always,
+  "crash of a coordinator that is deciding": always,
+  // Only some protocols say that they have a leader.
+  "new leader between prepare and commit": ({ transfersLeadership }) => transfersLeadership,
+  "move between prepare and commit": always,
+  "change of members between prepare and commit": changesMembers,
+  "snapshot installed between prepare and commit": ({ snapshots }) => snapshots,
+  "client died after a prepare": always,
+  "client died before its decision": always,
+  "client died after its decision": always,
+  "client died before a resolve": always,
+  "snapshot read that meets a lock": always,
+} satisfies Record<string, Applies>;
+
+const transactionStates = { "snapshot read whose versions have expired": always } satisfies Record<string, Applies>;
+
+export type HarnessState = keyof (typeof harnessStates &
+  typeof partitionStates &
+  typeof commitStates &
+  typeof transactionStates);
 
 /** Returns all states that a campaign should reach with this protocol. */
-export const statesOf = (protocol: Protocol, hasPartitions = false): string[] => [
-  ...Object.entries({ ...harnessStates, ...(hasPartitions ? partitionStates : {}) }).flatMap(([state, applies]) =>
-    applies(capabilitiesOf(protocol)) ? [state] : [],
-  ),
+export const statesOf = (protocol: Protocol, hasPartitions = false, hasTransactions = false): string[] => [
+  ...Object.entries({
+    ...harnessStates,
+    ...(hasPartitions && partitionStates),
+    ...(hasTransactions && transactionStates),
+    ...(hasTransactions && hasPartitions && commitStates),
+  }).flatMap(([state, applies]) => (applies(capabilitiesOf(protocol)) ? [state] : [])),
   ...(protocol.probes ?? []),
 ];
 
 export class Coverage {
   /** How often each state was reached. */
   readonly counts = new Map<string, number>();
+  /**
+   * These two give the range of each part of a transaction that has voted to commit and has not been sent the outcome, and of each
+   * proposal to commit that has no reply yet.
+   */
+  readonly prepared = new Map<string, RangeId>();
+  readonly deciding = new Map<string, RangeId>();
   #members: ReplicaSet;
   #changes = 0;
   /** The latest map of ranges, and for each range the groups that it has left. */
@@ -88,6 +123,12 @@ export class Coverage {
     this.reached(members === this.#members ? "change to the same members" : "change to other members");
     this.#members = members;
     this.#changes = change;
+    this.ifPrepared(0, "change of members between prepare and commit");
+  }
+
+  /** Counts the state if the group serves a range in which a transaction is prepared. */
+  ifPrepared(group: GroupId, state: HarnessState): void {
+    if (this.#servesAny(group, this.prepared)) this.reached(state);
   }
 
   /** Every node of the manager reports each map, so only the first report counts. */
@@ -99,6 +140,7 @@ export class Coverage {
       if (epoch > before.epoch && map.ranges.filter(isMoving).length > 1) this.reached("move beside another move");
       if (owner === before.owner || to !== null) continue;
       this.reached("move completed");
+      if (this.prepared.values().some((each) => each === range)) this.reached("move between prepare and commit");
       if (formerOwners.has(owner)) this.reached("move back to a former owner");
       formerOwners.add(from ?? before.owner);
     }
@@ -108,11 +150,17 @@ export class Coverage {
   /** A replica of this group has crashed. The manager's group follows the partitions. */
   crashed(group: GroupId): void {
     const { ranges = [] } = this.#map ?? {};
+    this.ifPrepared(group, "crash between prepare and commit");
+    if (this.#servesAny(group, this.deciding)) this.reached("crash of a coordinator that is deciding");
     for (const { owner, to, from } of ranges.filter(isMoving)) {
       if (group === (from ?? owner)) this.reached("move with a crash at its source");
       if (group === (to ?? owner)) this.reached("move with a crash at its target");
       if (group === ranges.length) this.reached("move with a crash at the manager");
     }
+  }
+
+  #servesAny(group: GroupId, parts: ReadonlyMap<string, RangeId>): boolean {
+    return parts.values().some((range) => (this.#map?.ranges[range]!.owner ?? range) === group);
   }
 
   #count(state: string): void {

@@ -13,10 +13,12 @@ import type { Actor } from "./event-queue.ts";
 import { SimulatedClient } from "./simulated-client.ts";
 import type { SimulatedReplica } from "./simulated-replica.ts";
 import { TrueTime } from "./true-time.ts";
+import { WatchedTransactions } from "./watched-transactions.ts";
 import type { World } from "./world.ts";
 
 export class SimulatedLoad implements Actor, LoadHost {
   readonly generator: Load;
+  readonly watcher: WatchedTransactions | undefined;
   readonly #world: World;
   readonly #sites: readonly number[];
   /** The actor of each of the generator's clients. It is created when it is first needed. */
@@ -34,6 +36,9 @@ export class SimulatedLoad implements Actor, LoadHost {
     this.#world = world;
     this.#sites = [...new Set(sites)];
     this.#unreachable = topology.sites.map(() => new Uint8Array(world.layout.nodes));
+    const { trace, coverage } = hooks;
+    if ((trace ?? coverage ?? settings.death) !== undefined)
+      this.watcher = new WatchedTransactions({ clock: world.queue, trace, coverage }, settings.death);
     this.generator = new Load(
       {
         ...settings,

@@ -3,12 +3,15 @@ import { proposerOf, roundOf, type Ballot } from "../core/ballot.ts";
 import { Reader } from "../core/bytes.ts";
 import { decode } from "../core/codec.ts";
 import { commandName, noop, type Command } from "../core/command.ts";
+import type { Micros } from "../core/ids.ts";
 import type { Operation, OperationResult } from "../core/operation.ts";
 import type { Tagged } from "../core/protocol.ts";
-import { readRequest } from "../core/request.ts";
+import { readRequest, type Request } from "../core/request.ts";
+import { decodeCall, decodeReply, type AttemptId, type DecodedCall } from "../core/transaction-calls.ts";
 import { moveCall, moveKey, moveReply } from "../engine/move-calls.ts";
 import type { RangeMap } from "../group/range-map.ts";
 import { serviceKey } from "../machines/service/calls.ts";
+import { origin } from "./true-time.ts";
 
 const decoder = new TextDecoder("latin1");
 /** Values are cut off after this many bytes. */
@@ -20,6 +23,28 @@ const valueText = (value: Uint8Array | null): string => {
   return value.length > shown ? `${text}… (${value.length} bytes)` : text;
 };
 
+/** Returns the time of a transaction as ` @12.5ms`, counted from the start of the run, or nothing if it has none. */
+const timeText = (time: Micros): string => (time === 0 ? "" : ` @${(time - origin) / 1000}ms`);
+
+/** `client` is the number that the attempt's requests to the first range carry. */
+const attemptText = ({ client, attempt }: AttemptId): string => `T${client}.${attempt}`;
+
+const outcomeText = (commit: Micros | null): string => (commit === null ? "abort" : `commit${timeText(commit)}`);
+
+/** Returns text such as `prepare T2.1(put k1=17)` or `resolve T2.1: commit(k1)`. */
+const callText = ({ call, operations }: DecodedCall): string => {
+  if (call.type === "close") return `close${timeText(call.time)}`;
+  if (call.type === "decide" || call.type === "resolve") {
+    const keys = operations.length === 0 ? "" : ` (${operations.map(({ key }) => key).join(", ")})`;
+    return `${call.type} ${attemptText(call)}: ${outcomeText(call.commit)}${keys}`;
+  }
+  const name = call.type === "write" ? "write" : `prepare ${attemptText(call.ticket)}`;
+  return `${name}${timeText(call.time)} (${operations.map(operationText).join("; ")})`;
+};
+
+export const requestText = ({ operation, read }: Request): string =>
+  operationText(operation) + (read?.by === "snapshot" ? timeText(read.minPosition) : "");
+
 /** Returns text such as `put k1=17`, `cas k1: 17→18`, `scan k1…, 3` or `txn(get k1; put k2=5)`. */
 export const operationText = (operation: Operation): string => {
   if (operation.type !== "txn" && operation.key === serviceKey)
@@ -28,6 +53,8 @@ export const operationText = (operation: Operation): string => {
     const { type, range, epoch } = decode(moveCall, operation.value);
     return `${type} range ${range}, move ${epoch}`;
   }
+  const call = decodeCall(operation);
+  if (call !== null) return callText(call);
   switch (operation.type) {
     case "txn":
       return `txn(${operation.operations.map(operationText).join("; ")})`;
@@ -49,13 +76,30 @@ export const resultText = (operation: Operation, result: OperationResult | null)
   if ("moved" in result) return "the range has moved";
   if ("entries" in result)
     return `→ ${result.entries.map(({ key, value }) => `${key}=${valueText(value)}`).join(", ")}`;
-  if (!result.ok) return "not swapped";
+  if (!result.ok) return "value" in result && result.value !== null ? replyText(operation, result) : "not swapped";
   if ("results" in result) {
     const { operations } = operation as Extract<Operation, { type: "txn" }>;
     return result.results.map((one, index) => resultText(operations[index]!, one)).join("; ");
   }
   if (operation.type === "swap" && operation.key === moveKey) return `→ ${decode(moveReply, result.value!).type}`;
   return operation.type === "get" || operation.type === "swap" ? `→ ${valueText(result.value)}` : "ok";
+};
+
+const replyText = (operation: Operation, result: OperationResult): string => {
+  const reply = decodeReply(result);
+  switch (reply.type) {
+    case "locked":
+      return `locked by ${reply.holders.map(({ ticket }) => attemptText(ticket)).join(", ")}`;
+    case "decided":
+      return `→ ${outcomeText(reply.commit)}`;
+    case "expired":
+      return "the versions have expired";
+    case "done": {
+      const call = decodeCall(operation);
+      const asked: Operation = call === null ? operation : { type: "txn", operations: call.operations };
+      return resultText(asked, reply.result) + timeText(reply.time);
+    }
+  }
 };
 
 /** Returns text such as `range 0 at 0, range 1 at 1 moving to 0`. */

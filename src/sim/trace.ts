@@ -1,6 +1,7 @@
 /** Records every event of a run as plain data with readable text, from which the space-time diagram is drawn. */
 import type { CheckName, Violation } from "../check/violation.ts";
 import { nodeOfAgent } from "../client/agent.ts";
+import { indexesWithTransactions } from "../client/transactions/clients.ts";
 import { Reader } from "../core/bytes.ts";
 import { commandName, type CommandId } from "../core/command.ts";
 import type { Micros, ReplicaId } from "../core/ids.ts";
@@ -14,7 +15,7 @@ import type { Fault, Scope } from "../faults/scenario.ts";
 import { Layout, type Partitioning } from "../group/layout.ts";
 import { decodeMap, mapKey } from "../group/range-map.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
-import { contentOf, mapText, operationText, resultText, type Naming } from "./trace-text.ts";
+import { contentOf, mapText, operationText, requestText, resultText, type Naming } from "./trace-text.ts";
 
 /** A column of the diagram. The replicas of one group after the other are 0 … n-1, and client c is n+c. */
 export type Lane = number;
@@ -81,6 +82,8 @@ export class Trace {
   /** How many violations of each checker are in the trace. */
   readonly #reported = new Map<readonly Violation[], number>();
   readonly #operations = new Map<string, Operation>();
+  /** With transactions, the number of sessions that begin operations. Higher numbers act for them. */
+  #sessions = Infinity;
 
   /** `replicas` is the size of each partition. */
   constructor(protocol: Protocol, replicas: number, partitioning?: Partitioning) {
@@ -104,6 +107,21 @@ export class Trace {
       clients,
       events: this.events,
     };
+  }
+
+  // --- Clients with transactions, whose operations take several requests. ---
+
+  withTransactions(sessions: number): void {
+    this.#sessions = sessions;
+  }
+
+  began(at: Micros, index: number, operation: Operation): void {
+    const lane = this.#places.length + index;
+    this.#push({ at, lane, type: "called", request: `c${index}`, operation: operationText(operation) });
+  }
+
+  died(at: Micros, index: number): void {
+    this.#push({ at, lane: this.#places.length + index, type: "returned", result: "the client dies" });
   }
 
   // --- Between replicas. ---
@@ -132,10 +150,10 @@ export class Trace {
     const text =
       this.#isForMap(to, operation) && operation.type === "cas"
         ? `cas ${this.#mapText(operation.value)}`
-        : operationText(operation);
+        : requestText(request);
     const key = this.#keyOf(to, client, sequence);
     // Requests for the map go beside a client's operation, and are none themselves.
-    if (!this.#operations.has(key) && client < firstAgent && !this.#isManager(to))
+    if (!this.#operations.has(key) && client < firstAgent && !this.#isManager(to) && this.#sessions === Infinity)
       this.#push({ at, lane, type: "called", request: name, operation: text });
     this.#operations.set(key, operation);
     this.#requests.set(`${key}>${to}`, this.events.length);
@@ -284,9 +302,9 @@ export class Trace {
     this.newViolations(at, this.#places.length + client, violations);
   }
 
-  /** Inserts a violation that was found after the run, at the reply that `client` got at that time. */
-  refuted(at: Micros, client: number, check: CheckName, detail: string): void {
-    const lane = this.#places.length + client;
+  /** Inserts a violation that was found after the run, at the reply that a process of the history got at that time. */
+  refuted(at: Micros, process: number, check: CheckName, detail: string): void {
+    const lane = this.#places.length + (process % indexesWithTransactions(this.#sessions));
     const next = this.events.findIndex((event) => event.at > at);
     const index = next === -1 ? this.events.length : next;
     this.events.splice(index, 0, { at, lane, type: "violated", check, detail });
@@ -297,9 +315,9 @@ export class Trace {
 
   // --- Helpers. ---
 
-  /** An agent shares the lane of the first replica on its node. */
+  /** An agent shares the lane of the first replica on its node, and the closer that of the first client. */
   #laneOfClient(client: number): Lane {
-    if (client < firstAgent) return this.#places.length + Math.floor(client / this.#layout.ranges);
+    if (client < firstAgent) return this.#places.length + (Math.floor(client / this.#layout.ranges) % this.#sessions);
     return this.#places.findIndex(({ node }) => node === nodeOfAgent(client));
   }
 
@@ -320,14 +338,20 @@ export class Trace {
     return `${client}.${sequence}@${client >= firstAgent || this.#isManager(lane) ? this.#places[lane]!.group : ""}`;
   }
 
-  /** With partitions, `2.5/r1` is request 5 of client 2 to range 1. */
+  /** With partitions, `2.5/r1` is request 5 of client 2 to range 1. The session that resolves its transactions is `2'`. */
   #nameAt(lane: Lane): Naming {
     const { manager, ranges } = this.#layout;
     return (client, sequence) => {
-      if (manager === null) return `${client}.${sequence}`;
+      if (manager === null) return `${this.#sessionName(client)}.${sequence}`;
       if (client >= firstAgent) return "agent";
-      return `${Math.floor(client / ranges)}.${sequence}/${this.#isManager(lane) ? "m" : `r${client % ranges}`}`;
+      return `${this.#sessionName(Math.floor(client / ranges))}.${sequence}/${this.#isManager(lane) ? "m" : `r${client % ranges}`}`;
     };
+  }
+
+  #sessionName(index: number): string {
+    const sessions = this.#sessions;
+    if (index < sessions || index > 2 * sessions) return String(index);
+    return index === 2 * sessions ? "closer" : `${index - sessions}'`;
   }
 
   /** A broken protocol may write what cannot be decoded, and tracing must not change the run by throwing. */

@@ -13,7 +13,7 @@ import type { World } from "./world.ts";
 const defaultSyncInterval: Micros = 30 * second;
 
 /** Clocks begin at this time, so that a read in the past has a positive time from the start. */
-const origin: Micros = 86_400 * second;
+export const origin: Micros = 86_400 * second;
 
 export class TrueTime {
   readonly #world: World;
@@ -40,10 +40,12 @@ export class TrueTime {
 
   /** The clients of a site take turns among its nodes. `rank` counts the clients of that site. */
   read(site: number, rank: number): Micros {
-    const { queue, nodes } = this.#world;
+    const { queue, nodes, settings } = this.#world;
     const candidates = this.#nodesAt[site]!;
     const node = candidates[rank % candidates.length]!;
-    return origin + queue.now + (nodes[node]!.clock.faultAt(queue.now) ?? this.#driftOf(node, queue.now));
+    const error = nodes[node]!.clock.faultAt(queue.now) ?? this.#driftOf(node, queue.now);
+    const bound = settings.clocksKeepEpsilon === true ? this.#epsilon : Infinity;
+    return origin + queue.now + Math.min(Math.max(error, -bound), bound);
   }
 
   #driftOf(node: NodeId, now: Micros): Micros {

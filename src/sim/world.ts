@@ -1,6 +1,7 @@
 /** The settings and hooks of a simulation, and the state that its actors share. */
 import type { RecordedHistory } from "../check/recorded-history.ts";
 import type { LoadSettings } from "../client/load-settings.ts";
+import type { Death } from "../client/transactions/watcher.ts";
 import type { Writer } from "../core/bytes.ts";
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import type { Protocol } from "../core/protocol.ts";
@@ -58,6 +59,10 @@ export interface SimulationSettings extends LoadSettings, Pick<Programs, "stateM
   readonly pauses?: readonly (readonly [from: Micros, to: Micros])[] | undefined;
   /** The time between two synchronisations of a clock; see true-time.ts. */
   readonly clockSync?: Micros | undefined;
+  /** If this is true, a `clock` fault takes the clocks of transactions no further than epsilon. */
+  readonly clocksKeepEpsilon?: boolean | undefined;
+  /** Lets clients die in the middle of their transactions. */
+  readonly death?: Death | undefined;
   readonly interruption?: Interruption | undefined;
   readonly scenario: Scenario | null;
   /** The CPU time of a node's work. With null, work takes no time. */

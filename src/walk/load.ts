@@ -1,23 +1,31 @@
 /**
- * Hosts the load generator in a walk. The clients' timers never fire and their routes are ignored, because the steps
- * decide when a request is sent, and to which node. Only with partitions does a client act on a reply by itself.
+ * Hosts the load generator in a walk. The steps decide when a request is sent, and to which node. Only with partitions or
+ * transactions does a client act on a reply by itself, and only with transactions do its timers fire, in `run` steps.
  */
 import type { RecordedHistory } from "../check/recorded-history.ts";
 import type { Client } from "../client/client.ts";
 import { Load, type LoadHost } from "../client/load.ts";
-import type { Micros } from "../core/ids.ts";
+import { millisecond, type Micros, type ReplicaSet } from "../core/ids.ts";
 import type { Operation, OperationResult } from "../core/operation.ts";
 import type { ResponseHeader } from "../core/read-kind.ts";
 import type { Request } from "../core/request.ts";
 import type { ClientEnv, Draw, OperationSource } from "../core/workload.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
 import { targetOf } from "../sim/checked-group.ts";
+import { origin } from "../sim/true-time.ts";
+import { WatchedTransactions } from "../sim/watched-transactions.ts";
 import type { Walk } from "./walk.ts";
 
 export interface Attempt {
   readonly group: GroupId;
   readonly request: Request;
 }
+
+/** With transactions, this is the clients' `requestTimeout`. It is that of a hundred steps. */
+const timeout: Micros = 500 * millisecond;
+
+/** Timers fire no sooner than this, or the closer's commands would fill the walk. */
+const shortestDelay: Micros = 20 * millisecond;
 
 /** A source whose next operation can be seen before it is drawn. */
 class Lookahead implements OperationSource {
@@ -40,24 +48,33 @@ class Lookahead implements OperationSource {
 }
 
 export class WalkedLoad implements LoadHost {
+  /** The clients that begin operations. With transactions, the load has further ones that act for them. */
   readonly clients: readonly Client[];
+  readonly watcher: WatchedTransactions | undefined;
   readonly #walk: Walk;
   readonly #sources: Lookahead[] = [];
   readonly #load: Load;
+  readonly #hasTransactions: boolean;
+  /** With transactions, when the timer of each client is due, if it is set. */
+  readonly #deadlines = new Map<number, Micros>();
   /** This is null except during `attempt`. */
   #attempts: Attempt[] | null = null;
 
   constructor(walk: Walk, history: RecordedHistory) {
-    const { replicas, clients, seed, workload, workloadOptions, partitioning } = walk.settings;
+    const { replicas, clients, seed, workload, workloadOptions, partitioning, transactions } = walk.settings;
     const nodes = Array.from({ length: replicas }, (_, node) => node);
     const create = (env: ClientEnv, options: object): OperationSource =>
       (this.#sources[env.client] = new Lookahead(workload.create(env, options)));
     this.#walk = walk;
+    this.#hasTransactions = transactions !== undefined;
+    const { coverage, death } = walk.settings;
+    this.watcher = new WatchedTransactions({ clock: walk, trace: walk.trace, coverage }, death);
     this.#load = new Load(
       {
         workload: { create },
         workloadOptions,
         partitioning,
+        transactions,
         layout: walk.layout,
         groups: walk.groups.map(targetOf),
         clients,
@@ -66,15 +83,35 @@ export class WalkedLoad implements LoadHost {
         seed,
         ask: "nearest",
         openLoop: null,
-        // A lost request for the map is then repeated with the next attempt.
-        requestTimeout: 0,
+        // With 0, a lost request for the map is repeated with the next attempt.
+        requestTimeout: this.#hasTransactions ? timeout : 0,
         think: 0,
         drawsStarts: false,
         history,
       },
       this,
     );
-    this.clients = this.#load.clients;
+    this.clients = [...this.#load.clients];
+  }
+
+  /** The clients that have a request open, including those that act for others. */
+  get busy(): Client[] {
+    return this.#load.clients.filter(({ busy }) => busy);
+  }
+
+  /** The time until the next timer is due, or Infinity if none is set. */
+  get wait(): Micros {
+    return Math.min(...this.#deadlines.values()) - this.now;
+  }
+
+  fireDueTimers(): void {
+    // A timer that is set meanwhile is not due, so the loop ends.
+    for (const [index, deadline] of this.#deadlines) if (deadline <= this.now) this.#fire(index, this.now);
+  }
+
+  /** Clients that send requests by themselves must know the members. */
+  membersChanged(members: ReplicaSet, change: number): void {
+    if (this.#hasTransactions) this.#load.membersChanged(0, members, change);
   }
 
   reply(
@@ -85,7 +122,7 @@ export class WalkedLoad implements LoadHost {
     header?: ResponseHeader,
   ): void {
     const range = client % this.#walk.layout.ranges;
-    this.clients[this.#load.indexOf(client)]!.reply(sequence, result, this.now, header, group, range);
+    this.#load.clients[this.#load.indexOf(client)]!.reply(sequence, result, this.now, header, group, range);
   }
 
   /** Returns the operation of the client's next request. */
@@ -97,10 +134,18 @@ export class WalkedLoad implements LoadHost {
   attempt(index: number): Attempt[] {
     const attempts: Attempt[] = (this.#attempts = []);
     const client = this.clients[index]!;
-    if (client.busy) client.timer(this.now);
-    else client.sendNext(this.now, this.now);
+    if (this.#hasTransactions) {
+      const closer = this.#load.capacity - 1;
+      for (const each of [index, index + closer / 2, closer]) this.#fire(each, this.now + timeout);
+    } else if (client.busy) client.timer(this.now);
+    if (!client.busy) client.sendNext(this.now, this.now);
     this.#attempts = null;
     return attempts;
+  }
+
+  /** Fires the client's timer, if it is set, as if it were that time. */
+  #fire(index: number, now: Micros): void {
+    if (this.#deadlines.delete(index)) this.#load.clients[index]!.timer(now);
   }
 
   // --- LoadHost ---
@@ -109,22 +154,29 @@ export class WalkedLoad implements LoadHost {
     return this.#walk.now;
   }
 
-  clockOf(): Micros {
-    return this.#walk.now;
+  /** Clocks are right, or as wrong as epsilon allows. */
+  clockOf(index: number): Micros {
+    const { seed, transactions } = this.#walk.settings;
+    return origin + this.now + (((seed + index) % 3) - 1) * (transactions?.epsilon ?? 0);
   }
 
-  reachable(): boolean {
-    return true;
+  reachable(node: NodeId): boolean {
+    return !this.#hasTransactions || this.#walk.nodes[node]!.up;
   }
 
   send(node: NodeId, group: GroupId, request: Request): void {
     if (this.#attempts !== null) this.#attempts.push({ group, request });
-    else if (this.#walk.layout.manager !== null) this.#walk.agents.send(null, node, group, request);
+    else if (this.#walk.layout.manager !== null || this.#hasTransactions)
+      this.#walk.agents.send(null, node, group, request);
   }
 
-  setTimer(): void {}
+  setTimer(delay: Micros, index: number): void {
+    if (this.#hasTransactions) this.#deadlines.set(index, this.now + Math.max(delay, shortestDelay));
+  }
 
-  clearTimer(): void {}
+  clearTimer(index: number): void {
+    this.#deadlines.delete(index);
+  }
 
   returned({ client: number, operation }: Request, result: OperationResult, index: number): void {
     const { trace, groups, layout, checked } = this.#walk;
@@ -132,6 +184,8 @@ export class WalkedLoad implements LoadHost {
     const { checks, registers } = groups[range]!;
     trace?.returned(this.now, index, operation, result);
     trace?.clientViolations(this.now, index, checks.reads.violations);
-    if (!registers) checked.acknowledged(range, index, this.clients[index]!.acknowledgedBy(range));
+    if (registers) return;
+    for (const each of this.#hasTransactions ? Array(layout.ranges).keys() : [range])
+      checked.acknowledged(each, index, this.clients[index]!.acknowledgedBy(each));
   }
 }

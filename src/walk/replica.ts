@@ -164,6 +164,7 @@ export class WalkedReplica extends CheckedReplica implements EngineHost {
   override membersChanged(members: ReplicaSet, change: number): void {
     super.membersChanged(members, change);
     this.#walk.operator.changed(members, change);
+    this.#walk.load.membersChanged(members, change);
   }
 
   override noted(note: Note, value: number | undefined): void {

@@ -35,8 +35,8 @@ export const settle = (walk: Walk): boolean => {
 
 /** Returns why a walk did not settle. */
 export const whyUnsettled = (walk: Walk): { readonly kind: CheckName | "liveness"; readonly detail: string } => {
-  const { clients, operator, groups } = walk;
-  const open = clients.filter(({ busy }) => busy);
+  const { operator, groups } = walk;
+  const open = walk.load.busy;
   const group = groups[open[0]?.group ?? 0]!;
   if (open.length > 0 || operator.pending !== null) {
     const what = open.length > 0 ? `${open.length} requests` : "a change of members";
@@ -62,7 +62,7 @@ const drain = (walk: Walk, unplugs: boolean): boolean => {
   const { clients, nodes, operator } = walk;
   const [end, maxSent] = [walk.now + drainLimit, walk.sent + maxMessages * walk.groups.length];
   const wanted = clients.map(({ requests }, client) => requests + (client < nodes.length ? 1 : 0));
-  const isOpen = (client: number): boolean => clients[client]!.answered < wanted[client]!;
+  const isOpen = (client: number): boolean => clients[client]!.busy || clients[client]!.requests < wanted[client]!;
   for (let round = 0, retryAt = walk.now, isPlugged = unplugs; walk.now < end && walk.sent <= maxSent;) {
     const isDue = walk.now >= retryAt;
     const members = alive(walk, operator.members);
@@ -80,7 +80,10 @@ const drain = (walk: Walk, unplugs: boolean): boolean => {
     }
     if (walk.violation !== undefined) return true;
     const isAnswered =
-      operator.pending === null && !walk.agents.areBusy && !clients.some((_, client) => isOpen(client));
+      operator.pending === null &&
+      !walk.agents.areBusy &&
+      walk.load.busy.length === 0 &&
+      !clients.some((_, client) => isOpen(client));
     const isSettled = (group: CheckedGroup): boolean => group.checks.isSettled(stateOf(walk, group));
     if (walk.flights.length === 0 && isAnswered && walk.groups.every(isSettled)) return true;
   }

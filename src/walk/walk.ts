@@ -27,6 +27,7 @@ import type { GroupId, NodeId } from "../group/spec.ts";
 import { CheckedGroups, type CheckedGroup, type Programs } from "../sim/checked-group.ts";
 import type { Coverage } from "../sim/coverage.ts";
 import type { Trace } from "../sim/trace.ts";
+import type { SimulationSettings } from "../sim/world.ts";
 import { WalkedAgents } from "./agents.ts";
 import { WalkedLoad } from "./load.ts";
 import { WalkedNode } from "./node.ts";
@@ -34,7 +35,7 @@ import { WalkedOperator } from "./operator.ts";
 import type { Step } from "./step.ts";
 import { quorumOf } from "./tolerance.ts";
 
-export interface WalkSettings extends Programs {
+export interface WalkSettings extends Programs, Pick<SimulationSettings, "transactions" | "death"> {
   readonly partitioning?: Partitioning | undefined;
   readonly workload: Workload;
   readonly workloadOptions: object;
@@ -184,10 +185,14 @@ export class Walk {
     const isIdle =
       arrived.length === 0 && !this.agents.hasRequests(asleep) && awake.every(({ unsynced }) => unsynced === 0);
     const untilTimer = (): Micros =>
-      awake.reduce((least, { wait }) => Math.min(least, wait), Math.min(end - this.now, this.agents.wait));
+      awake.reduce(
+        (least, { wait }) => Math.min(least, wait),
+        Math.min(end - this.now, this.agents.wait, this.load.wait),
+      );
     this.now += isIdle ? Math.max(trip, untilTimer()) : trip;
     // The agents come first, so that their next calls wait for the next round, and their nodes can fall asleep before it.
     this.agents.advance(asleep);
+    this.load.fireDueTimers();
     for (const flight of arrived) this.#deliver(flight);
     for (const node of awake) {
       node.sync(Infinity);

@@ -97,9 +97,18 @@ export default defineWorkload<Settings>({
   source: "Bernstein, Hadzilacos, Goodman: Concurrency Control and Recovery in Database Systems, 1987, §1.1",
   model: "rw-register",
   options: {
-    accounts: wholeNumber(200, 2, 100_000, "number of accounts, which are spread evenly over the ranges"),
-    audits: share(0.01, "probability that a client reads all accounts, in all ranges, instead of beginning a transfer"),
-    crossGroup: share(0.1, "with --partitions: fraction of transfers between accounts of two ranges"),
+    accounts: {
+      ...wholeNumber(200, 2, 100_000, "number of accounts, which are spread evenly over the ranges"),
+      tries: [8, 12, 40],
+    },
+    audits: {
+      ...share(0.01, "probability that a client reads all accounts, in all ranges, instead of beginning a transfer"),
+      tries: [0.1, 0.3],
+    },
+    crossGroup: {
+      ...share(0.1, "with --partitions: fraction of transfers between accounts of two ranges"),
+      tries: [0.5, 1],
+    },
   },
   splits(partitions, { accounts }) {
     if (accounts >= 2 * partitions) return rangeSplits(partitions);

@@ -71,20 +71,23 @@ export default defineWorkload<Settings>({
   source: "Kingsbury, Alvaro: Elle: Inferring Isolation Anomalies from Experimental Observations, VLDB 2020",
   model: "list-append",
   options: {
-    keys: wholeNumber(100, 1, 1_000_000_000, "number of lists in use at a time in each range"),
+    keys: { ...wholeNumber(100, 1, 1_000_000_000, "number of lists in use at a time in each range"), tries: [1, 2, 5] },
     operations: wholeNumber(
       4,
       1,
       1000,
       "number of reads and appends in a transaction; at least one for each of its ranges",
     ),
-    readOnly: share(0.2, "fraction of transactions that only read"),
+    readOnly: { ...share(0.2, "fraction of transactions that only read"), tries: [0.2, 0.5] },
     reads: share(
       0.5,
       "the other transactions have one append, and this fraction of their further operations are reads",
     ),
-    crossGroup: share(0.1, "with --partitions: fraction of transactions that have keys in several ranges"),
-    span: wholeNumber(2, 2, 250, "number of ranges of such a transaction, at most all"),
+    crossGroup: {
+      ...share(0.1, "with --partitions: fraction of transactions that have keys in several ranges"),
+      tries: [0.5, 1],
+    },
+    span: { ...wholeNumber(2, 2, 250, "number of ranges of such a transaction, at most all"), tries: [2, 3] },
     listLength: wholeNumber(
       16,
       1,

@@ -81,7 +81,10 @@ export default defineWorkload<Settings>({
     keys: wholeNumber(3, 1, 1_000_000, "number of keys"),
     reads: share(0.4, "fraction of single-key operations that are reads; the others modify the key"),
     scans: share(0.05, "fraction of operations that are scans"),
-    txns: share(0.1, "fraction of operations that are transactions of two or three single-key operations"),
+    txns: {
+      ...share(0.1, "fraction of operations that are transactions of two or three single-key operations"),
+      tries: [0.1, 0.4, 0.6],
+    },
     registers: flag(false, "use only single-key reads, writes and deletes, as ABD requires"),
   },
   create,

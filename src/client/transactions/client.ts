@@ -19,7 +19,7 @@ import { rangeOf, type RangeId } from "../../core/ranges.ts";
 import { encodeCall, type CallReply } from "../../core/transaction-calls.ts";
 import type { Draw, OperationSource } from "../../core/workload.ts";
 import type { Think } from "../think.ts";
-import { Coordinator, type CoordinatorHost, type Done, type Part, type Task } from "./coordinator.ts";
+import { Coordinator, type Call, type CoordinatorHost, type Done, type Part, type Task } from "./coordinator.ts";
 import { LanedClient, type Seat } from "./lanes.ts";
 import type { TransactionSettings } from "./settings.ts";
 
@@ -28,6 +28,8 @@ export interface TransactionHost extends Pick<CoordinatorHost, "later" | "counte
   clock(): Micros;
   /** The workload has found a result wrong. */
   violated(detail: string): void;
+  /** A watcher has ended the client, so the outcome of its operation stays unknown. */
+  died(): void;
 }
 
 type Outcome = Pick<Done, "time" | "result">;
@@ -45,6 +47,8 @@ export class TransactionClient extends LanedClient {
   readonly #drawn: { draw: Draw | null };
   /** The latest call of the open operation went to this range. */
   range: RangeId = 0;
+  /** This is true from a simulated death until the client's last calls are answered. */
+  #isDying = false;
 
   constructor(
     seat: Seat,
@@ -68,6 +72,9 @@ export class TransactionClient extends LanedClient {
           return seat.host.now;
         },
         latest: () => this.#latest,
+        later: (call, answered) => {
+          for (const sent of this.#unlessDead([call])) load.later(sent, answered);
+        },
       },
     );
   }
@@ -177,14 +184,17 @@ export class TransactionClient extends LanedClient {
   // --- Helpers. ---
 
   #resume(task: Task<OperationResult>, replies: readonly CallReply[]): void {
+    if (this.#isDying) return this.#die();
     const step = task.next(replies);
+    if (this.#isDying) return this.#die();
     if (step.done === true) {
       const open = this.open!;
       this.open = null;
       return this.finish(open, step.value, this.seat.host.now);
     }
-    const calls = step.value;
-    if (typeof calls === "number") return this.setAlarm(calls, () => this.#resume(task, []));
+    if (typeof step.value === "number") return this.setAlarm(step.value, () => this.#resume(task, []));
+    const calls = this.#unlessDead(step.value);
+    if (calls.length === 0) return this.#die();
     const collected: CallReply[] = [];
     let open = calls.length;
     for (const [index, call] of calls.entries()) {
@@ -196,9 +206,25 @@ export class TransactionClient extends LanedClient {
     }
   }
 
+  /** Returns the calls that the client lives to send. */
+  #unlessDead(calls: readonly Call[]): readonly Call[] {
+    if (this.#isDying) return [];
+    const last = this.seat.watcher?.lastCalls(calls, this.index) ?? null;
+    this.#isDying = last !== null;
+    return last ?? calls;
+  }
+
+  /** The next operation stands for a new process, which knows nothing of this one's locks. */
+  #die(): void {
+    this.#isDying = false;
+    this.seat.watcher!.died(this.index);
+    this.#load.died();
+  }
+
   /** The lanes send the requests. This one only stands for the operation. */
   #record(operation: Operation): void {
     this.open = { client: this.seat.number, sequence: this.requests, operation };
+    this.seat.watcher?.began(operation, this.index);
     this.host.began?.(operation, this.index);
   }
 

@@ -18,6 +18,7 @@ export interface TransactionLoad extends Pick<TransactionHost, "counted" | "viol
   seatOf(index: number): Seat;
   clockOf(index: number): Micros;
   isStopped(): boolean;
+  abandon(index: number): void;
 }
 
 export const indexesWithTransactions = (sessions: number): number => 2 * sessions + 1;
@@ -40,6 +41,7 @@ export class TransactionClients {
         ((load.clients[second] ??= new LanedClient(load.seatOf(second))) as LanedClient).call(call, answered),
       counted: load.counted,
       violated: load.violated,
+      died: () => load.abandon(index),
     });
   }
 

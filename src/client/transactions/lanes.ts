@@ -15,6 +15,7 @@ import type { Route } from "../route.ts";
 import { RoutedClient, type View } from "../routed-client.ts";
 import type { Think } from "../think.ts";
 import type { Call } from "./coordinator.ts";
+import type { TransactionWatcher } from "./watcher.ts";
 
 /** Says which client this is, and how it reaches the ranges. */
 export interface Seat {
@@ -26,6 +27,7 @@ export interface Seat {
   readonly view: View | null;
   readonly timeout: Micros;
   readonly host: ClientHost & { readonly now: Micros };
+  readonly watcher?: TransactionWatcher | undefined;
 }
 
 interface Lane {
@@ -59,6 +61,7 @@ export class LanedClient extends Client {
   /** Sends the call after the earlier ones to its range. */
   call(call: Call, answered: (reply: CallReply) => void): void {
     const lane = this.#laneOf(call.range);
+    this.seat.watcher?.sent(call);
     if (lane.queue.push({ call, answered }) === 1) this.#submitFirst(lane);
   }
 
@@ -157,7 +160,9 @@ export class LanedClient extends Client {
     const first = lane.queue.shift()!;
     this.group = lane.client.group;
     if (lane.queue.length > 0) this.#submitFirst(lane);
-    first.answered(decodeReply(result));
+    const reply = decodeReply(result);
+    this.seat.watcher?.answered(first.call, reply);
+    first.answered(reply);
   }
 
   #setDeadline(range: RangeId, deadline: Micros): void {
