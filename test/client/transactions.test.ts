@@ -7,6 +7,7 @@ import { checkLinearizability, kv } from "../../src/check/index.ts";
 import { RecordedHistory } from "../../src/check/recorded-history.ts";
 import { defaultTransactions } from "../../src/client/transactions/settings.ts";
 import { capabilitiesOf } from "../../src/core/capabilities.ts";
+import { decodeCall } from "../../src/core/transaction-calls.ts";
 import { builtInPlugin, listPlugins, loadProtocol } from "../../src/plugins/modules.ts";
 import { simulate } from "../../src/sim/simulation.ts";
 import bank from "../../workloads/bank/index.ts";
@@ -135,6 +136,30 @@ test("a read whose versions have been dropped is refused, and begins again", () 
     steps,
     think: 50_000,
     requestTimeout: 200 * millisecond,
+  });
+  expect(outcome).toMatchObject(correct);
+  expect(outcome.expiredReads).toBeGreaterThan(0);
+});
+
+test("reads are answered although versions are kept for less time than a command takes", () => {
+  const transactions = { versions: millisecond };
+  const outcome = run(raft, { ...using(bank, { audits: "1" }), readBy: "snapshot", transactions, duration: second });
+  expect(outcome).toMatchObject(correct);
+  expect(outcome.audits).toBeGreaterThan(20);
+});
+
+test("reads that expire while they wait still remove the locks of a dead client", () => {
+  let hasDied = false;
+  const death = (calls) => {
+    if (hasDied || decodeCall(calls[0].operation)?.call.type !== "decide") return null;
+    hasDied = true;
+    return [];
+  };
+  const outcome = run(raft, {
+    ...using(bank, { accounts: "6", audits: "0.8", crossGroup: "1" }),
+    readBy: "snapshot",
+    transactions: { versions: 200 * millisecond },
+    death,
   });
   expect(outcome).toMatchObject(correct);
   expect(outcome.expiredReads).toBeGreaterThan(0);

@@ -19,6 +19,8 @@ export class Closer extends LanedClient {
   readonly #load: CloserHost;
   /** The closed time stays well ahead of stale reads. Others wait for the next close, so that comes as soon as it can. */
   readonly #interval: Micros;
+  /** The latest time that was sent to each range. */
+  readonly #closed: Micros[] = [];
   #isRunning = false;
 
   constructor(seat: Seat, settings: TransactionSettings, load: CloserHost) {
@@ -38,9 +40,13 @@ export class Closer extends LanedClient {
     if (!this.#isRunning) return;
     const { epsilon, versions } = this.#settings;
     const now = this.#load.clock();
-    const operation = encodeCall({ type: "close", time: now + epsilon, horizon: now - epsilon - versions }, []);
-    for (let range = 0; range < (this.seat.view?.directory.ranges ?? 1); range++)
-      if (this.isIdle(range)) this.call({ range, operation, exclusive: true }, () => {});
+    for (let range = 0; range < (this.seat.view?.directory.ranges ?? 1); range++) {
+      if (!this.isIdle(range)) continue;
+      // The reads that wait for this close must not expire with it, however long a command takes.
+      const horizon = Math.min(now - epsilon - versions, this.#closed[range] ?? 0);
+      const time = (this.#closed[range] = now + epsilon);
+      this.call({ range, operation: encodeCall({ type: "close", time, horizon }, []), exclusive: true }, () => {});
+    }
     this.setAlarm(this.#interval, () => this.#close());
   }
 }

@@ -57,6 +57,9 @@ export interface CoordinatorSettings {
 /** A client that is refused sleeps for a quarter of the time that it has waited, within these bounds. */
 const [minBackoff, maxBackoff] = [100, 50 * millisecond];
 
+/** A client remembers for this many timeouts that an attempt was in its way. */
+const rememberedTimeouts = 4;
+
 /** Runs one transaction at a time. */
 export class Coordinator {
   readonly #settings: CoordinatorSettings;
@@ -64,6 +67,11 @@ export class Coordinator {
   #attempts = 0;
   /** For each range, the commits that it has decided and that all participants have applied since. */
   readonly #forgettable = new Map<RangeId, number[]>();
+  /**
+   * When each attempt was first found in the way, the earliest first. This outlasts a `send`, because a snapshot read may
+   * expire and begin again before the timeout.
+   */
+  readonly #met = new Map<string, Micros>();
 
   constructor(settings: CoordinatorSettings, host: CoordinatorHost) {
     this.#settings = settings;
@@ -104,9 +112,7 @@ export class Coordinator {
   *send(calls: readonly Call[], ticket?: Ticket): Task<(CallReply | undefined)[]> {
     const replies: (CallReply | undefined)[] = calls.map(() => undefined);
     const began = this.#host.now;
-    /** When each attempt was first found in the way. */
-    const met = new Map<string, Micros>();
-    for (let open = [...calls.keys()]; ;) {
+    for (let open = [...calls.keys()], hasWaited = false; ; hasWaited = true) {
       const found = yield open.map((index) => calls[index]!);
       const blocked = found.flatMap((reply, at) => {
         if (reply.type === "locked")
@@ -115,17 +121,28 @@ export class Coordinator {
         return [];
       });
       if (blocked.length === 0 || found.some((reply) => reply.type === "done" && !reply.result.ok)) return replies;
-      if (met.size === 0) this.#host.counted("lockWaits");
+      if (!hasWaited) this.#host.counted("lockWaits");
       open = open.filter((index) => replies[index] === undefined);
       const { now } = this.#host;
-      const victims = blocked.filter(({ ticket: other }) => {
-        const name = `${other.client}.${other.attempt}`;
-        if (!met.has(name)) met.set(name, now);
-        return (ticket !== undefined && isOlder(ticket, other)) || now - met.get(name)! >= this.#settings.timeout;
-      });
+      const victims = blocked.filter(
+        ({ ticket: other }) => (ticket !== undefined && isOlder(ticket, other)) || this.#isOverdue(other, now),
+      );
       if (victims.length > 0) yield* removeLocks(victims);
       else yield Math.min(Math.max((now - began) >> 2, minBackoff), maxBackoff);
     }
+  }
+
+  /** Returns whether this attempt, which is in the way, has been so for the timeout. */
+  #isOverdue({ client, attempt }: Ticket, now: Micros): boolean {
+    const { timeout } = this.#settings;
+    const name = `${client}.${attempt}`;
+    if (this.#met.has(name)) return now - this.#met.get(name)! >= timeout;
+    for (const [other, since] of this.#met) {
+      if (now - since < rememberedTimeouts * timeout) break;
+      this.#met.delete(other);
+    }
+    this.#met.set(name, now);
+    return false;
   }
 
   /** The client gets its reply meanwhile, because the decision is final. */
