@@ -1,7 +1,7 @@
 /** Shows which paths reads took, because a protocol may fall back from the one that --read-by names. */
 import { readKinds } from "../core/read-kind.ts";
 import { readByIn, type RunResult } from "../result/result.ts";
-import { figure, table } from "./table.ts";
+import { figure, table, whole } from "./table.ts";
 import { prose } from "./terminal.ts";
 
 /** Returns a table of counts, unless all reads went through the log as they were asked to. */
@@ -9,7 +9,7 @@ export const readPathTable = (runs: readonly RunResult[], labelOf: (run: RunResu
   const counted = runs.filter(({ readPaths }) => readPaths !== undefined);
   if (counted.every((run) => readByIn(run) === "log")) return [];
   const kinds = readKinds.filter((kind) => counted.some((run) => readByIn(run) === kind || run.readPaths![kind]));
-  const rows = counted.map((run) => [labelOf(run), ...kinds.map((kind) => count(run.readPaths![kind] ?? 0))]);
+  const rows = counted.map((run) => [labelOf(run), ...kinds.map((kind) => whole(run.readPaths![kind] ?? 0))]);
   return [table(["reads by path", ...kinds], rows)];
 };
 
@@ -26,9 +26,7 @@ export const readFallbacks = (runs: readonly RunResult[]): string[] =>
     const total = counts.reduce((sum, { reads }) => sum + reads, 0);
     const others = counts
       .filter(({ kind, reads }) => kind !== asked && reads > 0)
-      .map(({ kind, reads }) => `${count(reads)} (${figure((100 * reads) / total)} %) went by ${kind}`);
+      .map(({ kind, reads }) => `${whole(reads)} (${figure((100 * reads) / total)} %) went by ${kind}`);
     const scope = own.length === 1 ? "" : ` in ${affected.length} of ${own.length} runs`;
-    return [prose(`! ${own[0]!.protocol}: of ${count(total)} ${asked} reads${scope}, ${others.join(" and ")} instead`)];
+    return [prose(`! ${own[0]!.protocol}: of ${whole(total)} ${asked} reads${scope}, ${others.join(" and ")} instead`)];
   });
-
-const count = (value: number): string => value.toLocaleString("en-US");

@@ -96,3 +96,6 @@ export const figure = (value: number): string => {
 };
 
 export const percent = (share: number): string => `${(share * 100).toFixed(1)} %`;
+
+/** Formats a count with all its digits. */
+export const whole = (value: number): string => Math.round(value).toLocaleString("en-US");

@@ -12,6 +12,10 @@ import { accepts, loadProtocol } from "../plugins/modules.ts";
 import type { RunResult } from "../result/result.ts";
 import type { Job } from "./experiment.ts";
 
+/** A snapshot read waits for commands that other clients send, so its latency has no closed form. */
+export const rankedKinds = ["log", "index", "lease", "quorum", "local"] as const satisfies readonly ReadKind[];
+type RankedKind = (typeof rankedKinds)[number];
+
 /** Mean response latencies in ms. Every site with clients has the same weight. */
 export interface Latency {
   readonly mean: number;
@@ -77,10 +81,14 @@ const fastestFirst = (a: Row, b: Row): number =>
  */
 export const rank = async (
   plan: Plan,
-  kinds: readonly ReadKind[],
+  kinds: readonly RankedKind[],
   wanted: "best" | "all" | "none",
   simulate: Simulate,
 ): Promise<Ranking> => {
+  if (plan.transactions !== undefined)
+    throw new UsageError(
+      `--set ${plan.harness.transactions ? "transactions" : "epsilon"}: the closed forms of rank do not cover transactions; allowed with run and sweep`,
+    );
   const candidates = await candidatesOf(plan, kinds);
   const results = new Map<number, RunResult>();
   const rowOf = ({ choice, job }: Candidate): Row => {
@@ -169,13 +177,13 @@ const narrowed = (plan: Plan, use: SubjectUse, initialLeader: number, readBy: Re
 
 const theoryOf = (plan: Plan, protocol: Protocol): Latency => {
   const spread = spreadOf(plan);
-  const { readBy = "log" } = plan;
+  const readBy = plan.readBy as RankedKind;
   const { conflict, reads } = plan.workload.options as Record<"conflict" | "reads", number>;
   const sites = clientSites(spread.topology, plan.replicas).map((site) => {
     const form = protocol.closedForm!(distancesFrom(spread, site), plan.protocols[0]!.options);
     // Every command on the shared key counts as conflicting, unless the workload only reads.
     const write = form.log + (reads === 1 ? 0 : conflict) * ((form.conflicting ?? form.log) - form.log);
-    const read = readBy === "local" ? 0 : readBy === "log" || readBy === "snapshot" ? write : (form[readBy] ?? write);
+    const read = readBy === "local" ? 0 : readBy === "log" ? write : (form[readBy] ?? write);
     const atClient = (micros: Micros): number => (clientTrip(spread, site) + micros) / 1000;
     const mean = atClient(reads * read + (1 - reads) * write);
     return { name: plan.sites[site]!, mean, read: atClient(read), write: atClient(write) };

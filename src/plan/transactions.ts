@@ -13,6 +13,9 @@ import type { Settings } from "./precedence.ts";
 /** Each session takes two client numbers, and their count is rounded up. */
 const maxSessions = maxClients / 4;
 
+/** These options of the harness are allowed only with `--read-by snapshot`. */
+export const snapshotOptions: readonly string[] = ["staleness", "versions"];
+
 export interface PlannedTransactions extends TransactionSettings {
   /** See `Workload.model`. The run then records and checks its whole history. */
   readonly model?: Workload["model"];
@@ -30,7 +33,7 @@ export const transactionsOf = async (
 ): Promise<PlannedTransactions | undefined> => {
   const { readBy, harness, partitioning } = plan;
   const { epsilon, staleness, versions } = harness;
-  const idle = ["staleness", "versions"].find((option) => typed.has(option));
+  const idle = snapshotOptions.find((option) => typed.has(option));
   if (idle !== undefined && readBy !== "snapshot")
     throw new UsageError(
       `--set ${idle}=${typed.get(idle)}: this is an option of snapshot reads; allowed with --read-by snapshot`,

@@ -108,6 +108,8 @@ const phrases = new Map([
   ["leaderChanges", "the leader changed without a fault"],
   ["batches", "batching added conflicts"],
   ["uneven", "uneven load on the partitions"],
+  ["aborts", "many transactions were aborted"],
+  ["expired", "many snapshot reads expired and were repeated"],
   ["profiler", "measured under a profiler"],
 ]);
 

@@ -2,6 +2,7 @@
 import { cpuPressureOf, type CpuSetup } from "./cpu-pressure.ts";
 import { nodeNameIn } from "./partitions.ts";
 import type { Limit, LinkResult, RunResult } from "./result.ts";
+import { dominates } from "./transactions.ts";
 
 type Observed = Pick<
   RunResult,
@@ -23,6 +24,7 @@ type Observed = Pick<
   | "sites"
   | "replicas"
   | "partitioning"
+  | "transactions"
   | "environment"
 >;
 
@@ -169,7 +171,10 @@ const headroomOf = (run: Observed): string => {
   return `nothing was saturated (${cpu}${network})`;
 };
 
-const adviceFor = ({ openLoop, ...run }: Observed, { thinkMs }: Setup): string => {
+const adviceFor = ({ openLoop, transactions, ...run }: Observed, { thinkMs }: Setup): string => {
+  const isContended = transactions && (dominates("lockWaits", transactions) || dominates("aborts", transactions));
+  if (isContended && !keptUp({ ...run, openLoop }))
+    return "many transactions were in each other's way, so more clients may not raise the commits";
   if (openLoop === null) return `more clients${thinkMs > 0 ? " or shorter pauses" : ""} would raise throughput`;
   return openLoop.dropped > 0 && isBehind({ ...run, openLoop })
     ? "more clients or a higher --set outstanding would raise throughput"

@@ -1,10 +1,11 @@
 /** The metrics of a result that thresholds and comparisons can name. */
 import { latencyKinds } from "../measure/latency.ts";
 import type { RunResult } from "./result.ts";
+import { abortRateOf } from "./transactions.ts";
 
 export interface Metric {
   readonly name: string;
-  /** "ms", "ops/s", or "" for a count or a fraction. */
+  /** "ms", "ops/s", "txn/s", or "" for a count or a fraction. */
   readonly unit: string;
   readonly better: "less" | "more";
   /**
@@ -60,4 +61,13 @@ export const metrics: readonly Metric[] = [
   { name: "leaderChanges", unit: "", better: "less", of: (run) => run.leaderChanges },
   { name: "dropped", unit: "", better: "less", of: (run) => run.openLoop?.dropped ?? null },
   { name: "unknown", unit: "", better: "less", of: (run) => run.unknown },
+  { name: "commitsPerSec", unit: "txn/s", better: "more", of: (run) => run.transactions?.commitsPerSec ?? null },
+  { name: "abortRate", unit: "", better: "less", of: (run) => abortRateOf(run.transactions) },
+  { name: "commits", unit: "", better: "more", of: (run) => run.transactions?.commits ?? null },
+  ...(["aborts", "retries", "lockWaits", "expiredReads"] as const).map((name): Metric => ({
+    name,
+    unit: "",
+    better: "less",
+    of: (run) => run.transactions?.[name] ?? null,
+  })),
 ];

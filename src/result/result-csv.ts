@@ -4,6 +4,7 @@ import { latencyKinds, openLoopKinds, operationKinds, type LatencySummary } from
 import { csvText } from "./csv.ts";
 import { partitionCount } from "./partitions.ts";
 import { readByIn, type Latencies, type RunResult } from "./result.ts";
+import { transactionEvents } from "./transactions.ts";
 
 const latencyColumns = ["count", "mean", "min", "p50", "p90", "p95", "p99", "p999", "max"] as const;
 
@@ -70,7 +71,7 @@ const laterColumns: readonly string[] = [
   "limit",
   "limitDetail",
   "nonDefault",
-  ...readKinds.map((kind) => `readPaths.${kind}`),
+  ...["log", "index", "lease", "quorum", "local"].map((kind) => `readPaths.${kind}`),
   "warnings",
   "lastLeader",
   "replicaSites",
@@ -78,6 +79,9 @@ const laterColumns: readonly string[] = [
   "spread",
   "managerReplicas",
   "busiestPartitionShare",
+  "readPaths.snapshot",
+  "serializable",
+  ...[...transactionEvents, "commitsPerSec"].map((key) => `transactions.${key}`),
 ];
 
 /** Returns the text of `runs.csv`. Each key in `varied` gets a column `vary.<key>`. */
@@ -149,6 +153,7 @@ const rowsOf = (run: RunResult): Row[] => {
     busiestPartitionShare: busiestShare(run),
     ...openLoop(run.openLoop),
     ...readPaths(run),
+    ...Object.fromEntries(Object.entries(run.transactions ?? {}).map(([key, value]) => [`transactions.${key}`, value])),
     ...Object.fromEntries(Object.entries(run.checks).map(([check, verdict]) => [check, String(verdict)])),
   };
   const sites = run.sites.map((site): Row => ({

@@ -25,6 +25,8 @@ export type WarningRule =
   | "copies"
   | "batches"
   | "uneven"
+  | "aborts"
+  | "expired"
   | "profiler";
 
 export interface Warning {

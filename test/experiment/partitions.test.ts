@@ -6,19 +6,16 @@ import { queryObjects } from "node:v8";
 import { afterAll, describe, expect, test } from "vitest";
 import { summary } from "../../src/cli/summary.ts";
 import { Route } from "../../src/client/route.ts";
-import { resultOf } from "../../src/experiment/outcome.ts";
 import { readResult } from "../../src/experiment/read-result.ts";
-import simulateTask from "../../src/experiment/simulate-task.ts";
 import { capacityWarning } from "../../src/experiment/sweep/capacity.ts";
 import { planSweep, sweepJobs } from "../../src/experiment/sweep/plan.ts";
-import { recorderOf } from "../../src/measure/recording.ts";
-import { planOf, runsOf } from "../../src/plan/plan.ts";
+import { planOf } from "../../src/plan/plan.ts";
 import { plainFigures } from "../../src/report/figures/figures.ts";
 import { plainSettings } from "../../src/report/series/families.ts";
 import { compareResults } from "../../src/result/comparison.ts";
-import { environmentNow } from "../../src/result/environment.ts";
 import { csvOf } from "../../src/result/result-csv.ts";
 import { flagsOf } from "../support/flags.ts";
+import { simulatedResult } from "../support/simulated-result.ts";
 import { byTier } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-partitions-"));
@@ -29,19 +26,13 @@ const fileOf = (name, content) => {
   return join(folder, name);
 };
 
-const environment = environmentNow("none");
-
 /** Runs in this thread. `onProgress` is called after each virtual second. */
 const run = async (flags, onProgress = () => {}) => {
   const plan = await planOf(
     flagsOf({ topology: "even-20ms", replicas: "3", duration: "1s", warmup: "500ms", ...flags }),
     ".",
   );
-  const [planned] = runsOf(plan);
-  const { recording, ...rest } = await simulateTask({ plan, run: planned, progress: { postMessage: onProgress } });
-  const live = { lateness: null, usage: null, machine: null, interrupted: false, lagging: false };
-  const outcome = { ...rest, ...live, recorder: recorderOf(recording), measured: plan.duration, messagesCounted: true };
-  return resultOf(plan, planned, outcome, environment);
+  return simulatedResult(plan, onProgress);
 };
 
 const sum = (values) => values.reduce((a, b) => a + b);
@@ -67,7 +58,7 @@ describe("a result", async () => {
     expect(three.replay).toContain("--partitions 3");
     expect(summary([three])).toMatch(/3 partitions on shared nodes[^]*by partition[^]*raft +2 +2 +C/);
     expect(csvOf([three], [])).toMatch(
-      /,partitions,spread,managerReplicas,busiestPartitionShare\r?\n.*,3,false,3,0\.3/,
+      /,partitions,spread,managerReplicas,busiestPartitionShare,.*\r?\n.*,3,false,3,0\.3/,
     );
   });
 

@@ -38,7 +38,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
       { protocol: ["nope"] },
       /^unknown protocol "nope": allowed: abd, atlas, .*, a path or a package$/,
     ],
-    ["unknown workload", { workload: "nope" }, /^unknown workload "nope": allowed: conflict/],
+    ["unknown workload", { workload: "nope" }, /^unknown workload "nope": allowed: bank, conflict/],
     ["conflict above 1", { conflict: "1.5" }, /^--conflict 1\.5: allowed: a number in 0\.\.1$/],
     ["conflict not a number", { conflict: "much" }, /^--conflict much: allowed/],
     ["no conflict", { conflict: "" }, /^--conflict : allowed/],

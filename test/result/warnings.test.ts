@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { createRandom, type Random } from "../../src/core/random.ts";
+import { noTransactions, type TransactionCounts } from "../../src/measure/transactions.ts";
 import { warningsOf } from "../../src/result/warnings.ts";
 import type { OpenLoopResult, RunResult } from "../../src/result/result.ts";
 import { noLatency, run } from "../report/fixture.ts";
@@ -30,6 +31,10 @@ const pathsWith = (requests: number, commands: number): RunResult["paths"] => ({
   interference: { requests, commands },
 });
 
+const counted = (counts: Partial<TransactionCounts>): Partial<RunResult> => ({
+  transactions: { ...noTransactions, commits: 100, commitsPerSec: 10, ...counts },
+});
+
 const cases: readonly (readonly [string, Partial<Parameters<typeof warningsOf>[0]>, readonly string[]])[] = [
   ["nothing", {}, []],
   ["a run that the load generator limited", { limit: { by: "generator", detail: "busy" } }, ["generator"]],
@@ -45,6 +50,14 @@ const cases: readonly (readonly [string, Partial<Parameters<typeof warningsOf>[0
   ["replies that take longer than the clients wait", { requestTimeoutMs: 0.001 }, ["timeouts"]],
   ["replies within that time", { requestTimeoutMs: 2000 }, []],
   ["an open loop whose requests wait long only before they are sent", { ...open(), requestTimeoutMs: 1 }, []],
+  ["a few aborts", counted({ aborts: 30, expiredReads: 30 }), []],
+  ["many aborts", counted({ aborts: 40 }), ["aborts"]],
+  ["many expired reads", counted({ expiredReads: 40 }), ["expired"]],
+  [
+    "transactions that take longer than each of their requests",
+    { ...counted({}), latencyMs: { ...run("a").latencyMs, execute: noLatency }, requestTimeoutMs: 0.001 },
+    [],
+  ],
   ["a run without answers", { completed: 0 }, ["silent"]],
   ["dropped requests", open({ dropped: 1 }), ["dropped"]],
   ["late sends", open({ lateMs: { ...noLatency, p99: 100 } }), ["late"]],

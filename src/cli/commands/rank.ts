@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../core/errors.ts";
-import { readKinds } from "../../core/read-kind.ts";
 import { parseList } from "../../core/spelling.ts";
 import type { Job } from "../../experiment/experiment.ts";
 import type { Row } from "../../experiment/rank.ts";
@@ -77,12 +76,12 @@ export default class Rank extends Command {
       );
     const { oneOf, planOf } = await import("../../plan/plan.ts");
     const wanted = oneOf("--simulate", simulate, ["best", "all", "none"]);
-    const { rank } = await import("../../experiment/rank.ts");
+    const { rank, rankedKinds } = await import("../../experiment/rank.ts");
     const protocol = flags.protocol.length === 0 ? ["all"] : flags.protocol;
     const plan = await planOf({ ...runDefaults, ...flags, protocol, transport: "sim" }, process.cwd());
     const { reads } = plan.workload.options;
     const kinds = parseList(readBy ?? (reads === 0 ? "log" : "log,index,lease,quorum")).map((kind) =>
-      oneOf("--read-by", kind, readKinds),
+      oneOf("--read-by", kind, rankedKinds),
     );
     let signal: AbortSignal | undefined;
     const ranking = await rank(plan, [...new Set(kinds)], wanted, (jobs, results) =>

@@ -16,6 +16,9 @@ const endRoom = 14;
 /** The maximum number of steps on a linear axis, which ends on a step. */
 const maxSteps = 7;
 
+/** A plain number means ms in these options. */
+const inMilliseconds: readonly string[] = ["epsilon", "staleness", "versions"];
+
 /** The scale of an axis. Its ticks run from the bottom to the top. */
 export interface Range {
   readonly logarithmic: boolean;
@@ -97,7 +100,10 @@ export function numericAxis(key: string, xs: readonly number[]) {
   const isShare = isInPercent(key);
   const [doubling, crowded] = [scaleOf(key, xs) === "logarithmic", scaleOf(key, xs) === "square-root"];
   const axis = {
-    title: titleOf(key) + (doubling ? ", logarithmic" : crowded ? ", square-root scale" : ""),
+    title:
+      titleOf(key) +
+      (inMilliseconds.includes(key) ? ", ms" : "") +
+      (doubling ? ", logarithmic" : crowded ? ", square-root scale" : ""),
     labelExpr: isShare ? "datum.value === 0 ? '0' : format(100 * datum.value, '.6~r') + ' %'" : labelled(",~r"),
     labelOverlap: "greedy" as const,
     labelSeparation: 4,

@@ -1,5 +1,6 @@
 /** The measures that findings rank, and their names in a sentence. */
 import {
+  commitsMeasure,
   type Measure,
   p50Measure,
   p99Measure,
@@ -28,6 +29,14 @@ export const throughput: Metric = {
   best: "Highest",
   ofSite: ({ throughputOpsPerSec }) => throughputOpsPerSec,
 };
+
+const commits: Metric = { measure: commitsMeasure, noun: "commit rate", best: "Highest" };
+
+/** Throughput includes the transactions whose condition failed, so commits are ranked too wherever they are fewer. */
+export const ratesOf = (runs: readonly RunResult[]): Metric[] =>
+  runs.some(({ transactions, completed }) => transactions && transactions.commits < completed)
+    ? [throughput, commits]
+    : [throughput];
 
 /** Where sites differ only their mean is ranked, and elsewhere only the pooled percentile. */
 function latency(which: "p50" | "p99", noun: string, ofSites: Measure, pooled: Measure): Metric[] {

@@ -22,6 +22,7 @@ import { leaderTable } from "../tables/leaders.ts";
 import { maintenanceSteps } from "../tables/maintenance.ts";
 import { faultSteps, moveSteps, stepTable } from "../tables/steps.ts";
 import { partitionTable } from "../tables/partitions.ts";
+import { transactionTable } from "../tables/transactions.ts";
 import { kindTable } from "../tables/kinds.ts";
 import { conditionTable, faultTable, runTable, verdictTable } from "../tables/tables.ts";
 import { number, plural } from "../text.ts";
@@ -110,6 +111,7 @@ function measuredTables(sources: readonly Source[], ofRuns: boolean): (Table | n
     kneeTable(sources),
     openLoopTable(runs),
     ofRuns ? kindTable(runs) : null,
+    transactionTable(runs),
     partitionTable(runs),
     faultTable(runs),
     stepTable(faultSteps, runs),

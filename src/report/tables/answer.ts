@@ -2,7 +2,7 @@
 import { scaleOf } from "../figures/value-axis.ts";
 import { type Change, changes } from "../findings/crossed.ts";
 import { leads, tooNoisy } from "../findings/leaders.ts";
-import { latencies, type Metric, stall, throughput } from "../findings/metrics.ts";
+import { latencies, type Metric, ratesOf, stall } from "../findings/metrics.ts";
 import { byPanel, type Point, pointsOf, withoutBaselines, withPanels } from "../findings/points.ts";
 import { contenders, medians } from "../findings/rank.ts";
 import { amount, phrase } from "../findings/words.ts";
@@ -36,7 +36,11 @@ export function answerOf(titles: readonly string[], rows: readonly string[][], n
 export function answerTable(setting: Setting, axis: SweepAxis | null): Answer {
   const all = pointsOf(setting, axis?.key ?? null);
   const points = withoutBaselines(all);
-  const metrics = [...(setting.runs.some(({ faults }) => faults) ? [stall] : []), throughput, ...latencies];
+  const metrics = [
+    ...(setting.runs.some(({ faults }) => faults) ? [stall] : []),
+    ...ratesOf(setting.runs),
+    ...latencies,
+  ];
   const series = namedSeries(setting);
   const notes = [...toleranceKey(series.map(({ runs }) => runs)), ...warningNotes(series)];
   const rows = metrics.flatMap((metric) => {

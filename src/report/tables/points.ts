@@ -12,6 +12,7 @@ import {
   siteP50Measure,
   siteP99Measure,
   sitesDiffer,
+  transactionMeasures,
 } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
 import { spread } from "../series/spread.ts";
@@ -58,7 +59,7 @@ const bySite = new Map([
 
 /** Returns the medians of all measures with their bounds. `key` is null if nothing varies. */
 export function pointTable(setting: Setting, key: string | null, ending: string): Table {
-  const shown = [...measures, ...operationMeasures(setting.runs)]
+  const shown = [...measures, ...operationMeasures(setting.runs), ...transactionMeasures(setting.runs)]
     .flatMap((measure) => (bySite.has(measure) ? [measure, bySite.get(measure)!] : [measure]))
     .filter((measure) => setting.runs.some((run) => measure.of(run) !== null));
   const { keyColumns, points } = pointsOf(setting, key);
@@ -83,10 +84,10 @@ export function pointTable(setting: Setting, key: string | null, ending: string)
 }
 
 function measureColumn(measure: Measure, shown: readonly Measure[]): Column {
-  const { name, axis, share } = measure;
+  const { name, axis } = measure;
   const isPooled = shown.some((other) => other === bySite.get(measure));
   return {
-    title: share ? "fast path" : isPooled ? `${name}, pooled, ms` : axis,
+    title: name === "fast-path" ? "fast path" : isPooled ? `${name}, pooled, ms` : axis,
     csv: [name, `${name}.low`, `${name}.high`],
     ...([...bySite.values()].includes(measure) && { added: true }),
   };

@@ -1,0 +1,17 @@
+import { resultOf } from "../../src/experiment/outcome.ts";
+import simulateTask from "../../src/experiment/simulate-task.ts";
+import { recorderOf } from "../../src/measure/recording.ts";
+import { runsOf, type Plan } from "../../src/plan/plan.ts";
+import { environmentNow } from "../../src/result/environment.ts";
+import type { RunResult } from "../../src/result/result.ts";
+
+const environment = environmentNow("none");
+
+/** Simulates the plan's first run in this thread. `onProgress` is called after each virtual second. */
+export const simulatedResult = async (plan: Plan, onProgress = () => {}): Promise<RunResult> => {
+  const run = runsOf(plan)[0]!;
+  const { recording, ...rest } = await simulateTask({ plan, run, progress: { postMessage: onProgress } });
+  const live = { lateness: null, usage: null, machine: null, interrupted: false, lagging: false };
+  const outcome = { ...rest, ...live, recorder: recorderOf(recording), measured: plan.duration, messagesCounted: true };
+  return resultOf(plan, run, outcome, environment);
+};
