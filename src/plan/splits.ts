@@ -27,10 +27,15 @@ export interface Ranges {
 /** Returns the workload's own splits, or those that give each range the same share of it. May throw a `UsageError`. */
 export const rangesOf = (load: SampledLoad, ranges: number, flag = `--partitions ${ranges}`): Ranges => {
   const own = ownSplits(load, ranges, flag);
-  const sample = sampleOf(load, ranges);
-  const splits = own ?? sampledSplits(sample, load.workload.name, ranges, flag);
-  return { splits, areSpanned: sample.some((keys) => new Set(keys.map((key) => rangeOf(splits, key))).size > 1) };
+  // This draws only until it finds a transaction across ranges, because those may be large.
+  if (own !== undefined) return { splits: own, areSpanned: sampleOf(load, ranges).some(spansAny(own)) };
+  const sample = sampleOf(load, ranges).toArray();
+  const splits = sampledSplits(sample, load.workload.name, ranges, flag);
+  return { splits, areSpanned: sample.some(spansAny(splits)) };
 };
+
+const spansAny = (splits: readonly string[]) => (keys: readonly string[]) =>
+  new Set(keys.map((key) => rangeOf(splits, key))).size > 1;
 
 const sampledSplits = (sample: readonly string[][], name: string, ranges: number, flag: string): string[] => {
   const weights = new Map<string, number>();
@@ -63,11 +68,13 @@ export const evenSplits = (ranges: number): string[] =>
     return String.fromCodePoint(...letters.map((letter) => 97 + letter));
   });
 
-/** Returns the keys of each sampled operation. A scan counts for its first key. */
-const sampleOf = ({ workload, workloadOptions, clients, sites, seed }: SampledLoad, partitions: number): string[][] => {
+/** Yields the keys of each sampled operation. A scan counts for its first key. */
+function* sampleOf(
+  { workload, workloadOptions, clients, sites, seed }: SampledLoad,
+  partitions: number,
+): Generator<string[]> {
   const size = Math.max(minSample, perRange * partitions);
   const sampled = Math.min(clients, maxClients);
-  const sample: string[][] = [];
   for (let index = 0; index < sampled; index++) {
     const client = Math.floor((index * clients) / sampled);
     const random = createRandom(seed, `sample of client ${client}`);
@@ -78,11 +85,10 @@ const sampleOf = ({ workload, workloadOptions, clients, sites, seed }: SampledLo
     for (let sequence = 0; sequence < size / sampled; sequence++) {
       const operation = source.next(sequence)?.operation;
       // The run reports an invalid draw.
-      if (isOperation(operation)) sample.push(operation.type === "scan" ? [operation.key] : [...keysOf(operation)!]);
+      if (isOperation(operation)) yield operation.type === "scan" ? [operation.key] : [...keysOf(operation)!];
     }
   }
-  return sample;
-};
+}
 
 /**
  * Makes the busiest range as light as possible, because it limits the throughput. Within that bound, each range takes its
