@@ -5,7 +5,7 @@ import { ParseError, reject } from "../history/parse-error.ts";
 import { json } from "../history/notation.ts";
 import { Records, type Fields } from "../history/records.ts";
 import { excerpt } from "../core/spelling.ts";
-import { parseTime } from "./foreign/dates.ts";
+import { parseTime, timeOf } from "./foreign/dates.ts";
 import { Flags } from "./foreign/flags.ts";
 import { Gaps } from "./foreign/gaps.ts";
 import { UnusualEvents } from "./foreign/jepsen.ts";
@@ -131,8 +131,10 @@ export class HistoryReader {
     this.#porcupine.begin();
     const records = new Records(lines);
     let [count, asked] = [0, this.bytes];
+    let last: Fields | undefined;
     try {
       for (const record of records) {
+        last = record;
         this.#line = this.#gaps.line = records.line;
         if (this.#names.isEmpty && this.#unusual.isUsual(record)) this.#take(this.#eventOf(record));
         else this.#takeOther(new Scope(record, this.#names));
@@ -145,7 +147,7 @@ export class HistoryReader {
       return true;
     } catch (error) {
       const { line = records.line, message } = parseErrorOf(error);
-      throw new UsageError(`${file}:${line}: ${message}`);
+      throw new UsageError(`${file}:${line}: ${message}${line === this.#line ? modelHint(last) : ""}`);
     } finally {
       if (count > 0) this.#forms.add(records.form);
     }
@@ -440,10 +442,14 @@ export const readHistory = (
   return reader.operations;
 };
 
-const timeOf = (time: unknown): number | null =>
-  time === undefined || time === null
-    ? null
-    : (parseTime(time) ??
-      reject(`time is ${json(time)}; allowed: a number of nanoseconds, or a date like 2024-01-31T10:00:00.123456Z`));
+/** The reader of transactions takes more of Elle's histories, such as lists of strings or events without a process. */
+const modelHint = (record: Fields | undefined): string => {
+  const value = record?.["value"];
+  if (!Array.isArray(value) || value.length === 0 || !value.every(Array.isArray)) return "";
+  const names = value.map(([f]) => wordOf(f));
+  if (!names.every((f) => f === "read" || f === "write" || f === "append")) return "";
+  const hasLists = names.includes("append") || value.some(([, , seen]) => Array.isArray(seen));
+  return `; for Elle's transactions, try --model ${hasLists ? "list-append" : "rw-register"}`;
+};
 
 const sizeOf = (value: unknown): number => (typeof value === "string" ? 2 * value.length : 0);

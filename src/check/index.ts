@@ -17,3 +17,11 @@ export { checkSequential, type SequentialVerdict, type SequentialWitness } from 
 
 // The checker of watches and topics.
 export { checkStreams, judgeStreams, type StreamEvent, type StreamViolation, type Subscription } from "./streams.ts";
+
+// The checker of transactions.
+export { readTransactions } from "./serializability/reader.ts";
+export type { IsolationLevel, TransactionModel } from "./serializability/models.ts";
+export type { Transactions } from "./serializability/transactions.ts";
+export { checkTransactions, type TransactionOptions, type TransactionVerdict } from "./serializability/check.ts";
+export type { Anomaly, AnomalyType } from "./serializability/anomaly.ts";
+export { checkRunTransactions, type RunVerdict } from "./serializability/run.ts";

@@ -11,7 +11,7 @@ export const summaries = {
   compare: "Compare two results or two protocols, with confidence intervals.",
   reproduce: "Reproduce a published figure, and compare the values with the paper's.",
   list: "List built-in protocols, workloads, topologies and more, with their options.",
-  check: "Check whether a recorded history is linearizable or sequentially consistent.",
+  check: "Check whether a recorded history is linearizable or serializable.",
   test: "Run the conformance tests on a protocol.",
   fuzz: "Search for bugs in a protocol with simulated runs under random faults.",
   serve: "Run a replicated key-value store with a REST API and a web page.",

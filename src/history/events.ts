@@ -31,7 +31,7 @@ const synonyms = new Map(
 );
 
 /** Normalizes field names, so `Client_Id` becomes `clientid` and `:f` becomes `f`. */
-const withPlainNames = (fields: Fields): Fields =>
+export const withPlainNames = (fields: Fields): Fields =>
   Object.keys(fields).every((name) => plainName(name) === name)
     ? fields
     : Object.fromEntries(Object.entries(fields).map(([name, value]) => [plainName(name), value]));

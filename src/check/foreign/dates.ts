@@ -2,6 +2,8 @@
  * Parses times, including RFC 3339 timestamps as Go and Python write them. JavaScript's own parser drops digits below a
  * millisecond.
  */
+import { json } from "../../history/notation.ts";
+import { reject } from "../../history/parse-error.ts";
 import { parseNumber } from "../../core/spelling.ts";
 
 const form =
@@ -34,3 +36,10 @@ export const parseTime = (time: unknown): number | undefined => {
         : time;
   return Number.isFinite(number) ? (number as number) : undefined;
 };
+
+/** Returns the time of an event, or null if it has none. May throw a `ParseError`. */
+export const timeOf = (time: unknown): number | null =>
+  time === undefined || time === null
+    ? null
+    : (parseTime(time) ??
+      reject(`time is ${json(time)}; allowed: a number of nanoseconds, or a date like 2024-01-31T10:00:00.123456Z`));

@@ -1,4 +1,4 @@
-/** `paxbench check`: checks a recorded history for linearizability or sequential consistency. */
+/** `paxbench check`: checks a recorded history for linearizability, sequential consistency or isolation. */
 import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import * as Args from "@oclif/core/args";
@@ -7,21 +7,20 @@ import type { HistoryOperation } from "../../check/history.ts";
 import type { Verdict } from "../../check/linearizability/check.ts";
 import type { OperationJson, WitnessJson } from "../../check/linearizability/witness-json.ts";
 import type { SequentialVerdict, SequentialWitness } from "../../check/sequential/check.ts";
+import { isolationLevels, transactionModels } from "../../check/serializability/models.ts";
 import { UsageError } from "../../core/errors.ts";
 import { millisecond } from "../../core/ids.ts";
 import { parseDuration } from "../../core/option.ts";
 import { parseWhole } from "../../core/spelling.ts";
+import type { TransactionsResult } from "../check-transactions.ts";
+import { caveat, counted, exitCodeOf, plainest, reached } from "../check-verdict.ts";
 import { Command } from "../command.ts";
 import { bar, ProgressLine } from "../progress.ts";
 import { byDefault, inGroup, quietFlags } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
 
-const checkFailed = 1;
-const undecided = 3;
-
 const mebibyte = 2 ** 20;
-/** This format is paxbench's own, so it is not mentioned in the output. */
-const plainest = "JSON; in the order of lines";
+const keyValueLevels = ["linearizable", "sequential"] as const;
 
 interface CheckResult {
   readonly linearizable: boolean | "unknown";
@@ -55,13 +54,14 @@ interface SequentialResult extends Pick<
 
 export default class Check extends Command {
   static override summary = summaries.check;
-  static override description = `FILE has one JSON object per line, in real-time order, with the fields process, type (invoke, ok, fail, info), f (read, write, cas, append, swap, delete, scan, txn), key, value and time. Histories of Jepsen, Maelstrom, Knossos, Porcupine and etcd need no conversion. Several files are merged into one history.
+  static override description = `FILE has one JSON object per line, in real-time order, with the fields process, type (invoke, ok, fail, info), f (read, write, cas, append, swap, delete, scan, txn), key, value and time. Histories of Jepsen, Maelstrom, Knossos, Elle, Porcupine and etcd need no conversion. Several files are merged into one history.
 
 The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the time or memory limit was reached.`;
   static override examples = [
     "paxbench check results/latest/history.jsonl",
     "paxbench check history.jsonl --html why.html",
     "paxbench check history.jsonl --print-order",
+    "paxbench check history.edn --model list-append --consistency serializable",
     "paxbench check operations.json --fields value=Val,return=finish",
     "paxbench check history.jsonl --timeout 10m --json",
   ];
@@ -73,17 +73,18 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
   };
   static override flags = {
     ...inGroup("check", {
+      model: Flags.option({
+        default: "kv" as const,
+        options: ["kv", ...transactionModels] as const,
+        helpValue: "kv|list-append|rw-register",
+        description: "data type: a key-value store, or transactions on lists or registers with unique values",
+      })(),
       consistency: Flags.string({
-        default: "linearizable",
-        options: ["linearizable", "sequential"],
-        helpValue: "linearizable|sequential",
-        description: "consistency model to check",
-      }),
-      model: Flags.string({
-        default: "kv",
-        options: ["kv"],
-        helpValue: "kv",
-        description: "data type; kv is a key-value store",
+        ...byDefault("linearizable, or strict-serializable"),
+        options: [...keyValueLevels, ...isolationLevels],
+        helpValue: "LEVEL",
+        description:
+          "for kv, linearizable or sequential; for transactions, strict-serializable, serializable or snapshot-isolation",
       }),
       timeout: Flags.string({ default: "60s", helpValue: "TIME", description: "time limit" }),
       memory: Flags.string({ default: "1024", helpValue: "MIB", description: "memory limit of the search, in MiB" }),
@@ -114,13 +115,13 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
       })(),
     }),
     ...inGroup("output", {
-      html: Flags.string({ helpValue: "FILE", description: "draw a violation as a timeline in this file" }),
+      html: Flags.string({ helpValue: "FILE", description: "draw a violation in this file, as a timeline or a cycle" }),
       "print-order": Flags.boolean({ description: "print the order that was found for a consistent history" }),
       ...quietFlags,
     }),
   };
 
-  async run(): Promise<CheckResult | SequentialResult> {
+  async run(): Promise<CheckResult | SequentialResult | TransactionsResult> {
     const { argv, flags } = await this.parse(Check);
     const timeout = parseDuration(flags.timeout);
     if (timeout === undefined)
@@ -129,7 +130,24 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
     if (memory === undefined)
       throw new UsageError(`--memory ${flags.memory}: allowed: a whole number of MiB in 1..9999999`);
 
-    if (flags.html !== undefined && flags.consistency === "sequential")
+    if (flags.model !== "kv") {
+      const { model, initial, order, html } = flags;
+      const consistency = levelOf(flags.consistency, model, isolationLevels);
+      const unfit = (["fields", "nil", "print-order"] as const).find((name) => flags[name] !== undefined);
+      if (unfit !== undefined) throw new UsageError(`--${unfit} with --model ${model}; allowed with --model kv`);
+      if (initial !== undefined && model === "list-append")
+        throw new UsageError(`--initial ${initial}: lists start empty; allowed with --model kv or rw-register`);
+      if (html !== undefined) mustBeWritable(html);
+      const { checkTransactionFiles } = await import("../check-transactions.ts");
+      const { historiesAt } = await import("../history-files.ts");
+      const files = [...new Set((argv as string[]).flatMap(historiesAt))];
+      const limits = { clock, deadline: clock() + timeout / millisecond, memory: memory * mebibyte };
+      const request = { files, model, consistency, initial, order, html };
+      return checkTransactionFiles(this, request, limits, new ProgressLine(flags));
+    }
+
+    const isSequential = levelOf(flags.consistency, flags.model, keyValueLevels) === "sequential";
+    if (flags.html !== undefined && isSequential)
       throw new UsageError(`--html ${flags.html}: a timeline shows real time; allowed with --consistency linearizable`);
     if (flags.html !== undefined) mustBeWritable(flags.html);
 
@@ -148,7 +166,7 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
     const reader = new HistoryReader(new Names(fieldMapOf(flags.fields ?? [])));
     const unread = readHistories(reader, files, deadline, line);
     if (unread === undefined) reader.end(flags.order);
-    if (flags.consistency === "sequential") reader.requireProcesses();
+    if (isSequential) reader.requireProcesses();
     const initial = flags.initial === undefined ? null : initialOf(flags.initial);
     const isNilAny = flags.nil === "any";
     const informative = isNilAny ? withoutNilReads(reader.operations) : reader.operations;
@@ -173,7 +191,7 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
     const limits = { clock, deadline, memory: memory * mebibyte };
     const sizeAfter = (elapsedMs: number): string =>
       `${unread === undefined ? "" : "the first "}${counted(reader.invoked, "operation")} on ${counted(keys, "key")}, ${(elapsedMs / 1000).toFixed(1)} s`;
-    if (flags.consistency === "sequential") {
+    if (isSequential) {
       const { checkSequential } = await import("../../check/sequential/check.ts");
       const found: SequentialVerdict =
         unread === undefined ? checkSequential(operations, limits, onOrder) : { sequential: "unknown", reason: unread };
@@ -269,10 +287,15 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
   }
 }
 
-const reached = { time: "the time is up (--timeout)", memory: "the memory is used up (--memory)" } as const;
-
-const caveat = (vacuous: string | null): string =>
-  vacuous === null ? "" : `; this proves nothing, because ${vacuous}`;
+/** Returns the consistency model to check, whose default depends on the data type. May throw a `UsageError`. */
+const levelOf = <T extends string>(given: string | undefined, model: string, levels: readonly T[]): T => {
+  const level = given === undefined ? levels[0] : levels.find((each) => each === given);
+  if (level !== undefined) return level;
+  const others = model === "kv" ? transactionModels.join(" or ") : "kv";
+  throw new UsageError(
+    `--consistency ${given} needs --model ${others}; allowed with --model ${model}: ${levels.join(", ")}`,
+  );
+};
 
 const writeLines = (lines: Iterable<string>): void => {
   let chunk = "";
@@ -284,8 +307,6 @@ const writeLines = (lines: Iterable<string>): void => {
   }
   process.stdout.write(chunk);
 };
-
-const exitCodeOf = (holds: boolean | "unknown"): number => (holds === "unknown" ? undecided : holds ? 0 : checkFailed);
 
 const clock = (): number => performance.now();
 
@@ -302,6 +323,3 @@ const mustBeWritable = (file: string): void => {
   if (target === file && statSync(file).isDirectory())
     throw new UsageError(`--html ${file}: a folder; allowed: a file`);
 };
-
-const counted = (count: number, noun: string): string =>
-  `${count.toLocaleString("en-US")} ${noun}${count === 1 ? "" : "s"}`;

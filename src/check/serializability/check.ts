@@ -1,0 +1,116 @@
+/**
+ * Checks a history of transactions for serializability or snapshot isolation. It follows A. Adya, "Weak Consistency",
+ * 1999, and K. Kingsbury and P. Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations", VLDB 2020.
+ *
+ * An acyclic graph does not suffice for a positive verdict, because the reads may leave the order of writes open. The
+ * verdict is true only if an order of all writes has been found that keeps the graph acyclic.
+ */
+import { UsageError } from "../../core/errors.ts";
+import type { Micros } from "../../core/ids.ts";
+import { defaultLimits, type Limits } from "../linearizability/limits.ts";
+import { anomalyNames, type Anomaly, type AnomalyType } from "./anomaly.ts";
+import { Cycles } from "./cycles.ts";
+import { Dependencies, inferred } from "./dependencies.ts";
+import { describeCycle } from "./describe.ts";
+import { observeLists } from "./lists.ts";
+import { isolationLevels, type IsolationLevel } from "./models.ts";
+import type { Observations } from "./observations.ts";
+import { realTimeOf, type RealTime } from "./real-time.ts";
+import { observeRegisters } from "./registers.ts";
+import type { Transactions } from "./transactions.ts";
+import { searchWriteOrder, type WriteOrder } from "./write-order.ts";
+
+export interface TransactionOptions {
+  /** The default is strict serializability. */
+  readonly consistency?: IsolationLevel;
+  /** The invocation of a read-only transaction counts as this many microseconds earlier, for reads at a past time. */
+  readonly staleness?: Micros;
+  readonly limits?: Limits;
+}
+
+export interface TransactionVerdict {
+  readonly valid: boolean | "unknown";
+  /** One example of each anomaly that was found. It is empty unless `valid` is false. */
+  readonly anomalies: readonly Anomaly[];
+  /** For "unknown", the limit that stopped the search, or "invocations" if the history has none to show real time. */
+  readonly reason?: "time" | "memory" | "invocations";
+  /** The reason why a positive verdict proves nothing. */
+  readonly provesNothing?: string;
+}
+
+export const checkTransactions = (history: Transactions, options: TransactionOptions = {}): TransactionVerdict => {
+  const { consistency = "strict-serializable", staleness = 0, limits = defaultLimits } = options;
+  if (!isolationLevels.includes(consistency))
+    throw new UsageError(`consistency is ${consistency}; allowed: ${isolationLevels.join(", ")}`);
+  const isTimed = (transaction: number): boolean =>
+    history.outcome[transaction] !== "ok" ||
+    !Number.isNaN(history.calledAt[transaction]! + history.returnedAt[transaction]!);
+  if (staleness > 0 && !history.outcome.keys().every(isTimed))
+    throw new UsageError("the history has events without a time; allowed with a staleness: a time in every event");
+
+  const seen = history.model === "list-append" ? observeLists(history) : observeRegisters(history);
+  const graph = new Dependencies(seen, consistency === "snapshot-isolation");
+  const time = realTimeOf(history, staleness * 1000);
+  const findAnomalies = (): Anomaly[] => {
+    const cycles = new Cycles(graph);
+    cycles.searchDependencies(consistency !== "snapshot-isolation");
+    if (consistency === "strict-serializable") cycles.searchRealTime(time);
+    for (const [type, cycle] of cycles.found) seen.anomalies.set(type, describeCycle(history, type, cycle));
+    return distinct(seen.anomalies);
+  };
+  const anomalies = findAnomalies();
+  if (anomalies.length > 0) return { valid: false, anomalies };
+
+  const order = findWriteOrder(history, graph, time, consistency, limits);
+  if (order.outcome === "impossible") {
+    for (const [before, after] of order.forced) graph.order(before, after, inferred);
+    return { valid: false, anomalies: findAnomalies() };
+  }
+  if (order.outcome !== "found") return { valid: "unknown", anomalies, reason: order.outcome };
+  if (consistency === "strict-serializable" && history.order === null)
+    return { valid: "unknown", anomalies, reason: "invocations" };
+  const provesNothing = whyVacuous(seen, time);
+  return { valid: true, anomalies, ...(provesNothing !== null && { provesNothing }) };
+};
+
+/**
+ * Real time narrows the search a great deal, and most stores keep to it even if they do not promise that. So a weaker
+ * level first looks for an order that keeps real time, then for one in which only read-only transactions do not.
+ */
+const findWriteOrder = (
+  history: Transactions,
+  graph: Dependencies,
+  time: RealTime,
+  consistency: IsolationLevel,
+  limits: Limits,
+): WriteOrder => {
+  const search = (isBoundByTime: (transaction: number) => boolean, deadline: number): WriteOrder => {
+    const rules = { hasSnapshots: consistency === "snapshot-isolation", isBoundByTime };
+    return searchWriteOrder(graph, time, rules, { ...limits, deadline });
+  };
+  if (consistency === "strict-serializable") return search(() => true, limits.deadline);
+  for (const isBoundByTime of [() => true, (transaction: number) => !history.isReadOnly(transaction)]) {
+    const order = search(isBoundByTime, (limits.clock() + limits.deadline) / 2);
+    if (order.outcome === "found") return order;
+  }
+  return search(() => false, limits.deadline);
+};
+
+/** Sorts the anomalies, and drops a cycle with anti-dependencies if a graver one has the same transactions. */
+const distinct = (anomalies: ReadonlyMap<AnomalyType, Anomaly>): Anomaly[] => {
+  const shown = new Set<string>();
+  return (Object.keys(anomalyNames) as AnomalyType[])
+    .flatMap((type) => anomalies.get(type) ?? [])
+    .filter(({ type, cycle }) => {
+      if (cycle === undefined) return true;
+      const members = String(cycle.map(({ from }) => from).sort());
+      const isNew = !shown.has(members);
+      shown.add(members);
+      return isNew || type === "G0" || type === "G1c";
+    });
+};
+
+const whyVacuous = ({ history, reads }: Observations, { finished }: RealTime): string | null => {
+  if (finished.length === 0) return "no transaction committed";
+  return reads.version.some((version) => history.value[version] !== null) ? null : "no read saw another's write";
+};

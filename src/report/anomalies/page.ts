@@ -1,0 +1,44 @@
+/** Builds the page that explains the anomalies in a history of transactions. */
+import type { Anomaly } from "../../check/serializability/anomaly.ts";
+import type { IsolationLevel } from "../../check/serializability/models.ts";
+import { levelWords, transactionLine } from "../../check/serializability/text.ts";
+import { Html, html } from "../html.ts";
+import { style } from "../page/style.ts";
+import { plural } from "../text.ts";
+import { inert, type HistoryFacts } from "../timeline/page.ts";
+import { cycleDrawing } from "./drawing.ts";
+
+const ownStyle = `
+.cycle svg { max-width: none; }
+.note { max-width: 60rem; overflow-wrap: anywhere; }
+@media print { .cycle svg { max-width: 100%; } }
+`;
+
+/** Returns a static, self-contained page. */
+export const anomaliesPage = (anomalies: readonly Anomaly[], level: IsolationLevel, facts: HistoryFacts): string =>
+  inert(
+    html`<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>Not ${levelWords[level]}</title>
+<style>${new Html(style + ownStyle)}</style>
+</head>
+<body>
+<h1>Not ${levelWords[level]}</h1>
+<p class="notice bad">✗ ${anomalies.map(({ type, name }) => `${type} (${name})`).join(", ")}</p>
+<p class="note">${facts.source}: ${plural(facts.operations, "transaction")} on ${plural(facts.keys, "key")}. One example of each anomaly is shown.
+${anomalies.some(({ cycle }) => cycle !== undefined) ? "An arrow leads from a transaction to one that must come after it, so no order satisfies a cycle." : ""}</p>
+${anomalies.map(section)}</body>
+</html>
+`.text,
+  );
+
+const section = ({ type, name, meaning, evidence = "", transactions, cycle }: Anomaly): Html => {
+  const example =
+    cycle === undefined
+      ? html`<p class="note">${evidence}.</p>
+<ul class="note">${transactions.map((transaction) => html`<li>${transactionLine(transaction)}</li>`)}</ul>`
+      : html`<figure class="wide cycle">${cycleDrawing(transactions, cycle)}</figure>`;
+  return html`<h2>${type} (${name})</h2>
+<p class="note">${meaning}</p>
+${example}
+`;
+};
