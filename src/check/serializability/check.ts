@@ -69,7 +69,7 @@ export const checkTransactions = (history: Transactions, options: TransactionOpt
   if (order.outcome !== "found") return { valid: "unknown", anomalies, reason: order.outcome };
   if (consistency === "strict-serializable" && history.order === null)
     return { valid: "unknown", anomalies, reason: "invocations" };
-  const provesNothing = whyVacuous(seen, time);
+  const provesNothing = whyVacuous(seen, time, consistency);
   return { valid: true, anomalies, ...(provesNothing !== null && { provesNothing }) };
 };
 
@@ -110,7 +110,13 @@ const distinct = (anomalies: ReadonlyMap<AnomalyType, Anomaly>): Anomaly[] => {
     });
 };
 
-const whyVacuous = ({ history, reads }: Observations, { finished }: RealTime): string | null => {
+const whyVacuous = ({ history, reads }: Observations, time: RealTime, level: IsolationLevel): string | null => {
+  const { finished, finishedBefore } = time;
   if (finished.length === 0) return "no transaction committed";
-  return reads.version.some((version) => history.value[version] !== null) ? null : "no read saw another's write";
+  if (reads.version.every((version) => history.value[version] === null))
+    return "no read saw another transaction's write";
+  if (level !== "strict-serializable" || history.order !== "time" || finishedBefore.some((count) => count > 0))
+    return null;
+  const processes = new Set(finished.map((transaction) => history.process[transaction]));
+  return processes.size < finished.length ? "all transactions overlap in time, even those of one process" : null;
 };

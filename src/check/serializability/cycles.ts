@@ -4,7 +4,7 @@
  */
 import { typeOfCycle, type CycleType, type Step } from "./anomaly.ts";
 import { alsoRw, inferred, relay, rw, splitAtSnapshots, wr, ww, type Dependencies } from "./dependencies.ts";
-import { componentsOf, Edges } from "./graph.ts";
+import { componentsOf, Edges, type Adjacency } from "./graph.ts";
 import type { RealTime } from "./real-time.ts";
 import { none } from "./transactions.ts";
 
@@ -160,7 +160,7 @@ class Paths {
   /** The number of edges that have been followed. */
   work = 0;
   readonly #search: Search;
-  readonly #adjacency: ReturnType<Edges["adjacency"]>;
+  readonly #adjacency: Adjacency;
   /** For each node, the last search that reached it, and the edge by which it did. */
   readonly #visit: Int32Array;
   readonly #arrival: Int32Array;
@@ -203,6 +203,6 @@ class Paths {
     while (path.at(-1) !== start) path.push(this.#arrival[this.#search.edges.from[path.at(-1)!]!]!);
     // Describing a path costs more than following it.
     this.work += 10 * path.length;
-    return path.reverse();
+    return path.toReversed();
   }
 }

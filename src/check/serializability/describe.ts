@@ -67,7 +67,9 @@ const reasonOf = (history: Transactions, { from, to, type, key, isInferred }: St
   const note = isInferred ? " (the other order of the writes also leads to a cycle)" : "";
   if (type === "wr") return `${wrote} ${written(from)} to ${name}, and ${second} read ${isList ? read(to) : "it"}`;
   const change = isList ? `appended ${written(to)} after that` : `overwrote that with ${written(to)}`;
-  const before = type === "ww" ? `${wrote} ${written(from)} to` : `${first} read ${read(from)} from`;
+  // The appends of two transactions may be interleaved, but then the first of one precedes the last of the other.
+  const earlier = (): string => valueText(history, operands(from, true).at(isList ? 0 : -1)!);
+  const before = type === "ww" ? `${wrote} ${earlier()} to` : `${first} read ${read(from)} from`;
   return `${before} ${name}, and ${second} ${change}${note}`;
 };
 

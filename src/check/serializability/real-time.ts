@@ -26,7 +26,8 @@ export const realTimeOf = (history: Transactions, staleness: number): RealTime =
     latestTimes[i] = Math.max(latestTimes[i - 1] ?? -Infinity, returnedAt[transaction]!);
   });
   const finishedBefore = new Int32Array(count);
-  for (let transaction = 0; transaction < count && order !== null; transaction++) {
+  if (order === null) return { finished, rank, finishedBefore };
+  for (let transaction = 0; transaction < count; transaction++) {
     let before = countBelow(ends, calls[transaction]!);
     if (staleness > 0 && history.isReadOnly(transaction))
       before = Math.min(before, countBelow(latestTimes, calledAt[transaction]! - staleness));

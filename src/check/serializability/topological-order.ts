@@ -90,6 +90,11 @@ export class TopologicalOrder<R extends Reason> {
     return null;
   }
 
+  /** Returns whether an edge would close a cycle that has only proved reasons. */
+  isImpossible({ from, to }: AddedEdge<R>): boolean {
+    return this.#descend(to, from, [])?.length === 0;
+  }
+
   remove(edge: AddedEdge<R>): void {
     for (const edges of [this.#addedFrom[edge.from]!, this.#addedTo[edge.to]!]) edges.splice(edges.indexOf(edge), 1);
   }

@@ -100,7 +100,7 @@ export class Transactions {
   elementsOf(list: number): number[] {
     const elements: number[] = [];
     for (let at = list; this.prefix[at] !== none; at = this.prefix[at]!) elements.push(this.last[at]!);
-    return elements.reverse();
+    return elements.toReversed();
   }
 
   /** Returns the accesses of one transaction. This is too slow for loops over the whole history. */

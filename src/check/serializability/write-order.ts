@@ -169,6 +169,9 @@ class Search {
 
   /** Makes a choice or its opposite, and revises others as needed. Returns null unless the search is over. */
   #decide(preferred: Choice): WriteOrder | null {
+    // A choice that is known to be forced stays out of conflicts, and out of the way of a plain explanation.
+    if (!preferred.opposite.isProved)
+      preferred.isProved ||= this.#edgesOf(preferred.opposite).some((edge) => this.#order.isImpossible(edge));
     const pending = [preferred];
     while (pending.length > 0) {
       const limit = this.#reachedLimit();
@@ -205,10 +208,15 @@ class Search {
     return known?.filter(({ isProved }) => !isProved) ?? this.#addEdges(choice);
   }
 
-  #addEdges(choice: Choice): readonly Choice[] | null {
+  #edgesOf(choice: Choice): AddedEdge<Choice>[] {
     const [{ tail, readers }, { head }] = [this.#chains[choice.before]!, this.#chains[choice.after]!];
     const edges = [{ from: this.#commit + tail, to: head, reason: choice }];
     if (readers !== none) edges.unshift({ from: readers, to: this.#commit + head, reason: choice });
+    return edges;
+  }
+
+  #addEdges(choice: Choice): readonly Choice[] | null {
+    const edges = this.#edgesOf(choice);
     for (const [i, edge] of edges.entries()) {
       const cycle = this.#order.add(edge);
       if (cycle === null) continue;
@@ -226,16 +234,11 @@ class Search {
     choice.madeAt = 0;
   }
 
-  /** If both orders of the last pair close a cycle, the one that the other dependencies suggest is easier to follow. */
   #refutation(last: Choice): WriteOrder {
-    const isSuggested = this.#startOf(last.before) < this.#startOf(last.after);
-    const shown = !isSuggested && this.#addEdges(last.opposite)?.length === 0 ? last.opposite : last;
     const proved = [...this.#choices.values()]
       .flatMap((choice) => [choice, choice.opposite])
       .filter(({ isProved, madeAt }) => isProved && madeAt > 0);
-    const forced = [...proved, shown].map(
-      ({ before, after }) => [this.#chains[before]!, this.#chains[after]!] as const,
-    );
+    const forced = [...proved, last].map(({ before, after }) => [this.#chains[before]!, this.#chains[after]!] as const);
     return { outcome: "impossible", forced };
   }
 

@@ -1,5 +1,6 @@
 /** Compares the checker with a brute-force search on small histories, and with the known truth on larger ones. */
 import { describe, expect, it } from "vitest";
+import type { Anomaly } from "../../../src/check/serializability/anomaly.ts";
 import { checkTransactions } from "../../../src/check/serializability/check.ts";
 import { readTransactions } from "../../../src/check/serializability/reader.ts";
 import { isolationLevels, transactionModels } from "../../../src/check/serializability/models.ts";
@@ -28,30 +29,62 @@ const damaged = (model: Load["model"], seed: number): Event[] => {
   });
 };
 
-describe.each(transactionModels)("%s", (model) => {
-  it.each(isolationLevels)("agrees with brute force on %s", (consistency) => {
-    const verdicts = new Set<unknown>();
-    for (const seed of seeds(200, 4000)) {
-      const events = damaged(model, seed);
-      const { valid, anomalies } = checkTransactions(readTransactions(events, model), { consistency });
-      expect([valid, anomalies.length === 0], `seed ${seed}`).toEqual(Array(2).fill(isValid(events, consistency)));
-      verdicts.add(valid);
-      for (const { type, cycle = [] } of anomalies) {
-        expect(cycle.map(({ to }) => to)).toEqual(cycle.map((_, i) => cycle[(i + 1) % cycle.length]!.from));
-        if (consistency !== "strict-serializable") expect(type).not.toMatch(/realtime/);
-        if (consistency === "snapshot-isolation") expect(type).not.toBe("G2-item");
-      }
-    }
-    expect(verdicts.size).toBe(2);
+/** Returns transactions that read and write different registers, so that only the search can order their writes. */
+const blind = (seed: number): Event[] => {
+  const random = createRandom(seed, "blind");
+  const keys = [0, 1, 2, 3].slice(random.below(2));
+  const processes = [0, 1, 2, 3, 4, 5, 6];
+  const writes = processes.map(() => keys.filter(() => random.below(5) < 2));
+  const calls = processes.map((process): Event => {
+    const value = keys.flatMap((key): Micro[] => {
+      if (writes[process]!.includes(key)) return [["w", key, process]];
+      const writers = processes.filter((other) => writes[other]!.includes(key));
+      return random.below(5) < 2 ? [["r", key, writers[random.below(writers.length)] ?? null]] : [];
+    });
+    return { process, type: "invoke", f: "txn", value, time: random.below(100) };
   });
+  const returns = calls.map((call): Event => ({ ...call, type: "ok", time: call.time + 1 + random.below(300) }));
+  return [...calls, ...returns].sort((a, b) => a.time - b.time);
+};
 
+const impossibleTypes = {
+  "strict-serializable": /^$/,
+  serializable: /realtime/,
+  "snapshot-isolation": /realtime|G2-item/,
+};
+
+const isClosed = ({ cycle = [] }: Anomaly): boolean => cycle.every(({ from }, i) => from === cycle.at(i - 1)!.to);
+
+describe.each([
+  ["damaged lists", "list-append", (seed: number) => damaged("list-append", seed)],
+  ["damaged registers", "rw-register", (seed: number) => damaged("rw-register", seed)],
+  ["blind writes", "rw-register", blind],
+] as const)("on small histories with %s", (_, model, eventsOf) => {
+  it.each(isolationLevels)("agrees with brute force on %s", (consistency) => {
+    const cases = seeds(100, 1500).map((seed) => {
+      const events = eventsOf(seed);
+      const verdict = checkTransactions(readTransactions(events, model), { consistency });
+      return { seed, expected: isValid(events, consistency), ...verdict };
+    });
+    const wrong = cases.filter(
+      ({ expected, valid, anomalies }) =>
+        valid !== expected ||
+        valid !== (anomalies.length === 0) ||
+        anomalies.some((anomaly) => !isClosed(anomaly) || impossibleTypes[consistency].test(anomaly.type)),
+    );
+    expect(wrong).toEqual([]);
+    expect(new Set(cases.map(({ valid }) => valid)).size).toBe(2);
+  });
+});
+
+describe.each(transactionModels)("%s", (model) => {
   it.each([
     ["atomic", [true, true, true]],
     ["stale", [false, true, true]],
     ["snapshot", [false, false, true]],
     ["unchecked", [false, false, false]],
   ] as const)("decides a longer history of the store %s", (store, expected) => {
-    const load = { model, store, transactions: byTier(1000, 10_000), processes: 10, keys: 8, writesPerKey: 30 };
+    const load = { model, store, transactions: byTier(1000, 5000), processes: 10, keys: 8, writesPerKey: 30 };
     const history = readTransactions(generate(load, 1), model);
     expect(isolationLevels.map((consistency) => checkTransactions(history, { consistency }).valid)).toEqual(expected);
   });

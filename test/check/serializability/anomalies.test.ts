@@ -1,0 +1,212 @@
+/** Checks the name and the explanation of each anomaly, and the input that is refused. */
+import { describe, expect, it } from "vitest";
+import { checkRunTransactions, checkTransactions, readTransactions } from "../../../src/check/index.ts";
+import { RecordedHistory, sampleLine } from "../../../src/check/recorded-history.ts";
+import {
+  isolationLevels,
+  type IsolationLevel,
+  type TransactionModel,
+} from "../../../src/check/serializability/models.ts";
+import { anomalyText } from "../../../src/check/serializability/text.ts";
+import type { KeyOperation } from "../../../src/core/operation.ts";
+
+/**
+ * Builds a history. In "ax1 rx12 wy3 ry | fail ax2", the first transaction appends 1 to x, reads [1 2], writes 3 to y
+ * and finds y absent. Transactions between semicolons are concurrent, and each such group follows the one before.
+ */
+const historyOf = (model: TransactionModel, script: string): object[] =>
+  script.split(";").flatMap((group) => {
+    const completions = group.split("|").map((text, process) => {
+      const words = text.trim().split(" ");
+      const type = /^(?:fail|info)$/.test(words[0]!) ? words.shift() : "ok";
+      const value = words.map((word) => {
+        const digits = Array.from(word.slice(2), Number);
+        const f = { a: "append", r: "r", w: "w" }[word[0]!];
+        return [f, word[1], f === "r" && model === "list-append" ? digits : (digits[0] ?? null)];
+      });
+      return { process, type, value };
+    });
+    return [...completions.map((event) => ({ ...event, type: "invoke" })), ...completions];
+  });
+
+const check = (model: TransactionModel, script: string, consistency: IsolationLevel = "strict-serializable") =>
+  checkTransactions(readTransactions(historyOf(model, script), model), { consistency });
+
+/** Each case has the anomalies, and the number of levels that it violates, from the strongest on. */
+const cases: Record<TransactionModel, readonly (readonly [script: string, types: string, levels: number])[]> = {
+  "list-append": [
+    ["ax1; ax2 rx12; rx12", "", 0],
+    ["info ax1; rx; rx1", "", 0],
+    ["info ax1 ay1 | fail ax2; rx ry", "", 0],
+    ["fail ax1; ax1; rx1", "", 0],
+    ["ax1 ay1 | ax2 ay2 | rx12 ry21", "G0", 3],
+    ["ax1 ax3 | ax2 | rx123", "G0", 3],
+    ["fail ax1 | rx1", "G1a", 3],
+    ["ax1 ax2 | rx1", "G1b", 3],
+    ["ax1 ry1 | ay1 rx1", "G1c", 3],
+    ["ax1 ay1 | rx ry1", "G-single", 3],
+    ["info ax1 ay1 | rx ry1", "G-single", 3],
+    ["ax1 | ay1 | rx1 ry | rx ry1", "G-nonadjacent", 3],
+    ["rx ay1 | ry ax1", "G2-item", 2],
+    ["rx ax1 | rx ax2", "lost-update", 3],
+    ["ax1; rx", "G-single-realtime", 1],
+    ["ax1; ax2; rx21", "G0-realtime", 1],
+    ["rx1; ax1", "G1c-realtime", 1],
+    ["ax1 rx", "internal", 3],
+    ["rx1 ax1", "internal", 3],
+    ["ax1 | ax2 | rx12 | rx21", "incompatible-order", 3],
+    ["ax1 ax2 | ax3 | rx23", "incompatible-order", 3],
+    ["ax1 | rx11", "duplicate-elements", 3],
+    ["rx1", "garbage-read", 3],
+  ],
+  "rw-register": [
+    ["wx1 | wx2; rx1", "", 0],
+    ["info wx1; wx2; rx2; rx1", "", 0],
+    ["fail wx1 | rx1", "G1a", 3],
+    ["wx1 wx2 | rx1", "G1b", 3],
+    ["wx1 ry1 | wy1 rx1", "G1c", 3],
+    ["wx1 wy1 | rx1 wx2 wy2 | rx2 ry1", "G-single", 3],
+    ["wx1 wy1; rx1 wy2 | ry1 wx2", "G2-item", 2],
+    ["wx1; rx1 wx2 | rx1 wx3", "lost-update", 3],
+    ["wx1; wx2; rx1", "G-single-realtime", 1],
+    ["wx1; wx2; rx1 wx3", "G-single-realtime", 1],
+    ["wx1 | wx2; rx1; rx2", "G-single-realtime", 1],
+    ["wx1 | rx rx1", "internal", 3],
+  ],
+};
+
+describe.each(["list-append", "rw-register"] as const)("%s", (model) => {
+  it.each(cases[model])("%s has the anomalies '%s'", (script, types, levels) => {
+    expect(String(check(model, script).anomalies.map(({ type }) => type))).toBe(types);
+    expect(isolationLevels.map((level) => check(model, script, level).valid)).toEqual(
+      [0, 1, 2].map((i) => i >= levels),
+    );
+  });
+});
+
+it("forbids write skew under snapshot isolation if both write a key that nobody reads", () => {
+  const { anomalies } = check("list-append", "rx ay1 az1 | ry ax1 az2", "snapshot-isolation");
+  expect(anomalies.map(({ type }) => type)).toEqual(["G-single"]);
+});
+
+it("draws the shortest cycle", () => {
+  const [anomaly] = check("list-append", "ax1 rz1 | rx1 ay1 | ry1 az1 | au1 rv1 | av1 ru1").anomalies;
+  expect(anomalyText(anomaly!).split("\n").slice(2)).toEqual([
+    "  ┌─▶ T5 (process 4, lines 5–10): append v 1, read u [1]",
+    "  │    ↓ wr: T5 appended 1 to key v, and T4 read [1]",
+    "  │   T4 (process 3, lines 4–9): append u 1, read v [1]",
+    "  └────┘ wr: T4 appended 1 to key u, and T5 read [1]",
+  ]);
+});
+
+it("finds a cycle that is longer than the call stack, and abridges it", () => {
+  const length = 15_000;
+  const events = Array.from({ length }, (_, i) => ({
+    type: "ok",
+    value: [
+      ["r", i, 1],
+      ["w", (i + 1) % length, 1],
+    ],
+  }));
+  const { anomalies } = checkTransactions(readTransactions(events, "rw-register"));
+  expect(anomalies.map(({ type, cycle }) => [type, cycle?.length])).toEqual([["G1c", length]]);
+  expect(anomalyText(anomalies[0]!)).toContain("⋮ 14988 more");
+});
+
+describe("a verdict that is not earned", () => {
+  it("is unknown if the order of writes was not found in time", () => {
+    const history = readTransactions(historyOf("rw-register", "wx1; wx2; rx1"), "rw-register");
+    const limits = { clock: () => 1, deadline: 0, memory: 2 ** 20 };
+    expect(checkTransactions(history, { limits })).toEqual({ valid: "unknown", anomalies: [], reason: "time" });
+  });
+
+  it("is unknown for real time without invocations", () => {
+    const history = readTransactions("{:type :ok :value [[:w :x 1]]}\n{:type :ok :value [[:r :x 1]]}", "rw-register");
+    expect(checkTransactions(history).reason).toBe("invocations");
+    expect(checkTransactions(history, { consistency: "serializable" }).valid).toBe(true);
+  });
+
+  it("says so if nothing was read", () => {
+    expect(check("list-append", "ax1; ax2").provesNothing).toBe("no read saw another transaction's write");
+  });
+});
+
+it.each([
+  ["list-append", "ax1; ax1", /^history:4: key x gets 1 twice, on lines 1–2 and 3–4; allowed: /],
+  ["rw-register", "wx1 wx1", /gets 1 twice/],
+  ["rw-register", "wx", /^history:1: write has value null; allowed: /],
+  ["rw-register", "ax1", /allowed with --model rw-register: read, write, cas, swap; or try --model list-append$/],
+  ["list-append", "wx1", /try --model rw-register$/],
+] as const)("refuses for %s: %s", (model, script, message) => {
+  expect(() => check(model, script)).toThrow(message);
+});
+
+it.each([
+  ["[[:append :x 2]]", /ok has value .*; allowed: what it invoked/],
+  ["[[:append :x 1]]", /allowed: what it invoked/],
+  ['[[:append :x 1] [:r :x "1"]]', /reads return strings, and 1 is appended/],
+  ["[[:append :x 1] [:r :x]]", /a read returns missing/],
+])("refuses the completion %s", (value, message) => {
+  const text = `{:type :invoke :value [[:append :x 1] [:r :x nil]]}\n{:type :ok :value ${value}}`;
+  expect(() => readTransactions(text, "list-append")).toThrow(message);
+});
+
+describe("the history of a run", () => {
+  const bytes = (text: string | null) => (text === null ? null : new TextEncoder().encode(text));
+  const get: KeyOperation = { type: "get", key: "k" };
+  const cas = (expected: string | null, value: string): KeyOperation => ({
+    type: "cas",
+    key: "k",
+    expected: bytes(expected),
+    value: bytes(value)!,
+  });
+
+  /** Records a transaction of one operation every 10 µs. A result of false is a mismatch, and undefined is a timeout. */
+  const recorded = (steps: readonly (readonly [KeyOperation, (string | null | false)?])[], room?: number): string => {
+    const history = new RecordedHistory(room);
+    steps.forEach(([operation, result], i) => {
+      history.called(0, { type: "txn", operations: [operation] }, 10 * i);
+      if (result === undefined) history.abandoned(0, 1, 10 * i + 1);
+      else if (result === false) history.failed(0, 10 * i + 1);
+      else history.returned(0, { ok: true, results: [{ ok: true, value: bytes(result) }] }, 10 * i + 1);
+    });
+    return history.toJsonLines();
+  };
+  const append = (value: string): KeyOperation => ({ type: "append", key: "k", value: bytes(value)! });
+  const appends = [
+    [append("a "), null],
+    [append("b "), null],
+    [get, "a "],
+    [get, "a b "],
+  ] as const;
+
+  it("allows a read to be as old as the staleness, and no older", () => {
+    const after = (staleness: number) => checkRunTransactions(recorded(appends), "list-append", undefined, staleness);
+    expect(after(9).serializable).toBe(true);
+    expect(after(8).anomalies.map(({ summary }) => summary)).toEqual([
+      'G-single-realtime (stale read): T2 finished before T3 began; T3 read ["a"] from key k, and T2 appended "b" after that (T2 on lines 3–4, T3 on lines 5–6)',
+    ]);
+  });
+
+  it("counts a cas as a read if it took effect, even if its client gave up", () => {
+    const types = (last: string) =>
+      checkRunTransactions(
+        recorded([[cas(null, "1"), null], [cas("0", "9"), false], [cas("1", "2")], [cas("1", "3"), null], [get, last]]),
+        "rw-register",
+      ).anomalies.map(({ type }) => type);
+    expect([types("3"), types("2")[0], types("9")]).toEqual([[], "lost-update", ["G1a"]]);
+  });
+
+  it("is unknown if it is cut, a sample, empty, without reads, or does not fit", () => {
+    const valid = [appends[0], appends[2], appends[1], appends[3]];
+    const histories = [
+      recorded(valid, 400),
+      recorded(valid) + sampleLine(9),
+      "",
+      recorded([appends[0]]),
+      recorded([appends[0], appends[0]]),
+    ];
+    expect(checkRunTransactions(recorded(valid), "list-append").serializable).toBe(true);
+    for (const text of histories) expect(checkRunTransactions(text, "list-append").serializable).toBe("unknown");
+  });
+});
