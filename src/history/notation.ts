@@ -129,7 +129,9 @@ export class Notation {
     if (first === '"' || first === "'") return this.#string(first);
     const pattern = first === "#" && !isJson ? this.#match(regularExpression) : undefined;
     if (pattern !== undefined) return pattern;
-    const token = this.#match(atom)!;
+    const small = first >= "0" && first <= "9" ? this.#smallInteger() : undefined;
+    if (small !== undefined) return small;
+    const token = first === "[" ? this.#text[this.#at++]! : this.#match(atom)!;
     if (first === ":" && !isJson) {
       this.isEdn = true;
       return token.slice(1);
@@ -151,6 +153,17 @@ export class Notation {
     if (isJson || "}])".includes(first))
       this.#refuse(`${excerpt(token)} where a value must stand; allowed: JSON or EDN`);
     return /^#[^#']/.test(token) ? this.#value(depth + 1, false) : token;
+  }
+
+  /** Reads the digits that come next, if they are a whole token. Elle's histories consist mostly of such numbers. */
+  #smallInteger(): number | undefined {
+    const text = this.#text;
+    let [at, value] = [this.#at, 0];
+    for (let digit; (digit = text.charCodeAt(at) - 48) >= 0 && digit <= 9; at++) value = 10 * value + digit;
+    const next = text[at];
+    if (at - this.#at > 15 || (next !== " " && next !== "]" && next !== "," && next !== "}")) return undefined;
+    this.#at = at;
+    return value;
   }
 
   #mapping(depth: number): object {

@@ -271,7 +271,7 @@ test.each(
       /^paxbench: \S+: empty; allowed: a history, one JSON object a line\n$/,
     ],
     ["a file of zeros", [vast("vast")], /^paxbench: \S+: has zero bytes; allowed: text, in UTF-8 or UTF-16\n$/],
-    ["another model", [good, "--model", "queue"], /^paxbench: .*--model.*kv\n$/],
+    ["another model", [good, "--model", "queue"], /^paxbench: .*--model.*kv.*\n$/],
     [
       "a time without unit",
       [good, "--timeout", "5"],

@@ -18,7 +18,7 @@ import type { Observations } from "./observations.ts";
 import { realTimeOf, type RealTime } from "./real-time.ts";
 import { observeRegisters } from "./registers.ts";
 import type { Transactions } from "./transactions.ts";
-import { searchWriteOrder, type WriteOrder } from "./write-order.ts";
+import { searchWriteOrder, type Rules, type WriteOrder } from "./write-order.ts";
 
 export interface TransactionOptions {
   /** The default is strict serializability. */
@@ -74,8 +74,8 @@ export const checkTransactions = (history: Transactions, options: TransactionOpt
 };
 
 /**
- * Real time narrows the search a great deal, and most stores keep to it even if they do not promise that. So a weaker
- * level first looks for an order that keeps real time, then for one in which only read-only transactions do not.
+ * Real time narrows the search a great deal, and most stores keep to it for writes even if they do not promise that.
+ * So a weaker level first looks for an order in which the writers do.
  */
 const findWriteOrder = (
   history: Transactions,
@@ -84,16 +84,13 @@ const findWriteOrder = (
   consistency: IsolationLevel,
   limits: Limits,
 ): WriteOrder => {
-  const search = (isBoundByTime: (transaction: number) => boolean, deadline: number): WriteOrder => {
-    const rules = { hasSnapshots: consistency === "snapshot-isolation", isBoundByTime };
-    return searchWriteOrder(graph, time, rules, { ...limits, deadline });
-  };
-  if (consistency === "strict-serializable") return search(() => true, limits.deadline);
-  for (const isBoundByTime of [() => true, (transaction: number) => !history.isReadOnly(transaction)]) {
-    const order = search(isBoundByTime, (limits.clock() + limits.deadline) / 2);
-    if (order.outcome === "found") return order;
-  }
-  return search(() => false, limits.deadline);
+  const hasSnapshots = consistency === "snapshot-isolation";
+  const isReadOnly = (transaction: number): boolean => history.isReadOnly(transaction);
+  const search = (boundByTime: Rules["boundByTime"], deadline: number): WriteOrder =>
+    searchWriteOrder(graph, time, { hasSnapshots, boundByTime, isReadOnly }, { ...limits, deadline });
+  if (consistency === "strict-serializable") return search("all", limits.deadline);
+  const guess = search("writers", (limits.clock() + limits.deadline) / 2);
+  return guess.outcome === "found" ? guess : search("none", limits.deadline);
 };
 
 /** Sorts the anomalies, and drops a cycle with anti-dependencies if a graver one has the same transactions. */

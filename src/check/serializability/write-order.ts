@@ -23,8 +23,9 @@ export type WriteOrder =
 export interface Rules {
   /** True if a transaction may read at an earlier point than it writes. */
   readonly hasSnapshots: boolean;
-  /** Returns whether a transaction must follow those that finished before it began. */
-  readonly isBoundByTime: (transaction: number) => boolean;
+  /** The transactions that must follow those that finished before they began. */
+  readonly boundByTime: "all" | "writers" | "none";
+  readonly isReadOnly: (transaction: number) => boolean;
 }
 
 /** The choice to put one chain before another. */
@@ -95,9 +96,10 @@ class Search {
     });
     this.#chainsAt = ends.adjacency("forward");
     this.#order = new TopologicalOrder(edges, (node) => this.#suspectChainsAt(node));
+    // The first guess is that writers take effect as they return, and everything else as early as it can.
     this.#isAcyclic = this.#order.sort(
       time.finished.map((transaction) => commit + transaction),
-      (node) => node >= firstInstant || (node >= transactions && node < nodes),
+      (node) => (node < transactions ? rules.isReadOnly(node) : node < nodes || node >= firstInstant),
     );
     this.#sorted = Int32Array.from(
       [...chains.keys()].sort((a, b) => chains[a]!.key - chains[b]!.key || this.#startOf(a) - this.#startOf(b)),
@@ -252,7 +254,7 @@ class Search {
 
 /** Adds a node for each instant at which a transaction finished, so that real time takes three edges per transaction. */
 const addRealTime = (edges: Edges, { finished, finishedBefore }: RealTime, rules: Rules, commit: number): void => {
-  if (!finishedBefore.some((_, transaction) => rules.isBoundByTime(transaction))) return;
+  if (rules.boundByTime === "none") return;
   const first = edges.nodes;
   edges.nodes += finished.length;
   finished.forEach((transaction, rank) => {
@@ -260,6 +262,6 @@ const addRealTime = (edges: Edges, { finished, finishedBefore }: RealTime, rules
     if (rank > 0) edges.add(first + rank - 1, first + rank);
   });
   finishedBefore.forEach((count, transaction) => {
-    if (count > 0 && rules.isBoundByTime(transaction)) edges.add(first + count - 1, transaction);
+    if (count > 0 && (rules.boundByTime === "all" || !rules.isReadOnly(transaction))) edges.add(first + count - 1, transaction);
   });
 };
