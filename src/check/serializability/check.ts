@@ -9,8 +9,8 @@ import { UsageError } from "../../core/errors.ts";
 import type { Micros } from "../../core/ids.ts";
 import { defaultLimits, type Limits } from "../linearizability/limits.ts";
 import { anomalyNames, type Anomaly, type AnomalyType } from "./anomaly.ts";
-import { Cycles } from "./cycles.ts";
-import { Dependencies, inferred } from "./dependencies.ts";
+import { findCycles, type FoundCycles } from "./cycles.ts";
+import { Dependencies, type ChainOrder } from "./dependencies.ts";
 import { describeCycle } from "./describe.ts";
 import { observeLists } from "./lists.ts";
 import { isolationLevels, type IsolationLevel } from "./models.ts";
@@ -18,7 +18,7 @@ import type { Observations } from "./observations.ts";
 import { realTimeOf, type RealTime } from "./real-time.ts";
 import { observeRegisters } from "./registers.ts";
 import type { Transactions } from "./transactions.ts";
-import { searchWriteOrder, type Rules, type WriteOrder } from "./write-order.ts";
+import { searchWriteOrder } from "./write-order.ts";
 
 export interface TransactionOptions {
   /** The default is strict serializability. */
@@ -49,23 +49,18 @@ export const checkTransactions = (history: Transactions, options: TransactionOpt
     throw new UsageError("the history has events without a time; allowed with a staleness: a time in every event");
 
   const seen = history.model === "list-append" ? observeLists(history) : observeRegisters(history);
-  const graph = new Dependencies(seen, consistency === "snapshot-isolation");
+  const graph = new Dependencies(seen);
   const time = realTimeOf(history, staleness * 1000);
-  const findAnomalies = (): Anomaly[] => {
-    const cycles = new Cycles(graph);
-    cycles.searchDependencies(consistency !== "snapshot-isolation");
-    if (consistency === "strict-serializable") cycles.searchRealTime(time);
-    for (const [type, cycle] of cycles.found) seen.anomalies.set(type, describeCycle(history, type, cycle));
-    return distinct(seen.anomalies);
+  const violated = (cycles: FoundCycles): TransactionVerdict => {
+    for (const [type, cycle] of cycles) seen.anomalies.set(type, describeCycle(history, type, cycle));
+    return { valid: false, anomalies: distinct(seen.anomalies) };
   };
-  const anomalies = findAnomalies();
-  if (anomalies.length > 0) return { valid: false, anomalies };
+  const cycles = findCycles(graph, time, consistency);
+  if (cycles.size > 0 || seen.anomalies.size > 0) return violated(cycles);
 
-  const order = findWriteOrder(history, graph, time, consistency, limits);
-  if (order.outcome === "impossible") {
-    for (const [before, after] of order.forced) graph.order(before, after, inferred);
-    return { valid: false, anomalies: findAnomalies() };
-  }
+  const order = searchWriteOrder(graph, time, consistency, { ...limits, work: Infinity });
+  if (order.outcome === "impossible") return violated(explain(graph, time, consistency, order.orders, limits));
+  const anomalies: Anomaly[] = [];
   if (order.outcome !== "found") return { valid: "unknown", anomalies, reason: order.outcome };
   if (consistency === "strict-serializable" && history.order === null)
     return { valid: "unknown", anomalies, reason: "invocations" };
@@ -74,23 +69,29 @@ export const checkTransactions = (history: Transactions, options: TransactionOpt
 };
 
 /**
- * Real time narrows the search a great deal, and most stores keep to it for writes even if they do not promise that.
- * So a weaker level first looks for an order in which the writers do.
+ * Returns the cycles that show why no order of writes satisfies a level. An order that is forced only by that level may
+ * also close a cycle of a graver type, which would wrongly blame the store for violating a weaker level. So such a
+ * cycle is replaced by what the search at the weaker level finds, if that is quick.
  */
-const findWriteOrder = (
-  history: Transactions,
+const explain = (
   graph: Dependencies,
   time: RealTime,
-  consistency: IsolationLevel,
+  level: IsolationLevel,
+  forced: Iterable<ChainOrder>,
   limits: Limits,
-): WriteOrder => {
-  const hasSnapshots = consistency === "snapshot-isolation";
-  const isReadOnly = (transaction: number): boolean => history.isReadOnly(transaction);
-  const search = (boundByTime: Rules["boundByTime"], deadline: number): WriteOrder =>
-    searchWriteOrder(graph, time, { hasSnapshots, boundByTime, isReadOnly }, { ...limits, deadline });
-  if (consistency === "strict-serializable") return search("all", limits.deadline);
-  const guess = search("writers", (limits.clock() + limits.deadline) / 2);
-  return guess.outcome === "found" ? guess : search("none", limits.deadline);
+): FoundCycles => {
+  const cyclesOf = (orders: Iterable<ChainOrder>): FoundCycles =>
+    graph.assuming(orders, () => findCycles(graph, time, level));
+  const cycles = cyclesOf(forced);
+  const weaker = isolationLevels[isolationLevels.indexOf(level) + 1];
+  const own = new Map(
+    [...cycles].filter(([type]) => (level === "serializable" ? type === "G2-item" : type.endsWith("realtime"))),
+  );
+  if (weaker === undefined || own.size === cycles.size) return cycles;
+  const order = searchWriteOrder(graph, time, weaker, { ...limits, work: 1_000_000 + 20 * graph.edges.nodes });
+  if (order.outcome === "impossible") return new Map([...own, ...explain(graph, time, weaker, order.orders, limits)]);
+  if (own.size > 0) return own;
+  return order.outcome === "found" ? cyclesOf(order.orders) : cycles;
 };
 
 /** Sorts the anomalies, and drops a cycle with anti-dependencies if a graver one has the same transactions. */

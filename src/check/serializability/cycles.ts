@@ -5,6 +5,7 @@
 import { typeOfCycle, type CycleType, type Step } from "./anomaly.ts";
 import { alsoRw, inferred, relay, rw, splitAtSnapshots, wr, ww, type Dependencies } from "./dependencies.ts";
 import { componentsOf, Edges, type Adjacency } from "./graph.ts";
+import type { IsolationLevel } from "./models.ts";
 import type { RealTime } from "./real-time.ts";
 import { none } from "./transactions.ts";
 
@@ -26,15 +27,24 @@ interface Search {
   readonly closes: (origin: number, node: number) => boolean;
 }
 
-export class Cycles {
-  /** The shortest cycle that was found of each type. */
+export type FoundCycles = ReadonlyMap<CycleType, readonly Step[]>;
+
+/** Returns the shortest cycle that was found of each type that a level forbids. It is empty only if there is none. */
+export const findCycles = (graph: Dependencies, time: RealTime, level: IsolationLevel): FoundCycles => {
+  const cycles = new Cycles(graph);
+  cycles.searchDependencies(level !== "snapshot-isolation");
+  if (level === "strict-serializable") cycles.searchRealTime(time);
+  return cycles.found;
+};
+
+class Cycles {
   readonly found = new Map<CycleType, readonly Step[]>();
   readonly #edges: Edges;
   readonly #transactions: number;
 
-  constructor({ edges, transactions }: Dependencies) {
+  constructor({ edges, history }: Dependencies) {
     this.#edges = edges;
-    this.#transactions = transactions;
+    this.#transactions = history.count;
   }
 
   /** Looks for the cycles that snapshot isolation forbids and, with `writeSkew`, for all others. */

@@ -2,7 +2,7 @@
 import { describeCycle } from "./describe.ts";
 import { Edges } from "./graph.ts";
 import type { Observations } from "./observations.ts";
-import { none } from "./transactions.ts";
+import { none, type Transactions } from "./transactions.ts";
 
 /** The flags of an edge. It has one of the first four. */
 export const ww = 1;
@@ -33,18 +33,21 @@ export interface Chain {
   readonly flags: number;
 }
 
+export type ChainOrder = readonly [before: Chain, after: Chain];
+
 export class Dependencies {
-  readonly transactions: number;
+  readonly history: Transactions;
   /** The nodes are the transactions, followed by the `readers` of chains. */
   readonly edges: Edges;
   /** The chains whose order is open, grouped by key. */
   readonly chains: Chain[] = [];
+  /** The same for the keys on whose order no read depends. Only snapshot isolation constrains them. */
+  readonly unreadChains: Chain[] = [];
 
-  /** With `everyOrder` false, the order of a key's chains is left out if no read depends on it. */
-  constructor(seen: Observations, everyOrder: boolean) {
+  constructor(seen: Observations) {
     const { history, next, reads } = seen;
     const { writer } = history;
-    this.transactions = history.count;
+    this.history = history;
     const edges = (this.edges = new Edges(history.count));
     const hasPrevious = new Uint8Array(writer.length);
     for (const version of next) if (version !== none) hasPrevious[version] = 1;
@@ -69,9 +72,10 @@ export class Dependencies {
       }
       if (chains.length === 0) return;
       const first = chainFrom(key, initial);
-      for (const chain of chains) this.order(first, chain, 0);
-      const matters = everyOrder || chains.some(({ head, tail, readers }) => head !== tail || readers !== none);
-      if (chains.length > 1 && matters) for (const chain of chains) this.chains.push(chain);
+      for (const chain of chains) this.#order(first, chain, 0);
+      if (chains.length === 1) return;
+      const isAnyRead = chains.some(({ head, tail, readers }) => head !== tail || readers !== none);
+      for (const chain of chains) (isAnyRead ? this.chains : this.unreadChains).push(chain);
     });
 
     reads.version.forEach((version, i) => {
@@ -81,8 +85,17 @@ export class Dependencies {
     });
   }
 
+  /** Calls `use` while the graph has the edges of these orders. */
+  assuming<T>(orders: Iterable<ChainOrder>, use: () => T): T {
+    const { count } = this.edges;
+    for (const [before, after] of orders) this.#order(before, after, inferred);
+    const result = use();
+    this.edges.count = count;
+    return result;
+  }
+
   /** Adds the edges that put one chain before another. */
-  order(before: Chain, after: Chain, flags: number): void {
+  #order(before: Chain, after: Chain, flags: number): void {
     this.#add(before.tail, after.head, before.flags | flags, before.key);
     this.#add(before.readers, after.head, relay | flags, before.key);
   }

@@ -8,24 +8,28 @@
  * (M. Ginsberg, "Dynamic Backtracking", 1993).
  */
 import type { Limits } from "../linearizability/limits.ts";
-import { splitAtSnapshots, type Chain, type Dependencies } from "./dependencies.ts";
+import { splitAtSnapshots, type Chain, type ChainOrder, type Dependencies } from "./dependencies.ts";
 import { Edges, type Adjacency } from "./graph.ts";
+import type { IsolationLevel } from "./models.ts";
 import type { RealTime } from "./real-time.ts";
 import { TopologicalOrder, type AddedEdge } from "./topological-order.ts";
 import { none } from "./transactions.ts";
 
 export type WriteOrder =
-  | { readonly outcome: "found" }
-  /** Each of these orders of two chains is forced, and together they close a cycle. */
-  | { readonly outcome: "impossible"; readonly forced: readonly (readonly [before: Chain, after: Chain])[] }
+  /** These orders explain every read or, if that is impossible, they are forced and close a cycle. */
+  | { readonly outcome: "found" | "impossible"; readonly orders: Iterable<ChainOrder> }
   | { readonly outcome: "time" | "memory" };
 
-export interface Rules {
+export interface Budget extends Limits {
+  /** The number of nodes that may be visited. Unlike a deadline, this gives the same result on every machine. */
+  readonly work: number;
+}
+
+interface Rules {
   /** True if a transaction may read at an earlier point than it writes. */
   readonly hasSnapshots: boolean;
   /** The transactions that must follow those that finished before they began. */
   readonly boundByTime: "all" | "writers" | "none";
-  readonly isReadOnly: (transaction: number) => boolean;
 }
 
 /** The choice to put one chain before another. */
@@ -54,12 +58,29 @@ const conflictBytes = 200;
 /** The clock is read after this much work. */
 const workPerReading = 1000;
 
-export const searchWriteOrder = (graph: Dependencies, time: RealTime, rules: Rules, limits: Limits): WriteOrder =>
-  graph.chains.length === 0 ? { outcome: "found" } : new Search(graph, time, rules, limits).run();
+/**
+ * Real time narrows the search a great deal, and most stores keep to it for writes even if they do not promise that. So
+ * a weaker level first looks for an order in which the writers do.
+ */
+export const searchWriteOrder = (
+  graph: Dependencies,
+  time: RealTime,
+  level: IsolationLevel,
+  budget: Budget,
+): WriteOrder => {
+  const hasSnapshots = level === "snapshot-isolation";
+  const chains = hasSnapshots ? graph.chains.concat(graph.unreadChains) : graph.chains;
+  if (chains.length === 0) return { outcome: "found", orders: [] };
+  const search = (boundByTime: Rules["boundByTime"], deadline: number): WriteOrder =>
+    new Search(graph, chains, time, { hasSnapshots, boundByTime }, { ...budget, deadline }).run();
+  if (level === "strict-serializable") return search("all", budget.deadline);
+  const guess = search("writers", (budget.clock() + budget.deadline) / 2);
+  return guess.outcome === "found" ? guess : search("none", budget.deadline);
+};
 
 class Search {
   readonly #chains: readonly Chain[];
-  readonly #limits: Limits;
+  readonly #limits: Budget;
   /** The node of a transaction's commit is this much higher than that of its snapshot. */
   readonly #commit: number;
   readonly #order: TopologicalOrder<Choice>;
@@ -77,15 +98,17 @@ class Search {
   #bytes = 0;
   #nextReading = 0;
 
-  constructor(graph: Dependencies, time: RealTime, rules: Rules, limits: Limits) {
-    const { chains, transactions } = graph;
+  constructor(graph: Dependencies, chains: readonly Chain[], time: RealTime, rules: Rules, limits: Budget) {
+    const { history } = graph;
+    const transactions = history.count;
     const { nodes } = graph.edges;
     const commit = (this.#commit = rules.hasSnapshots ? nodes : 0);
     this.#chains = chains;
     this.#limits = limits;
     const edges = rules.hasSnapshots ? splitAtSnapshots(graph.edges, transactions) : graph.edges.copy();
     const firstInstant = edges.nodes;
-    addRealTime(edges, time, rules, commit);
+    const isBound = (transaction: number): boolean => rules.boundByTime === "all" || !history.isReadOnly(transaction);
+    if (rules.boundByTime !== "none") addRealTime(edges, time, isBound, commit);
 
     const ends = new Edges(edges.nodes);
     chains.forEach(({ head, tail, readers }, chain) => {
@@ -99,7 +122,7 @@ class Search {
     // The first guess is that writers take effect as they return, and everything else as early as it can.
     this.#isAcyclic = this.#order.sort(
       time.finished.map((transaction) => commit + transaction),
-      (node) => (node < transactions ? rules.isReadOnly(node) : node < nodes || node >= firstInstant),
+      (node) => (node < transactions ? history.isReadOnly(node) : node < nodes || node >= firstInstant),
     );
     this.#sorted = Int32Array.from(
       [...chains.keys()].sort((a, b) => chains[a]!.key - chains[b]!.key || this.#startOf(a) - this.#startOf(b)),
@@ -110,7 +133,16 @@ class Search {
   }
 
   run(): WriteOrder {
-    if (!this.#isAcyclic) return { outcome: "impossible", forced: [] };
+    if (!this.#isAcyclic) return { outcome: "impossible", orders: [] };
+    // Forced choices come first, so that a hard part of the history cannot hide a plain violation after it.
+    return (
+      this.#separate(false) ??
+      this.#separate(true) ?? { outcome: "found", orders: neighbours(this.#chains, this.#sorted) }
+    );
+  }
+
+  /** Orders the chains that overlap, or only those whose order is forced. Returns null unless the search is over. */
+  #separate(mayGuess: boolean): WriteOrder | null {
     const [chains, sorted] = [this.#chains, this.#sorted];
     // The earliest slots come first, so that the choices that depend on each other are made at about the same time.
     const slots = [...sorted.keys()].sort((a, b) => this.#startOf(sorted[b]!) - this.#startOf(sorted[a]!));
@@ -124,12 +156,16 @@ class Search {
         this.#slot[(sorted[slot + 1] = a)] = slot + 1;
         for (const changed of [slot + 1, slot, slot - 1]) this.#suspect(changed);
       } else if (this.#overlap(a, b)) {
-        const end = this.#decide(this.#choiceOf(a, b));
+        const limit = this.#reachedLimit();
+        if (limit !== null) return { outcome: limit };
+        const choice = this.#choiceOf(a, b);
+        if (!this.#isForced(choice) && !mayGuess && !this.#isForced(choice.opposite)) continue;
+        const end = this.#decide(choice);
         if (end !== null) return end;
         this.#suspect(slot);
       }
     }
-    return { outcome: "found" };
+    return null;
   }
 
   #startOf(chain: number): number {
@@ -169,11 +205,14 @@ class Search {
     return choice.before === before ? choice : choice.opposite;
   }
 
+  /** Marks a choice as proved if its opposite closes a cycle. That keeps it out of conflicts. */
+  #isForced(choice: Choice): boolean {
+    if (choice.opposite.isProved) return false;
+    return (choice.isProved ||= this.#edgesOf(choice.opposite).some((edge) => this.#order.isImpossible(edge)));
+  }
+
   /** Makes a choice or its opposite, and revises others as needed. Returns null unless the search is over. */
   #decide(preferred: Choice): WriteOrder | null {
-    // A choice that is known to be forced stays out of conflicts, and out of the way of a plain explanation.
-    if (!preferred.opposite.isProved)
-      preferred.isProved ||= this.#edgesOf(preferred.opposite).some((edge) => this.#order.isImpossible(edge));
     const pending = [preferred];
     while (pending.length > 0) {
       const limit = this.#reachedLimit();
@@ -240,21 +279,33 @@ class Search {
     const proved = [...this.#choices.values()]
       .flatMap((choice) => [choice, choice.opposite])
       .filter(({ isProved, madeAt }) => isProved && madeAt > 0);
-    const forced = [...proved, last].map(({ before, after }) => [this.#chains[before]!, this.#chains[after]!] as const);
-    return { outcome: "impossible", forced };
+    const orders = [...proved, last].map(({ before, after }) => [this.#chains[before]!, this.#chains[after]!] as const);
+    return { outcome: "impossible", orders };
   }
 
   #reachedLimit(): "time" | "memory" | null {
     if (this.#bytes > this.#limits.memory) return "memory";
+    if (this.#order.work > this.#limits.work) return "time";
     if (++this.#order.work < this.#nextReading) return null;
     this.#nextReading = this.#order.work + workPerReading;
     return this.#limits.clock() >= this.#limits.deadline ? "time" : null;
   }
 }
 
+function* neighbours(chains: readonly Chain[], sorted: Int32Array): Generator<ChainOrder, void> {
+  for (let slot = 1; slot < sorted.length; slot++) {
+    const [before, after] = [chains[sorted[slot - 1]!]!, chains[sorted[slot]!]!];
+    if (before.key === after.key) yield [before, after];
+  }
+}
+
 /** Adds a node for each instant at which a transaction finished, so that real time takes three edges per transaction. */
-const addRealTime = (edges: Edges, { finished, finishedBefore }: RealTime, rules: Rules, commit: number): void => {
-  if (rules.boundByTime === "none") return;
+const addRealTime = (
+  edges: Edges,
+  { finished, finishedBefore }: RealTime,
+  isBound: (transaction: number) => boolean,
+  commit: number,
+): void => {
   const first = edges.nodes;
   edges.nodes += finished.length;
   finished.forEach((transaction, rank) => {
@@ -262,6 +313,6 @@ const addRealTime = (edges: Edges, { finished, finishedBefore }: RealTime, rules
     if (rank > 0) edges.add(first + rank - 1, first + rank);
   });
   finishedBefore.forEach((count, transaction) => {
-    if (count > 0 && (rules.boundByTime === "all" || !rules.isReadOnly(transaction))) edges.add(first + count - 1, transaction);
+    if (count > 0 && isBound(transaction)) edges.add(first + count - 1, transaction);
   });
 };

@@ -113,6 +113,16 @@ it("finds a cycle that is longer than the call stack, and abridges it", () => {
   expect(anomalyText(anomalies[0]!)).toContain("⋮ 14988 more");
 });
 
+it("orders the writes without a search if reads are only stale, however much", () => {
+  const events = Array.from({ length: 2000 }, (_, i) => ({
+    type: "ok",
+    value: [i % 2 === 0 ? ["w", "x", i] : ["r", "x", 2 * Math.floor(i / 4)]],
+  }));
+  const limits = { clock: () => 1, deadline: 0, memory: 0 };
+  const history = readTransactions(events, "rw-register");
+  expect(checkTransactions(history, { consistency: "serializable", limits }).valid).toBe(true);
+});
+
 describe("a verdict that is not earned", () => {
   it("is unknown if the order of writes was not found in time", () => {
     const history = readTransactions(historyOf("rw-register", "wx1; wx2; rx1"), "rw-register");

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Anomaly } from "../../../src/check/serializability/anomaly.ts";
 import { checkTransactions } from "../../../src/check/serializability/check.ts";
 import { readTransactions } from "../../../src/check/serializability/reader.ts";
-import { isolationLevels, transactionModels } from "../../../src/check/serializability/models.ts";
+import { isolationLevels, transactionModels, type IsolationLevel } from "../../../src/check/serializability/models.ts";
 import { createRandom } from "../../../src/core/random.ts";
 import { byTier, seeds } from "../../support/tiers.ts";
 import { isValid } from "./oracle.ts";
@@ -47,11 +47,9 @@ const blind = (seed: number): Event[] => {
   return [...calls, ...returns].sort((a, b) => a.time - b.time);
 };
 
-const impossibleTypes = {
-  "strict-serializable": /^$/,
-  serializable: /realtime/,
-  "snapshot-isolation": /realtime|G2-item/,
-};
+/** Returns the weakest level that forbids an anomaly. */
+const levelOf = ({ type }: Anomaly): IsolationLevel =>
+  type.endsWith("realtime") ? "strict-serializable" : type === "G2-item" ? "serializable" : "snapshot-isolation";
 
 const isClosed = ({ cycle = [] }: Anomaly): boolean => cycle.every(({ from }, i) => from === cycle.at(i - 1)!.to);
 
@@ -60,20 +58,21 @@ describe.each([
   ["damaged registers", "rw-register", (seed: number) => damaged("rw-register", seed)],
   ["blind writes", "rw-register", blind],
 ] as const)("on small histories with %s", (_, model, eventsOf) => {
-  it.each(isolationLevels)("agrees with brute force on %s", (consistency) => {
-    const cases = seeds(100, 1500).map((seed) => {
+  it("agrees with brute force, and names only anomalies of the levels that are violated", () => {
+    const counts = new Set<number>();
+    for (const seed of seeds(100, 2500)) {
       const events = eventsOf(seed);
-      const verdict = checkTransactions(readTransactions(events, model), { consistency });
-      return { seed, expected: isValid(events, consistency), ...verdict };
-    });
-    const wrong = cases.filter(
-      ({ expected, valid, anomalies }) =>
-        valid !== expected ||
-        valid !== (anomalies.length === 0) ||
-        anomalies.some((anomaly) => !isClosed(anomaly) || impossibleTypes[consistency].test(anomaly.type)),
-    );
-    expect(wrong).toEqual([]);
-    expect(new Set(cases.map(({ valid }) => valid)).size).toBe(2);
+      const history = readTransactions(events, model);
+      const violated = isolationLevels.filter((level) => !isValid(events, level));
+      counts.add(violated.length);
+      isolationLevels.forEach((consistency, i) => {
+        const { valid, anomalies } = checkTransactions(history, { consistency });
+        const wrong = anomalies.filter((each) => !isClosed(each) || !violated.slice(i).includes(levelOf(each)));
+        const expected = !violated.includes(consistency);
+        expect([valid, anomalies.length === 0, wrong], `seed ${seed}`).toEqual([expected, expected, []]);
+      });
+    }
+    expect(counts.size).toBeGreaterThan(2);
   });
 });
 
