@@ -18,6 +18,8 @@ export interface RunVerdict {
   readonly undecided: string | null;
 }
 
+const unknown = (undecided: string): RunVerdict => ({ serializable: "unknown", anomalies: [], undecided });
+
 /**
  * Checks the JSON Lines of a `RecordedHistory` that began with an empty store. The invocation of a read-only
  * transaction counts as `staleness` earlier.
@@ -28,7 +30,6 @@ export const checkRunTransactions = (
   limits: Limits = defaultLimits,
   staleness: Micros = 0,
 ): RunVerdict => {
-  const unknown = (undecided: string): RunVerdict => ({ serializable: "unknown", anomalies: [], undecided });
   if (jsonLines === "") return unknown("no transaction was invoked");
   if (sampledFrom(jsonLines) !== null) return unknown("the history is a sample; --history records all transactions");
   let history: Transactions;
