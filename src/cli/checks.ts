@@ -3,10 +3,10 @@
  * rest.
  */
 import type { CheckName } from "../check/violation.ts";
-import { checkNames, checkTitle } from "../report/verdict.ts";
+import { checkNames, checkTitle, exceptStaleness } from "../report/verdict.ts";
 import { distinct } from "../report/list.ts";
 import type { RunResult } from "../result/result.ts";
-import { skippedChecks, type SkippedCheck } from "../result/skipped-checks.ts";
+import { skippedChecks, stalenessOf, type SkippedCheck } from "../result/skipped-checks.ts";
 import { table } from "./table.ts";
 import { failure, prose } from "./terminal.ts";
 
@@ -32,6 +32,7 @@ export const checks = (runs: readonly RunResult[], labels: readonly string[]): s
     ...(unlike.length === 0 ? [] : [tableOf(unlike, labels), ""]),
     ...(held === "" ? [] : [prose(`✓ ${held}`)]),
     ...(broken === "" ? [] : [failure(broken)]),
+    ...(runs.some((run) => stalenessOf(run) > 0) ? [prose(`serializable: strictly so, ${exceptStaleness}`)] : []),
     ...reasons(runs),
   ].join("\n");
 };
@@ -40,7 +41,7 @@ const markOf = ({ checks: verdicts }: RunResult, missing: readonly SkippedCheck[
   const verdict = verdicts[check];
   if (verdict === true) return "✓";
   if (verdict === false) return "✗";
-  if (verdict === undefined && check === "liveness") return "–";
+  if (verdict === undefined && (check === "liveness" || check === "serializable")) return "–";
   return missing.find((each) => each.check === check)?.applies === false ? "–" : "?";
 };
 

@@ -1,4 +1,5 @@
 /** Checks the history that a run's clients recorded, and explains why if the check is inconclusive. */
+import { backdated } from "../check/backdated.ts";
 import type { HistoryOperation } from "../check/history.ts";
 import { checkLinearizability } from "../check/linearizability/check.ts";
 import { kv } from "../check/linearizability/kv.ts";
@@ -6,7 +7,10 @@ import { witnessText } from "../check/linearizability/witness-text.ts";
 import { viewOf } from "../check/linearizability/witness-view.ts";
 import { isCut, sampledFrom } from "../check/recorded-history.ts";
 import { checkSequential, sequentialText } from "../check/sequential/check.ts";
+import type { TransactionModel } from "../check/serializability/models.ts";
+import { checkRunTransactions } from "../check/serializability/run.ts";
 import type { Violation } from "../check/violation.ts";
+import type { Micros } from "../core/ids.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import type { PlannedTransactions } from "../plan/transactions.ts";
 import type { RunHistory } from "./outcome.ts";
@@ -16,8 +20,18 @@ export interface CheckedHistory {
   readonly violations: readonly Violation[];
 }
 
+type Checked = Omit<CheckedHistory, "history"> & { readonly history: Omit<RunHistory, "isKept"> };
+
+interface Operations {
+  readonly operations: readonly HistoryOperation[];
+  /** This counts all calls, including those that failed. */
+  readonly invoked: number;
+}
+
 /** These settings of a run decide what its history must satisfy. */
 export interface Promised {
+  /** See `Plan.history`. */
+  readonly history?: boolean;
   readonly readBy?: ReadKind | undefined;
   readonly transactions?: PlannedTransactions | undefined;
 }
@@ -32,19 +46,49 @@ const memory = 2 ** 30;
 const observes = ({ f, returned }: HistoryOperation): boolean =>
   returned < Infinity && f !== "write" && f !== "delete" && f !== "append";
 
-/**
- * Checks for linearizability or, with local reads, for sequential consistency. `invoked` counts all calls, including
- * those that failed.
- */
-export const checkHistory = (
-  operations: readonly HistoryOperation[],
-  invoked: number,
+const limitsFor = (time: number) => ({ clock: () => performance.now(), deadline: performance.now() + time, memory });
+
+/** `read` returns the history in the form that the checkers of a key-value store take. It is called only if they need it. */
+export const checkHistory = (jsonLines: string, read: () => Operations, promised: Promised): CheckedHistory => {
+  const { model, staleness = 0 } = promised.transactions ?? {};
+  const checked =
+    model === undefined
+      ? checkOperations(jsonLines, read(), promised.readBy, staleness)
+      : checkTransactions(jsonLines, model, staleness);
+  const { history, violations } = checked;
+  const isKept = promised.history === true || violations.length > 0;
+  if (promised.transactions === undefined) return { violations, history: { ...history, isKept } };
+  // A store with transactions is linearizable if and only if they are strictly serializable. A sample has none of them.
+  const serializable = history.of === null || history.linearizable === false ? history.linearizable : "unknown";
+  if (staleness === 0) return { violations, history: { ...history, isKept, serializable } };
+  return {
+    violations: violations.map(({ detail }) => ({ check: "serializable", detail })),
+    history: { ...history, isKept, serializable, linearizable: "unknown" },
+  };
+};
+
+/** The graph of dependencies takes linear time, where the search for a linearization may take exponential time. */
+const checkTransactions = (jsonLines: string, model: TransactionModel, staleness: Micros): Checked => {
+  const { serializable, anomalies, undecided } = checkRunTransactions(jsonLines, model, limitsFor(timeout), staleness);
+  return {
+    history: { linearizable: serializable, jsonLines, operations: 0, of: null, keys: 0, undecided, witness: null },
+    violations: anomalies.map(({ summary }) => ({
+      check: "serializable",
+      detail: `${summary}; paxbench check --model ${model} explains it from the run's history.jsonl`,
+    })),
+  };
+};
+
+/** Checks for linearizability or, with local reads, for sequential consistency. */
+const checkOperations = (
   jsonLines: string,
-  { readBy }: Promised = {},
-): CheckedHistory => {
+  { operations, invoked }: Operations,
+  readBy: ReadKind | undefined,
+  staleness: Micros,
+): Checked => {
   const of = sampledFrom(jsonLines);
   const time = of === null ? timeout : sampleTimeout;
-  const limits = { clock: () => performance.now(), deadline: performance.now() + time, memory };
+  const limits = limitsFor(time);
   const keys = new Set(operations.flatMap(kv.keysIn(operations))).size;
   if (readBy === "local") {
     // In a truncated history, a read may have seen a write that is missing.
@@ -60,7 +104,7 @@ export const checkHistory = (
       violations: found?.sequential === false ? [{ check: "reads", detail: sequentialText(found.witness) }] : [],
     };
   }
-  const verdict = checkLinearizability(operations, kv, limits);
+  const verdict = checkLinearizability(backdated(operations, staleness), kv, limits);
   const undecided =
     verdict.linearizable === "unknown"
       ? `${verdict.reason === "time" ? `${time / 1000} s` : "the memory for it"} did not suffice for ${verdict.keys.length} keys; ${of === null ? "paxbench check takes --timeout and --memory" : "--history takes more time"}`

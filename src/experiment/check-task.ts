@@ -3,9 +3,12 @@ import { HistoryReader } from "../check/history-reader.ts";
 import { linesIn } from "../history/records.ts";
 import { checkHistory, type CheckedHistory, type Promised } from "./check-history.ts";
 
-export default ({ jsonLines, ...promised }: Promised & { readonly jsonLines: string }): CheckedHistory => {
+export default ({ jsonLines, ...promised }: Promised & { readonly jsonLines: string }): CheckedHistory =>
+  checkHistory(jsonLines, () => read(jsonLines), promised);
+
+const read = (jsonLines: string): HistoryReader => {
   const reader = new HistoryReader();
   reader.read("history.jsonl", linesIn(jsonLines));
   if (jsonLines !== "") reader.end("lines");
-  return checkHistory(reader.operations, reader.invoked, jsonLines, promised);
+  return reader;
 };

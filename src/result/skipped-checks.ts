@@ -23,11 +23,15 @@ export const skippedChecks = (run: RunResult): SkippedCheck[] =>
     .filter((check) => run.checks[check] === "unknown")
     .map((check) => ({ check, ...reasonOf(check, run) }));
 
+/** Returns how many ms in the past the run's reads were. */
+export const stalenessOf = ({ readBy, options }: RunResult): number =>
+  readBy === "snapshot" ? Number(options["run.staleness"] ?? options["staleness"] ?? 0) : 0;
+
 const cannot = (why: string): Reason => ({ applies: false, why });
 const missing = (why: string): Reason => ({ applies: true, why });
 
 const inside: readonly CheckName[] = ["ledger", "exactlyOnce", "durable", "agreement", "leaders", "invariants"];
-const ofOrder: readonly CheckName[] = ["linearizable", "reads", "ledger", "converged"];
+const ofOrder: readonly CheckName[] = ["linearizable", "serializable", "reads", "ledger", "converged"];
 const ofSimulator: readonly CheckName[] = ["agreement", "invariants"];
 
 const reasonOf = (check: CheckName, run: RunResult): Reason => {
@@ -49,7 +53,10 @@ const reasonOf = (check: CheckName, run: RunResult): Reason => {
   if (!external && !lost && !hasRegisters && checks.ledger === "unknown" && ofOrder.includes(check))
     return cannot("no order promised");
   if (check === "linearizable" && run.readBy === "local") return cannot("local reads are sequentially consistent");
-  if (check === "linearizable") return missing(warned(run, "history") ? "not decided" : "--history");
+  if (check === "linearizable" && stalenessOf(run) > 0) return cannot("snapshot reads are in the past");
+  if (check === "reads" && run.readBy === "snapshot") return cannot("snapshot reads are checked as transactions");
+  if (check === "linearizable" || check === "serializable")
+    return missing(warned(run, "history") ? "not decided" : "--history");
   if (!simulated && ofSimulator.includes(check)) return missing("simulator only");
   if (lost) return missing("acknowledged writes were lost before");
   if (check === "converged" || check === "durable") return missing(unfinished(run));

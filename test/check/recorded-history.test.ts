@@ -150,6 +150,6 @@ test("without room for more it is the history of what happened until then, and s
     reader.operations.filter(({ returned }) => returned === Infinity).length,
     "open when it ended",
   ).toBeGreaterThan(0);
-  const { history: checked } = checkHistory(history.operations, history.invoked, text);
+  const { history: checked } = checkHistory(text, () => history, {});
   expect([checked.linearizable, checked.operations]).toEqual(["unknown", history.invoked]);
 });

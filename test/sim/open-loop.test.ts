@@ -37,7 +37,7 @@ test("requests arrive at the rate asked for, never late in virtual time, and the
   expect(Math.abs(counts.arrived - 1200) / Math.sqrt(1200)).toBeLessThan(3.3);
   expect([counts.dropped, late.max, failed, unknown]).toEqual([0, 0, 0, 0]);
   expect(violations).toEqual([]);
-  expect(checkHistory(history.operations, history.invoked, "").history.linearizable).toBe(true);
+  expect(checkHistory("", () => history, {}).history.linearizable).toBe(true);
 });
 
 test("a stall: what a closed loop would have shown hides it", () => {
