@@ -44,6 +44,8 @@ export interface Anomaly {
   readonly transactions: readonly DescribedTransaction[];
   /** Step `i` leads from transaction `i` to the next one, and the last step leads to the first. */
   readonly cycle?: readonly DescribedStep[];
+  /** For a very long cycle, the number of transactions and steps that are left out before the last one. */
+  readonly omitted?: number;
 }
 
 export interface DescribedTransaction {

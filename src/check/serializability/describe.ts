@@ -7,6 +7,8 @@ import { none, type Transactions } from "./transactions.ts";
 /** A longer list is shown by its end, and a longer cycle is summarized by its beginning. */
 const elementsShown = 6;
 const stepsSummarized = 4;
+/** A cycle may pass through the whole history, and its description would take more memory than the check. */
+const stepsDescribed = 1000;
 
 export const idOf = (transaction: number): string => `T${transaction + 1}`;
 
@@ -88,7 +90,9 @@ export const describeEvidence = (
   evidence: string,
 ): Anomaly => ({ ...anomalyOf(history, type, [...new Set(involved)], evidence), evidence });
 
-export const describeCycle = (history: Transactions, type: AnomalyType, steps: readonly Step[]): Anomaly => {
+export const describeCycle = (history: Transactions, type: AnomalyType, all: readonly Step[]): Anomaly => {
+  const omitted = Math.max(0, all.length - stepsDescribed);
+  const steps = all.toSpliced(stepsDescribed - 1, omitted);
   const cycle = steps.map((step) => ({
     from: idOf(step.from),
     to: idOf(step.to),
@@ -97,7 +101,7 @@ export const describeCycle = (history: Transactions, type: AnomalyType, steps: r
     reason: reasonOf(history, step),
   }));
   const reasons = cycle.slice(0, stepsSummarized).map(({ reason }) => reason);
-  if (reasons.length < cycle.length) reasons.push(`and so on, through ${cycle.length} transactions`);
+  if (reasons.length < cycle.length) reasons.push(`and so on, through ${all.length} transactions`);
   const involved = steps.map(({ from }) => from);
-  return { ...anomalyOf(history, type, involved, reasons.join("; ")), cycle };
+  return { ...anomalyOf(history, type, involved, reasons.join("; ")), cycle, ...(omitted > 0 && { omitted }) };
 };

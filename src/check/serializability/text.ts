@@ -26,18 +26,29 @@ export const shownAccesses = ({ accesses }: DescribedTransaction): readonly stri
     : [...accesses.slice(0, accessesShown - 1), `and ${accesses.length - accessesShown + 1} more`];
 
 /** Returns the steps of a cycle that are drawn, each with the number that are left out before it. */
-export const shownSteps = ({ length }: readonly unknown[]): { readonly index: number; readonly omitted: number }[] =>
+export const shownSteps = (
+  { length }: readonly unknown[],
+  undescribed = 0,
+): { readonly index: number; readonly omitted: number }[] =>
   Array.from({ length: Math.min(length, stepsShown) }, (_, i) =>
-    i < stepsShown - 1 ? { index: i, omitted: 0 } : { index: length - 1, omitted: length - stepsShown },
+    i < stepsShown - 1 ? { index: i, omitted: 0 } : { index: length - 1, omitted: length + undescribed - stepsShown },
   );
 
 export const transactionLine = (transaction: DescribedTransaction): string =>
   `${transaction.id} (${placeOf(transaction)}): ${shownAccesses(transaction).join(", ")}`;
 
-export const anomalyText = ({ type, name, meaning, evidence, transactions, cycle }: Anomaly): string => {
+export const anomalyText = ({
+  type,
+  name,
+  meaning,
+  evidence,
+  transactions,
+  cycle,
+  omitted: undescribed,
+}: Anomaly): string => {
   const lines = [`${type} (${name}): ${meaning}`, ""];
   if (cycle === undefined) lines.push(...transactions.map((each) => `  ${transactionLine(each)}`), `  ${evidence}.`);
-  for (const { index, omitted } of shownSteps(cycle ?? [])) {
+  for (const { index, omitted } of shownSteps(cycle ?? [], undescribed)) {
     const step = cycle![index]!;
     if (omitted > 0) lines.push(`  │    ⋮ ${omitted} more`);
     lines.push(`  ${index === 0 ? "┌─▶" : "│  "} ${transactionLine(transactions[index]!)}`);

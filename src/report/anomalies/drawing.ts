@@ -32,8 +32,12 @@ text { font: ${textSize}px Inter, Helvetica, Arial, sans-serif; fill: ${ink}; }
 .box { fill: #f6f6f6; stroke: ${ink}; }
 `;
 
-export const cycleDrawing = (transactions: readonly DescribedTransaction[], cycle: readonly DescribedStep[]): Html => {
-  const rows = shownSteps(cycle).map(({ index, omitted }) => {
+export const cycleDrawing = (
+  transactions: readonly DescribedTransaction[],
+  cycle: readonly DescribedStep[],
+  undescribed = 0,
+): Html => {
+  const rows = shownSteps(cycle, undescribed).map(({ index, omitted }) => {
     const transaction = transactions[index]!;
     return {
       transaction,
@@ -68,7 +72,7 @@ export const cycleDrawing = (transactions: readonly DescribedTransaction[], cycl
 `;
   });
   const [width, height] = [Math.ceil(right + margin), bottom + margin];
-  return html`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="A cycle of ${cycle.length} transactions">
+  return html`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="A cycle of ${cycle.length + undescribed} transactions">
 <style>${new Html(style)}</style>
 <rect width="${width}" height="${height}" fill="white"/>
 ${drawn}</svg>`;

@@ -31,12 +31,12 @@ ${anomalies.map(section)}</body>
 `.text,
   );
 
-const section = ({ type, name, meaning, evidence = "", transactions, cycle }: Anomaly): Html => {
+const section = ({ type, name, meaning, evidence = "", transactions, cycle, omitted }: Anomaly): Html => {
   const example =
     cycle === undefined
       ? html`<p class="note">${evidence}.</p>
 <ul class="note">${transactions.map((transaction) => html`<li>${transactionLine(transaction)}</li>`)}</ul>`
-      : html`<figure class="wide cycle">${cycleDrawing(transactions, cycle)}</figure>`;
+      : html`<figure class="wide cycle">${cycleDrawing(transactions, cycle, omitted)}</figure>`;
   return html`<h2>${type} (${name})</h2>
 <p class="note">${meaning}</p>
 ${example}

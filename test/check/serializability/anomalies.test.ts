@@ -107,7 +107,7 @@ it("finds a cycle that is longer than the call stack, and abridges it", () => {
     ],
   }));
   const { anomalies } = checkTransactions(readTransactions(events, "rw-register"));
-  expect(anomalies.map(({ type, cycle }) => [type, cycle?.length])).toEqual([["G1c", length]]);
+  expect(anomalies.map(({ type, omitted }) => [type, omitted])).toEqual([["G1c", length - 1000]]);
   expect(anomalyText(anomalies[0]!)).toContain("⋮ 14988 more");
 });
 
