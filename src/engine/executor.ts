@@ -123,7 +123,7 @@ export class Executor implements Progress {
 
   /**
    * Journals contain snapshots, so all formats stay readable. Format 2 added the versions of keys, format 3 the extension, and
-   * format 4 the state of transactions at the end of the machine's section:
+   * format 4 the state of transactions at the end of the machine's section, and of the service's extension:
    *
    *     format | executed commands | machine | members | machine's extension | sessions
    */

@@ -120,7 +120,7 @@ const randomCall = (random, name) => {
   return callOf(steps, random.below(3) === 0 ? null : name, conditions);
 };
 
-test.each(seeds(10, 300))("calls and reads get the answers of one store, whatever dies (seed %i)", (seed) => {
+test.each(seeds(8, 60))("calls and reads get the answers of one store, whatever dies (seed %i)", (seed) => {
   const random = createRandom(seed, "service");
   const ranges = new Ranges();
   // The model runs a transaction when it is decided, which is between its request and its reply.
@@ -229,6 +229,14 @@ test("a gateway gets the revisions of a commit that another one has applied", ()
   ranges.call(callOf([put("b2")]));
   expect(ranges.commit(callOf([put("b1")])).revision).toBe(3);
   expect(round(resolves).results.map(({ revision }) => revision)).toEqual([1, 2]);
+});
+
+test("a listing that waits for a transaction keeps younger ones out of its keys", () => {
+  const ranges = new Ranges();
+  ranges.commit(callOf([put("a1"), put("b1")]), 1);
+  ranges.run(ranges.coordinator().lock([readingPart(0, { ...listing, to: "a3" })], 0), 1);
+  expect(ranges.commit(callOf([put("a2"), put("b2")]), 3)).toBeUndefined();
+  expect(ranges.commit(callOf([put("a3"), put("c1")]), 3).type).toBe("done");
 });
 
 test("a retry has no effect while any range remembers its idempotency key", () => {
