@@ -6,6 +6,9 @@ import { kv } from "../check/linearizability/kv.ts";
 import { witnessText } from "../check/linearizability/witness-text.ts";
 import { checkScansContinue } from "../check/scans.ts";
 import { checkSequential, sequentialText } from "../check/sequential/check.ts";
+import { checkTransactions } from "../check/serializability/check.ts";
+import { readTransactions } from "../check/serializability/reader.ts";
+import { anomalyText } from "../check/serializability/text.ts";
 import { statusLines } from "../check/status-text.ts";
 import type { CheckName } from "../check/violation.ts";
 import { capabilitiesOf } from "../core/capabilities.ts";
@@ -106,7 +109,8 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
     warmup: 0,
     untilSteady: false,
     duration,
-    requestTimeout: 2 * second,
+    // A client that waits for a fault to pass also holds up those that want its locks.
+    requestTimeout: fuzzCase.transactions === undefined ? 2 * second : second / 2,
     think: 0,
     shortestTurn,
     jitter,
@@ -203,9 +207,12 @@ const withinDrift = ({ at, fault }: Step, drift: number): Step => ({
   fault: fault.type === "clock" ? { ...fault, rate: fault.rate < 1 ? 1 - drift : 1 + drift, jump: 0 } : fault,
 });
 
-/** Checks that the history is linearizable or, with local reads, sequentially consistent. */
+/**
+ * Checks that the history is linearizable, which for transactions is strict serializability, or with local reads that it is
+ * sequentially consistent.
+ */
 export const historyFindings = (
-  _subject: Subject,
+  { workload: { model } }: Subject,
   history: RecordedHistory,
   trace: Trace | undefined,
   { readBy, transactions }: Conditions,
@@ -223,6 +230,14 @@ export const historyFindings = (
   }
   const limits = { clock: () => turns++, deadline: maxCheckerTurns, memory };
   const staleness = transactions?.staleness ?? 0;
+  if (model !== undefined && history.invoked > 0) {
+    const { valid, anomalies } = checkTransactions(readTransactions(history.toJsonLines(), model), {
+      staleness,
+      limits,
+    });
+    const findings = anomalies.map((each): Finding => ({ kind: "serializable", detail: anomalyText(each).trim() }));
+    return { findings, undecided: valid === "unknown" ? 1 : 0 };
+  }
   const verdict = checkLinearizability(backdated(history.operations, staleness), kv, limits);
   if (verdict.linearizable === true) return { findings: [], undecided: 0 };
   if (verdict.linearizable === "unknown") return { findings: [], undecided: 1 };

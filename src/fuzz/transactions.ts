@@ -45,8 +45,8 @@ export const withTransactions = (
   // With one group, the other kinds of read would leave nothing of transactions to test.
   const prefersSnapshots = random.below(2) === 0 || !hasPartitions(limits) || given.readBy === "local";
   const readBy = limits.readBy ?? (prefersSnapshots ? "snapshot" : given.readBy);
-  // Commit wait matters only if epsilon exceeds the time of a command.
-  const epsilon = of(0, 1, 30, 100, 300) * millisecond;
+  // Commit wait matters only to snapshot reads, and only if epsilon exceeds the time of a command.
+  const epsilon = (readBy === "snapshot" ? of(0, 10, 50, 100, 200) : of(0, 0, 10)) * millisecond;
   const age = Math.min(of(0, 0, 0, 50, 500) * millisecond, (times.versions ?? Infinity) / 2);
   const staleness = readBy === "snapshot" ? (times.staleness ?? Math.floor(age)) : 0;
   // A read must be able to finish before its versions expire, unless a fault delays it.

@@ -21,6 +21,7 @@ import { mutants as reads } from "./reads.ts";
 import { regressions } from "./regressions.ts";
 import { service } from "./service.ts";
 import { snapshots } from "./snapshots.ts";
+import { transactions } from "./transactions.ts";
 
 export const mutants: readonly Mutant[] = [
   ...multipaxos,
@@ -32,6 +33,7 @@ export const mutants: readonly Mutant[] = [
   ...batching,
   ...service,
   ...partitions,
+  ...transactions,
   ...snapshots,
   ...journals,
   ...members,

@@ -9,19 +9,34 @@ import { resolvePlugin } from "../../src/plugins/modules.ts";
 import type { Assignment, Catch, Report } from "./hunter.ts";
 import { withCopy, withProject, type Check, type Mutant } from "./mutant.ts";
 
-const workload = new URL("../../workloads/mixed/index.ts", import.meta.url).href;
+const urlOf = (workload = "mixed"): string => resolvePlugin("workload", workload, ".");
 const source = new URL("../../src/", import.meta.url).href;
 
 /** Runs up to `seeds` seeds from each of the first seeds, until a check fails. */
 export const hunt = (mutant: Mutant, firstSeeds: readonly number[], seeds: number): Promise<Report> =>
   withCopy(mutant, (copy) =>
-    assign({ ...copy, workload, limits: mutant.limits ?? {}, set: mutant.set ?? {}, firstSeeds, seeds }),
+    assign({
+      ...copy,
+      workload: urlOf(mutant.workload),
+      limits: mutant.limits ?? {},
+      set: mutant.set ?? {},
+      firstSeeds,
+      seeds,
+    }),
   );
 
 /** Does the same for a correct protocol, which compacts its log as early as it can, so that it does so in every run. */
 export const huntUnchanged = (protocol: string, firstSeed: number, seeds: number): Promise<Report> => {
   const url = resolvePlugin("protocol", protocol, ".");
-  return assign({ source, protocol: url, workload, limits: {}, set: { trim: "1" }, firstSeeds: [firstSeed], seeds });
+  return assign({
+    source,
+    protocol: url,
+    workload: urlOf(),
+    limits: {},
+    set: { trim: "1" },
+    firstSeeds: [firstSeed],
+    seeds,
+  });
 };
 
 const assign = async (assignment: Assignment): Promise<Report> => {

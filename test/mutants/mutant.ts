@@ -31,6 +31,8 @@ export interface Mutant {
   readonly id: string;
   /** The protocol that is fuzzed. For a mistake in the engine, it is the protocol that runs on that engine. */
   readonly protocol: string;
+  /** The default is `mixed`. */
+  readonly workload?: string | undefined;
   /** The mistake, in one sentence without a full stop. */
   readonly what: string;
   readonly edits: readonly Edit[];

@@ -71,6 +71,7 @@ const quickMutants: Readonly<Record<CheckName | "liveness", string>> = {
   exactlyOnce: "R-18",
   durable: "R-20",
   linearizable: "X-5",
+  serializable: "TX-16",
   reads: "RD-9",
   liveness: "O-3",
 };
