@@ -6,8 +6,10 @@
  * A comment in a page marks each of these, and refers to the last block of commands above it:
  *
  * - `<!-- table: MEASURE -->` precedes a table. The page chooses its rows, and each begins with a protocol or a
- *   published figure in back quotes. A sweep has a column for each point.
- * - `<!-- plot: NAME -->` precedes an image, which becomes a copy of that plot.
+ *   published figure in back quotes, or with a kind of read if that varies. A sweep has a column for each point. A row whose
+ *   label ends in "closed form" gets the values of closed-forms.ts.
+ * - `<!-- plot: NAME -->` precedes an image, which becomes a copy of that plot. With `NAME over closed form`, that form is
+ *   drawn under its lines.
  *
  * Results go to results/studies, and `--keep` reuses those that are there. Numbers in sentences are not rewritten, so
  * read the diff.
@@ -15,8 +17,12 @@
 import { spawnSync } from "node:child_process";
 import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
+import { isDeepStrictEqual, parseArgs } from "node:util";
+import { planIn } from "../../src/experiment/sweep/folder.ts";
+import { toSvg } from "../../src/report/figures/draw.ts";
+import type { RunResult } from "../../src/result/result.ts";
 import { commandsOf, root } from "../docs/markdown.ts";
+import { predictionOf } from "./closed-forms.ts";
 import { agreementTable, sweepTable } from "./tables.ts";
 
 const studies = join(root, "docs/studies");
@@ -49,27 +55,63 @@ const plotsOf = (result: string, flags: readonly string[]): string => {
   return join(folder, "plots");
 };
 
+/** Maps each run of a sweep to a copy that has the mean latency and the throughput of its closed form. */
+const predictedIn = async (folder: string, runs: readonly RunResult[]): Promise<Map<RunResult, RunResult>> => {
+  const { points } = planIn(folder);
+  const predicted = new Map<RunResult, RunResult>();
+  for (const run of runs) {
+    const { plan } = points.find(({ varied }) => isDeepStrictEqual(varied, run.varied))!;
+    const { mean, throughput } = await predictionOf(
+      plan,
+      plan.protocols.find(({ name }) => name === run.protocol)!,
+    );
+    const latencyMs = { ...run.latencyMs, response: { ...run.latencyMs.response, mean } };
+    predicted.set(run, { ...run, latencyMs, throughputOpsPerSec: throughput });
+  }
+  return predicted;
+};
+
+/** Draws a plot of the mean latency or the throughput by one key again, with a wide grey line for each protocol's closed form. */
+const overClosedForm = (file: string, name: string, predicted: Iterable<RunResult>): Promise<string> => {
+  const spec = JSON.parse(readFileSync(file, "utf8"));
+  const [measure, key] = name.split("-by-") as ["mean" | "throughput", string];
+  const values = Array.from(predicted, (run) => ({
+    series: run.protocol,
+    x: run.varied![key],
+    median: { mean: run.latencyMs.response.mean, throughput: run.throughputOpsPerSec }[measure],
+  }));
+  const mark = { type: "line", color: "#d4d4d4", strokeWidth: 9, strokeJoin: "round", strokeCap: "round" };
+  spec.layer[0].layer.unshift({ data: { values }, mark, encoding: { detail: { field: "series" } } });
+  spec.title.subtitle.push("grey: closed form");
+  return toSvg(spec);
+};
+
 /** `text` begins with a block of commands: its last one measures, unless a `report` follows. */
-const refreshed = (text: string): string => {
+const refreshed = async (text: string): Promise<string> => {
   if (!/<!-- (?:table|plot): /.test(text)) return text;
   const commands = commandsOf({ path: "", text }).map((words) => words.slice(2));
   const report = commands.at(-1)![0] === "report" ? commands.pop()! : [];
   const result = resultOf(commands.at(-1)!);
-  let plots: string | undefined;
-  for (const [, name, image] of text.matchAll(/<!-- plot: (\S+) -->\n!\[.*\]\((.+)\)/g)) {
-    plots ??= plotsOf(result, report.slice(1));
-    copyFileSync(join(plots, `${name}.svg`), join(studies, image!));
-  }
   const read = (file: string) => JSON.parse(readFileSync(join(result, file), "utf8"));
+  const sweep = existsSync(join(result, "sweep.json")) ? read("result.json") : undefined;
+  const predicted = sweep && /closed form (?:\||-->)/.test(text) ? await predictedIn(result, sweep.runs) : new Map();
+  let plots: string | undefined;
+  for (const [, name, over, image] of text.matchAll(/<!-- plot: (\S+)( over closed form)? -->\n!\[.*\]\((.+)\)/g)) {
+    plots ??= plotsOf(result, report.slice(1));
+    const [plot, target] = [join(plots, name!), join(studies, image!)];
+    if (over === undefined) copyFileSync(`${plot}.svg`, target);
+    else writeFileSync(target, await overClosedForm(`${plot}.vl.json`, name!, predicted.values()));
+  }
   return text.replaceAll(/(?<=<!-- table: (\S+) -->\n)(?:\|.*\n)+/g, (table, measure: string) =>
     measure === "agreement"
       ? agreementTable(table, read("reproduction.json"))
-      : sweepTable(table, measure, read("result.json")),
+      : sweepTable(table, measure, sweep, predicted),
   );
 };
 
 for (const page of positionals.length > 0 ? positionals : readdirSync(studies)) {
   const file = join(studies, page);
   const parts = readFileSync(file, "utf8").split(/^(?=```sh$)/m);
-  writeFileSync(file, parts.map(refreshed).join(""));
+  for (const [index, part] of parts.entries()) parts[index] = await refreshed(part);
+  writeFileSync(file, parts.join(""));
 }

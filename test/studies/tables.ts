@@ -1,6 +1,7 @@
 /** Fills the Markdown tables of docs/studies from results. The rows and their labels stay as the page has them. */
 import type { ReproductionFile } from "../../src/experiment/reproduce/reproduction.ts";
 import { median } from "../../src/report/list.ts";
+import { isInPercent } from "../../src/report/series/sweep-points.ts";
 import type { ResultFile, RunResult } from "../../src/result/result.ts";
 
 /** Returns a cell for the repeats of one protocol at one point. */
@@ -23,6 +24,7 @@ const outage: Cell = (runs) => {
 const cells: Readonly<Record<string, Cell>> = {
   throughput: medianOf((run) => run.throughputOpsPerSec),
   mean: medianOf((run) => run.latencyMs.response.mean),
+  meanTenths: (runs) => median(runs.map((run) => run.latencyMs.response.mean)).toFixed(1),
   stall: medianOf((run) => run.longestStallMs),
   outage,
 };
@@ -41,22 +43,28 @@ const nameIn = (label: string): string | undefined => /^`(.+?)`/.exec(label)?.[1
 const pointOf = ({ varied }: RunResult, keys: readonly string[]): string =>
   keys
     .map((key) => [key, varied![key]] as const)
-    .map(([key, value]) => (["conflict", "reads"].includes(key) ? `${Math.round(100 * Number(value))} %` : value))
+    .map(([key, value]) => (isInPercent(key) ? `${Math.round(100 * Number(value))} %` : value))
     .join(", ");
 
-export const sweepTable = (table: string, measure: string, { runs, sweep, incomplete }: ResultFile): string => {
+/** `predicted` has a run with the closed form's values in place of each of the result's. */
+export const sweepTable = (
+  table: string,
+  measure: string,
+  { runs, sweep, incomplete }: ResultFile,
+  predicted: ReadonlyMap<RunResult, RunResult> = new Map(),
+): string => {
   const cell = cells[measure];
   if (cell === undefined) throw new Error(`no measure ${measure}; allowed: ${Object.keys(cells).join(", ")}`);
   if (incomplete || runs.some(({ violations }) => violations.length > 0)) throw new Error("incomplete or failed runs");
   const [head, , ...rows] = rowsOf(table);
-  const keys = sweep!.vary.filter(({ values }) => values.length > 1).map(({ key }) => key);
+  const keys = sweep!.vary.filter(({ key, values }) => values.length > 1 && key !== "read-by").map(({ key }) => key);
   const points = [...Map.groupBy(runs, (run) => pointOf(run, keys))];
   const filled = rows.map(([label = ""]) => [
     label,
     ...points.map(([point, all]) => {
-      const own = all.filter(({ protocol }) => protocol === nameIn(label));
+      const own = all.filter(({ protocol, varied }) => (varied!["read-by"] ?? protocol) === nameIn(label));
       if (own.length === 0) throw new Error(`the sweep has no run of ${label} at ${point}`);
-      return cell(own);
+      return cell(label.endsWith("closed form") ? own.map((run) => predicted.get(run)!) : own);
     }),
   ]);
   return tableOf([head![0]!, ...points.map(([point]) => point)], filled);

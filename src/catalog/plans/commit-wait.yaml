@@ -1,0 +1,12 @@
+name: commit-wait
+summary: "write latency by the clocks' uncertainty, on five sites 20 ms apart; Raft and EPaxos, simulated"
+run:
+  protocol: [raft, epaxos]
+  transport: sim
+  topology: even-20ms
+  conflict: 0
+  clients: 1
+  duration: 3s
+  set: { transactions: true }
+vary:
+  epsilon: [0, 4, 7, 10, 15, 20, 25, 30]

@@ -1,0 +1,14 @@
+name: past-reads
+summary: "throughput by share of reads, with snapshot reads of 100 ms ago, on five CPU-bound replicas; Raft, simulated"
+run:
+  protocol: raft
+  transport: sim
+  costs: even-serial
+  replicas: 5
+  clients: 20
+  warmup: 200ms
+  duration: 300ms
+  set: { staleness: 100ms }
+vary:
+  reads: [0.5, 0.75, 0.9, 0.95, 1]
+  read-by: [log, lease, snapshot]
