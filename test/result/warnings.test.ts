@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { createRandom, type Random } from "../../src/core/random.ts";
 import { noTransactions, type TransactionCounts } from "../../src/measure/transactions.ts";
+import type { PartitionResult } from "../../src/result/partitions.ts";
 import { warningsOf } from "../../src/result/warnings.ts";
 import type { OpenLoopResult, RunResult } from "../../src/result/result.ts";
 import { noLatency, run } from "../report/fixture.ts";
@@ -35,6 +36,8 @@ const counted = (counts: Partial<TransactionCounts>): Partial<RunResult> => ({
   transactions: { ...noTransactions, commits: 100, commitsPerSec: 10, ...counts },
 });
 
+const lopsided = [100, 0].map((completed, partition) => ({ partition, completed })) as PartitionResult[];
+
 const cases: readonly (readonly [string, Partial<Parameters<typeof warningsOf>[0]>, readonly string[]])[] = [
   ["nothing", {}, []],
   ["a run that the load generator limited", { limit: { by: "generator", detail: "busy" } }, ["generator"]],
@@ -51,6 +54,8 @@ const cases: readonly (readonly [string, Partial<Parameters<typeof warningsOf>[0
   ["replies within that time", { requestTimeoutMs: 2000 }, []],
   ["an open loop whose requests wait long only before they are sent", { ...open(), requestTimeoutMs: 1 }, []],
   ["a few aborts", counted({ aborts: 30, expiredReads: 30 }), []],
+  ["one busy partition", { completed: 100, partitions: lopsided }, ["uneven"]],
+  ["one partition that coordinates all", { completed: 100, partitions: lopsided, ...counted({ crossGroup: 100 }) }, []],
   ["many aborts", counted({ aborts: 40 }), ["aborts"]],
   ["many expired reads", counted({ expiredReads: 40 }), ["expired"]],
   [
