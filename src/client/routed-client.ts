@@ -5,7 +5,7 @@
  */
 import { UsageError } from "../core/errors.ts";
 import { millisecond, type Micros, type ReplicaId } from "../core/ids.ts";
-import type { KeyResult, Operation, OperationResult, ScanResult } from "../core/operation.ts";
+import type { KeyResult, Operation, OperationResult } from "../core/operation.ts";
 import { rangeOf, type RangeId } from "../core/ranges.ts";
 import type { ResponseHeader } from "../core/read-kind.ts";
 import type { Request } from "../core/request.ts";
@@ -56,6 +56,9 @@ export interface View {
 const [firstBackoff, lastBackoff] = [5 * millisecond, 80 * millisecond];
 
 export const severalRanges = "a transaction has keys in several ranges; allowed with --set transactions=on";
+
+/** A scan on a shared cluster reads beyond the run's own keys. Only the clients of transactions can remove a lock there. */
+export const foreignLock = "a scan has met a lock of another run on this cluster; allowed with --set transactions=on";
 
 export class RoutedClient extends Client {
   /** The range of the latest request. */
@@ -192,9 +195,10 @@ export class RoutedClient extends Client {
   /** A scan that has not reached its limit continues in the next range. */
   #restOfScan(operation: Operation, result: OperationResult): Operation | null {
     const key = this.#view.directory.splits[this.range];
-    if (operation.type !== "scan" || key === undefined) return null;
-    const limit = operation.limit - (result as ScanResult).entries.length;
-    return limit > 0 ? { type: "scan", key, limit } : null;
+    if (operation.type !== "scan") return null;
+    if (!("entries" in result)) throw new UsageError(foreignLock);
+    const limit = operation.limit - result.entries.length;
+    return key !== undefined && limit > 0 ? { type: "scan", key, limit } : null;
   }
 
   /** The group that the client's next attempt should go to. */

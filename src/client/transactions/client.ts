@@ -49,6 +49,8 @@ export class TransactionClient extends LanedClient {
   range: RangeId = 0;
   /** This is true from a simulated death until the client's last calls are answered. */
   #isDying = false;
+  /** Some range has dropped its versions before this time. On a shared cluster, another run may keep fewer than this one. */
+  #horizon: Micros = 0;
 
   constructor(
     seat: Seat,
@@ -129,7 +131,7 @@ export class TransactionClient extends LanedClient {
   /** Takes no locks. If a replica has dropped the versions of the read's time, the read begins again with a later one. */
   *#readSnapshot(operation: Operation, parts: readonly Part[]): Task<Outcome> {
     for (;;) {
-      const at = this.#latest - this.#settings.staleness;
+      const at = Math.max(this.#latest - this.#settings.staleness, this.#horizon);
       const outcome = yield* operation.type === "scan"
         ? this.#scanAt(operation, at)
         : this.#readAt(operation, parts, at);
@@ -140,7 +142,7 @@ export class TransactionClient extends LanedClient {
   }
 
   *#readAt(operation: Operation, parts: readonly Part[], at: Micros): Task<Outcome | null> {
-    const replies = yield* this.#coordinator.send(
+    const replies = yield* this.#sendReads(
       parts.map(({ range, operations }) => ({
         range,
         operation: parts.length === 1 ? operation : { type: "txn", operations },
@@ -157,13 +159,19 @@ export class TransactionClient extends LanedClient {
     const entries: Entry[] = [];
     let time = 0;
     for (let rest: Scan | null = scan; rest !== null;) {
-      const [reply] = yield* this.#coordinator.send([{ range: rangeOf(this.#splits, rest.key), operation: rest, at }]);
+      const [reply] = yield* this.#sendReads([{ range: rangeOf(this.#splits, rest.key), operation: rest, at }]);
       if (reply?.type !== "done") return null;
       time = Math.max(time, reply.time);
       for (const entry of (reply.result as ScanResult).entries) entries.push(entry);
       rest = this.#restOf(rest, reply.result);
     }
     return { time, result: { ok: true, entries } };
+  }
+
+  *#sendReads(calls: readonly Call[]): Task<(CallReply | undefined)[]> {
+    const replies = yield* this.#coordinator.send(calls);
+    for (const reply of replies) if (reply?.type === "expired") this.#horizon = Math.max(this.#horizon, reply.horizon);
+    return replies;
   }
 
   /** Without a snapshot each range is read at a moment of its own, so the history has an operation for each. */

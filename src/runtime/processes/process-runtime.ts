@@ -5,6 +5,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { DecodeError } from "../../core/bytes.ts";
+import { UsageError } from "../../core/errors.ts";
 import type { Micros } from "../../core/ids.ts";
 import type { MaintenanceRequest } from "../../faults/maintenance.ts";
 import { Layout } from "../../group/layout.ts";
@@ -140,6 +141,16 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     this.#send({ type: "progressed", completed });
   }
 
+  /** A run that cannot go on as it was asked for must not end the process, which serves later runs too. */
+  #deliver(role: NodeRole, node: number, bytes: Uint8Array, start: number, end: number): void {
+    try {
+      role.receive(node, bytes, start, end);
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      this.decline(error.message);
+    }
+  }
+
   /** Installs the role, and gives it the inputs that arrived earlier. */
   open(role: NodeRole, start: () => void = () => {}): void {
     this.#beginTurn();
@@ -185,7 +196,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     this.#lastRead = bytes;
     this.#beginTurn();
     if (node < this.#coordinator) {
-      if (this.#role !== null) return this.#role.receive(node, bytes, start, end);
+      if (this.#role !== null) return this.#deliver(this.#role, node, bytes, start, end);
       this.#inputs.push(() => this.#role!.receive(node, bytes, start, end));
       return;
     }
