@@ -1,3 +1,4 @@
+import type { Micros } from "../core/ids.ts";
 import type { Random } from "../core/random.ts";
 import type { Layout } from "../group/layout.ts";
 import type { NodeId } from "../group/spec.ts";
@@ -6,6 +7,12 @@ import { Path } from "../network/path.ts";
 import { microsPerByte, oneWay } from "../network/topology.ts";
 import { linkName, PlayedPath, RecordedPath, type RecordedSchedule } from "./schedule.ts";
 import type { SimulationSettings } from "./world.ts";
+
+/**
+ * A manager with more replicas than there are sites has several at one. Without a delay between them, time would stand still
+ * while each takes the other for the leader, and they forward a command back and forth.
+ */
+const tripWithinSite: Micros = 50;
 
 type NetworkSettings = Pick<SimulationSettings, "topology" | "jitter" | "course">;
 
@@ -28,7 +35,7 @@ export class Network {
     this.#nodes = layout.nodes;
     const pathOf = (from: NodeId, to: NodeId): Path => {
       const sites = [layout.sites[from]!, layout.sites[to]!] as const;
-      const trip = oneWay(topology, ...sites);
+      const trip = from !== to && sites[0] === sites[1] ? tripWithinSite : oneWay(topology, ...sites);
       const times = course?.[linkName(from, to)];
       if (times !== undefined) return new PlayedPath(trip, random, times);
       return new Path(trip, random, jitter, microsPerByte(topology, ...sites));

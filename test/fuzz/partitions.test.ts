@@ -7,6 +7,7 @@ import { caseText, readCase } from "../../src/cli/fuzz-case.ts";
 import { parseOptions } from "../../src/core/option.ts";
 import { modes } from "../../src/fuzz/case.ts";
 import { replayOf } from "../../src/fuzz/replay.ts";
+import { runCase } from "../../src/fuzz/run-case.ts";
 import { runSeed } from "../../src/fuzz/run-seed.ts";
 import { shrink } from "../../src/fuzz/shrink.ts";
 import { sizesFor } from "../../src/fuzz/sizes.ts";
@@ -15,6 +16,7 @@ import { timedCaseOf } from "../../src/fuzz/timed.ts";
 import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../src/plugins/modules.ts";
 import { spacetimePage } from "../../src/report/spacetime/page.ts";
 import { statesOf } from "../../src/sim/coverage.ts";
+import { Trace } from "../../src/sim/trace.ts";
 import { isLong } from "../support/tiers.ts";
 
 const workloadUrl = resolvePlugin("workload", "mixed", ".");
@@ -79,6 +81,15 @@ test.each(modes)("a stored case of the mode %s replays its moves, and its diagra
   const page = spacetimePage({ ...first.run, events }, caption);
   for (const text of ["partition 1, replica 1", "manager 0", "load range", "serves range"])
     expect(page).toContain(text);
+});
+
+test("a message takes time even between two replicas of the manager at one site", () => {
+  const drawn = timedCaseOf(raft, 1, { partitions: 2, replicas: 2, managers: 3, commands: 1, faults: [] });
+  const trips = new Trace(raft.protocol, 2, drawn.partitioning);
+  runCase(raft, { ...drawn, jitter: 0, duration: 500_000 }, { trace: trips });
+  // The lanes of the manager follow the four of the partitions.
+  const sent = trips.events.filter(({ lane, to, name }) => lane === 4 && to === 6 && !name.includes("agent"));
+  expect(new Set(sent.map(({ at, due }) => due - at))).toEqual(new Set([50]));
 });
 
 test.runIf(isLong).each(listPlugins("protocol"))(
