@@ -6,6 +6,7 @@ import { kv } from "../check/linearizability/kv.ts";
 import { witnessText } from "../check/linearizability/witness-text.ts";
 import { checkScansContinue } from "../check/scans.ts";
 import { checkSequential, sequentialText } from "../check/sequential/check.ts";
+import type { Anomaly } from "../check/serializability/anomaly.ts";
 import { checkTransactions } from "../check/serializability/check.ts";
 import { readTransactions } from "../check/serializability/reader.ts";
 import { anomalyText } from "../check/serializability/text.ts";
@@ -201,6 +202,14 @@ export const countAbsentReads = ({ operations }: RecordedHistory, coverage: Cove
     if (f === "read" && result === null && returned < Infinity) coverage.reached("read of an absent key");
 };
 
+/** Shows an anomaly in the trace, at the last reply up to the end of its transactions. */
+const markAnomaly = (trace: Trace, { operations }: RecordedHistory, anomaly: Anomaly): void => {
+  const end = Math.max(...anomaly.transactions.flatMap(({ lines }) => lines.split("–").map(Number)));
+  const [last] = operations.filter(({ returned }) => returned <= end).sort((a, b) => b.returned - a.returned);
+  if (last !== undefined)
+    trace.refuted(last.returnedAt! / 1000, last.client, "serializable", anomalyText(anomaly).trim());
+};
+
 /** Limits a clock fault to the drift that leases allow, without a jump. */
 const withinDrift = ({ at, fault }: Step, drift: number): Step => ({
   at,
@@ -236,6 +245,7 @@ export const historyFindings = (
       limits,
     });
     const findings = anomalies.map((each): Finding => ({ kind: "serializable", detail: anomalyText(each).trim() }));
+    if (trace !== undefined && anomalies.length > 0) markAnomaly(trace, history, anomalies[0]!);
     return { findings, undecided: valid === "unknown" ? 1 : 0 };
   }
   const verdict = checkLinearizability(backdated(history.operations, staleness), kv, limits);
