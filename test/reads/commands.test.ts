@@ -71,7 +71,10 @@ test.each([
     /^paxbench: --read-by local: epaxos has no such reads, because .* opposite orders.*; allowed: log\n$/,
   ],
   ["saturate -p floor --read-by lease", /^paxbench: --read-by lease: floor has no such reads; allowed: log\n$/],
-  ["fuzz -p raft --read-by leader", /^paxbench: --read-by leader: allowed: log, index, lease, quorum, local\n$/],
+  [
+    "fuzz -p raft --read-by leader",
+    /^paxbench: --read-by leader: allowed: log, index, lease, quorum, local, snapshot\n$/,
+  ],
 ])("%s is refused in one line", async (line, refusal) => {
   expect(await paxbench(line)).toMatchObject({ code: 2, stderr: expect.stringMatching(refusal) });
 });
