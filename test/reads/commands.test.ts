@@ -68,7 +68,7 @@ test.runIf(isLong)("a sweep over kinds of read says what each costs", async () =
 test.each([
   [
     "run -p epaxos --read-by local",
-    /^paxbench: --read-by local: epaxos has no such reads, because .* opposite orders.*; allowed: log\n$/,
+    /^paxbench: --read-by local: epaxos has no such reads, because .* opposite orders.*; allowed: log, snapshot\n$/,
   ],
   ["saturate -p floor --read-by lease", /^paxbench: --read-by lease: floor has no such reads; allowed: log\n$/],
   [
