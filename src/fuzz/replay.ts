@@ -2,7 +2,6 @@
 import { parseSettings } from "../core/option.ts";
 import { quoted } from "../text/shell.ts";
 import type { Failure } from "./task.ts";
-import { hasTransactions } from "./transactions.ts";
 
 /** `protocol`, `workload` and `set` are as the user typed them. */
 export const replayOf = (
@@ -27,6 +26,6 @@ export const replayOf = (
   if (limits.readBy !== undefined) words.push(`--read-by ${limits.readBy}`);
   if (workload !== "mixed") words.push(`--workload ${quoted(workload)}`);
   for (const setting of set) words.push(`--set ${quoted(setting)}`);
-  if (hasTransactions(limits) && !parseSettings(set).has("transactions")) words.push("--set transactions=on");
+  if (limits.transactions === "all" && !parseSettings(set).has("transactions")) words.push("--set transactions=on");
   return words.join(" ");
 };
