@@ -155,7 +155,9 @@ export const complaintsOf = (change: Change, crash: Crash | null, hooks: Simulat
   const members = [...executedCommands.keys()].filter((replica) => executedCommands[replica] !== null);
   return [
     ...violations.map(({ check, detail }) => `${check}: ${detail}`),
-    ...historyFindings(history, undefined).findings.map(({ kind, detail }) => `${kind}: ${detail}`),
+    ...historyFindings({ workload: {} }, history, undefined, {}).findings.map(
+      ({ kind, detail }) => `${kind}: ${detail}`,
+    ),
     ...(failed + unknown > 0 ? [`liveness: ${failed + unknown} requests stayed open`] : []),
     ...(settledAfter === null ? [`liveness: not settled: ${JSON.stringify(statuses)}`] : []),
     ...(members.join() === wanted.join() ? [] : [`the members are ${members.join()}, wanted were ${wanted.join()}`]),

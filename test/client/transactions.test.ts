@@ -110,7 +110,7 @@ describe("without conflicts, a client beside the leaders waits for", () => {
   });
 
   test("nothing, if it reads far enough in the past", () => {
-    const stale = { readBy: "snapshot", transactions: { staleness: 200 * millisecond } };
+    const stale = { readBy: "snapshot", transactions: { staleness: 200 * millisecond }, think: 20 * millisecond };
     expect(latencyOf({ crossGroup: "1", readOnly: "1" }, stale)).toBeLessThan(0.5);
   });
 });

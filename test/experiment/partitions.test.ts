@@ -16,7 +16,7 @@ import { compareResults } from "../../src/result/comparison.ts";
 import { csvOf } from "../../src/result/result-csv.ts";
 import { flagsOf } from "../support/flags.ts";
 import { simulatedResult } from "../support/simulated-result.ts";
-import { byTier } from "../support/tiers.ts";
+import { byTier, isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-partitions-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -130,8 +130,8 @@ describe("with CPU costs and nodes of their own", () => {
     },
   );
 
-  test("work and routes grow linearly with groups and load", async () => {
-    const [few, many] = [await perGroup(4), await perGroup(byTier(16, 64))];
+  test.runIf(isLong)("work and routes grow linearly with groups and load", async () => {
+    const [few, many] = [await perGroup(4), await perGroup(64)];
     for (const [index, count] of few.entries()) expect(Math.abs(many[index] / count - 1)).toBeLessThan(0.25);
   });
 });

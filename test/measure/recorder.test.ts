@@ -2,8 +2,9 @@ import { second } from "paxbench";
 import { describe, expect, test } from "vitest";
 import { summarize } from "../../src/measure/latency.ts";
 import { Recorder } from "../../src/measure/recorder.ts";
+import { noTransactions } from "../../src/measure/transactions.ts";
 
-const noReadPaths = { log: 0, index: 0, lease: 0, quorum: 0, local: 0 };
+const unused = { log: 0, index: 0, lease: 0, quorum: 0, local: 0, snapshot: 0, ...noTransactions };
 
 /** One of everything at site 1. */
 const recordAll = (recorder: Recorder, now: number, latency: number): void => {
@@ -34,7 +35,7 @@ test("nothing outside the window leaves a trace", () => {
     completed: 2,
     shared: 1,
     reads: 0,
-    ...noReadPaths,
+    ...unused,
     fast: 2,
     slow: 1,
     fastRequests: 3,
@@ -126,7 +127,7 @@ test.each(["the shorter", "the longer"])(
       completed: 4,
       shared: 2,
       reads: 0,
-      ...noReadPaths,
+      ...unused,
       fast: 4,
       slow: 2,
       fastRequests: 6,

@@ -89,7 +89,7 @@ export const partitions: readonly Mutant[] = [
     "PM-6",
     "a scan ends with its first range",
     ["linearizable"],
-    [{ file: client, find: "return limit > 0 ? {", replace: "return limit < 0 ? {" }],
+    [{ file: client, find: "&& limit > 0 ? {", replace: "&& limit < 0 ? {" }],
   ),
   mutant(
     "PM-7",
