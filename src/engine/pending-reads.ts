@@ -112,7 +112,7 @@ export class PendingReads {
     this.executed(null, now);
   }
 
-  /** Answers the reads that have waited for this command, or with null for a snapshot. */
+  /** Replies to the pending reads that are now ready. `command` is null after a snapshot was installed. */
   executed(command: Command | null, now: Micros): void {
     if (this.#executor.executedCommands >= this.#awaited) this.#answerEarly(now);
     // Only a command on every key closes a time or moves a range.

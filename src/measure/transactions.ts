@@ -1,4 +1,4 @@
-/** What the clients of a run with transactions count. Every operation is a transaction, even if it has one key. */
+/** Clients keep these counters in a run with transactions. Every operation is a transaction, even if it has one key. */
 export const noTransactions = {
   /** The transactions that took effect, read-only ones included, and those of them that had keys in several ranges. */
   commits: 0,

@@ -1,4 +1,4 @@
-/** What became of the transactions of a run. */
+/** Summarizes the commits, aborts and retries of a run's transactions. */
 import { noTransactions, type TransactionCounts, type TransactionEvent } from "../measure/transactions.ts";
 
 /**

@@ -1,4 +1,4 @@
-/** What clients do about the state that other runs have left on their cluster. */
+/** Tests how clients handle the state that other runs have left on their cluster. */
 import { second, UsageError } from "paxbench";
 import { expect, test } from "vitest";
 import { Route } from "../../src/client/route.ts";

@@ -73,7 +73,7 @@ export interface Step {
   readonly to: number;
   readonly type: DependencyType;
   readonly key: number;
-  /** True if no read shows the order of the two writes, and the other order is impossible as well. */
+  /** The edge is inferred if no read shows the order of its two writes, and the reverse order also fails. */
   readonly isInferred: boolean;
 }
 

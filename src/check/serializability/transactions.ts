@@ -53,7 +53,7 @@ export class Transactions {
   readonly #newestExtension: number[] = [];
   readonly #olderWithSameEnd: number[] = [];
 
-  /** What defines real time. It is null for a history that has only completions. */
+  /** Real-time order comes from line numbers or from timestamps. A history with only completions has neither. */
   order: "lines" | "time" | null = "lines";
   /** The files that were read, each with the number of lines before it. */
   readonly files: { readonly name: string; readonly offset: number }[] = [];

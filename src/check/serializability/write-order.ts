@@ -26,7 +26,7 @@ export interface Budget extends Limits {
 }
 
 interface Rules {
-  /** True if a transaction may read at an earlier point than it writes. */
+  /** Under snapshot isolation, a transaction reads from a snapshot that precedes its commit. */
   readonly hasSnapshots: boolean;
   /** The transactions that must follow those that finished before they began. */
   readonly boundByTime: "all" | "writers" | "none";
@@ -39,7 +39,7 @@ class Choice {
   readonly opposite: Choice;
   /** This counts up with every choice that is made. It is 0 while this one does not hold. */
   madeAt = 0;
-  /** True once the opposite has turned out impossible, whatever else is chosen. */
+  /** This is set once the opposite order is known to fail under all other choices. */
   isProved = false;
   edges: readonly AddedEdge<Choice>[] = [];
   /** Sets of choices with which this one is impossible. */

@@ -23,7 +23,7 @@ const lock = struct({
   prepared: bool,
   /** The attempt commits at this time or later. */
   time: uint,
-  /** What the key will hold if the attempt writes it and commits. */
+  /** The key gets this value if the attempt writes it and commits. Null deletes the key. */
   value: nullable(bytes),
 });
 export type Lock = Infer<typeof lock>;

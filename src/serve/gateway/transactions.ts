@@ -20,7 +20,7 @@ const sweepInterval = 1000;
 /** Transactions of all gateways are compared by age, so this is the time of day. A wrong clock costs only retries. */
 const timeOfDay = (): Micros => Date.now() * millisecond;
 
-/** What the calls of one request share. `replica` is tried first, and `answering` is the latest that has answered. */
+/** The calls of one request share this state. `replica` is tried first, and `answering` has replied last. */
 interface Context {
   readonly parts: readonly Part[];
   readonly deadline: number;
