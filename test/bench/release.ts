@@ -1,16 +1,13 @@
 /**
- * This version beside another one: `npm run bench -- release CLONE`, where CLONE has had its `npm ci`. Over TCP and
+ * Compares this checkout with another one outside the basket: `npm run bench -- release CLONE`, where CLONE has had its `npm ci`. Over TCP and
  * with whole commands both take turns, and in the simulator they run at once. Ratios are of runs of the same round.
  */
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import { UsageError } from "../../src/core/errors.ts";
 import { spreadName } from "../../src/report/series/spread.ts";
-import type { ResultFile, RunResult } from "../../src/result/result.ts";
+import type { RunResult } from "../../src/result/result.ts";
+import { execute, otherCheckout, ownCheckout, runOverTcp } from "../support/checkouts.ts";
 import { roundsOf, spreadText } from "../support/rounds.ts";
 import { ratesOf } from "../support/simulator-rates.ts";
 
@@ -18,11 +15,8 @@ const { values: flags, positionals } = parseArgs({
   options: { rounds: { type: "string", default: "3" } },
   allowPositionals: true,
 });
-const [clone = ""] = positionals;
-if (positionals.length !== 1 || !["bin/run.js", "node_modules"].every((part) => existsSync(join(clone, part))))
-  throw new UsageError(`release "${positionals.join(" ")}": allowed: one clone of paxbench that has had its npm ci`);
+const [own, other] = [ownCheckout, otherCheckout("release", positionals)];
 const rounds = roundsOf(flags.rounds);
-const [own, other] = [resolve(import.meta.dirname, "../.."), resolve(clone)];
 
 const loads = [
   "-p multipaxos --clients 680",
@@ -30,9 +24,7 @@ const loads = [
   "-p multipaxos --replicas 5 --clients 408",
   "-p epaxos --replicas 5 --clients 408",
   "-p raft --clients 680 --set batch=1",
-  "-p epaxos --clients 680 --conflict 0.3",
   "-p raft --clients 680 --set valueBytes=1024",
-  "-p raft --clients 680 --workload zipf",
   "-p epaxos --clients 10",
 ];
 
@@ -40,26 +32,12 @@ const wan = "--transport sim --topology epaxos5-aws-2020";
 const commands = [
   `run -p epaxos ${wan} --clients 10 --duration 60s`,
   `run -p multipaxos ${wan} --clients 10 --duration 60s`,
-  `sweep -p raft,multipaxos,epaxos ${wan} --vary conflict=0,0.02,0.1,0.3,1`,
+  "sweep --plan conflict-rate",
   "run -p raft --warmup 0ms --duration 500ms",
   "run -p raft --transport tcp --warmup 0ms --duration 500ms",
 ];
 
-/** What the command printed, and the seconds that it took. A run whose checks fail ends the benchmark. */
-const execute = (root: string, command: string): { readonly printed: string; readonly seconds: number } => {
-  const scratch = mkdtempSync(join(tmpdir(), "paxbench-bench-"));
-  const args = [join(root, "bin/run.js"), ...command.split(" "), "--json", "--out", "result"];
-  const began = performance.now();
-  try {
-    const printed = execFileSync(process.execPath, args, { cwd: scratch, encoding: "utf8", stdio: "pipe" });
-    return { printed, seconds: (performance.now() - began) / 1000 };
-  } finally {
-    rmSync(scratch, { recursive: true });
-  }
-};
-
-const overTcp = (root: string, load: string): RunResult =>
-  (JSON.parse(execute(root, `run ${load} --transport tcp --duration 2500ms`).printed) as ResultFile).runs[0]!;
+const overTcp = (checkout: string, load: string): RunResult => runOverTcp(checkout, `${load} --duration 2500ms`);
 
 const live = loads.map((): { own: RunResult; other: RunResult }[] => []);
 for (let round = 0; round < rounds; round++)
