@@ -106,7 +106,7 @@ export {
 export { largeFile, type Conversion, type LargeInput, type Scratch, type ScratchFile } from "./core/large-file.ts";
 
 // The contract of a workload, which generates the operations of clients.
-export { defineWorkload, readOf, uniqueValue, writeOf } from "./core/workload.ts";
+export { decimal, defineWorkload, oncePerRun, pooledValue, readOf, uniqueValue, writeOf } from "./core/workload.ts";
 export type { ClientEnv, Draw, DrawKind, OperationSource, Preparation, Properties, Workload } from "./core/workload.ts";
 
 // The parser and the size limits for workloads that replay recorded operations.

@@ -12,6 +12,8 @@ const [keyAt, clientAt, sequenceAt, positionAt, byAt, seenByAt, rowWords] = [0, 
 export class ReadPositions {
   #rows = new Uint32Array(16 * rowWords);
   #count = 0;
+  /** The number of rows, less one. */
+  #mask = 15;
 
   /** Returns the read's row, or the free row that it would get. */
   find(key: number, client: number, sequence: number): number {
@@ -77,7 +79,7 @@ export class ReadPositions {
 
   #home(key: number, client: number, sequence: number): number {
     const hash = mixBits(Math.imul(key, 0x9e3779b1) ^ Math.imul(client, 0x85ebca77) ^ sequence);
-    return (hash & (this.#rows.length / rowWords - 1)) * rowWords;
+    return (hash & this.#mask) * rowWords;
   }
 
   #after(row: number): number {
@@ -88,6 +90,7 @@ export class ReadPositions {
     const old = this.#rows;
     const rows = (this.#rows = new Uint32Array(words));
     this.#count = 0;
+    this.#mask = words / rowWords - 1;
     for (let from = 0; from < old.length; from += rowWords) {
       if (old[from + seenByAt] === 0) continue;
       const seenBy = after((old[from + seenByAt]! | 0) as ReplicaSet, old[from + clientAt]!, old[from + sequenceAt]!);

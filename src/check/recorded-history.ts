@@ -1,13 +1,17 @@
-/** Records the calls and responses of a run's clients as a history, for the checkers and for history files. */
+/**
+ * Records the calls and responses of a run's clients as a history, for the checkers and for history files. They are only logged
+ * while the load runs, and become objects when someone asks for them.
+ */
 import type { Micros } from "../core/ids.ts";
-import type { KeyOperation, KeyResult, Operation, OperationResult } from "../core/operation.ts";
+import { done, type KeyOperation, type KeyResult, type Operation, type OperationResult } from "../core/operation.ts";
 import type { Access, HistoryOperation, Value } from "./history.ts";
+import { EventLog, type LoggedEvent } from "./event-log.ts";
 import { answerValue, callValue } from "./operation-json.ts";
 
 interface Recorded {
   readonly asked: Operation;
   /** The operation in the form of a history, with its result once it has one. */
-  recorded: HistoryOperation;
+  readonly recorded: HistoryOperation;
   /**
    * This is set if the operation ended without a result to check. `fail` means that it had no effect, because a `cas`
    * did not match or no replica accepted it. `info` means that its client gave up, so it may take effect later or
@@ -53,8 +57,14 @@ export const sampledFrom = (jsonLines: string): number | null => {
 export class RecordedHistory {
   /** The number of characters that still fit. */
   #room: number;
+  readonly #log = new EventLog();
+  /** For each client, the length of a line with its pending operation, or 0 if it has none. */
+  readonly #pending: number[] = [];
+  #invoked = 0;
+
+  /** The operations of the events that were taken from the log. */
   readonly #all: Recorded[] = [];
-  /** Each client's pending operation. */
+  /** Each client's pending operation among them. */
   readonly #open = new Map<number, Recorded>();
   /** The process number of each client that has given up an operation. The old process never acts again. */
   readonly #processes = new Map<number, number>();
@@ -65,78 +75,61 @@ export class RecordedHistory {
     this.#room = room;
   }
 
+  // --- Recording. It ends at the size limit, and operations that were open then stay open. ---
+
   /** Records a call. A client has one operation open at a time. A scan reads only keys before `end`. */
   called(client: number, operation: Operation, now: Micros, end?: string): void {
     if (this.#room < 0) return;
-    const process = this.#processes.get(client) ?? client;
-    const call = { client: process, called: this.#line++, returned: Infinity, calledAt: now * 1000, returnedAt: null };
-    const recorded = { ...call, ...contentOf(operation), ...(end !== undefined && { end }) };
-    const entry: Recorded = { asked: operation, recorded, ended: null };
-    this.#all.push(entry);
-    this.#open.set(client, entry);
-    this.#room -= lineLength + lengthOf(operation);
+    this.#log.called(client, now, operation, end);
+    this.#invoked++;
+    this.#room -= this.#pending[client] = lineLength + lengthOf(operation);
   }
 
   returned(client: number, result: OperationResult, now: Micros, position?: number): void {
     if (!result.ok) return this.failed(client, now);
-    const entry = this.#close(client);
-    if (entry === null) return;
-    this.#room -= lineLength + lengthOf(entry.asked) + lengthOfAnswer(result);
-    entry.recorded = {
-      ...entry.recorded,
-      ...contentOf(entry.asked, result),
-      returned: this.#line++,
-      returnedAt: now * 1000,
-    };
-    if (position !== undefined) entry.recorded = { ...entry.recorded, position };
+    if (this.#room < 0) return;
+    this.#log.returned(client, now, result, position);
+    this.#room -= this.#pending[client]! + lengthOfAnswer(result);
+    this.#pending[client] = 0;
   }
 
   /** Records that the client's pending operation had no effect, and never will. */
   failed(client: number, now: Micros): void {
-    const entry = this.#close(client);
-    if (entry !== null) entry.ended = { type: "fail", at: this.#line++, time: now * 1000 };
+    if (this.#room >= 0) this.#log.add("failed", client, now);
+    this.#pending[client] = 0;
   }
 
   /** Records that the client gave up its pending operation. It continues as a new process, `clients` numbers higher. */
   abandoned(client: number, clients: number, now: Micros): void {
-    const entry = this.#close(client);
-    if (entry === null) return;
-    this.#processes.set(client, entry.recorded.client + clients);
-    entry.ended = { type: "info", at: this.#line++, time: now * 1000 };
+    if (this.#room >= 0) this.#log.add("abandoned", client, now, clients);
+    this.#pending[client] = 0;
   }
 
   /** Records a retry of a write that no session will deduplicate. Each attempt may take effect, at any later time. */
   repeated(client: number, now: Micros): void {
-    const open = this.#open.get(client);
-    if (open === undefined) return;
-    const attempt = firstAttempt + this.#all.length;
-    this.called(attempt, open.asked, now);
-    const entry = this.#close(attempt);
-    if (entry !== null) entry.ended = { type: "info", at: this.#line++, time: now * 1000 };
+    const length = this.#pending[client] ?? 0;
+    if (this.#room < 0 || length === 0) return;
+    this.#log.add("repeated", client, now);
+    this.#invoked++;
+    this.#room -= length;
   }
 
-  /** Returns null once the size limit is reached. Operations that were open then stay open. */
-  #close(client: number): Recorded | null {
-    if (this.#room < 0) return null;
-    const entry = this.#open.get(client)!;
-    this.#open.delete(client);
-    return entry;
-  }
+  // --- Reading. ---
 
   /** The operations that succeeded, or whose outcome is unknown. */
   get operations(): readonly HistoryOperation[] {
-    return this.#all.filter(({ ended }) => ended?.type !== "fail").map(({ recorded }) => recorded);
+    return this.#recorded.filter(({ ended }) => ended?.type !== "fail").map(({ recorded }) => recorded);
   }
 
   /** The number of calls, including those that failed. */
   get invoked(): number {
-    return this.#all.length;
+    return this.#invoked;
   }
 
   /** Returns the history as JSON Lines for `paxbench check`, with one event per line in the order of occurrence. */
   toJsonLines(): string {
     const lines: string[] = [];
-    for (const { recorded, ended } of this.#all) {
+    for (const { recorded, ended } of this.#recorded) {
       const { client, f, key, called, returned, calledAt, returnedAt } = recorded;
       const end = f === "scan" ? recorded.end : undefined;
       const line = (at: number, type: string, value: unknown, time: number | null, position?: number): void => {
@@ -156,7 +149,49 @@ export class RecordedHistory {
       if (ended !== null) line(ended.at, ended.type, callValue(recorded), ended.time);
       else if (returned < Infinity) line(returned, "ok", answerValue(recorded), returnedAt, recorded.position);
     }
-    return lines.map((line) => `${line}\n`).join("") + (this.#room < 0 ? cutLine : "");
+    lines.push(this.#room < 0 ? cutLine : "");
+    return lines.join("\n");
+  }
+
+  get #recorded(): readonly Recorded[] {
+    for (const event of this.#log.take()) this.#replay(event);
+    return this.#all;
+  }
+
+  #replay(event: LoggedEvent): void {
+    const { client } = event;
+    const time = event.now * 1000;
+    if (event.type === "called")
+      return void this.#open.set(
+        client,
+        this.#call(this.#processes.get(client) ?? client, event.operation, time, event.end),
+      );
+    const entry = this.#open.get(client)!;
+    if (event.type === "repeated") {
+      const attempt = this.#call(firstAttempt + this.#all.length, entry.asked, time);
+      attempt.ended = { type: "info", at: this.#line++, time };
+      return;
+    }
+    this.#open.delete(client);
+    if (event.type === "returned") {
+      const { result, position } = event;
+      if (result !== done) Object.assign(entry.recorded, contentOf(entry.asked, result));
+      Object.assign(
+        entry.recorded,
+        { returned: this.#line++, returnedAt: time },
+        position !== undefined && { position },
+      );
+      return;
+    }
+    if (event.type === "abandoned") this.#processes.set(client, entry.recorded.client + event.number);
+    entry.ended = { type: event.type === "failed" ? "fail" : "info", at: this.#line++, time };
+  }
+
+  #call(client: number, asked: Operation, calledAt: number, end?: string): Recorded {
+    const call = { client, called: this.#line++, returned: Infinity, calledAt, returnedAt: null };
+    const entry = { asked, recorded: Object.assign(call, contentOf(asked), end !== undefined && { end }), ended: null };
+    this.#all.push(entry);
+    return entry;
   }
 }
 

@@ -151,7 +151,8 @@ export class Load implements ClientHost, OpenLoopHost {
 
   /** Returns the index of the client that a reply names. */
   indexOf(client: number): number {
-    return Math.floor((client - this.#firstClient) / (this.#generators * this.#ranges));
+    const numbers = this.#generators * this.#ranges;
+    return numbers === 1 ? client - this.#firstClient : Math.floor((client - this.#firstClient) / numbers);
   }
 
   siteOf(index: number): number {
@@ -229,7 +230,8 @@ export class Load implements ClientHost, OpenLoopHost {
     header: ResponseHeader | undefined,
   ): void {
     const { now } = this.#host;
-    const [index, range] = [this.indexOf(client), this.#ranges === 1 ? 0 : client % this.#ranges];
+    const index = this.indexOf(client);
+    const range = this.#ranges === 1 ? 0 : client % this.#ranges;
     const learner = this.#learners[group]!;
     if (learner === null || !learner.owns(client, sequence, header))
       return this.clients[index]?.reply(sequence, result, now, header, group, range);

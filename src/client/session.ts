@@ -7,14 +7,18 @@ export interface ReadObserver {
   readonly by: ReadKind;
   /** Replies are reported only once this is true, so a load without reads pays nothing. */
   readonly hasReads: boolean;
-  began(client: number, operation: Operation): void;
-  answered(client: number, operation: Operation, result: OperationResult, header: ResponseHeader): void;
+  /** Returns the index by which the other methods know this client. */
+  join(client: number): number;
+  began(index: number, operation: Operation, isRead: boolean): void;
+  answered(index: number, result: OperationResult, header: ResponseHeader): void;
 }
 
 /** The client's side of its session with one group. It numbers requests, and tracks how far the client has read. */
 export class Session {
   readonly #client: number;
   readonly #observer: ReadObserver | undefined;
+  /** The observer's index for this session, or -1 until it has been told of a request. From then on it is told of all. */
+  #index = -1;
   /** The requests so far that go through the log, and the reads that bypass it. */
   #logged = 0;
   #reads = 0;
@@ -34,21 +38,19 @@ export class Session {
 
   request(operation: Operation): Request {
     const client = this.#client;
-    this.isRead = isReadOnly(operation);
-    if (this.isRead && this.#observer !== undefined) {
-      const { by } = this.#observer;
-      this.#observer.began(client, operation);
-      if (by !== "log")
-        return {
-          client,
-          sequence: (this.sequence = -++this.#reads),
-          operation,
-          read: { by, minPosition: this.#position },
-        };
-    }
+    const observer = this.#observer;
+    const isRead = (this.isRead = isReadOnly(operation));
+    const by = observer?.by ?? "log";
+    if (observer !== undefined && (isRead || observer.hasReads)) this.#announce(observer, operation);
+    if (isRead && by !== "log")
+      return {
+        client,
+        sequence: (this.sequence = -++this.#reads),
+        operation,
+        read: { by, minPosition: this.#position },
+      };
     const sequence = (this.sequence = this.#logged++);
-    const wantsVersions =
-      this.#observer !== undefined && this.#observer.by !== "log" && this.#observer.by !== "snapshot";
+    const wantsVersions = by !== "log" && by !== "snapshot";
     return wantsVersions ? { client, sequence, operation, wantsVersions: true } : { client, sequence, operation };
   }
 
@@ -57,6 +59,14 @@ export class Session {
     if (this.sequence >= 0) this.acknowledged++;
     if (header === undefined) return;
     if (header.position > this.#position) this.#position = header.position;
-    if (this.#observer?.hasReads === true) this.#observer.answered(this.#client, request.operation, result, header);
+    const observer = this.#observer;
+    if (observer?.hasReads !== true) return;
+    if (this.#index < 0) this.#announce(observer, request.operation);
+    observer.answered(this.#index, result, header);
+  }
+
+  #announce(observer: ReadObserver, operation: Operation): void {
+    if (this.#index < 0) this.#index = observer.join(this.#client);
+    observer.began(this.#index, operation, this.isRead);
   }
 }

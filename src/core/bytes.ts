@@ -1,4 +1,5 @@
 /** `Writer` and `Reader`: the byte buffers on which all messages, records and snapshots are encoded and decoded. */
+import { uncleared } from "./byte-pool.ts";
 import { Slice, sliceOf } from "./slice.ts";
 
 /** A `Reader` throws this if its bytes are truncated, are too long, or have an unknown tag. */
@@ -63,7 +64,7 @@ export class Writer {
    */
   begin(): this {
     // Also leave a buffer that grew for a long piece, or a short piece would keep all of it alive.
-    if (this.length + shortPiece > this.bytes.length || this.bytes.length > sharedCapacity) {
+    if (this.length + shortPiece > this.bytes.length || this.bytes.length > 2 * sharedCapacity) {
       this.bytes = new Uint8Array(this.#nextShared);
       this.length = 0;
     }
@@ -76,8 +77,11 @@ export class Writer {
     const { bytes, start, length } = this;
     // A long piece is copied out, because it would leave much of a shared buffer unused.
     const isLong = length - start > longPiece;
-    const piece = isLong ? sliceOf(this.copy()) : new Slice(bytes, start, length);
-    if (isLong) this.length = start;
+    const piece = isLong ? sliceOf(uncleared(length - start)) : new Slice(bytes, start, length);
+    if (isLong) {
+      piece.bytes.set(bytes.subarray(start, length));
+      this.length = start;
+    }
     this.begin();
     return piece;
   }

@@ -2,6 +2,7 @@
  * The contract of a workload, which generates each client's operations. It does no I/O, and takes its randomness from
  * `ClientEnv`.
  */
+import { BytePool } from "./byte-pool.ts";
 import type { Operation, OperationResult } from "./operation.ts";
 import type { Option, Options, OptionValue } from "./option.ts";
 import type { Random } from "./random.ts";
@@ -40,7 +41,7 @@ export interface OperationSource {
    * Returns the next operation, which must not be modified afterwards.
    *
    * `sequence` increases with each call, and identifies the operation together with the client's number. Every written
-   * value should be unique in a run, so that its history can be checked; see `uniqueValue`.
+   * value should be unique in a run, so that its history can be checked; see `pooledValue`.
    *
    * `slot` is 0 in a closed loop. In an open loop, a client's concurrent requests have different small integers.
    */
@@ -96,6 +97,28 @@ export interface Workload<O = object> {
 
 export const defineWorkload = <O>(workload: Workload<O>): Workload<O> => workload;
 
+/**
+ * Returns a function that calls `derive` only once for the options of a run. What all clients share stays in the CPU's cache,
+ * while a copy for each of them would not.
+ */
+export const oncePerRun = <O extends object, T>(derive: (options: O) => T): ((options: O) => T) => {
+  const derived = new WeakMap<O, T>();
+  return (options) => {
+    if (!derived.has(options)) derived.set(options, derive(options));
+    return derived.get(options)!;
+  };
+};
+
+const belowThousand = Array.from({ length: 1000 }, (_, number) => String(number));
+const threeDigits = belowThousand.map((digits) => digits.padStart(3, "0"));
+
+/** Returns `String(number)` for a whole number from 0 on. V8 keeps each string that it makes in a cache, which costs more than making it. */
+export const decimal = (number: number): string => {
+  if (number < 1000) return belowThousand[number]!;
+  const thousands = Math.floor(number / 1000);
+  return decimal(thousands) + threeDigits[number - 1000 * thousands]!;
+};
+
 /** Returns a read of these keys: a `get` for one key, or a transaction for several. */
 export const readOf = (keys: readonly string[]): Operation =>
   keys.length === 1
@@ -111,17 +134,28 @@ export const writeOf = (keys: readonly string[], value: Uint8Array): Operation =
 /**
  * Returns `client.sequence` in ASCII, padded with dots to `length` bytes. It is longer only if the digits do not fit.
  */
-export const uniqueValue = (client: number, sequence: number, length: number): Uint8Array => {
+export const uniqueValue = (client: number, sequence: number, length: number): Uint8Array =>
+  pooledValue(client, sequence, length).slice();
+
+const pool = new BytePool();
+
+/**
+ * Returns the same bytes as `uniqueValue`, in a buffer that other values share, which is several times faster. A value that
+ * is kept keeps that buffer alive.
+ */
+export const pooledValue = (client: number, sequence: number, length: number): Uint8Array => {
   const clientDigits = digitsOf(client);
-  const end = clientDigits + 1 + digitsOf(sequence);
-  const value = new Uint8Array(Math.max(length, end));
+  const digits = clientDigits + 1 + digitsOf(sequence);
+  const size = Math.max(length, digits);
+  const start = pool.allocate(size);
+  const { bytes } = pool;
   // For a few bytes, a loop is faster than a call into the runtime.
-  if (length > 64) value.fill(dot, end);
-  else for (let i = end; i < length; i++) value[i] = dot;
-  writeDigits(value, clientDigits, client);
-  value[clientDigits] = dot;
-  writeDigits(value, end, sequence);
-  return value;
+  if (size > 64) bytes.fill(dot, start + digits, start + size);
+  else for (let i = start + digits; i < start + size; i++) bytes[i] = dot;
+  writeDigits(bytes, start + clientDigits, client);
+  bytes[start + clientDigits] = dot;
+  writeDigits(bytes, start + digits, sequence);
+  return pool.part(start, size);
 };
 
 const dot = 46;
@@ -135,10 +169,14 @@ const digitsOf = (number: number): number => {
 
 /** Writes a number in decimal so that it ends just before `end`. */
 const writeDigits = (value: Uint8Array, end: number, number: number): void => {
+  let at = end;
   let rest = number;
+  for (; rest >= 2 ** 31; rest = Math.floor(rest / 10)) value[--at] = zero + (rest % 10);
+  // 32-bit integers divide several times faster.
+  let small = rest | 0;
   do {
-    const tenth = rest < 2 ** 31 ? ((rest | 0) / 10) | 0 : Math.floor(rest / 10); // 32-bit integers divide faster
-    value[--end] = zero + rest - tenth * 10;
-    rest = tenth;
-  } while (rest > 0);
+    const tenth = (small / 10) | 0;
+    value[--at] = zero + small - tenth * 10;
+    small = tenth;
+  } while (small > 0);
 };

@@ -5,7 +5,8 @@ import { Writer, type Reader } from "../core/bytes.ts";
 import type { Command, CommandId } from "../core/command.ts";
 import { Footprint } from "../core/footprint.ts";
 import type { Micros } from "../core/ids.ts";
-import { writeRequest, type Request, type Puts } from "../core/request.ts";
+import type { RequestTable } from "../core/request-table.ts";
+import { writeRequest, type Request } from "../core/request.ts";
 
 /** Requests of one command that arrived at the same time, as most do. They share one latency measurement. */
 export interface Arrival {
@@ -61,15 +62,17 @@ export class Batch {
   }
 
   /** Adds the rows from `first` up to `end`, until the batch is full. Returns the first row that it has not added. */
-  addPuts(puts: Puts, first: number, end: number, now: Micros): number {
-    const start = puts.starts[first]!;
+  addRows(table: RequestTable, first: number, end: number, now: Micros): number {
+    const { starts, gets } = table;
+    const start = starts[first]!;
     const full = start + maxBytes - (this.#payload.length - this.#payload.start);
     const limit = Math.min(end, first + this.#maxRequests - this.#requests);
     let next = first;
-    while (next < limit && puts.starts[next]! < full) next++;
-    if (this.#ignoresKeys) this.#footprint.touchEveryKey(false);
-    else for (let row = first; row < next; row++) this.#footprint.touch(puts.keyOf(row), false);
-    this.#payload.raw(puts.bytes, puts.starts[next]! - start, start);
+    let reads = 0;
+    while (next < limit && starts[next]! < full) reads += gets[next++]!;
+    if (this.#ignoresKeys) this.#footprint.touchEveryKey(reads === next - first);
+    else for (let row = first; row < next; row++) this.#footprint.touch(table.keyOf(row), gets[row] === 1);
+    this.#payload.raw(table.bytes, starts[next]! - start, start);
     this.#arrived(now, next - first);
     return next;
   }

@@ -10,7 +10,8 @@ import type { Micros } from "../core/ids.ts";
 import { isPutNext, skipOperation, type Touched } from "../core/operation.ts";
 import { Batch } from "./batch.ts";
 import type { Contention } from "./contention.ts";
-import type { Request, Puts } from "../core/request.ts";
+import type { RequestTable } from "../core/request-table.ts";
+import type { Request } from "../core/request.ts";
 
 export class Batcher implements Touched {
   /** They are proposed in this order: ordinary requests, reads, contended requests, contended reads. */
@@ -56,15 +57,17 @@ export class Batcher implements Touched {
   }
 
   /** Adds all rows, and calls `propose` with each batch that becomes full. */
-  addPuts(puts: Puts, now: Micros, propose: (batch: Batch) => void): void {
-    const contention = this.#contention?.isQuiet === false ? this.#contention : null;
-    for (let first = 0; first < puts.count;) {
-      const isContended = contention?.isContended(puts.keyOf(first)) === true;
-      let end = contention === null ? puts.count : first + 1;
-      while (end < puts.count && contention!.isContended(puts.keyOf(end)) === isContended) end++;
-      const batch = this.batches[isContended ? 2 : 0]!;
+  addTable(table: RequestTable, now: Micros, propose: (batch: Batch) => void): void {
+    const contention = this.#contention;
+    const { count } = table;
+    const isUniform = contention === null || (contention.isQuiet && !(table.hasGets && contention.readsSuffer));
+    let next = isUniform ? this.batches[0]! : this.#batchOf(table, 0);
+    for (let first = 0; first < count;) {
+      const batch = next;
+      let end = isUniform ? count : first + 1;
+      while (end < count && (next = this.#batchOf(table, end)) === batch) end++;
       while (first < end) {
-        first = batch.addPuts(puts, first, end, now);
+        first = batch.addRows(table, first, end, now);
         if (batch.full) propose(batch);
       }
     }
@@ -79,6 +82,11 @@ export class Batcher implements Touched {
   touchEveryKey(readOnly: boolean): void {
     this.#isContended = true;
     this.#readOnly &&= readOnly;
+  }
+
+  #batchOf(table: RequestTable, row: number): Batch {
+    this.touch(table.keyOf(row), table.gets[row] === 1);
+    return this.#choose();
   }
 
   #choose(): Batch {

@@ -5,7 +5,7 @@
  * and falls by one when a request does not conflict.
  */
 import { keyOf, type Key } from "../core/command.ts";
-import type { Puts } from "../core/request.ts";
+import type { RequestTable } from "../core/request-table.ts";
 
 /** The number of keys that are tracked. It is a power of two, and small enough for the CPU's cache. */
 const slots = 4096;
@@ -114,8 +114,8 @@ export class Contention {
     this.#readsMeet ||= touched && !interferes && (!fast || this.#readOnly);
   }
 
-  writtenAll(puts: Puts): void {
-    for (let i = 0; i < puts.count; i++) this.accessed(puts.cells[i]!, false, false);
+  accessedAll({ cells, gets, count }: RequestTable): void {
+    for (let row = 0; row < count; row++) this.accessed(cells[row]!, gets[row] === 1, false);
   }
 
   /** Ends the execution of the command, after its last access. */

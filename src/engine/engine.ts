@@ -84,7 +84,6 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     const { multicast, byzantine } = capabilitiesOf(protocol);
     this.#isByzantine = byzantine;
     this.#multicast = multicast ? new Multicast(settings, protocol.messages, this.#executor, host) : null;
-    this.#intake = new Intake(this.#executor.requests, this.#batcher, this, observer, (batch) => this.#propose(batch));
     this.#own = new Loopback(protocol.name, settings.self, () => this.executedCommands);
     this.#loopback = this.#own.waiting;
     this.#held = new HeldMessages(settings.self, protocol.messages, host, this.#loopback);
@@ -105,6 +104,8 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
       this.#replica.onRead!(command, path, independent);
       this.#deliverLoopback();
     });
+    const { requests } = this.#executor;
+    this.#intake = new Intake(requests, this.#batcher, this.#reads, this, observer, (batch) => this.#propose(batch));
   }
 
   // --- Inputs. `now` is a monotonic time in µs. ---

@@ -9,7 +9,7 @@ import type { OperationResult } from "../core/operation.ts";
 import type { Attributes, RoutingHint, Note } from "../core/protocol.ts";
 import type { Tenure } from "../core/ranges.ts";
 import type { ReadKind, ResponseHeader } from "../core/read-kind.ts";
-import type { Puts } from "../core/request.ts";
+import type { RequestTable } from "../core/request-table.ts";
 import type { Executed } from "../core/sequence-sets.ts";
 import type { StateMachine } from "./machine.ts";
 
@@ -31,9 +31,10 @@ export interface EngineHost {
   /** A null `result` rejects the request: this attempt has not taken effect and never will. */
   respond(client: number, sequence: number, result: OperationResult | null, header?: ResponseHeader): void;
   /**
-   * Replies `done` to all rows, faster than `respond` would. If it returns false, the engine calls `respond` instead.
+   * Replies to all rows of a table that has been applied, faster than `respond` would; see `writeReplies`. If it returns false,
+   * the engine calls `respond` instead.
    */
-  respondAll?(puts: Puts): boolean;
+  respondAll?(table: RequestTable, position: number | null): boolean;
   /** Sends the hint to all clients. A host whose clients ignore hints leaves this out. */
   hintRoute?(direction: RoutingHint): void;
 }
@@ -44,8 +45,9 @@ export type Breach = "exactlyOnce" | "ledger";
 /** The rare states that an engine reports for the fuzzer's coverage. */
 export type EngineState =
   | "batch of several requests"
-  | "table of puts taken in"
-  | "table of puts executed"
+  | "table of requests taken in"
+  | "table of requests executed"
+  | "table of reads answered"
   | "retry answered from its session"
   | "snapshot installed"
   | "request for a range that has moved"
@@ -62,7 +64,7 @@ export interface ShardObserver {
    */
   applied(key: number, readOnly: boolean, client: number, sequence: number, further: boolean): void;
   /** Replaces one call of `applied` for each row, in an observer that has a faster way. */
-  appliedAll?(puts: Puts): void;
+  appliedAll?(table: RequestTable): void;
   /** A request has scanned the store, which counts as a read of every key. */
   scanned(client: number, sequence: number): void;
   /** A snapshot that covers these requests was installed. It comes from another replica or an earlier incarnation. */

@@ -4,7 +4,7 @@
  */
 import type { Reader, Writer } from "../core/bytes.ts";
 import type { Operation, OperationResult } from "../core/operation.ts";
-import type { Puts } from "../core/request.ts";
+import type { RequestTable } from "../core/request-table.ts";
 
 /** Snapshots have the first of these formats unless their machine has taken part in transactions, has etcd's keys, or is a user's. */
 export const [plainFormat, transactionsFormat, etcdFormat, userFormat] = [3, 4, 5, 6];
@@ -33,10 +33,10 @@ export interface StateMachine {
   readonly closedTime?: number;
   readAt?(operation: Operation, time: number): OperationResult;
 
-  /** While this is true, the engine may call `applyPuts` instead of `apply`. */
-  readonly acceptsPuts?: boolean;
-  /** Applies all rows, each with the result `done`, and enters the numbers of their keys in `puts.cells`. */
-  applyPuts?(puts: Puts): void;
+  /** While this is true, the engine may call `applyTable` instead of `apply` and `read`. */
+  readonly acceptsTables?: boolean;
+  /** Applies all rows in order, and fills the columns that belong to the state machine. */
+  applyTable?(table: RequestTable): void;
 
   /** Keys are numbered from 0 as the machine meets them. A number is valid as long as the machine lives. */
   keyOf(key: number): string;

@@ -1,4 +1,5 @@
 /** Tracks the reads that bypass the log, from their arrival until they are answered or rejected. */
+import type { Reader } from "../core/bytes.ts";
 import { capabilitiesOf } from "../core/capabilities.ts";
 import { commandIdOf, readCounters, touchesEveryKey, type Command, type CommandId } from "../core/command.ts";
 import type { Micros } from "../core/ids.ts";
@@ -8,7 +9,7 @@ import type { ReadKind, ReadPath } from "../core/read-kind.ts";
 import { Batch, type Arrival } from "./batch.ts";
 import { firstCounterOf, type EngineSettings } from "./env.ts";
 import type { EngineHost, Observer } from "./host.ts";
-import type { ReadOptions, Request } from "../core/request.ts";
+import { readerOf, requestsOf, type ReadOptions, type Request } from "../core/request.ts";
 import type { Executor } from "./executor.ts";
 
 /** A protocol may lose reads, so the oldest command is rejected when this many are pending. */
@@ -20,7 +21,6 @@ type Submit = (command: Command, path: ReadPath, independent: boolean) => void;
 interface ReadBatch {
   readonly path: ReadPath;
   readonly batch: Batch;
-  readonly requests: Request[];
 }
 
 export class PendingReads {
@@ -38,7 +38,7 @@ export class PendingReads {
   readonly #batches = new Map<ReadPath | "independent", ReadBatch>();
   readonly #open = new Map<
     CommandId,
-    { readonly path: ReadPath; readonly requests: readonly Request[]; readonly arrivals: readonly Arrival[] }
+    { readonly path: ReadPath; readonly command: Command; readonly arrivals: readonly Arrival[] }
   >();
   /** Holds each client's local read whose `minPosition` this replica has not reached. */
   readonly #early = new Map<number, { readonly request: Request; readonly at: Micros }>();
@@ -65,26 +65,33 @@ export class PendingReads {
   }
 
   add(request: Request, { by }: ReadOptions, now: Micros): void {
-    if ((by !== "snapshot" && !this.#kinds.includes(by)) || !isReadOnly(request.operation))
+    if ((by !== "snapshot" && !this.serves(by)) || !isReadOnly(request.operation))
       return this.#host.respond(request.client, request.sequence, null);
     if (by === "snapshot") return this.#answerIfClosed(request, now, now);
     if (by === "local") return this.#answerLocally(request, now, now);
-    const group = by === "quorum" && readsOneKey(request) ? "independent" : by;
-    let next = this.#batches.get(group);
-    if (next === undefined)
-      this.#batches.set(group, (next = { path: by, batch: new Batch(this.#settings.batch), requests: [] }));
-    next.batch.add(request, now);
-    next.requests.push(request);
-    if (next.batch.full) this.propose();
+    const batch = this.#batchFor(by, readsOneKey(request));
+    batch.add(request, now);
+    if (batch.full) this.propose();
+  }
+
+  serves(kind: ReadKind): boolean {
+    return this.#kinds.includes(kind);
+  }
+
+  /** Is like `add`, for an encoded `get` whose path the protocol serves. See `Batch.addEncoded`. */
+  addEncodedGet(path: ReadPath, reader: Reader, start: number, now: Micros): void {
+    const batch = this.#batchFor(path, true);
+    batch.addEncoded(reader, start, now);
+    if (batch.full) this.propose();
   }
 
   propose(): void {
     if (this.#batches.size === 0) return;
-    for (const [group, { path, batch, requests }] of this.#batches) {
+    for (const [group, { path, batch }] of this.#batches) {
       if (batch.size === 0) continue;
       if (this.#open.size >= maxOpen) this.reject(this.#open.keys().next().value!);
       const { command, arrivals } = batch.take(commandIdOf(this.#counter++, this.#settings.self));
-      this.#open.set(command.id, { path, requests: requests.splice(0), arrivals });
+      this.#open.set(command.id, { path, command, arrivals });
       this.#submit(command, path, group === "independent");
     }
   }
@@ -96,13 +103,15 @@ export class PendingReads {
     const open = this.#open.get(id);
     if (open === undefined) return;
     this.#open.delete(id);
-    for (const request of open.requests) this.#executor.requests.read(request);
+    this.#executor.requests.readAll(readerOf(open.command), open.path);
     for (const { at, requests } of open.arrivals) this.#observer.read(now - at, requests, taken ?? open.path);
   }
 
   /** Rejects the command's reads, if it is pending here. */
   reject(id: CommandId): void {
-    for (const { client, sequence } of this.#open.get(id)?.requests ?? []) this.#host.respond(client, sequence, null);
+    const open = this.#open.get(id);
+    if (open === undefined) return;
+    for (const { client, sequence } of requestsOf(open.command)) this.#host.respond(client, sequence, null);
     this.#open.delete(id);
   }
 
@@ -118,6 +127,13 @@ export class PendingReads {
     // Only a command on every key closes a time or moves a range.
     if (this.#unclosed.size > 0 && (command === null || touchesEveryKey(command)))
       for (const { request, at } of this.#unclosed.values()) this.#answerIfClosed(request, at, now);
+  }
+
+  #batchFor(path: ReadPath, hasOneKey: boolean): Batch {
+    const group = path === "quorum" && hasOneKey ? "independent" : path;
+    let next = this.#batches.get(group);
+    if (next === undefined) this.#batches.set(group, (next = { path, batch: new Batch(this.#settings.batch) }));
+    return next.batch;
   }
 
   #answerIfClosed(request: Request, at: Micros, now: Micros): void {

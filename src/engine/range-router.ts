@@ -3,14 +3,16 @@
  * It replies so only to requests that were ordered, because a replica that lags does not know what its group serves.
  */
 import type { Reader } from "../core/bytes.ts";
-import { done, moved, readOperation } from "../core/operation.ts";
+import { moved, readOperation } from "../core/operation.ts";
 import { firstAgent, type RangeId, type Tenure } from "../core/ranges.ts";
-import { minRows, Puts, RequestHeader, type Request } from "../core/request.ts";
+import type { ReadPath } from "../core/read-kind.ts";
+import { minRows, RequestTable } from "../core/request-table.ts";
+import { readRequest, RequestHeader, type Request } from "../core/request.ts";
 import type { Contention } from "./contention.ts";
 import type { EngineHost, EngineState, Observer, ShardObserver } from "./host.ts";
 import type { StateMachine } from "./machine.ts";
 import { RangeTable, type HostedRange, type RangeHost } from "./range-table.ts";
-import { Shard, type Progress, type RequestExecutor } from "./shard.ts";
+import { respondToAll, Shard, type Progress, type RequestExecutor } from "./shard.ts";
 
 /** Makes a group a partition. */
 export interface RangeSettings {
@@ -35,7 +37,7 @@ const keyMask = 2 ** keyBits - 1;
 const unobserved: ShardObserver = { applied() {}, scanned() {}, installed() {} };
 
 /** All replicas of a thread share one table, because each is done with it before another one takes a step. */
-const puts = new Puts();
+const shared = new RequestTable();
 
 export class RangeRouter implements RequestExecutor, RangeHost {
   /** The shard of the agents and the operators, whose machine is the table of ranges. */
@@ -68,7 +70,7 @@ export class RangeRouter implements RequestExecutor, RangeHost {
   // --- RequestExecutor ---
 
   executeAll(reader: Reader, replies: boolean): void {
-    while (puts.read(reader) && this.#executePuts(reader, replies));
+    while (shared.read(reader) && this.#executeTable(reader, replies));
     while (!reader.done) {
       this.#header.read(reader);
       const { client, sequence } = this.#header;
@@ -87,6 +89,10 @@ export class RangeRouter implements RequestExecutor, RangeHost {
     else shard.read({ ...request, client: this.#inShard(request.client) });
   }
 
+  readAll(reader: Reader, _path: ReadPath): void {
+    while (!reader.done) this.read(readRequest(reader));
+  }
+
   isOpen(client: number, time: number): boolean {
     return this.#shardOf(client)?.isOpen(client, time) ?? false;
   }
@@ -99,7 +105,7 @@ export class RangeRouter implements RequestExecutor, RangeHost {
     return this.#shardOf(client)?.hasExecuted(this.#inShard(client), sequence) ?? false;
   }
 
-  unexecuted({ clients, sequences, count }: Puts): number {
+  unexecuted({ clients, sequences, count }: RequestTable): number {
     for (let row = 0; row < count; row++) if (this.hasExecuted(clients[row]!, sequences[row]!)) return row;
     return count;
   }
@@ -117,19 +123,18 @@ export class RangeRouter implements RequestExecutor, RangeHost {
       replier: {
         respond: (client, sequence, result, header) =>
           replier.respond(client * count + range, sequence, result, header),
-        respondAll: (table) => {
-          const { clients, sequences } = table;
+        respondAll: (table, position) => {
+          const { clients } = table;
           for (let row = 0; row < table.count; row++) clients[row] = clients[row]! * count + range;
-          if (replier.respondAll?.(table) === true) return true;
-          for (let row = 0; row < table.count; row++) replier.respond(clients[row]!, sequences[row]!, done);
+          respondToAll(replier, table, position);
           return true;
         },
       },
       observer,
       contention: contention && {
         accessed,
-        writtenAll: ({ cells, count: rows }) => {
-          for (let row = 0; row < rows; row++) accessed(cells[row]!, false, false);
+        accessedAll: ({ cells, gets, count: rows }) => {
+          for (let row = 0; row < rows; row++) accessed(cells[row]!, gets[row] === 1, false);
         },
       },
       progress,
@@ -157,16 +162,16 @@ export class RangeRouter implements RequestExecutor, RangeHost {
   }
 
   /** Executes the first rows of the table, as far as they belong to one range. Returns false if it executed nothing. */
-  #executePuts(reader: Reader, replies: boolean): boolean {
-    const { clients } = puts;
+  #executeTable(reader: Reader, replies: boolean): boolean {
+    const { clients } = shared;
     const range = clients[0]! % this.#count;
     const shard = this.#table.shards[range];
-    if (shard?.acceptsPuts(replies) !== true) return false;
+    if (shard?.acceptsTables !== true) return false;
     let rows = 0;
-    for (; rows < puts.count && clients[rows]! % this.#count === range; rows++)
+    for (; rows < shared.count && clients[rows]! % this.#count === range; rows++)
       clients[rows] = clients[rows]! / this.#count;
-    puts.count = rows;
-    return rows >= minRows && shard.executePuts(puts, reader, replies);
+    shared.count = rows;
+    return rows >= minRows && shard.executeTable(shared, reader, replies);
   }
 
   #refuse(client: number, sequence: number): void {

@@ -5,8 +5,8 @@
  */
 import type { Reader, Writer } from "../core/bytes.ts";
 import { readIntervals, writeIntervals } from "../core/interval-set.ts";
-import { readResult, writeResult, type OperationResult } from "../core/operation.ts";
-import type { Puts } from "../core/request.ts";
+import { done, readResult, writeResult, type OperationResult } from "../core/operation.ts";
+import { absent, type RequestTable } from "../core/request-table.ts";
 import { SequenceSets, type Executed } from "../core/sequence-sets.ts";
 
 /** No run has this many clients. Lower client numbers index an array. */
@@ -22,14 +22,19 @@ export class Sessions {
   readonly #sparse = new Map<number, number>();
   #count = 0;
   readonly #executed = new SequenceSets();
-  /** The result for each session's highest sequence number. */
-  readonly #results: OperationResult[] = [];
+  /**
+   * The result for each session's highest sequence number. Few results are needed again, so a `get` of a table leaves only
+   * the buffer that has its value, and the value's start and end in `#bounds`.
+   */
+  readonly #results: (OperationResult | Uint8Array)[] = [];
+  readonly #bounds: number[] = [];
 
   /** Returns the index of the client's session, which it creates if necessary. */
   of(client: number): number {
     const session = this.find(client);
     if (session !== undefined) return session;
     this.#count++;
+    this.#bounds.push(0, 0);
     if (client >= denseLimit) {
       this.#sparse.set(client, this.#count);
     } else {
@@ -53,7 +58,13 @@ export class Sessions {
    * Returns undefined if the request has not been executed, or if a later one has, so that the client no longer waits.
    */
   result(session: number, sequence: number): OperationResult | undefined {
-    return sequence === this.#executed.highest(session) ? this.#results[session] : undefined;
+    return sequence === this.#executed.highest(session) ? this.#latestResult(session) : undefined;
+  }
+
+  #latestResult(session: number): OperationResult {
+    const result = this.#results[session]!;
+    if (!(result instanceof Uint8Array)) return result;
+    return { ok: true, value: result.subarray(this.#bounds[2 * session], this.#bounds[2 * session + 1]) };
   }
 
   *#all(): Generator<readonly [client: number, session: number]> {
@@ -68,7 +79,7 @@ export class Sessions {
       writer.uint(client);
       writeIntervals(writer, this.#executed.intervalsOf(session));
       writer.uint(this.#executed.highest(session));
-      writeResult(writer, this.#results[session]!);
+      writeResult(writer, this.#latestResult(session));
     }
   }
 
@@ -87,18 +98,31 @@ export class Sessions {
     return executed;
   }
 
-  /** Records the rows before the first one that has already been executed, and returns their number. */
-  recordAll(puts: Puts, result: OperationResult): number {
-    const { clients, sequences, count } = puts;
-    for (let row = 0; (row = this.#recordNext(puts, row, result)) < count; row++) {
+  /** Records the rows before the first one that has already been executed, with the result `done`, and returns their number. */
+  recordAll(table: RequestTable): number {
+    const { clients, sequences, count } = table;
+    for (let row = 0; (row = this.#recordNext(table, row)) < count; row++) {
       const session = this.of(clients[row]!);
-      if (!this.record(session, sequences[row]!, result)) return row;
+      if (!this.record(session, sequences[row]!, done)) return row;
     }
     return count;
   }
 
+  /** Adds the values that the gets of a recorded table have found. */
+  recordValues({ clients, sequences, gets, found, valueStarts, valueLengths, count }: RequestTable): void {
+    const bounds = this.#bounds;
+    for (let row = 0; row < count; row++) {
+      if (gets[row] === 0 || valueLengths[row] === absent) continue;
+      const session = this.find(clients[row]!)!;
+      if (sequences[row] !== this.#executed.highest(session)) continue;
+      this.#results[session] = found[row]!;
+      bounds[2 * session] = valueStarts[row]!;
+      bounds[2 * session + 1] = valueStarts[row]! + valueLengths[row]!;
+    }
+  }
+
   /** Returns the number of rows before the first one that has been executed. */
-  unexecuted({ clients, sequences, count }: Puts): number {
+  unexecuted({ clients, sequences, count }: RequestTable): number {
     for (let row = 0; row < count; row++) {
       const session = this.find(clients[row]!);
       if (session !== undefined && this.executed(session, sequences[row]!)) return row;
@@ -116,17 +140,18 @@ export class Sessions {
   }
 
   /**
-   * The fast path of `recordAll`, for rows that directly follow a request of their client with the same result. Returns
-   * the first row that does not. In a small loop without calls, V8 checks each array only once.
+   * The fast path of `recordAll`, for rows that directly follow a request of their client. Returns the first
+   * row that does not. In a small loop without calls, V8 checks each array only once.
    */
-  #recordNext({ clients, sequences, count }: Puts, first: number, result: OperationResult): number {
+  #recordNext({ clients, sequences, count }: RequestTable, first: number): number {
     const dense = this.#dense;
     const results = this.#results;
     const executed = this.#executed;
     for (let row = first; row < count; row++) {
       const client = clients[row]!;
       const session = client < dense.length ? dense[client]! - 1 : -1;
-      if (session < 0 || results[session] !== result || !executed.addNext(session, sequences[row]!)) return row;
+      if (session < 0 || !executed.addNext(session, sequences[row]!)) return row;
+      if (results[session] !== done) results[session] = done;
     }
     return count;
   }

@@ -3,8 +3,10 @@
  * A group without partitions has one shard. With partitions each range is a shard, so its sessions move with its keys.
  */
 import { DecodeError, Reader, type Writer } from "../core/bytes.ts";
-import { done, readOperation } from "../core/operation.ts";
-import { Puts, RequestHeader, type Request } from "../core/request.ts";
+import { readOperation } from "../core/operation.ts";
+import type { ReadPath } from "../core/read-kind.ts";
+import { ordinaryRun, RequestTable } from "../core/request-table.ts";
+import { readRequest, RequestHeader, type Request } from "../core/request.ts";
 import type { Executed } from "../core/sequence-sets.ts";
 import type { Contention } from "./contention.ts";
 import type { EngineHost, ShardObserver } from "./host.ts";
@@ -17,13 +19,15 @@ export interface RequestExecutor {
   executeAll(reader: Reader, replies: boolean): void;
   /** Answers a read from the current state, without recording it in a session. */
   read(request: Request): void;
+  /** Does the same for all requests that are left in `reader`, which ask for this path. */
+  readAll(reader: Reader, path: ReadPath): void;
   /** Returns whether a write at this time or before may still be decided in the client's range. */
   isOpen(client: number, time: number): boolean;
   /** Answers a retry from its session. Returns false if the request has not been executed. */
   answerRetry(client: number, sequence: number): boolean;
   hasExecuted(client: number, sequence: number): boolean;
   /** Returns the number of rows before the first one that has been executed. */
-  unexecuted(table: Puts): number;
+  unexecuted(table: RequestTable): number;
 }
 
 /** The progress of a replica, which goes into the headers of its replies. */
@@ -39,7 +43,7 @@ export interface ShardHost {
   readonly replier: Pick<EngineHost, "respond" | "respondAll">;
   readonly observer: ShardObserver;
   /** This is null if the protocol orders all commands. */
-  readonly contention: Pick<Contention, "accessed" | "writtenAll"> | null;
+  readonly contention: Pick<Contention, "accessed" | "accessedAll"> | null;
   readonly progress: Progress;
 }
 
@@ -49,7 +53,17 @@ const emptyExtension = new Uint8Array(4);
 const noVersions: readonly number[] = [];
 
 /** All replicas of a thread share one table, because each is done with it before another one takes a step. */
-const table = new Puts();
+const shared = new RequestTable();
+
+/** Replies to all rows of a table that has been applied. With a `position`, each reply has a header. */
+export const respondToAll = (replier: ShardHost["replier"], table: RequestTable, position: number | null): void => {
+  if (replier.respondAll?.(table, position) === true) return;
+  const { clients, sequences, versions, bypassesLog } = table;
+  for (let row = 0; row < table.count; row++) {
+    const header = position === null ? undefined : { position, mark: 0, versions: [versions[row]! >>> 0] };
+    replier.respond(clients[row]!, bypassesLog ? -sequences[row]! : sequences[row]!, table.resultOf(row), header);
+  }
+};
 
 export class Shard implements RequestExecutor, AccessListener {
   readonly machine: StateMachine;
@@ -72,11 +86,23 @@ export class Shard implements RequestExecutor, AccessListener {
   // --- RequestExecutor ---
 
   executeAll(reader: Reader, replies: boolean): void {
-    while (this.acceptsPuts(replies) && table.read(reader) && this.executePuts(table, reader, replies));
     while (!reader.done) {
-      this.#request.read(reader);
-      this.#executeNext(reader, replies);
+      if (this.acceptsTables && shared.read(reader) && this.executeTable(shared, reader, replies)) continue;
+      for (let left = ordinaryRun; left > 0 && !reader.done; left--) {
+        this.#request.read(reader);
+        this.#executeNext(reader, replies);
+      }
     }
+  }
+
+  readAll(reader: Reader, path: ReadPath): void {
+    while (this.acceptsTables && shared.read(reader, path)) {
+      reader.position = shared.end;
+      this.machine.applyTable!(shared);
+      this.observer.reached?.("table of reads answered");
+      respondToAll(this.#replier, shared, this.#progress.executedCommands);
+    }
+    while (!reader.done) this.read(readRequest(reader));
   }
 
   read({ client, sequence, operation, read }: Request): void {
@@ -105,8 +131,8 @@ export class Shard implements RequestExecutor, AccessListener {
     return session !== undefined && this.#sessions.executed(session, sequence);
   }
 
-  unexecuted(puts: Puts): number {
-    return this.#sessions.unexecuted(puts);
+  unexecuted(table: RequestTable): number {
+    return this.#sessions.unexecuted(table);
   }
 
   // --- The steps of `executeAll`, for a caller that has several shards. ---
@@ -118,24 +144,28 @@ export class Shard implements RequestExecutor, AccessListener {
     this.#executeNext(reader, replies);
   }
 
-  /** A reply with a header needs the version of its key before the next put changes it, which a table cannot give. */
-  acceptsPuts(replies: boolean): boolean {
-    return !(replies && this.#progress.reportsVersions) && this.machine.acceptsPuts === true;
+  get acceptsTables(): boolean {
+    return this.machine.acceptsTables === true;
   }
 
   /** Executes a table up to the first retry in it, and moves the reader there. Returns false if it executed nothing. */
-  executePuts(puts: Puts, reader: Reader, replies: boolean): boolean {
-    const count = (puts.count = this.#sessions.recordAll(puts, done));
-    reader.position = puts.end;
-    this.machine.applyPuts!(puts);
-    this.#contention?.writtenAll(puts);
-    const observer = this.observer;
-    observer.reached?.("table of puts executed");
-    if (observer.appliedAll !== undefined) observer.appliedAll(puts);
+  executeTable(table: RequestTable, reader: Reader, replies: boolean): boolean {
+    const count = (table.count = this.#sessions.recordAll(table));
+    const { observer } = this;
+    const progress = this.#progress;
+    reader.position = table.end;
+    this.machine.applyTable!(table);
+    if (table.hasGets) {
+      this.#sessions.recordValues(table);
+      progress.reportsVersions = true;
+    }
+    this.#contention?.accessedAll(table);
+    observer.reached?.("table of requests executed");
+    if (observer.appliedAll !== undefined) observer.appliedAll(table);
     else
-      for (let i = 0; i < count; i++)
-        observer.applied(puts.cells[i]!, false, puts.clients[i]!, puts.sequences[i]!, false);
-    if (replies) this.#replyToPuts(puts);
+      for (let row = 0; row < count; row++)
+        observer.applied(table.cells[row]!, table.gets[row] === 1, table.clients[row]!, table.sequences[row]!, false);
+    if (replies) respondToAll(this.#replier, table, progress.reportsVersions ? progress.executedCommands : null);
     return count > 0;
   }
 
@@ -179,12 +209,6 @@ export class Shard implements RequestExecutor, AccessListener {
     if (!replies) return;
     const versions = isNew && this.#progress.reportsVersions ? this.machine.lastVersions() : noVersions;
     this.#reply(client, sequence, session, versions);
-  }
-
-  #replyToPuts(puts: Puts): void {
-    const replier = this.#replier;
-    if (replier.respondAll?.(puts) === true) return;
-    for (let i = 0; i < puts.count; i++) replier.respond(puts.clients[i]!, puts.sequences[i]!, done);
   }
 
   #reply(client: number, sequence: number, session: number, versions = noVersions): void {

@@ -148,7 +148,7 @@ class Outlet {
       setTimer: (timer, delay) => this.#setTimer(copy, timer, now() + delay, now()),
       clearTimer: (timer) => this.#setTimer(copy, timer, Infinity, now()),
       respond: (client, sequence, result, header) => this.#respond(client, sequence, result, header),
-      respondAll: (puts) => this.treachery.lies === 0 && host.respondAll?.(puts) === true,
+      respondAll: (table, position) => this.treachery.lies === 0 && host.respondAll?.(table, position) === true,
       hintRoute: (hint) => host.hintRoute?.(hint),
     };
   }

@@ -7,7 +7,7 @@ import { UsageError } from "../core/errors.ts";
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import { isReadOnly, keysSeen, type Operation } from "../core/operation.ts";
 import type { Request } from "../core/request.ts";
-import type { Reply } from "../transport/replies.ts";
+import type { Reply } from "../core/replies.ts";
 import { reasonOf } from "./calls.ts";
 import type { Quota } from "./quota.ts";
 import { NotTaken, type Answer, type Connection } from "./system.ts";

@@ -10,7 +10,7 @@ import type { Cluster, ClusterListener, Machines } from "../runtime/coordinator/
 import { loadWorkload } from "../plugins/modules.ts";
 import { phase, type Phase } from "../runtime/node/phase.ts";
 import type { RunSettings } from "../runtime/node/settings.ts";
-import type { Reply } from "../transport/replies.ts";
+import type { Reply } from "../core/replies.ts";
 import { ClientsRuntime } from "../runtime/node/clients-runtime.ts";
 import { UsageError } from "../core/errors.ts";
 import { isInMemory } from "../runtime/coordinator/machine.ts";

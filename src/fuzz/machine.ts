@@ -17,7 +17,7 @@ export const stateMachineOf = ({ workload }: Subject): GroupSpec["machine"] | un
 export const statesFor = ({ workload }: Subject, states: readonly string[]): readonly string[] =>
   machineIn(workload) === undefined
     ? states
-    : states.filter((state) => !/^(etcd|service|table of puts|read of an absent)/.test(state));
+    : states.filter((state) => !/^(etcd|service|table of|read of an absent)/.test(state));
 
 export const machineFindings = (
   machine: Machine,

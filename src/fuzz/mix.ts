@@ -18,7 +18,7 @@ export interface Mix {
    */
   readonly ballast: number;
   /**
-   * This share of the operations becomes plain puts, which the engine reads into a table if enough arrive together.
+   * This share of the operations becomes plain puts and gets, which the engine reads into a table if enough arrive together.
    * Such a run has many clients. They are split into groups with keys of their own, and do not scan, so that the
    * history remains easy to check.
    */
@@ -91,7 +91,8 @@ export const mixed = (workload: Workload, mix: Mix | undefined, coverage: Covera
           return { type: "get", key };
         }
         const value = uniqueValue(client, sequence, 1);
-        if (random.unit() < puts) return { type: "put", key, value };
+        // The clients read at about the same time, so that reads beside the log fill tables too.
+        if (random.unit() < puts) return sequence % 3 === 2 ? { type: "get", key } : { type: "put", key, value };
         if (random.unit() < ballast)
           return { type: "cas", key: "ballast", expected: neverWritten.subarray(random.below(8000)), value };
         return puts > 0 && operation.type === "scan" ? { type: "get", key } : operation;

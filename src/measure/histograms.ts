@@ -33,6 +33,11 @@ class Histogram extends Float64Histogram {
     return value >>> bucket;
   }
 
+  override countsArrayIndex(value: number): number {
+    const bucket = this.getBucketIndex(value);
+    return (bucket << this.subBucketHalfCountMagnitude) + (value >>> bucket);
+  }
+
   override valueFromIndexes(bucket: number, subBucket: number): number {
     return subBucket * powersOfTwo[bucket]!;
   }

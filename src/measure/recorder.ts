@@ -101,10 +101,14 @@ export class Recorder {
     scan: [],
     readModifyWrite: [],
   };
+  /** The same lists for `drawKinds`, by index. A lookup by a name that varies is slow. */
+  readonly #byKind = drawKinds.map((kind) => this.#latencies[kind]);
   #open = false;
   #opened: Micros = 0;
   #closed: Micros = -Infinity;
   #lastReply: Micros = 0;
+  /** The index in `timeline` of that reply, or -1 before the first. */
+  #window = -1;
   /** The latest hint of each partition, and the fewest copies that any of them keeps. */
   readonly #hints = new Map<number, RoutingHint>();
   #copies = Infinity;
@@ -114,6 +118,7 @@ export class Recorder {
     this.#open = true;
     this.#opened = now;
     this.#lastReply = now;
+    this.#window = -1;
   }
 
   close(now: Micros): void {
@@ -151,7 +156,8 @@ export class Recorder {
     if (!this.#open && now - latency >= this.#closed) return;
     if (isRead) (this.#latencies.read[site] ??= new Latencies()).add(latency);
     // A workload that was written without `kind` in mind may have a field of that name.
-    if (kind !== undefined && drawKinds.includes(kind)) (this.#latencies[kind][site] ??= new Latencies()).add(latency);
+    const index = kind === undefined ? -1 : drawKinds.indexOf(kind);
+    if (index >= 0) (this.#byKind[index]![site] ??= new Latencies()).add(latency);
     if (!this.#open) return (this.#latencies.overdue[site] ??= new Latencies()).add(latency);
     (this.#latencies.response[site] ??= new Latencies()).add(latency);
     this.counts.completed++;
@@ -299,7 +305,9 @@ export class Recorder {
   }
 
   #answered(now: Micros, requests: number): void {
-    const window = Math.floor((now - this.#opened) / timelineWindow);
+    // All replies of a turn have one time.
+    if (now === this.#lastReply && this.#window >= 0) return void (this.timeline[this.#window]! += requests);
+    const window = (this.#window = Math.floor((now - this.#opened) / timelineWindow));
     while (this.timeline.length <= window) {
       this.timeline.push(0);
       this.stalls.push(0);

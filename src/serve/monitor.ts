@@ -5,7 +5,7 @@ import type { Quorums } from "../faults/quorums.ts";
 import { addBuckets, createHistogram } from "../measure/histograms.ts";
 import { summarize } from "../measure/latency.ts";
 import type { ReplicaState } from "../runtime/node/request-stats.ts";
-import type { Members } from "../transport/replies.ts";
+import type { Members } from "../core/replies.ts";
 import { silentAfter } from "./gateway/links.ts";
 import { Overview, type Seen } from "./overview.ts";
 

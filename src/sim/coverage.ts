@@ -17,8 +17,10 @@ const changesMembers: Applies = (capabilities) => capabilities.changesMembers;
 /** The harness' own states, each with the protocols whose runs can reach it. */
 const harnessStates = {
   "batch of several requests": batches,
-  "table of puts taken in": batches,
-  "table of puts executed": (capabilities) => batches(capabilities) && executes(capabilities),
+  "table of requests taken in": batches,
+  "table of requests executed": (capabilities) => batches(capabilities) && executes(capabilities),
+  "table of reads answered": ({ readKinds, registers }) =>
+    !registers && readKinds.some((kind) => kind === "index" || kind === "lease" || kind === "quorum"),
   "invalid message dropped": ({ byzantine }) => byzantine,
   "retry answered from its session": executes,
   "snapshot installed": ({ snapshots, registers }) => snapshots && !registers,

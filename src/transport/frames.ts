@@ -1,4 +1,5 @@
 /** Frames over a stream of bytes. Each begins with its length in four bytes, and may have any size. */
+import { uncleared } from "../core/byte-pool.ts";
 import { DecodeError, Reader, Writer } from "../core/bytes.ts";
 
 /** Bytes of a frame before its content. */
@@ -144,8 +145,18 @@ export class FrameSplitter {
 
   /** Takes ownership of the chunk. Throws a `DecodeError` for a frame over the limit. */
   push(chunk: Uint8Array, handle: FrameHandler): void {
-    const bytes = this.#withRest(chunk);
-    if (bytes === null) return;
+    let rest = chunk;
+    // Only the incomplete frame is copied. Its header may be incomplete too, so this takes up to two steps.
+    while (this.#held > 0 && rest.length > 0) {
+      const part = rest.subarray(0, this.#needed - this.#held);
+      rest = rest.subarray(part.length);
+      this.#keep(part);
+      if (this.#held === this.#needed) this.#split(this.#joined(), handle);
+    }
+    if (rest.length > 0) this.#split(rest, handle);
+  }
+
+  #split(bytes: Uint8Array, handle: FrameHandler): void {
     const reader = new Reader(bytes);
     let at = 0;
     this.#needed = headerBytes;
@@ -165,11 +176,8 @@ export class FrameSplitter {
     if (at < bytes.length) this.#keep(bytes.subarray(at));
   }
 
-  #withRest(chunk: Uint8Array): Uint8Array | null {
-    if (this.#held === 0) return chunk;
-    this.#keep(chunk);
-    if (this.#held < this.#needed) return null;
-    const bytes = new Uint8Array(this.#held);
+  #joined(): Uint8Array {
+    const bytes = uncleared(this.#held);
     let at = 0;
     for (const part of this.#parts) {
       bytes.set(part, at);

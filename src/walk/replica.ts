@@ -1,12 +1,14 @@
 /** One replica of a walk. It connects its engine to the walk's messages in flight, and throws what its protocol throws. */
-import type { Writer } from "../core/bytes.ts";
+import { Reader, Writer } from "../core/bytes.ts";
 import type { CommandId } from "../core/command.ts";
 import { lowestOf, noReplicas, withoutReplica, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
-import { done, type OperationResult } from "../core/operation.ts";
+import type { OperationResult } from "../core/operation.ts";
 import type { Attributes, Note } from "../core/protocol.ts";
 import { firstAgent } from "../core/ranges.ts";
 import type { ResponseHeader } from "../core/read-kind.ts";
-import type { Puts, Request } from "../core/request.ts";
+import type { RequestTable } from "../core/request-table.ts";
+import type { Request } from "../core/request.ts";
+import { validRepliesIn, writeReplies } from "../core/replies.ts";
 import { Slice } from "../core/slice.ts";
 import type { EngineHost } from "../engine/host.ts";
 import type { NodeSettings } from "../group/replica.ts";
@@ -156,9 +158,12 @@ export class WalkedReplica extends CheckedReplica implements EngineHost {
     else if (header?.vote === undefined) agents.reply(this.#node.id, this.group.id, client, sequence, result);
   }
 
-  /** Like a live host, this one takes tables whole. The simulator does not, so the two modes run both paths. */
-  respondAll({ count, clients, sequences }: Puts): boolean {
-    for (let row = 0; row < count; row++) this.respond(clients[row]!, sequences[row]!, done);
+  /** Like a live host, this one encodes the replies to a table. The simulator does not, so the two modes run both paths. */
+  respondAll(table: RequestTable, position: number | null): boolean {
+    const writer = new Writer();
+    for (let row = 0; row < table.count;) row = writeReplies(writer, table, row, position);
+    for (const { client, sequence, result, header } of validRepliesIn(new Reader(writer.copy())))
+      this.respond(client, sequence, result, header);
     return true;
   }
 

@@ -2,7 +2,8 @@ import { commandIdOf, everyKey, keyOf } from "paxbench";
 import { expect, test } from "vitest";
 import { Reader, Writer } from "../../src/core/bytes.ts";
 import { Batch } from "../../src/engine/batch.ts";
-import { writeRequest, type Request, Puts } from "../../src/core/request.ts";
+import { RequestTable } from "../../src/core/request-table.ts";
+import { writeRequest, type Request } from "../../src/core/request.ts";
 import { get, inStep, put, started } from "./puppet.ts";
 
 const take = (batch: Batch) => batch.take(commandIdOf(1, 0)).command;
@@ -36,9 +37,9 @@ test.each([
 ])("a table of puts with ignoresKeys %s", (ignoresKeys, keys) => {
   const writer = new Writer();
   for (let client = 0; client < 64; client++) writeRequest(writer, put(client, 0, `k${client % 2}`, 1));
-  const puts = new Puts();
+  const puts = new RequestTable();
   expect(puts.read(new Reader(writer.copy()))).toBe(true);
   const batch = new Batch(1024, ignoresKeys);
-  batch.addPuts(puts, 0, puts.count, 0);
+  batch.addRows(puts, 0, puts.count, 0);
   expect(take(batch)).toMatchObject({ keys, readOnly: false });
 });

@@ -66,7 +66,7 @@ describe("a protocol's own states", () => {
 });
 
 test("the harness expects only those of its states that a protocol can reach", async () => {
-  const ofLogs = ["snapshot installed", "table of puts executed", "change to the same members"];
+  const ofLogs = ["snapshot installed", "table of requests executed", "change to the same members"];
   expect(statesOf(await load("raft"))).toEqual(expect.arrayContaining(ofLogs));
   expect(statesOf(abd).filter((state) => ofLogs.includes(state))).toEqual([]);
 });

@@ -1,7 +1,7 @@
 /** Mistakes on the way of a live run's requests, from an encoded frame to a batch, and in counting votes. */
 import type { Mutant } from "./mutant.ts";
 
-const puts = "src/core/request.ts";
+const puts = "src/core/request-table.ts";
 const [batcher, intake, batch] = ["batcher", "intake", "batch"].map((name) => `src/engine/${name}.ts`) as [
   string,
   string,
@@ -14,7 +14,7 @@ export const batching: readonly Mutant[] = [
   {
     id: "BA-1",
     protocol: "raft",
-    what: "a table of puts takes the length of a value for one byte, however long it is",
+    what: "a table of requests takes the length of a value for one byte, however long it is",
     edits: [
       { file: puts, find: "valueStarts[row] = keyEnd + lengthBytes;", replace: "valueStarts[row] = keyEnd + 1;" },
     ],
@@ -25,7 +25,7 @@ export const batching: readonly Mutant[] = [
   {
     id: "BA-2",
     protocol: "epaxos",
-    what: "a table of puts hashes a key together with its length, so the put conflicts with no other access to the key",
+    what: "a table of requests hashes a key together with its length, so the put conflicts with no other access to the key",
     edits: [{ file: puts, find: "this.keyStarts[row]! + 1,", replace: "this.keyStarts[row]!," }],
     caughtBy: wrongData,
     bound: 500,
@@ -34,12 +34,12 @@ export const batching: readonly Mutant[] = [
   {
     id: "BA-3",
     protocol: "raft",
-    what: "a table of puts takes appends for puts",
+    what: "a table of requests takes appends for puts",
     edits: [
       {
         file: puts,
-        find: "(tagAndLength & 0x80ff) !== putTag",
-        replace: "![putTag, putTag + 1].includes(tagAndLength & 0x80ff)",
+        find: "tag !== putTag",
+        replace: "![putTag, putTag + 1].includes(tag)",
       },
     ],
     caughtBy: wrongData,
@@ -58,7 +58,7 @@ export const batching: readonly Mutant[] = [
   {
     id: "BA-5",
     protocol: "raft",
-    what: "the puts of a table that do not fit into a batch are dropped",
+    what: "the rows of a table that do not fit into a batch are dropped",
     edits: [
       {
         file: batcher,
@@ -83,7 +83,7 @@ export const batching: readonly Mutant[] = [
     id: "BA-7",
     protocol: "epaxos",
     what: "a table's puts count as reads in the batch's keys",
-    edits: [{ file: batch, find: "puts.keyOf(row), false)", replace: "puts.keyOf(row), true)" }],
+    edits: [{ file: batch, find: "table.keyOf(row), gets[row] === 1)", replace: "table.keyOf(row), true)" }],
     caughtBy: wrongData,
     bound: 500,
     limits,
@@ -106,12 +106,12 @@ export const batching: readonly Mutant[] = [
   {
     id: "BA-9",
     protocol: "raft",
-    what: "a batch that continues a table of puts copies bytes from the table's beginning",
+    what: "a batch that continues a table of requests copies bytes from the table's beginning",
     edits: [
       {
         file: batch,
-        find: "puts.starts[next]! - start, start);",
-        replace: "puts.starts[next]! - start, puts.starts[0]);",
+        find: "starts[next]! - start, start);",
+        replace: "starts[next]! - start, starts[0]);",
       },
     ],
     caughtBy: wrongData,
@@ -121,12 +121,12 @@ export const batching: readonly Mutant[] = [
   {
     id: "BA-10",
     protocol: "raft",
-    what: "a retry in a table of puts takes effect again",
+    what: "a retry in a table of requests takes effect again",
     edits: [
       {
         file: "src/engine/sessions.ts",
-        find: "if (!this.record(session, sequences[row]!, result)) return row;",
-        replace: "this.record(session, sequences[row]!, result);",
+        find: "if (!this.record(session, sequences[row]!, done)) return row;",
+        replace: "this.record(session, sequences[row]!, done);",
       },
     ],
     caughtBy: ["exactlyOnce", ...wrongData],
@@ -148,5 +148,23 @@ export const batching: readonly Mutant[] = [
     caughtBy: ["leaders", "agreement", ...wrongData],
     bound: 500,
     limits: { mode: "steps", replicas: 5, changesMembers: false },
+  },
+  {
+    id: "BA-12",
+    protocol: "raft",
+    what: "the gets of a table leave no value in their sessions, so a retry finds the key absent",
+    edits: [{ file: "src/engine/shard.ts", find: "this.#sessions.recordValues(table);", replace: "" }],
+    caughtBy: wrongData,
+    bound: 500,
+    limits,
+  },
+  {
+    id: "BA-13",
+    protocol: "raft",
+    what: "the replies to a table of reads beside the log lose the sign of their sequence numbers",
+    edits: [{ file: "src/core/replies.ts", find: "(table.bypassesLog ? kind.negative : 0)", replace: "0" }],
+    caughtBy: ["liveness", ...wrongData],
+    bound: 500,
+    limits,
   },
 ];

@@ -145,7 +145,7 @@ export const engine: readonly Mutant[] = [
     edits: [
       {
         file: "src/machines/kv/store.ts",
-        find: "        if (!sameBytes(cells.get(cell), operation.expected)) return notSwapped;\n",
+        find: "        if (!cells.equals(cell, operation.expected)) return notSwapped;\n",
         replace: "",
       },
     ],

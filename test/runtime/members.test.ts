@@ -14,7 +14,7 @@ import type { RunOutcome } from "../../src/runtime/coordinator/outcome.ts";
 import { freePorts } from "../../src/runtime/processes/ports.ts";
 import { processes } from "../../src/runtime/processes/run.ts";
 import { threads } from "../../src/runtime/threads/run.ts";
-import type { Members } from "../../src/transport/replies.ts";
+import type { Members } from "../../src/core/replies.ts";
 import { settingsWith } from "./fixtures/settings.ts";
 import { everyNth } from "../support/tiers.ts";
 

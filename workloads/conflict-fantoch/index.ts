@@ -11,7 +11,7 @@ import {
   defineWorkload,
   readOf,
   share,
-  uniqueValue,
+  pooledValue,
   wholeNumber,
   writeOf,
   type ClientEnv,
@@ -47,7 +47,7 @@ const create = ({ client, random }: ClientEnv, settings: Settings): OperationSou
       const list = [...keys];
       const shared = list.some((key) => key.startsWith("hot-"));
       if (reads > 0 && random.unit() < reads) return { operation: readOf(list), shared };
-      return { operation: writeOf(list, uniqueValue(client, sequence, valueBytes)), shared };
+      return { operation: writeOf(list, pooledValue(client, sequence, valueBytes)), shared };
     },
   };
 };

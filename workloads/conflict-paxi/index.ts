@@ -8,7 +8,7 @@ import {
   defineWorkload,
   readOf,
   share,
-  uniqueValue,
+  pooledValue,
   wholeNumber,
   writeOf,
   type ClientEnv,
@@ -30,7 +30,7 @@ const create = ({ client, random }: ClientEnv, { conflict, keys, writes, valueBy
       if (!shared) turn = (turn + 1) % keys;
       const key = [shared ? "0" : `${client}-${turn}`];
       if (random.unit() >= writes) return { operation: readOf(key), shared };
-      return { operation: writeOf(key, uniqueValue(client, sequence, valueBytes)), shared };
+      return { operation: writeOf(key, pooledValue(client, sequence, valueBytes)), shared };
     },
   };
 };

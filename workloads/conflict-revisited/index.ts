@@ -8,7 +8,7 @@ import {
   defineWorkload,
   readOf,
   share,
-  uniqueValue,
+  pooledValue,
   wholeNumber,
   writeOf,
   type ClientEnv,
@@ -26,7 +26,7 @@ const create = ({ client, random }: ClientEnv, { conflict, writes, valueBytes }:
     const shared = random.unit() < conflict;
     const key = [shared ? "hot" : `${client}-${sequence}`];
     if (random.unit() >= writes) return { operation: readOf(key), shared };
-    return { operation: writeOf(key, uniqueValue(client, sequence, valueBytes)), shared };
+    return { operation: writeOf(key, pooledValue(client, sequence, valueBytes)), shared };
   },
 });
 

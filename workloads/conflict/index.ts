@@ -10,7 +10,7 @@ import {
   defineWorkload,
   readOf,
   share,
-  uniqueValue,
+  pooledValue,
   wholeNumber,
   writeOf,
   type ClientEnv,
@@ -53,7 +53,7 @@ class Source implements OperationSource {
         ? [shared ? sharedKey : this.#ownKey]
         : (this.#keys[slot] ??= this.#keysOf(slot))[shared ? 1 : 0];
     if (reads > 0 && this.#random.unit() < reads) return { operation: readOf(keys), shared };
-    return { operation: writeOf(keys, uniqueValue(this.#client, sequence, valueBytes)), shared };
+    return { operation: writeOf(keys, pooledValue(this.#client, sequence, valueBytes)), shared };
   }
 
   #keysOf(slot: number): readonly [own: string[], shared: string[]] {

@@ -8,7 +8,7 @@ import {
   defineWorkload,
   readOf,
   share,
-  uniqueValue,
+  pooledValue,
   wholeNumber,
   writeOf,
   type ClientEnv,
@@ -37,7 +37,7 @@ const create = (env: ClientEnv, settings: Settings): OperationSource => {
       const within = random.unit() < hotShare ? (centre + random.below(hot)) % part : random.below(part);
       const key = [`h${region * part + within}`];
       if (random.unit() >= writes) return { operation: readOf(key), shared: true };
-      return { operation: writeOf(key, uniqueValue(client, sequence, valueBytes)), shared: true };
+      return { operation: writeOf(key, pooledValue(client, sequence, valueBytes)), shared: true };
     },
   };
 };

@@ -3,15 +3,18 @@
  * expects what its client last wrote there, so that some of them succeed.
  */
 import {
+  decimal,
   defineWorkload,
   flag,
   share,
-  uniqueValue,
+  pooledValue,
   wholeNumber,
   type ClientEnv,
+  type Draw,
   type KeyOperation,
   type Operation,
   type OperationSource,
+  type Random,
 } from "paxbench";
 
 interface Settings {
@@ -26,52 +29,62 @@ interface Settings {
 const maxOperations = 3;
 const letterA = 97;
 
-const create = (env: ClientEnv, { keys, reads, scans, txns, registers }: Settings): OperationSource => {
-  const { random, client } = env;
-  const lastWritten = new Map<string, Uint8Array>();
+const keyOf = (number: number): string => `k${decimal(number)}`;
 
-  const drawKey = (): string => `k${random.below(keys)}`;
+class Source implements OperationSource {
+  readonly #client: number;
+  readonly #random: Random;
+  readonly #settings: Settings;
+  /** The number and the value of each key that this client has written. */
+  readonly #lastWritten = new Map<number, Uint8Array>();
 
-  const write = (key: string, value: Uint8Array): KeyOperation => {
-    const kind = random.below(8);
-    switch (registers && kind > 0 ? -1 : kind) {
-      case 0:
-        return { type: "delete", key };
-      case 1:
-        return { type: "swap", key, value };
-      case 2:
-        return { type: "append", key, value };
-      case 3:
-        return { type: "cas", key, expected: null, value };
-      case 4:
-        return { type: "cas", key, expected: lastWritten.get(key) ?? null, value };
-      default:
-        return { type: "put", key, value };
-    }
-  };
+  constructor({ client, random }: ClientEnv, settings: Settings) {
+    this.#client = client;
+    this.#random = random;
+    this.#settings = settings;
+  }
 
-  const onKey = (value: Uint8Array): KeyOperation => {
-    const key = drawKey();
-    if (random.unit() < reads) return { type: "get", key };
-    const operation = write(key, value);
-    if (operation.type === "put" || operation.type === "swap") lastWritten.set(key, operation.value);
-    return operation;
-  };
+  next(sequence: number): Draw {
+    return { operation: this.#draw(sequence), shared: true };
+  }
 
-  const draw = (sequence: number): Operation => {
+  #draw(sequence: number): Operation {
+    const { keys, scans, txns, registers } = this.#settings;
+    const random = this.#random;
     const kind = registers || scans + txns === 0 ? Infinity : random.unit();
-    const value = uniqueValue(client, sequence, 1);
-    if (kind < scans) return { type: "scan", key: drawKey(), limit: 1 + random.below(keys) };
-    if (kind >= scans + txns) return onKey(value);
-    const count = 2 + random.below(maxOperations - 1);
-    return {
-      type: "txn",
-      operations: Array.from({ length: count }, (_, index) => onKey(Uint8Array.of(...value, letterA + index))),
-    };
-  };
+    if (kind < scans) return { type: "scan", key: keyOf(random.below(keys)), limit: 1 + random.below(keys) };
+    if (kind >= scans + txns) return this.#onKey(sequence, null);
+    const operations: KeyOperation[] = [];
+    for (let index = 0, count = 2 + random.below(maxOperations - 1); index < count; index++)
+      operations.push(this.#onKey(sequence, letterA + index));
+    return { type: "txn", operations };
+  }
 
-  return { next: (sequence) => ({ operation: draw(sequence), shared: true }) };
-};
+  /** A value that it writes ends in `letter`, if there is one. */
+  #onKey(sequence: number, letter: number | null): KeyOperation {
+    const { keys, reads, registers } = this.#settings;
+    const number = this.#random.below(keys);
+    const key = keyOf(number);
+    if (this.#random.unit() < reads) return { type: "get", key };
+    const drawn = this.#random.below(8);
+    const kind = registers && drawn > 0 ? -1 : drawn;
+    if (kind === 0) return { type: "delete", key };
+    const value = this.#valueOf(sequence, letter);
+    if (kind === 2) return { type: "append", key, value };
+    if (kind === 3) return { type: "cas", key, expected: null, value };
+    if (kind === 4) return { type: "cas", key, expected: this.#lastWritten.get(number) ?? null, value };
+    this.#lastWritten.set(number, value);
+    return { type: kind === 1 ? "swap" : "put", key, value };
+  }
+
+  #valueOf(sequence: number, letter: number | null): Uint8Array {
+    const digits = pooledValue(this.#client, sequence, 1);
+    if (letter === null) return digits;
+    const value = pooledValue(this.#client, sequence, digits.length + 1);
+    value[digits.length] = letter;
+    return value;
+  }
+}
 
 export default defineWorkload<Settings>({
   name: "mixed",
@@ -87,5 +100,5 @@ export default defineWorkload<Settings>({
     },
     registers: flag(false, "use only single-key reads, writes and deletes, as ABD requires"),
   },
-  create,
+  create: (env, settings) => new Source(env, settings),
 });

@@ -2,7 +2,7 @@
  * Reads of one key, with writes evenly spaced among them. With `--rate` and `arrivals=fixed` a client is a steady writer
  * and a steady reader at once.
  */
-import { defineWorkload, readOf, share, uniqueValue, wholeNumber, writeOf } from "paxbench";
+import { defineWorkload, readOf, share, pooledValue, wholeNumber, writeOf } from "paxbench";
 
 interface Settings {
   readonly writes: number;
@@ -25,7 +25,7 @@ export default defineWorkload<Settings>({
       next: (sequence) => {
         const isWrite = Math.floor(drawn * writes) < Math.floor(++drawn * writes);
         return {
-          operation: isWrite ? writeOf(keys, uniqueValue(client, sequence, valueBytes)) : readOf(keys),
+          operation: isWrite ? writeOf(keys, pooledValue(client, sequence, valueBytes)) : readOf(keys),
           shared: true,
         };
       },

@@ -8,7 +8,7 @@ import {
   defineWorkload,
   inputLimits,
   largeFile,
-  uniqueValue,
+  pooledValue,
   wholeNumber,
   type ClientEnv,
   type Operation,
@@ -38,7 +38,7 @@ const create = ({ client, clients }: ClientEnv, { file: recording, valueBytes }:
       const { operation, size } = current;
       // Any client may use any key. Results have no conflict rate for a trace, so nothing needs the exact value.
       if (size === "recorded") return { operation, shared: true };
-      const value = uniqueValue(client, sequence, size === "unknown" ? valueBytes : size);
+      const value = pooledValue(client, sequence, size === "unknown" ? valueBytes : size);
       return { operation: { ...operation, value } as Operation, shared: true };
     },
   };

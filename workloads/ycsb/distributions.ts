@@ -1,5 +1,5 @@
 /** YCSB's distributions: which record an operation uses, and how long fields and scans are. */
-import { mixBits, UsageError, zipf, type ClientEnv, type Random } from "paxbench";
+import { mixBits, UsageError, zipf, type ClientEnv, type Random, type Ranks } from "paxbench";
 import type { Lengths, Rare } from "./properties.ts";
 import type { Mix } from "./settings.ts";
 
@@ -10,42 +10,44 @@ const scatteredRanks = 10_000_000_000;
 const scattered = (rank: number, records: number): number =>
   Math.floor((mixBits(mixBits(rank >>> 0) ^ Math.floor(rank / 2 ** 32)) / 2 ** 32) * records);
 
-/**
- * Returns a function that draws a record. The loaded ones are 0 … records-1, and the client's own follow up to `known`.
- */
-export const recordsBy = (
-  request: Mix["request"],
-  records: number,
-  rare: Rare,
-  { client, clients, random }: ClientEnv,
-): ((known: number) => number) => {
+/** The state of a client that draws records. The loaded ones are 0 … records-1, and the client's own follow up to `known`. */
+export interface Drawer extends Pick<ClientEnv, "client" | "clients" | "random"> {
+  readonly known: number;
+  /** The number of sequential draws so far. */
+  turn: number;
+}
+
+/** Returns a function that draws a record for any client. */
+export const recordsBy = (request: Mix["request"], records: number, rare: Rare): ((drawer: Drawer) => number) => {
   switch (request) {
     case "zipfian": {
       const popular = zipf(scatteredRanks, exponent);
-      return () => scattered(popular(random), records);
+      return ({ random }) => scattered(popular(random), records);
     }
     case "uniform":
-      return () => random.below(records);
+      return ({ random }) => random.below(records);
     case "latest": {
-      let [ranks, newest] = [records, zipf(records, exponent)];
-      return (known) => {
-        if (known !== ranks) [ranks, newest] = [known, zipf(known, exponent)];
-        return known - 1 - newest(random);
+      const latest = new WeakMap<Drawer, { readonly known: number; readonly newest: Ranks }>();
+      return (drawer) => {
+        const { known, random } = drawer;
+        if (latest.get(drawer)?.known !== known) latest.set(drawer, { known, newest: zipf(known, exponent) });
+        return known - 1 - latest.get(drawer)!.newest(random);
       };
     }
     case "hotspot": {
       const hot = Math.max(1, Math.floor(records * rare.hotspotdatafraction));
-      const isHot = (): boolean => hot === records || random.unit() < rare.hotspotopnfraction;
-      return () => (isHot() ? random.below(hot) : hot + random.below(records - hot));
+      return ({ random }) =>
+        hot === records || random.unit() < rare.hotspotopnfraction
+          ? random.below(hot)
+          : hot + random.below(records - hot);
     }
-    case "sequential": {
-      let turn = 0; // YCSB's threads share one counter
-      return () => (client + clients * turn++) % records;
-    }
+    case "sequential":
+      // YCSB's threads share one counter.
+      return (drawer) => (drawer.client + drawer.clients * drawer.turn++) % records;
     case "exponential": {
       const rate = -Math.log1p(-rare["exponential.percentile"] / 100) / (records * rare["exponential.frac"]);
       // The distribution is memoryless, so taking the remainder is equivalent to YCSB's drawing again.
-      return (known) => known - 1 - (Math.floor(-Math.log1p(-random.unit()) / rate) % known);
+      return ({ known, random }) => known - 1 - (Math.floor(-Math.log1p(-random.unit()) / rate) % known);
     }
   }
 };

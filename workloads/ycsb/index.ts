@@ -13,38 +13,46 @@
  */
 import {
   createRandom,
+  decimal,
   defineWorkload,
   inputLimits,
   mebibyte,
   mixBits,
-  uniqueValue,
+  oncePerRun,
+  pooledValue,
   UsageError,
   type ClientEnv,
+  type Draw,
   type KeyOperation,
   type OperationSource,
   type Preparation,
   type Random,
 } from "paxbench";
-import { lengthsBy, recordsBy } from "./distributions.ts";
+import { lengthsBy, recordsBy, type Drawer } from "./distributions.ts";
 import { properties, rareDefaults, type Settings } from "./properties.ts";
 import { mixOf, options } from "./settings.ts";
 
 /** The most records and bytes in one transaction of the load phase. Few stores accept more. */
 const [loadedAtOnce, bytesAtOnce] = [32, 2 ** 18];
 
+/** The keys of this many records are kept, because building one takes longer than the rest of a draw. */
+const maxNames = 2 ** 16;
+
 /** Derives what all clients have in common from the settings. May throw a `UsageError`. */
-const tableOf = (settings: Settings) => {
+const tableOf = oncePerRun((settings: Settings) => {
   const rare = { ...rareDefaults, ...settings };
   const { fields, fieldBytes, maxScan } = settings;
   const fieldLength = lengthsBy(rare.fieldlengthdistribution, rare.minfieldlength, fieldBytes, "field");
+  /** Keys are hashed by default, so neighbouring ranks are not neighbouring keys. Ten digits make them sort numerically. */
+  const nameOf = (record: number): string =>
+    `user${decimal(rare.insertorder === "hashed" ? mixBits(record) : record).padStart(10, "0")}.${decimal(record)}`;
+  const names = Array.from({ length: Math.min(settings.records, maxNames) }, (): string | null => null);
+  const mix = mixOf(settings.mix)!;
   return {
-    rare,
-    /**
-     * Keys are hashed by default, so neighbouring ranks are not neighbouring keys. Ten digits make them sort
-     * numerically.
-     */
-    keyOf: (record: number): string =>
-      `user${String(rare.insertorder === "hashed" ? mixBits(record) : record).padStart(10, "0")}.${record}`,
+    mix,
+    records: settings.records,
+    drawRecord: recordsBy(settings.request === "mix" ? mix.request : settings.request, settings.records, rare),
+    keyOf: (record: number): string => (record < names.length ? (names[record] ??= nameOf(record)) : nameOf(record)),
     scanLength: lengthsBy(rare.scanlengthdistribution, rare.minscanlength, maxScan, "scan"),
     recordLength: (random: Random): number => {
       let length = 0;
@@ -52,7 +60,7 @@ const tableOf = (settings: Settings) => {
       return length;
     },
   };
-};
+});
 
 const prepare = (settings: Settings): Preparation => {
   const { records, fields, fieldBytes } = settings;
@@ -71,42 +79,49 @@ const prepare = (settings: Settings): Preparation => {
       const operations = Array.from({ length: Math.min(atOnce, records - first) }, (_, i): KeyOperation => ({
         type: "put",
         key: keyOf(first + i),
-        value: uniqueValue(index, 0, recordLength(random)),
+        value: pooledValue(index, 0, recordLength(random)),
       }));
       return operations.length === 1 ? operations[0]! : { type: "txn", operations };
     },
   };
 };
 
-const create = (env: ClientEnv, settings: Settings): OperationSource => {
-  const { client, clients, random } = env;
-  const { records, request } = settings;
-  const { rare, keyOf, scanLength, recordLength } = tableOf(settings);
-  const mix = mixOf(settings.mix)!;
-  const drawRecord = recordsBy(request === "mix" ? mix.request : request, records, rare, env);
-  let known = records;
+class Source implements OperationSource, Drawer {
+  readonly client: number;
+  readonly clients: number;
+  readonly random: Random;
+  known: number;
+  turn = 0;
+  readonly #table: ReturnType<typeof tableOf>;
 
-  const put = (key: string, sequence: number): KeyOperation => ({
-    type: "put",
-    key,
-    value: uniqueValue(client, sequence + 1, recordLength(random)), // distinct from loaded values
-  });
+  constructor({ client, clients, random }: ClientEnv, settings: Settings) {
+    this.client = client;
+    this.clients = clients;
+    this.random = random;
+    this.known = settings.records;
+    this.#table = tableOf(settings);
+  }
 
-  return {
-    next(sequence) {
-      let draw = random.unit() - mix.insert;
-      const record = draw < 0 ? known++ : drawRecord(known);
-      const shared = record < records;
-      const key = keyOf(shared ? record : records + client + (record - records) * clients);
-      if (draw < 0) return { operation: put(key, sequence), shared, kind: "insert" };
-      if ((draw -= mix.read) < 0) return { operation: { type: "get", key }, shared, kind: "get" };
-      if ((draw -= mix.update) < 0) return { operation: put(key, sequence), shared, kind: "update" };
-      if (draw < mix.scan) return { operation: { type: "scan", key, limit: scanLength(random) }, shared, kind: "scan" };
-      const operations = [{ type: "get", key } as const, put(key, sequence)];
-      return { operation: { type: "txn", operations }, shared, kind: "readModifyWrite" };
-    },
-  };
-};
+  next(sequence: number): Draw {
+    const { mix, records, drawRecord, keyOf, scanLength } = this.#table;
+    let draw = this.random.unit() - mix.insert;
+    const record = draw < 0 ? this.known++ : drawRecord(this);
+    const shared = record < records;
+    const key = keyOf(shared ? record : records + this.client + (record - records) * this.clients);
+    if (draw < 0) return { operation: this.#put(key, sequence), shared, kind: "insert" };
+    if ((draw -= mix.read) < 0) return { operation: { type: "get", key }, shared, kind: "get" };
+    if ((draw -= mix.update) < 0) return { operation: this.#put(key, sequence), shared, kind: "update" };
+    if (draw < mix.scan)
+      return { operation: { type: "scan", key, limit: scanLength(this.random) }, shared, kind: "scan" };
+    const operations = [{ type: "get", key } as const, this.#put(key, sequence)];
+    return { operation: { type: "txn", operations }, shared, kind: "readModifyWrite" };
+  }
+
+  /** Loaded values have the sequence number 0. */
+  #put(key: string, sequence: number): KeyOperation {
+    return { type: "put", key, value: pooledValue(this.client, sequence + 1, this.#table.recordLength(this.random)) };
+  }
+}
 
 export default defineWorkload<Settings>({
   name: "ycsb",
@@ -116,5 +131,5 @@ export default defineWorkload<Settings>({
   options,
   properties,
   prepare,
-  create,
+  create: (env, settings) => new Source(env, settings),
 });

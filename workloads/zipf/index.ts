@@ -5,16 +5,21 @@
  * rank.
  */
 import {
+  decimal,
   defineWorkload,
   number,
+  oncePerRun,
   readOf,
   share,
-  uniqueValue,
+  pooledValue,
   wholeNumber,
   writeOf,
   zipf,
   type ClientEnv,
+  type Draw,
   type OperationSource,
+  type Random,
+  type Ranks,
 } from "paxbench";
 
 interface Settings {
@@ -25,32 +30,42 @@ interface Settings {
   readonly valueBytes: number;
 }
 
-const create = (
-  { client, random }: ClientEnv,
-  { keys, exponent, keysPerCommand, writes, valueBytes }: Settings,
-): OperationSource => {
-  const drawRank = zipf(keys, exponent);
-  const distinct = Math.min(keysPerCommand, keys);
+/** Draws the ranks of all clients with these settings, so that each finds it in the CPU's cache. */
+const ranksOf = oncePerRun(({ keys, exponent }: Settings) => zipf(keys, exponent));
 
-  const drawKeys = (): string[] => {
-    if (distinct === 1) return [`z${drawRank(random)}`];
+const keyOf = (rank: number): string => `z${decimal(rank)}`;
+
+class Source implements OperationSource {
+  readonly #client: number;
+  readonly #random: Random;
+  readonly #settings: Settings;
+  readonly #drawRank: Ranks;
+
+  constructor({ client, random }: ClientEnv, settings: Settings) {
+    this.#client = client;
+    this.#random = random;
+    this.#settings = settings;
+    this.#drawRank = ranksOf(settings);
+  }
+
+  next(sequence: number): Draw {
+    const { writes, valueBytes, keysPerCommand } = this.#settings;
+    const keys = keysPerCommand === 1 ? [keyOf(this.#drawRank(this.#random))] : this.#drawKeys();
+    if (this.#random.unit() >= writes) return { operation: readOf(keys), shared: true };
+    return { operation: writeOf(keys, pooledValue(this.#client, sequence, valueBytes)), shared: true };
+  }
+
+  #drawKeys(): string[] {
+    const { keys, keysPerCommand } = this.#settings;
     const ranks = new Set<number>();
-    while (ranks.size < distinct) {
-      let rank = drawRank(random);
+    while (ranks.size < Math.min(keysPerCommand, keys)) {
+      let rank = this.#drawRank(this.#random);
       while (ranks.has(rank)) rank = (rank + 1) % keys;
       ranks.add(rank);
     }
-    return [...ranks].map((rank) => `z${rank}`);
-  };
-
-  return {
-    next(sequence) {
-      const drawn = drawKeys();
-      if (random.unit() >= writes) return { operation: readOf(drawn), shared: true };
-      return { operation: writeOf(drawn, uniqueValue(client, sequence, valueBytes)), shared: true };
-    },
-  };
-};
+    return [...ranks].map(keyOf);
+  }
+}
 
 export default defineWorkload<Settings>({
   name: "zipf",
@@ -63,5 +78,5 @@ export default defineWorkload<Settings>({
     writes: share(0.5, "fraction of operations that are writes; the others are reads"),
     valueBytes: wholeNumber(16, 1, 1_048_576, "size of each written value, in bytes"),
   },
-  create,
+  create: (env, settings) => new Source(env, settings),
 });

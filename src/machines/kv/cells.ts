@@ -4,8 +4,9 @@
  * numbered from 0 as their keys first appear. A deleted key keeps its cell, so callers can use the number in place of
  * the key.
  */
+import { BytePool } from "../../core/byte-pool.ts";
 import { copyBytes, Reader, Writer } from "../../core/bytes.ts";
-import type { Puts } from "../../core/request.ts";
+import { absent, type RequestTable } from "../../core/request-table.ts";
 import { readText, writeText } from "../../core/text.ts";
 
 /**
@@ -13,7 +14,9 @@ import { readText, writeText } from "../../core/text.ts";
  * `absent`, and the version.
  */
 const wordsEach = 5;
-const absent = -1;
+
+/** The values that all stores of a thread return are copied into this pool. */
+const copies = new BytePool();
 
 const mixed = (hash: number, bits: number): number => {
   const product = Math.imul(hash ^ bits, 0x9e3779b1);
@@ -61,6 +64,16 @@ const areEqual = (a: DataView, atA: number, b: DataView, atB: number, length: nu
 
 /** Values up to this length are copied word by word, which costs less than a call into the runtime. */
 const shortValue = 128;
+
+/** Copies four bytes or more. */
+const copyWords = (target: DataView, at: number, source: DataView, start: number, length: number): void => {
+  const last = length - 4;
+  for (let i = 0; i < last; i += 4) target.setInt32(at + i, source.getInt32(start + i, true), true);
+  target.setInt32(at + last, source.getInt32(start + last, true), true);
+};
+
+/** The buffer doubles up to this size, so that a few values which keep changing their length do not cause constant compactions. */
+const minBytes = 2 ** 15;
 
 /** Rounds a length up to a multiple of 8. */
 const rounded = (length: number): number => (length + 7) & ~7;
@@ -117,12 +130,27 @@ export class Cells {
     return this.#words[cell * wordsEach + 3] !== absent;
   }
 
-  /** Returns a copy of the value, or null if the key is absent. */
+  /** Returns a copy of the value in a shared buffer, or null if the key is absent. */
   get(cell: number): Uint8Array | null {
     const length = this.#words[cell * wordsEach + 3]!;
-    if (length === absent) return null;
+    return length === absent ? null : copies.part(this.#copy(cell, length), length);
+  }
+
+  /** Returns such a copy with `suffix` at its end. An absent key counts as empty. */
+  extended(cell: number, suffix: Uint8Array): Uint8Array {
+    const length = Math.max(0, this.#words[cell * wordsEach + 3]!);
+    const start = this.#copy(cell, length, suffix.length);
+    copyBytes(copies.bytes, start + length, suffix, 0, suffix.length);
+    return copies.part(start, length + suffix.length);
+  }
+
+  /** Returns whether the key has this value. Null stands for an absent key. */
+  equals(cell: number, value: Uint8Array | null): boolean {
+    if (value === null) return !this.has(cell);
+    if (this.#words[cell * wordsEach + 3] !== value.length) return false;
     const start = this.#startOf(cell) + this.#words[cell * wordsEach + 2]!;
-    return this.#bytes.slice(start, start + length);
+    for (let i = 0; i < value.length; i++) if (this.#bytes[start + i] !== value[i]) return false;
+    return true;
   }
 
   /** Sets the value to `length` bytes of `source`, from `start`. */
@@ -136,14 +164,20 @@ export class Cells {
     copyBytes(this.#bytes, this.#startOf(cell) + key, source, start, length);
   }
 
-  /** Applies all rows, increments their keys' versions and fills `puts.cells`. */
-  putAll(puts: Puts): void {
-    const { bytes, starts, keyStarts, keyEnds, valueStarts, cells, count } = puts;
-    this.#guess(puts);
-    for (let row = 0; (row = this.#overwrite(puts, row)) < count; row++) {
+  /** Applies all rows, increments the versions of the keys that they write, and fills the state machine's columns. */
+  applyTable(table: RequestTable): void {
+    const { bytes, gets, keyStarts, keyEnds, valueStarts, valueLengths, found, cells, versions, count } = table;
+    this.#guess(table);
+    for (let row = 0; (row = this.#applyGuessed(table, row)) < count; row++) {
       const cell = (cells[row] = this.#find(bytes, keyStarts[row]!, keyEnds[row]!));
-      this.put(cell, bytes, valueStarts[row], starts[row + 1]! - valueStarts[row]!);
-      this.written(cell);
+      if (gets[row] === 0) {
+        this.put(cell, bytes, valueStarts[row], valueLengths[row]);
+        this.written(cell);
+      } else if ((valueLengths[row] = this.#words[cell * wordsEach + 3]!) !== absent) {
+        valueStarts[row] = this.#copy(cell, valueLengths[row]!);
+        found[row] = copies.bytes;
+      }
+      versions[row] = this.versionOf(cell);
     }
   }
 
@@ -205,6 +239,13 @@ export class Cells {
     return this.#words[cell * wordsEach + 1]! * 8;
   }
 
+  /** Copies the value, which has this length, into the pool, and returns its offset there. `room` more bytes follow it. */
+  #copy(cell: number, length: number, room = 0): number {
+    const at = copies.allocate(length + room);
+    copyBytes(copies.bytes, at, this.#bytes, this.#startOf(cell) + this.#words[cell * wordsEach + 2]!, length);
+    return at;
+  }
+
   #sizeOf(cell: number): number {
     const value = this.#words[cell * wordsEach + 3]!;
     return rounded(this.#words[cell * wordsEach + 2]! + (value === absent ? 0 : value));
@@ -214,7 +255,7 @@ export class Cells {
    * Enters the first cell with each key's hash, or -1, and brings those cells into the cache. Cache misses overlap in
    * loops this short, so many different keys cost little more than one.
    */
-  #guess({ bytes, view, keyStarts, keyEnds, cells, count }: Puts): void {
+  #guess({ bytes, view, keyStarts, keyEnds, cells, count }: RequestTable): void {
     const slots = this.#slots;
     const words = this.#words;
     const own = this.#bytes;
@@ -238,32 +279,38 @@ export class Cells {
   }
 
   /**
-   * Does the work of `putAll` from `first` on, as long as the guess is right and the key holds a short value of the same
-   * length. Returns the first row that is left.
+   * Does the work of `applyTable` from `first` on, as long as the guess is right, the value is short, and a put does not
+   * change its length. Returns the first row that is left.
    */
-  #overwrite({ bytes, view, starts, keyStarts, keyEnds, valueStarts, cells, count }: Puts, first: number): number {
+  #applyGuessed(table: RequestTable, first: number): number {
+    const { bytes, view, gets, keyStarts, keyEnds, valueStarts, valueLengths, found, cells, versions, count } = table;
     const words = this.#words;
     const own = (this.#view ??= new DataView(this.#bytes.buffer));
     for (let row = first; row < count; row++) {
       const key = keyStarts[row]!;
       const keyBytes = keyEnds[row]! - key;
-      const value = valueStarts[row]!;
-      const valueBytes = starts[row + 1]! - value;
       const word = cells[row]! * wordsEach;
-      if (word < 0 || valueBytes < 4 || valueBytes > shortValue) return row;
-      if (words[word + 2] !== keyBytes || words[word + 3] !== valueBytes) return row;
+      if (word < 0 || words[word + 2] !== keyBytes) return row;
       const start = words[word + 1]! * 8;
+      const length = words[word + 3]!;
+      if (length < 4 || length > shortValue) return row;
       if (
         !(keyBytes < 4
           ? this.#holds(cells[row]!, bytes, key, key + keyBytes)
           : areEqual(own, start, view, key, keyBytes))
       )
         return row;
-
-      const target = start + keyBytes;
-      for (let i = 0; i < valueBytes - 4; i += 4) own.setInt32(target + i, view.getInt32(value + i, true), true);
-      own.setInt32(target + valueBytes - 4, view.getInt32(value + valueBytes - 4, true), true);
-      words[word + 4]!++;
+      if (gets[row] === 0) {
+        if (valueLengths[row] !== length) return row;
+        copyWords(own, start + keyBytes, view, valueStarts[row]!, length);
+        words[word + 4]!++;
+      } else {
+        const at = (valueStarts[row] = copies.allocate(length));
+        copyWords(copies.view, at, own, start + keyBytes, length);
+        valueLengths[row] = length;
+        if (found[row] !== copies.bytes) found[row] = copies.bytes;
+      }
+      versions[row] = words[word + 4]!;
     }
     return count;
   }
@@ -328,7 +375,9 @@ export class Cells {
     const old = this.#bytes;
     this.#view = null;
     const dense = 2 * live > this.#used;
-    this.#bytes = new Uint8Array(2 * ((dense ? this.#used : live) + size));
+    this.#bytes = new Uint8Array(
+      Math.max(2 * ((dense ? this.#used : live) + size), Math.min(2 * old.length, minBytes)),
+    );
     if (dense) return this.#bytes.set(old.subarray(0, this.#used));
     this.#used = 0;
     for (let cell = 0; cell < this.#count; cell++) {

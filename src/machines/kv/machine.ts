@@ -1,17 +1,18 @@
 /** The key-value store as a state machine: it applies operations to a `Store` and reports the keys that they access. */
 import type { Reader, Writer } from "../../core/bytes.ts";
 import {
+  distinct,
   done,
   isGetNext,
   isPutNext,
   isReadOnly,
   keysOf,
-  keysSeen,
   readOperation,
+  type KeyOperation,
   type Operation,
   type OperationResult,
 } from "../../core/operation.ts";
-import type { Puts } from "../../core/request.ts";
+import type { RequestTable } from "../../core/request-table.ts";
 import { decodeCall, encodeReply, type DecodedCall } from "../../core/transaction-calls.ts";
 import { plainFormat, transactionsFormat, type AccessListener, type StateMachine } from "../../engine/machine.ts";
 import { Participant } from "./participant.ts";
@@ -25,9 +26,9 @@ export class KvMachine implements StateMachine {
   #participant: Participant | null = null;
   /** This is true while some key is locked. */
   #hasLocks = false;
-  /** The number of the latest operation's key, or -1 if its keys are in `#lastKeys`. */
+  /** The number of the latest operation's key, or -1 if the numbers of its keys are in `#lastKeys`. */
   #lastKey = -1;
-  #lastKeys: readonly string[] = [];
+  #lastKeys: readonly number[] = [];
 
   /** Gets and puts, which most operations are, are applied without being decoded into objects. */
   apply(operation: Reader, listener: AccessListener): OperationResult {
@@ -42,23 +43,19 @@ export class KvMachine implements StateMachine {
   applyDecoded(operation: Operation, listener: AccessListener): OperationResult {
     const call = decodeCall(operation);
     if (call !== null) return this.#applyCall(call, listener);
+    const { type } = operation;
     const refusal = this.#refusalOf(operation);
     const result = refusal ?? this.#run(operation);
-    if (operation.type === "scan") listener.scanned();
+    if (type === "scan") listener.scanned();
     else if (refusal !== null) this.#reportAll(listener, keysOf(operation)!, isReadOnly(operation));
-    else if (operation.type !== "txn") this.#report(listener, this.#lastKey, isReadOnly(operation), false);
-    else
-      for (const [i, key] of this.#lastKeys.entries()) {
-        const readOnly = operation.operations.every((each) => each.key !== key || isReadOnly(each));
-        this.#report(listener, this.#store.numberOf(key), readOnly, i > 0);
-      }
+    else if (type === "txn") this.#reportTransaction(listener, operation.operations);
+    else this.#report(listener, this.#lastKey, type === "get", false);
     return result;
   }
 
   read(operation: Operation): OperationResult {
     const refusal = this.#refusalOf(operation);
-    if (refusal !== null || operation.type !== "get") return refusal ?? this.#run(operation);
-    return this.#store.get((this.#lastKey = this.#store.numberOf(operation.key)));
+    return refusal ?? this.#run(operation);
   }
 
   get closedTime(): number {
@@ -72,16 +69,16 @@ export class KvMachine implements StateMachine {
   lastVersions(): readonly number[] {
     const store = this.#store;
     if (this.#lastKey >= 0) return [store.versionOf(this.#lastKey)];
-    return this.#lastKeys.map((key) => store.versionOf(store.numberOf(key)));
+    return this.#lastKeys.map((key) => store.versionOf(key));
   }
 
-  /** The fast path ignores locks, and does not maintain the index that scans need. */
-  get acceptsPuts(): boolean {
+  /** Tables ignore locks, and do not maintain the index that scans need. */
+  get acceptsTables(): boolean {
     return !this.#hasLocks && !this.#store.isOrdered;
   }
 
-  applyPuts(puts: Puts): void {
-    this.#store.putAll(puts);
+  applyTable(table: RequestTable): void {
+    this.#store.applyTable(table);
   }
 
   keyOf(key: number): string {
@@ -149,12 +146,24 @@ export class KvMachine implements StateMachine {
     for (const [i, key] of keys.entries()) this.#report(listener, this.#store.numberOf(key), readOnly, i > 0);
   }
 
+  /** A key counts as written if any operation of the transaction may write it. */
+  #reportTransaction(listener: AccessListener, operations: readonly KeyOperation[]): void {
+    const keys = this.#lastKeys;
+    const { accessed } = this.#store;
+    for (let i = 0; i < keys.length; i++) {
+      const readOnly = operations.every(({ type }, at) => accessed[at] !== keys[i] || type === "get");
+      this.#report(listener, keys[i]!, readOnly, i > 0);
+    }
+  }
+
   #run(operation: Operation): OperationResult {
-    const result = this.#store.apply(operation);
-    if (operation.type === "scan" || operation.type === "txn") {
-      this.#lastKey = -1;
-      this.#lastKeys = keysSeen(operation, result);
-    } else this.#lastKey = this.#store.numberOf(operation.key);
+    const store = this.#store;
+    const { type } = operation;
+    if (type !== "scan" && type !== "txn")
+      return store.applyTo((this.#lastKey = store.numberOf(operation.key)), operation);
+    const result = store.apply(operation);
+    this.#lastKey = -1;
+    this.#lastKeys = type === "scan" ? store.accessed : distinct(store.accessed);
     return result;
   }
 

@@ -178,8 +178,9 @@ export class Participant {
     return this.locks.within(key, found.length < limit ? undefined : (found.at(-1)?.key ?? key));
   }
 
+  /** Locks and versions keep the value, so it must not share a buffer with others. */
   #get(key: string): Uint8Array | null {
-    return this.#store.apply({ type: "get", key }).value;
+    return this.#store.apply({ type: "get", key }).value?.slice() ?? null;
   }
 
   #set(key: string, value: Uint8Array | null): void {

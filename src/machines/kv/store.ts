@@ -1,8 +1,8 @@
 /**
  * A deterministic map from string keys to byte values, with the semantics of each operation. It copies the values that
- * it stores and those that it returns.
+ * it stores and those that it returns. The latter share buffers; see `BytePool`.
  */
-import { sameBytes, type Reader, type Writer } from "../../core/bytes.ts";
+import type { Reader, Writer } from "../../core/bytes.ts";
 import {
   done,
   type KeyOperation,
@@ -13,7 +13,7 @@ import {
   type TxnResult,
 } from "../../core/operation.ts";
 import { hashText } from "../../core/random.ts";
-import type { Puts } from "../../core/request.ts";
+import type { RequestTable } from "../../core/request-table.ts";
 import { Cells } from "./cells.ts";
 import { KeyIndex } from "./key-index.ts";
 
@@ -24,6 +24,8 @@ export class Store {
   readonly #cells = new Cells();
   /** The first scan builds this index, so a load without scans does not pay for it. */
   #index: KeyIndex | null = null;
+  /** The numbers of the keys that the latest scan found, or of the key of each operation in the latest transaction. */
+  accessed: readonly number[] = [];
 
   apply(operation: KeyOperation): KeyResult;
   apply(operation: Operation): OperationResult;
@@ -34,7 +36,7 @@ export class Store {
       case "txn":
         return this.#transact(operation.operations);
       default:
-        return this.#applyToKey(operation);
+        return this.applyTo(this.#cells.of(operation.key), operation);
     }
   }
 
@@ -48,9 +50,9 @@ export class Store {
     return cell;
   }
 
-  /** Applies all rows, increments their keys' versions and fills `puts.cells`. It must not be used if `isOrdered`. */
-  putAll(puts: Puts): void {
-    this.#cells.putAll(puts);
+  /** See `Cells.applyTable`. It must not be used if `isOrdered`. */
+  applyTable(table: RequestTable): void {
+    this.#cells.applyTable(table);
   }
 
   /** This is true once a scan has built the index. */
@@ -100,9 +102,9 @@ export class Store {
     this.#index = null;
   }
 
-  #applyToKey(operation: KeyOperation): KeyResult {
+  /** Applies an operation whose key has this number. */
+  applyTo(cell: number, operation: KeyOperation): KeyResult {
     const cells = this.#cells;
-    const cell = cells.of(operation.key);
     switch (operation.type) {
       case "get":
         return this.get(cell);
@@ -113,7 +115,7 @@ export class Store {
         this.#delete(cell);
         return done;
       case "append":
-        this.#put(cell, Buffer.concat([cells.get(cell) ?? nothing, operation.value]));
+        this.#put(cell, cells.extended(cell, operation.value));
         return done;
       case "swap": {
         const before = cells.get(cell);
@@ -121,7 +123,7 @@ export class Store {
         return { ok: true, value: before };
       }
       case "cas":
-        if (!sameBytes(cells.get(cell), operation.expected)) return notSwapped;
+        if (!cells.equals(cell, operation.expected)) return notSwapped;
         this.#put(cell, operation.value);
         return done;
     }
@@ -130,23 +132,25 @@ export class Store {
   #scan(start: string, limit: number): ScanResult {
     const cells = this.#cells;
     this.#index ??= new KeyIndex(this.#present().map((cell) => cells.keyOf(cell)));
-    return {
-      ok: true,
-      entries: this.#index.from(start, limit).map((key) => ({ key, value: cells.get(cells.of(key))! })),
-    };
+    const keys = this.#index.from(start, limit);
+    const found = (this.accessed = keys.map((key) => cells.of(key)));
+    return { ok: true, entries: keys.map((key, i) => ({ key, value: cells.get(found[i]!)! })) };
   }
 
   #transact(operations: readonly KeyOperation[]): TxnResult {
+    const cells = (this.accessed = operations.map(({ key }) => this.#cells.of(key)));
+    // Only a `cas` can fail.
+    const before = operations.some(({ type }) => type === "cas") ? cells.map((cell) => this.#cells.get(cell)) : [];
     const results: KeyResult[] = [];
-    const undo: (() => void)[] = [];
-    for (const operation of operations) {
-      const cell = this.#cells.of(operation.key);
-      const before = this.#cells.get(cell);
-      undo.push(() => (before === null ? this.#delete(cell) : this.#put(cell, before)));
-      const result = this.#applyToKey(operation);
+    for (let i = 0; i < cells.length; i++) {
+      const result = this.applyTo(cells[i]!, operations[i]!);
       results.push(result);
       if (result.ok) continue;
-      for (const step of undo.toReversed()) step();
+      for (let undone = 0; undone < i; undone++) {
+        const value = before[undone] as Uint8Array | null;
+        if (value === null) this.#delete(cells[undone]!);
+        else this.#put(cells[undone]!, value);
+      }
       return withoutEffect;
     }
     return { ok: true, results };
@@ -185,8 +189,6 @@ export class Store {
     return `${keys} keys, ${hex(high)}${hex(low)}`;
   }
 }
-
-const nothing = new Uint8Array(0);
 
 const hex = (word: number): string => word.toString(16).padStart(8, "0");
 

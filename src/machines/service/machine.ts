@@ -12,7 +12,7 @@ import {
   type Operation,
   type OperationResult,
 } from "../../core/operation.ts";
-import type { Puts } from "../../core/request.ts";
+import type { RequestTable } from "../../core/request-table.ts";
 import { etcdFormat, type AccessListener, type StateMachine } from "../../engine/machine.ts";
 import { encodeStatus, etcdKey } from "../etcd/calls.ts";
 import { EtcdState } from "../etcd/state.ts";
@@ -68,12 +68,12 @@ export class ServiceMachine implements StateMachine {
     return this.kv.lastVersions();
   }
 
-  get acceptsPuts(): boolean {
-    return this.kv.acceptsPuts;
+  get acceptsTables(): boolean {
+    return this.kv.acceptsTables;
   }
 
-  applyPuts(puts: Puts): void {
-    this.kv.applyPuts(puts);
+  applyTable(table: RequestTable): void {
+    this.kv.applyTable(table);
   }
 
   keyOf(key: number): string {

@@ -9,6 +9,7 @@ import { replicaOn, type NodeId } from "../../group/spec.ts";
 import { ExecutionReader } from "../node/executions.ts";
 import type { GroupReport, ShardReport } from "../node/reports.ts";
 import type { GroupSettings } from "../node/settings.ts";
+import { ExecutionBacklog } from "./execution-backlog.ts";
 import { Membership } from "./membership.ts";
 
 /** Describes what a monitor needs to know of the run. */
@@ -40,6 +41,7 @@ export class GroupMonitor {
   readonly #checks: GroupChecks;
   /** The reader of each replica's present incarnation, for each ledger. */
   readonly #executions: Map<Ledger, ExecutionReader>[];
+  readonly #backlog = new ExecutionBacklog();
   /** How often each replica was restarted. */
   readonly #incarnations: number[];
   /** The latest digest of each replica that is settling. */
@@ -68,6 +70,7 @@ export class GroupMonitor {
   onReport(node: NodeId, report: GroupReport): void {
     const replica = replicaOn(this.#group, node);
     if (this.isTraitor(node)) return;
+    if (report.type !== "executed") this.#backlog.flush();
     switch (report.type) {
       case "executed":
       case "installed":
@@ -101,6 +104,7 @@ export class GroupMonitor {
 
   /** See `GroupChecks.recordsLost`. */
   recordsLost(): void {
+    this.#backlog.flush();
     this.#checks.recordsLost();
   }
 
@@ -108,6 +112,7 @@ export class GroupMonitor {
   betrayed(node: NodeId): void {
     const replica = replicaOn(this.#group, node);
     if (replica < 0) return;
+    this.#backlog.flush();
     this.#checks.betrayed(replica);
     this.#executions[replica]!.clear();
     this.#digests.delete(replica);
@@ -129,6 +134,7 @@ export class GroupMonitor {
   killed(node: NodeId): void {
     const replica = replicaOn(this.#group, node);
     if (replica < 0) return;
+    this.#backlog.flush();
     this.#checks.ledgers.markDown(replica);
     this.#digests.delete(replica);
   }
@@ -136,6 +142,7 @@ export class GroupMonitor {
   restarted(node: NodeId): void {
     const replica = replicaOn(this.#group, node);
     if (replica < 0 || this.isTraitor(node)) return;
+    this.#backlog.flush();
     this.#incarnations[replica]!++;
     this.#checks.ledgers.restart(replica);
     this.#executions[replica]!.clear();
@@ -144,11 +151,13 @@ export class GroupMonitor {
   // --- The end of the run. ---
 
   get isSettled(): boolean {
+    this.#backlog.flush();
     return this.#haveAllReported && this.#checks.isSettled(this.#state);
   }
 
   /** `lagging` says that the states differ because a replica was still at work, which is no violation. */
   verdict({ interrupted, failed, unknown, hasQuorum = true }: RunEnd): Verdicts & { readonly lagging: boolean } {
+    this.#backlog.flush();
     const checks = this.#checks;
     const state = this.#state;
     const wasRestarted = this.#incarnations.some((incarnation) => incarnation > 0);
@@ -214,7 +223,8 @@ export class GroupMonitor {
     }
     const readers = this.#executions[replica]!;
     if (!readers.has(ledger)) readers.set(ledger, new ExecutionReader(ledger, replica));
-    readers.get(ledger)!.take(report.type === "executed" ? report.chunk : report.executed);
+    if (report.type === "executed") this.#backlog.add(readers.get(ledger)!, report.chunk);
+    else readers.get(ledger)!.take(report.executed);
   }
 }
 

@@ -1,7 +1,7 @@
 /** Tracks the members of one group during a run, and the replicas whose executions its ledger follows. */
 import { hasReplica, membersOf, type ReplicaId, type ReplicaSet } from "../../core/ids.ts";
 import type { Ledgers } from "../../group/ledgers.ts";
-import type { Members } from "../../transport/replies.ts";
+import type { Members } from "../../core/replies.ts";
 import type { GroupSettings } from "../node/settings.ts";
 
 export class Membership {

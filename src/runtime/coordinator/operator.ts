@@ -1,7 +1,7 @@
 /** The client that requests membership changes of a live cluster, with real timers and a client number of its own. */
 import { Operator, type OperatorHost } from "../../client/operator.ts";
 import type { Micros, ReplicaId, ReplicaSet } from "../../core/ids.ts";
-import type { Members, Reply } from "../../transport/replies.ts";
+import type { Members, Reply } from "../../core/replies.ts";
 import { firstOperator, randomClientOffset } from "../client-numbers.ts";
 import { type ConfChangeRequest } from "../node/members.ts";
 

@@ -2,7 +2,7 @@
 import { hasReplica, membersOf, replicaSetOf, type ReplicaId } from "../../core/ids.ts";
 import { missingQuorum, type Quorums } from "../../faults/quorums.ts";
 import type { GroupId, Placement } from "../../group/spec.ts";
-import type { Members } from "../../transport/replies.ts";
+import type { Members } from "../../core/replies.ts";
 import type { Entries, Replacement } from "./entries.ts";
 
 /** A group as one of its members sees it. `placement` has its first members, and `current` the present ones. */

@@ -11,7 +11,7 @@ import type { GroupId } from "../../group/spec.ts";
 import type { Answer, Query as EtcdQuery } from "../../machines/etcd/state.ts";
 import { etcdOf, serviceOf } from "../../machines/service/machine.ts";
 import type { Found, Query } from "../../machines/service/state.ts";
-import type { Reply } from "../../transport/replies.ts";
+import type { Reply } from "../../core/replies.ts";
 import type { ControlMessage } from "./control.ts";
 import type { NodeRuntime } from "./runtime.ts";
 import type { ReplicaState } from "./request-stats.ts";

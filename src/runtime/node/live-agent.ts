@@ -7,7 +7,7 @@ import { readRequest, writeRequest, type Request } from "../../core/request.ts";
 import type { RangeMap } from "../../group/range-map.ts";
 import type { GroupId, NodeId } from "../../group/spec.ts";
 import { agentPrefix } from "../../transport/group-prefix.ts";
-import { readReply, writeReply, type Reply } from "../../transport/replies.ts";
+import { readReply, writeReply, type Reply } from "../../core/replies.ts";
 import type { NodeRuntime } from "./runtime.ts";
 
 /** An agent's frame has `agentPrefix`, one of these bytes, the group, and then the request or the reply. */

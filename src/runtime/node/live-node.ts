@@ -19,7 +19,7 @@ import { recordingOf } from "../../measure/recording.ts";
 import type { OpenedJournal } from "../../storage/journal.ts";
 import { NodeJournal } from "../../storage/node-journal.ts";
 import { agentPrefix, groupOfFrame } from "../../transport/group-prefix.ts";
-import type { Reply } from "../../transport/replies.ts";
+import type { Reply } from "../../core/replies.ts";
 import { firstOperator } from "../client-numbers.ts";
 import { GatewayHandler, type GatewayMessage } from "./gateway-handler.ts";
 import { LiveAgent } from "./live-agent.ts";

@@ -8,7 +8,7 @@ import type { OperationResult } from "../../core/operation.ts";
 import type { Note, RoutingHint } from "../../core/protocol.ts";
 import type { Tenure } from "../../core/ranges.ts";
 import type { ReadKind, ResponseHeader } from "../../core/read-kind.ts";
-import type { Puts } from "../../core/request.ts";
+import type { RequestTable } from "../../core/request-table.ts";
 import type { Engine } from "../../engine/engine.ts";
 import type { Breach, EngineHost, Observer } from "../../engine/host.ts";
 import type { StateMachine } from "../../engine/machine.ts";
@@ -20,13 +20,13 @@ import type { Recorder } from "../../measure/recorder.ts";
 import type { NodeJournal } from "../../storage/node-journal.ts";
 import { beginFrame, joinFrame, prefixOf, type GroupPrefix } from "../../transport/group-prefix.ts";
 import {
-  writeDone,
   writeMembers,
+  writeReplies,
   writeReply,
   writeRoutingHint,
   type Members,
   type Reply,
-} from "../../transport/replies.ts";
+} from "../../core/replies.ts";
 import { firstGatewayClient } from "../client-numbers.ts";
 import { loadOfClient, nodeOfLoad, siteOfClient } from "../nodes.ts";
 import { liveCrypto } from "./keys.ts";
@@ -266,17 +266,16 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
   }
 
   /**
-   * This works only if all replies go into the same queue. A table of puts never has a gateway's client or an operator,
+   * This works only if all replies go into the same queue. A table never has a gateway's client or an operator,
    * because their numbers are too high for it.
    */
-  respondAll(puts: Puts): boolean {
+  respondAll(table: RequestTable, position: number | null): boolean {
     const load = this.#nodeOfLoad(0);
     const frames = this.#runtime.frames(load);
     if (this.#loads > 1) return false;
     for (let site = 1; site < this.#sites; site++) if (this.#runtime.frames(load, site) !== frames) return false;
-    if (puts.count === 0) return true;
-    this.#work.replied();
-    writeDone(joinFrame(frames, this.#prefix), puts);
+    if (table.count > 0) this.#work.replied();
+    for (let row = 0; row < table.count;) row = writeReplies(joinFrame(frames, this.#prefix), table, row, position);
     return true;
   }
 

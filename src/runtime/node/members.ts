@@ -1,6 +1,6 @@
 /** The first members of a live cluster, and the request that changes them. */
 import { firstReplicas, type ReplicaSet } from "../../core/ids.ts";
-import type { Members } from "../../transport/replies.ts";
+import type { Members } from "../../core/replies.ts";
 import type { ReplicaSettings } from "./settings.ts";
 
 /** An operator's request. */

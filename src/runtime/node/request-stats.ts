@@ -6,7 +6,7 @@ import type { RangeMap } from "../../group/range-map.ts";
 import type { GroupId } from "../../group/spec.ts";
 import { bucketsOf, createHistogram, type Buckets } from "../../measure/histograms.ts";
 import { record } from "../../measure/latency.ts";
-import type { Members } from "../../transport/replies.ts";
+import type { Members } from "../../core/replies.ts";
 
 /** The state of one replica. */
 export interface GroupReplicaState extends Members {

@@ -1,6 +1,6 @@
 /** Reports what one shard of a live replica executes to the coordinator, as far as the requests are the run's. */
 import { firstAgent, type Tenure } from "../../core/ranges.ts";
-import type { Puts } from "../../core/request.ts";
+import type { RequestTable } from "../../core/request-table.ts";
 import type { Executed } from "../../core/sequence-sets.ts";
 import type { RangeObserver } from "../../engine/host.ts";
 import type { StateMachine } from "../../engine/machine.ts";
@@ -53,9 +53,9 @@ export class ShardReporter implements RangeObserver {
     else if (client >= firstAgent && !readOnly) this.#agentWrites++;
   }
 
-  appliedAll(puts: Puts): void {
-    this.#work.executed(puts.count);
-    this.#executions.addPuts(puts, this.#firstClient);
+  appliedAll(table: RequestTable): void {
+    this.#work.executed(table.count);
+    this.#executions.addTable(table, this.#firstClient);
   }
 
   scanned(client: number, sequence: number): void {

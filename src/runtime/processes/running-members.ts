@@ -14,7 +14,7 @@ import { missingQuorum, quorumsOf } from "../../faults/quorums.ts";
 import type { GroupId, NodeId } from "../../group/spec.ts";
 import { loadProtocol } from "../../plugins/modules.ts";
 import { Endpoint, type Address, type EndpointListener } from "../../transport/tcp/endpoint.ts";
-import type { Members } from "../../transport/replies.ts";
+import type { Members } from "../../core/replies.ts";
 import { LiveOperator } from "../coordinator/operator.ts";
 import { Waiter } from "../coordinator/waiter.ts";
 import type { ConfChangeRequest } from "../node/members.ts";

@@ -8,6 +8,9 @@ import { setFlagsFromString } from "node:v8";
 /** Returns whether three replicas and a load generator leave no core of this machine idle. */
 export const hasFewCores = (cores = availableParallelism()): boolean => cores <= 4;
 
+/** This option is Node 24's. Without it, V8 marks the whole heap after every 64 MB of buffers. */
+const bufferLimit = process.versions.v8.startsWith("13.6.") ? ["external-memory-accounted-in-global-limit"] : [];
+
 /** The options with which paxbench starts the process of a node. Garbage collection is what interrupts a node most. */
 export const collectorOptions = (): readonly string[] => [
   // A replica's garbage is mostly buffers. They lie outside V8's heap, and are freed when the young generation is
@@ -15,9 +18,9 @@ export const collectorOptions = (): readonly string[] => [
   "--min-semi-space-size=8",
   "--max-semi-space-size=8", // MiB
   // With long values buffers pile up before that. V8 counts them against the small old generation, and would mark the
-  // whole heap several times a second: half of a replica's time. The second option is Node 24's.
+  // whole heap several times a second: half of a replica's time.
   "--initial-old-space-size=96",
-  ...(process.versions.v8.startsWith("13.6.") ? ["--external-memory-accounted-in-global-limit"] : []),
+  ...bufferLimit.map((option) => `--${option}`),
   // Once V8 has seen requests live long, it allocates them in the old generation. Dead ones there keep what they refer
   // to alive, which confirms that decision for good.
   "--no-allocation-site-pretenuring",
@@ -34,6 +37,10 @@ const [usualInlining, moreInlining] = [inliningOption(920), inliningOption(3000)
  * Node's compile cache is valid only for the options with which it was filled.
  */
 export const inlineMore = (isRunning: boolean): void => setFlagsFromString(isRunning ? moreInlining : usualInlining);
+
+/** Gives the coordinator the nodes' limit for buffers while a run lasts, because their reports arrive in buffers. */
+export const limitBuffersLikeNodes = (isRunning: boolean): void =>
+  bufferLimit.forEach((option) => setFlagsFromString(`--${isRunning ? "" : "no-"}${option}`));
 
 /** Returns what `environment.v8Options` records. `ownProcesses` says that the run starts a process for each node. */
 export const v8OptionsOf = (tuning: boolean, ownProcesses: boolean): string =>

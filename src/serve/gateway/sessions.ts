@@ -16,7 +16,7 @@ import type { GroupId, NodeId } from "../../group/spec.ts";
 import { firstGatewayClient, randomClientOffset } from "../../runtime/client-numbers.ts";
 import type { ReplicaState } from "../../runtime/node/request-stats.ts";
 import { nearestTo } from "../../runtime/node/settings.ts";
-import type { Members } from "../../transport/replies.ts";
+import type { Members } from "../../core/replies.ts";
 import { Agreeing } from "./agreeing.ts";
 import type { Links } from "./links.ts";
 
@@ -73,7 +73,7 @@ export class Sessions implements ClientHost {
     const { layout, config } = links;
     const { groups, ranges, manager } = layout;
     const homes = groups[0]!.nodes;
-    const observer = { by: readBy, hasReads: false, began: () => {}, answered: () => {} };
+    const observer = { by: readBy, hasReads: false, join: () => 0, began: () => {}, answered: () => {} };
     this.readObservers = Array.from({ length: ranges }, () => observer);
     this.#links = links;
     this.#members = groups.map(({ members }) => ({ members, changes: 0 }));

@@ -4,6 +4,7 @@
  */
 import { writeSync } from "node:fs";
 import { Socket, type OnReadOpts, type SocketConstructorOpts } from "node:net";
+import { uncleared } from "../../core/byte-pool.ts";
 
 /** This property is undocumented, but Node's own modules pass sockets on through it. `fd` is -1 on Windows. */
 const handleName = "_handle";
@@ -12,26 +13,26 @@ interface WithHandle {
   [handleName]?: Handle;
 }
 
-/**
- * The most bytes of one read, and the size of a buffer that many reads share. Such a buffer stays in memory for as long
- * as the node keeps any command or message from it.
- */
-const [maxRead, sharedBytes] = [2 ** 18, 2 ** 18];
-
-/** All sockets read into this buffer. */
-const arrived = new Uint8Array(maxRead);
-
-const uncleared = (length: number): Uint8Array<ArrayBuffer> => new Uint8Array(Buffer.allocUnsafeSlow(length).buffer);
+/** Reads fill buffers of this size, until less than `minRead` is left. */
+const [bufferBytes, minRead] = [2 ** 18, 2 ** 14];
 
 export class PlainSocket extends Socket {
   /**
-   * Each socket has its own buffer. Otherwise commands that a replica keeps would pin the clients' bytes between them.
+   * The system reads into memory that is never reused, so nothing has to be copied. A buffer lives as long as the node keeps
+   * any command or message from it. Each socket has its own, or the commands that a replica keeps would pin the clients' bytes
+   * between them.
    */
-  #shared = new Uint8Array(0);
-  #used = 0;
-
   constructor(handle?: Handle) {
-    const onread: OnReadOpts = { buffer: arrived, callback: (length) => this.#take(length) };
+    let free = new Uint8Array(0);
+    const onread: OnReadOpts = {
+      buffer: () => (free.length < minRead ? (free = uncleared(bufferBytes)) : free),
+      callback: (length) => {
+        const chunk = free.subarray(0, length);
+        free = free.subarray(length);
+        this.emit("data", chunk);
+        return true;
+      },
+    };
     super({ handle, onread } as SocketConstructorOpts);
   }
 
@@ -58,19 +59,5 @@ export class PlainSocket extends Socket {
       this.destroy(error as Error);
       return to;
     }
-  }
-
-  #take(length: number): true {
-    const chunk = this.#roomFor(length);
-    chunk.set(arrived.subarray(0, length));
-    this.emit("data", chunk);
-    return true;
-  }
-
-  /** Returns memory that is never reused. A shared buffer lives as long as any part of it is referenced. */
-  #roomFor(length: number): Uint8Array {
-    if (length > sharedBytes / 4) return uncleared(length);
-    if (this.#used + length > this.#shared.length) [this.#shared, this.#used] = [uncleared(sharedBytes), 0];
-    return this.#shared.subarray(this.#used, (this.#used += length));
   }
 }

@@ -17,7 +17,7 @@ import { phase } from "../../../src/runtime/node/phase.ts";
 import { LiveNode } from "../../../src/runtime/node/live-node.ts";
 import type { Report } from "../../../src/runtime/node/reports.ts";
 import { FrameQueue, FrameSplitter } from "../../../src/transport/frames.ts";
-import { readNotice, readReply, writeMembers, type Members } from "../../../src/transport/replies.ts";
+import { readNotice, readReply, writeMembers, type Members } from "../../../src/core/replies.ts";
 import { settingsWith } from "../fixtures/settings.ts";
 
 const nothing = (): void => {};

@@ -13,7 +13,7 @@ import { programOf } from "../../../src/runtime/node/settings.ts";
 import { createNode } from "../../../src/runtime/node/wary-node.ts";
 import { FrameQueue } from "../../../src/transport/frames.ts";
 import { agentPrefix } from "../../../src/transport/group-prefix.ts";
-import { writeMembers, writeReply } from "../../../src/transport/replies.ts";
+import { writeMembers, writeReply } from "../../../src/core/replies.ts";
 import { settingsWith } from "../fixtures/settings.ts";
 
 const url = resolvePlugin("protocol", "pbft", ".");

@@ -1,18 +1,19 @@
-/** A table of `put`s is a faster way to the same end: each test holds it against the ordinary way. */
+/** Each test compares a table of requests with the ordinary path, which takes them one by one. */
 import { commandIdOf, createRandom, type Random } from "paxbench";
 import { expect, test } from "vitest";
 import { DecodeError, Reader, Writer } from "../../src/core/bytes.ts";
 import { readIntervals } from "../../src/core/interval-set.ts";
-import { done } from "../../src/core/operation.ts";
-import { writeRequest, type Request, Puts } from "../../src/core/request.ts";
-import { writeDone, writeReply } from "../../src/transport/replies.ts";
+import { RequestTable } from "../../src/core/request-table.ts";
+import { writeRequest, type Request } from "../../src/core/request.ts";
+import { writeReplies, writeReply } from "../../src/core/replies.ts";
+import { KvMachine } from "../../src/machines/kv/machine.ts";
 import { commandOf, get, inStep, put, started } from "./puppet.ts";
 
 const seeds = Array.from({ length: 30 }, (_, seed) => seed);
 
 const oneOf = <T>(random: Random, values: readonly T[]): T => values[random.below(values.length)]!;
 
-/** Mostly what a table takes; now and then a retry, a read, or a number, key or value of another length. */
+/** Mostly what a table takes; now and then a retry, another operation, or a number, key or value of another length. */
 const drawn = (random: Random, count: number): Request[] => {
   const clients = [0, 1, 127, 128, 4096, 4097, 20_000, 2 ** 27];
   const next = new Map(clients.map((client) => [client, oneOf(random, [0, 120, 16_380, 2 ** 21 - 5])]));
@@ -26,7 +27,8 @@ const drawn = (random: Random, count: number): Request[] => {
     const key = rarely() ? "k".repeat(130) : random.below(4) === 0 ? oneOf(random, others) : `client-${client}`;
     const length = random.below(8) === 0 ? oneOf(random, [0, 3, 4, 5, 127, 128, 129, 300]) : 16;
     const value = Array.from({ length }, () => random.below(256));
-    requests.push(rarely() ? get(client, sequence, key) : put(client, sequence, key, ...value));
+    if (rarely()) requests.push({ client, sequence, operation: { type: "delete", key } });
+    else requests.push(random.below(3) === 0 ? get(client, sequence, key) : put(client, sequence, key, ...value));
     if (rarely()) requests.push(oneOf(random, requests));
   }
   return requests;
@@ -42,17 +44,19 @@ const encoded = (requests: readonly Request[]): Reader => {
 const inLots = (requests: readonly Request[], size: number): Request[][] =>
   Array.from({ length: Math.ceil(requests.length / size) }, (_, lot) => requests.slice(lot * size, (lot + 1) * size));
 
-test("takes puts up to the first other request, and says where that begins", () => {
-  const writes = Array.from({ length: 40 }, (_, client) => put(client * 100, client * 1000, "some key", 1, 2, 3, 4));
-  const reader = encoded([...writes, get(0, 1, "a"), ...writes]);
-  const puts = new Puts();
-  expect(puts.read(reader)).toBe(true);
-  expect([puts.count, puts.clients[39], puts.sequences[39]]).toEqual([40, 3900, 39_000]);
-  expect(puts.end).toBe(encoded(writes).end);
+test("takes gets and puts up to the first other request, and says where that begins", () => {
+  const plain = Array.from({ length: 40 }, (_, i) => (i % 2 === 0 ? get : put)(i * 100, i * 1000, "some key"));
+  const table = new RequestTable();
+  expect(
+    table.read(encoded([...plain, { client: 0, sequence: 1, operation: { type: "delete", key: "a" } }, ...plain])),
+  ).toBe(true);
+  expect([table.count, table.clients[39], table.sequences[39]]).toEqual([40, 3900, 39_000]);
+  expect(table.end).toBe(encoded(plain).end);
 });
 
 test.each(seeds)("leaves the state, answers and reports that single requests do: seed %i", (seed) => {
-  const requests = drawn(createRandom(seed, "puts"), 900);
+  // A table reports versions from its first row on if any row reads, so the first request does.
+  const requests = [get(5, 0, "a"), ...drawn(createRandom(seed, "puts"), 900)];
   const after = (size: number) => {
     const puppet = started({ batch: size, commutative: seed % 2 === 0 });
     // Proposed before any is executed, so that retries come through the log.
@@ -114,15 +118,36 @@ test("of a frame that is cut off takes the whole requests, and throws at the res
   }
 });
 
-test("is answered with the bytes of single replies", () => {
-  const numbers = [0, 127, 128, 2 ** 14, 2 ** 21, 2 ** 28 - 1];
-  const requests = numbers.flatMap((client) =>
-    numbers.map((sequence) => put(client, sequence, "", 1, 2, 3, 4, 5, 6, 7, 8, 9, 10)),
+const writeOf = (length: number) =>
+  ({ type: "put", key: `key ${length}`, value: new Uint8Array(length).fill(9) }) as const;
+
+test.each([
+  ["without headers", null, undefined],
+  ["with headers", 2 ** 40, undefined],
+  ["of reads beside the log", 7, "lease"],
+] as const)("is answered with the bytes of single replies %s", (_, position, path) => {
+  const numbers = [1, 127, 128, 2 ** 14, 2 ** 21, 2 ** 28 - 1];
+  const lengths = [0, 3, 16, 127, 128, 20_000];
+  const [single, tabled] = [new KvMachine(), new KvMachine()];
+  const unwatched = { accessed() {}, scanned() {} };
+  for (const machine of [single, tabled])
+    for (const length of lengths.slice(0, -1)) machine.applyDecoded(writeOf(length), unwatched);
+  const requests = numbers.flatMap((client, row) =>
+    numbers.map((sequence, i): Request => {
+      const read = get(client, sequence, `key ${lengths[i]}`);
+      if (path !== undefined) return { ...read, sequence: -sequence, read: { by: path, minPosition: sequence } };
+      return row === 1 ? { ...read, operation: writeOf(lengths[i]!) } : read;
+    }),
   );
-  const [puts, single, tabled] = [new Puts(), new Writer(), new Writer()];
-  puts.read(encoded(requests));
-  expect(puts.count).toBe(36);
-  writeDone(tabled, puts);
-  for (const { client, sequence } of requests) writeReply(single, { client, sequence, result: done });
-  expect(tabled.copy()).toEqual(single.copy());
+  const [table, expected, written] = [new RequestTable(), new Writer(), new Writer()];
+  table.read(encoded([...requests, ...requests.slice(0, 1).map((first) => ({ ...first, client: 2 ** 40 }))]), path);
+  expect(table.count).toBe(36);
+  tabled.applyTable(table);
+  for (let row = 0; row < table.count;) row = writeReplies(written, table, row, position);
+  for (const { client, sequence, operation } of requests) {
+    const result = single.applyDecoded(operation, unwatched);
+    const header = position === null ? undefined : { position, mark: 0, versions: single.lastVersions() };
+    writeReply(expected, { client, sequence, result, header });
+  }
+  expect(Buffer.from(written.copy()).equals(expected.copy())).toBe(true);
 });

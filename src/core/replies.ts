@@ -1,13 +1,13 @@
 /**
  * Encodes what a replica sends to the clients of a node: replies to requests, the current members, and routing hints.
  */
-import { DecodeError, type Reader, type Writer } from "../core/bytes.ts";
-import { bytes } from "../core/codec.ts";
-import type { ReplicaSet } from "../core/ids.ts";
-import { readResult, writeResult, type OperationResult } from "../core/operation.ts";
-import type { RoutingHint } from "../core/protocol.ts";
-import type { ResponseHeader } from "../core/read-kind.ts";
-import type { Puts } from "../core/request.ts";
+import { DecodeError, type Reader, type Writer } from "./bytes.ts";
+import { bytes } from "./codec.ts";
+import type { ReplicaSet } from "./ids.ts";
+import { readResult, writeResult, type OperationResult } from "./operation.ts";
+import type { RoutingHint } from "./protocol.ts";
+import type { ResponseHeader } from "./read-kind.ts";
+import { absent, type RequestTable } from "./request-table.ts";
 
 export interface Reply {
   readonly client: number;
@@ -44,20 +44,36 @@ export const writeReply = (writer: Writer, { client, sequence, result, header }:
   if (vote !== undefined) bytes.write(writer, vote);
 };
 
-/** The three bytes of `done` after client and sequence number, little-endian: answered, ok, no value. */
-const doneBytes = kind.answered | (1 << 8);
+/** The replies to a table are cut at this many bytes, because a receiver handles a frame only when all of it has arrived. */
+const maxRepliesBytes = 2 ** 15;
 
-/** Writes the same bytes as `writeReply` would for each row, with the result `done`. */
-export const writeDone = (writer: Writer, puts: Puts): void => {
-  const { count } = puts;
-  const view = writer.view(count * 11 + 1);
-  let length = 0;
-  for (let row = 0; row < count; row++) {
-    length += puts.copyId(row, view, length);
-    view.setInt32(length, doneBytes, true);
-    length += 3;
+/**
+ * Writes the same bytes as `writeReply` would for the rows from `first` on, and returns the first row that is left. With a
+ * `position`, each reply has a header.
+ */
+export const writeReplies = (writer: Writer, table: RequestTable, first: number, position: number | null): number => {
+  const { count, bytes: requests, starts, sequenceEnds, gets, found, valueStarts, valueLengths, versions } = table;
+  const bits = kind.answered | (position === null ? 0 : kind.header) | (table.bypassesLog ? kind.negative : 0);
+  const full = writer.length + maxRepliesBytes;
+  let row = first;
+  for (; row < count && writer.length < full; row++) {
+    // Client and sequence number have at most eight bytes, and are encoded as in the request.
+    const target = writer.reserve(10);
+    let at = writer.length;
+    for (let from = starts[row]!, end = sequenceEnds[row]!; from < end; from++) target[at++] = requests[from]!;
+    target[at++] = bits;
+    target[at++] = 1;
+    writer.length = at;
+    const length = gets[row] === 0 ? absent : valueLengths[row]!;
+    writer.uint(length + 1);
+    if (length > 0) writer.raw(found[row]!, length, valueStarts[row]);
+    if (position === null) continue;
+    writer.uint(position);
+    writer.byte(0);
+    writer.byte(1);
+    writer.uint(versions[row]! >>> 0);
   }
-  writer.length -= view.byteLength - length;
+  return row;
 };
 
 const readHeader = (reader: Reader, hasVote: boolean): ResponseHeader => {

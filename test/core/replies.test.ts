@@ -8,7 +8,7 @@ import {
   writeMembers,
   writeReply,
   type Reply,
-} from "../../src/transport/replies.ts";
+} from "../../src/core/replies.ts";
 
 test.each<Reply>([
   { client: 0, sequence: 0, result: null },
