@@ -26,7 +26,7 @@ const setUp = (operation, more = {}) => {
 test("snapshot reads keep to the versions that another run has left", () => {
   const { sent, host, source } = setUp(
     { type: "get", key: "a" },
-    { readObservers: [{ by: "snapshot", began: nothing }] },
+    { readObservers: [{ by: "snapshot", join: () => 0, began: nothing }] },
   );
   const client = new TransactionClient(
     { number: 0, index: 0, route: new Route([0]), view: null, timeout: second, host },
