@@ -30,6 +30,11 @@ async function dispatch([name = "--help", ...rest]: string[]): Promise<void> {
     const command = rest.find((word) => word !== "help" && !word.startsWith("-"));
     return command === undefined ? console.log(help()) : dispatch([command, "--help"]);
   }
+  // This is `directNode`, whose module no other command needs.
+  if (name === "--node-of-run" && process.connected) {
+    await import(import.meta.resolve("paxbench/register"));
+    return (await import("./direct-node.ts")).serveDirectly();
+  }
   const names = Object.keys(summaries);
   if (!names.includes(name))
     throw new UsageError(`no command ${name}${didYouMean(name, names)}: there are ${names.join(", ")}`);

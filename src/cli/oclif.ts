@@ -2,9 +2,11 @@
 import { Config } from "@oclif/core/config";
 import { run } from "@oclif/core/run";
 import { settings } from "@oclif/core/settings";
+import { watchMachine } from "../runtime/tuning/scheduling.ts";
 
 /** `name` must be an existing command. */
 export const runCommand = async (name: string, args: string[]): Promise<void> => {
+  watchMachine();
   settings.enableAutoTranspile = false; // oclif would look for a TypeScript loader; Node needs none
   await import(import.meta.resolve("paxbench/register")); // our modules load faster with its hooks
   await run(

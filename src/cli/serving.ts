@@ -1,7 +1,7 @@
 /** The life cycle of the processes `paxbench replica` and `paxbench load`. */
 import { writeSync } from "node:fs";
 import { UsageError } from "../core/errors.ts";
-import { discoveryOf, ownAddressOf, type DiscoveryFlags } from "../plan/discovery.ts";
+import type { DiscoveryFlags } from "../plan/discovery.ts";
 import { readNodeKeys } from "../plan/key-files.ts";
 import { failedIo, startedByRun, type ClusterConfig } from "../runtime/processes/config.ts";
 import { reportError } from "./errors.ts";
@@ -46,6 +46,7 @@ export const servingReplicas = async (
 ): Promise<void> => {
   const { serveReplica } = await import("../runtime/processes/replica.ts");
   const extras = { keys: config.keys && readNodeKeys(config.keys, node), lies: flags.lie };
+  const { discoveryOf, ownAddressOf } = await import("../plan/discovery.ts");
   const settings = discoveryOf(flags, config);
   if (settings === null) return serving((fail) => serveReplica(config, node, fail, extras));
   const { Registrant } = await import("../runtime/discovery/registrant.ts");

@@ -34,7 +34,7 @@ const inProcesses = async (replicas: number, spares: number): Promise<ClusterFac
   };
   const file = join(folder, `${ports[0]}.yaml`);
   writeFileSync(file, JSON.stringify(cluster));
-  return processes(file, await readCluster(file));
+  return processes(await readCluster(file));
 };
 
 /** Also who the members are in the end. */

@@ -80,7 +80,7 @@ describe.runIf(isLong)("over TCP", () => {
     const nodes = { replicas: ports.slice(0, 3), manager: { replicas: ports.slice(3, 6), protocol: "epaxos" } };
     const cluster = { name: "test", protocol: "raft", partitions: [{}, { from: "k3" }], loads: [ports[6]], durability };
     writeFileSync(file, JSON.stringify({ ...cluster, ...nodes }));
-    return runInProcesses(file, await readCluster(file), settings);
+    return runInProcesses(await readCluster(file), settings);
   };
 
   const powerCut = [0, 1, 2].flatMap((replica) => [crash(replica), restart(replica)]);

@@ -45,7 +45,7 @@ const runWith = async (name: string, durability: Durability, steps: readonly Ste
     duration: 8 * second,
     requestTimeout: second / 2,
   });
-  return coordinate(processes(file, await readCluster(file)), settings);
+  return coordinate(processes(await readCluster(file)), settings);
 };
 
 /** Restarted after half a second: in time, on a slow machine too. */

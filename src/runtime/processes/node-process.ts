@@ -3,26 +3,45 @@
  */
 import { fork, type ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { serialize } from "node:v8";
 import { Layout } from "../../group/layout.ts";
 import { inheritedScratch } from "../../plugins/scratch-files.ts";
 import { nodeName } from "../nodes.ts";
 import { collectorOptions } from "../tuning/v8.ts";
-import { commandOf, shapeOf, startedByRun, withTraitors, type ClusterConfig } from "./config.ts";
+import { commandOf, directNode, shapeOf, startedByRun, withTraitors, type ClusterConfig } from "./config.ts";
 
-/** How a node is started: `paxbench replica …`, `paxbench manager …` or `paxbench load …`. */
+/** The arguments of the launcher that start a node. */
 export interface Launch {
   readonly name: string;
   readonly file: string;
   readonly args: readonly string[];
   readonly mayBetray?: boolean;
+  /** The node gets this as its first message. */
+  readonly direct?: DirectStart;
 }
+
+export interface DirectStart {
+  readonly config: ClusterConfig;
+  readonly node: number;
+}
+
+const launcher = fileURLToPath(new URL("../../../bin/run.js", import.meta.url));
+
+/**
+ * Returns a launch that hands the node its configuration. Parsing a command line and a cluster file would take longer than
+ * the rest of its start. The further arguments only show in a list of processes what this one is.
+ */
+export const directLaunchOf = (config: ClusterConfig, node: number): Launch => {
+  const name = nodeName(node, new Layout(shapeOf(config)));
+  return { name, file: launcher, args: [directNode, name, config.data], direct: { config, node } };
+};
 
 /** Returns the launch of one node of the cluster that the file describes, with any further `flags`. */
 export const launchOf = (file: string, config: ClusterConfig, node: number, flags: readonly string[] = []): Launch => {
   const { command, partition, id } = commandOf(shapeOf(config), node);
   return {
     name: nodeName(node, new Layout(shapeOf(config))),
-    file: fileURLToPath(new URL("../../../bin/run.js", import.meta.url)),
+    file: launcher,
     args: [
       command,
       "--cluster",
@@ -43,12 +62,14 @@ const exitTimeout = 2000;
 type Ended = (code: number | null, signal: string | null, tail: readonly string[]) => void;
 
 /** Calls `ended` once the node has exited and all its output has arrived. */
-export const startNode = ({ file, args, mayBetray }: Launch, ended: Ended, tuning = true): ChildProcess => {
+export const startNode = ({ file, args, mayBetray, direct }: Launch, ended: Ended, tuning = true): ChildProcess => {
   const child = fork(file, args, {
     stdio: ["ignore", "ignore", "pipe", "ipc", ...inheritedScratch(4)],
     execArgv: [...(tuning ? collectorOptions() : []), ...process.execArgv],
     env: { ...process.env, [startedByRun]: mayBetray === true ? withTraitors : "1" },
   });
+  // A node that ends before it has read this is reported below.
+  if (direct !== undefined) child.send(serialize(direct).toString("base64"), () => {});
   let tail: string[] = [];
   child.stderr!.setEncoding("utf8").on("data", (text: string) => {
     tail = [...tail, ...text.trimEnd().split("\n")].slice(-tailLines);

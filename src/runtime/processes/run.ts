@@ -3,24 +3,23 @@ import { coordinate, type ClusterFactory } from "../coordinator/coordinate.ts";
 import type { RunHooks, RunOutcome } from "../coordinator/outcome.ts";
 import type { RunSettings } from "../node/settings.ts";
 import type { ClusterConfig } from "./config.ts";
-import { launchOf } from "./node-process.ts";
+import { directLaunchOf } from "./node-process.ts";
 import { ProcessCluster } from "./process-cluster.ts";
 import { RemoteCluster } from "./remote-cluster.ts";
 
-/** Starts all nodes of the cluster that `file` describes. `config` is that file's content. */
-export const processes = (file: string, config: ClusterConfig): ClusterFactory => {
+/** Starts all nodes of the cluster. */
+export const processes = (config: ClusterConfig): ClusterFactory => {
   const nodes = config.replicas.length + config.loads.length;
-  const launches = Array.from({ length: nodes }, (_, node) => launchOf(file, config, node));
+  const launches = Array.from({ length: nodes }, (_, node) => directLaunchOf(config, node));
   return (settings, listener) => new ProcessCluster(settings, config, launches, listener);
 };
 
 export const runInProcesses = (
-  file: string,
   config: ClusterConfig,
   settings: RunSettings,
   hooks?: RunHooks,
   signal?: AbortSignal,
-): Promise<RunOutcome> => coordinate(processes(file, config), settings, hooks, signal);
+): Promise<RunOutcome> => coordinate(processes(config), settings, hooks, signal);
 
 export const runOnCluster = (
   config: ClusterConfig,

@@ -17,16 +17,25 @@ const [sampleTime, maxOtherCores] = [200, 0.25];
 
 /** Returns whether nodes share their cores with each other alone. Batch work would wait for any other program, too. */
 export const gainsAsBatch = async (meter = machineMeter()): Promise<boolean> => {
-  if (!hasFewCores(meter().cores)) return false;
-  await sleep(sampleTime);
+  const before = meter();
+  if (!hasFewCores(before.cores)) return false;
+  if (before.window < sampleTime * 1000) await sleep(sampleTime - before.window / 1000);
   const { window, all, coordinator } = meter();
   return all !== null && all - coordinator <= maxOtherCores * window;
 };
 
 let chosen: Promise<boolean> | undefined;
+let sinceStart: ReturnType<typeof machineMeter> | undefined;
 
-/** Returns whether runs are batch work. The first answer holds for all runs of a command, so a curve has one policy. */
-export const choosesBatch = (): Promise<boolean> => (chosen ??= gainsAsBatch());
+/** Begins the sample now, so that it overlaps with the loading of modules. */
+export const watchMachine = (): void => void (sinceStart = machineMeter());
+
+/**
+ * Returns whether runs are batch work. The first answer holds for all runs of a command, so a curve has one policy. A machine that
+ * was busy at the start gets a second sample, because the programs that start paxbench may have been the cause.
+ */
+export const choosesBatch = (): Promise<boolean> =>
+  (chosen ??= gainsAsBatch(sinceStart).then((gains) => gains || (sinceStart !== undefined && gainsAsBatch())));
 
 /** Gives the remaining runs of a resumed sweep the policy of its earlier ones. */
 export const keepScheduling = (earlier: "batch" | "ordinary"): void => {
