@@ -16,6 +16,19 @@ export const ceiling: Micros = 3_600_000_000;
 
 const powersOfTwo = Array.from({ length: 33 }, (_, exponent) => 2 ** exponent);
 
+/** The parts of the library's iterators that `skipEmptyBuckets` needs. */
+interface BucketIterator {
+  readonly histogram: Histogram;
+  currentIndex: number;
+  incrementSubBucket(): void;
+}
+
+/** The library's iterators stop at no empty bucket, but compute the values of thousands of them on the way. */
+function skipEmptyBuckets(this: BucketIterator): void {
+  while (this.histogram.getCountAtIndex(this.currentIndex + 1) === 0) this.currentIndex++;
+  (Object.getPrototypeOf(this) as BucketIterator).incrementSubBucket.call(this);
+}
+
 /**
  * Uses the library's buckets, but finds them without `Math.pow` and `Math.log2`. The library calls those several times
  * for every bucket that it passes, empty or not, which makes a summary four times slower.
@@ -23,6 +36,8 @@ const powersOfTwo = Array.from({ length: 33 }, (_, exponent) => 2 ** exponent);
 class Histogram extends Float64Histogram {
   constructor() {
     super(1, ceiling, 3);
+    for (const iterator of [this.percentileIterator, this.recordedValuesIterator])
+      (iterator as unknown as BucketIterator).incrementSubBucket = skipEmptyBuckets;
   }
 
   override getBucketIndex(value: number): number {
@@ -44,6 +59,32 @@ class Histogram extends Float64Histogram {
 
   override sizeOfEquivalentValueRange(value: number): number {
     return powersOfTwo[this.getBucketIndex(value)]!;
+  }
+
+  /** Visits only the buckets between the smallest and the largest value, as does `add`. */
+  override getValueAtPercentile(percentile: number): number {
+    const exact = (Math.min(percentile, 100) / 100) * this.totalCount;
+    // The library allows for a rounding error of one unit in the last place.
+    let left = Math.max(1, Math.ceil(exact - 2 ** (Math.floor(Math.log2(exact)) - 52)));
+    if (this.totalCount === 0) return 0;
+    let index = this.#firstIndex;
+    while ((left -= this._counts[index]!) > 0) index++;
+    const value = this.valueFromIndex(index);
+    return percentile === 0 ? value : this.highestEquivalentValue(value);
+  }
+
+  override add(other: Histogram): void {
+    if (other.totalCount === 0) return;
+    const last = this.countsArrayIndex(other.maxValue);
+    for (let index = other.#firstIndex; index <= last; index++) this._counts[index]! += other._counts[index]!;
+    this.addToTotalCount(other.totalCount);
+    this.maxValue = Math.max(this.maxValue, other.maxValue);
+    this.minNonZeroValue = Math.min(this.minNonZeroValue, other.minNonZeroValue);
+  }
+
+  /** The histogram must not be empty. */
+  get #firstIndex(): number {
+    return this._counts[0]! > 0 ? 0 : this.countsArrayIndex(this.minNonZeroValue);
   }
 }
 

@@ -77,11 +77,17 @@ export class Latencies {
   }
 }
 
-export const merged = (histograms: readonly Histogram[]): Histogram => {
+export const sumOf = (histograms: readonly Histogram[]): Histogram => {
   const sum = createHistogram();
   for (const histogram of histograms) sum.add(histogram);
   return sum;
 };
+
+let empty: Histogram | undefined;
+
+/** Is like `sumOf`, but the caller must not change the result. Histograms are large, so it creates one only if it must. */
+export const merged = (histograms: readonly Histogram[]): Histogram =>
+  histograms.length > 1 ? sumOf(histograms) : (histograms[0] ?? (empty ??= createHistogram()));
 
 const milliseconds = (micros: Micros): number => micros / 1000;
 

@@ -7,7 +7,7 @@ import type { Micros } from "../core/ids.ts";
 import type { RoutingHint, Note } from "../core/protocol.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import { drawKinds, type DrawKind } from "../core/workload.ts";
-import { Latencies, merged, recordedKinds, type LatencyKind, type RecordedKind } from "./latency.ts";
+import { Latencies, merged, recordedKinds, sumOf, type LatencyKind, type RecordedKind } from "./latency.ts";
 import { noTransactions, type TransactionCounts, type TransactionEvent } from "./transactions.ts";
 
 /** Reads that asked for a path outside the log, by the path that they took. Replicas count them. */
@@ -265,7 +265,7 @@ export class Recorder {
 
   /** Subtracts reads from all responses, so that a write needs to be recorded only once. */
   writeLatencies(site?: number): Histogram {
-    const all = this.latencies("response", site);
+    const all = sumOf([this.latencies("response", site)]);
     all.subtract(this.latencies("read", site));
     return all;
   }
