@@ -23,6 +23,8 @@ const unused = 1;
  */
 const [oldest, dropped, count, replicaWords] = [0, 1, 2, 3];
 
+const maxNarrow = 2 ** 31 - 1;
+
 /** This many writes per key are retained for a replica that is down, because its last reports may still arrive. */
 const grace = 64;
 
@@ -39,7 +41,8 @@ export const unknownPosition = -Infinity;
 export class WriteOrders {
   readonly #replicas: number;
   readonly #rowWords: number;
-  #rows = new Float64Array(0);
+  /** The words have 32 bits until a position needs more, or is unknown. That halves the memory which most runs touch. */
+  #rows: Int32Array | Float64Array = new Int32Array(0);
   #keys = 0;
   /** At most three quarters of the links are in use. */
   #links = new Uint32Array(16 * linkWords).fill(unused).fill(none, 0, linkWords);
@@ -61,7 +64,7 @@ export class WriteOrders {
   /** Adds a key and returns its number. */
   addKey(): number {
     if (this.#keys * this.#rowWords === this.#rows.length) {
-      const rows = new Float64Array(2 * (this.#keys + 4) * this.#rowWords);
+      const rows = new (this.#rows instanceof Int32Array ? Int32Array : Float64Array)(2 * (this.#keys + 4) * this.#rowWords);
       rows.set(this.#rows);
       this.#rows = rows;
     }
@@ -74,8 +77,8 @@ export class WriteOrders {
     const links = this.#links;
     const rowWords = this.#rowWords;
     let sum = 0;
-    for (let i = 0; i < length; i++) sum += rows[keys[i]! * rowWords]! + rows[(keys[i]! + 1) * rowWords - 1]!;
-    for (let i = 0; i < length; i++) sum += links[rows[keys[i]! * rowWords + oldest]! >>> 0]!;
+    for (let i = 0; i < length; i++) sum ^= rows[keys[i]! * rowWords]! ^ rows[(keys[i]! + 1) * rowWords - 1]!;
+    for (let i = 0; i < length; i++) sum ^= links[rows[keys[i]! * rowWords + oldest]! >>> 0]!;
     this.prefetched = sum;
   }
 
@@ -111,6 +114,7 @@ export class WriteOrders {
 
   /** Records that the replica has exactly the first `position` writes of the key. */
   setPosition(key: number, replica: ReplicaId, position: number): void {
+    if (position === unknownPosition) this.#widenRows();
     const [rows, links] = [this.#rows, this.#links];
     const row = key * this.#rowWords;
     let link = rows[row + oldest]!;
@@ -127,6 +131,7 @@ export class WriteOrders {
     const row = key * this.#rowWords;
     const own = row + replicaWords + 2 * replica;
     const position = rows[own]!;
+    if (position === maxNarrow && this.#widenRows()) return this.advance(key, replica, client, sequence, gone);
     const ahead = position - rows[row + dropped]!;
     rows[own] = position + 1;
     // The write may have been dropped if the replica is gone.
@@ -187,6 +192,13 @@ export class WriteOrders {
     else links[last + next] = link;
     this.#rows[row + count]!++;
     return link;
+  }
+
+  /** Returns false if they are wide already. */
+  #widenRows(): boolean {
+    if (this.#rows instanceof Float64Array) return false;
+    this.#rows = new Float64Array(this.#rows);
+    return true;
   }
 
   #widen(): void {
