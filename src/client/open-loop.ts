@@ -3,7 +3,7 @@
  * session of its own, so retries, exactly-once execution and histories work as in a closed loop.
  */
 import type { Micros } from "../core/ids.ts";
-import type { OperationSource } from "../core/workload.ts";
+import type { Draw, OperationSource } from "../core/workload.ts";
 import type { Arrivals, ArrivalSettings } from "./arrivals.ts";
 
 export interface OpenLoopSettings extends ArrivalSettings {
@@ -93,6 +93,21 @@ export class OpenLoop {
 
 /** Lets the sessions of a client draw from its one sequence of operations. The result returns a session's source. */
 export const shareable = (source: OperationSource): ((slot: number) => OperationSource) => {
-  let sequence = 0;
-  return (slot) => ({ next: () => source.next(sequence++, slot) });
+  const shared = { source, sequence: 0 };
+  return (slot) => new SlotSource(shared, slot);
 };
+
+/** This is a class, because a closure for each session would take three objects. */
+class SlotSource implements OperationSource {
+  readonly #shared: { readonly source: OperationSource; sequence: number };
+  readonly #slot: number;
+
+  constructor(shared: { readonly source: OperationSource; sequence: number }, slot: number) {
+    this.#shared = shared;
+    this.#slot = slot;
+  }
+
+  next(): Draw {
+    return this.#shared.source.next(this.#shared.sequence++, this.#slot);
+  }
+}

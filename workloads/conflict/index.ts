@@ -7,6 +7,7 @@
  * Other tools define the conflict rate differently; see conflict-fantoch, conflict-paxi and conflict-revisited.
  */
 import {
+  decimal,
   defineWorkload,
   readOf,
   share,
@@ -33,33 +34,26 @@ class Source implements OperationSource {
   readonly #client: number;
   readonly #random: Random;
   readonly #settings: Settings;
-  /** Holds, for each slot, the keys of an operation without a conflict and those of one with a conflict. */
-  readonly #keys: (readonly [own: string[], shared: string[]])[] = [];
-  /** Kept beside `#keys` for the usual case, because with many clients each list on the way to it misses the cache. */
+  /** The client's first key of each slot. */
+  readonly #ownKeys: string[] = [];
+  /** That of slot 0 is kept here too, because with many clients the list misses the cache. */
   readonly #ownKey: string;
 
   constructor({ client, random }: ClientEnv, settings: Settings) {
     this.#client = client;
     this.#random = random;
     this.#settings = settings;
-    this.#ownKey = this.#keysOf(0)[0][0]!;
+    this.#ownKey = `client-${client}`;
   }
 
   next(sequence: number, slot = 0): Draw {
     const { conflict, reads, valueBytes, keysPerCommand } = this.#settings;
     const shared = this.#random.unit() < conflict;
-    const keys =
-      slot === 0 && keysPerCommand === 1
-        ? [shared ? sharedKey : this.#ownKey]
-        : (this.#keys[slot] ??= this.#keysOf(slot))[shared ? 1 : 0];
+    const own = slot === 0 ? this.#ownKey : (this.#ownKeys[slot] ??= `${this.#ownKey}/${slot}`);
+    const keys = [shared ? sharedKey : own];
+    for (let i = 1; i < keysPerCommand; i++) keys.push(`${own}.${decimal(i)}`);
     if (reads > 0 && this.#random.unit() < reads) return { operation: readOf(keys), shared };
     return { operation: writeOf(keys, pooledValue(this.#client, sequence, valueBytes)), shared };
-  }
-
-  #keysOf(slot: number): readonly [own: string[], shared: string[]] {
-    const name = `client-${this.#client}${slot === 0 ? "" : `/${slot}`}`;
-    const own = Array.from({ length: this.#settings.keysPerCommand }, (_, i) => `${name}${i === 0 ? "" : `.${i}`}`);
-    return [own, own.with(0, sharedKey)];
   }
 }
 
