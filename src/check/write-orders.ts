@@ -64,7 +64,9 @@ export class WriteOrders {
   /** Adds a key and returns its number. */
   addKey(): number {
     if (this.#keys * this.#rowWords === this.#rows.length) {
-      const rows = new (this.#rows instanceof Int32Array ? Int32Array : Float64Array)(2 * (this.#keys + 4) * this.#rowWords);
+      const rows = new (this.#rows instanceof Int32Array ? Int32Array : Float64Array)(
+        2 * (this.#keys + 4) * this.#rowWords,
+      );
       rows.set(this.#rows);
       this.#rows = rows;
     }

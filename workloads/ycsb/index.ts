@@ -55,6 +55,7 @@ const tableOf = oncePerRun((settings: Settings) => {
     keyOf: (record: number): string => (record < names.length ? (names[record] ??= nameOf(record)) : nameOf(record)),
     scanLength: lengthsBy(rare.scanlengthdistribution, rare.minscanlength, maxScan, "scan"),
     recordLength: (random: Random): number => {
+      if (rare.fieldlengthdistribution === "constant") return fields * fieldBytes;
       let length = 0;
       for (let field = 0; field < fields; field++) length += fieldLength(random);
       return length;

@@ -8,6 +8,7 @@ import { BytePool } from "../../core/byte-pool.ts";
 import { copyBytes, Reader, Writer } from "../../core/bytes.ts";
 import { absent, type RequestTable } from "../../core/request-table.ts";
 import { readText, writeText } from "../../core/text.ts";
+import { RecentValues } from "./recent-values.ts";
 
 /**
  * A cell has five words: the key's hash, its offset in units of 8 bytes, the key's length, the value's length or
@@ -93,6 +94,8 @@ export class Cells {
   prefetched = 0;
   #used = 0;
   readonly #key = new Writer();
+  /** The first long value that a table reads creates this. */
+  #recent: RecentValues | null = null;
 
   get count(): number {
     return this.#count;
@@ -157,6 +160,7 @@ export class Cells {
   put(cell: number, source: Uint8Array, start = 0, length = source.length): void {
     const words = this.#words;
     const key = words[cell * wordsEach + 2]!;
+    this.#recent?.forget(cell);
     if (words[cell * wordsEach + 3] !== length) {
       if (this.#sizeOf(cell) !== rounded(key + length)) this.#move(cell, rounded(key + length));
       words[cell * wordsEach + 3] = length;
@@ -166,17 +170,15 @@ export class Cells {
 
   /** Applies all rows, increments the versions of the keys that they write, and fills the state machine's columns. */
   applyTable(table: RequestTable): void {
-    const { bytes, gets, keyStarts, keyEnds, valueStarts, valueLengths, found, cells, versions, count } = table;
+    const { bytes, gets, keyStarts, keyEnds, valueStarts, valueLengths, cells, versions, count } = table;
     this.#guess(table);
     for (let row = 0; (row = this.#applyGuessed(table, row)) < count; row++) {
       const cell = (cells[row] = this.#find(bytes, keyStarts[row]!, keyEnds[row]!));
       if (gets[row] === 0) {
         this.put(cell, bytes, valueStarts[row], valueLengths[row]);
         this.written(cell);
-      } else if ((valueLengths[row] = this.#words[cell * wordsEach + 3]!) !== absent) {
-        valueStarts[row] = this.#copy(cell, valueLengths[row]!);
-        found[row] = copies.bytes;
-      }
+        if (valueLengths[row]! > shortValue) this.#recent?.add(cell, bytes, valueStarts[row]!);
+      } else this.#enterValue(cell, table, row);
       versions[row] = this.versionOf(cell);
     }
   }
@@ -237,6 +239,16 @@ export class Cells {
 
   #startOf(cell: number): number {
     return this.#words[cell * wordsEach + 1]! * 8;
+  }
+
+  /** Enters the cell's value into a row that is a `get`. */
+  #enterValue(cell: number, table: RequestTable, row: number): void {
+    const length = (table.valueLengths[row] = this.#words[cell * wordsEach + 3]!);
+    const recent = length > shortValue ? (this.#recent ??= new RecentValues()) : null;
+    if (length === absent || recent?.find(cell, table, row) === true) return;
+    const start = (table.valueStarts[row] = this.#copy(cell, length));
+    table.found[row] = copies.bytes;
+    recent?.add(cell, copies.bytes, start);
   }
 
   /** Copies the value, which has this length, into the pool, and returns its offset there. `room` more bytes follow it. */
