@@ -6,10 +6,8 @@ import type { RequestTable } from "../../core/request-table.ts";
 
 /** The number of keys, a power of two. A key takes the place of another with the same low bits. */
 const slots = 1024;
-/** All entries are dropped after this many lookups and additions, because each keeps a whole buffer alive. */
-const maxAge = 8192;
-/** Larger buffers are not kept alive for the sake of one value. */
-const maxBuffer = 2 ** 18;
+/** An entry keeps its whole buffer alive. So all are dropped once their buffers have this many bytes, and larger buffers get none. */
+const [maxKept, maxBuffer] = [2 ** 23, 2 ** 18];
 
 const nothing = new Uint8Array(0);
 
@@ -18,23 +16,21 @@ export class RecentValues {
   readonly #cells = new Int32Array(slots).fill(-1);
   readonly #buffers: Uint8Array[] = Array.from({ length: slots }, () => nothing);
   readonly #starts = new Int32Array(slots);
-  /** The buffer of the latest entry, which is known to be small enough. */
+  readonly #kept = new Set<ArrayBufferLike>();
+  #keptBytes = 0;
+  /** The array of the latest entry, whose buffer is in `#kept`. */
   #latest: Uint8Array = nothing;
-  #age = 0;
 
-  add(cell: number, buffer: Uint8Array, start: number): void {
-    this.#tick();
-    if (buffer !== this.#latest && buffer.buffer.byteLength > maxBuffer) return;
-    this.#latest = buffer;
+  add(cell: number, bytes: Uint8Array, start: number): void {
+    if (bytes !== this.#latest && !this.#keep(bytes)) return;
     const slot = cell & (slots - 1);
     this.#cells[slot] = cell;
-    this.#buffers[slot] = buffer;
+    this.#buffers[slot] = bytes;
     this.#starts[slot] = start;
   }
 
   /** Enters the place of the cell's value into this row of the table. Returns false if it is not known. */
   find(cell: number, { found, valueStarts }: RequestTable, row: number): boolean {
-    this.#tick();
     const slot = cell & (slots - 1);
     if (this.#cells[slot] !== cell) return false;
     found[row] = this.#buffers[slot]!;
@@ -47,9 +43,20 @@ export class RecentValues {
     if (this.#cells[cell & (slots - 1)] === cell) this.#cells[cell & (slots - 1)] = -1;
   }
 
-  #tick(): void {
-    if (++this.#age < maxAge) return;
-    this.#age = 0;
+  /** Returns false if the array's buffer is too large. */
+  #keep(bytes: Uint8Array): boolean {
+    const { buffer } = bytes;
+    if (buffer.byteLength > maxBuffer) return false;
+    if (this.#keptBytes >= maxKept) this.#clear();
+    if (!this.#kept.has(buffer)) this.#keptBytes += buffer.byteLength;
+    this.#kept.add(buffer);
+    this.#latest = bytes;
+    return true;
+  }
+
+  #clear(): void {
+    this.#kept.clear();
+    this.#keptBytes = 0;
     this.#cells.fill(-1);
     this.#buffers.fill(nothing);
   }
