@@ -68,7 +68,7 @@ class Histogram extends Float64Histogram {
     let left = Math.max(1, Math.ceil(exact - 2 ** (Math.floor(Math.log2(exact)) - 52)));
     if (this.totalCount === 0) return 0;
     let index = this.#firstIndex;
-    while ((left -= this._counts[index]!) > 0) index++;
+    while ((left -= this.getCountAtIndex(index)) > 0) index++;
     const value = this.valueFromIndex(index);
     return percentile === 0 ? value : this.highestEquivalentValue(value);
   }
@@ -76,7 +76,10 @@ class Histogram extends Float64Histogram {
   override add(other: Histogram): void {
     if (other.totalCount === 0) return;
     const last = this.countsArrayIndex(other.maxValue);
-    for (let index = other.#firstIndex; index <= last; index++) this._counts[index]! += other._counts[index]!;
+    for (let index = other.#firstIndex; index <= last; index++) {
+      const count = other.getCountAtIndex(index);
+      if (count > 0) this.addToCountAtIndex(index, count);
+    }
     this.addToTotalCount(other.totalCount);
     this.maxValue = Math.max(this.maxValue, other.maxValue);
     this.minNonZeroValue = Math.min(this.minNonZeroValue, other.minNonZeroValue);
@@ -84,7 +87,7 @@ class Histogram extends Float64Histogram {
 
   /** The histogram must not be empty. */
   get #firstIndex(): number {
-    return this._counts[0]! > 0 ? 0 : this.countsArrayIndex(this.minNonZeroValue);
+    return this.getCountAtIndex(0) > 0 ? 0 : this.countsArrayIndex(this.minNonZeroValue);
   }
 }
 

@@ -10,11 +10,12 @@ const slots = 1024;
 const [maxKept, maxBuffer] = [2 ** 23, 2 ** 18];
 
 const nothing = new Uint8Array(0);
+const noBuffers = (): Uint8Array[] => Array.from({ length: slots }, () => nothing);
 
 export class RecentValues {
   /** Each slot has a cell or -1, and the buffer and offset of its value. */
   readonly #cells = new Int32Array(slots).fill(-1);
-  readonly #buffers: Uint8Array[] = Array.from({ length: slots }, () => nothing);
+  #buffers = noBuffers();
   readonly #starts = new Int32Array(slots);
   readonly #kept = new Set<ArrayBufferLike>();
   #keptBytes = 0;
@@ -58,6 +59,6 @@ export class RecentValues {
     this.#kept.clear();
     this.#keptBytes = 0;
     this.#cells.fill(-1);
-    this.#buffers.fill(nothing);
+    this.#buffers = noBuffers();
   }
 }
