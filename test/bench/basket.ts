@@ -15,6 +15,8 @@ const { values: flags, positionals } = parseArgs({
     only: { type: "string", default: "" },
     warmup: { type: "string", default: "2s" },
     duration: { type: "string", default: "3s" },
+    /** The warm-up and the duration of the runs with a history. */
+    "history-time": { type: "string", default: "400ms" },
   },
   allowPositionals: true,
 });
@@ -35,10 +37,14 @@ const loads = {
   fsync: `${closedLoop} --conflict 0.3 --durability fsync`,
 };
 
+const times = `--warmup ${flags.warmup} --duration ${flags.duration}`;
+/** A history ends at some 850,000 operations. A longer run would go on without recording, and end with exit code 3. */
+const historyTimes = `--warmup ${flags["history-time"]} --duration ${flags["history-time"]}`;
+
 const all = Object.entries(loads).flatMap(([name, load]) =>
   (load.includes("lease") ? ["raft"] : ["raft", "epaxos"]).map((protocol) => ({
     name: `${protocol}, ${name}`,
-    run: `-p ${protocol} ${load} --warmup ${flags.warmup} --duration ${flags.duration}`,
+    run: `-p ${protocol} ${load} ${name === "history" ? historyTimes : times}`,
     pairs: [] as { readonly own: RunResult; readonly other: RunResult }[],
   })),
 );

@@ -175,10 +175,7 @@ export class Interference {
   #rowsOf(command: Command): readonly Row[] {
     if (command !== this.#command) {
       this.#command = command;
-      const { keys } = command;
-      const rows = zeros(keys.length) as Row[];
-      for (let i = 0; i < rows.length; i++) rows[i] = this.#table.of(keys[i]!);
-      this.#commandRows = rows;
+      this.#commandRows = this.#table.allOf(command.keys);
     }
     return this.#commandRows;
   }

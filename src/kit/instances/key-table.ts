@@ -1,7 +1,7 @@
 /** The per-key index behind `Interference`: the latest and the open (known but unexecuted) instances on each key. */
 import { touchesEveryKey, type Key } from "../../core/command.ts";
 import type { Micros, ReplicaId } from "../../core/ids.ts";
-import type { Instance } from "./instance.ts";
+import { zeros, type Instance } from "./instance.ts";
 import type { InstanceLog } from "./log.ts";
 import { OpenList } from "./open-list.ts";
 
@@ -45,6 +45,8 @@ export class KeyTable {
    * belong to one client.
    */
   readonly #lists: (readonly OpenList[])[] = [];
+  /** Stops V8 from removing the prefetching reads. */
+  prefetched = 0;
 
   constructor(log: InstanceLog) {
     this.#log = log;
@@ -69,6 +71,20 @@ export class KeyTable {
     slots[at + 1] = this.#used / this.#wordsEach;
     if (this.#used === this.#words.length) this.#grow();
     return row;
+  }
+
+  /** Returns the rows of many keys, and brings them into the cache. Cache misses overlap in loops this short. */
+  allOf(keys: readonly Key[]): Row[] {
+    const rows = zeros(keys.length) as Row[];
+    const slots = this.#slots;
+    let sum = 0;
+    for (let i = 0; i < keys.length; i++) sum ^= slots[(keys[i]! << 1) & (slots.length - 1)]!;
+    for (let i = 0; i < keys.length; i++) rows[i] = this.of(keys[i]!);
+    const words = this.#words;
+    const last = this.#wordsEach - 1;
+    for (let i = 0; i < keys.length; i++) sum ^= words[rows[i]!]! ^ words[rows[i]! + last]!;
+    this.prefetched = sum;
+    return rows;
   }
 
   /**
