@@ -1,6 +1,6 @@
 /**
- * Compares this checkout with another one on the workloads that people run: `npm run bench -- basket CLONE`, where CLONE has
- * had its `npm ci`. All runs are saturated and use TCP. The checkouts take turns, and ratios are taken within a round.
+ * Measures the workloads that people run, saturated and over TCP: `npm run bench -- basket [CLONE]`. CLONE is another checkout that
+ * has had its `npm ci`. The two take turns, and ratios are taken within a round. `--only "zipf|YCSB A"` selects entries.
  */
 import { parseArgs } from "node:util";
 import { UsageError } from "../../src/core/errors.ts";
@@ -20,7 +20,7 @@ const { values: flags, positionals } = parseArgs({
   },
   allowPositionals: true,
 });
-const other = otherCheckout("basket", positionals);
+const other = positionals.length === 0 ? null : otherCheckout("basket", positionals);
 const rounds = roundsOf(flags.rounds);
 
 /** Each load has 2,040 requests outstanding at three sites. */
@@ -41,50 +41,58 @@ const times = `--warmup ${flags.warmup} --duration ${flags.duration}`;
 /** A history ends at some 850,000 operations. A longer run would go on without recording, and end with exit code 3. */
 const historyTimes = `--warmup ${flags["history-time"]} --duration ${flags["history-time"]}`;
 
+interface Round {
+  readonly own: RunResult;
+  readonly other: RunResult | null;
+}
+
 const all = Object.entries(loads).flatMap(([name, load]) =>
   (load.includes("lease") ? ["raft"] : ["raft", "epaxos"]).map((protocol) => ({
     name: `${protocol}, ${name}`,
     run: `-p ${protocol} ${load} ${name === "history" ? historyTimes : times}`,
-    pairs: [] as { readonly own: RunResult; readonly other: RunResult }[],
+    results: [] as Round[],
   })),
 );
 const entries = all.filter(({ name }) => flags.only.split("|").some((part) => name.includes(part)));
 if (entries.length === 0)
   throw new UsageError(`--only "${flags.only}": allowed: a part of ${all.map(({ name }) => `"${name}"`).join(", ")}`);
 
-for (let round = 0; round < rounds; round++) {
-  for (const { name, run, pairs } of entries) {
-    // The order alternates, so that a drift of the machine favours neither side.
-    const [first, second] = round % 2 === 0 ? [other, ownCheckout] : [ownCheckout, other];
-    const [a, b] = [runOverTcp(first, run), runOverTcp(second, run)];
-    pairs.push(round % 2 === 0 ? { other: a, own: b } : { own: a, other: b });
-    console.error(`round ${round + 1} of ${rounds}: ${name}: ${ratioOf(pairs.at(-1)!).toFixed(2)}`);
-  }
-}
-
-function ratioOf(pair: { readonly own: RunResult; readonly other: RunResult }): number {
-  return pair.own.throughputOpsPerSec / pair.other.throughputOpsPerSec;
-}
+const ratioOf = (round: Round): number => round.own.throughputOpsPerSec / round.other!.throughputOpsPerSec;
 
 const generatorShareOf = (run: RunResult): number =>
   (run.work!.loads.reduce((sum, load) => sum + (load?.cpuMs ?? 0), 0) * 1000) / run.completed / cpuMicrosOf(run);
 
 const median = (values: readonly number[]): number => spread(values).median;
 
+for (let round = 0; round < rounds; round++) {
+  for (const { name, run, results } of entries) {
+    console.error(`round ${round + 1} of ${rounds}: ${name}`);
+    const runOther = (): RunResult | null => (other === null ? null : runOverTcp(other, run));
+    // The order alternates, so that a drift of the machine favours neither side.
+    const before = round % 2 === 0 ? runOther() : null;
+    results.push({ own: runOverTcp(ownCheckout, run), other: before ?? runOther() });
+  }
+}
+
 console.log(`medians; ${spreadName(rounds)}`);
 console.table(
   Object.fromEntries(
-    entries.map(({ name, pairs }) => [
+    entries.map(({ name, results }) => [
       name,
       {
-        "ops/s": Math.round(median(pairs.map(({ own }) => own.throughputOpsPerSec))),
-        "the other's": Math.round(median(pairs.map((pair) => pair.other.throughputOpsPerSec))),
-        ratio: spreadText(pairs, 2, ratioOf),
-        "load generator's share of CPU": spreadText(pairs, 2, ({ own }) => generatorShareOf(own)),
+        "ops/s": Math.round(median(results.map(({ own }) => own.throughputOpsPerSec))),
+        ...(other !== null && {
+          "the other's": Math.round(median(results.map((round) => round.other!.throughputOpsPerSec))),
+          ratio: spreadText(results, 2, ratioOf),
+        }),
+        "load generator's share of CPU": spreadText(results, 2, ({ own }) => generatorShareOf(own)),
       },
     ]),
   ),
 );
-const logarithms = entries.map(({ pairs }) => Math.log(median(pairs.map(ratioOf))));
-const mean = Math.exp(logarithms.reduce((sum, each) => sum + each, 0) / logarithms.length);
-console.log(`geometric mean of ${entries.length} ratios: ${mean.toFixed(2)}`);
+if (other === null) console.log("For ratios, name another checkout: npm run bench -- basket CLONE");
+else {
+  const logarithms = entries.map(({ results }) => Math.log(median(results.map(ratioOf))));
+  const mean = Math.exp(logarithms.reduce((sum, each) => sum + each, 0) / logarithms.length);
+  console.log(`geometric mean of ${entries.length} ratios: ${mean.toFixed(2)}`);
+}
