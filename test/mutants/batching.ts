@@ -161,9 +161,15 @@ export const batching: readonly Mutant[] = [
   {
     id: "BA-13",
     protocol: "raft",
-    what: "the replies to a table of reads beside the log lose the sign of their sequence numbers",
-    edits: [{ file: "src/core/replies.ts", find: "(table.bypassesLog ? kind.negative : 0)", replace: "0" }],
-    caughtBy: ["liveness", ...wrongData],
+    what: "a table of reads beside the log is answered as if all its keys were absent",
+    edits: [
+      {
+        file: "src/engine/shard.ts",
+        find: "this.machine.applyTable!(shared);",
+        replace: "this.machine.applyTable!(shared);\nshared.valueLengths.fill(-1);",
+      },
+    ],
+    caughtBy: wrongData,
     bound: 500,
     limits,
   },
