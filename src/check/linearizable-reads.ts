@@ -26,9 +26,10 @@ const [versionAt, clientAt, answerAt, shownWords] = [0, 1, 2, 3];
 
 /**
  * The words of a client's open request: the number of responses before it began, which is 0 for a write, and its number of keys.
- * Each key follows with its number, and for a read with what clients had seen of it then.
+ * Its first key follows with its number, and with what clients had seen of it then. Further keys have the same words in `#further`.
  */
-const [answersAt, countAt, keysAt, keyWords] = [0, 1, 2, 1 + shownWords];
+const [answersAt, countAt, keyAt, keyWords] = [0, 1, 2, 1 + shownWords];
+const openWords = keyAt + keyWords;
 
 /** Describes a read that has returned an older version than `other`, an earlier response, did. Clients are named by their indexes. */
 export interface StaleRead {
@@ -49,9 +50,9 @@ export class LinearizableReads {
   readonly #keys = new KeyNumbers();
   #shown = new Float64Array(0);
   #answers = 0;
-  /** This has a row of `#openWords` for each client, which is wide enough for the request with the most keys so far. */
+  /** These two are indexed by client. */
   #open = new Float64Array(0);
-  #openWords = keysAt + keyWords;
+  readonly #further = new Map<number, Float64Array>();
   /** Stops V8 from removing the prefetching reads. */
   prefetched = 0;
 
@@ -90,8 +91,8 @@ export class LinearizableReads {
       const kind = events[at++]!;
       const client = events[at++]!;
       const count = events[at++]!;
-      const row = this.#rowOf(client, kind <= readCalled ? count : 0);
-      if (kind <= readCalled) this.#onCall(row, kind === readCalled, key, count);
+      const row = this.#rowOf(client);
+      if (kind <= readCalled) this.#onCall(row, client, kind === readCalled, key, count);
       else if (kind === answered) this.#onAnswer(row, client, at, count);
       else this.#onScanAnswer(row, client, at, key, count);
       if (kind !== answered) key += count;
@@ -138,9 +139,9 @@ export class LinearizableReads {
     const shown = this.#shown;
     let sum = 0;
     for (let at = 0; at < length; at += events[at]! > readCalled ? 3 + events[at + 2]! : 3) {
-      const row = events[at + 1]! * this.#openWords;
+      const row = events[at + 1]! * openWords;
       if (events[at] === answered && row < open.length)
-        sum ^= shown[(open[row + keysAt]! | 0) * shownWords + clientAt] ?? 0;
+        sum ^= shown[(open[row + keyAt]! | 0) * shownWords + clientAt] ?? 0;
     }
     this.prefetched = sum;
   }
@@ -148,23 +149,33 @@ export class LinearizableReads {
   // --- The check. ---
 
   /** `first` is the index in `#numbers` of the first key. */
-  #onCall(row: number, isRead: boolean, first: number, count: number): void {
+  #onCall(row: number, client: number, isRead: boolean, first: number, count: number): void {
     const open = this.#open;
-    const shown = this.#shown;
     open[row + answersAt] = isRead ? this.#answers : 0;
     open[row + countAt] = count;
-    for (let i = 0, at = row + keysAt; i < count; i++, at += keyWords) {
-      const key = (open[at] = this.#numbers[first + i]!);
-      for (let word = 0; word < shownWords; word++) open[at + 1 + word] = shown[key * shownWords + word]!;
-    }
+    if (count > 0) this.#note(this.#numbers[first]!, open, row + keyAt);
+    if (count < 2) return;
+    let further = this.#further.get(client);
+    if (further === undefined || further.length < (count - 1) * keyWords)
+      this.#further.set(client, (further = new Float64Array((count - 1) * keyWords)));
+    for (let i = 1; i < count; i++) this.#note(this.#numbers[first + i]!, further, (i - 1) * keyWords);
+  }
+
+  #note(key: number, words: Float64Array, at: number): void {
+    const shown = this.#shown;
+    words[at] = key;
+    for (let word = 0; word < shownWords; word++) words[at + 1 + word] = shown[key * shownWords + word]!;
   }
 
   /** `versions` is the index in `#events` of the first version. */
   #onAnswer(row: number, client: number, versions: number, count: number): void {
     const open = this.#open;
     const keys = Math.min(count, open[row + countAt]!);
-    for (let i = 0, at = row + keysAt; i < keys; i++, at += keyWords)
-      this.#onVersion(open[at]! | 0, client, this.#events[versions + i]!, open, at + 1, open[row + answersAt]!);
+    for (let i = 0; i < keys; i++) {
+      const words = i === 0 ? open : this.#further.get(client)!;
+      const at = i === 0 ? row + keyAt : (i - 1) * keyWords;
+      this.#onVersion(words[at]! | 0, client, this.#events[versions + i]!, words, at + 1, open[row + answersAt]!);
+    }
     this.#answers++;
   }
 
@@ -193,20 +204,14 @@ export class LinearizableReads {
     shown[row + answerAt] = this.#answers + 1;
   }
 
-  /** Returns the client's row in `#open`, with room for this many keys. */
-  #rowOf(client: number, keys: number): number {
-    const words = keysAt + keys * keyWords;
-    if (words > this.#openWords || client * this.#openWords >= this.#open.length) this.#widen(client, words);
-    return client * this.#openWords;
-  }
-
-  #widen(client: number, words: number): void {
-    const [old, oldWords] = [this.#open, this.#openWords];
-    const rows = old.length / oldWords;
-    this.#openWords = words > oldWords ? Math.max(words, 2 * oldWords) : oldWords;
-    this.#open = new Float64Array((client < rows ? rows : 2 * (client + 1)) * this.#openWords);
-    for (let row = 0; row < rows; row++)
-      this.#open.set(old.subarray(row * oldWords, (row + 1) * oldWords), row * this.#openWords);
+  /** Returns the offset of the client's words in `#open`. */
+  #rowOf(client: number): number {
+    if (client * openWords >= this.#open.length) {
+      const larger = new Float64Array(2 * (client + 1) * openWords);
+      larger.set(this.#open);
+      this.#open = larger;
+    }
+    return client * openWords;
   }
 }
 

@@ -12,6 +12,15 @@ import { SequenceSets, type Executed } from "../core/sequence-sets.ts";
 /** No run has this many clients. Lower client numbers index an array. */
 const denseLimit = 2 ** 21;
 
+/**
+ * Returns the result that a session should keep. Clients with high numbers come and go while their cluster runs, and each of their
+ * sessions would keep a whole shared buffer alive for good.
+ */
+export const resultToKeep = (client: number, result: OperationResult): OperationResult =>
+  client < denseLimit || !("value" in result) || result.value === null
+    ? result
+    : { ok: result.ok, value: result.value.slice() };
+
 export class Sessions {
   /**
    * Maps a client to its session plus 1, or to 0 if it has none. A run usually has its cluster to itself, and numbers

@@ -11,7 +11,7 @@ import type { Executed } from "../core/sequence-sets.ts";
 import type { Contention } from "./contention.ts";
 import type { EngineHost, ShardObserver } from "./host.ts";
 import type { AccessListener, StateMachine } from "./machine.ts";
-import { Sessions } from "./sessions.ts";
+import { resultToKeep, Sessions } from "./sessions.ts";
 
 /** Executes the requests of a group's commands. This is its only shard, or the ranges that it holds. */
 export interface RequestExecutor {
@@ -204,7 +204,7 @@ export class Shard implements RequestExecutor, AccessListener {
     const { client, sequence } = this.#request;
     const session = this.#sessions.of(client);
     const isNew = !this.#sessions.executed(session, sequence);
-    if (isNew) this.#sessions.record(session, sequence, this.machine.apply(reader, this));
+    if (isNew) this.#sessions.record(session, sequence, resultToKeep(client, this.machine.apply(reader, this)));
     else readOperation(reader);
     if (!replies) return;
     const versions = isNew && this.#progress.reportsVersions ? this.machine.lastVersions() : noVersions;

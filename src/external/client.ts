@@ -5,7 +5,14 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { UsageError } from "../core/errors.ts";
 import type { Micros, ReplicaId } from "../core/ids.ts";
-import { isReadOnly, keysSeen, type Operation } from "../core/operation.ts";
+import {
+  isReadOnly,
+  keysSeen,
+  type KeyOperation,
+  type KeyResult,
+  type Operation,
+  type OperationResult,
+} from "../core/operation.ts";
 import type { Request } from "../core/request.ts";
 import type { Reply } from "../core/replies.ts";
 import { reasonOf } from "./calls.ts";
@@ -104,18 +111,36 @@ export class ExternalClient {
       position === undefined
         ? undefined
         : { position, mark: 0, versions: keysSeen(operation, outcome).map(() => position) };
-    this.#listener.answered({ client, sequence, result: outcome, header });
+    this.#listener.answered({ client, sequence, result: resultOf(operation, outcome), header });
   }
 
   async #answerOf(to: ReplicaId, { operation, read }: Request, signal: AbortSignal): Promise<Answer> {
     for (const local = read?.by === "local"; ; signal.throwIfAborted()) {
-      const answer = await this.#members[to]!.execute(operation, { local, signal });
+      const answer = await this.#members[to]!.execute(withOwnBuffers(operation), { local, signal });
       validateAnswer(operation, answer);
       // A member cannot be told to wait for the client's revision, so a stale read is repeated.
       if (!local || (answer.revision ?? Infinity) >= read.minPosition) return answer;
     }
   }
 }
+
+/** Values of workloads may be views of a shared buffer, which an adapter that uses `value.buffer` would not expect. */
+const withOwnBuffers = (operation: Operation): Operation => {
+  if (operation.type === "txn")
+    return { ...operation, operations: operation.operations.map(withOwnBuffers) as KeyOperation[] };
+  if (!("value" in operation)) return operation;
+  const own = { ...operation, value: new Uint8Array(operation.value) };
+  return own.type === "cas" && own.expected !== null ? { ...own, expected: new Uint8Array(own.expected) } : own;
+};
+
+const keyResultOf = ({ ok, value }: KeyResult): KeyResult => ({ ok, value });
+
+/** Drops all fields that do not belong to this kind of operation, because the history and the checkers tell results by their fields. */
+const resultOf = ({ type }: Operation, answer: Answer): OperationResult => {
+  if (type === "scan" && "entries" in answer) return { ok: answer.ok, entries: answer.entries };
+  if (type === "txn" && "results" in answer) return { ok: answer.ok, results: answer.results.map(keyResultOf) };
+  return keyResultOf(answer as KeyResult);
+};
 
 const errorOf = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)));
 

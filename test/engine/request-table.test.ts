@@ -1,11 +1,12 @@
 /** Each test compares a table of requests with the ordinary path, which takes them one by one. */
-import { commandIdOf, createRandom, type Random } from "paxbench";
+import { commandIdOf, createRandom, pooledValue, type Random } from "paxbench";
 import { expect, test } from "vitest";
 import { DecodeError, Reader, Writer } from "../../src/core/bytes.ts";
 import { readIntervals } from "../../src/core/interval-set.ts";
 import { RequestTable } from "../../src/core/request-table.ts";
 import { writeRequest, type Request } from "../../src/core/request.ts";
 import { writeReplies, writeReply } from "../../src/core/replies.ts";
+import { resultToKeep } from "../../src/engine/sessions.ts";
 import { KvMachine } from "../../src/machines/kv/machine.ts";
 import { commandOf, get, inStep, put, started } from "./puppet.ts";
 
@@ -150,4 +151,10 @@ test.each([
     writeReply(expected, { client, sequence, result, header });
   }
   expect(Buffer.from(written.copy()).equals(expected.copy())).toBe(true);
+});
+
+test("the session of a gateway's client keeps no shared buffer alive", () => {
+  const result = { ok: true, value: pooledValue(1, 2, 8) };
+  const kept = resultToKeep(2 ** 49, result) as typeof result;
+  expect([kept, kept.value.buffer.byteLength]).toEqual([result, 8]);
 });
