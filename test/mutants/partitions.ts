@@ -152,7 +152,7 @@ export const partitions: readonly Mutant[] = [
   mutant(
     "PM-15",
     "a snapshot omits the parts that have arrived",
-    ["liveness", "converged", "durable", "invariants"],
+    ["liveness", "ledger", "converged", "durable", "invariants"],
     [
       {
         file: table,

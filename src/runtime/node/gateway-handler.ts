@@ -1,6 +1,4 @@
 /** A replica's side of the connections to the gateways of `paxbench serve`, which send it requests and queries. */
-import { deserialize, serialize } from "node:v8";
-import { DecodeError } from "../../core/bytes.ts";
 import { second, type Micros } from "../../core/ids.ts";
 import type { Engine } from "../../engine/engine.ts";
 import type { StateMachine } from "../../engine/machine.ts";
@@ -13,6 +11,7 @@ import { etcdOf, serviceOf } from "../../machines/service/machine.ts";
 import type { Found, Query } from "../../machines/service/state.ts";
 import type { Reply } from "../../core/replies.ts";
 import type { ControlMessage } from "./control.ts";
+import { encodeMessage } from "./gateway-codec.ts";
 import type { NodeRuntime } from "./runtime.ts";
 import type { ReplicaState } from "./request-stats.ts";
 
@@ -53,17 +52,6 @@ export type ToGateway =
   /** `found` is null if the replica has not reached the revision. */
   | { readonly type: "found"; readonly id: number; readonly found: Found | Answer | null }
   | { readonly type: "state"; readonly state: ReplicaState };
-
-export const encodeMessage = (message: FromGateway | ToGateway): Uint8Array => serialize(message);
-
-/** Throws a `DecodeError`. */
-export const decodeMessage = (bytes: Uint8Array): unknown => {
-  try {
-    return deserialize(bytes);
-  } catch {
-    throw new DecodeError("a message of a gateway that cannot be read");
-  }
-};
 
 type Waiting = (Question | EtcdQuestion) & { readonly gateway: number; readonly id: number; readonly since: Micros };
 
