@@ -32,13 +32,14 @@ export interface Footprint {
 /** This matches the message of `canonical` about a value that JSON would lose. */
 export const notJson = /^(?:a [A-Z]\w*|NaN|-?Infinity) is not JSON$/;
 
-const plain = (_: string, part: unknown): unknown => {
-  const kind = Object.prototype.toString.call(part).slice(8, -1);
+function plain(this: Readonly<Record<string, unknown>>, key: string, part: unknown): unknown {
+  // Vega-Lite gives all sets a `toJSON`, which has run by now. A result must not depend on whether the process has loaded it.
+  const kind = this[key] instanceof Set ? "Set" : Object.prototype.toString.call(part).slice(8, -1);
   if (kind === "Object") return Object.fromEntries(Object.entries(part as object).sort(([a], [b]) => (a < b ? -1 : 1)));
   if (kind === "Number" ? Number.isFinite(part) : ["String", "Array", "Boolean", "Null", "Undefined"].includes(kind))
     return part;
   throw new TypeError(`${kind === "Number" ? String(part) : `a ${kind}`} is not JSON`);
-};
+}
 
 /** Returns JSON with sorted fields. Throws a `TypeError` for a part that JSON would silently lose. */
 export const canonical = (value: unknown): string =>

@@ -11,7 +11,7 @@ import { runSeed } from "../../src/fuzz/run-seed.ts";
 import { limitsFor } from "../../src/fuzz/sizes.ts";
 import { createKvMachine } from "../../src/machines/kv/machine.ts";
 import { audit } from "../../src/user-machine/audit.ts";
-import { operationOf } from "../../src/user-machine/calls.ts";
+import { canonical, operationOf } from "../../src/user-machine/calls.ts";
 import { checkMachine } from "../../src/user-machine/history.ts";
 import { Instance } from "../../src/user-machine/instance.ts";
 import { replicated } from "../../src/user-machine/replicated.ts";
@@ -70,6 +70,12 @@ test("a snapshot is installed only by the machine that took it", () => {
   expect(() => other.install(own.snapshot())).toThrow("of the machine bank, not of other");
   expect(() => plain.install(own.snapshot())).toThrow("taken with --machine");
   expect(() => own.install(plain.snapshot())).toThrow("taken without --machine");
+});
+
+test("a set is no JSON, although Vega-Lite has given sets a toJSON", async () => {
+  await import("vega-lite");
+  expect(Set.prototype).toHaveProperty("toJSON");
+  expect(() => canonical({ members: new Set([1]) })).toThrow("a Set is not JSON");
 });
 
 describe("the audit", () => {
