@@ -1,6 +1,6 @@
 /** A gateway believes no single replica of a Byzantine protocol. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { encodeMessage } from "../../src/runtime/node/gateway-handler.ts";
+import { encodeMessage } from "../../src/runtime/node/gateway-codec.ts";
 import { Links } from "../../src/serve/gateway/links.ts";
 import { Questions } from "../../src/serve/gateway/questions.ts";
 import { Sessions } from "../../src/serve/gateway/sessions.ts";
