@@ -11,8 +11,9 @@ if (names.includes(name)) {
   try {
     await import(`./${name}.ts`);
   } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    console.error(error.message);
+    const isBadFlag = String((error as NodeJS.ErrnoException).code).startsWith("ERR_PARSE_ARGS");
+    if (!(error instanceof UsageError) && !isBadFlag) throw error;
+    console.error((error as Error).message.split("\n")[0]);
     process.exitCode = 2;
   }
 } else {
