@@ -140,7 +140,7 @@ export const uniqueValue = (client: number, sequence: number, length: number): U
 const pool = new BytePool();
 
 /**
- * Returns the same bytes as `uniqueValue`, in a buffer that other values share, which is several times faster. A value that
+ * Returns the same bytes as `uniqueValue`, in a buffer that other values share, which saves allocating one. A value that
  * is kept keeps that buffer alive.
  */
 export const pooledValue = (client: number, sequence: number, length: number): Uint8Array => {
