@@ -37,6 +37,16 @@ export const examples: Readonly<Record<string, Example>> = {
     words: `run -p raft ${sim} --duration 3s --rate 50 --workload ycsb --set mix=f --set records=10 --scenario away.json --durability fsync --out out`,
     slow: true,
   },
+  "run with partitions": {
+    words: `run -p raft ${sim} --duration 500ms --rate 100 --partitions 2 --workload list-append --read-by snapshot --scenario move.json --history --out out`,
+    since: "0.4.0",
+    slow: true,
+  },
+  "run with a traitor": {
+    words: `run -p pbft ${sim} --duration 500ms --rate 50 --replicas 4 --costs even --scenario lie.json --out out`,
+    since: "0.4.0",
+    slow: true,
+  },
   sweep: { words: `sweep -p epaxos,raft ${sim} --duration 100ms --vary conflict=0,1 --repeat 2 --out out`, slow: true },
   "sweep shard": {
     words: `sweep -p raft ${sim} --duration 50ms --vary conflict=0,1 --shard 1/2 --out out`,
@@ -47,6 +57,7 @@ export const examples: Readonly<Record<string, Example>> = {
   report: { words: "report run sweep --out out" },
   compare: { words: "compare both.json run" },
   check: { words: "check stale.jsonl" },
+  "check of transactions": { words: "check lost.jsonl --model list-append", since: "0.4.0", slow: true },
   list: { words: "list" },
   fuzz: { words: "fuzz -p ./hearsay.mjs --seeds 1 --duration 2s --commands 5" },
   "fuzz shard": {
@@ -90,8 +101,8 @@ const addText = (shape: Shape, name: string, text: string): Shape => {
   return shape;
 };
 
-const event = (process: number, type: string, f: string, value: string | null) =>
-  JSON.stringify({ process, type, f, key: "k", value });
+const event = (process: number, type: string, f: string, value: unknown) =>
+  JSON.stringify({ process, type, f, ...(f !== "txn" && { key: "k" }), value });
 
 const writeInputs = async (folder: string): Promise<void> => {
   cpSync(new URL("0.2.0/run", import.meta.url), join(folder, "run"), { recursive: true });
@@ -109,6 +120,14 @@ const writeInputs = async (folder: string): Promise<void> => {
     "crash.json": '{"name": "crash", "steps": [{"at": "200ms", "crash": 1}, {"at": "400ms", "restart": 1}]}',
     "away.json": '{"name": "away", "steps": [{"at": "200ms", "crash": 1}, {"at": "1500ms", "restart": 1}]}',
     "replace.json": '{"name": "replace", "steps": [{"at": "200ms", "replace": {"old": 2, "new": 3}}]}',
+    "move.json": '{"name": "move", "steps": [{"at": "200ms", "move": {"range": 1, "to": 0}}]}',
+    "lie.json": '{"name": "lie", "steps": [{"at": "200ms", "lie": 1}]}',
+    "lost.jsonl": [
+      event(0, "invoke", "txn", [["append", "k", 1]]),
+      event(0, "ok", "txn", [["append", "k", 1]]),
+      event(1, "invoke", "txn", [["r", "k", null]]),
+      event(1, "ok", "txn", [["r", "k", []]]),
+    ].join("\n"),
     "stale.jsonl": [
       event(0, "invoke", "write", "a"),
       event(0, "ok", "write", "a"),
