@@ -130,6 +130,7 @@ export class Network implements Actor {
   endMeasuring(now: Micros): void {
     this.#isMeasuring = false;
     this.#recorder.close(now);
+    this.#recorder.counts.longestStall = 0; // A stall is a gap between replies, which only the clients' recorder sees.
     this.#transmitting = this.#links.map((links) => links.map(({ path }) => path.transmitting));
   }
 
