@@ -110,8 +110,8 @@ export class Load implements ClientHost, OpenLoopHost {
     this.#learners = groups.map(({ learner }) => learner);
     this.history = plan.history ?? null;
     this.#ranges = plan.layout.ranges;
-    const splits = plan.partitioning?.splits.map((split) => (keyPrefix ?? "") + split);
-    const directory = (this.#directory = splits === undefined ? null : new Directory(splits));
+    const splits = plan.partitioning?.splits;
+    const directory = (this.#directory = splits === undefined ? null : new Directory(splits, keyPrefix));
     this.readObservers = groups.map(({ reads }) => reads);
     // The clients of a site share the lists of replicas, to save cache misses.
     const nearest = sites.map((site) => [site, plan.nearest(site)] as const);

@@ -1,11 +1,25 @@
 /** Gives a run its own keys on a cluster that also serves others. */
-import type { KeyOperation, Operation, OperationResult } from "../core/operation.ts";
+import type { KeyOperation, Operation, OperationResult, ScanResult } from "../core/operation.ts";
 import type { OperationSource } from "../core/workload.ts";
+
+/**
+ * Returns a prefix that sorts after those of all earlier runs, so that no replica spends time on their keys in a scan. Up to
+ * 0.4.0 prefixes began with a digit or a letter. `drawn` keeps runs apart whose clocks show the same time.
+ */
+export const keyPrefixAt = (epochMs: number, drawn: number): string =>
+  `~${epochMs.toString(36).padStart(9, "0")}${(drawn % 36 ** 2).toString(36).padStart(2, "0")}/`;
 
 export const prefixed = (source: OperationSource, prefix: string): OperationSource => ({
   next: (sequence, slot) => {
     const draw = source.next(sequence, slot);
-    return { ...draw, operation: renamed(draw.operation, prefix) };
+    const operation = renamed(draw.operation, prefix);
+    if (operation.type !== "scan") return { ...draw, operation };
+    return {
+      ...draw,
+      operation,
+      ...(draw.onResult && { onResult: (result) => draw.onResult!(unprefixed(result, prefix)) }),
+      ...(draw.audit && { audit: (result) => draw.audit!(unprefixed(result, prefix)) }),
+    };
   },
 });
 
@@ -17,6 +31,15 @@ export const renamed = (operation: Operation, prefix: string): Operation => {
   };
 };
 
-/** Drops the keys of others from the result of a scan. They come last, because the scan began within the prefix. */
+/** Drops the keys of others from the result of a scan. It finds some if the clock of an earlier run was ahead. */
 export const ownPart = (result: OperationResult, prefix: string): OperationResult =>
   "entries" in result ? { ...result, entries: result.entries.filter(({ key }) => key.startsWith(prefix)) } : result;
+
+/** Returns the result of a scan as its workload would see it on a cluster of its own. */
+const unprefixed = (result: OperationResult, prefix: string): ScanResult => ({
+  ok: true,
+  entries: (ownPart(result, prefix) as ScanResult).entries.map(({ key, value }) => ({
+    key: key.slice(prefix.length),
+    value,
+  })),
+});

@@ -5,7 +5,7 @@
  */
 import { UsageError } from "../core/errors.ts";
 import { millisecond, type Micros, type ReplicaId } from "../core/ids.ts";
-import type { KeyResult, Operation, OperationResult } from "../core/operation.ts";
+import type { KeyResult, Operation, OperationResult, ScanResult } from "../core/operation.ts";
 import { rangeOf, type RangeId } from "../core/ranges.ts";
 import type { ResponseHeader } from "../core/read-kind.ts";
 import type { Request } from "../core/request.ts";
@@ -17,13 +17,18 @@ import type { Route } from "./route.ts";
 import { Session } from "./session.ts";
 import type { Think } from "./think.ts";
 
+export type Scan = Operation & { readonly type: "scan" };
+
 /** Decodes the manager's replies. All clients of a host share one, and with it the latest map's memory. */
 export class Directory {
   readonly splits: readonly string[];
+  readonly #prefix: string;
   #latest: RangeMap;
 
-  constructor(splits: readonly string[]) {
-    this.splits = splits;
+  /** All keys of these clients begin with `prefix`, which `splits` omit. */
+  constructor(splits: readonly string[], prefix = "") {
+    this.splits = splits.map((split) => prefix + split);
+    this.#prefix = prefix;
     this.#latest = decodeMap(null, this.ranges);
   }
 
@@ -41,6 +46,13 @@ export class Directory {
     const map = decodeMap(stored, this.ranges);
     return map.version === this.#latest.version ? this.#latest : (this.#latest = map);
   }
+
+  /** A scan that has not reached its limit continues in the next range. The keys of other runs come last, and do not count. */
+  restOf(scan: Scan, { entries }: ScanResult): Scan | null {
+    const key = this.splits[rangeOf(this.splits, scan.key)];
+    const limit = scan.limit - (entries.findLastIndex((entry) => entry.key.startsWith(this.#prefix)) + 1);
+    return key !== undefined && limit > 0 ? { type: "scan", key, limit } : null;
+  }
 }
 
 /** Holds what a client knows of the cluster. The sessions of an open-loop client share it. */
@@ -57,7 +69,7 @@ const [firstBackoff, lastBackoff] = [5 * millisecond, 80 * millisecond];
 
 export const severalRanges = "a transaction has keys in several ranges; allowed with --set transactions=on";
 
-/** A scan on a shared cluster reads beyond the run's own keys. Only the clients of transactions can remove a lock there. */
+/** A scan on a shared cluster may read beyond the run's own keys. Only the clients of transactions can remove a lock there. */
 export const foreignLock = "a scan has met a lock of another run on this cluster; allowed with --set transactions=on";
 
 export class RoutedClient extends Client {
@@ -192,13 +204,10 @@ export class RoutedClient extends Client {
     return range;
   }
 
-  /** A scan that has not reached its limit continues in the next range. */
   #restOfScan(operation: Operation, result: OperationResult): Operation | null {
-    const key = this.#view.directory.splits[this.range];
     if (operation.type !== "scan") return null;
     if (!("entries" in result)) throw new UsageError(foreignLock);
-    const limit = operation.limit - result.entries.length;
-    return key !== undefined && limit > 0 ? { type: "scan", key, limit } : null;
+    return this.#view.directory.restOf(operation, result);
   }
 
   /** The group that the client's next attempt should go to. */

@@ -18,6 +18,7 @@ import {
 import { rangeOf, type RangeId } from "../../core/ranges.ts";
 import { encodeCall, type CallReply } from "../../core/transaction-calls.ts";
 import type { Draw, OperationSource } from "../../core/workload.ts";
+import type { Scan } from "../routed-client.ts";
 import type { Think } from "../think.ts";
 import { Coordinator, type Call, type CoordinatorHost, type Done, type Part, type Task } from "./coordinator.ts";
 import { LanedClient, type Seat } from "./lanes.ts";
@@ -33,7 +34,6 @@ export interface TransactionHost extends Pick<CoordinatorHost, "later" | "counte
 }
 
 type Outcome = Pick<Done, "time" | "result">;
-type Scan = Operation & { readonly type: "scan" };
 
 const failedCondition: TxnResult = { ok: false, results: [] };
 
@@ -258,10 +258,7 @@ export class TransactionClient extends LanedClient {
     return { ok: true, results: operations.map(({ key }) => left.get(rangeOf(this.#splits, key))!.next().value!) };
   }
 
-  /** A scan that has not reached its limit continues in the next range. */
   #restOf(scan: Scan, result: OperationResult): Scan | null {
-    const key = this.#splits[rangeOf(this.#splits, scan.key)];
-    const limit = scan.limit - (result as ScanResult).entries.length;
-    return key !== undefined && limit > 0 ? { type: "scan", key, limit } : null;
+    return this.seat.view?.directory.restOf(scan, result as ScanResult) ?? null;
   }
 }
