@@ -138,3 +138,11 @@ test("a snapshot of format 4 opens in the service's machine, with its lock and i
   expect(holdersIn(decodeReply(range.machine.read(get("a"))))).toEqual([1]);
   expect(valueIn(range.readAt(15, get("a")))).toBe(1);
 });
+
+test("a delayed write is ordered after a condition that failed without it", () => {
+  const range = new Range();
+  const [a, b] = ["a", "b"].map((key) => ({ ...put(key, 2), type: "cas", expected: Uint8Array.of(1) }));
+  range.write(30, a);
+  range.prepare(ticketOf(1), 40, b);
+  expect([range.write(10, put("a", 1)).time, range.write(10, put("b", 1)).time]).toEqual([31, 41]);
+});

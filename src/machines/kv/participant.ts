@@ -109,6 +109,7 @@ export class Participant {
     const time = this.versions.timeFor(accesses.keys(), proposed);
     const { result, values } = this.#evaluate(operations, accesses);
     if (result.ok) for (const [key, writes] of accesses) this.#commit(key, writes, values.get(key) ?? null, time);
+    else this.#mismatched(accesses, time);
     return { type: "done", time, result };
   }
 
@@ -127,6 +128,7 @@ export class Participant {
     if (result.ok)
       for (const [key, writes] of accesses)
         this.locks.add(key, { ticket, writes, prepared: true, time, value: values.get(key) ?? null });
+    else this.#mismatched(accesses, time);
     return { type: "done", time, result };
   }
 
@@ -158,6 +160,11 @@ export class Participant {
     if (time > 0 && writes) this.versions.written(key, time, this.#get(key), value === null);
     else if (time > 0) this.versions.accessed(key, time);
     if (writes) this.#set(key, value);
+  }
+
+  /** A failed condition has read its keys. A delayed write must not make it hold at an earlier time. */
+  #mismatched(accesses: Accesses, time: number): void {
+    for (const key of accesses.keys()) this.#commit(key, false, null, time);
   }
 
   /** Some present keys may have been absent then, so it reads further until it has enough. */
