@@ -14,7 +14,7 @@ import { orderedByTime, Times } from "./foreign/order.ts";
 import type { Facts } from "./foreign/payloads.ts";
 import { Porcupine } from "./foreign/porcupine.ts";
 import { Versions } from "./foreign/versions.ts";
-import { callLine, functions, type Access, type FaultEvent, type HistoryOperation } from "./history.ts";
+import { callLine, functions, hasCondition, type Access, type FaultEvent, type HistoryOperation } from "./history.ts";
 import { accessesOf, answeredAccesses, answeredOf, askedOf, entriesOf, limitOf } from "./operation-json.ts";
 
 const types = ["invoke", "ok", "fail", "info"] as const;
@@ -29,6 +29,8 @@ export interface HistoryEvent {
   readonly f: HistoryOperation["f"];
   readonly key?: string | number | null;
   readonly value?: unknown;
+  /** On a `fail`, this says that a `cas` found another value than it expected. */
+  readonly mismatch?: boolean;
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -263,8 +265,11 @@ export class HistoryReader {
     // Jepsen may replace the key and the value with the reason for a failure.
     const key = !counts && event.key === null ? (this.#open.get(slot)?.key ?? null) : this.#keyOf(f, event.key);
     this.#position = Math.max(this.#line, this.#position + 1);
-    if (counts && time === null) this.#untimed ??= `${(this.#timeless ??= this.#gaps.where)}: has no time`;
-    else if (counts) this.#times.add(client, time!, this.#line);
+    const pending = facts?.mismatch === true ? this.#open.get(slot) : undefined;
+    if (pending !== undefined && hasCondition(pending)) pending.mismatch = true;
+    const isTimed = counts || pending?.mismatch === true;
+    if (isTimed && time === null) this.#untimed ??= `${(this.#timeless ??= this.#gaps.where)}: has no time`;
+    else if (isTimed) this.#times.add(client, time!, this.#line);
     const open = type === "invoke" ? undefined : (this.#open.get(slot) ?? this.#refuseUnopened(event, client));
     if (open === undefined) this.#invoke(slot, client, f, key, event.value, time);
     else this.#complete(slot, open, type, f, key, event.value, time, event.position);
@@ -375,11 +380,13 @@ export class HistoryReader {
       );
     }
     this.#open.delete(slot);
-    if (type === "fail") return;
+    if (type === "fail" && !operation.mismatch) return;
     if (type === "ok") {
       if (operation.f === "scan") operation.result = entriesOf(value);
       else if (operation.f === "txn") operation.value = answeredAccesses(operation.value, value, callLine(operation));
       else operation.result = answeredOf(operation, value, callLine(operation));
+    }
+    if (type !== "info") {
       operation.returned = this.#position;
       if (this.#position !== this.#line || "lines" in operation) operation.lines = [callLine(operation), this.#line];
       if (time !== null && time < (operation.calledAt ?? time))

@@ -29,6 +29,11 @@ interface Call {
    * The operation's position in the store's own order. The search tries that order first, but no verdict depends on it.
    */
   readonly position?: number;
+  /**
+   * Marks a `cas`, or a transaction with some, that had no effect because a key did not hold the expected value. It has
+   * observed that much, and nothing else.
+   */
+  readonly mismatch?: true;
 }
 
 /** An operation on one key. */
@@ -87,8 +92,11 @@ export interface TxnOperation extends Call {
   readonly result: null;
 }
 
-/** One operation, from its call to its response. Failed operations had no effect, and histories omit them. */
+/** One operation, from its call to its response. Histories omit those that failed, except for a `mismatch`. */
 export type HistoryOperation = KeyOperation | ScanOperation | TxnOperation;
+
+export const hasCondition = ({ f, value }: HistoryOperation): boolean =>
+  f === "txn" ? value.some((access) => access.f === "cas") : f === "cas";
 
 type Placed = Pick<Call, "called" | "returned" | "lines">;
 

@@ -3,8 +3,15 @@
  * while the load runs, and become objects when someone asks for them.
  */
 import type { Micros } from "../core/ids.ts";
-import { done, type KeyOperation, type KeyResult, type Operation, type OperationResult } from "../core/operation.ts";
-import type { Access, HistoryOperation, Value } from "./history.ts";
+import {
+  done,
+  moved,
+  type KeyOperation,
+  type KeyResult,
+  type Operation,
+  type OperationResult,
+} from "../core/operation.ts";
+import { hasCondition, type Access, type HistoryOperation, type Value } from "./history.ts";
 import { EventLog, type LoggedEvent } from "./event-log.ts";
 import { answerValue, callValue } from "./operation-json.ts";
 
@@ -13,9 +20,8 @@ interface Recorded {
   /** The operation in the form of a history, with its result once it has one. */
   readonly recorded: HistoryOperation;
   /**
-   * This is set if the operation ended without a result to check. `fail` means that it had no effect, because a `cas`
-   * did not match or no replica accepted it. `info` means that its client gave up, so it may take effect later or
-   * never.
+   * This is set if the operation ended without a result to check. `fail` means that it had no effect, because it was
+   * refused. `info` means that its client gave up, so it may take effect later or never.
    */
   ended: { readonly type: "fail" | "info"; readonly at: number; readonly time: number } | null;
 }
@@ -86,7 +92,7 @@ export class RecordedHistory {
   }
 
   returned(client: number, result: OperationResult, now: Micros, position?: number): void {
-    if (!result.ok) return this.failed(client, now);
+    if (isRefusal(result)) return this.failed(client, now);
     if (this.#room < 0) return;
     this.#log.returned(client, now, result, position);
     this.#room -= this.#pending[client]! + lengthOfAnswer(result);
@@ -116,7 +122,7 @@ export class RecordedHistory {
 
   // --- Reading. ---
 
-  /** The operations that succeeded, or whose outcome is unknown. */
+  /** The operations that succeeded, whose condition failed, or whose outcome is unknown. */
   get operations(): readonly HistoryOperation[] {
     return this.#recorded.filter(({ ended }) => ended?.type !== "fail").map(({ recorded }) => recorded);
   }
@@ -143,10 +149,12 @@ export class RecordedHistory {
           value,
           time,
           position,
+          mismatch: type === "fail" ? recorded.mismatch : undefined,
         });
       };
       line(called, "invoke", callValue(recorded), calledAt);
       if (ended !== null) line(ended.at, ended.type, callValue(recorded), ended.time);
+      else if (recorded.mismatch) line(returned, "fail", callValue(recorded), returnedAt, recorded.position);
       else if (returned < Infinity) line(returned, "ok", answerValue(recorded), returnedAt, recorded.position);
     }
     lines.push(this.#room < 0 ? cutLine : "");
@@ -173,9 +181,10 @@ export class RecordedHistory {
       return;
     }
     this.#open.delete(client);
-    if (event.type === "returned") {
+    if (event.type === "returned" && (event.result.ok || hasCondition(entry.recorded))) {
       const { result, position } = event;
-      if (result !== done) Object.assign(entry.recorded, contentOf(entry.asked, result));
+      if (!result.ok) Object.assign(entry.recorded, { mismatch: true });
+      else if (result !== done) Object.assign(entry.recorded, contentOf(entry.asked, result));
       Object.assign(
         entry.recorded,
         { returned: this.#line++, returnedAt: time },
@@ -184,7 +193,7 @@ export class RecordedHistory {
       return;
     }
     if (event.type === "abandoned") this.#processes.set(client, entry.recorded.client + event.number);
-    entry.ended = { type: event.type === "failed" ? "fail" : "info", at: this.#line++, time };
+    entry.ended = { type: event.type === "abandoned" ? "info" : "fail", at: this.#line++, time };
   }
 
   #call(client: number, asked: Operation, calledAt: number, end?: string): Recorded {
@@ -194,6 +203,10 @@ export class RecordedHistory {
     return entry;
   }
 }
+
+/** A range that has moved has compared nothing. Neither has one that replies with the locks that are in the way. */
+const isRefusal = (result: OperationResult): boolean =>
+  !result.ok && (result === moved || ("value" in result && result.value !== null));
 
 type Without<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;
 type Content = Without<HistoryOperation, "client" | "called" | "returned" | "calledAt" | "returnedAt">;

@@ -5,6 +5,8 @@ import type { Access, HistoryOperation } from "./history.ts";
 const sawValue = ({ f, result }: Access): boolean => f === "cas" || (result !== null && result !== "");
 
 const observes = (operation: HistoryOperation): boolean => {
+  // A store that holds nothing can refuse every cas.
+  if (operation.mismatch) return false;
   if (operation.f === "txn") return operation.value.some(sawValue);
   if (operation.f === "scan") return operation.result!.length > 0;
   // The reply to a versioned put depends on the puts before it.

@@ -79,7 +79,7 @@ test("what was recorded is what a reader of its lines finds", () => {
   reader.read("h", lines);
   reader.end();
   expect(reader.operations.toSorted((a, b) => a.called - b.called)).toEqual(history.operations);
-  expect([reader.invoked, reader.operations.length]).toEqual([calls.length, calls.length - 3]);
+  expect([reader.invoked, reader.operations.length]).toEqual([calls.length, calls.length - 1]);
   expect(JSON.parse(lines.at(-8)!)).toEqual({
     index: lines.length - 8,
     process: 8,

@@ -1,6 +1,6 @@
 import { checkSequential, kv, type HistoryOperation } from "paxbench/check";
 import { expect, test } from "vitest";
-import type { Access, Value } from "../../src/check/history.ts";
+import { hasCondition, type Access, type Value } from "../../src/check/history.ts";
 import { Store } from "../../src/check/linearizability/store.ts";
 import { sequentialText } from "../../src/check/sequential/check.ts";
 import { Events } from "../../src/check/sequential/events.ts";
@@ -60,7 +60,7 @@ test("a limit that is reached decides nothing", () => {
 });
 
 /** Each operation sees one of the last states. Values repeat in some histories, and are unique in others. */
-const drawn = (random: Random): HistoryOperation[] => {
+const drawn = (random: Random, mismatches: boolean): HistoryOperation[] => {
   const states = [Store.of(["x", "y"])];
   const values = [2, 1000][random.below(2)]!;
   const kinds = (["read", "read", "write", "write", "cas", "swap", "delete", "append"] as const).slice(
@@ -70,7 +70,12 @@ const drawn = (random: Random): HistoryOperation[] => {
   return Array.from({ length: 4 + random.below(7) }, (_, place) => {
     const seen = states.at(-1 - random.below(Math.min(4, states.length)))!;
     const one = (key = "xy"[random.below(2)]!): Access =>
-      access(kinds[random.below(kinds.length)]!, key, String(random.below(values)), seen.get(key));
+      access(
+        mismatches && random.below(3) === 0 ? "cas" : kinds[random.below(kinds.length)]!,
+        key,
+        String(random.below(values)),
+        seen.get(key),
+      );
     const call = { ...callOf(random.below(3), place), ...(random.below(8) === 0 && { returned: Infinity }) };
     const shape = random.below(10);
     const operation: HistoryOperation =
@@ -79,6 +84,7 @@ const drawn = (random: Random): HistoryOperation[] => {
         : shape === 1
           ? { ...call, f: "txn", key: null, value: [one(), one()], expected: null, result: null }
           : { ...call, ...one() };
+    if (mismatches && hasCondition(operation) && random.below(3) > 0) return { ...operation, mismatch: true };
     states.push(kv.apply(states.at(-1), { ...operation, returned: Infinity }) as Store);
     return operation;
   });
@@ -93,17 +99,20 @@ const hasOrder = (left: readonly HistoryOperation[], state: unknown = Store.of([
     return after !== undefined && hasOrder(left.toSpliced(place, 1), after);
   });
 
-test("verdicts on small random histories are those of trying all orders, with and without inference", () => {
-  let held = 0;
-  for (let seed = 1; seed <= 3000; seed++) {
-    const history = drawn(createRandom(seed, "sequential"));
-    const expected = hasOrder(history);
-    held += Number(expected);
-    expect(checkSequential(history).sequential, `seed ${seed}`).toBe(expected);
-    expect(
-      new Search(new Events(history)).run(() => true),
-      `seed ${seed}`,
-    ).toBe(expected);
-  }
-  expect(Math.min(held, 3000 - held)).toBeGreaterThan(500);
-});
+test.each([false, true])(
+  "verdicts are those of trying all orders, with and without inference (mismatches: %s)",
+  (mismatches) => {
+    let held = 0;
+    for (let seed = 1; seed <= 3000; seed++) {
+      const history = drawn(createRandom(seed, "sequential"), mismatches);
+      const expected = hasOrder(history);
+      held += Number(expected);
+      expect(checkSequential(history).sequential, `seed ${seed}`).toBe(expected);
+      expect(
+        new Search(new Events(history)).run(() => true),
+        `seed ${seed}`,
+      ).toBe(expected);
+    }
+    expect(Math.min(held, 3000 - held)).toBeGreaterThan(500);
+  },
+);

@@ -39,8 +39,13 @@ const enough = { deadline: Infinity, memory: 1e9 };
 const linesOf = (history: readonly HistoryOperation[], failed: HistoryOperation | undefined): string[] => {
   const events = history.flatMap((operation, client) => {
     const { f, key, called, returned } = operation;
-    const line = (type: string, value: unknown): string => JSON.stringify({ process: client, type, f, key, value });
+    const line = (type: string, value: unknown, mismatch?: true): string =>
+      JSON.stringify({ process: client, type, f, key, value, mismatch });
     const invoked = { at: called, line: line("invoke", callValue(operation)) };
+    if (operation.mismatch && operation !== failed) {
+      const isKnown = returned < Infinity;
+      return [invoked, { at: isKnown ? returned : called + 0.25, line: line("fail", null, isKnown || undefined) }];
+    }
     if (returned < Infinity)
       return [
         invoked,

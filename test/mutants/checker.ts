@@ -19,17 +19,23 @@ export const checkerMutants: readonly CheckerMutant[] = [
   {
     id: "L-2",
     what: "an operation that failed counts as done",
-    edits: [at("history-reader.ts", '    if (type === "fail") return;\n    if (type === "ok") {', "    {")],
+    edits: [at("history-reader.ts", 'if (type === "fail" && !operation.mismatch) return;', "")],
   },
   {
     id: "L-3",
     what: "an operation that failed counts as of unknown outcome",
-    edits: [at("history-reader.ts", '    if (type === "fail") return;\n', "")],
+    edits: [
+      at(
+        "history-reader.ts",
+        'if (type === "fail" && !operation.mismatch) return;',
+        'if (type === "fail" && !operation.mismatch) return this.#record(operation);',
+      ),
+    ],
   },
   {
     id: "L-4",
     what: "info counts as failed",
-    edits: [at("history-reader.ts", 'if (type === "fail") return;', 'if (type !== "ok") return;')],
+    edits: [at("history-reader.ts", 'type === "fail" && !op', 'type !== "ok" && !op')],
   },
   {
     id: "L-5",

@@ -3,7 +3,7 @@ import { UsageError } from "../../core/errors.ts";
 import type { Access, HistoryOperation, Value } from "../history.ts";
 
 const accessesIn = (operation: HistoryOperation): readonly Access[] =>
-  operation.f === "txn" ? operation.value : operation.f === "scan" ? [] : [operation];
+  operation.f === "scan" || operation.mismatch ? [] : operation.f === "txn" ? operation.value : [operation];
 
 /** Parses the argument of `--initial` as a JSON scalar, or else takes it as a string. */
 export const initialOf = (text: string): Value => {

@@ -7,7 +7,7 @@ import { parseTime } from "./dates.ts";
 import { isHarmless, isKey, isLikely, isTime, type Gaps } from "./gaps.ts";
 import { isEmpty, type Names, type Scope, type Unused } from "./names.ts";
 import { Times } from "./order.ts";
-import { isTrouble, replyOf } from "./outcomes.ts";
+import { flagOf, isTrouble, replyOf } from "./outcomes.ts";
 import type { Facts } from "./payloads.ts";
 import { isVersion } from "./versions.ts";
 
@@ -42,7 +42,7 @@ export class UnusualEvents {
       const { process, f, key, value, time } = record;
       if (process === undefined || f === undefined || value === undefined) return false;
       if (record[name] === null || isHarmless(name)) continue;
-      if (!this.#examined.has(name)) return false;
+      if (name === "mismatch" || !this.#examined.has(name)) return false;
       if ((key ?? null) === null || (time === undefined && parseTime(record[name]) !== undefined)) return false;
     }
     return "type" in record;
@@ -57,6 +57,12 @@ export class UnusualEvents {
     const isBounded = f === "scan" && typeof record.fields["before"] === "string";
     const before = isBounded ? (record.take("before") as string) : undefined;
     const hasEnded = type === "fail" || type === "info";
+    const mismatch =
+      (f === "cas" || f === "txn" || f === undefined) && flagOf("mismatch", record.take("mismatch")) === true;
+    if (mismatch && type !== "fail")
+      reject(
+        `type is ${String(type)}, but mismatch is true; allowed: type fail, or ${this.#names.spell("ignore", "mismatch")}`,
+      );
     const all = record.unused(usual);
     // Jepsen says in `error` why an operation failed.
     const unused = all.filter(
@@ -67,7 +73,7 @@ export class UnusualEvents {
       gaps.refuse("value", all);
     for (const name of ["process", "type", "f"] as const)
       if (event[name] === undefined && all.length > 0 && !(hasEnded && name === "f")) gaps.refuse(name, all);
-    if (hasEnded) return {};
+    if (hasEnded) return { mismatch };
 
     const isCall = type === "invoke";
     const observes = f === "read" || f === "swap" || f === "scan" || f === "txn";

@@ -14,7 +14,7 @@ import { functions } from "../history.ts";
 export type FieldMap = Readonly<Record<string, string | number | readonly (string | number)[]>>;
 
 const fields =
-  "process type f key value time position call return input output result expected new error status success found unknown version before kind id".split(
+  "process type f key value time position call return input output result expected new error status success found unknown version before mismatch kind id".split(
     " ",
   );
 const etcdFields =

@@ -19,6 +19,8 @@ export interface Facts extends VersionFacts {
   readonly id?: string;
   /** See `ScanOperation.end`. */
   readonly before?: string | undefined;
+  /** This is true for a `fail` whose condition did not hold. */
+  readonly mismatch?: boolean;
   /** The success flag, or null if its record reports no outcome. */
   readonly flag?: boolean | null | undefined;
 }

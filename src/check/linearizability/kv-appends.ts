@@ -15,13 +15,15 @@ export const any = -1;
  *
  * The others, mostly texts that were appended more than once, remain appends.
  *
- * `texts` has the text of each append, and `certain` the states that certainly existed. The function updates `guards`
- * and `effects`, and returns the appends that certainly took effect, whether or not they returned.
+ * `texts` has the text of each append, and `certain` the states that certainly existed. The `excluded` states of
+ * mismatches count as observed. The function updates `guards` and `effects`, and returns the appends that certainly took
+ * effect, whether or not they returned.
  */
 export const settleAppends = (
   states: KvStates,
   texts: ReadonlyMap<number, string>,
   certain: readonly State[],
+  excluded: Int32Array,
   guards: Int32Array,
   effects: Int32Array,
 ): ReadonlySet<number> => {
@@ -70,7 +72,7 @@ export const settleAppends = (
   const useful = new Set<string>();
   visited.clear();
   for (
-    let todo = [...guards].filter((guard) => guard !== any), state = todo.pop();
+    let todo = [...guards, ...excluded].filter((guard) => guard !== any), state = todo.pop();
     state !== undefined;
     state = todo.pop()
   ) {

@@ -17,9 +17,12 @@ const none = -1;
  *
  * With an unknown outcome, a read is ignored, a swap is a write, and a failed cas is the same as one that never happened.
  *
+ * A mismatch has neither guard nor effect, but excludes the state that it expected. It may therefore need a write whose
+ * value is never seen.
+ *
  * The remaining operations allow four rules:
  *
- * 1. A state that no remaining guard asks for is `lost`, because nothing could distinguish it from another.
+ * 1. A state that no remaining operation asks for or excludes is `lost`, because nothing could distinguish it from another.
  * 2. The search must not leave a state that a returned operation still requires and that no remaining operation produces.
  * 3. It must not enter `lost` while returned operations have guards and no remaining operation leads out of it.
  * 4. There is no order if a returned operation saw a value that no operation called before its return can produce.
@@ -32,17 +35,21 @@ export class KvMachine implements Machine {
   readonly impossible: number;
   /** This is null for a key with appends, whose states depend on what came before. */
   readonly starts: readonly State[] | null;
+  readonly lostMayHelp: boolean;
   readonly #states: KvStates;
   /** True if some appends could not be settled. */
   #appends: boolean;
   readonly #texts: string[] = [];
   readonly #guards: Int32Array;
+  /** The state that each mismatch excludes. It is `any` for other operations. */
+  readonly #excluded: Int32Array;
   readonly #effects: Int32Array;
   /** This is 1 for an operation that every order must contain, and 0 for one that may be left out. */
   readonly #certain: Uint8Array;
 
   /**
-   * Counts per state among the remaining operations: guards on it, guards of certain operations, and producers of it.
+   * Counts per state among the remaining operations: guards and mismatches that name it, guards of certain operations,
+   * and producers of it.
    */
   readonly #wanted: Int32Array;
   readonly #required: Int32Array;
@@ -51,14 +58,21 @@ export class KvMachine implements Machine {
   #requiredGuards = 0;
   /** The number of remaining operations that lead out of `lost`. */
   #resets = 0;
+  /** The number of remaining mismatches. */
+  #mismatches = 0;
 
   constructor(operations: readonly KeyOperation[]) {
     const appends = operations.some(({ f }) => f === "append");
     this.#appends = appends;
     const guards = operations.map(guardOf);
-    const states = new KvStates(new Set(guards.filter((guard) => guard !== undefined)), this.#appends);
+    const mismatches = operations.filter(excludes);
+    const observed = new Set(guards.filter((guard) => guard !== undefined));
+    for (const { expected } of mismatches) observed.add(expected);
+    const states = new KvStates(observed, this.#appends);
+    this.lostMayHelp = mismatches.length > 0;
     this.#states = states;
     this.#guards = new Int32Array(guards.map((guard) => (guard === undefined ? any : states.of(guard))));
+    this.#excluded = new Int32Array(operations.map((each) => (excludes(each) ? states.of(each.expected) : any)));
     this.#effects = this.#effectsOf(operations);
     this.#certain = new Uint8Array(operations.map(({ returned }) => (returned < Infinity ? 1 : 0)));
     if (this.#appends) this.#settle(operations);
@@ -72,6 +86,8 @@ export class KvMachine implements Machine {
   }
 
   step(state: State, operation: number): State {
+    const excluded = this.#excluded[operation]!;
+    if (excluded !== any) return state === excluded ? refused : state;
     const guard = this.#guards[operation]!;
     if (guard !== any && guard !== state) return refused;
     const effect = this.#effects[operation]!;
@@ -94,16 +110,20 @@ export class KvMachine implements Machine {
     this.#count(operation, 1);
   }
 
-  /** A read never affects others. In `lost`, neither does a write of a value that no operation will see. */
+  /**
+   * A read or a mismatch never affects others. In `lost`, neither does a write of a value that no operation will see,
+   * unless a mismatch may need it later.
+   */
   free(state: State, operation: number): boolean {
+    if (this.#excluded[operation] !== any) return state !== this.#excluded[operation];
     const guard = this.#guards[operation]!;
     if (guard !== any) return guard === state && this.#isReadOnly(operation);
     const effect = this.#effects[operation]!;
-    return state === lost && effect >= 0 && this.#merged(effect, 0) === lost;
+    return state === lost && effect >= 0 && this.#merged(effect, 0) === lost && this.#mismatches === 0;
   }
 
   pointless(operation: number): boolean {
-    return this.#effects[operation] === lost || this.#isReadOnly(operation);
+    return (this.#effects[operation] === lost && !this.lostMayHelp) || this.#isReadOnly(operation);
   }
 
   overwrites(operation: number): boolean {
@@ -119,6 +139,7 @@ export class KvMachine implements Machine {
   }
 
   kind(operation: number): number {
+    if (this.#excluded[operation] !== any) return -1 - this.#excluded[operation]!;
     return (this.#guards[operation]! + 1) * 2 ** 31 + (this.#effects[operation]! + 2 ** 30);
   }
 
@@ -143,6 +164,11 @@ export class KvMachine implements Machine {
   #count(operation: number, change: 1 | -1): void {
     const guard = this.#guards[operation]!;
     const effect = this.#effects[operation]!;
+    const excluded = this.#excluded[operation]!;
+    if (excluded !== any) {
+      this.#wanted[excluded]! += change;
+      this.#mismatches += change;
+    }
     if (guard !== any) {
       this.#wanted[guard]! += change;
       if (this.#certain[operation] === 1) {
@@ -176,15 +202,15 @@ export class KvMachine implements Machine {
     const texts = new Map<number, string>();
     operations.forEach(({ f, value }, operation) => f === "append" && texts.set(operation, value as string));
     const seen = [...this.#guards].filter((guard, operation) => guard !== any && this.#certain[operation] === 1);
-    const settled = settleAppends(this.#states, texts, seen, this.#guards, this.#effects);
+    const settled = settleAppends(this.#states, texts, seen, this.#excluded, this.#guards, this.#effects);
     for (const operation of settled) this.#certain[operation] = 1;
     this.#appends = this.#effects.some((effect) => effect < none);
   }
 
   #effectsOf(operations: readonly KeyOperation[]): Int32Array {
     const numbers = new Map<string, number>();
-    const effects = operations.map(({ f, value }) => {
-      if (f === "read") return none;
+    const effects = operations.map(({ f, value, mismatch }) => {
+      if (f === "read" || mismatch) return none;
       invariant(
         !this.#appends || value === null || typeof value === "string",
         "a key that is appended to holds strings",
@@ -199,10 +225,13 @@ export class KvMachine implements Machine {
   }
 }
 
+const excludes = ({ mismatch, returned }: KeyOperation): boolean => mismatch === true && returned < Infinity;
+
 /**
  * Returns the value that the key held when the operation took effect, or undefined if the operation does not reveal it.
  */
-const guardOf = ({ f, expected, result, returned }: KeyOperation): Value | undefined => {
+const guardOf = ({ f, expected, result, returned, mismatch }: KeyOperation): Value | undefined => {
+  if (mismatch) return undefined;
   switch (f) {
     case "cas":
       return expected;

@@ -1,12 +1,28 @@
 /** Splits transactions and scans into steps on single keys. */
-import type { HistoryOperation, KeyOperation, ScanOperation } from "../history.ts";
+import type { Access, HistoryOperation, KeyOperation, ScanOperation, TxnOperation } from "../history.ts";
 
 export const isOnOneKey = (operation: HistoryOperation): operation is KeyOperation =>
   operation.f !== "scan" && operation.f !== "txn";
 
 /**
+ * Returns the `cas` operations of a mismatch, of which at least one found another value. It returns none if the mismatch
+ * says nothing about the store: before it has returned, or if it may have compared one of its own writes.
+ */
+export const conditionsOf = (operation: KeyOperation | TxnOperation): readonly Access[] => {
+  if (operation.returned === Infinity) return [];
+  if (operation.f !== "txn") return [operation];
+  const written = new Set<string>();
+  for (const { f, key } of operation.value) {
+    if (f === "cas" && written.has(key)) return [];
+    if (f !== "read") written.add(key);
+  }
+  return operation.value.filter(({ f }) => f === "cas");
+};
+
+/**
  * Returns a function that splits an operation into single-key steps, which must be taken atomically and in order. For
- * an operation with an unknown outcome it returns only the steps that have an effect.
+ * an operation with an unknown outcome it returns only the steps that have an effect. The steps of a mismatch are
+ * alternatives: one of them must be possible.
  *
  * A scan reads every key of the history in its range, and those missing from its result were absent. If it reached its
  * limit, the range ends at its last key.
@@ -20,6 +36,7 @@ export const stepsIn = (
     const { client, called, returned, calledAt, returnedAt } = operation;
     const call = { client, called, returned, calledAt, returnedAt };
     if (operation.f === "txn") {
+      if (operation.mismatch) return conditionsOf(operation).map((access) => ({ ...call, ...access, mismatch: true }));
       const accesses = returned < Infinity ? operation.value : operation.value.filter(({ f }) => f !== "read");
       return accesses.map((access) => ({ ...call, ...access }));
     }

@@ -2,7 +2,7 @@
 import { invariant } from "../../core/assert.ts";
 import type { Access, HistoryOperation, KeyOperation, ScanOperation, Value } from "../history.ts";
 import { KvMachine } from "./kv-machine.ts";
-import { covers, isOnOneKey, isScanResult, stepsIn } from "./kv-steps.ts";
+import { conditionsOf, covers, isOnOneKey, isScanResult, stepsIn } from "./kv-steps.ts";
 import type { DescribedModel } from "./model.ts";
 import { StoreMachine } from "./store-machine.ts";
 import { Store } from "./store.ts";
@@ -34,7 +34,9 @@ export const kv: DescribedModel<HistoryOperation> = {
   projections(operations) {
     if (operations.every(isOnOneKey)) return [];
     const byKey = new Map<string, KeyOperation[]>();
-    for (const step of operations.flatMap(stepsIn(operations))) {
+    // A mismatch with several conditions says nothing about any one of its keys.
+    const definite = operations.filter((each) => !(each.f === "txn" && each.mismatch && conditionsOf(each).length > 1));
+    for (const step of definite.flatMap(stepsIn(operations))) {
       const steps = byKey.get(step.key);
       if (steps === undefined) byKey.set(step.key, [step]);
       else steps.push(step);
@@ -45,6 +47,10 @@ export const kv: DescribedModel<HistoryOperation> = {
   apply(state, operation) {
     const known = operation.returned < Infinity;
     const there = state as Value | Store;
+    if (operation.mismatch && operation.f !== "scan") {
+      const matches = conditionsOf(operation).map((cas) => accessed(there, cas, true) !== undefined);
+      return matches.length === 0 || matches.includes(false) ? there : undefined;
+    }
     switch (operation.f) {
       case "scan":
         return !known || (isScanResult(operation) && sameEntries(operation.result!, entriesSeen(there, operation)))
@@ -69,7 +75,8 @@ export const kv: DescribedModel<HistoryOperation> = {
   },
 
   describe(operation) {
-    const known = operation.returned < Infinity;
+    const known = operation.returned < Infinity && !operation.mismatch;
+    const outcome = operation.mismatch ? " did not match" : "";
     switch (operation.f) {
       case "scan": {
         const end = operation.end === undefined ? "" : ` before ${show(operation.end)}`;
@@ -77,9 +84,9 @@ export const kv: DescribedModel<HistoryOperation> = {
         return known ? `${asked} → ${showEntries(operation.result!)}` : asked;
       }
       case "txn":
-        return `txn: ${operation.value.map((access) => `${show(access.key)} ${describeAccess(access, known)}`).join(", ")}`;
+        return `txn${outcome}: ${operation.value.map((access) => `${show(access.key)} ${describeAccess(access, known)}`).join(", ")}`;
       default:
-        return isVersioned(operation) ? describeVersioned(operation, show) : describeAccess(operation, known);
+        return isVersioned(operation) ? describeVersioned(operation, show) : describeAccess(operation, known) + outcome;
     }
   },
 

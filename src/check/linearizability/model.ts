@@ -45,7 +45,7 @@ export interface DescribedModel<Op extends Interval> extends Model<Op> {
 export type State = number;
 /** The result of a step if the operation cannot come next. */
 export const refused = -1;
-/** The weakest state: whatever can follow it can also follow any other state. */
+/** The weakest state: whatever can follow it can also follow any other state. But see `Machine.lostMayHelp`. */
 export const lost = 0;
 
 /**
@@ -62,6 +62,8 @@ export interface Machine {
    * A set of states that together allow whatever any earlier operations could have led to, or null if that is unknown.
    */
   readonly starts: readonly State[] | null;
+  /** This is true if some operation is possible in `lost` but not in every state, so that `lost` is not the weakest. */
+  readonly lostMayHelp?: boolean;
   /** Returns the state after `operation`, or `refused`. */
   step(state: State, operation: number): State;
   /** Records that the search took `operation`, after a step that was not refused. */

@@ -31,7 +31,7 @@ const frame = 3;
  *   round stays valid if they are exchanged.
  * - An operation with an unknown outcome is left out unless it matters to the next operation. It does not matter if the
  *   next one is possible without it and leads to the same state, or if that one returned and is independent of it. It
- *   never matters if it leads to `lost`.
+ *   never matters if it leads to `lost`, provided that this is the weakest state.
  * - A configuration is skipped if a visited one differs only by having taken fewer operations with unknown outcomes.
  *
  * The last two rules cut off orders that use more unknown operations than others do, or use them earlier. To see that
@@ -189,8 +189,8 @@ export class Search<Op extends Interval> {
       !this.#needs(operation, this.#stack[top]!, this.#stack[top + 1]!, this.#state)
     )
       return refused;
-    if (operation >= returned && (state === this.#state || state === lost || !this.#helps(operation, state)))
-      return refused;
+    const isWeakest = state === lost && this.#machine.lostMayHelp !== true;
+    if (operation >= returned && (state === this.#state || isWeakest || !this.#helps(operation, state))) return refused;
     return state;
   }
 

@@ -13,6 +13,8 @@ interface Steps {
   readonly repeats: boolean;
   /** True if no store could give its result. */
   readonly impossible: boolean;
+  /** True for a mismatch, which needs only one of its steps to be possible. */
+  readonly isChoice: boolean;
 }
 
 /**
@@ -25,6 +27,7 @@ export class StoreMachine implements Machine {
   readonly impossible = -1;
   /** There are too many possible states to list. */
   readonly starts = null;
+  readonly lostMayHelp: boolean;
   readonly #machines: readonly KvMachine[];
   readonly #states: StoreStates;
   readonly #operations: readonly Steps[];
@@ -46,9 +49,11 @@ export class StoreMachine implements Machine {
       });
       const indexes = steps.map((step, i) => byKey[keys[i]!]!.push(step) - 1);
       const impossible = operation.f === "scan" && operation.returned < Infinity && !isScanResult(operation);
-      return { keys, indexes, repeats: new Set(keys).size < keys.length, impossible };
+      const isChoice = operation.mismatch === true && steps.length > 0;
+      return { keys, indexes, repeats: new Set(keys).size < keys.length, impossible, isChoice };
     });
     this.#machines = byKey.map((steps) => new KvMachine(steps));
+    this.lostMayHelp = this.#machines.some(({ lostMayHelp }) => lostMayHelp);
     this.#states = new StoreStates(byKey.length);
     this.initial = this.#machines.some(({ initial }) => initial === refused)
       ? refused
@@ -60,8 +65,9 @@ export class StoreMachine implements Machine {
   }
 
   step(state: State, operation: number): State {
-    const { keys, indexes, repeats, impossible } = this.#operations[operation]!;
+    const { keys, indexes, repeats, impossible, isChoice } = this.#operations[operation]!;
     if (impossible) return refused;
+    if (isChoice) return this.#hasPossibleStep(state, operation) ? state : refused;
     let store = state;
     let done = 0;
     for (; done < keys.length; done++) {
@@ -88,6 +94,7 @@ export class StoreMachine implements Machine {
 
   free(state: State, operation: number): boolean {
     if (this.#operations[operation]!.impossible) return false;
+    if (this.#operations[operation]!.isChoice) return this.#hasPossibleStep(state, operation);
     return this.#every(operation, (machine, index, key) => machine.free(this.#states.get(state, key), index));
   }
 
@@ -111,6 +118,13 @@ export class StoreMachine implements Machine {
     const kind = this.#kinds.get(text) ?? this.#kinds.size;
     this.#kinds.set(text, kind);
     return kind;
+  }
+
+  #hasPossibleStep(state: State, operation: number): boolean {
+    return !this.#every(
+      operation,
+      (machine, index, key) => machine.step(this.#states.get(state, key), index) === refused,
+    );
   }
 
   #every(operation: number, holds: (machine: KvMachine, index: number, key: number) => boolean): boolean {

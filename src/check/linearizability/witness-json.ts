@@ -20,6 +20,8 @@ export interface OperationJson {
   /** The version that a versioned put requires or that a get saw, and the put's error. */
   readonly version?: KeyOperation["version"];
   readonly reply?: KeyOperation["reply"];
+  /** This is set if the operation failed because a `cas` found another value. */
+  readonly mismatch?: true;
   /** Line numbers. `returned` is null if the outcome is unknown. */
   readonly called: number;
   readonly returned: number | null;
@@ -69,14 +71,15 @@ export const witnessJson = ({
 });
 
 export const operationJson = (operation: HistoryOperation): OperationJson => {
-  const { client, f, key, result, returned, calledAt, returnedAt } = operation;
+  const { client, f, key, result, returned, calledAt, returnedAt, mismatch } = operation;
   return {
     process: client,
     f,
     key,
     value: callValue(operation),
-    result: f === "txn" && returned < Infinity ? answerValue(operation) : result,
+    result: f === "txn" && returned < Infinity && !mismatch ? answerValue(operation) : result,
     ...("version" in operation && { version: operation.version, reply: operation.reply }),
+    ...(mismatch && { mismatch }),
     called: callLine(operation),
     returned: returned === Infinity ? null : answerLine(operation),
     calledAt,

@@ -58,7 +58,8 @@ const missing = (
   const lost = ({ operation: { f, value, returned } }: Placed<HistoryOperation>): boolean =>
     f === "append" && returned < called && !result.includes(value as string);
   const at = prefix.findLastIndex(lost);
-  if (at < 0 || prefix.slice(at).some(({ operation: { f } }) => f !== "append" && f !== "read")) return undefined;
+  if (at < 0 || prefix.slice(at).some(({ operation: { f, mismatch } }) => f !== "append" && f !== "read" && !mismatch))
+    return undefined;
   const { operation } = prefix[at]!;
   return `Step ${at + 1}, ${describer(keys, model)(operation)} (${locationOf(operation)}), had returned before this was called, and is not in the result.`;
 };

@@ -29,6 +29,8 @@ export interface Event {
   /** Its position in the chain, starting at 1. */
   readonly index: number;
   readonly needs: Fact[];
+  /** The facts that a mismatch expected, which cannot all hold. */
+  readonly excludes: Fact[];
   readonly makes: Fact[];
   readonly writes: Set<string>;
   /** This is false if it may never have taken effect. */
@@ -51,7 +53,7 @@ export class Events {
     for (const operation of operations.toSorted((a, b) => a.called - b.called)) {
       const steps = stepsOf(operation);
       const happened = operation.returned < Infinity;
-      if (!happened && steps.every(({ f }) => f === "read")) continue;
+      if (!happened && steps.every(({ f, mismatch }) => f === "read" || mismatch)) continue;
       const before = latest.get(operation.client);
       const continues = happened && before !== undefined;
       const event: Event = {
@@ -61,6 +63,7 @@ export class Events {
         chain: continues ? before.chain : this.chains++,
         index: continues ? before.index + 1 : 1,
         needs: [],
+        excludes: [],
         makes: [],
         writes: new Set(),
         happened,
@@ -91,6 +94,10 @@ export class Events {
     const left = new Map<string, Value>();
     for (const step of event.steps) {
       const { f, key, value, expected, result } = step;
+      if (step.mismatch) {
+        event.excludes.push(this.#factOf(key, expected));
+        continue;
+      }
       if (isVersioned(step)) {
         this.#versioned.add(key);
         const [seen, written] = [seenBy(step), writtenBy(step)];

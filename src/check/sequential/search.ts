@@ -28,8 +28,10 @@ export class Search {
   /** For each event, the number of predecessors that are not taken, and its successors. */
   readonly #lacking: number[];
   readonly #next: Event[][];
-  /** For each fact, how many remaining operations certainly need it, may need it, and establish it. */
+  /** For each fact, how many remaining operations certainly need it, may need or exclude it, and establish it. */
   readonly #left = new Map<Fact | undefined, { needs: number; uses: number; makers: number }>();
+  /** The number of remaining mismatches on each key. They may need a write whose value is never seen. */
+  readonly #mismatches = new Map<string, number>();
   #open = 0;
   readonly #deadEnds = new Set<string>();
   /** The memory that the dead ends take. */
@@ -42,7 +44,7 @@ export class Search {
     for (const event of events.all) {
       for (const before of event.after.keys()) this.#next[before.number]!.push(event);
       if (event.after.size === 0) this.#ready.add(event);
-      for (const fact of [...event.needs, ...event.makes])
+      for (const fact of [...event.needs, ...event.excludes, ...event.makes])
         if (!this.#left.has(fact)) this.#left.set(fact, { needs: 0, uses: 0, makers: 0 });
       for (const { key } of event.steps) this.#store.set(key, null);
       this.#count(event, 1);
@@ -79,7 +81,7 @@ export class Search {
     const before = this.#taken.length;
     const isUnused = (fact: Fact | undefined): boolean => (this.#left.get(fact)?.uses ?? 0) === 0;
     const isUnseen = (key: string): boolean =>
-      !this.#events.isCumulative(key) && isUnused(this.#events.find(key, this.#at(key)));
+      !this.#events.isCumulative(key) && !this.#mismatches.get(key) && isUnused(this.#events.find(key, this.#at(key)));
     for (const event of Array.from(this.#ready))
       if (event.makes.every(isUnused) && event.writes.values().every(isUnseen)) this.#take(event, null);
     return this.#taken.length > before;
@@ -103,7 +105,8 @@ export class Search {
     return false;
   }
 
-  #apply({ steps }: Event): boolean {
+  #apply({ steps, excludes }: Event): boolean {
+    if (excludes.length > 0) return excludes.some(({ key, value }) => this.#at(key) !== value);
     return steps.every((step) => {
       const there = this.#at(step.key);
       if (isVersioned(step)) {
@@ -154,9 +157,13 @@ export class Search {
     return JSON.stringify([ready, [...this.#store].filter(matters)]);
   }
 
-  #count({ needs, makes, happened }: Event, by: 1 | -1): void {
+  #count({ needs, excludes, makes, happened }: Event, by: 1 | -1): void {
     if (happened) this.#open += by;
     for (const fact of makes) this.#left.get(fact)!.makers += by;
+    for (const fact of excludes) {
+      this.#left.get(fact)!.uses += by;
+      this.#mismatches.set(fact.key, (this.#mismatches.get(fact.key) ?? 0) + by);
+    }
     for (const fact of needs) {
       this.#left.get(fact)!.uses += by;
       if (happened) this.#left.get(fact)!.needs += by;

@@ -29,7 +29,7 @@ test("verdicts are those of the first search alone", () => {
   const outcomes = { found: 0, none: 0 };
   for (let seed = 0; seed < 400; seed++) {
     const random = createRandom(seed, "decision");
-    let history = linearizableHistory(random, shape(random));
+    let history = linearizableHistory(random, { ...shape(random), mismatches: seed % 2 === 1 });
     for (let mistakes = random.below(6); mistakes > 0; mistakes--) {
       const at = random.below(history.length);
       const operation = history[at]!;

@@ -16,6 +16,8 @@ export interface Shape {
   readonly value: (random: Random, n: number) => Value;
   /** The fraction of operations with an unknown outcome. Half of them take effect, sooner or later. */
   readonly unknown: number;
+  /** If this is true, an operation whose cas failed stays in the history. */
+  readonly mismatches?: boolean;
 }
 
 /** An operation under way: what it asks, and whether the store has taken it. */
@@ -26,7 +28,7 @@ interface Open {
 
 /**
  * At each step some client calls, or its operation takes effect, or it returns: so about two thirds of the clients have
- * an operation open at any time. A cas that compares unequal failed, and leaves no operation.
+ * an operation open at any time.
  */
 export const linearizableHistory = (random: Random, shape: Shape): KeyOperation[] => {
   const store = new Map<string, Value>();
@@ -73,7 +75,8 @@ export const linearizableHistory = (random: Random, shape: Shape): KeyOperation[
       const outcome = take(store, one.operation);
       one.operation = { ...one.operation, result: outcome.result };
       one.taken = true;
-      if (!outcome.done) open[slot] = undefined;
+      if (!outcome.done && shape.mismatches) one.operation = { ...one.operation, mismatch: true };
+      else if (!outcome.done) open[slot] = undefined;
     } else {
       history.push({ ...one.operation, returned: at });
       open[slot] = undefined;

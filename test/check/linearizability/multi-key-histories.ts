@@ -13,6 +13,8 @@ export interface MultiKeyShape {
   readonly value: (random: Random, n: number) => Value;
   /** The fraction of operations with an unknown outcome. Half of them take effect. */
   readonly unknown: number;
+  /** If this is true, an operation whose cas failed stays in the history. */
+  readonly mismatches?: boolean;
 }
 
 type Store = Map<string, Value>;
@@ -35,7 +37,8 @@ export const multiKeyHistory = (random: Random, shape: MultiKeyShape): HistoryOp
         abandoned.push(operation);
       }
     } else if (!one.taken) {
-      const outcome = taken(store, one.operation);
+      const outcome =
+        taken(store, one.operation) ?? (shape.mismatches ? { ...one.operation, mismatch: true as const } : undefined);
       open[slot] = outcome && { operation: outcome, taken: true };
     } else {
       history.push({ ...one.operation, returned: at });

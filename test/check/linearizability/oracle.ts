@@ -60,6 +60,13 @@ type Store = ReadonlyMap<string, Value>;
  */
 const take = (store: Store, operation: HistoryOperation): Store | undefined => {
   const known = operation.returned < Infinity;
+  if (operation.mismatch) {
+    const { mismatch: _, ...asked } = operation;
+    const writes = (asked.f === "txn" ? asked.value : [asked as Access]).filter(({ f }) => f !== "read");
+    const comparesOwn = writes.some(({ f, key }, i) => f === "cas" && writes.findIndex((each) => each.key === key) < i);
+    const succeeds = take(store, { ...asked, returned: Infinity }) !== store;
+    return known && succeeds && !comparesOwn ? undefined : store;
+  }
   switch (operation.f) {
     case "scan": {
       if (!known) return store;

@@ -73,6 +73,7 @@ test("verdicts are those of a plain search on histories of some dozens", () => {
       mix: append ? appends : registers,
       value: append ? text : value,
       unknown: random.below(4) / 10,
+      mismatches: seed % 2 === 1,
     };
     let history = linearizableHistory(random, shape);
     for (let mutations = random.below(3); mutations > 0; mutations--) history = mutated(random, history);

@@ -22,7 +22,7 @@ export const appends: readonly Access["f"][] = [
   "swap",
 ];
 
-export const shapes: readonly (readonly [string, Shape])[] = [
+const withoutMismatches: readonly (readonly [string, Shape])[] = [
   ["registers of few values", { operations: 7, clients: 3, keys: 1, mix: registers, value: from([1, 2]), unknown: 0 }],
   ["values written once", { operations: 8, clients: 4, keys: 1, mix: registers, value: (_, n) => n, unknown: 0.2 }],
   [
@@ -71,6 +71,19 @@ export const shapes: readonly (readonly [string, Shape])[] = [
   ],
 ];
 
+/** Adds a variant with mismatches, and with more cas operations, of each shape that has any. */
+const withMismatches = <S extends Shape>(all: readonly (readonly [string, S])[]): (readonly [string, S])[] => [
+  ...all,
+  ...all
+    .filter(([, { mix }]) => mix.includes("cas"))
+    .map(([name, shape]): [string, S] => [
+      `${name}, with mismatches`,
+      { ...shape, mix: [...shape.mix, "cas", "cas", "cas"], mismatches: true },
+    ]),
+];
+
+export const shapes = withMismatches(withoutMismatches);
+
 const fewAppends: readonly Access["f"][] = ["read", "read", "append", "append", "write", "cas", "delete"];
 const small = {
   operations: 7,
@@ -83,7 +96,7 @@ const small = {
   unknown: 0.2,
 } satisfies MultiKeyShape;
 
-export const multiKeyShapes: readonly (readonly [string, MultiKeyShape])[] = [
+export const multiKeyShapes = withMismatches<MultiKeyShape>([
   ["few values", { ...small, unknown: 0 }],
   ["values written once", { ...small, operations: 8, keys: 3, value: (_, n) => n }],
   ["many unknown outcomes", { ...small, operations: 8, unknown: 0.5 }],
@@ -95,4 +108,4 @@ export const multiKeyShapes: readonly (readonly [string, MultiKeyShape])[] = [
   ["four clients", { ...small, clients: 4, keys: 4 }],
   ["appends", { ...small, mix: fewAppends, value: from<Value>(["a", "b", "ab", ""]) }],
   ["appends told apart", { ...small, mix: fewAppends, value: (_, n) => `${n}.` }],
-];
+]);
