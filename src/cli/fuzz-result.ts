@@ -14,6 +14,18 @@ export interface FuzzResult extends Tally {
   /** The states in `coverage` that no seed reached. */
   readonly neverReached: readonly string[];
   readonly violations: readonly FuzzViolation[];
+  /** This is set with `--case`. */
+  readonly replayed?: Replayed;
+}
+
+export interface Replayed {
+  /** The version that saved the case, if the file names it, and what it found. */
+  readonly version: string | null;
+  readonly finding: Pick<FuzzViolation, "kind" | "detail"> | null;
+  /** This is "unknown" if nothing differs, but the case is too old to record requests and messages. */
+  readonly followed: boolean | "unknown";
+  /** Where the replay left its recording, if it did. */
+  readonly divergence: string | null;
 }
 
 export interface FuzzViolation {
@@ -27,7 +39,12 @@ export interface FuzzViolation {
   readonly case?: string | undefined;
 }
 
-export const fuzzResult = (protocol: string, tally: Tally, violations: readonly FuzzViolation[]): FuzzResult => ({
+export const fuzzResult = (
+  protocol: string,
+  tally: Tally,
+  violations: readonly FuzzViolation[],
+  replayed?: Replayed,
+): FuzzResult => ({
   schema: "paxbench.fuzz/1",
   protocol,
   seeds: tally.seeds,
@@ -38,6 +55,7 @@ export const fuzzResult = (protocol: string, tally: Tally, violations: readonly 
   coverage: tally.coverage,
   neverReached: Object.keys(tally.coverage).filter((state) => tally.coverage[state]!.times === 0),
   violations,
+  ...(replayed && { replayed }),
 });
 
 export interface FuzzEnd {
@@ -54,7 +72,7 @@ export const showFuzz = (
   result: FuzzResult,
   { asked, unrepeatable = false, underWay = null }: FuzzEnd,
 ): void => {
-  const { protocol, seeds, commands, faults, excluded, violations } = result;
+  const { protocol, seeds, commands, faults, excluded, violations, replayed } = result;
   command.log(
     prose(
       `${protocol}: ${seeds} seeds, ${commands} operations; faults: ${listed(faults)}; outside the protocol's model, left out: ${listed(excluded)}`,
@@ -70,12 +88,23 @@ export const showFuzz = (
       ),
     );
   }
+  if (replayed?.followed === false) command.log(prose(`! the replay left its recording: ${replayed.divergence}`));
   if (underWay !== null) command.log(`- interrupted; still running: seed ${underWay.join(", ") || "none"}`);
   else if (seeds < asked) command.log(`- stopped: ${asked - seeds} of ${asked} seeds were not run`);
-  else if (violations.length === 0 && result.undecided === 0) command.log("✓ nothing found");
+  else if (violations.length === 0 && result.undecided === 0) command.log(prose(nothingFound(replayed)));
   if (result.undecided > 0) command.log(`? linearizability of ${result.undecided} histories was not decided`);
   process.exitCode =
     violations.length > 0 ? violationFound : underWay !== null ? interrupted : result.undecided > 0 ? undecided : 0;
+};
+
+/** A fix usually changes the run, but so may a change that only hides the bug. Only the same run earns a ✓. */
+const nothingFound = (replayed: Replayed | undefined): string => {
+  if (replayed === undefined || replayed.followed === true) return "✓ nothing found";
+  const doubt =
+    replayed.followed === false
+      ? "this is not the saved run"
+      : "the case records no requests, so this may not be the saved run";
+  return `- nothing found, but ${doubt}. To confirm a fix, fuzz the protocol again`;
 };
 
 const showCoverage = (command: Command, { coverage, neverReached }: FuzzResult): void => {

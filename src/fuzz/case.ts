@@ -9,12 +9,10 @@ import { createRandom, type Random } from "../core/random.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import { fewestMembers } from "../faults/fewest-members.ts";
 import type { Step } from "../faults/scenario.ts";
-import type { RecordedSchedule } from "../sim/schedule.ts";
-import type { SimulationSettings } from "../sim/world.ts";
 import { changesOf, type Changes } from "./changes.ts";
-import type { Conditions } from "./conditions.ts";
 import { timedExtras } from "./extras.ts";
 import { FaultRandom, scriptedNemesisAt, nemesisAt } from "./nemesis.ts";
+import type { TimedCase } from "./schema.ts";
 import type { TransactionTimes } from "./transactions.ts";
 
 /**
@@ -55,27 +53,9 @@ export interface CaseLimits {
   readonly faults?: readonly number[] | undefined;
 }
 
-export interface FuzzCase extends Conditions, Pick<SimulationSettings, "gather" | "pauses" | "interruption"> {
-  readonly seed: number;
-  /** The message delays of an earlier run, which this one replays. */
-  readonly course?: RecordedSchedule | undefined;
-  readonly replicas: number;
-  /** The last `spares` replicas are not members at first. */
-  readonly spares?: number | undefined;
-  /** The number of clients per site. */
-  readonly clients: number;
-  readonly commands: number | undefined;
-  /** The sites take turns of this length, so that one replica is the busiest. */
-  readonly shift?: Micros | undefined;
-  /** The round-trip times from the row's site to the column's. */
-  readonly rttMs: readonly (readonly number[])[];
-  readonly jitter: Micros;
-  readonly sync: Micros;
-  readonly duration: Micros;
-  /** The faults that the seed draws and `CaseLimits.faults` keeps. */
+export interface FuzzCase extends TimedCase {
+  /** The faults that the seed draws and `CaseLimits.faults` keeps. A run needs only `steps`, so they are not stored. */
   readonly faults: readonly Step[];
-  /** The faults, followed by the steps that heal them. */
-  readonly steps: readonly Step[];
 }
 
 /**

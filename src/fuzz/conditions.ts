@@ -3,35 +3,14 @@ import { capabilitiesOf } from "../core/capabilities.ts";
 import type { OptionValue } from "../core/option.ts";
 import type { Random } from "../core/random.ts";
 import type { ReadKind } from "../core/read-kind.ts";
-import type { Partitioning } from "../group/layout.ts";
 import { accepts } from "../plugins/modules.ts";
 import { machineIn } from "../user-machine/workload.ts";
 import { quorumOf } from "../walk/tolerance.ts";
-import { mixOf, type Mix } from "./mix.ts";
+import { mixOf } from "./mix.ts";
 import type { Subject } from "./run-case.ts";
-import type { DrawnTransactions } from "./transactions.ts";
+import type { Conditions } from "./schema.ts";
 
-/** All of them are optional, because cases that earlier versions stored have none. */
-export interface Conditions {
-  /** The values that were drawn for the protocol's options. */
-  readonly options?: Readonly<Record<string, OptionValue>> | undefined;
-  readonly readBy?: ReadKind | undefined;
-  /**
-   * Requests reach the engine encoded, as in a live run, and up to this many share a command. Without it each request
-   * is handed over decoded, as the service does, and is a command of its own.
-   */
-  readonly batch?: number | undefined;
-  readonly mix?: Mix | undefined;
-  /** If clients learn from votes, this share of them still sends each request to one replica, as the service does. */
-  readonly unicast?: number | undefined;
-  /** If this is set, the replicas have the service's state machine, and this share of the operations goes to it. */
-  readonly service?: number | undefined;
-  /** This share of the service's operations are those of etcd's API. */
-  readonly etcd?: number | undefined;
-  readonly partitioning?: Partitioning | undefined;
-  /** If this is set, clients coordinate transactions across ranges. */
-  readonly transactions?: DrawnTransactions | undefined;
-}
+export type { Conditions };
 
 /** Says how far a kind of run departs from the defaults. Each field is the probability of what its comment says. */
 export interface Variety {

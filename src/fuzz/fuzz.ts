@@ -6,7 +6,7 @@ import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { Piscina } from "piscina";
 import type { CaseLimits } from "./case.ts";
-import { maxFailures, failuresOf, mergeRanges, sumOf, type SeedRange, type Tally } from "./tally.ts";
+import { maxFailures, failuresOf, mergeRanges, sumOf, tallyOf, type SeedRange, type Tally } from "./tally.ts";
 import {
   limitsOf,
   type Failure,
@@ -30,14 +30,12 @@ export interface FuzzSettings {
 }
 
 /** Replays a stored case. */
-export const runKept = async (subject: SubjectSpec, kept: Kept): Promise<Traced> => {
-  const isWalk = "walk" in kept;
-  return traceInNewThread({
-    subject,
-    seed: (isWalk ? kept.walk : kept.run).seed,
-    limits: { mode: isWalk ? "steps" : "time" },
-    kept,
-  });
+export const runKept = async (subject: SubjectSpec, kept: Kept): Promise<FuzzOutcome> => {
+  const { seed } = "walk" in kept ? kept.walk : kept.run;
+  const limits: CaseLimits = { mode: "walk" in kept ? "steps" : "time" };
+  const traced = await traceInNewThread({ subject, seed, limits, kept });
+  const failures = traced.findings.slice(0, 1).map((finding) => ({ seed, limits, finding }));
+  return { ...tallyOf([traced], []), ranges: [], failures, traced, interrupted: null };
 };
 
 export interface FuzzOutcome extends Tally {

@@ -27,12 +27,11 @@ import { fewestOf, type FuzzCase } from "./case.ts";
 import type { Conditions } from "./conditions.ts";
 import { machineIn } from "../user-machine/workload.ts";
 import { machineFindings, stateMachineOf, withMistakeFirst } from "./machine.ts";
-import { mixed } from "./mix.ts";
-import { managerOf, withinRanges } from "./partitions.ts";
+import { managerOf } from "./partitions.ts";
 import { ServiceHistory } from "./service-checker.ts";
-import { withService } from "./service-load.ts";
 import { transactionSettingsOf, workloadOptionsIn } from "./transactions.ts";
 import type { WalkCase } from "./walked.ts";
+import { workloadIn } from "./workload.ts";
 
 /**
  * A checker's report. `liveness` means that requests stayed open although all faults were healed, `exception` that the
@@ -66,6 +65,8 @@ export interface Subject {
   readonly typed?: readonly string[] | undefined;
   readonly workload: Workload;
   readonly workloadOptions: object;
+  /** Wraps a run's workload after all variations, to record or replay its operations. */
+  readonly intercept?: (workload: Workload) => Workload;
 }
 
 /** Limits each client's rate, so that a broken protocol which answers at once does not produce millions of commands. */
@@ -81,7 +82,7 @@ const memory = 256 * 2 ** 20;
 /** The same arguments always give the same outcome. */
 export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationHooks = {}): CaseOutcome => {
   const { replicas, spares = 0, clients, commands, rttMs, jitter, sync, duration, seed, course, readBy } = fuzzCase;
-  const { batch = 1, gather, pauses, shift = 0, interruption, mix, service, partitioning } = fuzzCase;
+  const { batch = 1, gather, pauses, shift = 0, interruption, service, partitioning } = fuzzCase;
   const { protocol } = subject;
   const options = { ...subject.options, ...fuzzCase.options };
   const coverage = new Coverage(firstReplicas(replicas - spares));
@@ -96,10 +97,7 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
     stateMachine: serviceHistory?.createMachine ?? stateMachineOf(subject),
     partitioning,
     manager: managerOf(subject, fuzzCase),
-    workload: withinRanges(
-      withService(mixed(subject.workload, mix, coverage), fuzzCase, seed, serviceHistory?.etcd.model),
-      fuzzCase,
-    ),
+    workload: workloadIn(subject, fuzzCase, seed, coverage, serviceHistory?.etcd.model),
     workloadOptions: workloadOptionsIn(subject, fuzzCase),
     ...transactionSettingsOf(fuzzCase, seed),
     topology: { name: "fuzz", sites: rttMs.map((_, site) => `S${site}`), rttMs },
@@ -121,6 +119,7 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
     shortestTurn,
     jitter,
     course,
+    revision: fuzzCase.revision,
     sync,
     compacts: true as const,
     batch,

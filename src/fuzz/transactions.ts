@@ -12,15 +12,6 @@ import type { Subject } from "./run-case.ts";
 
 export type TransactionTimes = NonNullable<SimulationSettings["transactions"]>;
 
-export interface DrawnTransactions extends TransactionTimes {
-  /** See `SimulationSettings.clockSync`. */
-  readonly clockSync: Micros;
-  /** A client dies at this share of the steps of two-phase commit. */
-  readonly deaths: number;
-  /** The values that were drawn for the workload's options. */
-  readonly workloadOptions: Readonly<Record<string, OptionValue>>;
-}
-
 /** The most partitions that a run with transactions draws. */
 export const maxDrawnPartitions = 4;
 

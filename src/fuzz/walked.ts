@@ -5,7 +5,6 @@
 import { RecordedHistory } from "../check/recorded-history.ts";
 import { capabilitiesOf } from "../core/capabilities.ts";
 import { firstReplicas, type ReplicaId } from "../core/ids.ts";
-import type { OptionValue } from "../core/option.ts";
 import { createRandom, type Random } from "../core/random.ts";
 import { addCounts, type FaultCounts } from "../faults/scenario.ts";
 import { Coverage } from "../sim/coverage.ts";
@@ -23,32 +22,19 @@ import { twins } from "../walk/twins.ts";
 import { Walk } from "../walk/walk.ts";
 import { sizeOf, type CaseLimits } from "./case.ts";
 import { sparesOf } from "./changes.ts";
-import { conditionsOf, type Conditions, type Variety } from "./conditions.ts";
+import { conditionsOf, type Variety } from "./conditions.ts";
 import { withExtras, withHints } from "./extras.ts";
 import { stateMachineOf, withMistakeFirst } from "./machine.ts";
-import { mixed } from "./mix.ts";
-import { hasPartitions, managerOf, placementOf, withinRanges, withPartitions } from "./partitions.ts";
+import { hasPartitions, managerOf, placementOf, withPartitions } from "./partitions.ts";
 import { countAbsentReads, historyFindings, type CaseOutcome, type Finding, type Subject } from "./run-case.ts";
+import type { WalkCase } from "./schema.ts";
 import { ServiceHistory } from "./service-checker.ts";
-import { serviceConditionsOf, withService } from "./service-load.ts";
+import { serviceConditionsOf } from "./service-load.ts";
 import { traitorsOfWalk, withTraitors } from "./traitors.ts";
 import { hasTransactions, transactionSettingsOf, withTransactions, workloadOptionsIn } from "./transactions.ts";
+import { workloadIn } from "./workload.ts";
 
-/** All that is needed to replay one walk. */
-export interface WalkCase extends Conditions {
-  readonly seed: number;
-  /** The walk's index in `kindsOf`. */
-  readonly nth: number;
-  readonly replicas: number;
-  /** The last `spares` replicas are not members at first. */
-  readonly spares?: number | undefined;
-  readonly clients: number;
-  /** This is true if steps may make replicas traitors. */
-  readonly mayBetray?: boolean | undefined;
-  /** Values of the protocol's options that were drawn. */
-  readonly options: Readonly<Record<string, OptionValue>>;
-  readonly steps: readonly Step[];
-}
+export type { WalkCase };
 
 const stepsOfWalk = 1000;
 /**
@@ -237,8 +223,8 @@ const runWalk = (
   draw: (walk: Walk) => Iterable<Step>,
   trace?: Trace,
 ): CaseOutcome => {
-  const { protocol, workload } = subject;
-  const { seed, nth, replicas, spares, clients, readBy, options, batch, mix, service, partitioning } = given;
+  const { protocol } = subject;
+  const { seed, nth, replicas, spares, clients, readBy, options, batch, service, partitioning } = given;
   const coverage = new Coverage(firstReplicas(replicas - (spares ?? 0)));
   const serviceHistory = service === undefined ? null : new ServiceHistory(coverage, readBy, seed * seedsApart + nth);
   const history = serviceHistory ?? new RecordedHistory();
@@ -249,10 +235,7 @@ const runWalk = (
       stateMachine: serviceHistory?.createMachine ?? stateMachineOf(subject),
       partitioning,
       manager: managerOf(subject, given),
-      workload: withinRanges(
-        withService(mixed(workload, mix, coverage), given, seed * seedsApart + nth, serviceHistory?.etcd.model),
-        given,
-      ),
+      workload: workloadIn(subject, given, seed * seedsApart + nth, coverage, serviceHistory?.etcd.model),
       workloadOptions: workloadOptionsIn(subject, given),
       ...transactionSettingsOf(given, seed * seedsApart + nth),
       replicas,

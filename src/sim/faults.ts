@@ -28,6 +28,7 @@ import { oneWay } from "../network/topology.ts";
 import type { Actor } from "./event-queue.ts";
 import { RareMessages, type Interruption } from "./interruption.ts";
 import { eventFor, nodeEvent } from "./node-events.ts";
+import { behaviourOf } from "./revisions.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import type { SimulationOutcome } from "./simulation.ts";
 import type { World } from "./world.ts";
@@ -177,7 +178,8 @@ export class SimulatedFaults implements Actor, FaultHost, GroupStepsHost, MovesH
     }
     load.linked(id, false);
     // As in a live run, the operators know of a crash at once.
-    for (const { group, self } of node.replicas) this.operatorOf(group.id).lost(self);
+    if (behaviourOf(this.#world.settings).noticesCrashes)
+      for (const { group, self } of node.replicas) this.operatorOf(group.id).lost(self);
     if (this.#world.layout.manager === null) return;
     for (const other of nodes) other.toAgent(this.now, (agent) => agent.disconnected(id));
   }

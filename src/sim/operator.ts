@@ -4,10 +4,11 @@ import type { OperationResult } from "../core/operation.ts";
 import { firstAgent } from "../core/ranges.ts";
 import type { Layout } from "../group/layout.ts";
 import type { GroupId } from "../group/spec.ts";
-import { nearestFirst, oneWay } from "../network/topology.ts";
+import { oneWay } from "../network/topology.ts";
 import { operatorNumber } from "./checked-shard.ts";
 import type { Actor } from "./event-queue.ts";
 import { eventFor, nodeEvent } from "./node-events.ts";
+import { behaviourOf } from "./revisions.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import type { SimulatedReplica } from "./simulated-replica.ts";
 import type { World } from "./world.ts";
@@ -28,7 +29,7 @@ export class SimulatedOperator implements Actor, OperatorHost {
 
   constructor(world: World, group: GroupId) {
     const { layout, settings } = world;
-    const order = layout.nearest(group, nearestFirst(settings.topology, settings.replicas, 0));
+    const order = layout.nearest(group, behaviourOf(settings).nearestFirst(settings.topology, settings.replicas, 0));
     this.#world = world;
     this.#group = group;
     const { members } = layout.groups[group]!;
@@ -60,7 +61,7 @@ export class SimulatedOperator implements Actor, OperatorHost {
   }
 
   reachable(replica: ReplicaId): boolean {
-    return this.#nodeOf(replica).up;
+    return this.#nodeOf(replica).up || !behaviourOf(this.#world.settings).noticesCrashes;
   }
 
   ask(to: ReplicaId, sequence: number, members: ReplicaSet): void {

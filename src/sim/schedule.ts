@@ -37,11 +37,16 @@ export class RecordedPath extends Path {
   }
 }
 
-/** Replays recorded delays. A message beyond the recording takes the path's usual time. */
+/**
+ * Replays recorded delays. A message beyond the recording takes the path's usual time. A changed protocol sends other
+ * messages, so they are lost, duplicated or reordered only while the link has that fault. Otherwise a replay could fail a
+ * correct protocol.
+ */
 export class PlayedPath extends Path {
   readonly #times: readonly (readonly Micros[])[];
   #sent = 0;
   #copy = 0;
+  #lastInOrder: Micros = 0;
 
   constructor(trip: Micros, random: Random, times: readonly (readonly Micros[])[]) {
     super(trip, random);
@@ -50,12 +55,21 @@ export class PlayedPath extends Path {
 
   override copies(): 0 | 1 | 2 {
     this.#copy = 0;
-    const times = this.#times[this.#sent++];
-    return times === undefined || this.condition.cut ? super.copies() : (times.length as 0 | 1 | 2);
+    const copies = this.#times[this.#sent++]?.length;
+    const { cut, loss, duplicate } = this.condition;
+    if (copies === undefined || cut) return super.copies();
+    if (copies === 0 && loss > 0) return 0;
+    return copies === 2 && duplicate > 0 ? 2 : 1;
   }
 
   override arrival(now: Micros, bytes: number): Micros {
     const time = this.#times[this.#sent - 1]?.[this.#copy++];
-    return time === undefined ? super.arrival(now, bytes) : now + time;
+    const arrival = time === undefined ? super.arrival(now, bytes) : now + time;
+    return this.condition.reorder > 0 ? arrival : (this.#lastInOrder = Math.max(arrival, this.#lastInOrder));
+  }
+
+  override clear(): void {
+    super.clear();
+    this.#lastInOrder = 0;
   }
 }

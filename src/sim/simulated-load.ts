@@ -8,9 +8,10 @@ import type { RoutingHint } from "../core/protocol.ts";
 import type { ResponseHeader } from "../core/read-kind.ts";
 import type { Request } from "../core/request.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
-import { clientSites, nearestFirst, oneWay } from "../network/topology.ts";
+import { clientSites, oneWay } from "../network/topology.ts";
 import { targetOf } from "./checked-group.ts";
 import type { Actor } from "./event-queue.ts";
+import { behaviourOf } from "./revisions.ts";
 import { SimulatedClient } from "./simulated-client.ts";
 import type { SimulatedReplica } from "./simulated-replica.ts";
 import { TrueTime } from "./true-time.ts";
@@ -47,7 +48,7 @@ export class SimulatedLoad implements Actor, LoadHost {
         groups: world.groups.map(targetOf),
         clients: sites.length * clientsPerSite,
         sites,
-        nearest: (site) => nearestFirst(topology, replicas, site),
+        nearest: (site) => behaviourOf(settings).nearestFirst(topology, replicas, site),
         history: hooks.history,
         recorder,
         recovery,
@@ -91,6 +92,7 @@ export class SimulatedLoad implements Actor, LoadHost {
 
   /** A node's process has ended or started, which clients notice by their connections. */
   linked(node: NodeId, up: boolean): void {
+    if (!behaviourOf(this.#world.settings).noticesCrashes) return;
     this.#toEachSite(node, (site) => {
       this.#unreachable[site]![node] = up ? 0 : 1;
       if (!up) this.generator.disconnected(node, site);

@@ -11,13 +11,13 @@ import { hasTraitors } from "../faults/scenario.ts";
 import { replicaOn, type GroupId, type NodeId } from "../group/spec.ts";
 import { Recorder } from "../measure/recorder.ts";
 import type { WorkDone } from "../measure/work.ts";
-import { nearestFirst } from "../network/topology.ts";
 import { Clock } from "./clock.ts";
 import { Disk } from "./disk.ts";
 import type { Actor } from "./event-queue.ts";
 import { Inbox } from "./inbox.ts";
 import type { Link } from "./network.ts";
 import { groupOfEvent, nodeEvent, typeOfEvent } from "./node-events.ts";
+import { behaviourOf } from "./revisions.ts";
 import { Sender } from "./sender.ts";
 import { SimulatedAgent, type AgentInput } from "./simulated-agent.ts";
 import { SimulatedReplica } from "./simulated-replica.ts";
@@ -86,6 +86,7 @@ export class SimulatedNode implements Actor {
   start(): void {
     const { layout } = this.#world;
     const { topology, replicas: sites, seed, gather, batch, scenario } = this.#world.settings;
+    const { nearestFirst } = behaviourOf(this.#world.settings);
     const settings = {
       seed,
       batch: this.turn === null && gather === undefined ? 1 : batch,

@@ -46,6 +46,8 @@ export interface SimulationSettings extends LoadSettings, Pick<Programs, "stateM
   readonly jitter: Micros;
   /** The message delays of an earlier run, which this one replays. */
   readonly course?: RecordedSchedule | undefined;
+  /** A replay runs under the revision that recorded it; see revisions.ts. The default is the latest. */
+  readonly revision?: number | undefined;
   /** How long a disk takes to make records durable. With 0 they are durable at once. */
   readonly sync: Micros;
   /** The default is `unsynced`. */

@@ -1,0 +1,21 @@
+import type { Workload } from "../core/workload.ts";
+import type { Coverage } from "../sim/coverage.ts";
+import type { EtcdModel } from "./etcd-model.ts";
+import { mixed } from "./mix.ts";
+import { withinRanges } from "./partitions.ts";
+import type { Subject } from "./run-case.ts";
+import type { Conditions } from "./schema.ts";
+import { withService } from "./service-load.ts";
+
+/** Returns the workload of one run in either mode, with all the variations that were drawn for it. */
+export const workloadIn = (
+  { workload, intercept }: Subject,
+  conditions: Conditions,
+  seed: number,
+  coverage: Coverage,
+  etcd: EtcdModel | undefined,
+): Workload => {
+  const varied = withService(mixed(workload, conditions.mix, coverage), conditions, seed, etcd);
+  const confined = withinRanges(varied, conditions);
+  return intercept?.(confined) ?? confined;
+};

@@ -1,0 +1,33 @@
+/**
+ * The behaviour of the simulator's earlier revisions. A saved fuzz case shows its failure only if everything around the
+ * protocol acts as it did, so it is replayed under the revision that found it.
+ *
+ * To change when or where clients, operators or the engine send, add a field here, keep its old value in the existing
+ * revisions, and append a revision. test/released/failures.test.ts fails after such a change without one.
+ */
+import type { ReplicaId } from "../core/ids.ts";
+import { nearestFirst, roundTrip, type Topology } from "../network/topology.ts";
+
+export interface Behaviour {
+  /** Clients and operators notice a crash by their connection. Otherwise they wait for their timeout. */
+  readonly noticesCrashes: boolean;
+  /** Orders the replicas for quorums and for failover. */
+  readonly nearestFirst: typeof nearestFirst;
+}
+
+const lowestAmongEquals = (topology: Topology, replicas: number, site: number): ReplicaId[] =>
+  nearestFirst(topology, replicas, site).sort(
+    (a, b) =>
+      roundTrip(topology, site, a) - roundTrip(topology, site, b) || Number(b === site) - Number(a === site) || a - b,
+  );
+
+/** Revision 0 is that of version 0.3.0, and revision 1 began with 0.4.0. */
+const revisions: readonly Behaviour[] = [
+  { noticesCrashes: false, nearestFirst: lowestAmongEquals },
+  { noticesCrashes: true, nearestFirst },
+];
+
+export const latestRevision = revisions.length - 1;
+
+export const behaviourOf = ({ revision = latestRevision }: { readonly revision?: number | undefined }): Behaviour =>
+  revisions[revision]!;
