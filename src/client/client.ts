@@ -240,7 +240,7 @@ export class Client extends Session {
     if (route.preferred !== 0 && now - (route.failedOverAt ??= now) > failbackTimeouts * this.timeout)
       route.preferred = 0;
     const hinted = route.hint === null ? -1 : route.hintedIndex(open, now);
-    this.#send(open, hinted < 0 ? route.preferred : hinted);
+    this.#send(open, hinted < 0 ? route.firstIndex(this.session.isRead) : hinted);
   }
 
   protected transmit(to: ReplicaId, request: Request): void {

@@ -38,7 +38,7 @@ export interface LoadPlan extends Pick<
   | "partitioning"
   | "transactions"
 > {
-  readonly workload: Pick<Workload, "create" | "prepare" | "model">;
+  readonly workload: Pick<Workload, "create" | "prepare" | "model" | "competes" | "stickyClients">;
   readonly layout: Layout;
   readonly groups: readonly TargetGroup[];
   /** The clients of all generators together. Client c is at `sites[c % sites.length]`. */

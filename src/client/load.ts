@@ -7,6 +7,7 @@
  */
 import type { ReadChecker } from "../check/reads.ts";
 import type { RecordedHistory } from "../check/recorded-history.ts";
+import { competing } from "../core/competing.ts";
 import type { Micros, ReplicaId, ReplicaSet } from "../core/ids.ts";
 import type { Operation, OperationResult } from "../core/operation.ts";
 import type { RoutingHint } from "../core/protocol.ts";
@@ -25,7 +26,7 @@ import type { LoadHost, LoadPlan } from "./load-host.ts";
 import { OpenLoop, shareable, type OpenLoopHost } from "./open-loop.ts";
 import { ownPart, prefixed, renamed } from "./prefixed.ts";
 import { Preparing, type Submit } from "./preparing.ts";
-import { askOrder, Route } from "./route.ts";
+import { askOrder, Route, stickyAt, type Sticky } from "./route.ts";
 import { Directory, RoutedClient, type View } from "./routed-client.ts";
 import { Routes } from "./routes.ts";
 import { thinkOf } from "./think.ts";
@@ -92,7 +93,8 @@ export class Load implements ClientHost, OpenLoopHost {
   #stopped = false;
 
   constructor(plan: LoadPlan, host: LoadHost) {
-    const { workload, workloadOptions, groups, clients, sites, seed, ask, openLoop, keyPrefix } = plan;
+    const workload = competing(plan.workload);
+    const { workloadOptions, groups, clients, sites, seed, ask, openLoop, keyPrefix } = plan;
     const { generator = 0, generators = 1, firstClient = 0, drawsStarts = true } = plan;
     this.#plan = plan;
     this.#host = host;
@@ -120,7 +122,9 @@ export class Load implements ClientHost, OpenLoopHost {
         new Route(askOrder(ask, initialLeader, plan.layout.nearest(group, order), witnesses), members);
       return new Map(nearest.map(([site, order]) => [site, routeBy(order)]));
     });
-    this.#routes = new Routes(first, (client) => this.siteOf(client));
+    const stickyOf = (client: number): Sticky =>
+      workload.stickyClients === true ? stickyAt(Math.floor(this.numberOf(client) / sites.length)) : "none";
+    this.#routes = new Routes(first, (client) => this.siteOf(client), stickyOf);
     const own: number[] = [];
     const ranges = directory && { partitions: directory.ranges };
     for (let client = generator; client < clients; client += generators) {

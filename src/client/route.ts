@@ -17,6 +17,15 @@ export const askOrder = (
     (replica) => !hasReplica(witnesses, replica),
   );
 
+/** The requests that go to a client's first replica even after that has timed out. */
+export type Sticky = "none" | "reads" | "all";
+
+/**
+ * Returns how sticky a site's `nth` client is; see `Workload.stickyClients`. The first one takes its writes elsewhere, because each
+ * write to an isolated replica would keep it from reading there for a whole timeout.
+ */
+export const stickyAt = (nth: number): Sticky => (["reads", "all", "none", "none"] as const)[nth % 4]!;
+
 /** The sessions of an open-loop client share its route, so only one of them has to notice a failure. */
 export class Route {
   /** All replicas, spares included, in the order in which they are tried. */
@@ -27,6 +36,7 @@ export class Route {
   #changes = 0;
   /** The index in `replicas` at which new requests begin. */
   preferred = 0;
+  sticky: Sticky = "none";
   /** When the first request went to `preferred` after a failover. */
   failedOverAt: Micros | null = null;
   hint: RoutingHint | null = null;
@@ -43,10 +53,11 @@ export class Route {
   }
 
   /** Returns a route with the same members and hint, on which no request has failed. */
-  copy(): Route {
+  copy(sticky = this.sticky): Route {
     const copy = new Route(this.#order);
     copy.replicas = this.replicas;
     copy.#changes = this.#changes;
+    copy.sticky = sticky;
     copy.hint = this.hint;
     return copy;
   }
@@ -61,6 +72,11 @@ export class Route {
     this.hint = hint;
     this.ignoresHintUntil = 0;
     return before !== null;
+  }
+
+  /** Returns the index in `replicas` at which a request begins if no hint names one. */
+  firstIndex(isRead: boolean): number {
+    return this.preferred === 0 || this.sticky === "all" || (isRead && this.sticky === "reads") ? 0 : this.preferred;
   }
 
   /** Returns the index in `replicas` that the hint names for this request, or -1 if it names none. */

@@ -5,7 +5,7 @@
 import type { ReplicaSet } from "../core/ids.ts";
 import type { RoutingHint } from "../core/protocol.ts";
 import type { GroupId } from "../group/spec.ts";
-import type { Route } from "./route.ts";
+import type { Route, Sticky } from "./route.ts";
 
 export class Routes {
   /** For each group and site, the route of a client that has heard all news but has never sent a request there. */
@@ -13,16 +13,23 @@ export class Routes {
   /** For each group, the routes by client. */
   readonly #used: readonly Map<number, Route>[];
   readonly #siteOf: (client: number) => number;
+  readonly #stickyOf: (client: number) => Sticky;
 
-  constructor(first: readonly ReadonlyMap<number, Route>[], siteOf: (client: number) => number) {
+  constructor(
+    first: readonly ReadonlyMap<number, Route>[],
+    siteOf: (client: number) => number,
+    stickyOf: (client: number) => Sticky,
+  ) {
     this.#unused = first;
     this.#used = first.map(() => new Map());
     this.#siteOf = siteOf;
+    this.#stickyOf = stickyOf;
   }
 
   of(group: GroupId, client: number): Route {
     const used = this.#used[group]!;
-    if (!used.has(client)) used.set(client, this.#unused[group]!.get(this.#siteOf(client))!.copy());
+    if (!used.has(client))
+      used.set(client, this.#unused[group]!.get(this.#siteOf(client))!.copy(this.#stickyOf(client)));
     return used.get(client)!;
   }
 

@@ -86,6 +86,13 @@ export interface Workload<O = object> {
    */
   readonly model?: "list-append" | "rw-register";
   /**
+   * If this is true, the load generator chooses what each `cas` expects, unless that is an absent key. It takes the latest value
+   * that any client has sent for the key, or the one before it, so that many succeed and some compete for one value.
+   */
+  readonly competes?: boolean;
+  /** If this is true, some clients keep asking their first replica after a timeout. That finds bugs, but distorts a failover's figures. */
+  readonly stickyClients?: boolean;
+  /**
    * Returns the first key of each range but the first, in ascending order, for a workload that chooses the ranges of its keys.
    * By default they are cut from a sample. May throw a `UsageError`.
    */

@@ -11,10 +11,21 @@ let requests = 0;
 const send = (dest, body, src = me) => process.stdout.write(`${JSON.stringify({ src, dest, body })}\n`);
 const reply = ({ src, body }, answer) => send(src, { ...answer, in_reply_to: body.msg_id });
 
+/** The value that each key's latest write has replaced, if that was a cas. */
+const swapped = {};
+
+const matches = (key, from) => {
+  if (mode === "cas-never") return false;
+  if (mode === "cas-spurious" && from % 4 === 0) return false;
+  return data[key] === from || mode === "cas-always" || (mode === "cas-twice" && swapped[key] === from);
+};
+
 const apply = ({ type, key, value, from, to }) => {
+  if (type === "cas" && mode === "cas-unsupported") return { type: "error", code: 10 };
   if (type !== "write" && !(key in data)) return { type: "error", code: 20 };
   if (type === "read") return { type: "read_ok", value: data[key] };
-  if (type === "cas" && data[key] !== from) return { type: "error", code: 22 };
+  if (type === "cas" && !matches(key, from)) return { type: "error", code: 22 };
+  swapped[key] = from;
   data[key] = value ?? to;
   if (mode === "durable") {
     writeFileSync("next.json", JSON.stringify(data));

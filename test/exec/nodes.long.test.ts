@@ -27,6 +27,8 @@ const run = async (protocol, duration = "1s", steps = null) => {
   return { ...ended, read, runs: JSON.parse(read("result.json")).runs };
 };
 
+const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
+
 describe.concurrent("run", { timeout }, () => {
   test("a correct node stands beside a protocol, with delays and counts", async () => {
     const { code, stdout, runs } = await run(`raft,${specOf("correct")}`);
@@ -36,6 +38,33 @@ describe.concurrent("run", { timeout }, () => {
     expect(mine.sites[1].latencyMs.response.p50).toBeGreaterThanOrEqual(20);
     expect(mine.messages.count).toBeGreaterThan(0);
     expect(stdout).toContain("nodes of mine pay for JSON and pipes");
+  });
+
+  test.each([
+    ["without faults", null],
+    ["with a pause", [{ at: "500ms", pause: { replica: 0, for: "700ms" } }]],
+  ])("the figures of a run %s agree with its timeline", async (_, steps) => {
+    const [result] = (await run(specOf("correct"), "2s", steps)).runs;
+    const { timeline, completed, measuredMs, longestStallMs, latencyMs, sites } = result;
+    const { windowMs } = timeline;
+    const silences = timeline.completed
+      .map((count) => (count === 0 ? "0" : " "))
+      .join("")
+      .split(" ");
+    const silentMs = Math.max(...silences.map(({ length }) => length)) * windowMs;
+    // The timeline omits the last, partial window. Each of the four clients may get one more reply after the end.
+    const omittedMs = measuredMs - timeline.completed.length * windowMs;
+    expect(omittedMs).toBeLessThan(windowMs);
+    expect(longestStallMs).toBeGreaterThanOrEqual(silentMs);
+    expect(longestStallMs).toBeLessThanOrEqual(silentMs + 2 * windowMs);
+    expect(completed).toBeGreaterThanOrEqual(sum(timeline.completed));
+    expect(completed).toBeLessThanOrEqual(sum(timeline.completed) + 2 * Math.max(...timeline.completed));
+    expect(latencyMs.response.count - completed).toBeOneOf([0, 1, 2, 3, 4]);
+    const perSecond = (1000 * completed) / measuredMs;
+    expect(result.throughputOpsPerSec).toBeCloseTo(perSecond, 1);
+    expect(sum(sites.map((site) => site.throughputOpsPerSec))).toBeCloseTo(perSecond, 1);
+    expect(sum(Object.values(result.throughputByOperation))).toBeCloseTo(perSecond, 1);
+    expect(result.messages.perCommand).toBeCloseTo(result.messages.count / completed);
   });
 
   test("stale reads leave a timeline, a diagram and each node's standard error", async () => {
@@ -52,8 +81,12 @@ describe.concurrent("run", { timeout }, () => {
     ["errs 13", true],
     ["errs 14", false],
     ["refuses", "unknown"],
+    ["cas-twice", false],
+    ["cas-always", false],
+    ["cas-never", false],
+    ["cas-spurious", false],
   ])("%s is linearizable: %s", async (mode, verdict) => {
-    expect((await run(specOf(mode))).runs[0].checks.linearizable).toBe(verdict);
+    expect((await run(specOf(mode), "2s")).runs[0].checks.linearizable).toBe(verdict);
   });
 
   test.each([

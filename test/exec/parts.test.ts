@@ -208,6 +208,28 @@ test("nodes have not recovered while they serve reads alone", () => {
   expect([write(1, { type: "error", code: 13 }), write(2, { type: "write_ok" })]).toEqual([false, true]);
 });
 
+test.each([
+  ["cas", [20, 22], "mismatched"],
+  ["cas", [1, 10, 12, 14, 21, 30], "failed"],
+  ["put", [10, 20, 22], "failed"],
+  ["cas", [0, 13, 1000], "unknown"],
+  ["cas", [11], "retried"],
+])("a %s with one of the errors %j counts as %s", (type, codes, expected) => {
+  const outcomes = [];
+  const load = {
+    answered: ({ result }) => outcomes.push(result === null ? "retried" : result.ok ? "succeeded" : "mismatched"),
+    abandoned: (_, hasFailed) => outcomes.push(hasFailed === true ? "failed" : "unknown"),
+  };
+  const clients = new LinKvClients(new Numbering(), { now: 0, load, send: () => {} });
+  const operation = { type, key: "1", expected: Buffer.from("1"), value: Buffer.from("2") };
+  for (const [sequence, code] of codes.entries()) {
+    clients.send(0, { client: 0, sequence, operation }, 0);
+    const body = { type: "error", code, in_reply_to: sequence + 1 };
+    clients.named("c1").take(JSON.stringify({ src: "n0", dest: "c1", body }));
+  }
+  expect(outcomes).toEqual(codes.map(() => expected));
+});
+
 test("compare sets nodes beside a protocol, although their durability is unknown", () => {
   const own = run(0);
   const nodes = { ...own, protocol: "mine", exec: true, environment: { ...own.environment, durability: "unknown" } };

@@ -16,6 +16,7 @@ interface Settings {
 }
 
 const create = ({ random, client }: ClientEnv, { keys, reads, cas }: Settings): OperationSource => {
+  // `competes` replaces these expected values, except in the fuzz cases of earlier releases.
   const lastWritten = new Map<string, Uint8Array>();
   const draw = (sequence: number): Operation => {
     const key = `k${random.below(keys)}`;
@@ -36,7 +37,9 @@ export default defineWorkload<Settings>({
   options: {
     keys: wholeNumber(5, 1, 1_000_000, "number of keys"),
     reads: share(0.5, "fraction of operations that are reads"),
-    cas: share(0.4, "fraction of the others that expect what their client last wrote to the key"),
+    cas: share(0.4, "fraction of the others that are compare-and-swaps"),
   },
+  competes: true,
+  stickyClients: true,
   create,
 });

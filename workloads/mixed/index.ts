@@ -1,7 +1,4 @@
-/**
- * A workload for finding bugs: every operation of the store, on a few keys that all clients share. A compare-and-swap
- * expects what its client last wrote there, so that some of them succeed.
- */
+/** A workload for finding bugs: every operation of the store, on a few keys that all clients share. */
 import {
   decimal,
   defineWorkload,
@@ -100,5 +97,6 @@ export default defineWorkload<Settings>({
     },
     registers: flag(false, "use only single-key reads, writes and deletes, as ABD requires"),
   },
+  competes: true,
   create: (env, settings) => new Source(env, settings),
 });
