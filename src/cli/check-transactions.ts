@@ -2,6 +2,7 @@
 import { basename } from "node:path";
 import { getHeapStatistics } from "node:v8";
 import { initialOf } from "../check/foreign/initial.ts";
+import { fieldMapOf, Names } from "../check/foreign/names.ts";
 import type { Limits } from "../check/linearizability/limits.ts";
 import { checkTransactions, type TransactionVerdict } from "../check/serializability/check.ts";
 import type { IsolationLevel, TransactionModel } from "../check/serializability/models.ts";
@@ -16,6 +17,7 @@ export interface TransactionsRequest {
   readonly files: readonly string[];
   readonly model: TransactionModel;
   readonly consistency: IsolationLevel;
+  readonly fields: readonly string[] | undefined;
   readonly initial: string | undefined;
   readonly order: "lines" | "time" | undefined;
   readonly html: string | undefined;
@@ -36,12 +38,16 @@ const historyShare = 0.6;
 
 export const checkTransactionFiles = async (
   command: Command,
-  { files, model, consistency, initial, order, html }: TransactionsRequest,
+  { files, model, consistency, fields = [], initial, order, html }: TransactionsRequest,
   limits: Limits,
   progress: ProgressLine,
 ): Promise<TransactionsResult> => {
   const started = limits.clock();
-  const reader = new TransactionReader(model, initial === undefined ? null : initialOf(initial));
+  const reader = new TransactionReader(
+    model,
+    initial === undefined ? null : initialOf(initial),
+    new Names(fieldMapOf(fields)),
+  );
   const unread = read(reader, files, limits, progress);
   const [operations, keys] = [reader.history.count, reader.history.keyName.length];
   const size = `${unread === undefined ? "" : "the first "}${counted(operations, "transaction")} on ${counted(keys, "key")}`;

@@ -12,6 +12,8 @@ export interface RecordedEvent {
   readonly f: unknown;
   /** The key as a string, or null if the event has none. */
   readonly key: string | null;
+  /** For a model of transactions, the key as the file has it. */
+  readonly givenKey?: unknown;
   readonly value: unknown;
   readonly time: unknown;
   readonly position: unknown;
@@ -67,6 +69,12 @@ export class Events {
   readonly remarks = new Set<string>();
   /** For each key that looks like a number or a list, whether it was written as a string. */
   readonly #isString = new Map<string, boolean>();
+  readonly #isTransactional: boolean;
+
+  /** For a model of transactions, values stay as they are, and a list of micro-operations is a txn whatever its `f`. */
+  constructor(isTransactional = false) {
+    this.#isTransactional = isTransactional;
+  }
 
   /** Returns null for an event of the nemesis, which is not a client. May throw a `ParseError`. */
   of(record: Fields): RecordedEvent | null {
@@ -76,9 +84,14 @@ export class Events {
     if (wordOf(client) === "nemesis") return null;
     let { key, value } = fields;
     let f = wordOf(fields["f"]);
-    if ((f ?? null) === null && (key ?? null) === null && isTransaction(value)) {
+    if (
+      f !== "txn" &&
+      (this.#isTransactional || (f ?? null) === null) &&
+      (key ?? null) === null &&
+      isTransaction(value)
+    ) {
       f = "txn";
-      this.remarks.add("a list of micro-operations is a txn");
+      if (!this.#isTransactional) this.remarks.add("a list of micro-operations is a txn");
     }
     if (f !== "txn" && (key ?? null) === null && isTuple(f, value)) {
       [key, value] = value;
@@ -88,6 +101,8 @@ export class Events {
       [f, value] = ["cas", locking.get(f)];
       this.remarks.add('acquire and release are a cas to and from "held"');
     }
+    if (this.#isTransactional)
+      return { process: client, type: wordOf(type), f, key: this.#keyOf(key), givenKey: key, value, time, position };
     value = f === "txn" && Array.isArray(value) ? value.map((micro) => this.#microOf(micro)) : exact(value);
     return { process: client, type: wordOf(type), f, key: this.#keyOf(key), value, time, position };
   }

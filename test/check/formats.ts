@@ -160,7 +160,7 @@ export const formats: readonly Format[] = [
       events(history, (operation, isReturn) => ({
         process: processOf(operation),
         type: isReturn ? "ok" : "invoke",
-        value: [[operation.f[0], operation.key, valueOf(operation, isReturn)]],
+        value: [[operation.f === "append" ? "append" : operation.f[0], operation.key, valueOf(operation, isReturn)]],
       })),
     line: edn,
   },

@@ -4,13 +4,40 @@ import { expect, test } from "vitest";
 import { fieldMapOf, Names } from "../../src/check/foreign/names.ts";
 import { HistoryReader } from "../../src/check/history-reader.ts";
 import type { KeyOperation } from "../../src/check/history.ts";
-import { checkLinearizability, kv } from "../../src/check/index.ts";
+import { checkLinearizability, checkTransactions, kv } from "../../src/check/index.ts";
+import { transactionModels } from "../../src/check/serializability/models.ts";
+import { TransactionReader } from "../../src/check/serializability/reader.ts";
 import { UsageError } from "../../src/core/errors.ts";
 import { seeds } from "../support/tiers.ts";
 import { formats, type Format, type Json } from "./formats.ts";
+import { linearizableHistory } from "./linearizability/histories.ts";
 
-const resultOf = (format: Format, records: readonly Json[], fields: readonly string[] = []) => {
-  const reader = new HistoryReader(new Names(fieldMapOf(fields)));
+type Case = Format & { readonly model: "kv" | "rw-register" | "list-append" };
+
+const mixes = { "rw-register": ["read", "write"], "list-append": ["read", "append"] } as const;
+/** The other formats lack keys or appends. */
+const ofEveryModel = ["our events", "concatenated logs", "EDN", "Elle"];
+
+const cases: readonly Case[] = formats.flatMap((format): Case[] => [
+  { ...format, model: "kv" },
+  ...(ofEveryModel.includes(format.name) ? transactionModels : []).map((model) => ({
+    ...format,
+    model,
+    history: (random: Random) =>
+      linearizableHistory(random, {
+        operations: 12,
+        clients: 3,
+        keys: 2,
+        mix: mixes[model],
+        value: (_, n) => `v${n} `,
+        unknown: 0.1,
+      }),
+  })),
+]);
+
+const resultOf = (format: Case, records: readonly Json[], fields: readonly string[] = []) => {
+  const names = new Names(fieldMapOf(fields));
+  const reader = format.model === "kv" ? new HistoryReader(names) : new TransactionReader(format.model, null, names);
   try {
     reader.read("h", records.map(format.line ?? ((record) => JSON.stringify(record))));
     reader.end();
@@ -18,7 +45,11 @@ const resultOf = (format: Format, records: readonly Json[], fields: readonly str
     if (!(error instanceof UsageError)) throw error;
     return { refusal: error.message };
   }
-  return { verdict: checkLinearizability(reader.operations, kv).linearizable, readAs: reader.form };
+  const verdict =
+    reader instanceof HistoryReader
+      ? checkLinearizability(reader.operations, kv).linearizable
+      : checkTransactions(reader.history).valid;
+  return { verdict, readAs: reader.form };
 };
 
 /** Makes the last read return the value of another operation or, in the first history, one that was never written. */
@@ -49,6 +80,7 @@ function* fieldsIn(value: unknown, path = ""): Generator<readonly [path: string,
  * provided that `readAs` states the assumption. Without keys or times, there is nothing to state.
  */
 const optional: readonly (readonly [path: RegExp, statement: RegExp])[] = [
+  [/^\/process$/, /time goes back/],
   [/^\/(?:Return|end)$/, /without a return/],
   [/^\/(?:Input\/(?:Value|To)|Output(?:\/Value)?|Value(?:\/Value)?|value)$/, /without a (?:value|result|new value)/],
   [/^\/(?:ok|Output(?:\/Ok)?)$/, /without a flag/],
@@ -62,7 +94,7 @@ const isUnnoticeable = (format: Format, path: string, isEverywhere: boolean): bo
   /^\/Output\/(?:Exists|Unknown)$/.test(path) ||
   (format.name === "etcd" && path.endsWith("/Value/Value"));
 
-test.each(formats)("$name: a renamed or dropped field gives the same verdict, or a refusal", (format) => {
+test.each(cases)("$name, $model: a renamed or dropped field gives the same verdict, or a refusal", (format) => {
   const verdicts = new Set<unknown>();
   for (const seed of seeds(2, 30)) {
     const random = createRandom(seed, format.name);

@@ -14,7 +14,7 @@ export const checkerMutants: readonly CheckerMutant[] = [
   {
     id: "L-1",
     what: "operations that never return are dropped",
-    edits: [at("history-reader.ts", "for (const operation of this.#open.values()) this.#record(operation);", "")],
+    edits: [at("event-reader.ts", "for (const { operation } of this.#open.values()) this.leaveOpen(operation);", "")],
   },
   {
     id: "L-2",
@@ -40,14 +40,7 @@ export const checkerMutants: readonly CheckerMutant[] = [
   {
     id: "L-5",
     what: "info counts as returned",
-    edits: [
-      at("history-reader.ts", "      operation.returned = this.#position;\n", ""),
-      at(
-        "history-reader.ts",
-        "    this.#open.delete(slot);\n",
-        "    this.#open.delete(slot);\n    operation.returned = this.#position;\n",
-      ),
-    ],
+    edits: [at("history-reader.ts", 'if (type !== "info") {', "{")],
   },
   {
     id: "L-6",

@@ -1,7 +1,7 @@
 /** Examines events in Jepsen's form, which is also ours, that have other fields than the usual ones. */
 import { json } from "../../history/notation.ts";
 import { reject } from "../../history/parse-error.ts";
-import type { RecordedEvent } from "../../history/events.ts";
+import { wordOf, type RecordedEvent } from "../../history/events.ts";
 import type { Fields } from "../../history/records.ts";
 import { parseTime } from "./dates.ts";
 import { isHarmless, isKey, isLikely, isTime, type Gaps } from "./gaps.ts";
@@ -18,6 +18,7 @@ const errors = /^(?:err|error|status|outcome)$/;
 export class UnusualEvents {
   readonly #names: Names;
   readonly #gaps: Gaps;
+  readonly #needsProcess: boolean;
   /** The readings of a field that may be the time under another name, and the last one of each process. */
   readonly #times = new Times();
   readonly #last = new Map<unknown, number>();
@@ -25,7 +26,8 @@ export class UnusualEvents {
   /** The unused fields that have been examined, and that could only stand for a key or a time. */
   readonly #examined = new Set<string>();
 
-  constructor(names: Names, gaps: Gaps) {
+  constructor(names: Names, gaps: Gaps, needsProcess: boolean) {
+    this.#needsProcess = needsProcess;
     this.#names = names;
     this.#gaps = gaps;
   }
@@ -43,7 +45,8 @@ export class UnusualEvents {
       if (process === undefined || f === undefined || value === undefined) return false;
       if (record[name] === null || isHarmless(name)) continue;
       if (name === "mismatch" || !this.#examined.has(name)) return false;
-      if ((key ?? null) === null || (time === undefined && parseTime(record[name]) !== undefined)) return false;
+      if ((key ?? null) === null && wordOf(f) !== "txn") return false;
+      if (time === undefined && parseTime(record[name]) !== undefined) return false;
     }
     return "type" in record;
   }
@@ -71,7 +74,12 @@ export class UnusualEvents {
     // An Elle history needs no `f`, but then its transactions must be the value.
     if (f === undefined && value === undefined && all.some((field) => Array.isArray(field.value)))
       gaps.refuse("value", all);
-    for (const name of ["process", "type", "f"] as const)
+    if (event.process === undefined && all.length > 0) {
+      const mayBeRenamed =
+        type === "invoke" && unused.some((field) => !isHarmless(field.plain) || isLikely("process", field));
+      if (this.#needsProcess || mayBeRenamed) gaps.refuse("process", all);
+    }
+    for (const name of ["type", "f"] as const)
       if (event[name] === undefined && all.length > 0 && !(hasEnded && name === "f")) gaps.refuse(name, all);
     if (hasEnded) return { mismatch };
 
@@ -98,7 +106,7 @@ export class UnusualEvents {
       const mayMatter =
         flags.test(field.plain) || errors.test(field.plain) || isLikely("value", field) || isLikely("version", field);
 
-      if (!mayMatter && key !== null && field.value !== null && this.#examined.size < 100)
+      if (!mayMatter && (key !== null || f === "txn") && field.value !== null && this.#examined.size < 100)
         this.#examined.add(field.name);
     }
     const contrary = others.find(({ plain, value }) =>

@@ -2,7 +2,7 @@
 import { wordOf } from "../../history/events.ts";
 import { json, textOf } from "../../history/notation.ts";
 import { reject } from "../../history/parse-error.ts";
-import type { Fields } from "../../history/records.ts";
+import type { ValidEvent } from "../event-reader.ts";
 import { linesOf } from "./describe.ts";
 import { none, type Scalar, type Transactions } from "./transactions.ts";
 
@@ -11,12 +11,10 @@ type Micro = readonly [f: unknown, key: unknown, value?: unknown];
 const functions = { "list-append": ["read", "append"], "rw-register": ["read", "write", "cas", "swap"] };
 
 /** Returns the micro-operations of an event. A plain operation is a transaction with one of them. */
-const microsOf = ({ f, key = null, value }: Fields): readonly Micro[] => {
+const microsOf = ({ f, givenKey: key = null, value }: ValidEvent<unknown>): readonly Micro[] => {
   if (key !== null) return [[f, key, value]];
   if (Array.isArray(value) && value.every(isMicro)) return value;
-  return (f ?? null) === null || wordOf(f) === "txn"
-    ? reject(`txn has value ${json(value)}; allowed: a list of [f, key, value]`)
-    : reject(`${json(f)} has no key; allowed: a txn, or an operation with a key`);
+  return reject(`txn has value ${json(value)}; allowed: a list of [f, key, value]`);
 };
 
 const isMicro = (micro: unknown): micro is Micro => Array.isArray(micro) && (micro.length === 2 || micro.length === 3);
@@ -38,9 +36,9 @@ export class Accesses {
   }
 
   /** Adds the accesses of a call. A `cas` or a `swap` is a read and a write. */
-  add(record: Fields): void {
+  add(event: ValidEvent<unknown>): void {
     const history = this.#history;
-    for (const [name, keyName, argument] of microsOf(record)) {
+    for (const [name, keyName, argument] of microsOf(event)) {
       const [f, key] = [this.#functionOf(name), this.#keyOf(keyName)];
       if (f === "read" || f === "swap") this.#push(false, key, none);
       if (f === "cas") {
@@ -54,12 +52,12 @@ export class Accesses {
   }
 
   /** Adds what the reads of a transaction returned. The rest of its completion must repeat the call. */
-  complete(transaction: number, record: Fields): void {
+  complete(transaction: number, event: ValidEvent<unknown>): void {
     const { firstAccess, isWrite, accessKey, operand, value: values } = this.#history;
     const end = firstAccess[transaction + 1]!;
     let at = firstAccess[transaction]!;
     let isSame = true;
-    for (const [name, keyName, value] of microsOf(record)) {
+    for (const [name, keyName, value] of microsOf(event)) {
       const [f, key] = [this.#functionOf(name), this.#keyOf(keyName)];
       isSame &&= at < end && accessKey[at] === key && isWrite[at] === (f === "write" || f === "append");
       if (!isSame) break;
@@ -75,7 +73,7 @@ export class Accesses {
       at += f === "cas" || f === "swap" ? 2 : 1;
     }
     if (!isSame || at !== end)
-      reject(`ok has value ${json(record["value"])}; allowed: what it invoked, with what its reads saw`);
+      reject(`ok has value ${json(event.value)}; allowed: what it invoked, with what its reads saw`);
   }
 
   /** Makes a transaction the writer of its versions. A failed one gives way, so its retry may write the same values. */

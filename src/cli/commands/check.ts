@@ -131,9 +131,9 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
       throw new UsageError(`--memory ${flags.memory}: allowed: a whole number of MiB in 1..9999999`);
 
     if (flags.model !== "kv") {
-      const { model, initial, order, html } = flags;
+      const { model, fields, initial, order, html } = flags;
       const consistency = levelOf(flags.consistency, model, isolationLevels);
-      const unfit = (["fields", "nil", "print-order"] as const).find((name) => flags[name] !== undefined);
+      const unfit = (["nil", "print-order"] as const).find((name) => flags[name] !== undefined);
       if (unfit !== undefined) throw new UsageError(`--${unfit} with --model ${model}; allowed with --model kv`);
       if (initial !== undefined && model === "list-append")
         throw new UsageError(`--initial ${initial}: lists start empty; allowed with --model kv or rw-register`);
@@ -142,7 +142,7 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
       const { historiesAt } = await import("../history-files.ts");
       const files = [...new Set((argv as string[]).flatMap(historiesAt))];
       const limits = { clock, deadline: clock() + timeout / millisecond, memory: memory * mebibyte };
-      const request = { files, model, consistency, initial, order, html };
+      const request = { files, model, consistency, fields, initial, order, html };
       return checkTransactionFiles(this, request, limits, new ProgressLine(flags));
     }
 
