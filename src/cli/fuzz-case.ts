@@ -3,10 +3,13 @@
  * different run from the same seed, but can replay this file.
  */
 import { z } from "zod";
+import { capabilitiesOf } from "../core/capabilities.ts";
+import { UsageError } from "../core/errors.ts";
 import { inputLimits } from "../core/limits.ts";
-import { divergenceOf } from "../fuzz/divergence.ts";
+import { runKept, type FuzzOutcome } from "../fuzz/fuzz.ts";
 import { recording as recorded, timedCase, walkCase } from "../fuzz/schema.ts";
-import type { Kept, Traced } from "../fuzz/task.ts";
+import type { Kept, SubjectSpec, Traced } from "../fuzz/task.ts";
+import { loadProtocol } from "../plugins/modules.ts";
 import { version } from "../result/environment.ts";
 import { documentOf } from "../text/document.ts";
 import { readText } from "../text/file.ts";
@@ -57,8 +60,20 @@ export const caseText = (
   return `${JSON.stringify({ ...head, ...body })}\n`;
 };
 
-export const replayedOf = (saved: KeptCase, { kept }: Pick<Traced, "kept">): Replayed => {
-  const divergence = divergenceOf(saved.kept, kept);
-  const followed = divergence === null && (saved.kept.recording !== undefined || "unknown");
-  return { version: saved.version ?? null, finding: saved.finding, followed, divergence };
+/** Throws a `UsageError` if the protocol cannot run the case. */
+export const replayCase = async (
+  subject: SubjectSpec,
+  { kept, finding, version: writer }: KeptCase,
+): Promise<FuzzOutcome & { readonly replayed: Replayed }> => {
+  const { readBy = "log" } = "run" in kept ? kept.run : kept.walk;
+  const protocol = await loadProtocol(subject.protocol);
+  const { readKinds } = capabilitiesOf(protocol);
+  if (readBy !== "snapshot" && !readKinds.includes(readBy))
+    throw new UsageError(
+      `--case: ${protocol.name} has no ${readBy} reads; allowed: a case that reads by ${readKinds.join(", ")}`,
+    );
+  // Within one version, only a change of the user's own code can make the replay differ.
+  const { divergence, similar, ...outcome } = await runKept(subject, kept, finding?.kind, writer !== version);
+  const followed = divergence === null && (kept.recording !== undefined || "unknown");
+  return { ...outcome, replayed: { version: writer ?? null, finding, followed, divergence, similarRunFails: similar } };
 };

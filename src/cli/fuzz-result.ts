@@ -26,6 +26,8 @@ export interface Replayed {
   readonly followed: boolean | "unknown";
   /** Where the replay left its recording, if it did. */
   readonly divergence: string | null;
+  /** If this is true, the violation is that of a similar run. It is null if none was tried; see fuzz/similar.ts. */
+  readonly similarRunFails: boolean | null;
 }
 
 export interface FuzzViolation {
@@ -89,6 +91,7 @@ export const showFuzz = (
     );
   }
   if (replayed?.followed === false) command.log(prose(`! the replay left its recording: ${replayed.divergence}`));
+  if (replayed?.similarRunFails === true) command.log("! the failure above is that of a similar run");
   if (underWay !== null) command.log(`- interrupted; still running: seed ${underWay.join(", ") || "none"}`);
   else if (seeds < asked) command.log(`- stopped: ${asked - seeds} of ${asked} seeds were not run`);
   else if (violations.length === 0 && result.undecided === 0) command.log(prose(nothingFound(replayed)));

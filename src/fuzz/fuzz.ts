@@ -6,16 +6,10 @@ import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { Piscina } from "piscina";
 import type { CaseLimits } from "./case.ts";
+import { divergenceOf } from "./divergence.ts";
 import { maxFailures, failuresOf, mergeRanges, sumOf, tallyOf, type SeedRange, type Tally } from "./tally.ts";
-import {
-  limitsOf,
-  type Failure,
-  type FuzzTask,
-  type Kept,
-  type SubjectSpec,
-  type Traced,
-  type TraceTask,
-} from "./task.ts";
+import { limitsOf, type Failure, type FuzzTask, type Kept, type SubjectSpec, type Traced } from "./task.ts";
+import type * as tasks from "./task.ts";
 import { runWithWatchdog, type TaskOutcome } from "./watchdog.ts";
 
 export interface FuzzSettings {
@@ -29,13 +23,27 @@ export interface FuzzSettings {
   readonly trace: boolean;
 }
 
-/** Replays a stored case. */
-export const runKept = async (subject: SubjectSpec, kept: Kept): Promise<FuzzOutcome> => {
+/**
+ * Replays a stored case that failed the check `sought`. With `maySearch`, similar runs are tried if the replay leaves its
+ * recording and finds nothing.
+ */
+export const runKept = async (
+  subject: SubjectSpec,
+  kept: Kept,
+  sought: string | undefined,
+  maySearch: boolean,
+): Promise<FuzzOutcome & { readonly divergence: string | null; readonly similar: boolean | null }> => {
   const { seed } = "walk" in kept ? kept.walk : kept.run;
   const limits: CaseLimits = { mode: "walk" in kept ? "steps" : "time" };
-  const traced = await traceInNewThread({ subject, seed, limits, kept });
-  const failures = traced.findings.slice(0, 1).map((finding) => ({ seed, limits, finding }));
-  return { ...tallyOf([traced], []), ranges: [], failures, traced, interrupted: null };
+  const task = { subject, seed, limits, kept };
+  const replay = await inNewThread("trace", task);
+  const divergence = divergenceOf(kept, replay.kept);
+  const searches = maySearch && sought !== undefined && divergence !== null && replay.findings.length === 0;
+  const traced = (searches ? await inNewThread("traceSimilar", { ...task, kind: sought }) : null) ?? replay;
+  const finding = traced.findings.find(({ kind }) => kind === sought) ?? traced.findings[0];
+  const failures = finding === undefined ? [] : [{ seed, limits, finding }];
+  const similar = searches ? failures.length > 0 : null;
+  return { ...tallyOf([replay], []), ranges: [], failures, traced, interrupted: null, divergence, similar };
 };
 
 export interface FuzzOutcome extends Tally {
@@ -112,7 +120,7 @@ export const fuzz = async (
   const traced =
     drawn === undefined || isFatal(failures[0]) || signal.aborted
       ? null
-      : await traceInNewThread({
+      : await inNewThread("trace", {
           subject,
           seed: drawn.seed,
           limits: drawn.limits,
@@ -122,10 +130,10 @@ export const fuzz = async (
 };
 
 /** A new thread has none of the state that a protocol's module keeps between runs, just like a replay. */
-const traceInNewThread = async (task: TraceTask): Promise<Traced> => {
+const inNewThread = async <N extends "trace" | "traceSimilar">(name: N, task: Parameters<(typeof tasks)[N]>[0]) => {
   const pool = new Piscina({ filename, maxThreads: 1 });
   try {
-    return (await pool.run(task, { name: "trace" })) as Traced;
+    return (await pool.run(task, { name })) as Awaited<ReturnType<(typeof tasks)[N]>>;
   } finally {
     await pool.destroy();
   }

@@ -36,14 +36,13 @@ const conditions = fields({
    * is handed over decoded, as the service does, and is a command of its own.
    */
   batch: whole.min(1),
-  mix: allOf<Mix & { competes?: boolean | undefined }>({
+  mix: allOf<Mix>({
     bytes: whole.max(mebibyte),
     keys: whole.min(1),
     wideReads: share,
     ballast: share,
     puts: share,
     readsOnly: span,
-    competes: z.boolean().optional(),
   }),
   /** If clients learn from votes, this share of them still sends each request to one replica, as the service does. */
   unicast: share,

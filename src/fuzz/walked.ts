@@ -77,7 +77,7 @@ const withMoves: Kind = {
 const repeated = (kind: Kind, times: number): Kind[] => Array.from({ length: times }, () => kind);
 
 /** Returns the kinds of a seed's walks. They run from the last to the first, because the short ones finish sooner. */
-const kindsOf = ({ protocol }: Subject, limits: CaseLimits): Kind[] =>
+export const kindsOf = ({ protocol }: Subject, limits: CaseLimits): Kind[] =>
   hasPartitions(limits)
     ? repeated(withMoves, 2)
     : hasTransactions(limits)

@@ -1,0 +1,44 @@
+/**
+ * Searches runs that resemble a saved case. A protocol includes the library that it imports, so under another version
+ * of paxbench it may send other messages, and miss the saved schedule although its bug is still there.
+ */
+import { runCase, type CaseOutcome, type Subject } from "./run-case.ts";
+import { limitsFor } from "./sizes.ts";
+import type { Kept } from "./task.ts";
+import { walkSeed } from "./walked.ts";
+
+const similarSeeds = 50;
+
+/** Returns the first similar run that fails the check `kind`. Another check would have found another bug. */
+export const similarFailure = (subject: Subject, kept: Kept, kind: string): Kept | null => {
+  for (let seed = 1; seed <= similarSeeds; seed++) {
+    const [similar, { findings }] = runSimilar(subject, kept, seed);
+    if (findings.some((finding) => finding.kind === kind)) return similar;
+  }
+  return null;
+};
+
+/** A run in time keeps its faults. A walk's steps name messages, so it keeps only its cluster, options and kind of read. */
+const runSimilar = (subject: Subject, kept: Kept, seed: number): [Kept, CaseOutcome] => {
+  if ("run" in kept) {
+    const run = { ...kept.run, seed, course: undefined };
+    return [{ run }, runCase(subject, run)];
+  }
+  const { replicas, spares = 0, options, readBy = "log", partitioning, transactions, service } = kept.walk;
+  const { protocol, typed = [] } = subject;
+  const fixed = {
+    ...subject,
+    options: { ...subject.options, ...options },
+    typed: [...typed, ...Object.keys(protocol.options)],
+  };
+  const outcome = walkSeed(fixed, seed, {
+    ...limitsFor(protocol, fixed.options),
+    replicas: replicas - spares,
+    changesMembers: spares > 0,
+    readBy,
+    service: service !== undefined,
+    partitions: 1 + (partitioning?.splits.length ?? 0),
+    transactions: transactions && "all",
+  });
+  return [{ walk: { ...outcome.walk!, options } }, outcome];
+};
