@@ -52,8 +52,11 @@ describe.runIf(isLong)("fuzz --case", () => {
     expect(JSON.parse(stdout).replayed).toMatchObject({ followed: false, similarRunFails: true });
   });
 
-  it("replays a case whose options need the flags of its campaign", async () => {
-    const flags = "-p ./hasty.mjs --read-by snapshot --set staleness=5ms --mode time --commands 20 --seeds 16 --json";
+  it.each([
+    "--read-by snapshot --set staleness=5ms --mode time --commands 20 --seeds 16",
+    "--machine ../../user-machine/bank.ts --mode steps --seeds 4",
+  ])("needs none of the flags %s again", async (typed) => {
+    const flags = `-p ./hasty.mjs ${typed} --json`;
     const [first] = JSON.parse((await fuzz(...flags.split(" "))).stdout).violations;
     expect(JSON.parse((await fuzz("--case", first.case, "--json")).stdout)).toMatchObject({
       violations: [{ detail: first.detail }],
