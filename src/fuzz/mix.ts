@@ -1,5 +1,4 @@
 /** Varies the operations of any workload, so that runs reach code which a few small, hot keys never do. */
-import { competing } from "../core/competing.ts";
 import type { KeyOperation, Operation } from "../core/operation.ts";
 import { isOperation, keysOf } from "../core/operation.ts";
 import type { Random } from "../core/random.ts";
@@ -55,16 +54,8 @@ const neverWritten = new Uint8Array(12_000).fill(126);
 const groupSize = 2;
 const space = 32;
 
-/**
- * Returns the workload for one run. Its clients share state, so it must not serve a second run. Without `competes` they neither
- * compete nor stick, as in the cases that were saved up to 0.4.0.
- */
-export const mixed = (workload: Workload, mix: Mix | undefined, coverage: Coverage, competes = false): Workload => {
-  const varied = withMix(workload, mix, coverage);
-  return competes ? competing(varied) : { ...varied, competes: false, stickyClients: false };
-};
-
-const withMix = (workload: Workload, mix: Mix | undefined, coverage: Coverage): Workload => {
+/** Returns the workload for one run. Its clients share a count of operations, so it must not serve a second run. */
+export const mixed = (workload: Workload, mix: Mix | undefined, coverage: Coverage): Workload => {
   if (mix === undefined) return workload;
   const { bytes, keys, wideReads, ballast, puts, readsOnly } = mix;
   let operations = 0;

@@ -1,5 +1,7 @@
+import { competing } from "../core/competing.ts";
 import type { Workload } from "../core/workload.ts";
 import type { Coverage } from "../sim/coverage.ts";
+import { behaviourOf } from "../sim/revisions.ts";
 import type { EtcdModel } from "./etcd-model.ts";
 import { mixed } from "./mix.ts";
 import { withinRanges } from "./partitions.ts";
@@ -10,12 +12,15 @@ import { withService } from "./service-load.ts";
 /** Returns the workload of one run in either mode, with all the variations that were drawn for it. */
 export const workloadIn = (
   { workload, intercept }: Subject,
-  conditions: Conditions,
+  conditions: Conditions & { readonly revision?: number | undefined },
   seed: number,
   coverage: Coverage,
   etcd: EtcdModel | undefined,
 ): Workload => {
   const varied = withService(mixed(workload, conditions.mix, coverage), conditions, seed, etcd);
   const confined = withinRanges(varied, conditions);
-  return intercept?.(confined) ?? confined;
+  const whole = behaviourOf(conditions).competes
+    ? competing(confined)
+    : { ...confined, competes: false, stickyClients: false };
+  return intercept?.(whole) ?? whole;
 };

@@ -13,6 +13,8 @@ export interface Behaviour {
   readonly noticesCrashes: boolean;
   /** Orders the replicas for quorums and for failover. */
   readonly nearestFirst: typeof nearestFirst;
+  /** A workload's `competes` and `stickyClients` apply. */
+  readonly competes: boolean;
 }
 
 const lowestAmongEquals = (topology: Topology, replicas: number, site: number): ReplicaId[] =>
@@ -21,10 +23,11 @@ const lowestAmongEquals = (topology: Topology, replicas: number, site: number): 
       roundTrip(topology, site, a) - roundTrip(topology, site, b) || Number(b === site) - Number(a === site) || a - b,
   );
 
-/** Revision 0 is that of version 0.3.0, and revision 1 began with 0.4.0. */
+/** Revision 0 is that of version 0.3.0, and revision 1 that of 0.4.0. */
 const revisions: readonly Behaviour[] = [
-  { noticesCrashes: false, nearestFirst: lowestAmongEquals },
-  { noticesCrashes: true, nearestFirst },
+  { noticesCrashes: false, nearestFirst: lowestAmongEquals, competes: false },
+  { noticesCrashes: true, nearestFirst, competes: false },
+  { noticesCrashes: true, nearestFirst, competes: true },
 ];
 
 export const latestRevision = revisions.length - 1;
