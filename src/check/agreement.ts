@@ -38,7 +38,8 @@ export class Agreement {
    * which for an instance is its leader, so that no list has gaps.
    */
   readonly #decisions: (Decision | CommandId | undefined)[][] = Array.from({ length: 32 }, () => []);
-  #hasReports = false;
+  /** The number of decisions that replicas have reported. */
+  examined = 0;
 
   /** With `restarts`, replicas may report every decision again, so the attributes must be kept. */
   constructor(replicas: number, { restarts }: { readonly restarts: boolean }) {
@@ -46,13 +47,8 @@ export class Agreement {
     this.#keepAll = restarts;
   }
 
-  /** This is false if no replica reported a decision, so there was nothing to check. */
-  get hasReports(): boolean {
-    return this.#hasReports;
-  }
-
   decided(replica: ReplicaId, position: number, command: CommandId, attributes: Attributes | null): void {
-    this.#hasReports = true;
+    this.examined++;
     const decisions = this.#decisions[position % 32]!;
     const index = Math.floor(position / 32);
     let decision = decisions[index];

@@ -12,7 +12,7 @@ import { Names, Scope, type FieldMap } from "./foreign/names.ts";
 import { Times } from "./foreign/order.ts";
 import type { Facts } from "./foreign/payloads.ts";
 import { Porcupine } from "./foreign/porcupine.ts";
-import { functions, type FaultEvent, type HistoryOperation } from "./history.ts";
+import { cutEvent, functions, type FaultEvent, type HistoryOperation } from "./history.ts";
 
 const types = ["invoke", "ok", "fail", "info"] as const;
 export type EventType = (typeof types)[number];
@@ -215,6 +215,12 @@ export abstract class EventReader<Client, Operation> {
       (f ?? type) === undefined ? fields : { ...fields, f: f ?? fields["f"], type: type ?? fields["type"] },
     );
     if (event !== null) this.#take(event, this.#unusual.examine(record, event));
+  }
+
+  /** This is true if the history ends with the line that marks the size limit of a `RecordedHistory`. */
+  get isCut(): boolean {
+    const last = this.faults.at(-1);
+    return last?.f === cutEvent.f && last.value === cutEvent.value;
   }
 
   /** Returns null for a line of the nemesis, which it adds to `faults`. */

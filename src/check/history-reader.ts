@@ -8,7 +8,7 @@ import { Flags } from "./foreign/flags.ts";
 import { Names, type FieldMap } from "./foreign/names.ts";
 import { orderedByTime } from "./foreign/order.ts";
 import { Versions } from "./foreign/versions.ts";
-import { callLine, hasCondition, type Access, type HistoryOperation } from "./history.ts";
+import { callLine, hasCondition, type Access, type ByKind, type HistoryOperation } from "./history.ts";
 import { accessesOf, answeredAccesses, answeredOf, askedOf, entriesOf, limitOf } from "./operation-json.ts";
 
 /** A call, or its outcome. */
@@ -48,6 +48,8 @@ const accessBytes = 160;
 export class HistoryReader extends EventReader<number, Open> {
   /** The operations that returned or may have taken effect. The list is complete after `end`. */
   operations: HistoryOperation[] = [];
+  /** Counts the operations that were dropped. */
+  readonly failures: ByKind<number> = {};
   readonly #versions: Versions;
   readonly #flags: Flags;
   readonly #keys = new Map<string, KeyUse>();
@@ -124,7 +126,8 @@ export class HistoryReader extends EventReader<number, Open> {
     if (facts !== undefined) this.#versions.add(operation, facts, false);
     if (facts?.flag !== undefined) this.#flags.add(operation, facts.flag);
     if (facts?.mismatch === true && hasCondition(operation)) operation.mismatch = true;
-    if (type === "fail" && !operation.mismatch) return;
+    if (type === "fail" && !operation.mismatch)
+      return void (this.failures[operation.f] = (this.failures[operation.f] ?? 0) + 1);
     if (type === "ok") {
       if (operation.f === "scan") operation.result = entriesOf(value);
       else if (operation.f === "txn") operation.value = answeredAccesses(operation.value, value, callLine(operation));

@@ -71,6 +71,9 @@ export interface FaultEvent {
   readonly time: number | null;
 }
 
+/** The last line of a history that reached its size limit. What precedes it is a valid history up to that moment. */
+export const cutEvent = { process: "nemesis", type: "info", f: "cut", value: "no room for more" } as const;
+
 /** Reads the first `value` existing keys from `key` on, in the order of `<`, with their values. */
 export interface ScanOperation extends Call {
   readonly f: "scan";
@@ -97,6 +100,9 @@ export type HistoryOperation = KeyOperation | ScanOperation | TxnOperation;
 
 export const hasCondition = ({ f, value }: HistoryOperation): boolean =>
   f === "txn" ? value.some((access) => access.f === "cas") : f === "cas";
+
+/** Holds a value for each kind of operation that occurs. */
+export type ByKind<T> = { [kind in HistoryOperation["f"]]?: T };
 
 type Placed = Pick<Call, "called" | "returned" | "lines">;
 

@@ -4,12 +4,7 @@
  */
 import type { ReplicaId } from "../core/ids.ts";
 import type { Ledger } from "./ledger.ts";
-import type { CheckName, Violation } from "./violation.ts";
-
-export interface Verdicts {
-  readonly violations: readonly Violation[];
-  readonly undecided: readonly CheckName[];
-}
+import { examinedWhere, type Evidence, type Violation } from "./violation.ts";
 
 export class JournalLoss {
   readonly #checkers: readonly { readonly violations: readonly Violation[] }[];
@@ -32,11 +27,11 @@ export class JournalLoss {
 
   /** Replaces the violations since the loss. `replicas` are those that are up and have had time to catch up. */
   attribute(
-    verdicts: Verdicts,
+    verdicts: Evidence,
     ledger: Pick<Ledger, "lost">,
     replicas: readonly ReplicaId[],
     durability: keyof typeof survival,
-  ): Verdicts {
+  ): Evidence {
     const before = this.#before;
     if (before === null) return verdicts;
     const since = verdicts.violations.filter((violation) => !before.has(violation));
@@ -52,7 +47,7 @@ export class JournalLoss {
     const detail = `${what}: with --durability ${durability} they ${survival[durability]} (first seen: ${example})`;
     return {
       violations: [...verdicts.violations.filter((violation) => before.has(violation)), { check: "durable", detail }],
-      undecided: [...new Set([...verdicts.undecided, ...since.map(({ check }) => check)])],
+      examined: examinedWhere(verdicts.examined, (check) => !since.some((each) => each.check === check)),
     };
   }
 }

@@ -10,9 +10,9 @@ export class Leaders {
   readonly violations: Violation[] = [];
   readonly #leaders = new Map<number, { readonly replica: ReplicaId; readonly incarnation: number }>();
 
-  /** This is false if no replica reported a ballot, so there was nothing to check. */
-  get hasReports(): boolean {
-    return this.#leaders.size > 0;
+  /** The number of ballots that replicas have reported. */
+  get examined(): number {
+    return this.#leaders.size;
   }
 
   /** Records that this incarnation of `replica` leads `ballot`. */

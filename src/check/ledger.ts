@@ -59,6 +59,8 @@ interface LedgerSettings {
 
 export class Ledger {
   readonly violations: Violation[] = [];
+  /** The number of executions that each replica has reported, in all its incarnations. */
+  readonly executions: Float64Array;
   /** The number of violations of each check. */
   readonly #reported: Partial<Record<Violation["check"], number>> = { ledger: 0 };
   readonly #everyone: ReplicaSet;
@@ -84,6 +86,7 @@ export class Ledger {
   readonly #executedBefore: SequenceSets[] = [];
 
   constructor(replicas: number, { restarts, acknowledged = new Map() }: LedgerSettings) {
+    this.executions = new Float64Array(replicas);
     this.#acknowledged = acknowledged;
     this.#everyone = firstReplicas(replicas);
     this.#keepAll = restarts;
@@ -308,6 +311,7 @@ export class Ledger {
   }
 
   #isFirst(replica: ReplicaId, client: number, sequence: number): boolean {
+    this.executions[replica]!++;
     return this.#executed[replica]!.add(client, sequence);
   }
 

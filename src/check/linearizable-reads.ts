@@ -40,6 +40,8 @@ export interface StaleRead {
 }
 
 export class LinearizableReads {
+  /** The number of versions in reads that were compared with an earlier response. */
+  examined = 0;
   readonly #found: (read: StaleRead) => void;
   readonly #events: number[] = [];
   #length = 0;
@@ -192,7 +194,9 @@ export class LinearizableReads {
   /** Compares a version with the words of `floor` from `at` on, if those are from one of the first `answers` responses. */
   #onVersion(key: number, client: number, version: number, floor: Float64Array, at: number, answers: number): void {
     const answer = floor[at + answerAt]!;
-    if (answer > 0 && answer <= answers && isBelow(version, floor[at + versionAt]!)) {
+    const isComparable = answer > 0 && answer <= answers;
+    if (isComparable) this.examined++;
+    if (isComparable && isBelow(version, floor[at + versionAt]!)) {
       const other = { client: floor[at + clientAt]!, version: floor[at + versionAt]! >>> 0 };
       this.#found({ key: this.#keys.keyOf(key), client, version: version >>> 0, other });
     }

@@ -35,6 +35,7 @@ export class ReadChecker {
   readonly #positions = new Map<number, number>();
   /** The state that a local read saw at each position, indexed modulo `remembered`. */
   readonly #states = new Map<number, ResponseHeader & { readonly client: number }>();
+  #localReads = 0;
 
   constructor(by: ReadKind = "log") {
     this.by = by;
@@ -44,6 +45,12 @@ export class ReadChecker {
   get violations(): readonly Violation[] {
     this.#linearizable.check();
     return this.#violations;
+  }
+
+  /** The number of reads that there was something to compare with. A read of several keys counts for each. */
+  get examined(): number {
+    this.#linearizable.check();
+    return this.#linearizable.examined + this.#localReads;
   }
 
   /** Returns the index by which the other methods know this client. */
@@ -76,6 +83,7 @@ export class ReadChecker {
     const before = this.#positions.get(client) ?? 0;
     if (position > before) this.#positions.set(client, position);
     if (!isRead) return;
+    this.#localReads++;
     if (position < before)
       this.violated(`client ${client} read the state after ${position} commands, but had seen that after ${before}`);
     const other = this.#states.get(position % remembered);

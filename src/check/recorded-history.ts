@@ -11,7 +11,7 @@ import {
   type Operation,
   type OperationResult,
 } from "../core/operation.ts";
-import { hasCondition, type Access, type HistoryOperation, type Value } from "./history.ts";
+import { cutEvent, hasCondition, type Access, type ByKind, type HistoryOperation, type Value } from "./history.ts";
 import { EventLog, type LoggedEvent } from "./event-log.ts";
 import { answerValue, callValue } from "./operation-json.ts";
 
@@ -25,6 +25,22 @@ interface Recorded {
    */
   ended: { readonly type: "fail" | "info"; readonly at: number; readonly time: number } | null;
 }
+
+/** A write from before the recording began. Only the order of `called` and `returned` among such writes matters. */
+export interface EarlierWrite {
+  readonly client: number;
+  readonly operation: Operation;
+  readonly result?: OperationResult;
+  readonly called: number;
+  readonly calledAt: Micros;
+  readonly returned: number;
+  readonly returnedAt: Micros;
+}
+
+/** This process stands for the values that keys had when a sample began. Its operations were never sent. */
+export const initialProcess = 999_999_999;
+/** An earlier write that overlaps another of its client, as the parts of a transaction do, gets a number this much higher. */
+const processStep = 2 ** 21;
 
 /** A command of a user's state machine is recorded as a swap of this key, with its call and its reply. */
 export const machineKey = "\0machine";
@@ -42,8 +58,7 @@ const lineLength = 90;
 /** The length of the punctuation around an entry of a scan. */
 const entryLength = 6;
 
-/** The last line of a history that reached its size limit. What precedes it is a valid history up to that moment. */
-const cutLine = `${JSON.stringify({ process: "nemesis", type: "info", f: "cut", value: "no room for more" })}\n`;
+const cutLine = `${JSON.stringify(cutEvent)}\n`;
 
 /** Returns whether a history reached its size limit. A positive verdict then says nothing about the rest of the run. */
 export const isCut = (jsonLines: string): boolean => jsonLines.endsWith(cutLine);
@@ -67,6 +82,9 @@ export class RecordedHistory {
   /** For each client, the length of a line with its pending operation, or 0 if it has none. */
   readonly #pending: number[] = [];
   #invoked = 0;
+  readonly #earlier: EarlierWrite[] = [];
+  /** No earlier write was called before this. */
+  #earliest = 0;
 
   /** The operations of the events that were taken from the log. */
   readonly #all: Recorded[] = [];
@@ -120,11 +138,59 @@ export class RecordedHistory {
     this.#room -= length;
   }
 
+  /** Puts a write before all that is recorded. This must not be called once the history has been read. */
+  precede(write: EarlierWrite): void {
+    this.#earlier.push(write);
+    this.#invoked++;
+  }
+
+  /** Lets the key begin with this value, like `precede`. */
+  assume(key: string, value: Uint8Array): void {
+    this.#prepend({ type: "put", key, value: value.slice() }, done);
+  }
+
+  /**
+   * Puts concurrent writes of a key before all others, followed by a read of the value that they have left. The search then
+   * orders them at once, instead of combining their orders with those of all other keys.
+   */
+  resolve(key: string, writes: readonly EarlierWrite[], value: Uint8Array | null): void {
+    this.#prepend({ type: "get", key }, { ok: true, value: value?.slice() ?? null });
+    const shift = (this.#earliest -= 1 + Math.max(...writes.map(({ returned }) => returned)));
+    for (const { called, returned, ...write } of writes)
+      this.precede({ ...write, called: called + shift, calledAt: 0, returned: returned + shift, returnedAt: 0 });
+  }
+
+  #prepend(operation: Operation, result: OperationResult): void {
+    const called = (this.#earliest -= 2);
+    this.precede({
+      client: initialProcess,
+      operation,
+      result,
+      called,
+      calledAt: 0,
+      returned: called + 1,
+      returnedAt: 0,
+    });
+  }
+
   // --- Reading. ---
+
+  /** The number of characters that still fit. It is negative if the history is cut. */
+  get room(): number {
+    return this.#room;
+  }
 
   /** The operations that succeeded, whose condition failed, or whose outcome is unknown. */
   get operations(): readonly HistoryOperation[] {
     return this.#recorded.filter(({ ended }) => ended?.type !== "fail").map(({ recorded }) => recorded);
+  }
+
+  /** Counts the operations that `operations` leaves out. */
+  get failures(): ByKind<number> {
+    const failures: ByKind<number> = {};
+    for (const { recorded, ended } of this.#recorded)
+      if (ended?.type === "fail") failures[recorded.f] = (failures[recorded.f] ?? 0) + 1;
+    return failures;
   }
 
   /** The number of calls, including those that failed. */
@@ -162,8 +228,31 @@ export class RecordedHistory {
   }
 
   get #recorded(): readonly Recorded[] {
+    this.#replayEarlier();
     for (const event of this.#log.take()) this.#replay(event);
     return this.#all;
+  }
+
+  #replayEarlier(): void {
+    const events = this.#earlier
+      .splice(0)
+      .flatMap((write) => [write.called, write.returned].map((at) => ({ at, write })));
+    const processes = new Map<EarlierWrite, number>();
+    for (const { at, write } of events.sort((a, b) => a.at - b.at)) {
+      let client = processes.get(write) ?? write.client;
+      if (at === write.called) {
+        while (this.#open.has(client)) client += processStep;
+        processes.set(write, client);
+        this.#replay({ type: "called", client, now: write.calledAt, operation: write.operation, end: undefined });
+      } else
+        this.#replay({
+          type: "returned",
+          client,
+          now: write.returnedAt,
+          result: write.result ?? done,
+          position: undefined,
+        });
+    }
   }
 
   #replay(event: LoggedEvent): void {
@@ -248,7 +337,7 @@ const accessOf = (operation: KeyOperation, answer: KeyResult | undefined): Acces
 
 const textOf = (value: Uint8Array | null): Value => (value === null ? null : decoder.decode(value));
 
-const lengthOf = (operation: Operation): number =>
+export const lengthOf = (operation: Operation): number =>
   operation.type === "txn"
     ? operation.operations.reduce((sum, each) => sum + lengthOfKeyed(each), operation.call?.length ?? 0)
     : operation.type === "scan"
@@ -258,7 +347,7 @@ const lengthOf = (operation: Operation): number =>
 const lengthOfKeyed = (operation: KeyOperation): number =>
   operation.key.length + ("value" in operation ? operation.value.length : 0);
 
-const lengthOfAnswer = (answer: OperationResult): number => {
+export const lengthOfAnswer = (answer: OperationResult): number => {
   if ("entries" in answer)
     return answer.entries.reduce((sum, { key, value }) => sum + key.length + value.length + entryLength, 0);
   return "results" in answer

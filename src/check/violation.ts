@@ -1,4 +1,4 @@
-/** The names of the checks that a run can fail, and the form in which checkers report a failure. */
+/** The names of the checks that a run can fail, and the form in which checkers report. */
 export type CheckName =
   | "linearizable"
   | "serializable"
@@ -17,3 +17,24 @@ export interface Violation {
   readonly check: CheckName;
   readonly detail: string;
 }
+
+/**
+ * Counts the operations, replicas or decisions that each check has examined. A check is absent if it could not be made,
+ * and has 0 if it found nothing to examine.
+ */
+export type Examined = { readonly [check in CheckName]?: number };
+
+/** What checkers report. There is no field for success, which only `verdictOf` derives. */
+export interface Evidence {
+  readonly violations: readonly Violation[];
+  readonly examined: Examined;
+}
+
+/** A check passes only if it has examined something, so one that a host forgets is undecided. */
+export const verdictOf = (check: CheckName, { violations, examined }: Evidence): boolean | "unknown" => {
+  if (violations.some((violation) => violation.check === check)) return false;
+  return (examined[check] ?? 0) > 0 ? true : "unknown";
+};
+
+export const examinedWhere = (examined: Examined, keeps: (check: CheckName) => boolean): Examined =>
+  Object.fromEntries(Object.entries(examined).filter(([check]) => keeps(check as CheckName)));

@@ -1,4 +1,29 @@
 /** The words and exit codes that the verdicts of `paxbench check` share. */
+import type { Guarantee, HistoryVerdict } from "../check/check-history.ts";
+import type { Command } from "./command.ts";
+
+/** One history to check, with the flags that say how to read it and what to write. */
+export interface CheckRequest {
+  readonly files: readonly string[];
+  readonly guarantee: Guarantee;
+  /** The user has named the folder of a run, a history in such a folder, or anything else. */
+  readonly origin: "run" | "file" | "foreign";
+  readonly fields: readonly string[] | undefined;
+  readonly initial: string | undefined;
+  readonly nil: "absent" | "any" | undefined;
+  readonly order: "lines" | "time" | undefined;
+  readonly html: string | undefined;
+  readonly "print-order": boolean | undefined;
+}
+
+interface Wording {
+  readonly property: string;
+  readonly size: string;
+  readonly elapsedMs: number;
+  readonly isCut: boolean;
+  /** This follows the name of the limit that was reached. */
+  readonly atLimit: string;
+}
 
 const checkFailed = 1;
 const undecided = 3;
@@ -6,13 +31,58 @@ const undecided = 3;
 /** This format is paxbench's own, so it is not mentioned in the output. */
 export const plainest = "JSON; in the order of lines";
 
-export const reached = { time: "the time is up (--timeout)", memory: "the memory is used up (--memory)" } as const;
+const reached = {
+  time: "the time is up (--timeout)",
+  memory: "the memory is used up (--memory)",
+  invocations: "serializable, but without invocations nothing is known of real time",
+} as const;
 
-export const caveat = (vacuous: string | null): string =>
-  vacuous === null ? "" : `; this proves nothing, because ${vacuous}`;
+/** Returns the verdict on a history that could not be read within this limit. */
+export const unread = (limit: "time" | "memory"): Omit<HistoryVerdict, "check"> => ({
+  holds: "unknown",
+  limit,
+  violations: [],
+  examined: 0,
+  counts: {},
+  provesNothing: null,
+});
 
-export const exitCodeOf = (holds: boolean | "unknown"): number =>
-  holds === "unknown" ? undecided : holds ? 0 : checkFailed;
+/**
+ * Prints the verdict, sets the exit code, and returns whether the property holds. A whole history has it even if that proves
+ * nothing, as other checkers would say too. The folder of a run gets the run's own "unknown" then.
+ */
+export const showVerdict = (
+  command: Command,
+  { origin, guarantee: { staleness } }: CheckRequest,
+  verdict: Omit<HistoryVerdict, "check">,
+  { property, size, elapsedMs, isCut, atLimit }: Wording,
+): boolean | "unknown" => {
+  const { violations, limit, provesNothing } = verdict;
+  const holds = provesNothing !== null && origin !== "run" && !isCut ? true : verdict.holds;
+  const extent = `${size}, ${(elapsedMs / 1000).toFixed(1)} s${staleness === 0 ? "" : `; reads may be ${staleness / 1000} ms old`}`;
+  if (holds === false)
+    command.log([`not ${property}: ${extent}`, ...violations.map(({ detail }) => detail)].join("\n\n"));
+  else if (holds === "unknown")
+    command.log(`unknown: ${extent}; ${limit === undefined ? provesNothing : reached[limit] + atLimit}`);
+  else
+    command.log(
+      `${property}: ${extent}${provesNothing === null ? "" : `; this proves nothing, because ${provesNothing}`}`,
+    );
+  if (holds === false) process.exitCode = checkFailed;
+  if (holds === "unknown") process.exitCode ||= undecided;
+  return holds;
+};
+
+export const writeLines = (lines: Iterable<string>): void => {
+  let chunk = "";
+  for (const line of lines) {
+    chunk += `${line}\n`;
+    if (chunk.length < 2 ** 16) continue;
+    process.stdout.write(chunk);
+    chunk = "";
+  }
+  process.stdout.write(chunk);
+};
 
 export const counted = (count: number, noun: string): string =>
   `${count.toLocaleString("en-US")} ${noun}${count === 1 ? "" : "s"}`;

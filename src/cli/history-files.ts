@@ -1,9 +1,14 @@
 /** Finds and reads the history files that `paxbench check` is given. */
-import { globSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, globSync, readFileSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { getHeapStatistics } from "node:v8";
+import { guaranteeOf, type Guarantee } from "../check/check-history.ts";
 import type { HistoryReader } from "../check/history-reader.ts";
+import { transactionModels } from "../check/serializability/models.ts";
 import { UsageError } from "../core/errors.ts";
+import { millisecond } from "../core/ids.ts";
+import type { ResultFile } from "../result/result.ts";
+import { stalenessOf } from "../result/skipped-checks.ts";
 import { linesOf } from "../text/file.ts";
 import type { ProgressLine } from "./progress.ts";
 
@@ -27,6 +32,31 @@ export const historiesAt = (path: string): string[] => {
   if (found !== undefined) return found;
   throw new UsageError(`${path} has no history: paxbench run --history records one`);
 };
+
+/** The history of a run, and the checks that the run has failed. */
+interface RunWithHistory {
+  readonly file: string;
+  readonly guarantee: Guarantee;
+  readonly failed: readonly string[];
+}
+
+/** Returns the runs of a result folder that have a history. Without a readable result, its files count as foreign. */
+export const runsAt = (folder: string): RunWithHistory[] => {
+  try {
+    const { runs } = JSON.parse(readFileSync(join(folder, "result.json"), "utf8")) as ResultFile;
+    return runs.flatMap((run) => {
+      const file = run.files?.history && join(folder, basename(run.files.history));
+      if (!file || !existsSync(file)) return [];
+      const model = transactionModels.find((each) => each === run.guarantee?.model);
+      const failed = [...new Set(run.violations.map(({ check }) => check))];
+      return [{ file, guarantee: guaranteeOf(model, run.readBy, stalenessOf(run) * millisecond), failed }];
+    });
+  } catch {
+    return [];
+  }
+};
+
+export const isOfRun = (path: string): boolean => runsAt(dirname(path)).some(({ file }) => file === join(path));
 
 /** Fills `reader`, and returns the limit that stopped it, if any. `deadline` is a reading of `performance.now`. */
 export const readHistories = (

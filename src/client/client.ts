@@ -26,6 +26,8 @@ export interface ClientHost {
   /** A client has one timer, so setting it again moves it. */
   setTimer(delay: Micros, index: number): void;
   clearTimer(index: number): void;
+  /** Returns how long a closed loop must wait before it asks again to begin a request, or 0 if it may. */
+  delay?(): Micros;
   /** The client is about to send this operation for the first time. */
   began?(operation: Operation, index: number): void;
   /** `latency` counts from the time at which the request was due, and `sinceSent` from its first attempt. */
@@ -275,6 +277,8 @@ export class Client extends Session {
 
   #next(now: Micros, due: Micros): void {
     if (this.#stopped) return;
+    const delay = this.#isClosedLoop ? (this.host.delay?.() ?? 0) : 0;
+    if (delay > 0) return this.host.setTimer(delay, this.index);
     const draw = this.#source.next(this.requests);
     if (!isOperation(draw?.operation)) throw invalidDraw(draw, this.requests);
     this.#begin(draw.operation, draw.shared, now, due, draw.kind);

@@ -1,66 +1,149 @@
+import { lengthOf, lengthOfAnswer, type EarlierWrite, type RecordedHistory } from "../check/recorded-history.ts";
 import type { Micros } from "../core/ids.ts";
-import { keysOf, type Operation } from "../core/operation.ts";
-import { uniqueValue, type OperationSource } from "../core/workload.ts";
+import { isReadOnly, keysOf, type Operation, type OperationResult } from "../core/operation.ts";
+import { readOf, uniqueValue } from "../core/workload.ts";
+import type { LastWrites } from "./last-writes.ts";
 import type { Submit } from "./preparing.ts";
 
-/** Up to 100 clients run 4 to 50 operations each, and stop after 250 ms. */
+/**
+ * The search for a linearization is exponential in the clients that share keys. So fewer take part if there are few keys, or
+ * if operations join them.
+ */
 export const maxSampleClients = 100;
-const maxOperations = 50;
-const minOperations = 4;
-const duration: Micros = 250_000;
+const [clientsPerKey, clientsOnFewKeys, clientsOnJoinedKeys] = [2, 16, 8];
+/** The clients make up to 500 rounds together, within 250 ms. While they have made few, they go on for a second. */
+const [maxRounds, fewRounds] = [500, 100];
+const [duration, longDuration]: [Micros, Micros] = [250_000, 1_000_000];
+/** No further round begins after this many bytes of keys and values. */
+const maxBytes = 2 ** 23;
+/** A key whose last writes are more than this, or longer than `maxBytes`, is treated like one that was not followed. */
+const maxLastWrites = 4096;
 
-/** This is above the sequence numbers of the load, so that no value is written twice. */
-const firstSequence = 10 ** 12;
-const valueBytes = 16;
+export interface SampleClients {
+  readonly count: number;
+  /** Returns the next operation of the client's workload. */
+  draw(index: number): Operation;
+  readonly submit: Submit;
+}
 
 /**
- * A short history that clients make after the load, so that a run can be checked without the cost of recording all of it.
- * Each client writes keys that its workload draws, and reads what the others have written meanwhile. A key is read only
- * after a write of it has returned, because the values that the load left are unknown.
+ * A short history that clients make after the load, so that a run can be checked without the cost of recording all of it. In
+ * each round a client reads a key whose last writes are known, makes the next operation of its workload, and reads what
+ * another client has written. Every key is read before it is overwritten.
+ *
+ * The history begins with the load's last writes of the keys that are read. If those are unknown, the key begins with the
+ * value that its first read finds, which is sound because nothing writes it before that read has returned.
  */
 export class FinalSample {
-  readonly #sources: readonly OperationSource[];
+  readonly #clients: SampleClients;
+  readonly #lastWrites: LastWrites;
+  readonly #history: RecordedHistory | null;
+  readonly #clock: { readonly now: Micros };
   readonly #began: Micros;
-  /** For each client, its operations so far and the key that it is writing. */
-  readonly #done: number[];
-  readonly #writing: (string | null)[];
-  /** The keys whose writes have returned, oldest first. */
-  readonly #written: string[] = [];
-  #reads = 0;
+  readonly #scripts: Generator<Operation, void>[];
+  /** The keys whose last writes are known, and those of them that no client has set out to read. */
+  readonly #followed: readonly string[];
+  readonly #unread: string[];
+  /** The keys that a read has returned, and those whose last writes are in the history. */
+  readonly #seen = new Set<string>();
+  readonly #introduced = new Set<string>();
+  /** The keys of the latest write that has returned. */
+  #latest: readonly string[] | null = null;
+  #bytes = 0;
+  #rounds = 0;
 
-  /** `sources` are those of the clients, none of which may have a request open. */
-  constructor(sources: readonly OperationSource[], now: Micros) {
-    this.#sources = sources.slice(0, maxSampleClients);
-    this.#began = now;
-    this.#done = this.#sources.map(() => 0);
-    this.#writing = this.#sources.map(() => null);
+  /** No client may have a request open. `history` is null if only a whole history records the sample. */
+  constructor(
+    clients: SampleClients,
+    lastWrites: LastWrites,
+    history: RecordedHistory | null,
+    clock: { readonly now: Micros },
+  ) {
+    this.#clients = clients;
+    this.#lastWrites = lastWrites;
+    this.#history = history;
+    this.#clock = clock;
+    this.#began = clock.now;
+    this.#followed = lastWrites.keys;
+    this.#unread = [...this.#followed];
+    // A round moves up to four values, so with long ones fewer clients take part.
+    const longest = Math.max(1, ...this.#followed.map((key) => bytesOf(lastWrites.of(key)?.slice(-1) ?? [])));
+    const byKeys = lastWrites.spansKeys
+      ? clientsOnJoinedKeys
+      : Math.max(clientsOnFewKeys, clientsPerKey * this.#followed.length);
+    const count = Math.min(clients.count, maxSampleClients, byKeys, Math.ceil(maxBytes / (4 * longest)));
+    this.#scripts = Array.from({ length: count }, (_, index) => this.#script(index));
   }
 
-  begin(submit: Submit): void {
-    for (const index of this.#sources.keys()) submit(index, this.#write(index));
+  begin(): void {
+    for (const index of this.#scripts.keys()) this.answered(index);
   }
 
   /** Submits the client's next operation, unless it is done. */
-  answered(index: number, now: Micros, submit: Submit): void {
-    const key = this.#writing[index]!;
-    if (key !== null) this.#written.push(key);
-    this.#writing[index] = null;
-    const done = ++this.#done[index]!;
-    if (done >= maxOperations || (done >= minOperations && now - this.#began >= duration)) return;
-    submit(index, key === null ? this.#write(index) : this.#read());
+  answered(index: number): void {
+    const next = this.#scripts[index]!.next();
+    if (next.done !== true) this.#clients.submit(index, next.value);
   }
 
-  #write(index: number): Operation {
-    const sequence = firstSequence + this.#done[index]!;
-    const { operation } = this.#sources[index]!.next(sequence);
-    const key = keysOf(operation)?.[0] ?? (operation as Operation & { type: "scan" }).key;
-    this.#writing[index] = key;
-    return { type: "put", key, value: uniqueValue(index, sequence, valueBytes) };
+  /** Takes the result of an operation, or of its part in the range before `end`. */
+  observed(operation: Operation, result: OperationResult, end?: string): void {
+    this.#bytes += lengthOf(operation) + lengthOfAnswer(result);
+    if (operation.type === "get" && "value" in result) this.#saw(operation.key, result.value);
+    if (operation.type === "txn" && "results" in result)
+      operation.operations.forEach(({ key }, at) => this.#saw(key, result.results[at]?.value ?? null));
+    if (operation.type !== "scan" || operation.limit === 0 || !("entries" in result)) return;
+    for (const { key, value } of result.entries) this.#saw(key, value);
+    // A scan also shows that the keys between those that it has found are absent.
+    const last = result.entries[operation.limit - 1]?.key ?? end;
+    for (const key of this.#followed)
+      if (key >= operation.key && (last === undefined || key < last)) this.#introduce(key, null);
   }
 
-  /** Reads one of the latest writes, and another client's each time. */
-  #read(): Operation {
-    const recent = this.#written.slice(-this.#sources.length);
-    return { type: "get", key: recent[this.#reads++ % recent.length]! };
+  *#script(index: number): Generator<Operation, void> {
+    for (let round = 0; this.#rounds < maxRounds; round++) {
+      const isLate = this.#clock.now - this.#began >= (this.#rounds < fewRounds ? longDuration : duration);
+      if (round > 0 && (isLate || this.#bytes >= maxBytes)) return;
+      this.#rounds++;
+      const left = this.#unread.pop();
+      if (left !== undefined) yield { type: "get", key: left };
+      const drawn = this.#clients.draw(index);
+      if (!isReadOnly(drawn)) yield* this.#write(drawn);
+      else {
+        // Reads of a store that nobody writes would prove nothing.
+        const key = drawn.type === "txn" ? drawn.operations[0]!.key : drawn.key;
+        if (this.#followed.length === 0) yield* this.#write({ type: "put", key, value: uniqueValue(index, round, 16) });
+        yield drawn;
+      }
+    }
+  }
+
+  *#write(operation: Operation): Generator<Operation, void> {
+    const keys = keysOf(operation)!;
+    if (!keys.every((key) => this.#seen.has(key))) yield readOf(keys);
+    yield operation;
+    // A stale replica shows best in the write that has returned just before, which is usually another client's.
+    const before = this.#latest ?? keys;
+    this.#latest = keys;
+    yield readOf(before);
+  }
+
+  #saw(key: string, value: Uint8Array | null): void {
+    if (this.#seen.has(key)) return;
+    this.#seen.add(key);
+    if (!this.#introduce(key, value) && value !== null) this.#history?.assume(key, value);
+  }
+
+  /** Puts the load's last writes of the key into the history when its `value` is first seen. Returns false if they are unknown. */
+  #introduce(key: string, value: Uint8Array | null): boolean {
+    if (this.#introduced.has(key)) return true;
+    const writes = this.#lastWrites.of(key);
+    if (writes === null || writes.length > maxLastWrites || bytesOf(writes) > maxBytes) return false;
+    this.#introduced.add(key);
+    if (this.#lastWrites.spansKeys && writes.length > 1) this.#history?.resolve(key, writes, value);
+    else for (const write of writes) this.#history?.precede(write);
+    return true;
   }
 }
+
+const bytesOf = (writes: readonly EarlierWrite[]): number =>
+  writes.reduce((sum, { operation }) => sum + lengthOf(operation), 0);

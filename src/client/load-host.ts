@@ -10,6 +10,7 @@ import type { Layout } from "../group/layout.ts";
 import type { GroupId, NodeId, Placement } from "../group/spec.ts";
 import type { Recorder } from "../measure/recorder.ts";
 import type { ClientHost } from "./client.ts";
+import type { HistoryBudget } from "./history-budget.ts";
 import type { Learner } from "./learner.ts";
 import type { LoadSettings } from "./load-settings.ts";
 import type { Think } from "./think.ts";
@@ -59,6 +60,9 @@ export interface LoadPlan extends Pick<
   /** This share of the clients sends each request to one replica, although the protocol lets them learn from votes. */
   readonly unicast?: number | undefined;
   readonly history?: RecordedHistory | undefined;
+  /** If this is set, the load ends with the final sample, which goes into this history and into `history`. */
+  readonly sample?: RecordedHistory | undefined;
+  readonly budget?: HistoryBudget | undefined;
   readonly recorder?: Recorder;
   readonly recovery?: Recovery;
 }

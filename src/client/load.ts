@@ -21,6 +21,7 @@ import { replicaOn, type GroupId, type NodeId } from "../group/spec.ts";
 import { Arrivals } from "./arrivals.ts";
 import { Client, type ClientHost } from "./client.ts";
 import { FinalSample } from "./final-sample.ts";
+import { LastWrites } from "./last-writes.ts";
 import type { Learner } from "./learner.ts";
 import type { LoadHost, LoadPlan } from "./load-host.ts";
 import { OpenLoop, shareable, type OpenLoopHost } from "./open-loop.ts";
@@ -49,8 +50,6 @@ export class Load implements ClientHost, OpenLoopHost {
   readonly readObservers: readonly ReadChecker[];
   /** All indexes are below this. */
   readonly capacity: number;
-  /** The history that the clients' operations go into now. */
-  history: RecordedHistory | null;
   /** The requests that were answered, that were rejected for good, and whose outcome will never be known. */
   answered = 0;
   rejected = 0;
@@ -87,6 +86,10 @@ export class Load implements ClientHost, OpenLoopHost {
   /** This is null in a load without transactions. */
   readonly #transactions: TransactionClients | null;
   readonly #readsSnapshots: boolean;
+  /** The histories that the clients' operations go into now. */
+  readonly #histories: RecordedHistory[];
+  /** This is null if there will be no final sample, or once that has begun. */
+  #lastWrites: LastWrites | null;
   #sample: FinalSample | null = null;
   /** This is true if an attempt at a write may still take effect although its client has a reply. */
   #hasOrphans = false;
@@ -110,7 +113,8 @@ export class Load implements ClientHost, OpenLoopHost {
     this.#sites = new Uint16Array(this.capacity).map((_, index) => sites[this.numberOf(index) % sites.length]!);
     this.#nodes = groups.map(({ nodes }) => nodes);
     this.#learners = groups.map(({ learner }) => learner);
-    this.history = plan.history ?? null;
+    this.#histories = plan.history === undefined ? [] : [plan.history];
+    this.#lastWrites = plan.sample === undefined ? null : new LastWrites(this.capacity, host);
     this.#ranges = plan.layout.ranges;
     const splits = plan.partitioning?.splits;
     const directory = (this.#directory = splits === undefined ? null : new Directory(splits, keyPrefix));
@@ -209,16 +213,19 @@ export class Load implements ClientHost, OpenLoopHost {
     this.clients.forEach((client) => client.giveUp());
   }
 
-  /**
-   * Begins the final sample in `history`, once no request is open, and returns whether it has. It does so at most once,
-   * and not if a request that `history` does not know may still take effect.
-   */
-  beginSample(history: RecordedHistory): boolean {
-    if (this.#sample !== null || this.rejected > 0) return false;
-    if (history !== this.history && (this.abandoned > 0 || this.#hasOrphans)) return false;
-    this.history = history;
-    this.#sample = new FinalSample(this.#sources, this.#host.now);
-    this.#sample.begin(this.#submit);
+  /** Begins the final sample, once no request is open, and returns whether it has. It does so at most once. */
+  beginSample(): boolean {
+    const lastWrites = this.#lastWrites;
+    if (lastWrites === null || this.rejected > 0) return false;
+    // A request that may still take effect is known only to a whole history.
+    const history = this.abandoned > 0 || this.#hasOrphans ? null : this.#plan.sample!;
+    if (history !== null) this.#histories.push(history);
+    if (this.#histories.length === 0) return false;
+    this.#lastWrites = null;
+    const draw = (index: number) => this.#sources[index]!.next(this.#clientAt(index).requests).operation;
+    const clients = { count: this.#sources.length, draw, submit: this.#submit };
+    this.#sample = new FinalSample(clients, lastWrites, history, this.#host);
+    this.#sample.begin();
     return true;
   }
 
@@ -273,10 +280,11 @@ export class Load implements ClientHost, OpenLoopHost {
     const { now } = this.#host;
     if (hasFailed) {
       this.aborted++;
-      this.history?.failed(this.numberOf(index), now);
+      for (const history of this.#histories) history.failed(this.numberOf(index), now);
     } else {
       this.abandoned++;
-      this.history?.abandoned(this.numberOf(index), this.capacity * this.#generators, now);
+      for (const history of this.#histories)
+        history.abandoned(this.numberOf(index), this.capacity * this.#generators, now);
     }
     this.clients[index]?.abandon(now);
     if (this.isPreparing) this.#continuePreparation(index);
@@ -305,13 +313,19 @@ export class Load implements ClientHost, OpenLoopHost {
     this.#host.clearTimer(index);
   }
 
+  delay(): Micros {
+    return this.#plan.budget?.delay(this.#host.now) ?? 0;
+  }
+
   began(operation: Operation, index: number): void {
-    this.history?.called(this.numberOf(index), operation, this.#host.now, this.#endOf(operation));
+    this.#lastWrites?.called(index, operation);
+    if (this.#histories.length > 0) this.#recordCall(operation, index);
     if (this.#readsSnapshots) this.#transactions!.keepClosing();
   }
 
   completedPart(request: Request, result: OperationResult, index: number): void {
-    if (this.history !== null) this.#recordReply(this.history, request, result, index);
+    this.#lastWrites?.returned(index, result);
+    if (this.#histories.length > 0) this.#recordReply(request, result, index);
     this.#host.returned?.(request, result, index);
   }
 
@@ -326,10 +340,9 @@ export class Load implements ClientHost, OpenLoopHost {
     const { now } = this.#host;
     const { recorder, recovery, commands } = this.#plan;
     const client = this.clients[index]!;
-    if (this.history !== null) this.#recordReply(this.history, request, result, index);
-    this.#host.returned?.(request, result, index);
+    this.completedPart(request, result, index);
     this.answered++;
-    if (this.#sample !== null) return this.#sample.answered(index, now, this.#submit);
+    if (this.#sample !== null) return this.#sample.answered(index);
     if (this.isPreparing) return this.#continuePreparation(index);
     if (commands !== undefined && (this.#operations[index] = (this.#operations[index] ?? 0) + 1) === commands)
       client.stop();
@@ -343,12 +356,12 @@ export class Load implements ClientHost, OpenLoopHost {
   /** Registers have no sessions, so each attempt at a write is a write of its own. */
   repeated(index: number, group: GroupId): void {
     if (!this.#plan.groups[group]!.registers) return;
-    this.history?.repeated(this.numberOf(index), this.#host.now);
+    for (const history of this.#histories) history.repeated(this.numberOf(index), this.#host.now);
     this.#hasOrphans = true;
   }
 
   failed(index: number): void {
-    this.history?.failed(this.numberOf(index), this.#host.now);
+    for (const history of this.#histories) history.failed(this.numberOf(index), this.#host.now);
     this.rejected++;
   }
 
@@ -356,6 +369,10 @@ export class Load implements ClientHost, OpenLoopHost {
 
   arrived(index: number, due: Micros): void {
     const { now } = this.#host;
+    if (this.delay() > 0) {
+      this.openLoop!.release(index);
+      return this.dropped();
+    }
     this.#plan.recorder?.arrived(this.siteOf(index), now - due);
     this.#clientAt(index).sendNext(now, due);
   }
@@ -366,9 +383,16 @@ export class Load implements ClientHost, OpenLoopHost {
 
   // --- Helpers. ---
 
-  #recordReply(history: RecordedHistory, request: Request, result: OperationResult, index: number): void {
+  #recordCall(operation: Operation, index: number): void {
+    for (const history of this.#histories)
+      history.called(this.numberOf(index), operation, this.#host.now, this.#endOf(operation));
+  }
+
+  #recordReply(request: Request, result: OperationResult, index: number): void {
     const position = this.readObservers[0]!.positionOf(request.client);
-    history.returned(this.numberOf(index), ownPart(result, this.#plan.keyPrefix ?? ""), this.#host.now, position);
+    const own = ownPart(result, this.#plan.keyPrefix ?? "");
+    for (const history of this.#histories) history.returned(this.numberOf(index), own, this.#host.now, position);
+    this.#sample?.observed(request.operation, own, this.#endOf(request.operation));
   }
 
   /** Returns the key before which a scan ends, if its range has an end. A snapshot spans all ranges. */
@@ -432,6 +456,7 @@ export class Load implements ClientHost, OpenLoopHost {
 
   #continuePreparation(index: number): void {
     if (this.#stopped) return;
+    if (this.#lastWrites !== null) this.#lastWrites.spansKeys = false; // The sample repeats only the load's operations.
     this.preparation!.answered(index, this.#submitPreparation);
     this.#host.prepared?.();
   }

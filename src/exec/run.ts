@@ -1,7 +1,6 @@
 /** The entry point for a run of nodes in any language, which speak Maelstrom's protocol. */
 import { join } from "node:path";
 import type { WitnessView } from "../check/linearizability/witness-view.ts";
-import { unseenChecks } from "../external/run.ts";
 import { coordinate } from "../runtime/coordinator/coordinate.ts";
 import type { RunHooks, RunOutcome } from "../runtime/coordinator/outcome.ts";
 import type { RunSettings } from "../runtime/node/settings.ts";
@@ -33,7 +32,7 @@ export const runNodes = async <T extends { readonly history: { readonly witness:
   const log = new MessageLog(join(setup.scratch, "messages"));
   try {
     let created: ExecCluster | undefined;
-    const whole = { ...settings, history: true, endsWithSample: true };
+    const whole = { ...settings, history: true, budgetsHistory: true };
     const outcome = await coordinate(
       (given, listener) => (created = new ExecCluster(given, { ...setup, log }, listener)),
       whole,
@@ -45,7 +44,7 @@ export const runNodes = async <T extends { readonly history: { readonly witness:
       clients.errors === 0 ? null : `${clients.errors} replies were errors, the first: ${clients.firstError}`;
     const checked = await check({
       ...outcome,
-      undecided: [...unseenChecks, "converged", "reads"],
+      examined: {}, // Nodes show nothing but their replies.
       messagesCounted: true,
       electedByGroup: [[]], // A guess is good enough to aim a fault, but is no result.
       outside: { remains: null, errors },

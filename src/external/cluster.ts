@@ -196,7 +196,7 @@ export class ExternalCluster implements Cluster, Machines, ExternalClientListene
       return 0; // Bytes are not counted.
     };
     this.#began = performance.now();
-    this.#runtime.open(new ClientsHost(this.#runtime, 0, { ...this.#settings, endsWithSample: true }, module, send));
+    this.#runtime.open(new ClientsHost(this.#runtime, 0, this.#settings, module, send));
     this.#reportMembers("loaded");
     this.#runtime.report({ type: "loaded", inMemory: this.#programs !== null && isInMemory(this.#scratch) });
     if (faults !== null || space !== undefined) await this.#watch();

@@ -1,5 +1,5 @@
 /** The entry point for a run of an external system. */
-import type { CheckName } from "../check/violation.ts";
+import { examinedWhere } from "../check/violation.ts";
 import { UsageError } from "../core/errors.ts";
 import { coordinate } from "../runtime/coordinator/coordinate.ts";
 import type { RunHooks, RunOutcome } from "../runtime/coordinator/outcome.ts";
@@ -7,16 +7,6 @@ import type { RunSettings } from "../runtime/node/settings.ts";
 import { ExternalCluster } from "./cluster.ts";
 import type { ExternalUse } from "./find.ts";
 import { loadExternal } from "./load.ts";
-
-/** These checks need a view of the replicas' insides, which an external system does not give. */
-export const unseenChecks: readonly CheckName[] = [
-  "ledger",
-  "exactlyOnce",
-  "durable",
-  "agreement",
-  "leaders",
-  "invariants",
-];
 
 /** `scratch` is an existing folder for the run. When the promise settles, all activity of the run has ended. */
 export const runExternal = async (
@@ -39,12 +29,15 @@ export const runExternal = async (
       : error;
   });
   const { externalClient, remains, ownLeader } = cluster!;
-  const undecided = [...unseenChecks, ...outcome.undecided];
-  if (system.digests === undefined) undecided.push("converged");
-  if (!externalClient!.hasRevisions) undecided.push("reads");
+  // The other checks need a view of the replicas' insides.
+  const examined = examinedWhere(
+    outcome.examined,
+    (check) =>
+      (check === "converged" && system.digests !== undefined) || (check === "reads" && externalClient!.hasRevisions),
+  );
   const errors =
     externalClient!.errors === 0
       ? null
       : `${externalClient!.errors} attempts ended in an error, the first: ${externalClient!.firstError}`;
-  return { ...outcome, undecided, ownLeader, outside: { remains, errors } };
+  return { ...outcome, examined, ownLeader, outside: { remains, errors } };
 };

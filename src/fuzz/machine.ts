@@ -1,9 +1,7 @@
 /** What the fuzzer does differently for a user's state machine. */
 import type { RecordedHistory } from "../check/recorded-history.ts";
-import type { ReadKind } from "../core/read-kind.ts";
 import type { GroupSpec } from "../group/spec.ts";
-import { checkMachine, mistakeIn } from "../user-machine/history.ts";
-import type { Machine } from "../user-machine/index.ts";
+import { mistakeIn } from "../user-machine/history.ts";
 import { replicated } from "../user-machine/replicated.ts";
 import { machineIn } from "../user-machine/workload.ts";
 import type { Finding, Subject } from "./run-case.ts";
@@ -18,18 +16,6 @@ export const statesFor = ({ workload }: Subject, states: readonly string[]): rea
   machineIn(workload) === undefined
     ? states
     : states.filter((state) => !/^(etcd|service|table of|read of an absent)/.test(state));
-
-export const machineFindings = (
-  machine: Machine,
-  { operations }: RecordedHistory,
-  readBy: ReadKind | undefined,
-  seed: number,
-): { findings: Finding[]; undecided: number } => {
-  const { finding, undecided } = checkMachine(machine, operations, readBy !== "local", seed);
-  if (finding === null) return { findings: [], undecided: undecided === null || operations.length === 0 ? 0 : 1 };
-  const kind = finding.kind === "mistake" ? "machine" : readBy === "local" ? "reads" : "linearizable";
-  return { findings: [{ kind, detail: finding.detail }], undecided: 0 };
-};
 
 /** A mistake of the machine makes other checks fail too, and must not be taken for one of the protocol. */
 export const withMistakeFirst = (

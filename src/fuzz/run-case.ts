@@ -1,13 +1,8 @@
 /** Runs one case of the mode `time` in the simulator, and collects what the checkers find. */
-import { backdated } from "../check/backdated.ts";
+import { checkHistory, guaranteeOf } from "../check/check-history.ts";
 import { RecordedHistory } from "../check/recorded-history.ts";
-import { checkLinearizability } from "../check/linearizability/check.ts";
-import { kv } from "../check/linearizability/kv.ts";
-import { witnessText } from "../check/linearizability/witness-text.ts";
-import { checkScansContinue } from "../check/scans.ts";
-import { checkSequential, sequentialText } from "../check/sequential/check.ts";
 import type { Anomaly } from "../check/serializability/anomaly.ts";
-import { checkTransactions } from "../check/serializability/check.ts";
+import type { TransactionModel } from "../check/serializability/models.ts";
 import { readTransactions } from "../check/serializability/reader.ts";
 import { anomalyText } from "../check/serializability/text.ts";
 import { statusLines } from "../check/status-text.ts";
@@ -25,8 +20,9 @@ import type { SimulationHooks } from "../sim/world.ts";
 import { outlastsLoss, quorumOf } from "../walk/tolerance.ts";
 import { fewestOf, type FuzzCase } from "./case.ts";
 import type { Conditions } from "./conditions.ts";
+import { checkerOf } from "../user-machine/history.ts";
 import { machineIn } from "../user-machine/workload.ts";
-import { machineFindings, stateMachineOf, withMistakeFirst } from "./machine.ts";
+import { stateMachineOf, withMistakeFirst } from "./machine.ts";
 import { managerOf } from "./partitions.ts";
 import { ServiceHistory } from "./service-checker.ts";
 import { transactionSettingsOf, workloadOptionsIn } from "./transactions.ts";
@@ -222,46 +218,41 @@ const withinDrift = ({ at, fault }: Step, drift: number): Step => ({
   fault: fault.type === "clock" ? { ...fault, rate: fault.rate < 1 ? 1 - drift : 1 + drift, jump: 0 } : fault,
 });
 
-/**
- * Checks that the history is linearizable, which for transactions is strict serializability, or with local reads that it is
- * sequentially consistent.
- */
+/** Checks the history against the guarantee of the case, and shows a violation in the trace. */
 export const historyFindings = (
   { workload }: Subject,
   history: RecordedHistory,
   trace: Trace | undefined,
   { readBy, transactions, seed }: Conditions & { readonly seed: number },
 ): { findings: Finding[]; undecided: number } => {
-  const { model } = workload;
-  const machine = machineIn(workload);
-  if (machine !== undefined) return machineFindings(machine, history, readBy, seed);
   const ofService = history instanceof ServiceHistory ? history.findings() : [];
-  if (ofService.length > 0) return { findings: ofService, undecided: 0 };
-  const [short] = checkScansContinue(history.operations);
-  if (short !== undefined) return { findings: [{ kind: short.check, detail: short.detail }], undecided: 0 };
+  if (ofService.length > 0 || history.invoked === 0) return { findings: ofService, undecided: 0 };
+  const machine = machineIn(workload);
+  const isLocal = readBy === "local";
   let turns = 0;
-  if (readBy === "local") {
-    const found = checkSequential(history.operations, { clock: () => turns++, deadline: maxSequentialTurns, memory });
-    // This is a second opinion. If the search gives up, the read checker's verdict stands.
-    if (found.sequential !== false) return { findings: [], undecided: 0 };
-    return { findings: [{ kind: "reads", detail: sequentialText(found.witness) }], undecided: 0 };
-  }
-  const limits = { clock: () => turns++, deadline: maxCheckerTurns, memory };
-  const staleness = transactions?.staleness ?? 0;
-  if (model !== undefined && history.invoked > 0) {
-    const { valid, anomalies } = checkTransactions(readTransactions(history.toJsonLines(), model), {
-      staleness,
-      limits,
-    });
-    const findings = anomalies.map((each): Finding => ({ kind: "serializable", detail: anomalyText(each).trim() }));
-    if (trace !== undefined && anomalies.length > 0) markAnomaly(trace, history, anomalies[0]!);
-    return { findings, undecided: valid === "unknown" ? 1 : 0 };
-  }
-  const verdict = checkLinearizability(backdated(history.operations, staleness), kv, limits);
-  if (verdict.linearizable === true) return { findings: [], undecided: 0 };
-  if (verdict.linearizable === "unknown") return { findings: [], undecided: 1 };
-  const detail = witnessText(verdict.witness, kv).trim();
-  const { client, returnedAt } = verdict.witness.culprit;
-  trace?.refuted((returnedAt ?? 0) / 1000, client, "linearizable", detail);
-  return { findings: [{ kind: "linearizable", detail }], undecided: 0 };
+  const { violations, holds, limit, witness, anomalies } = checkHistory(
+    {
+      isCut: history.room < 0,
+      operations: () => history,
+      transactions: (model: TransactionModel) => readTransactions(history.toJsonLines(), model),
+    },
+    guaranteeOf(workload.model, readBy, transactions?.staleness),
+    { clock: () => turns++, deadline: isLocal ? maxSequentialTurns : maxCheckerTurns, memory },
+    { machine: machine && checkerOf(machine, seed) },
+  );
+  if (witness !== undefined)
+    trace?.refuted(
+      (witness.culprit.returnedAt ?? 0) / 1000,
+      witness.culprit.client,
+      violations[0]!.check,
+      violations[0]!.detail,
+    );
+  if (trace !== undefined && anomalies?.[0] !== undefined) markAnomaly(trace, history, anomalies[0]);
+  // A short history often shows nothing, which other seeds make up for. For local reads the search is a second opinion.
+  const isUndecided =
+    machine === undefined ? limit !== undefined && !isLocal : holds === "unknown" && history.operations.length > 0;
+  return {
+    findings: violations.map(({ check, detail }) => ({ kind: check === "invariants" ? "machine" : check, detail })),
+    undecided: Number(isUndecided),
+  };
 };

@@ -1,10 +1,10 @@
 /** The checkers of one group, and the verdict that they give together. Every host checks its groups through this. */
 import { Agreement } from "../check/agreement.ts";
 import { checkConvergence, isCompared } from "../check/convergence.ts";
-import { JournalLoss, type Verdicts } from "../check/journal-loss.ts";
+import { JournalLoss } from "../check/journal-loss.ts";
 import { Leaders } from "../check/leaders.ts";
 import { ReadChecker } from "../check/reads.ts";
-import type { CheckName, Violation } from "../check/violation.ts";
+import type { CheckName, Evidence, Examined, Violation } from "../check/violation.ts";
 import { hasReplica, membersOf, noReplicas, withReplica, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { ReadKind } from "../core/read-kind.ts";
 import type { Layout } from "./layout.ts";
@@ -66,6 +66,10 @@ export class GroupChecks {
   readonly reads: ReadChecker;
   /** Collects the violations that replicas, or the clients of another process, have found by themselves. */
   readonly reported: Violation[] = [];
+  /** The reads that the clients of other processes have examined. */
+  reportedReads = 0;
+  /** The steps after which the host has asserted a replica's invariants. */
+  assertedSteps = 0;
   /** No checker looks at these replicas any more. */
   traitors = noReplicas;
   /** The messages that correct replicas have dropped. */
@@ -143,17 +147,24 @@ export class GroupChecks {
     return counts.size <= 1 && this.divergences(group).length === 0 && this.missingRequests(group).length === 0;
   }
 
-  verdict(ending: Ending): Verdicts {
+  verdict(ending: Ending): Evidence {
     const { states, followed = [...states.keys()], copies, unanswered, isFinal = true } = ending;
     const divergences = isFinal ? this.divergences(ending) : [];
     // A request is not lost just because a replica lags, or because the group has stopped deciding.
     const isCaughtUp = isFinal && unanswered === 0 && divergences.length === 0;
-    const decided: Partial<Record<CheckName, boolean>> = {
-      agreement: this.agreement.hasReports,
-      leaders: this.leaders.hasReports,
-      invariants: this.unexplainedDrop === null,
-      converged: isFinal && isCompared(digestsOf(states), copies),
-      durable: isCaughtUp && followed.length > 0,
+    const { agreement, leaders, assertedSteps } = this;
+    const { executions } = this.ledgers;
+    const [total, most] = [executions.reduce((sum, count) => sum + count, 0), Math.max(...executions)];
+    const examined = {
+      reads: this.reads.examined + this.reportedReads,
+      // The first execution of a request only defines the order that the others are compared with.
+      ledger: copies === 1 ? total : total - most,
+      exactlyOnce: total,
+      ...(agreement.examined > 0 && { agreement: agreement.examined }),
+      ...(leaders.examined > 0 && { leaders: leaders.examined }),
+      ...(assertedSteps > 0 && this.unexplainedDrop === null && { invariants: assertedSteps }),
+      ...(isFinal && isCompared(digestsOf(states), copies) && { converged: states.size }),
+      ...(isCaughtUp && followed.length > 0 && { durable: most }),
     };
     return {
       violations: [
@@ -161,22 +172,40 @@ export class GroupChecks {
         ...divergences,
         ...(isCaughtUp ? this.missingRequests(ending) : []),
       ],
-      undecided: (Object.keys(decided) as CheckName[]).filter((check) => !decided[check]),
+      examined,
     };
   }
 
   /** Replaces all that was found after `recordsLost` by one violation that names the cause. */
-  blameLostRecords(verdict: Verdicts, { states, followed, unanswered }: Ending, durability: "none" | "wal"): Verdicts {
+  blameLostRecords(verdict: Evidence, { states, followed, unanswered }: Ending, durability: "none" | "wal"): Evidence {
     // While requests are open, a replica may still execute more.
     const replicas = unanswered > 0 ? [] : (followed ?? [...states.keys()]);
     return this.#journalLoss.attribute(verdict, this.ledgers, replicas, durability);
   }
 }
 
-/** Returns the verdict of a cluster. A check counts as decided only if it is decided in every group. */
-export const clusterVerdict = (layout: Layout, groups: readonly Verdicts[]): Verdicts => ({
+const groupChecks = [
+  "agreement",
+  "leaders",
+  "invariants",
+  "converged",
+  "durable",
+  "ledger",
+  "exactlyOnce",
+  "reads",
+] as const;
+
+/** Returns the checks of a group that could not be made. */
+export const undecidedIn = (examined: Examined): CheckName[] => groupChecks.filter((check) => !(check in examined));
+
+/** Adds up the evidence of a cluster. A check counts only if it could be made in every group. */
+export const clusterVerdict = (layout: Layout, groups: readonly Evidence[]): Evidence => ({
   violations: groups.flatMap(({ violations }, group) => violations.map((each) => layout.inGroup(each, group))),
-  undecided: [...new Set(groups.flatMap(({ undecided }) => undecided))],
+  examined: Object.fromEntries(
+    groupChecks
+      .filter((check) => groups.every(({ examined }) => check in examined))
+      .map((check) => [check, groups.reduce((sum, { examined }) => sum + examined[check]!, 0)]),
+  ),
 });
 
 const digestsOf = (states: GroupState["states"]): Map<ReplicaId, string> =>

@@ -40,6 +40,13 @@ export class Ledgers {
     return [...this.ofMoves, ...this.#all.flatMap(({ violations }) => violations)];
   }
 
+  /** See `Ledger.executions`. */
+  get executions(): number[] {
+    return Array.from(this.own.executions, (_, replica) =>
+      this.#all.reduce((sum, { executions }) => sum + executions[replica]!, 0),
+    );
+  }
+
   /** Returns the ledger of a tenure, or with null the group's own. */
   of(tenure: Tenure | null): Ledger {
     if (tenure === null) return this.own;

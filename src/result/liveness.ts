@@ -1,8 +1,8 @@
 /** The liveness check: a scenario's membership changes must complete, and with partitions also its moves and all requests. */
-import type { Violation } from "../check/violation.ts";
+import type { Evidence } from "../check/violation.ts";
 import type { Excuse } from "../faults/range-liveness.ts";
 import { groupName, hasScope } from "../faults/scenario.ts";
-import type { Checks, Faults } from "./result.ts";
+import type { Faults } from "./result.ts";
 
 const at = (ms: number): string => `requested at ${Math.round(ms) / 1000} s`;
 
@@ -26,12 +26,14 @@ export const leftOpen = (faults: Faults | null): { readonly stuck: boolean; read
   ];
 };
 
-/** Returns no check for a run without partitions that requested no change of members. */
-export const livenessOf = (faults: Faults | null): { checks: Pick<Checks, "liveness">; violations: Violation[] } => {
-  if (faults?.openChanges === undefined && faults?.openRequests === undefined) return { checks: {}, violations: [] };
+/** Returns null for a run without partitions that requested no change of members. `completed` counts the run's requests. */
+export const livenessOf = (faults: Faults | null, completed: number): Evidence | null => {
+  if (faults?.openChanges === undefined && faults?.openRequests === undefined) return null;
   const open = leftOpen(faults);
   const violations = open
     .filter(({ stuck }) => stuck)
     .map(({ text }) => ({ check: "liveness" as const, detail: text }));
-  return { checks: { liveness: open.length === 0 || (violations.length === 0 && "unknown") }, violations };
+  const { changes = [], moves = [], openRequests } = faults;
+  const liveness = changes.length + moves.length + (openRequests === undefined ? 0 : completed);
+  return { violations, examined: open.length === 0 ? { liveness } : {} };
 };

@@ -36,6 +36,8 @@ const ofSimulator: readonly CheckName[] = ["agreement", "invariants"];
 
 const reasonOf = (check: CheckName, run: RunResult): Reason => {
   const { checks, external, simulated } = run;
+  const isEmpty = (name: CheckName): boolean => run.unexamined?.includes(name) ?? false;
+  if (isEmpty(check) && !(check === "reads" && run.readBy === "snapshot")) return missing("nothing to examine");
   if (check === "liveness")
     return missing(
       withoutQuorum(run)
@@ -47,15 +49,17 @@ const reasonOf = (check: CheckName, run: RunResult): Reason => {
     return cannot("not seen from outside");
   if (external && (check === "reads" || (check === "converged" && unfinished(run) === "cut short")))
     return cannot("its adapter does not report it");
-  const hasRegisters = !external && !lost && checks.ledger === "unknown" && checks.exactlyOnce === "unknown";
+  const hasNoOrder = !external && !lost && checks.ledger === "unknown" && !isEmpty("ledger");
+  const hasRegisters = hasNoOrder && checks.exactlyOnce === "unknown" && !isEmpty("exactlyOnce");
   if (hasRegisters && check !== "linearizable" && check !== "invariants")
     return cannot("registers: only the history is checked");
   // The order of commands is checked in all other runs, except after a loss of acknowledged writes.
-  if (!external && !lost && !hasRegisters && checks.ledger === "unknown" && ofOrder.includes(check))
-    return cannot("no order promised");
+  if (hasNoOrder && !hasRegisters && ofOrder.includes(check)) return cannot("no order promised");
   if (check === "linearizable" && run.readBy === "local") return cannot("local reads are sequentially consistent");
   if (check === "linearizable" && stalenessOf(run) > 0) return cannot("snapshot reads are in the past");
   if (check === "reads" && run.readBy === "snapshot") return cannot("snapshot reads are checked as transactions");
+  if (check === "linearizable" && run.stateMachine && checks.invariants === false)
+    return missing("a machine with a mistake cannot serve as the model");
   if (check === "linearizable" || check === "serializable")
     return missing(warned(run, "history") ? "not decided" : "--history");
   if (check === "invariants" && warned(run, "invalid")) return missing("a message of a correct replica was dropped");

@@ -50,6 +50,8 @@ export class SimulatedLoad implements Actor, LoadHost {
         sites,
         nearest: (site) => behaviourOf(settings).nearestFirst(topology, replicas, site),
         history: hooks.history,
+        sample: hooks.lastLook,
+        budget: hooks.budget,
         recorder,
         recovery,
       },
@@ -75,6 +77,7 @@ export class SimulatedLoad implements Actor, LoadHost {
   /** Lets the load begin at that time. */
   begin(at: Micros): void {
     const { openLoop, starts } = this.generator;
+    this.#world.hooks.budget?.begin(at);
     if (openLoop === null) return starts.forEach((start, index) => this.clientAt(index).start(at + start));
     openLoop.start(at);
     this.#awaitArrival();

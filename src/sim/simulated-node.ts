@@ -246,6 +246,7 @@ export class SimulatedNode implements Actor {
 
   #endStep(replica: SimulatedReplica): void {
     replica.engine!.assertInvariants();
+    replica.group.checks.assertedSteps++;
     if (this.turn !== null) return;
     if (this.#isCrashDue) return this.#crashAsLeader!();
     if (!this.journals) return;

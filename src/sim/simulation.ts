@@ -3,13 +3,22 @@
  * microseconds, events of one instant happen in the order in which they were scheduled, and every actor has its own
  * random stream. So the same settings give the same run, byte for byte.
  */
-import type { Verdicts } from "../check/journal-loss.ts";
 import { statusText } from "../check/status-text.ts";
-import type { CheckName, Violation } from "../check/violation.ts";
+import type { CheckName, Evidence } from "../check/violation.ts";
+import type { BudgetedPhase } from "../client/history-budget.ts";
 import { capabilitiesOf } from "../core/capabilities.ts";
 import { InvariantError } from "../core/assert.ts";
 import { Writer } from "../core/bytes.ts";
-import { hasReplica, membersOf, second, sizeOf, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
+import {
+  hasReplica,
+  membersOf,
+  millisecond,
+  second,
+  sizeOf,
+  type Micros,
+  type ReplicaId,
+  type ReplicaSet,
+} from "../core/ids.ts";
 import type { Status } from "../core/protocol.ts";
 import { createRandom } from "../core/random.ts";
 import type { FaultEvent } from "../faults/bands.ts";
@@ -19,7 +28,7 @@ import type { Moves } from "../faults/moves.ts";
 import type { RangesOutcome } from "../faults/range-liveness.ts";
 import { Recovery } from "../faults/recovery.ts";
 import type { FaultCounts, Scope } from "../faults/scenario.ts";
-import { treasonOf, type Treason, clusterVerdict, type GroupState } from "../group/checks.ts";
+import { treasonOf, type Treason, clusterVerdict, undecidedIn, type GroupState } from "../group/checks.ts";
 import { Layout } from "../group/layout.ts";
 import { LeaderHistory, type Elected } from "../measure/leaders.ts";
 import { Recorder } from "../measure/recorder.ts";
@@ -38,10 +47,11 @@ import { usageMeter, type SimulatedUsage } from "./usage.ts";
 import type { SimulationHooks, SimulationSettings, World } from "./world.ts";
 
 /** Usage is that of the measured window, and times count from its opening. Replicas are those of the first group. */
-export interface SimulationOutcome extends SimulatedUsage, StepsOutcome, RangesOutcome {
+export interface SimulationOutcome extends Evidence, SimulatedUsage, StepsOutcome, RangesOutcome {
   readonly recorder: Recorder;
   readonly warmedUp: WarmedUp;
-  readonly violations: readonly Violation[];
+  /** The length of the measured window, which a `HistoryBudget` may end early. */
+  readonly measured: Micros;
   /** The checks that this run could not decide, unless they are among the violations. */
   readonly undecided: readonly CheckName[];
   /** The requests whose every attempt was rejected, and those that were still open at the end. */
@@ -150,29 +160,31 @@ class Simulation implements World {
     const begun = this.#begin();
     const warmedUp = this.#warmUp(begun);
     const opens = begun + warmedUp.took;
-    const closes = opens + this.settings.duration;
+    const ends = opens + this.settings.duration;
     const { measured = true } = this.settings;
     if (measured) this.recorder.open(opens);
     const meter = usageMeter(this);
     this.leaderHistory.open(opens);
-    this.#measure(opens, closes);
+    const closes = this.#measure(opens, ends);
     this.leaderHistory.close();
     if (measured) this.recorder.close(closes);
     const usage = meter();
-    const settledAfter = this.#drain(closes);
+    this.#runUntil(ends);
+    const settledAfter = this.#drain(ends);
     const { rejected: failed, open: unknown } = this.load.generator;
     this.#noteAcknowledgements();
     const { outcome: faults } = this.#faults;
     const [executedCommands = [], ...executedInMoreGroups] = this.groups.map((group) => this.#executedCommands(group));
     const stalled = this.groups[this.load.generator.givenUp[0]?.group ?? 0]!;
+    const verdicts = this.groups.map((group) => this.#verdict(group, failed + unknown));
+    const evidence = clusterVerdict(this.layout, verdicts);
     this.hooks.course?.(this.network.course);
     return {
       recorder: this.recorder,
       warmedUp,
-      ...clusterVerdict(
-        this.layout,
-        this.groups.map((group) => this.#verdict(group, failed + unknown)),
-      ),
+      measured: closes - opens,
+      ...evidence,
+      undecided: undecidedIn(evidence.examined),
       failed,
       unknown,
       executedCommands,
@@ -216,16 +228,13 @@ class Simulation implements World {
 
   #warmUp(begun: Micros): WarmedUp {
     const { warmup, untilSteady } = this.settings;
-    if (!untilSteady) {
-      this.#runUntil(begun + warmup);
-      return { took: warmup, transient: null };
-    }
+    if (!untilSteady) return { took: this.#runPhase("warm-up", begun, begun + warmup) - begun, transient: null };
     const state = new SteadyState();
     let took = 0;
     let transient: Micros | null = null;
     for (
       let before = this.load.generator.answered;
-      transient === null && took < warmup;
+      transient === null && took < warmup && this.hooks.budget?.ends("warm-up") !== true;
       before = this.load.generator.answered
     ) {
       took = Math.min(took + steadyWindow, warmup);
@@ -236,12 +245,24 @@ class Simulation implements World {
     return { took, transient };
   }
 
-  #measure(opens: Micros, closes: Micros): void {
+  /** Returns when the window has closed. */
+  #measure(opens: Micros, closes: Micros): Micros {
     for (let at = opens; this.steps[0]!.catchUps !== null && at < closes; at += catchUpStep) {
       this.#runUntil(at);
       this.#faults.sampleProgress(at);
     }
-    this.#runUntil(closes);
+    return this.#runPhase("measure", opens, closes);
+  }
+
+  /** Runs until `to`, or until the history's budget ends the phase, and returns that time. */
+  #runPhase(phase: BudgetedPhase, from: Micros, to: Micros): Micros {
+    const { budget } = this.hooks;
+    for (let at = from + millisecond; budget !== undefined && at < to; at += millisecond) {
+      this.#runUntil(at);
+      if (budget.ends(phase)) return at;
+    }
+    this.#runUntil(to);
+    return to;
   }
 
   /** Fills the store, and returns when that is done. */
@@ -276,7 +297,7 @@ class Simulation implements World {
         this.#checked.acknowledged(range, client, requests);
   }
 
-  #verdict(group: CheckedGroup, unanswered: number): Verdicts {
+  #verdict(group: CheckedGroup, unanswered: number): Evidence {
     const { checks, spec, witnesses } = group;
     const replicas = this.#replicasOf(group);
     const own =
@@ -340,7 +361,6 @@ class Simulation implements World {
   /** Stops the load, heals all faults, and runs until the cluster has settled. Returns how long that took. */
   #drain(from: Micros): Micros | null {
     const { generator } = this.load;
-    const { lastLook: sample } = this.hooks;
     generator.stop();
     this.#faults.end(from);
     // Each move or change of members that completes gives the next one, and the new members, their own time.
@@ -357,7 +377,7 @@ class Simulation implements World {
         this.#faults.ranges.expectsMove
       )
         continue;
-      if (sample !== undefined && generator.beginSample(sample)) continue;
+      if (generator.beginSample()) continue;
       if (this.#learnsEarly) this.#noteAcknowledgements();
       const isSettled = (group: CheckedGroup): boolean => group.checks.isSettled(this.#stateOf(group));
       if (this.operators.every(({ operator }) => !operator.busy) && this.groups.every(isSettled)) return end - from;

@@ -1,5 +1,6 @@
 /** The settings and hooks of a simulation, and the state that its actors share. */
 import type { RecordedHistory } from "../check/recorded-history.ts";
+import type { HistoryBudget } from "../client/history-budget.ts";
 import type { LoadSettings } from "../client/load-settings.ts";
 import type { Death } from "../client/transactions/watcher.ts";
 import type { Writer } from "../core/bytes.ts";
@@ -85,6 +86,8 @@ export interface SimulationHooks {
   readonly history?: RecordedHistory;
   /** Records the final sample. Without it, clients take none. */
   readonly lastLook?: RecordedHistory;
+  /** Keeps `history` within its size limit. */
+  readonly budget?: HistoryBudget | undefined;
   /** Records all events. A trace is of one protocol, so a manager must run the same one. */
   readonly trace?: Trace;
   /** Counts the rare states that the run reaches. */

@@ -3,6 +3,7 @@
  * often its keys had been written. That leaves one order of conflicting commands. It must agree with real time, and a fresh copy of
  * the machine must give the same results in it.
  */
+import type { MachineChecker } from "../check/check-history.ts";
 import { lineSpan, type HistoryOperation } from "../check/history.ts";
 import { excerpt } from "../core/spelling.ts";
 import { audit } from "./audit.ts";
@@ -33,6 +34,16 @@ const describe = (operation: HistoryOperation): string =>
 /** Returns the machine's mistake that the history's commands show, or null. */
 export const mistakeIn = (machine: Machine, operations: readonly HistoryOperation[], seed: number): string | null =>
   audit(machine, operations.map(callOf), seed);
+
+/** A mistake of the machine itself is a violation of `invariants`. */
+export const checkerOf =
+  (machine: Machine, seed: number): MachineChecker =>
+  (operations, inRealTime) => {
+    const { finding, undecided, exceptions } = checkMachine(machine, operations, inRealTime, seed);
+    if (finding === null) return { violations: [], provesNothing: undecided, exceptions };
+    const check = finding.kind === "mistake" ? "invariants" : inRealTime ? "linearizable" : "reads";
+    return { violations: [{ check, detail: finding.detail }] };
+  };
 
 /** Without `inRealTime`, only the commands of each client must keep their order, which is sequential consistency. */
 export const checkMachine = (

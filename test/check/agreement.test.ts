@@ -174,7 +174,7 @@ describe("replicas disagree that decide", () => {
 
 test("nothing is checked if no replica reports a decision", () => {
   const agreement = new Agreement(3, { restarts: false });
-  expect(agreement.hasReports).toBe(false);
+  expect(agreement.examined).toBe(0);
   for (const replica of [0, 1, 2]) agreement.decided(replica, 0, a, null);
-  expect(agreement.hasReports).toBe(true);
+  expect(agreement.examined).toBe(3);
 });

@@ -47,8 +47,8 @@ test.each<[string, Led[], string[]]>([
   ],
 ])("%s", (_, ballots, details) => {
   const leaders = new Leaders();
-  expect(leaders.hasReports).toBe(false);
+  expect(leaders.examined).toBe(0);
   for (const led of ballots) leaders.led(...led);
-  expect(leaders.hasReports).toBe(true);
+  expect(leaders.examined).toBe(new Set(ballots.map(([, , ballot]) => ballot)).size);
   expect(leaders.violations).toEqual(details.map((detail) => ({ check: "leaders", detail })));
 });

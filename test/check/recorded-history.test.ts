@@ -2,7 +2,7 @@ import type { Operation, OperationResult } from "paxbench";
 import { expect, test } from "vitest";
 import { HistoryReader } from "../../src/check/history-reader.ts";
 import { isCut, RecordedHistory } from "../../src/check/recorded-history.ts";
-import { checkHistory } from "../../src/experiment/check-history.ts";
+import checkTask from "../../src/experiment/check-task.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const done: OperationResult = { ok: true, value: null };
@@ -133,7 +133,7 @@ test("who gave an operation up goes on as another process", () => {
   expect(history.operations.length).toBe(4);
 });
 
-test("without room for more it is the history of what happened until then, and says so", () => {
+test("without room for more it is the history of what happened until then, and says so", async () => {
   const history = new RecordedHistory(1000);
   for (let sequence = 0; sequence < 50; sequence++) {
     history.called(sequence % 2, { type: "put", key: "x", value: bytes(String(sequence)) }, 2 * sequence);
@@ -150,6 +150,7 @@ test("without room for more it is the history of what happened until then, and s
     reader.operations.filter(({ returned }) => returned === Infinity).length,
     "open when it ended",
   ).toBeGreaterThan(0);
-  const { history: checked } = checkHistory(text, () => history, {});
-  expect([checked.linearizable, checked.operations]).toEqual(["unknown", history.invoked]);
+  const checked = await checkTask({ jsonLines: text });
+  expect([reader.isCut, checked.examined, checked.operations]).toEqual([true, {}, history.invoked]);
+  expect(checked.undecided).toContain("nothing is known of later ones");
 });

@@ -1,37 +1,112 @@
-import type { Operation } from "paxbench";
+import { operationsOf, second } from "paxbench";
+import { simulateProtocol } from "paxbench/testing";
 import { expect, test } from "vitest";
-import { FinalSample, maxSampleClients } from "../../src/client/final-sample.ts";
+import epaxos from "../../protocols/epaxos/index.ts";
+import raft from "../../protocols/raft/index.ts";
+import { initialProcess, RecordedHistory, sampleLine } from "../../src/check/recorded-history.ts";
+import { maxSampleClients } from "../../src/client/final-sample.ts";
+import { LastWrites, maxKeys } from "../../src/client/last-writes.ts";
+import { done } from "../../src/core/operation.ts";
+import { parseOptions } from "../../src/core/option.ts";
+import checkTask from "../../src/experiment/check-task.ts";
+import ycsb from "../../workloads/ycsb/index.ts";
+import zipf from "../../workloads/zipf/index.ts";
+import { seeds } from "../support/tiers.ts";
 
-/** Clients whose answers come in turn, `each` µs apart. */
-const looked = (clients: number, each: number) => {
-  const sources = Array.from({ length: clients }, (_, client) => ({
-    next: () => ({ operation: { type: "get" as const, key: `k${client}` }, shared: false }),
-  }));
-  const asked: { client: number; operation: Operation }[] = [];
-  const submit = (client: number, operation: Operation) => void asked.push({ client, operation });
-  const look = new FinalSample(sources, 0);
-  look.begin(submit);
-  for (let next = 0; next < asked.length; next++) look.answered(asked[next]!.client, (next + 1) * each, submit);
-  return asked;
+const short = { warmup: 0, duration: second / 2 };
+const loadOf = (workload, given) => {
+  const options = parseOptions(workload.name, workload.options, new Map(Object.entries(given)));
+  return {
+    workload: {
+      create: (env) => workload.create(env, options),
+      prepare: workload.prepare && (() => workload.prepare(options)),
+    },
+  };
 };
 
-test("clients write what their workload draws, and read only what was written since the load", () => {
-  const asked = looked(3, 1);
-  const writes = asked.flatMap(({ client, operation }, at) =>
-    operation.type === "put" ? [{ at, client, ...operation }] : [],
-  );
-  const reads = asked.flatMap(({ client, operation }, at) =>
-    operation.type === "get" ? [{ at, client, ...operation }] : [],
-  );
-  expect([writes.length, reads.length]).toEqual([3 * 25, 3 * 25]);
-  expect(writes.filter(({ client, key }) => key !== `k${client}`)).toEqual([]);
-  expect(reads.filter(({ at, key }) => !writes.some((write) => write.at < at && write.key === key))).toEqual([]);
-  expect(reads.some(({ client, key }) => key !== `k${client}`)).toBe(true);
-  const values = writes.map(({ value }) => String(value));
-  expect(new Set(values).size).toBe(values.length);
+const sampleOf = async (protocol, run) => {
+  const lastLook = new RecordedHistory();
+  expect(simulateProtocol(protocol, { ...short, ...run }, { lastLook }).violations).toEqual([]);
+  return { ...(await checkTask({ jsonLines: lastLook.toJsonLines() + sampleLine(0) })), all: lastLook.operations };
+};
+
+/** Returns a protocol that changes the last byte of some values, at all replicas alike. */
+const damaging = (isDamaged) => ({
+  ...epaxos,
+  create(env, effects, options) {
+    const replica = epaxos.create(env, effects, options);
+    const onRequest = replica.onRequest.bind(replica);
+    replica.onRequest = (command) => {
+      const { bytes, start, end } = command.payload;
+      const copy = Buffer.from(bytes.subarray(start, end));
+      for (const operation of operationsOf(command))
+        for (const { type, value } of operation.operations ?? [operation])
+          if (value !== undefined && isDamaged(type, env.now)) copy[copy.indexOf(value) + value.length - 1] = 35;
+      onRequest({ ...command, payload: { bytes: new Uint8Array(copy), start: 0, end: copy.length } });
+    };
+    return replica;
+  },
 });
 
-test("at great distances each does four operations, and of many clients a hundred take part", () => {
-  expect(looked(2, 1_000_000)).toHaveLength(2 * 4);
-  expect(new Set(looked(500, 1_000_000).map(({ client }) => client)).size).toBe(maxSampleClients);
+test.each([
+  ["the last writes of the load, without conflicts", { conflict: 0 }, (_, now) => now < short.duration],
+  ["the same on one key", { conflict: 1 }, (_, now) => now < short.duration],
+  ["early writes of rare keys", { ...loadOf(zipf, { reads: "0" }), clientsPerSite: 10 }, (_, now) => now < second / 10],
+  ["records that the load only reads", loadOf(ycsb, { mix: "c" }), () => true],
+  ["appends alone", { mixed: { keys: "20", reads: "0", txns: "0" } }, (type) => type === "append"],
+])("the sample finds damage to %s", async (_, run, isDamaged) => {
+  expect((await sampleOf(damaging(isDamaged), run)).violations).toMatchObject([{ check: "linearizable" }]);
+  expect(
+    (
+      await sampleOf(
+        damaging(() => false),
+        run,
+      )
+    ).examined.linearizable,
+  ).toBeGreaterThan(0);
+});
+
+test.each(seeds(6, 48))("the sample of a correct protocol passes, seed %i", async (seed) => {
+  const mixed = { keys: ["2", "30", "700"][seed % 3], txns: "0.3", reads: "0.1" };
+  const openLoop = seed % 4 === 0 ? { rate: 1000, arrivals: "poisson", outstanding: 4 } : null;
+  const sample = await sampleOf(seed % 2 === 0 ? raft : epaxos, {
+    seed,
+    mixed,
+    openLoop,
+    clientsPerSite: 10,
+    jitter: 9000,
+  });
+  expect(sample).toMatchObject({ violations: [], undecided: null });
+});
+
+test("a load that only reads gets a verdict", async () => {
+  expect((await sampleOf(raft, loadOf(zipf, { reads: "1" }))).examined.linearizable).toBeGreaterThan(0);
+});
+
+test("a hundred clients take part, and read each key before they overwrite it", async () => {
+  const { all, examined } = await sampleOf(raft, { clientsPerSite: 100, duration: second / 5 });
+  const own = all.slice(all.findIndex(({ f }) => f === "read"));
+  const writes = own.filter(({ f }) => f === "write");
+  expect(new Set(writes.map(({ client }) => client)).size).toBe(maxSampleClients);
+  const wasRead = (write) =>
+    own.some(({ f, key, returned }) => f === "read" && key === write.key && returned < write.called);
+  expect(writes.filter((write) => !wasRead(write))).toEqual([]);
+  const assumed = all.filter(({ client }) => client === initialProcess).length;
+  expect(assumed).toBeGreaterThan(0);
+  expect(examined.linearizable).toBe(all.length - assumed);
+});
+
+test("the last writes stay few, and a key with too many appends is unknown until it is overwritten", () => {
+  const writes = new LastWrites(1, { now: 0 });
+  const write = (type, key) => {
+    writes.called(0, { type, key, value: Uint8Array.of(1) });
+    writes.returned(0, done);
+  };
+  for (let count = 0; count < 1000; count++) write("append", "list");
+  expect(writes.of("list")).toBeNull();
+  for (const type of ["put", "swap", "append"]) write(type, "list");
+  expect(writes.of("list").map(({ operation }) => operation.type)).toEqual(["put", "append"]);
+  for (let key = 0; key < 20_000; key++) write("put", `k${key}`);
+  expect(writes.keys.length).toBeGreaterThan(maxKeys / 4);
+  expect(writes.keys.length).toBeLessThanOrEqual(maxKeys);
 });

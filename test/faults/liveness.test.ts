@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import raft from "../../protocols/raft/index.ts";
 import { Liveness } from "../../src/faults/liveness.ts";
 import { majorities, type Quorums } from "../../src/faults/quorums.ts";
+import { verdictOf } from "../../src/check/violation.ts";
 import { livenessOf } from "../../src/result/liveness.ts";
 import type { Faults } from "../../src/result/result.ts";
 import { delayingChanges } from "./delaying-changes.ts";
@@ -106,7 +107,13 @@ test("an interrupted run gives no verdict", () => {
   expect(verdict(majorities, true).stuck).toBe(false);
 });
 
-const of = (faults: Partial<Faults>) => livenessOf(faults as Faults);
+const of = (faults: Partial<Faults>) => {
+  const evidence = livenessOf({ changes: [{}], ...faults } as Faults, 0);
+  return {
+    checks: evidence ? { liveness: verdictOf("liveness", evidence) } : {},
+    violations: evidence?.violations ?? [],
+  };
+};
 
 test("the result has a verdict, and a violation for each stuck change", () => {
   const open = { before: [0, 1, 2], after: [0, 2], sinceMs: 2500, reason: "why" };

@@ -4,6 +4,7 @@ import { settingsFor } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
 import raft from "../../protocols/raft/index.ts";
 import { checkLinearizability, kv } from "../../src/check/index.ts";
+import { verdictOf } from "../../src/check/violation.ts";
 import { RecordedHistory } from "../../src/check/recorded-history.ts";
 import { faultsOf } from "../../src/result/faults.ts";
 import { livenessOf } from "../../src/result/liveness.ts";
@@ -45,9 +46,15 @@ const run = (steps, changes = {}) => {
     violations: [],
     linearizable: true,
   });
-  const { checks, violations } = livenessOf(faultsOf(outcome, { windowMs: 100, completed: [] }, [], false));
+  const evidence = livenessOf(faultsOf(outcome, { windowMs: 100, completed: [] }, [], false), history.invoked);
+  const { violations } = evidence;
   const served = ["k0", "k2", "k4"].map((key) => history.operations.filter((each) => each.key === key).length);
-  return { ...outcome, served, liveness: checks.liveness, stuck: violations.map(({ detail }) => detail) };
+  return {
+    ...outcome,
+    served,
+    liveness: verdictOf("liveness", evidence),
+    stuck: violations.map(({ detail }) => detail),
+  };
 };
 
 const allHeld = { liveness: true, undecided: [], unknown: 0, failed: 0 };

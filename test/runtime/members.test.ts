@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { membersOf, noReplicas } from "paxbench";
 import { afterAll, expect, test } from "vitest";
 import raft from "../../protocols/raft/index.ts";
+import { undecidedIn } from "../../src/group/checks.ts";
 import { parseOptions } from "../../src/core/option.ts";
 import type { Fault } from "../../src/faults/scenario.ts";
 import { readCluster, type ClusterFile } from "../../src/plan/cluster-file.ts";
@@ -97,7 +98,7 @@ test.each<readonly [string, typeof inProcesses, readonly Fault[], readonly numbe
   ]),
 )("%s", async (_, placed, faults, expected) => {
   const outcome = await run(placed, faults);
-  const { members, violations, undecided, failed, unknown, gone, lost, executedCommands, recorder } = outcome;
+  const { members, violations, examined, failed, unknown, gone, lost, executedCommands, recorder } = outcome;
   expect({ members, violations, failed, unknown, gone, lost }).toEqual({
     members: expected,
     violations: [],
@@ -106,7 +107,7 @@ test.each<readonly [string, typeof inProcesses, readonly Fault[], readonly numbe
     gone: [],
     lost: [],
   });
-  expect(undecided).toEqual(["agreement", "invariants"]);
+  expect(undecidedIn(examined)).toEqual(["agreement", "invariants"]);
   expect(new Set(expected.map((member) => executedCommands[member])).size).toBe(1);
   expect(recorder.counts.completed).toBeGreaterThan(0);
   const { changes } = outcome.faults!;

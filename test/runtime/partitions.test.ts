@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseOptions, second } from "paxbench";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { undecidedIn } from "../../src/group/checks.ts";
 import checkTask from "../../src/experiment/check-task.ts";
 import { readCluster } from "../../src/plan/cluster-file.ts";
 import { loadProtocol, loadWorkload, resolvePlugin } from "../../src/plugins/modules.ts";
@@ -43,10 +44,10 @@ const settingsFor = (steps, duration, spread = false) =>
 const moved = [{ range: 1, source: 1, target: 0 }];
 
 /** Returns the moves that have completed. */
-const expectCorrect = async ({ violations, undecided, unknown, failed, lagging, history, faults }) => {
+const expectCorrect = async ({ violations, examined, unknown, failed, lagging, history, faults }) => {
   expect({ violations, unknown, failed, lagging }).toEqual({ violations: [], unknown: 0, failed: 0, lagging: false });
-  expect(undecided.filter((check) => check !== "leaders")).toEqual(["agreement", "invariants"]); // EPaxos has no leaders.
-  expect(await checkTask({ jsonLines: history, readBy: "log" })).toMatchObject({ history: { linearizable: true } });
+  expect(undecidedIn(examined).filter((check) => check !== "leaders")).toEqual(["agreement", "invariants"]); // EPaxos has no leaders.
+  expect((await checkTask({ jsonLines: history })).examined.linearizable).toBeGreaterThan(0);
   return faults.moves.filter(({ to }) => to < Infinity);
 };
 

@@ -68,7 +68,7 @@ describe("killed under load and restarted: everything acknowledged is there, eve
         ] as const,
     ),
   ])("%s, %s, %s", async (_, name, durability, steps) => {
-    const { violations, undecided, unknown, gone, messagesCounted, recorder, executedCommands } = await runWith(
+    const { violations, examined, unknown, gone, messagesCounted, recorder, executedCommands } = await runWith(
       name,
       durability,
       steps,
@@ -79,8 +79,8 @@ describe("killed under load and restarted: everything acknowledged is there, eve
       gone: [],
       messagesCounted: false,
     });
-    expect(undecided).not.toContain("durable");
-    expect(undecided).not.toContain("converged");
+    expect(examined.durable).toBeGreaterThan(0);
+    expect(examined.converged).toBeGreaterThan(0);
     expect(recorder.counts.completed).toBeGreaterThan(0);
     expect(new Set(executedCommands).size).toBe(1);
     expect(readFileSync(join(folder, "data", "replica-1", "journal")).length).toBeGreaterThan(48);
@@ -95,9 +95,9 @@ const withoutPower = (...replicas: readonly number[]): Step[] =>
 
 describe("a machine that loses its power", () => {
   test("has all that was acknowledged, with fsync", async () => {
-    const { violations, undecided, unknown, gone } = await runWith("raft", "fsync", withoutPower(0, 1, 2));
+    const { violations, examined, unknown, gone } = await runWith("raft", "fsync", withoutPower(0, 1, 2));
     expect({ violations, unknown, gone }).toEqual({ violations: [], unknown: 0, gone: [] });
-    expect(undecided).not.toContain("durable");
+    expect(examined.durable).toBeGreaterThan(0);
   });
 
   test("has lost it with wal, and the verdict says so", async () => {
@@ -147,9 +147,9 @@ test.skipIf(!canMount)(
     });
     const reason = `stopped: cannot write ${join(disk, "journal")}: ENOSPC: no space left on device, write`;
     expect(stderr).toBe(`replica 1: ${reason}: the run goes on, and does not check it\n`);
-    const { completed, undecided, ...outcome } = JSON.parse(stdout) as { completed: number; undecided: string[] };
+    const { completed, examined, ...outcome } = JSON.parse(stdout);
     expect(outcome).toEqual({ violations: [], unknown: 0, gone: [1], lost: [{ replica: 1, reason }] });
-    expect(undecided).not.toContain("durable");
+    expect(examined.durable).toBeGreaterThan(0);
     expect(completed).toBeGreaterThan(0);
   },
 );

@@ -2,7 +2,7 @@ import { millisecond, second } from "paxbench";
 import { simulateProtocol, type TestRun } from "paxbench/testing";
 import { expect, test } from "vitest";
 import { RecordedHistory } from "../../src/check/recorded-history.ts";
-import { checkHistory } from "../../src/experiment/check-history.ts";
+import { checkLinearizability, kv } from "../../src/check/index.ts";
 import type { Fault, Scenario } from "../../src/faults/scenario.ts";
 import { summarize } from "../../src/measure/latency.ts";
 import { createSequencer } from "./sequencer.ts";
@@ -37,7 +37,7 @@ test("requests arrive at the rate asked for, never late in virtual time, and the
   expect(Math.abs(counts.arrived - 1200) / Math.sqrt(1200)).toBeLessThan(3.3);
   expect([counts.dropped, late.max, failed, unknown]).toEqual([0, 0, 0, 0]);
   expect(violations).toEqual([]);
-  expect(checkHistory("", () => history, {}).history.linearizable).toBe(true);
+  expect(checkLinearizability(history.operations, kv).linearizable).toBe(true);
 });
 
 test("a stall: what a closed loop would have shown hides it", () => {

@@ -1,10 +1,10 @@
 /** Checks the transactions that the clients of a run recorded. */
 import { UsageError } from "../../core/errors.ts";
 import type { Micros } from "../../core/ids.ts";
+import { checkHistory, guaranteeOf, whyUndecided } from "../check-history.ts";
 import { defaultLimits, type Limits } from "../linearizability/limits.ts";
 import { isCut, sampledFrom } from "../recorded-history.ts";
 import type { Anomaly } from "./anomaly.ts";
-import { checkTransactions } from "./check.ts";
 import type { TransactionModel } from "./models.ts";
 import { readTransactions } from "./reader.ts";
 import type { Transactions } from "./transactions.ts";
@@ -39,9 +39,7 @@ export const checkRunTransactions = (
     if (error instanceof UsageError) return unknown(error.message);
     throw error;
   }
-  const { valid, anomalies, reason, provesNothing } = checkTransactions(history, { staleness, limits });
-  if (valid === "unknown") return unknown(`the ${reason} for it did not suffice; paxbench check takes more`);
-  if (valid && isCut(jsonLines))
-    return unknown(`there was room for ${history.count} transactions, and nothing is known of later ones`);
-  return provesNothing === undefined ? { serializable: valid, anomalies, undecided: null } : unknown(provesNothing);
+  const guarantee = guaranteeOf(model, "log", staleness);
+  const verdict = checkHistory({ isCut: isCut(jsonLines), transactions: () => history }, guarantee, limits);
+  return { serializable: verdict.holds, anomalies: verdict.anomalies!, undecided: whyUndecided(verdict) };
 };

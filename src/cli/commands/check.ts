@@ -1,60 +1,35 @@
 /** `paxbench check`: checks a recorded history for linearizability, sequential consistency or isolation. */
 import { accessSync, constants, existsSync, statSync } from "node:fs";
-import { basename, dirname } from "node:path";
+import { dirname } from "node:path";
 import * as Args from "@oclif/core/args";
 import * as Flags from "@oclif/core/flags";
-import type { HistoryOperation } from "../../check/history.ts";
-import type { Verdict } from "../../check/linearizability/check.ts";
-import type { OperationJson, WitnessJson } from "../../check/linearizability/witness-json.ts";
-import type { SequentialVerdict, SequentialWitness } from "../../check/sequential/check.ts";
+import type { Guarantee } from "../../check/check-history.ts";
 import { isolationLevels, transactionModels } from "../../check/serializability/models.ts";
 import { UsageError } from "../../core/errors.ts";
 import { millisecond } from "../../core/ids.ts";
 import { parseDuration } from "../../core/option.ts";
 import { parseWhole } from "../../core/spelling.ts";
+import type { CheckResult, SequentialResult } from "../check-operations.ts";
 import type { TransactionsResult } from "../check-transactions.ts";
-import { caveat, counted, exitCodeOf, plainest, reached } from "../check-verdict.ts";
+import { writeLines, type CheckRequest } from "../check-verdict.ts";
 import { Command } from "../command.ts";
-import { bar, ProgressLine } from "../progress.ts";
+import { ProgressLine } from "../progress.ts";
 import { byDefault, inGroup, quietFlags } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
 
 const mebibyte = 2 ** 20;
 const keyValueLevels = ["linearizable", "sequential"] as const;
 
-interface CheckResult {
-  readonly linearizable: boolean | "unknown";
-  readonly operations: number;
-  readonly keys: number;
-  /** The time for reading and checking. */
-  readonly elapsedMs: number;
-  readonly witness: WitnessJson | null;
-  /** For "unknown", the limit that was reached and the keys that remain undecided. */
-  readonly reason?: "time" | "memory";
-  readonly undecided?: readonly string[];
-  /** The detected format of the files. */
-  readonly readAs: string;
-  /** A possible cause of the violation that lies in how the files were interpreted. */
-  readonly hint?: string;
-  /** The reason why a positive verdict proves nothing. */
-  readonly provesNothing?: string;
-  /** The order that was found, with `--print-order`. */
-  readonly order?: readonly OperationJson[];
-}
+type Result = CheckResult | SequentialResult | TransactionsResult;
 
-type Explanation = Pick<CheckResult, "readAs" | "hint" | "provesNothing" | "order">;
-
-interface SequentialResult extends Pick<
-  CheckResult,
-  "operations" | "keys" | "elapsedMs" | "reason" | keyof Explanation
-> {
-  readonly sequential: boolean | "unknown";
-  readonly witness: SequentialWitness | null;
+/** The result for a folder with the histories of several runs. */
+interface Results {
+  readonly histories: readonly (Result & { readonly file: string })[];
 }
 
 export default class Check extends Command {
   static override summary = summaries.check;
-  static override description = `FILE has one JSON object per line, in real-time order, with the fields process, type (invoke, ok, fail, info), f (read, write, cas, append, swap, delete, scan, txn), key, value and time. Histories of Jepsen, Maelstrom, Knossos, Elle, Porcupine and etcd need no conversion. Several files are merged into one history.
+  static override description = `FILE has one JSON object per line, in real-time order, with the fields process, type (invoke, ok, fail, info), f (read, write, cas, append, swap, delete, scan, txn), key, value and time. Histories of Jepsen, Maelstrom, Knossos, Elle, Porcupine and etcd need no conversion. Several files are merged into one history. The folder of a run is checked for what that run promised, unless --model or --consistency is given.
 
 The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the time or memory limit was reached.`;
   static override examples = [
@@ -121,8 +96,8 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
     }),
   };
 
-  async run(): Promise<CheckResult | SequentialResult | TransactionsResult> {
-    const { argv, flags } = await this.parse(Check);
+  async run(): Promise<Result | Results> {
+    const { argv, flags, metadata } = await this.parse(Check);
     const timeout = parseDuration(flags.timeout);
     if (timeout === undefined)
       throw new UsageError(`--timeout ${flags.timeout}: allowed: a number with us, ms, s or m, like 60s`);
@@ -130,166 +105,69 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
     if (memory === undefined)
       throw new UsageError(`--memory ${flags.memory}: allowed: a whole number of MiB in 1..9999999`);
 
-    if (flags.model !== "kv") {
-      const { model, fields, initial, order, html } = flags;
-      const consistency = levelOf(flags.consistency, model, isolationLevels);
-      const unfit = (["nil", "print-order"] as const).find((name) => flags[name] !== undefined);
-      if (unfit !== undefined) throw new UsageError(`--${unfit} with --model ${model}; allowed with --model kv`);
-      if (initial !== undefined && model === "list-append")
-        throw new UsageError(`--initial ${initial}: lists start empty; allowed with --model kv or rw-register`);
-      if (html !== undefined) mustBeWritable(html);
-      const { checkTransactionFiles } = await import("../check-transactions.ts");
-      const { historiesAt } = await import("../history-files.ts");
-      const files = [...new Set((argv as string[]).flatMap(historiesAt))];
+    const { model, consistency } = flags;
+    const asked: Guarantee =
+      model === "kv"
+        ? { model, consistency: levelOf(consistency, model, keyValueLevels), staleness: 0 }
+        : { model, consistency: levelOf(consistency, model, isolationLevels), staleness: 0 };
+    const check = async (request: CheckRequest): Promise<Result> => {
       const limits = { clock, deadline: clock() + timeout / millisecond, memory: memory * mebibyte };
-      const request = { files, model, consistency, fields, initial, order, html };
-      return checkTransactionFiles(this, request, limits, new ProgressLine(flags));
-    }
-
-    const isSequential = levelOf(flags.consistency, flags.model, keyValueLevels) === "sequential";
-    if (flags.html !== undefined && isSequential)
-      throw new UsageError(`--html ${flags.html}: a timeline shows real time; allowed with --consistency linearizable`);
-    if (flags.html !== undefined) mustBeWritable(flags.html);
-
-    const { HistoryReader } = await import("../../check/history-reader.ts");
-    const { checkLinearizability } = await import("../../check/linearizability/check.ts");
-    const { kv } = await import("../../check/linearizability/kv.ts");
-    const { initialHint, initialOf, withInitial } = await import("../../check/foreign/initial.ts");
-    const { fieldMapOf, Names } = await import("../../check/foreign/names.ts");
-    const { whyVacuous } = await import("../../check/vacuous.ts");
-    const { nilHint, withoutNilReads } = await import("../../check/foreign/nil.ts");
-    const { historiesAt, readHistories } = await import("../history-files.ts");
-    const started = clock();
-    const deadline = started + timeout / millisecond;
-    const line = new ProgressLine(flags);
-    const files = [...new Set((argv as string[]).flatMap(historiesAt))];
-    const reader = new HistoryReader(new Names(fieldMapOf(flags.fields ?? [])));
-    const unread = readHistories(reader, files, deadline, line);
-    if (unread === undefined) reader.end(flags.order);
-    if (reader.keys.includes((await import("../../check/recorded-history.ts")).machineKey))
-      throw new UsageError(
-        `${files[0]}: has the commands of a --machine, which its run has checked; allowed: a history of a store`,
-      );
-    if (isSequential) reader.requireProcesses();
-    const initial = flags.initial === undefined ? null : initialOf(flags.initial);
-    const isNilAny = flags.nil === "any";
-    const informative = isNilAny ? withoutNilReads(reader.operations) : reader.operations;
-    const operations = initial === null ? informative : withInitial(informative, initial);
-    const mayBeOfKnossos = flags.nil === undefined && /EDN|Jepsen/.test(reader.form);
-    const readAs = `${reader.form}${isNilAny ? "; a read of nil fits any state" : ""}${initial === null ? "" : `; ${JSON.stringify(initial)} is absent`}`;
-    const vacuous = whyVacuous(operations);
-    let order: readonly HistoryOperation[] | undefined;
-    const onOrder = flags["print-order"] ? (found: HistoryOperation[]) => void (order = found) : undefined;
-    const explain = async (holds: boolean | "unknown"): Promise<Explanation> => {
-      const hint = holds === false ? (initialHint(operations) ?? (mayBeOfKnossos ? nilHint(informative) : null)) : null;
-      if (readAs !== plainest) this.log(`${holds === false ? "\n" : ""}read as ${readAs}`);
-      if (hint !== null) this.log(`\n${hint}`);
-      return {
-        readAs,
-        ...(hint !== null && { hint }),
-        ...(holds === true && vacuous !== null && { provesNothing: vacuous }),
-        ...(order !== undefined && { order: await this.#showOrder(order, reader.invoked) }),
-      };
-    };
-    const keys = reader.keys.length;
-    const limits = { clock, deadline, memory: memory * mebibyte };
-    const sizeAfter = (elapsedMs: number): string =>
-      `${unread === undefined ? "" : "the first "}${counted(reader.invoked, "operation")} on ${counted(keys, "key")}, ${(elapsedMs / 1000).toFixed(1)} s`;
-    if (isSequential) {
-      const { checkSequential } = await import("../../check/sequential/check.ts");
-      const found: SequentialVerdict =
-        unread === undefined ? checkSequential(operations, limits, onOrder) : { sequential: "unknown", reason: unread };
-      line.clear();
-      const elapsedMs = Math.round(clock() - started);
-      await this.#showSequential(found, sizeAfter(elapsedMs), vacuous);
-      process.exitCode = exitCodeOf(found.sequential);
-      return {
-        operations: reader.invoked,
-        keys,
-        elapsedMs,
-        witness: null,
-        ...found,
-        ...(await explain(found.sequential)),
-      };
-    }
-    const verdict: Verdict<HistoryOperation> =
-      unread !== undefined
-        ? { linearizable: "unknown", reason: unread, keys: reader.keys }
-        : checkLinearizability(
-            operations,
-            kv,
-            {
-              ...limits,
-              progress: (share) => line.show(`${bar(share)}  ${reader.invoked} operations on ${keys} keys`),
-            },
-            onOrder,
+      const line = new ProgressLine(flags);
+      const { guarantee } = request;
+      return guarantee.model === "kv"
+        ? (await import("../check-operations.ts")).checkOperationFiles(this, request, limits, line)
+        : (await import("../check-transactions.ts")).checkTransactionFiles(
+            this,
+            { ...request, guarantee },
+            limits,
+            line,
           );
-    line.clear();
-
-    const elapsedMs = Math.round(clock() - started);
-    const { witnessJson } = await import("../../check/linearizability/witness-json.ts");
-    await this.#show(verdict, sizeAfter(elapsedMs), vacuous);
-    process.exitCode = exitCodeOf(verdict.linearizable);
-    if (flags.html !== undefined && verdict.linearizable === false) {
-      const { timelinePage } = await import("../../report/timeline/page.ts");
-      const { writePage } = await import("../write-page.ts");
-      const { viewOf } = await import("../../check/linearizability/witness-view.ts");
-      const page = timelinePage(viewOf(verdict.witness, kv), {
-        source: files.map((file) => basename(file)).join(", "),
-        operations: reader.invoked,
-        keys,
-        faults: reader.faults,
-      });
-      writePage(this, "--html", flags.html, page);
-    }
-    return {
-      linearizable: verdict.linearizable,
-      operations: reader.invoked,
-      keys,
-      elapsedMs,
-      witness: verdict.linearizable === false ? witnessJson(verdict.witness) : null,
-      ...(verdict.linearizable === "unknown" && { reason: verdict.reason, undecided: verdict.keys }),
-      ...(await explain(verdict.linearizable)),
     };
-  }
 
-  /** Prints the order, or returns it for `--json`. */
-  async #showOrder(order: readonly HistoryOperation[], invoked: number): Promise<OperationJson[]> {
-    if (this.jsonEnabled())
-      return order.map((await import("../../check/linearizability/witness-json.ts")).operationJson);
-    this.log();
-    writeLines((await import("../../check/order-text.ts")).orderLines(order, invoked));
-    return [];
+    const { historiesAt, isOfRun, runsAt } = await import("../history-files.ts");
+    const paths = argv as string[];
+    const isDefault = metadata.flags["model"]?.setFromDefault === true && consistency === undefined;
+    const runs = isDefault && paths.length === 1 ? runsAt(paths[0]!) : [];
+    if (runs.length === 0 || runs.some(({ guarantee }) => whyUnfit(flags, guarantee) !== null)) {
+      const unfit = whyUnfit(flags, asked);
+      if (unfit !== null) throw new UsageError(unfit);
+      if (flags.html !== undefined) mustBeWritable(flags.html);
+      const files = [...new Set(paths.flatMap(historiesAt))];
+      return check({ ...flags, files, guarantee: asked, origin: files.every(isOfRun) ? "file" : "foreign" });
+    }
+    if (flags.html !== undefined) mustBeWritable(flags.html);
+    const histories = [];
+    for (const { file, guarantee, failed } of runs) {
+      if (runs.length > 1) this.log(`${histories.length === 0 ? "" : "\n"}${file}`);
+      const result = await check({ ...flags, files: [file], guarantee, origin: "run" });
+      if (failed.length > 0) this.log(`\nthe run failed these checks: ${failed.join(", ")}`);
+      if (runs.length === 1) return result;
+      histories.push({ file, ...result });
+    }
+    return { histories };
   }
 
   /** Writes an order with one operation per line, because its JSON may exceed the longest string. */
   protected override logJson(json: unknown): void {
-    const { order, ...rest } = json as Explanation;
+    const { order, ...rest } = json as CheckResult;
     if (order === undefined) return super.logJson(json);
     process.stdout.write(`${JSON.stringify(rest, null, 2).slice(0, -2)},\n  "order": [\n`);
     writeLines(order.values().map((step, i) => `    ${JSON.stringify(step)}${i < order.length - 1 ? "," : ""}`));
     process.stdout.write("  ]\n}\n");
   }
-
-  async #show(verdict: Verdict<HistoryOperation>, size: string, vacuous: string | null): Promise<void> {
-    if (verdict.linearizable === true) this.log(`linearizable: ${size}${caveat(vacuous)}`);
-    else if (verdict.linearizable === false) {
-      const { kv } = await import("../../check/linearizability/kv.ts");
-      const { witnessText } = await import("../../check/linearizability/witness-text.ts");
-      this.log(`not linearizable: ${size}\n\n${witnessText(verdict.witness, kv)}`);
-    } else {
-      this.log(`unknown: ${size}; ${reached[verdict.reason]} with ${counted(verdict.keys.length, "key")} undecided`);
-    }
-  }
-
-  async #showSequential(verdict: SequentialVerdict, size: string, vacuous: string | null): Promise<void> {
-    const { sequentialText } = await import("../../check/sequential/check.ts");
-    if (verdict.sequential === true) this.log(`sequentially consistent: ${size}${caveat(vacuous)}`);
-    else if (verdict.sequential === false)
-      this.log(`not sequentially consistent: ${size}\n\n${sequentialText(verdict.witness)}`);
-    else this.log(`unknown: ${size}; ${reached[verdict.reason]}`);
-  }
 }
+
+/** Returns the message that refuses a flag which does not fit the guarantee, or null. */
+const whyUnfit = (flags: Partial<CheckRequest>, { model, consistency }: Guarantee): string | null => {
+  if (flags.html !== undefined && consistency === "sequential")
+    return `--html ${flags.html}: a timeline shows real time; allowed with --consistency linearizable`;
+  if (model === "kv") return null;
+  const unfit = (["nil", "print-order"] as const).find((name) => flags[name] !== undefined);
+  if (unfit !== undefined) return `--${unfit} with --model ${model}; allowed with --model kv`;
+  return flags.initial !== undefined && model === "list-append"
+    ? `--initial ${flags.initial}: lists start empty; allowed with --model kv or rw-register`
+    : null;
+};
 
 /** Returns the consistency model to check, whose default depends on the data type. May throw a `UsageError`. */
 const levelOf = <T extends string>(given: string | undefined, model: string, levels: readonly T[]): T => {
@@ -299,17 +177,6 @@ const levelOf = <T extends string>(given: string | undefined, model: string, lev
   throw new UsageError(
     `--consistency ${given} needs --model ${others}; allowed with --model ${model}: ${levels.join(", ")}`,
   );
-};
-
-const writeLines = (lines: Iterable<string>): void => {
-  let chunk = "";
-  for (const line of lines) {
-    chunk += `${line}\n`;
-    if (chunk.length < 2 ** 16) continue;
-    process.stdout.write(chunk);
-    chunk = "";
-  }
-  process.stdout.write(chunk);
 };
 
 const clock = (): number => performance.now();

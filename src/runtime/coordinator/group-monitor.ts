@@ -1,7 +1,6 @@
 /** Feeds what the replicas of one group report during a live run to that group's checkers, and asks for their verdict. */
-import type { Verdicts } from "../../check/journal-loss.ts";
 import type { Ledger } from "../../check/ledger.ts";
-import type { Violation } from "../../check/violation.ts";
+import type { Evidence, Violation } from "../../check/violation.ts";
 import { hasReplica, type ReplicaId } from "../../core/ids.ts";
 import { GroupChecks, treasonOf, type GroupState, type Treason } from "../../group/checks.ts";
 import type { PartitionOf } from "../../group/ledgers.ts";
@@ -102,6 +101,10 @@ export class GroupMonitor {
     this.#checks.reported.push(violation);
   }
 
+  readsExamined(count: number): void {
+    this.#checks.reportedReads += count;
+  }
+
   /** See `GroupChecks.recordsLost`. */
   recordsLost(): void {
     this.#backlog.flush();
@@ -156,7 +159,7 @@ export class GroupMonitor {
   }
 
   /** `lagging` says that the states differ because a replica was still at work, which is no violation. */
-  verdict({ interrupted, failed, unknown, hasQuorum = true }: RunEnd): Verdicts & { readonly lagging: boolean } {
+  verdict({ interrupted, failed, unknown, hasQuorum = true }: RunEnd): Evidence & { readonly lagging: boolean } {
     this.#backlog.flush();
     const checks = this.#checks;
     const state = this.#state;
@@ -166,9 +169,7 @@ export class GroupMonitor {
       (unknown > 0 || (wasRestarted && checks.missingRequests(state).length > 0));
     const isFinal = !interrupted && hasQuorum && this.#haveAllReported && !lagging;
     const ending = { ...state, copies: this.members.all.length, unanswered: failed + unknown, isFinal };
-    const { violations, undecided } = checks.verdict(ending);
-    // Live replicas report no decisions, and the coordinator cannot look at their protocol's state.
-    const verdict = { violations, undecided: [...new Set(["agreement", "invariants", ...undecided] as const)] };
+    const verdict = checks.verdict(ending);
     if (!checks.hasLostRecords || interrupted) return { lagging, ...verdict };
     // A replica that has lost records does not lag: it would have caught up while the run waited.
     return { lagging: false, ...checks.blameLostRecords(verdict, ending, "wal") };

@@ -18,6 +18,9 @@ export class Measurements {
   readonly loadWork: WorkDone[] = [];
   readonly usage: (Usage | null)[];
   readonly givenUp: OpenRequest[] = [];
+  history = "";
+  sample = "";
+  wasSlowed = false;
   failed = 0;
   unknown = 0;
   measured: Micros = 0;
@@ -25,7 +28,6 @@ export class Measurements {
   recoveredAfter: Micros | null = null;
   readonly #replicas: number;
   readonly #links: (readonly Micros[])[] = [];
-  readonly #historyParts: string[] = [];
 
   constructor(counts: NodeCounts) {
     this.#replicas = nodeCountOf(counts);
@@ -38,14 +40,11 @@ export class Measurements {
     return { disks: this.usage.slice(0, this.#replicas).map((usage) => usage?.disk ?? null), links: this.#links };
   }
 
-  get history(): string {
-    return this.#historyParts.join("");
-  }
-
   onReport(node: number, report: MeasurementReport): void {
     switch (report.type) {
       case "history":
-        this.#historyParts.push(report.jsonLines);
+      case "sample":
+        this[report.type] += report.jsonLines;
         return;
       case "usage":
         this.usage[node] = report.usage;
@@ -58,6 +57,7 @@ export class Measurements {
         return this.recorder.add(recorderOf(report.recording));
       case "clients":
         this.failed += report.failed;
+        this.wasSlowed ||= report.wasSlowed === true;
         this.unknown += report.open;
         for (const request of report.givenUp ?? []) this.givenUp.push(request);
         this.recoveredAfter = earliest(this.recoveredAfter, report.recoveredAfter);

@@ -1,6 +1,7 @@
 /** Defines the progress that the coordinator reports during a live run, and the outcome that it returns. */
 import type { Histogram } from "hdr-histogram-js";
-import type { CheckName, Violation } from "../../check/violation.ts";
+import type { Evidence } from "../../check/violation.ts";
+import type { BudgetEffect } from "../../client/history-budget.ts";
 import type { Micros, ReplicaId } from "../../core/ids.ts";
 import type { OpenChange } from "../../faults/liveness.ts";
 import type { RangesOutcome } from "../../faults/range-liveness.ts";
@@ -39,7 +40,7 @@ export interface LostReplica {
   readonly reason: string;
 }
 
-export interface RunOutcome {
+export interface RunOutcome extends Evidence {
   readonly recorder: Recorder;
   /** The µs by which delayed frames left later than they were due. It is empty if no frame was delayed. */
   readonly lateness: Histogram;
@@ -50,9 +51,6 @@ export interface RunOutcome {
   readonly electedByGroup: readonly (readonly Elected[])[];
   /** The group that served each range at the end. */
   readonly owners: readonly number[];
-  readonly violations: readonly Violation[];
-  /** Checks that this run could not decide, unless they are among the violations. */
-  readonly undecided: readonly CheckName[];
   /** The requests that were given up at the end because every attempt was rejected. */
   readonly failed: number;
   /** The requests that were still open when the run ended. */
@@ -110,4 +108,7 @@ export interface RunOutcome {
   readonly inMemory?: boolean;
   /** The clients' history in JSON Lines, or null if none was requested. */
   readonly history: string | null;
+  /** The final sample of a whole history as a history of its own, or "". */
+  readonly sample: string;
+  readonly budgetEffect: BudgetEffect | null;
 }

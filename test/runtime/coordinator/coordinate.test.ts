@@ -181,9 +181,9 @@ const withLateChange = (news: Phase) =>
 test.each(["settle", "stop"] as const)(
   "a change of members after the states agreed is not checked: %s",
   async (news) => {
-    const { violations, undecided } = await outcomeOf(withLateChange(phase[news]));
+    const { violations, examined } = await outcomeOf(withLateChange(phase[news]));
     expect(violations).toEqual([]);
-    expect(undecided).not.toContain("converged");
+    expect(examined.converged).toBeGreaterThan(0);
   },
 );
 
