@@ -3,7 +3,7 @@ import { parse } from "csv-parse/sync";
 import { expect, it } from "vitest";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import { csvOfTable, markdownOf } from "../../src/report/tables/table.ts";
-import { conditionTable, runTable } from "../../src/report/tables/tables.ts";
+import { conditionTable, runTable, verdictTable } from "../../src/report/tables/tables.ts";
 import { compareResults } from "../../src/result/comparison.ts";
 import { exported, figuresOf, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 
@@ -16,6 +16,28 @@ it("a renamed column has both names in CSV, and the new one in Markdown", () => 
   expect(row["messages per command"]).toBe(row["messages per operation"]);
   expect([row["bytes per operation"], row["bytes per command"]]).toEqual(["400", "400"]);
   expect(markdownOf(table)).not.toMatch(/commands\/s|per command/);
+});
+
+it("CSV has the protocol's name beside each label, which depends on the other protocols", () => {
+  const runs = [1, 2].flatMap((clients) =>
+    [0, 1].map((protocol) =>
+      run(protocol, {
+        clientsPerSite: clients,
+        varied: { clients },
+        toleratedFailures: protocol,
+        throughputOpsPerSec: protocol + 1 === clients ? 2000 : 1000,
+      }),
+    ),
+  );
+  const [{ tables }] = sectionsOf(sweepOf([{ key: "clients", values: [1, 2] }], runs));
+  const all = [...tables, exported(runTable(runs)), exported(verdictTable(runs))];
+  const rows = all.flatMap((table) => parse(csvOfTable(table), { columns: true }));
+  const pairs = (column) =>
+    new Set(rows.filter((row) => column in row).map((row) => [row[column], row[`${column}.name`]].join()));
+  expect(pairs("protocol")).toEqual(
+    new Set(["Protocol A (f=0),protocol-0", "Protocol B (f=1),protocol-1", "floor: nearest majority,"]),
+  );
+  expect(pairs("falls behind")).toEqual(new Set(["Protocol B (f=1),protocol-1"]));
 });
 
 it("each panel of a sweep has findings of its own", () => {

@@ -24,8 +24,8 @@ test("replicas that were away are a table on the page, and in CSV as numbers in 
     "<td>2</td><td>4 s</td><td>1.5 s</td><td>2 KiB</td><td>15 B</td><td>1,000</td><td>900</td>",
   );
   expect(csvOfTable(exported(stepTable(catchUpSteps, [caughtUp])!))).toBe(
-    "protocol,seed,replica,fromMs,tookMs,caughtUp,leader.bytes,others.bytes,before.opsPerSec,during.opsPerSec,caveats\n" +
-      "Protocol A,1,2,4000,1500,true,2048,15,1000,900,simulated\n",
+    "protocol,seed,replica,fromMs,tookMs,caughtUp,leader.bytes,others.bytes,before.opsPerSec,during.opsPerSec,protocol.name,caveats\n" +
+      "Protocol A,1,2,4000,1500,true,2048,15,1000,900,protocol-0,simulated\n",
   );
 });
 

@@ -32,8 +32,8 @@ test("a change of members is a row on the page, and in CSV numbers in full", () 
     "<td>0 1 2 → 0 1 3</td><td>4 s</td><td>1.5 s</td><td>40 ms</td><td>1,000</td><td>by 75 % for 1.2 s</td><td>2 KiB</td><td>15 B</td>",
   );
   expect(csvOfTable(exported(stepTable(changeSteps, [changed])!))).toBe(
-    "protocol,seed,before,after,fromMs,tookMs,carriedOut,longestStallMs,before.opsPerSec,reducedMs,reduced.opsPerSec,leader.bytes,others.bytes,caveats\n" +
-      "Protocol A,1,0 1 2,0 1 3,4000,1500,true,40,1000,1200,250,2048,15,simulated\n",
+    "protocol,seed,before,after,fromMs,tookMs,carriedOut,longestStallMs,before.opsPerSec,reducedMs,reduced.opsPerSec,leader.bytes,others.bytes,protocol.name,caveats\n" +
+      "Protocol A,1,0 1 2,0 1 3,4000,1500,true,40,1000,1200,250,2048,15,protocol-0,simulated\n",
   );
 });
 
