@@ -263,7 +263,7 @@ describe("bad input", () => {
     const metrics = await (await fetch(`${service.url}/metrics`)).text();
     expect(metrics).toMatch(/^paxbench_replica_up\{replica="2"\} 1$/m);
     expect(metrics).not.toMatch(/Cookie/);
-    expect(metrics).not.toMatch(/^# TYPE \w+_total gauge/m);
+    expect(metrics).not.toMatch(/^# TYPE paxbench_\w+_total gauge/m);
   });
 });
 

@@ -1,0 +1,41 @@
+/** Commands derive the same values from a release's results as that release did, and a service has all its metrics. */
+import { readFileSync } from "node:fs";
+import { parse } from "csv-parse/sync";
+import { describe, expect, it } from "vitest";
+import { launcher } from "../support/command.ts";
+import { Service } from "../support/service.ts";
+import { commands, metricsIn, scrape, services, valuesOf } from "./values.ts";
+
+const json = (path: string) => JSON.parse(readFileSync(new URL(path, import.meta.url), "utf8"));
+
+/** Caveats are sentences, which may change. */
+const rowsOf = (lines: readonly string[] = []) =>
+  parse(lines.join("\n"), { columns: (names) => names.map((name) => name !== "caveats" && name) });
+
+describe.each(Object.keys(commands))("%s", (release) => {
+  it.each(commands[release])("%s", async (words) => {
+    const { tables = {}, ...rest } = json(`${release}/values.json`)[words];
+    const today = await valuesOf(launcher, release, words);
+    expect(today).toMatchObject(rest);
+    for (const [file, lines] of Object.entries(tables)) {
+      const [before, after] = [rowsOf(lines), rowsOf(today.tables[file])];
+      // This table grows by rows, where the others grow by columns.
+      const isReleased = (row) => !file.endsWith("environment.csv") || before.some(({ what }) => what === row.what);
+      expect.soft(after.filter(isReleased), file).toMatchObject(before);
+    }
+  });
+});
+
+it.each([...new Set(Object.values(services).flat())])("serve %s has the metrics of all releases", async (flags) => {
+  const text = await scrape(Service, flags);
+  const released = Object.keys(services).flatMap((release) => json(`${release}/metrics.json`)[flags] ?? []);
+  expect(released).toContain("paxbench_revision gauge");
+  // Some metrics of the process exist only on Linux.
+  const applies = (metric: string) => process.platform === "linux" || !metric.startsWith("process_");
+  expect(released.filter((metric) => applies(metric) && !metricsIn(text).includes(metric))).toEqual([]);
+
+  const samples = (name: string) =>
+    [...text.matchAll(new RegExp(`^${name}\\b.* (\\d+)$`, "gm"))].map(([, n]) => Number(n));
+  for (const name of ["nodejs_active_handles", "nodejs_active_requests", "nodejs_active_resources"])
+    expect(samples(`${name}_total`), name).toEqual([samples(name).reduce((sum, count) => sum + count, 0)]);
+});
