@@ -1,12 +1,12 @@
 /** The data of services that paxbench 0.3.0 ran open whole: journals, snapshots and idempotency keys. */
-import { cpSync, globSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { gunzipSync } from "node:zlib";
 import { expect, it, onTestFinished } from "vitest";
 import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
 import { restoredService, sendWrites } from "./services.ts";
+import { gunzipJournals } from "./stores.ts";
 import { everyNth, isLong } from "../support/tiers.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -16,10 +16,7 @@ const protocols = readdirSync(stored);
 const unpacked = (protocol: string) => {
   const data = folderWith();
   cpSync(join(stored, protocol), data, { recursive: true });
-  for (const file of globSync(join(data, "*/journal.gz"))) {
-    writeFileSync(file, gunzipSync(readFileSync(file)));
-    renameSync(file, file.slice(0, -".gz".length));
-  }
+  gunzipJournals(data);
   return { data, expected: JSON.parse(readFileSync(join(data, "expected.json"), "utf8")) };
 };
 

@@ -26,16 +26,17 @@ describe.each(Object.keys(commands))("%s", (release) => {
   });
 });
 
+// Some metrics of the process exist only on Linux.
+const applies = (metric: string) => process.platform === "linux" || !metric.startsWith("process_");
+
 it.each([...new Set(Object.values(services).flat())])("serve %s has the metrics of all releases", async (flags) => {
   const text = await scrape(Service, flags);
   const released = Object.keys(services).flatMap((release) => json(`${release}/metrics.json`)[flags] ?? []);
   expect(released).toContain("paxbench_revision gauge");
-  // Some metrics of the process exist only on Linux.
-  const applies = (metric: string) => process.platform === "linux" || !metric.startsWith("process_");
   expect(released.filter((metric) => applies(metric) && !metricsIn(text).includes(metric))).toEqual([]);
 
   const samples = (name: string) =>
     [...text.matchAll(new RegExp(`^${name}\\b.* (\\d+)$`, "gm"))].map(([, n]) => Number(n));
   for (const name of ["nodejs_active_handles", "nodejs_active_requests", "nodejs_active_resources"])
-    expect(samples(`${name}_total`), name).toEqual([samples(name).reduce((sum, count) => sum + count, 0)]);
+    expect(samples(`${name}_total`)).toEqual([samples(name).reduce((sum, count) => sum + count, 0)]);
 });

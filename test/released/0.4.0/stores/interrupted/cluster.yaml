@@ -1,0 +1,1 @@
+{"name":"interrupted","protocol":"raft","options":{"trim":1},"loads":["127.0.0.1:18255"],"durability":"fsync","partitions":[{"replicas":["127.0.0.1:18254"]},{"from":"m","replicas":["127.0.0.1:18253"]}],"manager":{"replicas":["127.0.0.1:18252"],"options":{"trim":1}}}

@@ -1,0 +1,1 @@
+{"name":"pbft","protocol":"pbft","options":{"checkpoint":8},"loads":["127.0.0.1:29006"],"durability":"fsync","replicas":["127.0.0.1:29005","127.0.0.1:29004","127.0.0.1:29003","127.0.0.1:29002"],"keys":"keys"}

@@ -1,0 +1,1 @@
+{"name":"ranges","protocol":"raft","options":{"trim":1},"loads":["127.0.0.1:29504"],"durability":"fsync","replicas":["127.0.0.1:29503"],"partitions":[{},{"from":"m"}],"manager":{"replicas":["127.0.0.1:29502"],"options":{"trim":1}}}

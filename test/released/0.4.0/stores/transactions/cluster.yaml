@@ -1,0 +1,1 @@
+{"name":"transactions","protocol":"raft","options":{"trim":1},"loads":["127.0.0.1:25004"],"durability":"fsync","replicas":["127.0.0.1:25003"],"partitions":[{},{"from":"r001/"}],"manager":{"replicas":["127.0.0.1:25002"],"options":{"trim":1}}}

@@ -1,0 +1,1 @@
+{"name":"service","protocol":"raft","options":{"trim":1},"loads":["127.0.0.1:27503"],"durability":"fsync","replicas":["127.0.0.1:27502"]}

@@ -1,0 +1,100 @@
+/** Restores the replicas of a stored cluster in this process, and names the encodings that their journals contain. */
+import { hash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Writer } from "../../src/core/bytes.ts";
+import { decode } from "../../src/core/codec.ts";
+import { operationsOf } from "../../src/core/request.ts";
+import { decodeCall } from "../../src/core/transaction-calls.ts";
+import { moveCall, moveKey } from "../../src/engine/move-calls.ts";
+import { Layout } from "../../src/group/layout.ts";
+import { createEngine } from "../../src/group/replica.ts";
+import { call as etcdCall, etcdKey } from "../../src/machines/etcd/calls.ts";
+import { call as serviceCall, serviceKey } from "../../src/machines/service/calls.ts";
+import { createServiceMachine } from "../../src/machines/service/machine.ts";
+import { decodePhase } from "../../src/machines/service/phases.ts";
+import { readCluster } from "../../src/plan/cluster-file.ts";
+import { loadReplicated } from "../../src/plugins/machine.ts";
+import { loadProtocol } from "../../src/plugins/modules.ts";
+import { groupIn, journalFolder, shapeOf } from "../../src/runtime/processes/config.ts";
+import { journalOwner } from "../../src/runtime/processes/journal-owner.ts";
+import { readContents } from "../../src/storage/format.ts";
+import { readHeader } from "../../src/storage/header.ts";
+import { NodeJournal } from "../../src/storage/node-journal.ts";
+
+/** The manager of a stored cluster has the protocol of its partitions. */
+export const journalsIn = async (folder: string) => {
+  const config = await readCluster(join(folder, "cluster.yaml"));
+  const protocol = await loadProtocol(config.protocol);
+  const journals = config.replicas.map((_, node) => {
+    const file = join(journalFolder(config, node), "journal");
+    const bytes = readFileSync(file);
+    return { file, bytes, ...readContents(bytes, journalOwner(config, protocol, node)) };
+  });
+  return { config, protocol, journals };
+};
+
+const operationsIn = (value) => {
+  if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return [];
+  return "payload" in value && "keys" in value ? operationsOf(value) : Object.values(value).flatMap(operationsIn);
+};
+
+const callsIn = (operation): string[] => {
+  const { type, key, value } = operation;
+  if (operation.call !== undefined) return ["machine command"];
+  if (decodeCall(operation) !== null) return [`transaction ${decodeCall(operation).call.type}`];
+  if (type !== "swap") return [];
+  if (key === moveKey) return [`move ${decode(moveCall, value).type}`];
+  if (key === etcdKey) return decode(etcdCall, value).requests.map((request) => `etcd ${request.type}`);
+  if (key !== serviceKey) return [];
+  if (decodePhase(value) !== null) return [`phase ${decodePhase(value).type}`];
+  const { idempotency } = decode(serviceCall, value);
+  const digests = idempotency === null ? [] : [idempotency.digest.startsWith("1:") ? "digest prefixed" : "digest bare"];
+  return [`call ${Math.max(1, value[0])}`, ...digests];
+};
+
+const nothing = (): void => {};
+const ignored =
+  "transmit setTimer clearTimer respond decided committed read executed membersChanged noted interfered applied scanned installed released received";
+const ignoring = Object.fromEntries(ignored.split(" ").map((method) => [method, nothing]));
+const cryptoOf = () => ({ digest: (bytes) => hash("sha256", bytes) });
+
+/** Returns the engines of each group, and the encodings, such as `snapshot 4` or `record leftBehind`. */
+export const restore = async (folder: string) => {
+  const { config, protocol, journals } = await journalsIn(folder);
+  const encodings = new Set<string>();
+  const create = config.machine === undefined ? createServiceMachine : await loadReplicated(config.machine.url);
+  const machine = () => {
+    const created = create();
+    const install = created.install.bind(created);
+    created.install = (reader, format) => (encodings.add(`snapshot ${format}`), install(reader, format));
+    return created;
+  };
+  const host = {
+    ...ignoring,
+    journals: true,
+    frame: () => new Writer(),
+    append: () => true,
+    opened: () => ignoring,
+    reached: (state) => encodings.add(state),
+    violated(complaint) {
+      throw new Error(complaint);
+    },
+  };
+  const groups = new Layout(shapeOf(config)).groups.map((placement, group) =>
+    placement.nodes.map((node, self) => {
+      const { bytes, incarnations: incarnation } = journals[node];
+      encodings.add(`journal ${bytes.readUInt32LE(8)}`);
+      if (readHeader(bytes).identity?.keys !== undefined) encodings.add("header keys");
+      const records = new NodeJournal(journals[node], config.partitioning !== undefined).takeRecords(group);
+      for (const record of records.map((each) => decode(protocol.records, each)))
+        for (const name of [`record ${record.type}`, ...operationsIn(record).flatMap(callsIn)]) encodings.add(name);
+      const spec = { ...placement, protocol, options: groupIn(config, group).options, machine };
+      const nearest = placement.nodes.map((_, i, { length }) => (self + i) % length);
+      const engine = createEngine(spec, group, self, { seed: 1, batch: 16, nearest, incarnation, cryptoOf }, host);
+      engine.restore(records, 0);
+      return engine;
+    }),
+  );
+  return { groups, encodings };
+};
