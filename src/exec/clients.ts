@@ -13,6 +13,8 @@ import type { Numbering } from "./numbering.ts";
 
 /** A node that has replied with an error is avoided for this long. */
 const backoff: Micros = 500_000;
+/** Sticky clients return sooner after a write, because a node that refuses writes may still serve stale reads. */
+const stickyBackoff: Micros = 50_000;
 
 const mismatch: KeyResult = { ok: false, value: null };
 const callNames: Partial<Record<Operation["type"], string>> = { get: "read", put: "write", cas: "cas" };
@@ -34,6 +36,8 @@ export class LinKvClients {
   /** The number of errors that are no result of an operation, and the first of them. */
   errors = 0;
   firstError = "";
+  /** See `Workload.stickyClients`. */
+  areSticky = false;
   readonly #byName = new Map<string, Caller>();
   readonly #byNumber = new Map<number, Caller>();
   readonly #backoffUntil: Micros[] = [];
@@ -127,7 +131,7 @@ export class LinKvClients {
     if (result !== null && operation.type === "put") this.#wroteAt.done = Math.max(this.#wroteAt.done, at);
     if (result !== null) return load.answered({ client, sequence, result });
     if (this.errors++ === 0) this.firstError = quote(line);
-    this.#backoffUntil[to] = now + backoff;
+    this.#backoffUntil[to] = now + (this.areSticky && operation.type !== "get" ? stickyBackoff : backoff);
     const { code } = body;
     if (code === errorCodes.unavailable || operation.type === "get") load.answered({ client, sequence, result: null });
     else load.abandoned(client, definiteErrors.has(code));

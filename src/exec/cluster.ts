@@ -199,6 +199,7 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
 
   async #open(): Promise<void> {
     const workload = this.#numbering.numbered(await loadWorkload(this.#settings.workload));
+    this.clients.areSticky = workload.stickyClients === true;
     const isOver = (): boolean => this.#phase === phase.stop;
     const probe = (to: ExecNode, line: string): void => this.turn(() => this.send(this.#readiness, to.replica, line));
     const problem = await this.#readiness.wait(this.nodes, probe, isOver);

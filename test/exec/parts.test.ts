@@ -230,6 +230,19 @@ test.each([
   expect(outcomes).toEqual(codes.map(() => expected));
 });
 
+test.each([
+  [true, "put", false],
+  [true, "get", true],
+  [false, "put", true],
+])("sticky clients: %s; 100 ms after the error of a %s, its node is avoided: %s", (areSticky, type, isAvoided) => {
+  const host = { now: 0, load: { answered: () => {} }, send: () => {} };
+  const clients = Object.assign(new LinKvClients(new Numbering(), host), { areSticky });
+  clients.send(0, { client: 0, sequence: 0, operation: { type, key: "1", value: Buffer.from("1") } }, 0);
+  clients.named("c1").take('{"src":"n0","dest":"c1","body":{"type":"error","code":11,"in_reply_to":1}}');
+  host.now = 100_000;
+  expect(clients.isAvoided(0)).toBe(isAvoided);
+});
+
 test("compare sets nodes beside a protocol, although their durability is unknown", () => {
   const own = run(0);
   const nodes = { ...own, protocol: "mine", exec: true, environment: { ...own.environment, durability: "unknown" } };
