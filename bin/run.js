@@ -4,7 +4,15 @@
 // strip types below node_modules, so there every thread needs the hooks of register.js, which only Node's options can
 // pass on.
 import { spawn } from "node:child_process";
+import { closeSync } from "node:fs";
 import module from "node:module";
+import { isatty } from "node:tty";
+
+// When Node exits, it restores the modes of its terminal, and aborts if that has hung up. It skips closed descriptors.
+const terminals = [0, 1, 2].filter((fd) => isatty(fd));
+process.on("exit", () => {
+  for (const fd of terminals) if (!isatty(fd)) closeSync(fd);
+});
 
 const [major, minor] = process.versions.node.split(".").map(Number);
 const recent = major > 23 || (major === 23 && minor >= 6) || (major === 22 && minor >= 18);

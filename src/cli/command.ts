@@ -17,7 +17,9 @@ export abstract class Command extends OclifCommand {
   }
 
   protected override logJson(json: unknown): void {
-    process.stdout.write(`${JSON.stringify(json, null, 2)}\n`);
+    process.stdout.write(JSON.stringify(json, null, 2));
+    // Node reports no error if a disk fills up in the middle of a write, but it does for the next one.
+    process.stdout.write("\n");
   }
 
   /** Rethrows errors for `main` to report. oclif would print them as part of the JSON. */

@@ -1,3 +1,5 @@
+import { isDetached } from "./output.ts";
+
 /**
  * Returns a signal that aborts on Ctrl-C or when the terminal closes, so that a long command can end cleanly. A second
  * Ctrl-C, more than a second later, ends the process.
@@ -15,7 +17,8 @@ export const onInterrupt = (): AbortSignal => {
   };
   process.on("SIGINT", abort);
   process.on("SIGTERM", abort);
-  process.on("SIGHUP", abort);
+  // The shell and the kernel each send SIGHUP, so a second one is no request to give up the results.
+  if (!isDetached()) process.on("SIGHUP", () => controller.signal.aborted || abort());
   // "paxbench/run" closes stdin instead of sending a signal, which would kill a process that is still starting.
   if (process.env["PAXBENCH_ENDS_WITH_STDIN"] !== undefined)
     process.stdin

@@ -4,6 +4,7 @@ import { didYouMean } from "../text/did-you-mean.ts";
 import { UsageError } from "../core/errors.ts";
 import { onNotice } from "../text/notices.ts";
 import { help, versions } from "./help.ts";
+import { guardOutput, isOutputError } from "./output.ts";
 import { summaries } from "./summaries.ts";
 import { badUsage, defect, oneLine, reportError } from "./errors.ts";
 
@@ -14,7 +15,7 @@ const sources = new URL("..", import.meta.url).href;
 
 /** Runs one command line. It sets `process.exitCode` instead of exiting, so that pending output is never cut off. */
 export async function main(argv: string[]): Promise<void> {
-  for (const stream of [process.stdout, process.stderr]) stream.on("error", ignoreClosedPipe);
+  guardOutput();
   process.on("uncaughtException", onUncaught);
   onNotice((notice) => console.error(`paxbench: ${oneLine(notice)}`));
   try {
@@ -44,15 +45,14 @@ async function dispatch([name = "--help", ...rest]: string[]): Promise<void> {
 
 /** Handles an uncaught exception. If none of our files is on the stack, it came from a plug-in's timer or promise. */
 function onUncaught(error: unknown): void {
+  if (isOutputError(error)) return;
   const stack = (error instanceof Error ? error.stack : undefined) ?? String(error);
   const ours = stack.includes(sources);
   const [what, frame] = stack.split(/\n\s+at /);
   const line = `paxbench: a plug-in threw an uncaught exception, for example in a timer: ${oneLine(what!)} (${frame ?? "no stack"})`;
-  writeSync(process.stderr.fd, `${ours ? stack : line}\n`);
-  exit(ours ? defect : badUsage);
-}
-
-/** Lets the run continue if the reader of its output has gone, as `head` does. */
-function ignoreClosedPipe(error: NodeJS.ErrnoException): void {
-  if (error.code !== "EPIPE") throw error;
+  try {
+    writeSync(process.stderr.fd, `${ours ? stack : line}\n`);
+  } finally {
+    exit(ours ? defect : badUsage);
+  }
 }
