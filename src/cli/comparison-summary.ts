@@ -71,10 +71,12 @@ const pointText = ({ point, repeats, metrics, missing, differences }: PointCompa
   ];
   return [
     prose(above.join("\n")),
-    table(
-      ["", a, b, `${b} / ${a}`, "95 %", "verdict"],
-      metrics.map((metric) => rowOf(metric, b)),
-    ),
+    repeats.includes(0)
+      ? `not compared: every run of ${repeats[0] === 0 ? a : b} had an accident`
+      : table(
+          ["", a, b, `${b} / ${a}`, "95 %", "verdict"],
+          metrics.map((metric) => rowOf(metric, b)),
+        ),
     ...below.map((line) => prose(line)),
     ...sides.flatMap(failedChecks),
   ].join("\n");

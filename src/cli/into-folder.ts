@@ -2,10 +2,11 @@
 import { UsageError } from "../core/errors.ts";
 import { RunFailure } from "../experiment/experiment.ts";
 import type { ResultFolder } from "../experiment/result-folder.ts";
+import { blamesDisk } from "../result/accidents.ts";
 import type { Command } from "./command.ts";
 import type { ProgressLine } from "./progress.ts";
 import { checkFailed, interrupted } from "./show-results.ts";
-import { badUsage, isRefusalToWrite, reportError } from "./errors.ts";
+import { badUsage, isRefusalToWrite, notWritten, reportError } from "./errors.ts";
 
 /**
  * Runs `work`, which resolves to whether it finished. If a run fails, this reports it and keeps the earlier results. If
@@ -39,7 +40,9 @@ export const intoFolder = async (
       folder.discard();
       throw error.cause;
     }
-    if (process.exitCode !== checkFailed) process.exitCode = error.cause instanceof UsageError ? badUsage : checkFailed;
+    if (blamesDisk(error.message)) process.exitCode = notWritten;
+    else if (process.exitCode !== checkFailed)
+      process.exitCode = error.cause instanceof UsageError ? badUsage : checkFailed;
     command.logToStderr(error.report);
     folder.writeResults();
   }

@@ -1,9 +1,12 @@
 /** The column of a table that says what limited each run. */
 import { distinct } from "../report/list.ts";
+import { rankable } from "../result/accidents.ts";
 import type { RunResult } from "../result/result.ts";
 
 export const limitTitle = "limited by";
 
 /** Repeats of one point may have had different limits. */
 export const limitCell = (runs: readonly RunResult[]): string =>
-  distinct(runs.map(({ limit }) => limit?.by.replace("generator", "load generator") ?? "unknown")).join(", ");
+  distinct(rankable(runs).map(({ limit }) => limit?.by.replace("generator", "load generator") ?? "unknown")).join(
+    ", ",
+  ) || "–";

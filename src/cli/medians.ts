@@ -1,5 +1,6 @@
 /** Formats the repeats of a run as one row: medians, their spread, and the speed relative to the fastest protocol. */
 import { fewestForInterval, spread, spreadName } from "../report/series/spread.ts";
+import { accidentsText, rankable, shownRepeats } from "../result/accidents.ts";
 import type { RunResult } from "../result/result.ts";
 import { figure } from "./table.ts";
 
@@ -7,9 +8,10 @@ import { figure } from "./table.ts";
 export type ValueOf = (run: RunResult) => number | null | undefined;
 
 /** Returns null if any run lacks the value, because the median of the others would look better than it was. */
-const spreadOf = (runs: readonly RunResult[], of: ValueOf) => {
+const spreadOf = (repeats: readonly RunResult[], of: ValueOf) => {
+  const runs = shownRepeats(repeats);
   const values = runs.flatMap((run) => of(run) ?? []);
-  return values.length < runs.length ? null : spread(values);
+  return runs.length === 0 || values.length < runs.length ? null : spread(values);
 };
 
 export const medianCell = (runs: readonly RunResult[], of: ValueOf, text = figure, unit = ""): string => {
@@ -25,6 +27,8 @@ export const spreadCell = (runs: readonly RunResult[], of: ValueOf, text = figur
   return low === high ? median! + unit : `${median} [${low}, ${high}]${unit}`;
 };
 
+export const accidentCell = (runs: readonly RunResult[]): string => accidentsText(runs) || "–";
+
 export const latencyOf =
   (kind: "response" | "commit" | "execute", which: "p50" | "p99") =>
   ({ latencyMs }: Pick<RunResult, "latencyMs">): number | null =>
@@ -32,8 +36,11 @@ export const latencyOf =
 
 /** Returns a line that says what the rows and their brackets are, or none if nothing was repeated. */
 export const mediansLine = (rows: readonly (readonly RunResult[])[]): string[] => {
-  const counts = rows.map(({ length }) => length).sort((a, b) => a - b);
-  const [least, most] = [counts[0]!, counts.at(-1)!];
+  const counts = rows
+    .map((runs) => shownRepeats(runs).length)
+    .filter((count) => count > 0)
+    .sort((a, b) => a - b);
+  const [least, most] = [counts[0] ?? 0, counts.at(-1) ?? 0];
   const same = least < fewestForInterval === most < fewestForInterval;
   const bounds = same
     ? spreadName(most)
@@ -46,7 +53,7 @@ export const mediansLine = (rows: readonly (readonly RunResult[])[]): string[] =
  * loop the user sets the throughput, so latency is compared.
  */
 export const relativeSpeeds = (rows: readonly (readonly RunResult[])[]): { cells: string[]; note: string } | null => {
-  if (rows.length < 2 || rows.some(({ length }) => length < 2)) return null;
+  if (rows.length < 2 || rows.some((runs) => rankable(runs).length < 2)) return null;
   const isOpen = rows[0]![0]!.openLoop !== null;
   const speeds = rows.map((runs) => {
     if (!isOpen) return spreadOf(runs, (run) => run.throughputOpsPerSec);

@@ -47,4 +47,6 @@ export interface MachineUsage {
   readonly stolen: Micros;
   /** The time of the coordinator's process, with all its threads. */
   readonly coordinator: Micros;
+  /** The periods of a CPU quota, and how many of them it cut short. It is absent if it cut none. */
+  readonly quota?: { readonly periods: number; readonly throttled: number };
 }

@@ -1,4 +1,5 @@
 /** Short notes that stay with every exported figure and table, because a file is read without the report around it. */
+import { accidentKinds, accidentName, accidentOf } from "./accidents.ts";
 import { readByIn, type RunResult } from "./result.ts";
 
 /** The runs that a figure or table shows under one name. */
@@ -31,15 +32,13 @@ export const isTuned = ({ simulated, external, nonDefault }: RunResult): boolean
 /** Returns one note for each reason to doubt the numbers, with the series and points that it concerns. */
 export function caveatsOf(series: readonly NamedRuns[]): string[] {
   const runs = series.flatMap((one) => one.runs);
-  const note = (text: string, applies: (run: RunResult) => boolean): string[] => {
-    if (!runs.some(applies)) return [];
-    return [runs.every(applies) && series.length === 1 ? text : `${text}: ${scopeOf(series, applies)}`];
-  };
+  const note = (text: string, applies: (run: RunResult) => boolean): string[] => noteOn(series, text, applies);
   const unbounded = `without CPU costs (--costs) ${unsaturable(runs)} can saturate`;
-  const rules = distinct(runs.flatMap(rulesOf));
+  const rules = distinct(runs.flatMap(rulesOf)).filter((rule) => !accidentKinds.some((kind) => kind === rule));
   const noise = rules.filter((rule) => noiseCauses.has(rule));
   const detours = Map.groupBy(runs.flatMap(detoursOf), ({ text }) => text);
   return [
+    ...accidentNotes(series, "not ranked"),
     ...note("limited by the load generator, so the protocol was not saturated", isGeneratorLimited),
     ...(runs.length > 0 && runs.every(cannotSaturate) ? [unbounded] : note(unbounded, cannotSaturate)),
     ...unequalTuning(runs),
@@ -60,6 +59,22 @@ export function caveatsOf(series: readonly NamedRuns[]): string[] {
       return note(`${share} of reads ${text}`, (run) => own.some((detour) => detour.run === run));
     }),
   ];
+}
+
+/** Returns a note for each kind of accident, as in "suspended, so not ranked: Raft at clients=4". */
+export function accidentNotes(
+  series: readonly NamedRuns[],
+  consequence: string,
+  applies: (run: RunResult) => boolean = () => true,
+): string[] {
+  return accidentKinds.flatMap((kind) =>
+    noteOn(series, `${accidentName(kind)}, so ${consequence}`, (run) => accidentOf(run) === kind && applies(run)),
+  );
+}
+
+function noteOn(series: readonly NamedRuns[], text: string, applies: (run: RunResult) => boolean): string[] {
+  if (!series.some(({ runs }) => runs.some(applies))) return [];
+  return [series.length === 1 && series[0]!.runs.every(applies) ? text : `${text}: ${scopeOf(series, applies)}`];
 }
 
 /** One command tunes all its runs alike, but merged shards and reports of several results can mix them. */

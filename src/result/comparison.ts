@@ -1,6 +1,7 @@
 /**
  * Compares two results: where B differs from A, by how much, and whether the difference is statistically significant.
  */
+import { rankable } from "./accidents.ts";
 import { metrics, negligible, type Metric } from "./metric.ts";
 import { partitionCount, partitionSettings } from "./partitions.ts";
 import { parametersOf, type RunResult } from "./result.ts";
@@ -49,6 +50,9 @@ export interface PointComparison {
   /** The same in a stable form for programs: `protocol=NAME&transport=sim&…`. */
   readonly key: string;
   readonly repeats: readonly [a: number, b: number];
+  /** The runs that had an accident, and count neither in `repeats` nor in `metrics`. It is absent if there are none. */
+  readonly accidents?: readonly [a: number, b: number];
+  /** This is empty if all runs of one side had accidents. */
   readonly metrics: readonly MetricComparison[];
   /** Options of protocol and harness in which the two sides differ, and V8's options if those do. */
   readonly differences: readonly Difference[];
@@ -112,12 +116,15 @@ const compareDespite = (
     const others = right.get(point);
     if (others === undefined) return [];
     const bySite = differences.length > 0 && [...runs, ...others].some(isWideArea);
+    const [ofA, ofB] = [rankable(runs), rankable(others)];
+    const accidents = [runs.length - ofA.length, others.length - ofB.length] as const;
     return [
       {
         point,
         key: keyOfPoint(runs),
-        repeats: [runs.length, others.length],
-        ...compareMetrics(runs, others, bySite ? siteMeans : []),
+        repeats: [ofA.length, ofB.length],
+        ...(accidents.some((count) => count > 0) && { accidents }),
+        ...compareMetrics(ofA, ofB, bySite ? siteMeans : []),
         differences: optionDifferences(runs, others),
       },
     ];
@@ -270,6 +277,7 @@ const compareMetrics = (
   b: readonly RunResult[],
   more: readonly Metric[],
 ): Pick<PointComparison, "metrics" | "missing"> => {
+  if (a.length === 0 || b.length === 0) return { metrics: [], missing: [] };
   // Throughput includes the transactions whose condition failed, so it can rise while the commits fall.
   const hasTransactions = [...a, ...b].every(({ transactions }) => transactions !== undefined);
   const names = [...compared, ...(hasTransactions ? ["commitsPerSec"] : [])];

@@ -2,6 +2,11 @@
 
 /** docs/load.md says when each rule causes a warning. */
 export type WarningRule =
+  | "unwritable"
+  | "quorum"
+  | "lost"
+  | "suspended"
+  | "throttled"
   | "silent"
   | "traitors"
   | "invalid"

@@ -38,4 +38,20 @@ test.each<Record<string, string>>([
   expect(measured(files)).toMatchObject({ cores: 0.5, all: null, stolen: 5e4 }),
 );
 
+const periods = (all: number, throttled: number) => `nr_periods ${all}\nnr_throttled ${throttled}\nnr_bursts 0\n`;
+
+test.each([
+  ["0::/", "/sys/fs/cgroup/cpu.stat"],
+  ["0::/pod/one", "/sys/fs/cgroup/pod/cpu.stat"],
+  ["2:cpu,cpuacct:/docker/1\n0::/", "/sys/fs/cgroup/cpu/docker/1/cpu.stat"],
+  ["2:cpu,cpuacct:/docker/1", "/sys/fs/cgroup/cpu/cpu.stat"],
+])("only throttling within the window counts: %j, %s", (groups, path) => {
+  const files: Record<string, string> = { "/proc/self/cgroup": groups, [path]: periods(500, 400) };
+  const meter = machineMeter((file) => files[file] ?? "");
+  files[path] = periods(550, 400);
+  expect(meter().quota).toBeUndefined();
+  files[path] = periods(600, 430);
+  expect(meter().quota).toEqual({ periods: 100, throttled: 30 });
+});
+
 test("without /proc Node's count holds", () => expect(usableCores(() => "")).toBeGreaterThanOrEqual(1));

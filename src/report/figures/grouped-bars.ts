@@ -22,6 +22,7 @@ export interface Bar {
   /** The height of a line across the group. */
   readonly floor?: number | null;
   readonly limited?: true;
+  readonly accident?: true;
 }
 
 export interface BarChart {

@@ -1,6 +1,7 @@
 /** The figures of latency at each site: a bar for the median, a whisker to the p99, and the network's lower bound. */
 import type { TopLevelSpec } from "vega-lite";
 import type { LatencySummary } from "../../measure/latency.ts";
+import { hadAccident } from "../../result/accidents.ts";
 import type { RunResult, SiteResult } from "../../result/result.ts";
 import { distinct, median } from "../list.ts";
 import { panelOf } from "../series/families.ts";
@@ -103,10 +104,21 @@ function barsOf({ name, runs: wanted, latencyAt }: SitePanel, { series }: Settin
     const sites = runs
       .flatMap(({ result }) => (isWanted.has(result) ? result.sites : []))
       .filter((site) => latencyAt(site)?.count);
+    const accident = runs.some(({ result }) => isWanted.has(result) && hadAccident(result));
     return [...Map.groupBy(sites, ({ site }) => site)].map(([site, results]) => {
       const [p50, p99] = (["p50", "p99"] as const).map((at) => median(results.map((one) => latencyAt(one)![at])));
       const floor = floors.get(site) ?? null;
-      return { panel: name, series: label, x: site, median: p50!, low: p50!, high: p99!, floor, runs: results.length };
+      return {
+        panel: name,
+        series: label,
+        x: site,
+        median: p50!,
+        low: p50!,
+        high: p99!,
+        floor,
+        runs: results.length,
+        ...(accident && { accident }),
+      };
     });
   });
 }

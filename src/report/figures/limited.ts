@@ -1,24 +1,29 @@
-/** Marks the points of a figure at which the load generator, not the protocol, was the limit. */
+/** Marks the points of a figure that show the load generator or an accident instead of the protocol. */
 import type { Medium } from "./medium.ts";
-import { alarm } from "./theme.ts";
+import { alarm, ink } from "./theme.ts";
 
-/** Returns a layer that draws a ring around each point whose run the load generator limited, if there is one. */
+/** Returns a layer of rings for each of these two reasons that some point has. */
 export function limitedLayer<Encoding extends object>(
-  points: readonly { readonly limited?: boolean | undefined }[],
+  points: readonly Partial<Readonly<Record<"limited" | "accident", boolean | undefined>>>[],
   encoding: Encoding,
   { paper }: Medium,
 ) {
-  if (!points.some(({ limited }) => limited)) return [];
-  const stroke = {
-    datum: `limited by the load generator${paper ? "" : ": the protocol was not saturated"}`,
-    scale: { range: [alarm] },
-    legend: { orient: "top" as const, symbolType: "circle", symbolSize: 160, symbolFillColor: "transparent" },
+  const unsaturated = `limited by the load generator${paper ? "" : ": the protocol was not saturated"}`;
+  const rings = [
+    { field: "limited" as const, colour: alarm, datum: unsaturated },
+    { field: "accident" as const, colour: ink, datum: "accident: not ranked" },
+  ].filter(({ field }) => points.some((point) => point[field]));
+  const scale = { range: rings.map(({ colour }) => colour) };
+  const legend = {
+    orient: "top" as const,
+    symbolType: "circle",
+    symbolSize: 160,
+    symbolFillColor: "transparent",
+    ...(rings.length > 1 && { columns: 1 }),
   };
-  return [
-    {
-      transform: [{ filter: "datum.limited" }],
-      mark: { type: "point" as const, filled: false, size: 260, strokeWidth: 1.3, opacity: 1 },
-      encoding: { ...encoding, stroke },
-    },
-  ];
+  return rings.map(({ field, datum }) => ({
+    transform: [{ filter: `datum.${field}` }],
+    mark: { type: "point" as const, filled: false, size: 260, strokeWidth: 1.3, opacity: 1 },
+    encoding: { ...encoding, stroke: { datum, scale, legend } },
+  }));
 }

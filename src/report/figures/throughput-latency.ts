@@ -38,7 +38,7 @@ export function throughputLatency(axis: string, setting: Setting, medium: Medium
   if (key === undefined) return null;
   const throughputs = sweepPoints(throughputMeasure, key, setting);
   const points = quantiles.flatMap(({ name, measure }) =>
-    sweepPoints(measure, key, setting).map(({ series, x, panel, median, low, high, runs, limited }) => {
+    sweepPoints(measure, key, setting).map(({ series, x, panel, median, low, high, runs, limited, accident }) => {
       const reached = throughputs.find((point) => point.series === series && point.x === x && point.panel === panel)!;
       return {
         quantile: headingOf(panel, name),
@@ -52,6 +52,7 @@ export function throughputLatency(axis: string, setting: Setting, medium: Medium
         high,
         runs,
         ...(limited && { limited }),
+        ...(accident && { accident }),
       };
     }),
   );

@@ -3,12 +3,15 @@ import { sitesDiffer } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
 import { spreadName } from "../series/spread.ts";
 import { percent } from "../text.ts";
-import { pointsOf } from "./points.ts";
+import { pointsOf, withoutAccidents } from "./points.ts";
 import { notable, shownByOne } from "./rank.ts";
 import { phrase } from "./words.ts";
 
 export function certainty(setting: Setting, key: string | null): string {
-  const counts = pointsOf(setting, key).flatMap(({ entries }) => entries.map(({ runs }) => runs.length));
+  const counts = pointsOf(setting, key).flatMap(({ entries }) =>
+    withoutAccidents(entries).map(({ runs }) => runs.length),
+  );
+  if (counts.length === 0) return "Every run had an accident, so nothing is ranked.";
   const [least, most] = [Math.min(...counts), Math.max(...counts)];
   const single = percent(setting.runs.every(({ simulated }) => simulated) ? notable : shownByOne);
   return phrase(

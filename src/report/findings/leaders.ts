@@ -7,7 +7,7 @@ import { distinct } from "../list.ts";
 import type { Measure } from "../series/measures.ts";
 import type { Finding } from "./finding.ts";
 import { type Metric, throughput } from "./metrics.ts";
-import { affected, at, byPanel, type Point, where, withUnit } from "./points.ts";
+import { affected, at, byPanel, type Point, where, withoutAccidents, withUnit } from "./points.ts";
 import { type Contender, contenders, exactly, medians, ranked, type Ranking } from "./rank.ts";
 import { amount, atMost, capitalized, list, lookEqual, phrase, range } from "./words.ts";
 
@@ -23,13 +23,15 @@ export interface Standing {
   readonly ranking: Ranking | null;
 }
 
-/** Leaves out the points at which a series of the panel was not run, because that series might have been the best. */
+/** Leaves out the points at which a series of the panel was not measured, because it might have been the best. */
 export function standings({ measure }: Metric, points: readonly Point[]): Standing[] {
   return byPanel(points).flatMap((panel) => {
     const series = distinct(panel.flatMap(({ entries }) => entries.map(({ name }) => name))).length;
     return panel.flatMap((point) => {
       const all = contenders(measure, point.entries);
-      return point.entries.length < series || all.length < 2 ? [] : [{ point, all, ranking: ranked(measure, all) }];
+      return withoutAccidents(point.entries).length < series || all.length < 2
+        ? []
+        : [{ point, all, ranking: ranked(measure, all) }];
     });
   });
 }

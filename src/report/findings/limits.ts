@@ -1,4 +1,5 @@
 /** The finding about which resource limited the runs. */
+import { hadAccident } from "../../result/accidents.ts";
 import { type Limit, limitKinds, type RunResult } from "../../result/result.ts";
 import type { Finding } from "./finding.ts";
 import { type Affected, affected, type Point } from "./points.ts";
@@ -20,7 +21,7 @@ function limitOf({ limit, warnings }: RunResult): Limit | null {
 
 export function limitFindings(points: readonly Point[]): Finding[] {
   const found = limitKinds.flatMap((kind) => {
-    const runs = affected(points, (run) => limitOf(run)?.by === kind);
+    const runs = affected(points, (run) => !hadAccident(run) && limitOf(run)?.by === kind);
     return runs === null ? [] : [{ kind, ...runs }];
   });
   if (found.length === 0) return [];

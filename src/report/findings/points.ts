@@ -1,4 +1,5 @@
 /** The points at which series are compared, and the words that name a set of them. */
+import { rankable } from "../../result/accidents.ts";
 import type { RunResult } from "../../result/result.ts";
 import { distinct } from "../list.ts";
 import { panelOf } from "../series/families.ts";
@@ -49,6 +50,11 @@ export function withoutBaselines(points: readonly Point[]): Point[] {
   return points
     .map((point) => ({ ...point, entries: point.entries.filter(({ runs }) => !runs.some(isBaseline)) }))
     .filter(({ entries }) => entries.length > 0);
+}
+
+/** Leaves out the runs that had an accident, and the series that have no others. */
+export function withoutAccidents(entries: readonly Entry[]): Entry[] {
+  return entries.map(({ name, runs }) => ({ name, runs: rankable(runs) })).filter(({ runs }) => runs.length > 0);
 }
 
 export function runsAt(points: readonly Point[]): RunResult[] {

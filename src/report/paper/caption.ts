@@ -18,7 +18,7 @@ export function aboutSetting(setting: Setting): string[] {
   return [
     ...origin(setting.runs),
     `Conditions: ${conditions.join("; ")}.`,
-    ...warningNotes(series),
+    ...warningNotes(series, setting.omissions),
     ...series.flatMap(({ name, runs }) => failures(name, runs)),
   ];
 }

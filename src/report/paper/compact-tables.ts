@@ -4,6 +4,7 @@ import { endingOf } from "../figures/figures.ts";
 import { pooled } from "../figures/theme.ts";
 import { median } from "../list.ts";
 import { mainMeasures, type Measure, siteP50Measure, siteP99Measure } from "../series/measures.ts";
+import { plotted } from "../series/plotted.ts";
 import { type Setting, suffix } from "../series/setting.ts";
 import { panelsOf, seriesOf, sweepPoints, titleOf, valuesOf, valueText } from "../series/sweep-points.ts";
 import { nameCell, noCell, numberCell, plainCell, plainColumn, type Table } from "../tables/table.ts";
@@ -11,7 +12,9 @@ import { nameCell, noCell, numberCell, plainCell, plainColumn, type Table } from
 const mostRows = 30;
 
 /** Returns a table per measure with a column for each value of `key`, or one table of all measures if nothing varies. */
-export function compactTables(setting: Setting, key: string | null): Table[] {
+export function compactTables(whole: Setting, key: string | null): Table[] {
+  const setting = plotted(whole);
+  if (setting === null) return [];
   const shown = [...mainMeasures, siteP50Measure, siteP99Measure].filter((measure) =>
     setting.runs.some((run) => measure.of(run) !== null),
   );

@@ -35,6 +35,6 @@ export function termNotes(series: readonly NamedRuns[]): string[] {
   ];
 }
 
-export function warningNotes(series: readonly NamedRuns[]): string[] {
-  return caveatsOf(series).map((caveat) => `Warning: ${caveat}`);
+export function warningNotes(series: readonly NamedRuns[], omissions: readonly string[] = []): string[] {
+  return [...omissions, ...caveatsOf(series)].map((caveat) => `Warning: ${caveat}`);
 }

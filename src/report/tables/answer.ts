@@ -3,7 +3,7 @@ import { scaleOf } from "../figures/value-axis.ts";
 import { type Change, changes } from "../findings/crossed.ts";
 import { leads, tooNoisy } from "../findings/leaders.ts";
 import { latencies, type Metric, ratesOf, stall } from "../findings/metrics.ts";
-import { byPanel, type Point, pointsOf, withoutBaselines, withPanels } from "../findings/points.ts";
+import { byPanel, type Point, pointsOf, withoutAccidents, withoutBaselines, withPanels } from "../findings/points.ts";
 import { contenders, medians } from "../findings/rank.ts";
 import { amount, phrase } from "../findings/words.ts";
 import { namedSeries, warningNotes } from "../series/notes.ts";
@@ -84,12 +84,17 @@ function values(metrics: readonly Metric[], points: readonly Point[], notes: rea
     ({ name }) => name,
   );
   const rows = [...bySeries].map(([name, entries]) => [
-    entries.some(({ runs }) => runs.some(isBaseline)) ? `${name} (baseline)` : name,
+    entries.some(({ runs }) => runs.some(isBaseline))
+      ? `${name} (baseline)`
+      : withoutAccidents(entries).length === 0
+        ? `${name} (not ranked)`
+        : name,
     ...metrics.map(({ measure }) => {
       const found = medians(contenders(measure, entries));
       return found.length === 0 ? "" : amount(measure, found);
     }),
   ]);
-  const span = points.length > 1 ? [`lowest to highest of ${points.length} points`] : [];
+  const measured = points.filter(({ entries }) => withoutAccidents(entries).length > 0).length;
+  const span = measured > 1 ? [`lowest to highest of ${measured} points`] : [];
   return answerOf(["protocol", ...metrics.map(({ noun }) => noun)], rows, [...span, ...notes]);
 }

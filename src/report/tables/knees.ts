@@ -1,4 +1,5 @@
 /** The small table that opens the report of a ramp: the highest rate that each protocol sustained. */
+import { accidentsText } from "../../result/accidents.ts";
 import { isGeneratorLimited } from "../../result/caveats.ts";
 import { shownByOne } from "../findings/rank.ts";
 import { distinct } from "../list.ts";
@@ -10,7 +11,7 @@ import { duration, measured, percent } from "../text.ts";
 import { checksThat, isBaseline } from "../verdict.ts";
 import { type Answer, answerOf } from "./answer.ts";
 
-/** Lists the knees from the highest, with baselines last. Returns null if no result is a ramp. */
+/** Lists the knees from the highest, with baselines and ramps that an accident ended last. Returns null if no result is a ramp. */
 export function kneeAnswer(sources: readonly Source[]): Answer | null {
   const ramps = sources.filter(({ result }) => result.knees?.length);
   if (ramps.length === 0) return null;
@@ -21,7 +22,9 @@ export function kneeAnswer(sources: readonly Source[]): Answer | null {
       const runs = source.result.runs.filter((run) => run.protocol === protocol);
       const isLimited = runs.some((run) => run.openLoop?.rateOpsPerSec === brokeAtOpsPerSec && isGeneratorLimited(run));
       const baseline = runs.some(isBaseline);
+      const accident = accidentsText(runs.slice(-1));
       const remarks = [
+        ...(accident ? ["not ranked"] : []),
         ...(baseline ? ["baseline"] : []),
         ...(checksThat("failed", runs).length > 0 ? ["✗ failed a check"] : []),
         ...(ramps.length > 1 ? [sourceName(source)] : []),
@@ -33,11 +36,13 @@ export function kneeAnswer(sources: readonly Source[]): Answer | null {
           : `at ${measured(brokeAtOpsPerSec)} ops/s ${isLimited ? "the load generator reached its limit" : (broke ?? "the rule was broken")}`;
       const cells = [
         `${runs[0] === undefined ? protocol : nameOf(runs[0])}${remarks.length > 0 ? ` (${remarks.join(", ")})` : ""}`,
-        rate === null ? "none" : `${isLimited || brokeAtOpsPerSec === null ? "at least " : ""}${measured(rate)} ops/s`,
+        rate === null
+          ? "none"
+          : `${accident || isLimited || brokeAtOpsPerSec === null ? "at least " : ""}${measured(rate)} ops/s`,
         p99 === null ? "–" : duration(p99),
-        next,
+        accident || next,
       ];
-      return { cells, rank: baseline ? -1 : (rate ?? 0) };
+      return { cells, rank: baseline || accident ? -1 : (rate ?? 0) };
     }),
   );
   const series = namedRuns(all);

@@ -1,4 +1,5 @@
 /** Adds the columns that say what limited each row of a table. */
+import { accidentsText, rankable } from "../../result/accidents.ts";
 import { rulesOf } from "../../result/caveats.ts";
 import type { Limit, RunResult } from "../../result/result.ts";
 import { distinct } from "../list.ts";
@@ -13,13 +14,14 @@ const limitNames: Readonly<Record<Limit["by"], string>> = {
   latency: "nothing (latency-bound)",
 };
 
-/** Appends columns for each row's tolerated failures, limit and warnings. A column without content is left out. */
+/** Appends columns for each row's tolerated failures, limit, warnings and accidents. A column without content is left out. */
 export function withLimits(table: Table): Table {
   const runs = table.rows.map((row) => row.flatMap((cell) => cell.runs ?? []));
   const all: readonly (readonly [title: string, cells: readonly Cell[]])[] = [
     ["tolerated failures", differInTolerance(runs) ? runs.map((own) => textCell(toleranceOf(own))) : []],
-    ["limited by", runs.map(limitCell)],
+    ["limited by", runs.map(rankable).map(limitCell)],
     ["warnings", runs.map((own) => textCell(distinct(own.flatMap(rulesOf)).join(", ")))],
+    ["accident", runs.map((own) => textCell(accidentsText(own)))],
   ];
   const shown = all.filter(([, cells]) => cells.some((cell) => cell !== noCell));
   return {

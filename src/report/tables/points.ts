@@ -1,4 +1,5 @@
 /** Tables with a row for each series at each point of a sweep, or for each series alone if nothing varies. */
+import { shownRepeats } from "../../result/accidents.ts";
 import type { RunResult, SiteResult } from "../../result/result.ts";
 import { bounded } from "../findings/words.ts";
 import { distinct, median } from "../list.ts";
@@ -77,8 +78,8 @@ export function pointTable(setting: Setting, key: string | null, ending: string)
     rows: points.map(({ keyCells, label, runs }) => [
       ...keyCells,
       nameCell(label, ...runs),
-      plainCell(runs.length),
-      ...shown.map((measure) => measureCell(measure, runs)),
+      plainCell(shownRepeats(runs).length),
+      ...shown.map((measure) => measureCell(measure, shownRepeats(runs))),
     ]),
   });
 }
@@ -116,11 +117,12 @@ export function siteTable(setting: Setting, key: string | null, ending: string):
       ...sites.map((site): Column => ({ ...plainColumn(`${site} ops/s`), added: true })),
     ],
     rows: points.flatMap(({ keyCells, label, runs }, index) => {
+      const shown = shownRepeats(runs);
       const row = [
         ...keyCells,
         nameCell(label, ...runs),
-        ...sites.flatMap((site) => [latencyCell(runs, site, "p50"), latencyCell(runs, site, "p99")]),
-        ...sites.map((site) => medianCell(atSite(runs, site).map((one) => one.throughputOpsPerSec))),
+        ...sites.flatMap((site) => [latencyCell(shown, site, "p50"), latencyCell(shown, site, "p99")]),
+        ...sites.map((site) => medianCell(atSite(shown, site).map((one) => one.throughputOpsPerSec))),
       ];
       // The floor has a row at the top, and another wherever a point changes it, as more replicas do.
       if (index > 0 && String(floors[index]) === String(floors[index - 1])) return [row];

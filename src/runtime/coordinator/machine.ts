@@ -7,7 +7,7 @@ import type { MachineUsage } from "../../measure/usage.ts";
 /** Reads a file below /proc or /sys, and returns "" if there is none. */
 export type Kernel = (file: string) => string;
 
-const linux: Kernel = (file) => {
+export const linux: Kernel = (file) => {
   try {
     return readFileSync(file, "latin1");
   } catch {
@@ -15,12 +15,27 @@ const linux: Kernel = (file) => {
   }
 };
 
-/** Returns the tightest CPU limit, in cores, of this process's control group and its ancestors. */
-const limitOf = (kernel: Kernel): number => {
+/** Returns this process's control group and its ancestors, each of which may limit its CPU time. */
+const controlGroupsOf = (kernel: Kernel): string[] => {
   const groups = kernel("/proc/self/cgroup");
   const [, own = "/"] = /^\d+:(?:\w+,)*cpu(?:,\w+)*:(.*)$/m.exec(groups) ?? /^0::(.*)$/m.exec(groups) ?? [];
+  const all = [own];
+  for (let group = own; group !== dirname(group); group = dirname(group)) all.push(dirname(group));
+  return all;
+};
+
+/** Returns the periods of a control group's quota so far, and how many of them it cut short. */
+const periodsOf = (kernel: Kernel, group: string): NonNullable<MachineUsage["quota"]> => {
+  const stat =
+    kernel(join("/sys/fs/cgroup", group, "cpu.stat")) || kernel(join("/sys/fs/cgroup/cpu", group, "cpu.stat"));
+  const count = (line: RegExp): number => Number(line.exec(stat)?.[1] ?? 0);
+  return { periods: count(/^nr_periods (\d+)/m), throttled: count(/^nr_throttled (\d+)/m) };
+};
+
+/** Returns the tightest CPU limit, in cores. */
+const limitOf = (kernel: Kernel): number => {
   let limit = Infinity;
-  for (let group = own, below = ""; group !== below; [group, below] = [dirname(group), group]) {
+  for (const group of controlGroupsOf(kernel)) {
     const ofFirstVersion = ["quota", "period"].map((name) =>
       kernel(join("/sys/fs/cgroup/cpu", group, `cpu.cfs_${name}_us`)),
     );
@@ -62,6 +77,7 @@ export const usableCores = (kernel = linux): number =>
 
 /** Returns a function that gives the machine's usage since this call. */
 export const machineMeter = (kernel = linux): (() => MachineUsage) => {
+  const groups = controlGroupsOf(kernel);
   const read = () => {
     const [{ user, system }, times] = [process.cpuUsage(), timesOf(kernel)];
     const sumOf = (what: "used" | "stolen"): number => times.reduce((sum, core) => sum + core[what], 0);
@@ -71,11 +87,19 @@ export const machineMeter = (kernel = linux): (() => MachineUsage) => {
       cores: times.length,
       used: sumOf("used"),
       stolen: sumOf("stolen"),
+      quotas: groups.map((group) => periodsOf(kernel, group)),
     };
   };
   const opened = read();
   return () => {
     const [closed, cores] = [read(), usableCores(kernel)];
+    const [quota] = closed.quotas
+      .map(({ periods, throttled }, group) => ({
+        periods: periods - opened.quotas[group]!.periods,
+        throttled: throttled - opened.quotas[group]!.throttled,
+      }))
+      .filter(({ throttled }) => throttled > 0)
+      .sort((a, b) => b.throttled / b.periods - a.throttled / a.periods);
     return {
       window: closed.at - opened.at,
       cores,
@@ -83,6 +107,7 @@ export const machineMeter = (kernel = linux): (() => MachineUsage) => {
       all: cores === closed.cores ? closed.used - opened.used : null,
       stolen: ((closed.stolen - opened.stolen) * cores) / Math.max(1, closed.cores),
       coordinator: closed.own - opened.own,
+      ...(quota && { quota }),
     };
   };
 };

@@ -73,6 +73,8 @@ export interface RunOutcome extends Evidence {
   /** The usage of each node, replicas first. An entry is null if the node was down at the end. */
   readonly usage: readonly (Usage | null)[];
   readonly machine: MachineUsage;
+  /** For how long the coordinator was suspended while the clients were active. */
+  readonly suspended?: Micros;
   readonly io?: IoUsage;
   /** The nodes with members that were down at the end. What they lack is not checked. */
   readonly gone: readonly ReplicaId[];

@@ -139,6 +139,12 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     this.#send({ type: "declined", reason });
   }
 
+  /** Tells the coordinator why the process is about to exit. */
+  stopped(reason: string): void {
+    this.#send({ type: "stopped", reason });
+    this.endpoint.flush();
+  }
+
   progressed(completed: number): void {
     const now = this.now / 1000;
     if (now - this.#progressSentAt < progressInterval) return;

@@ -89,7 +89,8 @@ test("a coordinator sends no control messages to a replica that it has given up"
   });
   await Promise.all(runtimes.map(({ endpoint }) => endpoint.listen()));
   const killed = vi.fn<ClusterListener["killed"]>();
-  const cluster = new RemoteCluster(settings, config, { killed } as unknown as ClusterListener);
+  const lost = vi.fn<ClusterListener["lost"]>();
+  const cluster = new RemoteCluster(settings, config, { killed, lost } as unknown as ClusterListener);
   cluster.logged = () => {};
   const linked = vi.spyOn(cluster, "linked");
   onTestFinished(async () => {
@@ -108,5 +109,6 @@ test("a coordinator sends no control messages to a replica that it has given up"
   await cluster.terminate();
   await until(() => !runtimes[0]!.reaches(coordinatorNode(config)));
   expect(killed).toHaveBeenCalledWith(0);
+  expect(lost).toHaveBeenCalledWith(0, "was disconnected");
   expect(orders[0]).toEqual(["attach", "enter"]);
 });

@@ -1,0 +1,24 @@
+/** Selects the runs of a setting that its figures show. */
+import { accidentsText, hadAccident, shownRepeats } from "../../result/accidents.ts";
+import { accidentNotes } from "../../result/caveats.ts";
+import { namedSeries } from "./notes.ts";
+import type { Setting } from "./setting.ts";
+
+/** Returns null if no run remains. A series that has only runs with accidents says so in its label. */
+export function plotted(setting: Setting): Setting | null {
+  if (!setting.runs.some(hadAccident)) return setting;
+  const series = setting.series.flatMap((one) => {
+    const points = Map.groupBy(
+      one.runs.map(({ result }) => result),
+      ({ varied }) => JSON.stringify({ ...varied, seed: null }),
+    );
+    const own = [...points.values()].flatMap(shownRepeats);
+    if (own.length === 0) return [];
+    const label = own.every(hadAccident) ? `${one.label} (${accidentsText(own)})` : one.label;
+    return [{ ...one, label, runs: one.runs.filter(({ result }) => own.includes(result)) }];
+  });
+  if (series.length === 0) return null;
+  const shown = new Set(series.flatMap(({ runs }) => runs.map(({ result }) => result)));
+  const omissions = accidentNotes(namedSeries(setting), "left out", (run) => !shown.has(run));
+  return { ...setting, series, runs: setting.runs.filter((run) => shown.has(run)), omissions };
+}
