@@ -112,7 +112,7 @@ export const whyUndecided = ({ limit, provesNothing }: HistoryVerdict): string |
     ? provesNothing
     : `the ${limit} for it did not suffice; paxbench check takes --timeout and --memory`;
 
-const checkOf = ({ consistency, staleness }: Guarantee): CheckName => {
+export const checkOf = ({ consistency, staleness }: Guarantee): CheckName => {
   if (consistency === "sequential") return "reads";
   return consistency === "linearizable" && staleness === 0 ? "linearizable" : "serializable";
 };

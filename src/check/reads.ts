@@ -36,6 +36,9 @@ export class ReadChecker {
   /** The state that a local read saw at each position, indexed modulo `remembered`. */
   readonly #states = new Map<number, ResponseHeader & { readonly client: number }>();
   #localReads = 0;
+  /** The highest position that any client has seen. */
+  #highest = 0;
+  #sharesPositions = false;
 
   constructor(by: ReadKind = "log") {
     this.by = by;
@@ -51,6 +54,15 @@ export class ReadChecker {
   get examined(): number {
     this.#linearizable.check();
     return this.#linearizable.examined + this.#localReads;
+  }
+
+  /** Lets each later local read wait for all that any client has seen, which makes it linearizable. */
+  sharePositions(): void {
+    this.#sharesPositions = true;
+  }
+
+  get minPosition(): number {
+    return this.#sharesPositions ? this.#highest : 0;
   }
 
   /** Returns the index by which the other methods know this client. */
@@ -82,6 +94,7 @@ export class ReadChecker {
     const { position, mark } = seen;
     const before = this.#positions.get(client) ?? 0;
     if (position > before) this.#positions.set(client, position);
+    if (position > this.#highest) this.#highest = position;
     if (!isRead) return;
     this.#localReads++;
     if (position < before)

@@ -49,7 +49,13 @@ export const runsAt = (folder: string): RunWithHistory[] => {
       if (!file || !existsSync(file)) return [];
       const model = transactionModels.find((each) => each === run.guarantee?.model);
       const failed = [...new Set(run.violations.map(({ check }) => check))];
-      return [{ file, guarantee: guaranteeOf(model, run.readBy, stalenessOf(run) * millisecond), failed }];
+      return [
+        {
+          file,
+          guarantee: run.sample ? guaranteeOf() : guaranteeOf(model, run.readBy, stalenessOf(run) * millisecond),
+          failed,
+        },
+      ];
     });
   } catch {
     return [];

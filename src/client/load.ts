@@ -222,6 +222,7 @@ export class Load implements ClientHost, OpenLoopHost {
     if (history !== null) this.#histories.push(history);
     if (this.#histories.length === 0) return false;
     this.#lastWrites = null;
+    for (const reads of this.readObservers) reads.sharePositions();
     const draw = (index: number) => this.#sources[index]!.next(this.#clientAt(index).requests).operation;
     const clients = { count: this.#sources.length, draw, submit: this.#submit };
     this.#sample = new FinalSample(clients, lastWrites, history, this.#host);

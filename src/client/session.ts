@@ -7,6 +7,8 @@ export interface ReadObserver {
   readonly by: ReadKind;
   /** Replies are reported only once this is true, so a load without reads pays nothing. */
   readonly hasReads: boolean;
+  /** A local read must see at least this position, whatever its own client has seen. */
+  readonly minPosition?: number;
   /** Returns the index by which the other methods know this client. */
   join(client: number): number;
   began(index: number, operation: Operation, isRead: boolean): void;
@@ -47,7 +49,7 @@ export class Session {
         client,
         sequence: (this.sequence = -++this.#reads),
         operation,
-        read: { by, minPosition: this.#position },
+        read: { by, minPosition: Math.max(this.#position, observer!.minPosition ?? 0) },
       };
     const sequence = (this.sequence = this.#logged++);
     const wantsVersions = by !== "log" && by !== "snapshot";

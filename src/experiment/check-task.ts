@@ -1,5 +1,5 @@
 /** Checks what the clients of a run have recorded. It runs as a task in a worker pool, or is called directly. */
-import { checkHistory, guaranteeOf, whyUndecided, type Guarantee } from "../check/check-history.ts";
+import { checkHistory, checkOf, guaranteeOf, whyUndecided, type Guarantee } from "../check/check-history.ts";
 import { HistoryReader } from "../check/history-reader.ts";
 import { kv } from "../check/linearizability/kv.ts";
 import { viewOf } from "../check/linearizability/witness-view.ts";
@@ -34,7 +34,12 @@ export default async (task: CheckTask): Promise<CheckedHistory> => {
   const nothing = { guarantee, violations: [], examined: {}, counts: {}, operations: 0, keys: 0, witness: null };
   if (task.jsonLines === "") return { ...nothing, of: null, undecided: "no operation was invoked" };
   try {
-    return await check(task, guarantee);
+    if (sampledFrom(task.jsonLines) === null || checkOf(guarantee) === "linearizable")
+      return await check(task, guarantee);
+    // The reads of a sample see the latest writes. So it can refute a weaker guarantee, but says nothing of the load's reads.
+    const checked = await check(task, guaranteeOf());
+    const violations = checked.violations.map(({ detail }) => ({ check: checkOf(guarantee), detail }));
+    return { ...checked, violations, examined: {} };
   } catch (error) {
     // A plug-in's workload may break the rules of its model.
     if (error instanceof UsageError && guarantee.model !== "kv")

@@ -1,6 +1,6 @@
 /** Derives the verdicts of a run from the evidence of its host and of its history. */
 import { examinedWhere, verdictOf, type CheckName, type Evidence } from "../check/violation.ts";
-import { historyOf, machineOf, type Plan, type PlannedRun } from "../plan/plan.ts";
+import { machineOf, type Plan, type PlannedRun } from "../plan/plan.ts";
 import type { Checks, Verdicts } from "../result/checks.ts";
 import type { CheckTask } from "./check-task.ts";
 import type { CheckedHistory, Outcome, RunHistory } from "./outcome.ts";
@@ -27,7 +27,7 @@ export const checkRecorded = async (
     return { ...found, jsonLines: lines.jsonLines, isKept: plan.history || found.violations.length > 0 };
   };
   const whole = await checked(history);
-  if (whole.undecided === null || sample === null || historyOf({ ...plan, history: false }) !== "sample") return whole;
+  if (whole.undecided === null || sample === null) return whole;
   const part = await checked(sample);
   return part.violations.length > 0 ? part : whole;
 };
@@ -62,7 +62,8 @@ export const verdictsOf = ({ transactions }: Plan, outcome: Outcome, liveness: E
   // With transactions one violation refutes both checks of the history, unless reads are in the past.
   const refutesBoth =
     transactions !== undefined &&
-    history?.guarantee.staleness === 0 &&
+    transactions.staleness === 0 &&
+    history !== null &&
     history.violations.some(({ check }) => check === "linearizable" || check === "serializable");
   const checks: Checks = {
     linearizable: !refutesBoth && verdict("linearizable"),

@@ -38,7 +38,7 @@ const loads = {
 };
 
 const times = `--warmup ${flags.warmup} --duration ${flags.duration}`;
-/** A history ends at some 850,000 operations. A longer run would go on without recording, and end with exit code 3. */
+/** The other checkout may be a release that stops recording when its history is full, and then exits with 3. */
 const historyTimes = `--warmup ${flags["history-time"]} --duration ${flags["history-time"]}`;
 
 interface Round {

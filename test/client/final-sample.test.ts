@@ -6,6 +6,7 @@ import raft from "../../protocols/raft/index.ts";
 import { initialProcess, RecordedHistory, sampleLine } from "../../src/check/recorded-history.ts";
 import { maxSampleClients } from "../../src/client/final-sample.ts";
 import { LastWrites, maxKeys } from "../../src/client/last-writes.ts";
+import { defaultTransactions } from "../../src/client/transactions/settings.ts";
 import { done } from "../../src/core/operation.ts";
 import { parseOptions } from "../../src/core/option.ts";
 import checkTask from "../../src/experiment/check-task.ts";
@@ -77,6 +78,17 @@ test.each(seeds(6, 48))("the sample of a correct protocol passes, seed %i", asyn
     jitter: 9000,
   });
   expect(sample).toMatchObject({ violations: [], undecided: null });
+});
+
+test.each([
+  { readBy: "local" },
+  { readBy: "snapshot", transactions: { ...defaultTransactions, staleness: 3 * second } },
+])("the sample sees the latest writes although $readBy reads of the load need not", async (reads) => {
+  for (const seed of seeds(1, 10))
+    expect(await sampleOf(raft, { ...reads, seed, mixed: {}, jitter: 9000 })).toMatchObject({
+      violations: [],
+      undecided: null,
+    });
 });
 
 test("a load that only reads gets a verdict", async () => {

@@ -94,8 +94,10 @@ export class TransactionClient extends LanedClient {
   *#run(operation: Operation, draw: Draw | null): Task<OperationResult> {
     const began = this.#latest;
     const parts = operation.type === "scan" ? [] : this.#partsOf(operation);
+    // The final sample, whose operations are no draws, must see the latest writes.
+    const staleness = draw === null ? 0 : this.#settings.staleness;
     let outcome: Outcome;
-    if (this.isRead && this.#hasVersions) outcome = yield* this.#readSnapshot(operation, parts);
+    if (this.isRead && this.#hasVersions) outcome = yield* this.#readSnapshot(operation, parts, staleness);
     else if (operation.type === "scan") outcome = yield* this.#scanEachRange(operation);
     else if (parts.length === 1) outcome = yield* this.#runInOneRange(operation, parts[0]!);
     else {
@@ -129,9 +131,9 @@ export class TransactionClient extends LanedClient {
   }
 
   /** Takes no locks. If a replica has dropped the versions of the read's time, the read begins again with a later one. */
-  *#readSnapshot(operation: Operation, parts: readonly Part[]): Task<Outcome> {
+  *#readSnapshot(operation: Operation, parts: readonly Part[], staleness: Micros): Task<Outcome> {
     for (;;) {
-      const at = Math.max(this.#latest - this.#settings.staleness, this.#horizon);
+      const at = Math.max(this.#latest - staleness, this.#horizon);
       const outcome = yield* operation.type === "scan"
         ? this.#scanAt(operation, at)
         : this.#readAt(operation, parts, at);
