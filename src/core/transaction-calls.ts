@@ -34,10 +34,9 @@ export const isOlder = (a: Ticket, b: Ticket): boolean => (a.began - b.began || 
 
 /** Times are in µs. The time 0 stands for a write without a version. */
 export const transactionCall = union({
-  /** Applies the operations at once, with a time of at least `time`. */
-  write: { time: uint },
-  /** Evaluates the operations, and locks their keys until the attempt is resolved. */
-  prepare: { ticket, time: uint },
+  /** Journals of 0.4.0 have these two. They must replay as they ran, when a failed condition left the times of its keys alone. */
+  writeV1: { time: uint },
+  prepareV1: { ticket, time: uint },
   /**
    * Proposes to commit at the time `commit`, or with null to abort. The first proposal in the coordinator's log is the
    * decision, which this call also applies to its keys. The attempts in `forget` have been resolved everywhere.
@@ -47,6 +46,10 @@ export const transactionCall = union({
   resolve: { ...id, commit: nullable(uint) },
   /** All later writes get a time after `time`, and reads before `horizon` are refused. It conflicts with every command. */
   close: { time: uint, horizon: uint },
+  /** Applies the operations at once, with a time of at least `time`. */
+  write: { time: uint },
+  /** Evaluates the operations, and locks their keys until the attempt is resolved. */
+  prepare: { ticket, time: uint },
 });
 export type TransactionCall = Infer<typeof transactionCall>;
 

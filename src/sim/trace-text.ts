@@ -40,7 +40,7 @@ const callText = ({ call, operations }: DecodedCall): string => {
     const keys = operations.length === 0 ? "" : ` (${operations.map(({ key }) => key).join(", ")})`;
     return `${call.type} ${attemptText(call)}: ${outcomeText(call.commit)}${keys}`;
   }
-  const name = call.type === "write" ? "write" : `prepare ${attemptText(call.ticket)}`;
+  const name = "ticket" in call ? `prepare ${attemptText(call.ticket)}` : "write";
   return `${name}${timeText(call.time)} (${operations.map(operationText).join("; ")})`;
 };
 

@@ -146,3 +146,11 @@ test("a delayed write is ordered after a condition that failed without it", () =
   range.prepare(ticketOf(1), 40, b);
   expect([range.write(10, put("a", 1)).time, range.write(10, put("b", 1)).time]).toEqual([31, 41]);
 });
+
+test("a failed condition in a journal of 0.4.0 leaves later writes the times that they had", () => {
+  const range = new Range();
+  const call = { type: "swap", key: "\0txn//a", value: Uint8Array.of(0, 30) };
+  const cas = { ...put("a", 2), type: "cas", expected: Uint8Array.of(1) };
+  expect(range.apply({ type: "txn", operations: [call, cas] })).toMatchObject({ time: 30, result: { ok: false } });
+  expect(range.write(10, put("a", 1)).time).toBe(10);
+});

@@ -57,7 +57,7 @@ const stores = {
     compacted: ["frozen range restored from a snapshot", "partly copied range restored from a snapshot"],
   },
   "0.4.0/stores/transactions": {
-    plain: all("transaction", "write prepare decide resolve close"),
+    plain: all("transaction", "writeV1 prepareV1 decide resolve close"),
     compacted: ["snapshot 4"],
   },
 };

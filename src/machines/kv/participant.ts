@@ -44,8 +44,12 @@ export class Participant {
   run(call: TransactionCall, operations: readonly KeyOperation[]): CallReply {
     switch (call.type) {
       case "write":
-        return this.#write(call.time, operations);
+        return this.#afterCondition(this.#write(call.time, operations), operations);
       case "prepare":
+        return this.#afterCondition(this.#prepare(call.ticket, call.time, operations), operations);
+      case "writeV1":
+        return this.#write(call.time, operations);
+      case "prepareV1":
         return this.#prepare(call.ticket, call.time, operations);
       case "decide": {
         const commit = this.#decisions.decide(call);
@@ -109,7 +113,6 @@ export class Participant {
     const time = this.versions.timeFor(accesses.keys(), proposed);
     const { result, values } = this.#evaluate(operations, accesses);
     if (result.ok) for (const [key, writes] of accesses) this.#commit(key, writes, values.get(key) ?? null, time);
-    else this.#mismatched(accesses, time);
     return { type: "done", time, result };
   }
 
@@ -128,7 +131,6 @@ export class Participant {
     if (result.ok)
       for (const [key, writes] of accesses)
         this.locks.add(key, { ticket, writes, prepared: true, time, value: values.get(key) ?? null });
-    else this.#mismatched(accesses, time);
     return { type: "done", time, result };
   }
 
@@ -163,8 +165,10 @@ export class Participant {
   }
 
   /** A failed condition has read its keys. A delayed write must not make it hold at an earlier time. */
-  #mismatched(accesses: Accesses, time: number): void {
-    for (const key of accesses.keys()) this.#commit(key, false, null, time);
+  #afterCondition(reply: CallReply, operations: readonly KeyOperation[]): CallReply {
+    if (reply.type === "done" && !reply.result.ok)
+      for (const { key } of operations) this.#commit(key, false, null, reply.time);
+    return reply;
   }
 
   /** Some present keys may have been absent then, so it reads further until it has enough. */
