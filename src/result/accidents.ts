@@ -15,6 +15,7 @@ const names = {
   lost: "replica lost",
   suspended: "suspended",
   throttled: "throttled by a CPU quota",
+  slowed: "slowed by its history",
 } as const;
 
 export type Accident = keyof typeof names;
@@ -51,10 +52,12 @@ export const accidentsText = (runs: readonly RunResult[]): string =>
 
 /**
  * Returns whether another attempt with `cores` usable cores should replace the run. A failed check is evidence that must
- * stay, and the same quota would throttle the run again.
+ * stay, and the same quota or history would slow the run again.
  */
 export const needsRepeat = (run: RunResult, cores: number): boolean =>
-  run.violations.length === 0 && (accidentOf(run) === "throttled" ? cores !== run.environment.cores : hadAccident(run));
+  run.violations.length === 0 &&
+  accidentOf(run) !== "slowed" &&
+  (accidentOf(run) === "throttled" ? cores !== run.environment.cores : hadAccident(run));
 
 /** Recognizes a full or failed disk in the last words of another process, which are all that is known of its error. */
 export const blamesDisk = (message: string): boolean =>

@@ -110,6 +110,8 @@ const noiseCauses = new Map([
 
 const phrases = new Map([
   ["warmup", "warm-up too short, throughput was still rising"],
+  ["shortened", "measured for a shorter time, to keep the history whole"],
+  ["operations", "one kind of operation never succeeded"],
   ["silent", "no replies"],
   ["traitors", "more traitors than the protocol tolerates"],
   ["invalid", "a replica that is no traitor sent an invalid message"],
