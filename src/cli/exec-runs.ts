@@ -2,6 +2,7 @@
 import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { neverSucceeded } from "../check/operation-counts.ts";
 import { UsageError } from "../core/errors.ts";
 import { second } from "../core/ids.ts";
 import { flag, parseOptions, parseSettings } from "../core/option.ts";
@@ -106,11 +107,19 @@ export class NodeRuns {
     this.#restarts ??= outcome.exec!.haveFiles;
     if (result.violations.length > 0)
       return { ended, finding: { kind: "linearizable", detail: result.violations[0]!.detail } };
+    const unserved = steps.length === 0 ? unservedIn(result) : null;
+    if (unserved !== null) return { ended, finding: { kind: "liveness", detail: unserved } };
     if (outcome.exec!.haveRecovered || losesNodes) return { ended, finding: null };
     const detail = `the nodes did not serve reads and writes within ${recoveryLimit / second} s after all faults were healed`;
     return { ended, finding: { kind: "liveness", detail } };
   }
 }
+
+/** Names the kinds of operation that never succeeded. Mismatches alone are no fault, because the check has accepted each of them. */
+const unservedIn = ({ operations = {} }: RunResult): string | null =>
+  neverSucceeded(
+    Object.fromEntries(Object.entries(operations).filter(([, { failed, unknown }]) => failed + unknown > 0)),
+  );
 
 const planFor = ({ protocol, ...flags }: NodeFlags, replicas: number): Promise<Plan> =>
   planOf({ ...runDefaults, ...flags, protocol: [protocol], replicas: String(replicas), warmup: "0s" }, process.cwd());

@@ -57,7 +57,8 @@ const onRequest = (request) => {
   if (mode === "proxy") return send(detail, { ...body, msg_id: `${src} ${body.msg_id}` });
   if (me !== "n0" && !(mode === "stale" && body.type === "read")) return send("n0", body, src);
   const answer = apply(body);
-  reply(request, mode === "errs" && body.type !== "read" ? { type: "error", code: Number(detail) } : answer);
+  const errs = mode === "errs" && body.type !== "read" && body.msg_id % 2 === 0;
+  reply(request, errs ? { type: "error", code: Number(detail) } : answer);
 };
 
 if (mode === "lingers") {

@@ -148,6 +148,16 @@ describe.concurrent("fuzz and test", { timeout }, () => {
     expect(code).toBe(0);
   });
 
+  test.each([
+    ["fuzz", "--seeds", "1"],
+    ["test", "--only", "three nodes"],
+  ])("%s fails and names an operation that never succeeds", async (...words) => {
+    const folder = mkdtempSync(join(scratch, "run-"));
+    const { code, stdout } = await runNode([launcher, ...words, "-p", specOf("cas-unsupported")], folder);
+    expect(stdout).toMatch(/liveness[^]*no cas succeeded/);
+    expect(code).toBe(1);
+  });
+
   test("a case fails for a node with stale reads", async () => {
     const { code, stdout } = await runNode([launcher, "test", "-p", specOf("stale"), "--only", "three nodes"], scratch);
     expect(stdout).toContain("messages.html");
