@@ -124,6 +124,10 @@ export class Client extends Session {
     return this.open !== null;
   }
 
+  get operation(): Operation | undefined {
+    return this.open?.operation;
+  }
+
   /** The clients that send this one's requests, and need the news of their groups. See transactions/lanes.ts. */
   get lanes(): readonly Client[] {
     return [this];

@@ -41,7 +41,7 @@ export class FinalSample {
   readonly #clock: { readonly now: Micros };
   readonly #began: Micros;
   readonly #scripts: Generator<Operation, void>[];
-  /** The keys whose last writes are known, and those of them that no client has set out to read. */
+  /** The keys that were followed, and those with known last writes that no client has set out to read. */
   readonly #followed: readonly string[];
   readonly #unread: string[];
   /** The keys that a read has returned, and those whose last writes are in the history. */
@@ -65,7 +65,7 @@ export class FinalSample {
     this.#clock = clock;
     this.#began = clock.now;
     this.#followed = lastWrites.keys;
-    this.#unread = [...this.#followed];
+    this.#unread = this.#followed.filter((key) => lastWrites.of(key) !== null);
     // A round moves up to four values, so with long ones fewer clients take part.
     const longest = Math.max(1, ...this.#followed.map((key) => bytesOf(lastWrites.of(key)?.slice(-1) ?? [])));
     const byKeys = lastWrites.spansKeys

@@ -197,6 +197,11 @@ export class Load implements ClientHost, OpenLoopHost {
     return this.preparation !== null && !this.preparation.isDone;
   }
 
+  /** The host calls this `tailOf` the duration before the load ends. */
+  beginTail(): void {
+    this.#lastWrites?.beginTail(this.clients.map(({ operation }) => operation));
+  }
+
   /** Begins no further request. Clients keep trying the open ones. */
   stop(): void {
     this.#stopped = true;

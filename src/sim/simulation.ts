@@ -6,6 +6,7 @@
 import { statusText } from "../check/status-text.ts";
 import type { CheckName, Evidence } from "../check/violation.ts";
 import type { BudgetedPhase } from "../client/history-budget.ts";
+import { tailOf } from "../client/last-writes.ts";
 import { capabilitiesOf } from "../core/capabilities.ts";
 import { InvariantError } from "../core/assert.ts";
 import { Writer } from "../core/bytes.ts";
@@ -161,6 +162,8 @@ class Simulation implements World {
     const warmedUp = this.#warmUp(begun);
     const opens = begun + warmedUp.took;
     const ends = opens + this.settings.duration;
+    if (this.hooks.lastLook !== undefined)
+      this.queue.push(ends - tailOf(ends - opens), { handle: () => this.load.generator.beginTail() }, 0);
     const { measured = true } = this.settings;
     if (measured) this.recorder.open(opens);
     const meter = usageMeter(this);

@@ -52,6 +52,7 @@ const damaging = (isDamaged) => ({
 test.each([
   ["the last writes of the load, without conflicts", { conflict: 0 }, (_, now) => now < short.duration],
   ["the same on one key", { conflict: 1 }, (_, now) => now < short.duration],
+  ["the same on a busy key", { conflict: 1, clientsPerSite: 30 }, (_, now) => now < short.duration],
   ["early writes of rare keys", { ...loadOf(zipf, { reads: "0" }), clientsPerSite: 10 }, (_, now) => now < second / 10],
   ["records that the load only reads", loadOf(ycsb, { mix: "c" }), () => true],
   ["appends alone", { mixed: { keys: "20", reads: "0", txns: "0" } }, (type) => type === "append"],
@@ -108,12 +109,29 @@ test("a hundred clients take part, and read each key before they overwrite it", 
   expect(examined.linearizable).toBe(all.length - assumed);
 });
 
+test("a busy key is known again once it is overwritten in the tail, together with the writes that were open then", () => {
+  const writes = new LastWrites(2, { now: 0 });
+  const [slow, old, late] = [1, 2, 3].map((byte) => ({ type: "put", key: "busy", value: Uint8Array.of(byte) }));
+  for (let count = 0; count < 20_000; count++) {
+    writes.called(0, old);
+    writes.returned(0, done);
+  }
+  writes.called(1, slow);
+  writes.beginTail([undefined, slow]);
+  writes.called(0, late);
+  writes.returned(1, done);
+  expect(writes.of("busy")).toBeNull();
+  writes.returned(0, done);
+  expect(writes.of("busy").map(({ operation }) => operation)).toEqual([slow, late]);
+});
+
 test("the last writes stay few, and a key with too many appends is unknown until it is overwritten", () => {
   const writes = new LastWrites(1, { now: 0 });
   const write = (type, key) => {
     writes.called(0, { type, key, value: Uint8Array.of(1) });
     writes.returned(0, done);
   };
+  writes.beginTail([]);
   for (let count = 0; count < 1000; count++) write("append", "list");
   expect(writes.of("list")).toBeNull();
   for (const type of ["put", "swap", "append"]) write(type, "list");
