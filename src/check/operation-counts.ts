@@ -40,11 +40,11 @@ export const countTransactions = ({ outcome }: Transactions): OperationCounts =>
 export const answeredIn = (counts: OperationCounts): number =>
   Object.values(counts).reduce((sum, { succeeded, mismatched }) => sum + succeeded + mismatched, 0);
 
-/** Names the kinds that never succeeded, or returns null. With `answered` false, it leaves out those that had a mismatch. */
+/** Names the kinds that never succeeded, or returns null. With `answered` false, mismatches do not count as attempts. */
 export const neverSucceeded = (counts: OperationCounts, { answered = true } = {}): string | null => {
   const kinds = Object.entries(counts).flatMap(([kind, { succeeded, ...others }]) => {
     const { mismatched, failed, unknown } = others;
-    if (succeeded > 0 || mismatched + failed + unknown < minAttempts || (mismatched > 0 && !answered)) return [];
+    if (succeeded > 0 || (answered ? mismatched : 0) + failed + unknown < minAttempts) return [];
     const outcomes = Object.entries(others).flatMap(([name, count]) => (count === 0 ? [] : [`${count} ${name}`]));
     return [`no ${kind} succeeded (${outcomes.join(", ")})`];
   });
