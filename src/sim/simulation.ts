@@ -260,12 +260,12 @@ class Simulation implements World {
   /** Runs until `to`, or until the history's budget ends the phase, and returns that time. */
   #runPhase(phase: BudgetedPhase, from: Micros, to: Micros): Micros {
     const { budget } = this.hooks;
-    for (let at = from + millisecond; budget !== undefined && at < to; at += millisecond) {
+    let at = from;
+    do {
+      at = budget === undefined ? to : Math.min(to, at + millisecond);
       this.#runUntil(at);
-      if (budget.ends(phase)) return at;
-    }
-    this.#runUntil(to);
-    return to;
+    } while (at < to && !budget!.ends(phase));
+    return at;
   }
 
   /** Fills the store, and returns when that is done. */
