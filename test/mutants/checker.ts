@@ -19,7 +19,7 @@ export const checkerMutants: readonly CheckerMutant[] = [
   {
     id: "L-2",
     what: "an operation that failed counts as done",
-    edits: [at("history-reader.ts", 'if (type === "fail" && !operation.mismatch) return;', "")],
+    edits: [at("history-reader.ts", 'if (type === "fail" && !operation.mismatch)', "if (false)")],
   },
   {
     id: "L-3",
@@ -27,8 +27,8 @@ export const checkerMutants: readonly CheckerMutant[] = [
     edits: [
       at(
         "history-reader.ts",
-        'if (type === "fail" && !operation.mismatch) return;',
-        'if (type === "fail" && !operation.mismatch) return this.#record(operation);',
+        'if (type === "fail" && !operation.mismatch)',
+        'if (type === "fail" && !operation.mismatch) return this.#record(operation); if (false)',
       ),
     ],
   },
@@ -201,8 +201,8 @@ export const checkerMutants: readonly CheckerMutant[] = [
     edits: [
       inSearch(
         "check.ts",
-        "    ...partitions.map((partition) =>",
-        "    ...partitions.filter(({ operations }) => model.projections(operations).length === 0).map((partition) =>",
+        "const outcome = search.advance(turn);",
+        "const outcome = search.advance(turn); if (task.partition.keys.length > 1) { more.push(...startProjections(task, model).map((part) => ({ ...part, whole: true }))); continue; }",
       ),
     ],
   },
@@ -225,13 +225,7 @@ export const checkerMutants: readonly CheckerMutant[] = [
   {
     id: "L-26",
     what: "a scan with a full result tells what is absent behind it",
-    edits: [
-      inSearch(
-        "kv-steps.ts",
-        "result!.length < limit ? undefined : result!.at(-1)![0]",
-        "undefined as string | undefined",
-      ),
-    ],
+    edits: [inSearch("kv-steps.ts", "result!.length < limit ? bound", "true ? bound")],
   },
   {
     id: "L-27",
@@ -259,5 +253,15 @@ export const checkerMutants: readonly CheckerMutant[] = [
         'if (task.whole && outcome !== "more") outOfMemory',
       ),
     ],
+  },
+  {
+    id: "L-30",
+    what: "there is no order if none agrees with the guess",
+    edits: [inSearch("search.ts", "else if (this.#stalled >= 0) this.#suspendGuess();", "")],
+  },
+  {
+    id: "L-31",
+    what: "a state that only an unresolved append extends is lost",
+    edits: [inSearch("kv-machine.ts", "for (const state of extended) this.#wanted[state] = 1;", "")],
   },
 ];

@@ -16,6 +16,9 @@ export type Verdict<Op> =
 
 /** The number of steps that one partition gets before the next has its turn. They take about a millisecond. */
 const turn = 4096;
+/** A search is slow if it passes fewer operations per turn than this. Earlier speed makes up for at most `maxLead` of them. */
+const pace = 32;
+const maxLead = 1024 * pace;
 
 /** A history to check. Its search exists from its first turn until it is decided or runs out of memory. */
 interface Task<Op extends Interval> {
@@ -23,6 +26,8 @@ interface Task<Op extends Interval> {
   /** True for a whole partition. False for a projection onto one key, which can only prove a violation. */
   readonly whole: boolean;
   search: Decision<Op> | undefined;
+  /** The number of operations by which the search is ahead of `pace`, or null if no projections are left to start. */
+  lead: number | null;
 }
 
 /**
@@ -30,8 +35,9 @@ interface Task<Op extends Interval> {
  * "Linearizability: a correctness condition for concurrent objects", 1990).
  *
  * Partitions take turns, so that a hard one does not hide a violation in an easy one. The first violation ends the
- * check. If operations span keys, each key is also checked alone, which is cheap and finds most violations. Reaching a
- * limit makes the verdict "unknown", unless a violation was found before.
+ * check. If operations span keys and their search is slow or fails, each key is also checked alone, which finds most
+ * violations and explains them more simply. Reaching a limit makes the verdict "unknown", unless a violation was found
+ * before.
  *
  * If the history is linearizable, `onOrder` receives a valid order of all operations that returned, and of those with
  * unknown outcomes that they need.
@@ -44,23 +50,38 @@ export const checkLinearizability = <Op extends Interval>(
 ): Verdict<Op> => {
   const orders: Op[][] = [];
   const outOfMemory: Partition<Op>[] = [];
+  let refuted: (() => Witness<Op>) | undefined;
   let bytes = 0;
   let passed = 0;
-  let open = tasksOf(operations, model);
-  while (open.length > 0) {
+  let open = partition(operations, model).map((partition): Task<Op> => ({
+    partition,
+    whole: true,
+    search: undefined,
+    lead: 0,
+  }));
+  while (open.some(({ whole }) => whole || outOfMemory.length > 0)) {
     const more: Task<Op>[] = [];
     for (const [i, task] of open.entries()) {
       if (limits.clock() >= limits.deadline) {
+        if (refuted !== undefined) return { linearizable: false, witness: refuted() };
         const left = [...more, ...open.slice(i)].filter(({ whole }) => whole).map(({ partition }) => partition);
         return { linearizable: "unknown", reason: "time", keys: [...outOfMemory, ...left].flatMap(({ keys }) => keys) };
       }
       bytes -= task.search?.bytes ?? 0;
       if (task.whole) passed -= task.search?.deepest ?? 0;
       const search = (task.search ??= new Decision(task.partition.operations, model));
+      const before = search.deepest;
       const outcome = search.advance(turn);
-      if (outcome === "none")
+      const continues = outcome === "more" && bytes + search.bytes <= limits.memory;
+      if (task.lead !== null)
+        task.lead = continues ? Math.min(maxLead, task.lead + search.deepest - before - pace) : -1;
+      const parts = outcome !== "found" && (task.lead ?? 0) < 0 ? startProjections(task, model) : [];
+      for (const part of parts) more.push(part);
+      if (outcome === "none" && parts.length === 0)
         return { linearizable: false, witness: explain(task.partition, model, search.deepest, limits) };
-      if (outcome === "more" && bytes + search.bytes <= limits.memory) {
+      // A refuted partition waits one turn, in which a single key may give a simpler witness.
+      if (outcome === "none") refuted ??= () => explain(task.partition, model, search.deepest, limits);
+      if (continues || outcome === "none") {
         bytes += search.bytes;
         if (task.whole) passed += search.deepest;
         more.push(task);
@@ -96,15 +117,12 @@ const merged = <Op extends Interval>(orders: readonly Op[][], operations: readon
   return [...instants].sort(([, a], [, b]) => a - b).map(([operation]) => operation);
 };
 
-const tasksOf = <Op extends Interval>(operations: readonly Op[], model: Model<Op>): Task<Op>[] => {
-  const partitions = partition(operations, model);
-  const parts = partitions.flatMap(({ operations }) => model.projections(operations));
-  return [
-    ...parts.map(({ key, operations }) => ({
-      partition: { keys: [key], operations },
-      whole: false,
-      search: undefined,
-    })),
-    ...partitions.map((partition) => ({ partition, whole: true, search: undefined })),
-  ];
+const startProjections = <Op extends Interval>(task: Task<Op>, model: Model<Op>): Task<Op>[] => {
+  task.lead = null;
+  return model.projections(task.partition.operations).map(({ key, operations }) => ({
+    partition: { keys: [key], operations },
+    whole: false,
+    search: undefined,
+    lead: null,
+  }));
 };

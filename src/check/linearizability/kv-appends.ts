@@ -5,6 +5,14 @@ import { lost, type State } from "./model.ts";
 /** The guard that holds in every state. */
 export const any = -1;
 
+export interface Appends {
+  /** The appends that certainly took effect, whether or not they returned. */
+  readonly settled: ReadonlySet<number>;
+  /** The states that the remaining appends may extend on the way to an observed string, and those that they then produce. */
+  readonly extended: ReadonlySet<State>;
+  readonly produced: ReadonlySet<State>;
+}
+
 /**
  * Most appends have distinct texts, so an observed string shows where each took effect. This function turns such
  * appends into operations with a guard and an effect, like a cas:
@@ -16,8 +24,7 @@ export const any = -1;
  * The others, mostly texts that were appended more than once, remain appends.
  *
  * `texts` has the text of each append, and `certain` the states that certainly existed. The `excluded` states of
- * mismatches count as observed. The function updates `guards` and `effects`, and returns the appends that certainly took
- * effect, whether or not they returned.
+ * mismatches count as observed. The function updates `guards` and `effects`.
  */
 export const settleAppends = (
   states: KvStates,
@@ -26,7 +33,7 @@ export const settleAppends = (
   excluded: Int32Array,
   guards: Int32Array,
   effects: Int32Array,
-): ReadonlySet<number> => {
+): Appends => {
   const unsettled = new Map<string, Set<number>>();
   for (const [operation, text] of texts) unsettled.set(text, (unsettled.get(text) ?? new Set()).add(operation));
   const appended = new Set(unsettled.keys());
@@ -70,6 +77,7 @@ export const settleAppends = (
   }
 
   const useful = new Set<string>();
+  const [extended, produced] = [new Set<State>(), new Set<State>()];
   visited.clear();
   for (
     let todo = [...guards, ...excluded].filter((guard) => guard !== any), state = todo.pop();
@@ -80,11 +88,15 @@ export const settleAppends = (
     visited.add(state);
     for (const text of endings(state)) {
       useful.add(text);
-      todo.push(states.without(state, text.length));
+      const shorter = states.without(state, text.length);
+      produced.add(state);
+      extended.add(shorter);
+      if (shorter === empty) extended.add(states.of(null));
+      todo.push(shorter);
     }
   }
   for (const [text, operations] of unsettled) {
     if (!useful.has(text)) for (const operation of operations) effects[operation] = lost;
   }
-  return settled;
+  return { settled, extended, produced };
 };

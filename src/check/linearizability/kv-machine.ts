@@ -1,7 +1,7 @@
 /** The search machine for one key of a key-value store. It prunes the search by looking at the remaining operations. */
 import { invariant } from "../../core/assert.ts";
 import type { KeyOperation, Value } from "../history.ts";
-import { any, settleAppends } from "./kv-appends.ts";
+import { any, settleAppends, type Appends } from "./kv-appends.ts";
 import { KvStates } from "./kv-states.ts";
 import { lost, refused, type Machine, type State } from "./model.ts";
 
@@ -27,8 +27,8 @@ const none = -1;
  * 3. It must not enter `lost` while returned operations have guards and no remaining operation leads out of it.
  * 4. There is no order if a returned operation saw a value that no operation called before its return can produce.
  *
- * An append may turn any prefix into a required state. So while a key has appends that `settleAppends` could not
- * resolve, only rule 3 applies, and the values alone determine what is `lost`.
+ * An append that `settleAppends` could not resolve has no single guard or effect. The states that it may extend always
+ * count as asked for, and those that it may produce always have a producer.
  */
 export class KvMachine implements Machine {
   readonly initial: State;
@@ -37,8 +37,6 @@ export class KvMachine implements Machine {
   readonly starts: readonly State[] | null;
   readonly lostMayHelp: boolean;
   readonly #states: KvStates;
-  /** True if some appends could not be settled. */
-  #appends: boolean;
   readonly #texts: string[] = [];
   readonly #guards: Int32Array;
   /** The state that each mismatch excludes. It is `any` for other operations. */
@@ -63,24 +61,25 @@ export class KvMachine implements Machine {
 
   constructor(operations: readonly KeyOperation[]) {
     const appends = operations.some(({ f }) => f === "append");
-    this.#appends = appends;
     const guards = operations.map(guardOf);
     const mismatches = operations.filter(excludes);
     const observed = new Set(guards.filter((guard) => guard !== undefined));
     for (const { expected } of mismatches) observed.add(expected);
-    const states = new KvStates(observed, this.#appends);
+    const states = new KvStates(observed, appends);
     this.lostMayHelp = mismatches.length > 0;
     this.#states = states;
     this.#guards = new Int32Array(guards.map((guard) => (guard === undefined ? any : states.of(guard))));
     this.#excluded = new Int32Array(operations.map((each) => (excludes(each) ? states.of(each.expected) : any)));
-    this.#effects = this.#effectsOf(operations);
+    this.#effects = this.#effectsOf(operations, appends);
     this.#certain = new Uint8Array(operations.map(({ returned }) => (returned < Infinity ? 1 : 0)));
-    if (this.#appends) this.#settle(operations);
+    const { extended, produced } = appends ? this.#settle(operations) : { extended: [], produced: [] };
     this.#wanted = new Int32Array(states.count);
     this.#required = new Int32Array(states.count);
     this.#makers = new Int32Array(states.count);
+    for (const state of extended) this.#wanted[state] = 1;
+    for (const state of produced) this.#makers[state] = 1;
     for (let i = 0; i < operations.length; i++) this.#count(i, 1);
-    this.impossible = this.#firstUnmade(operations, states.of(null));
+    this.impossible = this.#firstUnmade(operations, [states.of(null), ...produced]);
     this.initial = this.impossible >= 0 ? refused : this.#merged(states.of(null), 0);
     this.starts = appends ? null : Array.from({ length: states.count }, (_, state) => state);
   }
@@ -94,8 +93,7 @@ export class KvMachine implements Machine {
     const after =
       effect === none ? state : effect >= 0 ? effect : this.#states.append(state, this.#texts[-2 - effect]!);
     const ownGuard = guard === any ? 0 : this.#certain[operation]!;
-    if (after !== state && !this.#appends && this.#required[state]! > ownGuard && this.#makers[state] === 0)
-      return refused;
+    if (after !== state && this.#required[state]! > ownGuard && this.#makers[state] === 0) return refused;
     const next = this.#merged(after, guard === after ? 1 : 0);
     if (next === lost && this.#requiredGuards > ownGuard && this.#resets === (this.#isReset(operation) ? 1 : 0))
       return refused;
@@ -157,7 +155,7 @@ export class KvMachine implements Machine {
    * `state`.
    */
   #merged(state: State, fewer: number): State {
-    return this.#appends || this.#wanted[state]! > fewer ? state : lost;
+    return state < this.#wanted.length && this.#wanted[state]! > fewer ? state : lost;
   }
 
   /** Adds an operation to the remaining ones, or removes it. */
@@ -180,11 +178,10 @@ export class KvMachine implements Machine {
     if (this.#isReset(operation)) this.#resets += change;
   }
 
-  /** Returns the first operation to return a value that neither was initial nor has an earlier producer, or else -1. */
-  #firstUnmade(operations: readonly KeyOperation[], first: State): number {
-    if (this.#appends) return -1;
+  /** Returns the first operation to return a value that neither is `given` nor has an earlier producer, or else -1. */
+  #firstUnmade(operations: readonly KeyOperation[], given: readonly State[]): number {
     const made = new Float64Array(this.#states.count).fill(Infinity);
-    made[first] = -Infinity;
+    for (const state of given) made[state] = -Infinity;
     operations.forEach(({ called }, operation) => {
       const effect = this.#effects[operation]!;
       if (effect >= 0 && effect !== this.#guards[operation]) made[effect] = Math.min(made[effect]!, called);
@@ -198,23 +195,20 @@ export class KvMachine implements Machine {
     return earliest;
   }
 
-  #settle(operations: readonly KeyOperation[]): void {
+  #settle(operations: readonly KeyOperation[]): Appends {
     const texts = new Map<number, string>();
     operations.forEach(({ f, value }, operation) => f === "append" && texts.set(operation, value as string));
     const seen = [...this.#guards].filter((guard, operation) => guard !== any && this.#certain[operation] === 1);
-    const settled = settleAppends(this.#states, texts, seen, this.#excluded, this.#guards, this.#effects);
-    for (const operation of settled) this.#certain[operation] = 1;
-    this.#appends = this.#effects.some((effect) => effect < none);
+    const appends = settleAppends(this.#states, texts, seen, this.#excluded, this.#guards, this.#effects);
+    for (const operation of appends.settled) this.#certain[operation] = 1;
+    return appends;
   }
 
-  #effectsOf(operations: readonly KeyOperation[]): Int32Array {
+  #effectsOf(operations: readonly KeyOperation[], appends: boolean): Int32Array {
     const numbers = new Map<string, number>();
     const effects = operations.map(({ f, value, mismatch }) => {
       if (f === "read" || mismatch) return none;
-      invariant(
-        !this.#appends || value === null || typeof value === "string",
-        "a key that is appended to holds strings",
-      );
+      invariant(!appends || value === null || typeof value === "string", "a key that is appended to holds strings");
       if (f !== "append") return this.#states.of(value);
       const text = value as string;
       let number = numbers.get(text);

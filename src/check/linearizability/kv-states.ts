@@ -16,6 +16,9 @@ export class KvStates {
   readonly #appends: boolean;
   /** The length of the prefix that each string shares with the previous one. */
   readonly #shared: Int32Array;
+  /** For each string, the nearest ones on either side that share less with their predecessors. */
+  readonly #lessBefore: Int32Array;
+  readonly #lessAfter: Int32Array;
   /** For each prefix state, the range [low, high) of `#sorted` that starts with it, and its length. */
   readonly #low: number[] = [];
   readonly #high: number[] = [];
@@ -28,6 +31,8 @@ export class KvStates {
     this.#shared = new Int32Array(
       this.#sorted.map((text, i) => (i === 0 ? 0 : sharedLength(this.#sorted[i - 1]!, text))),
     );
+    this.#lessBefore = nearestLess(this.#shared, -1);
+    this.#lessAfter = nearestLess(this.#shared, 1);
     // A string can start to grow from an absent key, whether or not that was observed.
     if (appends) this.#exact.set(null, this.#count++);
     for (const value of observed) {
@@ -61,8 +66,8 @@ export class KvStates {
     const end = this.#length[state]! - length;
     let low = this.#low[state]!;
     let high = this.#high[state]!;
-    while (low > 0 && this.#shared[low]! >= end) low--;
-    while (high < this.#sorted.length && this.#shared[high]! >= end) high++;
+    while (low > 0 && this.#shared[low]! >= end) low = Math.max(0, this.#lessBefore[low]!);
+    while (high < this.#sorted.length && this.#shared[high]! >= end) high = this.#lessAfter[high]!;
     return this.#prefix(low, high, end);
   }
 
@@ -111,6 +116,18 @@ const lowerBound = (low: number, high: number, before: (i: number) => boolean): 
     else to = middle;
   }
   return from;
+};
+
+/** Returns for each number the index of the nearest smaller one in `direction`, or the first index beyond that end. */
+const nearestLess = (numbers: Int32Array, direction: 1 | -1): Int32Array => {
+  const nearest = new Int32Array(numbers.length);
+  const isInside = (i: number): boolean => i >= 0 && i < numbers.length;
+  for (let i = direction === 1 ? numbers.length - 1 : 0; isInside(i); i -= direction) {
+    let at = i + direction;
+    while (isInside(at) && numbers[at]! >= numbers[i]!) at = nearest[at]!;
+    nearest[i] = at;
+  }
+  return nearest;
 };
 
 const sharedLength = (a: string, b: string): number => {

@@ -68,9 +68,9 @@ const rangeOf = (
   keys: readonly string[],
 ): readonly string[] => {
   if (limit === 0) return [];
-  const inRange = keys.slice(firstFrom(keys, start), end === undefined ? undefined : firstFrom(keys, end));
-  const last = result!.length < limit ? undefined : result!.at(-1)![0];
-  return last === undefined ? inRange : inRange.filter((key) => key <= last);
+  const bound = end === undefined ? keys.length : firstFrom(keys, end);
+  const reached = result!.length < limit ? bound : firstFrom(keys, result!.at(-1)![0]) + 1;
+  return keys.slice(firstFrom(keys, start), Math.min(bound, reached));
 };
 
 /** Returns all keys of a history, sorted. */

@@ -2,6 +2,7 @@
 import { Frontier } from "./frontier.ts";
 import { Memo } from "./memo.ts";
 import { lost, refused, type Interval, type Machine, type Model, type State } from "./model.ts";
+import { queuesOf } from "./queues.ts";
 import { timelineOf, type Timeline } from "./timeline.ts";
 
 /**
@@ -13,6 +14,11 @@ const leave: Cursor = 2 ** 31 - 1;
 
 /** The size of a stack frame, which holds the operation taken, the state before it, and the cursor after it. */
 const frame = 3;
+
+/** The guess is suspended after a number of steps without progress, which grows with each return that the search has passed. */
+const [minStall, stallPerReturn, maxStall] = [20_000, 1000, 4_000_000];
+/** Operations with unknown outcomes are in no queue, so the guess does not pay if they are more than this share. */
+const maxUnknownShare = 1 / 16;
 
 /**
  * Looks for an order that the model allows and that respects real time: an operation that returned before another was
@@ -43,12 +49,17 @@ const frame = 3;
  * be left out, or moved after the other, which returned. If the fourth did, another visited configuration could be
  * completed with no more unknown operations. Otherwise the next configuration was visited. Each case contradicts the
  * choice.
+ *
+ * The search also guesses that each server is a queue (see queues.ts): an operation that was both called and answered
+ * before another of its server comes first. Interleaving a few queues takes far fewer steps than ordering all their
+ * operations. Where that leads nowhere, the search forgets all that it has ruled out and goes on without the guess, so
+ * "none" never rests on it.
  */
 export class Search<Op extends Interval> {
   readonly #timeline: Timeline<Op>;
   readonly #machine: Machine;
   readonly #frontier: Frontier;
-  readonly #memo: Memo;
+  #memo: Memo;
   /** For each operation, the previous one of the same kind in return order, or -1. */
   readonly #twin: Int32Array;
   /**
@@ -65,6 +76,17 @@ export class Search<Op extends Interval> {
   readonly #stack: number[] = [];
   #deepest = 0;
 
+  /** For each operation, the one that its server seems to have answered before it, or -1. */
+  readonly #ahead: Int32Array;
+  /** The search guesses while the due operation is this one or a later one. */
+  #guessesFrom: number;
+  /** The number of returns for which the guess was last suspended. It grows while guesses keep failing early. */
+  #pause = 1;
+  /** The number of steps since the first guess that the memo rests on or since the last progress, or -1 without a guess. */
+  #stalled = -1;
+  /** The frames of the stack below this index may have skipped candidates because of a guess. */
+  #doubtful = 0;
+
   /**
    * Starts from the model's initial state or, with `anywhere`, from every state that earlier operations could leave.
    */
@@ -77,10 +99,12 @@ export class Search<Op extends Interval> {
     this.#machine = machine;
     this.#starts = anywhere ? [...(machine.starts ?? [])] : [machine.initial].filter((state) => state !== refused);
     this.#twin = twinsOf(machine, count);
+    this.#ahead = queuesOf(timeline.operations);
     const unknown: number[] = [];
     for (let operation = returned; operation < count; operation++)
       if (!machine.pointless(operation)) unknown.push(operation);
     this.#unknown = new Int32Array(unknown);
+    this.#guessesFrom = unknown.length > maxUnknownShare * count ? count : 0;
     this.#conditional = new Int32Array(unknown.filter((operation) => !machine.overwrites(operation)));
     this.#frontier = new Frontier(timeline, this.#unknown);
     this.#memo = new Memo(this.#frontier.words.length, this.#frontier.used.length);
@@ -116,6 +140,7 @@ export class Search<Op extends Interval> {
   /** Searches until an order is found or ruled out, or until `steps` operations have been tried. */
   advance(steps: number): "found" | "none" | "more" {
     for (let tried = 0; tried < steps; tried++) {
+      if (this.#stalled >= 0 && this.#hasGuessFailed()) this.#suspendGuess();
       if (this.#cursor === enter) {
         if (this.#frontier.due === this.#timeline.returned) return "found";
         const free = this.#free();
@@ -133,6 +158,7 @@ export class Search<Op extends Interval> {
         const state = this.#step(candidate);
         if (state !== refused) this.#take(candidate, state);
       } else if (this.#stack.length > 0) this.#putBack();
+      else if (this.#stalled >= 0) this.#suspendGuess();
       else if (this.#starts.length === 0) return "none";
       else this.#begin(this.#starts.pop()!);
     }
@@ -158,7 +184,7 @@ export class Search<Op extends Interval> {
     }
     while (this.#cursor <= occupant.length) {
       const operation = occupant[this.#cursor++ - 1]!;
-      if (operation > due && taken[operation] === 0 && !this.#yields(operation)) return operation;
+      if (operation > due && taken[operation] === 0 && !this.#waits(operation)) return operation;
     }
     for (let i = this.#cursor - 1 - occupant.length; i < this.#unknown.length; i++) {
       const operation = this.#unknown[i]!;
@@ -168,6 +194,33 @@ export class Search<Op extends Interval> {
       return operation;
     }
     return -1;
+  }
+
+  /** Returns whether another operation goes first. The guess overrides twins, because exchanging them would break its order. */
+  #waits(operation: number): boolean {
+    const { operations } = this.#timeline;
+    const { due, taken } = this.#frontier;
+    if (due < this.#guessesFrom) return this.#yields(operation);
+    this.#stalled = Math.max(this.#stalled, 0);
+    for (let other = this.#ahead[operation]!; other >= due; other = this.#ahead[other]!)
+      if (taken[other] === 0 && operations[other]!.called < operations[operation]!.called) return true;
+    return false;
+  }
+
+  /** Counts a step, and returns whether the search has stalled or has retreated well behind its deepest point. */
+  #hasGuessFailed(): boolean {
+    const allowed = Math.min(maxStall, minStall + (stallPerReturn * this.#deepest) / this.#pause);
+    return ++this.#stalled > allowed || this.#frontier.due < this.#deepest - 2 * this.#timeline.slots;
+  }
+
+  /** Begins again from the present configuration, and does not guess until it has passed the deepest one. */
+  #suspendGuess(): void {
+    this.#pause = this.#deepest < this.#guessesFrom + 4 * this.#timeline.slots ? 4 * this.#pause : 1;
+    this.#guessesFrom = this.#deepest + this.#pause;
+    this.#stalled = -1;
+    this.#doubtful = this.#stack.length;
+    this.#memo = new Memo(this.#frontier.words.length, this.#frontier.used.length);
+    this.#cursor = enter;
   }
 
   /** Returns whether the operation's twin could come next instead. */
@@ -231,7 +284,9 @@ export class Search<Op extends Interval> {
     this.#cursor = enter;
     this.#machine.take(operation);
     this.#frontier.take(operation);
-    if (this.#frontier.due > this.#deepest) this.#deepest = this.#frontier.due;
+    if (this.#frontier.due <= this.#deepest) return;
+    this.#deepest = this.#frontier.due;
+    this.#stalled = Math.min(this.#stalled, 0);
   }
 
   #begin(state: State): void {
@@ -245,6 +300,9 @@ export class Search<Op extends Interval> {
     const operation = this.#stack.pop()!;
     this.#frontier.putBack(operation);
     this.#machine.putBack(operation);
+    if (this.#stack.length >= this.#doubtful) return;
+    this.#doubtful = this.#stack.length;
+    if (this.#cursor !== leave) this.#cursor = enter;
   }
 }
 
