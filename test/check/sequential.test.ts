@@ -4,6 +4,7 @@ import { hasCondition, type Access, type Value } from "../../src/check/history.t
 import { Store } from "../../src/check/linearizability/store.ts";
 import { sequentialText } from "../../src/check/sequential/check.ts";
 import { Events } from "../../src/check/sequential/events.ts";
+import { orderByPosition } from "../../src/check/sequential/replay.ts";
 import { Search } from "../../src/check/sequential/search.ts";
 import { createRandom, type Random } from "../../src/core/random.ts";
 
@@ -59,6 +60,15 @@ test("a limit that is reached decides nothing", () => {
   });
 });
 
+test("right positions make a search unnecessary", () => {
+  const positions = [1, 2, 1, 2];
+  const history = historyOf("0wx1 0wx2 1rx1 1rx2 ".repeat(50).trim()).map((operation, i) => ({
+    ...operation,
+    position: 2 * Math.floor(i / 4) + positions[i % 4]!,
+  }));
+  expect(checkSequential(history, { clock: () => 1, deadline: 0, memory: 0 }).sequential).toBe(true);
+});
+
 /** Each operation sees one of the last states. Values repeat in some histories, and are unique in others. */
 const drawn = (random: Random, mismatches: boolean): HistoryOperation[] => {
   const states = [Store.of(["x", "y"])];
@@ -108,6 +118,9 @@ test.each([false, true])(
       const expected = hasOrder(history);
       held += Number(expected);
       expect(checkSequential(history).sequential, `seed ${seed}`).toBe(expected);
+      const random = createRandom(seed, "positions");
+      const placed = history.map((operation, i) => ({ ...operation, position: i + random.below(4) }));
+      expect(!expected && orderByPosition(placed) !== null, `seed ${seed}`).toBe(false);
       expect(
         new Search(new Events(history)).run(() => true),
         `seed ${seed}`,

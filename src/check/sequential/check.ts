@@ -7,6 +7,7 @@ import { checkLinearizability } from "../linearizability/check.ts";
 import { defaultLimits, type Limits } from "../linearizability/limits.ts";
 import { Events, type Reason } from "./events.ts";
 import { Inference } from "./infer.ts";
+import { orderByPosition } from "./replay.ts";
 import { Search } from "./search.ts";
 
 export type SequentialVerdict =
@@ -45,6 +46,12 @@ export const checkSequential = (
   limits: Limits = defaultLimits,
   onOrder?: (order: HistoryOperation[]) => void,
 ): SequentialVerdict => {
+  const reported = orderByPosition(operations);
+  if (reported !== null) {
+    onOrder?.(reported);
+    return { sequential: true };
+  }
+
   const { clock, deadline, memory } = limits;
   // A linearizable history is sequentially consistent, and real time makes that search far smaller.
   const soon = { clock, memory, deadline: (3 * clock() + deadline) / 4 };
