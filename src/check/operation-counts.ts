@@ -30,10 +30,10 @@ export const countOperations = (operations: readonly HistoryOperation[], failure
   return counts;
 };
 
-export const countTransactions = ({ outcome }: Transactions): OperationCounts => {
+export const countTransactions = ({ outcome, mismatches }: Transactions): OperationCounts => {
   const txn = none();
   for (const each of outcome) txn[each === "ok" ? "succeeded" : each === "fail" ? "failed" : "unknown"]++;
-  return { txn };
+  return { txn: { ...txn, mismatched: mismatches.length, failed: txn.failed - mismatches.length } };
 };
 
 /** Returns the number of operations that have a result to check. */

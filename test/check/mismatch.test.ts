@@ -1,12 +1,15 @@
 /** A failed condition is an observation, from the recording to the explanation. The random tests compare it with the definition. */
-import type { Operation, OperationResult } from "paxbench";
-import { checkLinearizability, checkSequential, kv, readHistory, whyVacuous } from "paxbench/check";
+import { createRandom, type Operation, type OperationResult, type Random } from "paxbench";
+import { checkLinearizability, checkSequential, kv, readHistory, readTransactions, whyVacuous } from "paxbench/check";
 import { expect, test } from "vitest";
+import { checkHistory, guaranteeOf } from "../../src/check/check-history.ts";
+import { defaultLimits } from "../../src/check/linearizability/limits.ts";
 import { witnessJson } from "../../src/check/linearizability/witness-json.ts";
 import { witnessText } from "../../src/check/linearizability/witness-text.ts";
 import { RecordedHistory } from "../../src/check/recorded-history.ts";
 import { done, moved } from "../../src/core/operation.ts";
 import { encodeReply } from "../../src/core/transaction-calls.ts";
+import { hasOrder } from "./linearizability/oracle.ts";
 
 const put = (key: string, value: string) => ({ type: "put", key, value: Buffer.from(value) }) as const;
 const cas = (key: string, from: string) => ({ ...put(key, "9"), type: "cas", expected: Buffer.from(from) }) as const;
@@ -24,6 +27,13 @@ const recorded = (operation: Operation, result: OperationResult): RecordedHistor
   return history;
 };
 
+const asRegisters = (events: string | object[], staleness = 0) =>
+  checkHistory(
+    { isCut: false, transactions: (model) => readTransactions(events, model) },
+    guaranteeOf("rw-register", "log", staleness),
+    defaultLimits,
+  );
+
 test.each([
   ["a cas of another value", cas("x", "2"), differs, true],
   ["a cas of the right value", cas("x", "1"), differs, false],
@@ -39,6 +49,7 @@ test.each([
   expect(readHistory(history.toJsonLines().split("\n"))).toEqual(history.operations);
   expect(checkLinearizability(history.operations, kv).linearizable).toBe(holds);
   expect(checkSequential(history.operations).sequential).toBe(holds);
+  expect(asRegisters(history.toJsonLines()).violations).toHaveLength(holds ? 0 : 1);
 });
 
 const wrong = recorded(cas("x", "1"), differs);
@@ -61,4 +72,74 @@ test("the witness says that the cas did not match", () => {
 
 test("mismatches alone prove nothing", () => {
   expect(whyVacuous(recorded(cas("x", "2"), differs).operations)).toBe("no read saw a value");
+});
+
+test("the model rw-register counts a mismatch, and explains a wrong one", () => {
+  const { counts, anomalies } = asRegisters(wrong.toJsonLines());
+  expect(counts).toEqual({ txn: { succeeded: 2, mismatched: 1, failed: 0, unknown: 0 } });
+  expect(anomalies).toMatchObject([
+    { type: "false-mismatch", evidence: 'T3 did not match, but key x held "1" from its call to its return' },
+  ]);
+});
+
+test("a later read shows that a value was still there, unless it may be stale", () => {
+  const events = [
+    [0, "invoke", ["w", "x", 1]],
+    [1, "invoke", ["cas", "x", [null, 2]]],
+    [1, "fail", ["cas", "x", [null, 2]]],
+    [1, "invoke", ["r", "x", null]],
+    [1, "ok", ["r", "x", null]],
+    [0, "ok", ["w", "x", 1]],
+  ].map(([process, type, access], time) => ({ process, type, value: [access], time, mismatch: type === "fail" }));
+  expect([0, 1].map((staleness) => asRegisters(events, staleness).violations.length)).toEqual([1, 0]);
+});
+
+/** Three clients use a store that refuses some right conditions, and whose replies may be lost. */
+const refusing = (random: Random): string[] => {
+  const store: Record<string, number | null> = { x: null, y: null };
+  const lines: string[] = [];
+  let [written, processes] = [0, 0];
+  function* client(): Generator<void> {
+    for (let left = 3; left > 0; left--) {
+      const process = processes++;
+      const keys = [["x"], ["y"], ["x", "y"]][random.below(3)]!;
+      const accesses = keys.map((key) => ({
+        f: ["r", "w", "cas", "cas"][random.below(4)],
+        key,
+        old: store[key],
+        next: ++written,
+      }));
+      const log = (type: string, seen: typeof store = {}): void => {
+        const value = accesses.map(({ f, key, old, next }) => [
+          f,
+          key,
+          f === "r" ? seen[key] : f === "w" ? next : [old, next],
+        ]);
+        lines.push(JSON.stringify({ process, type, f: "txn", value, mismatch: type === "fail" }));
+      };
+      yield log("invoke");
+      const seen = { ...store };
+      const fails = accesses.some(({ f, key, old }) => f === "cas" && (old !== store[key] || random.below(5) === 0));
+      for (const { f, key, next } of accesses) if (!fails && f !== "r") store[key] = next;
+      yield;
+      yield random.below(8) === 0 ? log("info") : fails ? log("fail") : log("ok", seen);
+    }
+  }
+  for (const clients = [client(), client(), client()]; clients.length > 0;) {
+    const at = random.below(clients.length);
+    if (clients[at]!.next().done === true) clients.splice(at, 1);
+  }
+  return lines;
+};
+
+test("the model rw-register refutes only histories without an order, and most of them", () => {
+  let [impossible, refuted] = [0, 0];
+  for (let seed = 0; seed < 1000; seed++) {
+    const lines = refusing(createRandom(seed, "refusing"));
+    const [isPossible, isRefuted] = [hasOrder(readHistory(lines)), asRegisters(lines.join("\n")).holds === false];
+    expect(isPossible && isRefuted, `seed ${seed}`).toBe(false);
+    impossible += Number(!isPossible);
+    refuted += Number(isRefuted);
+  }
+  expect(refuted).toBeGreaterThan(Math.max(100, 0.85 * impossible));
 });

@@ -23,6 +23,7 @@ export const anomalyNames = {
   "G-single-realtime": ["stale read", "A read missed a write that real time puts before it."],
   "G-nonadjacent-realtime": ["long fork in real time", "Reads saw writes in orders that real time rules out."],
   "G2-item-realtime": ["write skew in real time", "Several reads missed writes, in a way that real time rules out."],
+  "false-mismatch": ["wrongly failed condition", "A cas failed although its key held the expected value."],
 } as const;
 
 export type AnomalyType = keyof typeof anomalyNames;

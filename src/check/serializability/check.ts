@@ -13,6 +13,7 @@ import { findCycles, type FoundCycles } from "./cycles.ts";
 import { Dependencies, type ChainOrder } from "./dependencies.ts";
 import { describeCycle } from "./describe.ts";
 import { observeLists } from "./lists.ts";
+import { observeMismatches } from "./mismatches.ts";
 import { isolationLevels, type IsolationLevel } from "./models.ts";
 import type { Observations } from "./observations.ts";
 import { realTimeOf, type RealTime } from "./real-time.ts";
@@ -60,6 +61,8 @@ export const checkTransactions = (history: Transactions, options: TransactionOpt
 
   const order = searchWriteOrder(graph, time, consistency, { ...limits, work: Infinity });
   if (order.outcome === "impossible") return violated(explain(graph, time, consistency, order.orders, limits));
+  if (consistency === "strict-serializable") observeMismatches(seen, graph, time, staleness > 0);
+  if (seen.anomalies.size > 0) return violated(cycles);
   const anomalies: Anomaly[] = [];
   if (order.outcome !== "found") return { valid: "unknown", anomalies, reason: order.outcome };
   if (consistency === "strict-serializable" && history.order === null)

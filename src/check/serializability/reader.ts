@@ -70,6 +70,7 @@ export class TransactionReader extends EventReader<Process, number> {
     history.returnEvent[transaction] = place;
     history.returnedAt[transaction] = time ?? NaN;
     if (type === "ok") this.#accesses.complete(transaction, completion);
+    else if (facts?.mismatch === true && history.hasCondition(transaction)) history.mismatches.push(transaction);
     this.#accesses.claimWrites(transaction);
   }
 
@@ -78,11 +79,10 @@ export class TransactionReader extends EventReader<Process, number> {
   }
 
   /** Refuses outcomes that only the end of the file would explain, because a transaction's writes are claimed at once. */
-  #examine(f: string, { version, isArgument, reply, flag, mismatch }: Facts): void {
+  #examine(f: string, { version, isArgument, reply, flag }: Facts): void {
     if (f === "write" && ((version !== undefined && isArgument === true) || reply?.startsWith("Err") === true))
       reject("the put is versioned; allowed: --model kv");
     if (version !== undefined) this.remarks.add("versions are not checked");
-    if (mismatch === true) this.remarks.add("failed conditions are not checked (or --model kv)");
     if (flag === false && (f === "read" || f === "write"))
       reject(`the success flag of a ${f} is false; allowed: an error or a status in its place, or --model kv`);
     if (flag === undefined || (f !== "write" && f !== "cas")) return;

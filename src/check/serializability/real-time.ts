@@ -10,10 +10,14 @@ export interface RealTime {
   readonly finishedBefore: Int32Array;
 }
 
+/** Returns the columns that define real time. */
+export const instantsOf = (history: Transactions): readonly [calls: readonly number[], returns: readonly number[]] =>
+  history.order === "time" ? [history.calledAt, history.returnedAt] : [history.callEvent, history.returnEvent];
+
 /** A read-only transaction counts as invoked `staleness` nanoseconds earlier. */
 export const realTimeOf = (history: Transactions, staleness: number): RealTime => {
   const { count, order, outcome, calledAt, returnedAt } = history;
-  const [calls, returns] = order === "time" ? [calledAt, returnedAt] : [history.callEvent, history.returnEvent];
+  const [calls, returns] = instantsOf(history);
   const finished: number[] = [];
   for (let transaction = 0; transaction < count; transaction++)
     if (outcome[transaction] === "ok") finished.push(transaction);
@@ -36,7 +40,7 @@ export const realTimeOf = (history: Transactions, staleness: number): RealTime =
   return { finished, rank, finishedBefore };
 };
 
-const countBelow = (sorted: Float64Array, limit: number): number => {
+export const countBelow = (sorted: Float64Array, limit: number): number => {
   let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = (low + high) >>> 1;

@@ -27,6 +27,9 @@ export class Transactions {
   /** The accesses of transaction `t` are `firstAccess[t]` … `firstAccess[t + 1] - 1`. */
   readonly firstAccess: number[] = [0];
 
+  /** The transactions that failed because a `cas` found another value. */
+  readonly mismatches: number[] = [];
+
   // These have one entry for each access.
   readonly isWrite: boolean[] = [];
   readonly accessKey: number[] = [];
@@ -113,6 +116,13 @@ export class Transactions {
     for (let at = this.firstAccess[transaction]!; at < this.firstAccess[transaction + 1]!; at++)
       if (this.isWrite[at]) return false;
     return true;
+  }
+
+  /** Returns whether a transaction that did not return `ok` has a `cas`, which is the only read whose value is then known. */
+  hasCondition(transaction: number): boolean {
+    for (let at = this.firstAccess[transaction]!; at < this.firstAccess[transaction + 1]!; at++)
+      if (!this.isWrite[at] && this.operand[at] !== none) return true;
+    return false;
   }
 
   #addVersion(value: Scalar | null): number {
