@@ -81,6 +81,10 @@ export class RecordedHistory {
   readonly #log = new EventLog();
   /** For each client, the length of a line with its pending operation, or 0 if it has none. */
   readonly #pending: number[] = [];
+  /** The number and the sum of those lengths, and a moving average of the lengths of results. */
+  #pendingCount = 0;
+  #pendingLength = 0;
+  #usualAnswer = 0;
   #invoked = 0;
   readonly #earlier: EarlierWrite[] = [];
   /** No earlier write was called before this. */
@@ -106,27 +110,32 @@ export class RecordedHistory {
     if (this.#room < 0) return;
     this.#log.called(client, now, operation, end);
     this.#invoked++;
-    this.#room -= this.#pending[client] = lineLength + lengthOf(operation);
+    const length = (this.#pending[client] = lineLength + lengthOf(operation));
+    this.#room -= length;
+    this.#pendingCount++;
+    this.#pendingLength += length;
   }
 
   returned(client: number, result: OperationResult, now: Micros, position?: number): void {
     if (isRefusal(result)) return this.failed(client, now);
     if (this.#room < 0) return;
     this.#log.returned(client, now, result, position);
-    this.#room -= this.#pending[client]! + lengthOfAnswer(result);
-    this.#pending[client] = 0;
+    const answer = lengthOfAnswer(result);
+    this.#room -= this.#pending[client]! + answer;
+    this.#usualAnswer += (answer - this.#usualAnswer) / 16;
+    this.#endPending(client);
   }
 
   /** Records that the client's pending operation had no effect, and never will. */
   failed(client: number, now: Micros): void {
     if (this.#room >= 0) this.#log.add("failed", client, now);
-    this.#pending[client] = 0;
+    this.#endPending(client);
   }
 
   /** Records that the client gave up its pending operation. It continues as a new process, `clients` numbers higher. */
   abandoned(client: number, clients: number, now: Micros): void {
     if (this.#room >= 0) this.#log.add("abandoned", client, now, clients);
-    this.#pending[client] = 0;
+    this.#endPending(client);
   }
 
   /** Records a retry of a write that no session will deduplicate. Each attempt may take effect, at any later time. */
@@ -160,6 +169,12 @@ export class RecordedHistory {
       this.precede({ ...write, called: called + shift, calledAt: 0, returned: returned + shift, returnedAt: 0 });
   }
 
+  #endPending(client: number): void {
+    this.#pendingCount--;
+    this.#pendingLength -= this.#pending[client] ?? 0;
+    this.#pending[client] = 0;
+  }
+
   #prepend(operation: Operation, result: OperationResult): void {
     const called = (this.#earliest -= 2);
     this.precede({
@@ -178,6 +193,11 @@ export class RecordedHistory {
   /** The number of characters that still fit. It is negative if the history is cut. */
   get room(): number {
     return this.#room;
+  }
+
+  /** Estimates how much of that room the replies to the open operations will take. */
+  get reserved(): number {
+    return this.#pendingLength + this.#pendingCount * this.#usualAnswer;
   }
 
   /** The operations that succeeded, whose condition failed, or whose outcome is unknown. */

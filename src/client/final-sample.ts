@@ -11,6 +11,8 @@ import type { Submit } from "./preparing.ts";
  */
 export const maxSampleClients = 100;
 const [clientsPerKey, clientsOnFewKeys, clientsOnJoinedKeys] = [2, 16, 8];
+/** A third of the clients, up to this many, are observers. */
+export const maxObservers = 10;
 /** The clients make up to 500 rounds together, within 250 ms. While they have made few, they go on for a second. */
 const [maxRounds, fewRounds] = [500, 100];
 const [duration, longDuration]: [Micros, Micros] = [250_000, 1_000_000];
@@ -31,6 +33,9 @@ export interface SampleClients {
  * each round a client reads a key whose last writes are known, makes the next operation of its workload, and reads what
  * another client has written. Every key is read before it is overwritten.
  *
+ * A replica that has just answered a write is usually up to date. So some clients only observe: they wait, and read a key at
+ * the moment when another client's write of it returns.
+ *
  * The history begins with the load's last writes of the keys that are read. If those are unknown, the key begins with the
  * value that its first read finds, which is sound because nothing writes it before that read has returned.
  */
@@ -49,6 +54,8 @@ export class FinalSample {
   readonly #introduced = new Set<string>();
   /** The keys of the latest write that has returned. */
   #latest: readonly string[] | null = null;
+  readonly #idleObservers: number[];
+  #hasSeenValue = false;
   #bytes = 0;
   #rounds = 0;
 
@@ -72,7 +79,9 @@ export class FinalSample {
       ? clientsOnJoinedKeys
       : Math.max(clientsOnFewKeys, clientsPerKey * this.#followed.length);
     const count = Math.min(clients.count, maxSampleClients, byKeys, Math.ceil(maxBytes / (4 * longest)));
-    this.#scripts = Array.from({ length: count }, (_, index) => this.#script(index));
+    const writers = count - Math.min(maxObservers, Math.floor(count / 3));
+    this.#scripts = Array.from({ length: writers }, (_, index) => this.#script(index));
+    this.#idleObservers = Array.from({ length: count - writers }, (_, index) => writers + index);
   }
 
   begin(): void {
@@ -81,8 +90,9 @@ export class FinalSample {
 
   /** Submits the client's next operation, unless it is done. */
   answered(index: number): void {
-    const next = this.#scripts[index]!.next();
-    if (next.done !== true) this.#clients.submit(index, next.value);
+    const next = this.#scripts[index]?.next();
+    if (next === undefined) this.#idleObservers.push(index);
+    else if (next.done !== true) this.#clients.submit(index, next.value);
   }
 
   /** Takes the result of an operation, or of its part in the range before `end`. */
@@ -107,13 +117,14 @@ export class FinalSample {
       const left = this.#unread.pop();
       if (left !== undefined) yield { type: "get", key: left };
       const drawn = this.#clients.draw(index);
-      if (!isReadOnly(drawn)) yield* this.#write(drawn);
-      else {
-        // Reads of a store that nobody writes would prove nothing.
+      // Reads of a store that stays empty would prove nothing.
+      if ((isReadOnly(drawn) && this.#followed.length === 0) || (round > 0 && !this.#hasSeenValue)) {
         const key = drawn.type === "txn" ? drawn.operations[0]!.key : drawn.key;
-        if (this.#followed.length === 0) yield* this.#write({ type: "put", key, value: uniqueValue(index, round, 16) });
-        yield drawn;
+        yield* this.#write({ type: "put", key, value: uniqueValue(index, round, 16) });
+        yield { type: "get", key };
       }
+      if (isReadOnly(drawn)) yield drawn;
+      else yield* this.#write(drawn);
     }
   }
 
@@ -121,6 +132,8 @@ export class FinalSample {
     const keys = keysOf(operation)!;
     if (!keys.every((key) => this.#seen.has(key))) yield readOf(keys);
     yield operation;
+    const observer = this.#idleObservers.shift();
+    if (observer !== undefined) this.#clients.submit(observer, readOf(keys));
     // A stale replica shows best in the write that has returned just before, which is usually another client's.
     const before = this.#latest ?? keys;
     this.#latest = keys;
@@ -128,6 +141,7 @@ export class FinalSample {
   }
 
   #saw(key: string, value: Uint8Array | null): void {
+    this.#hasSeenValue ||= value !== null;
     if (this.#seen.has(key)) return;
     this.#seen.add(key);
     if (!this.#introduce(key, value) && value !== null) this.#history?.assume(key, value);

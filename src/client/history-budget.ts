@@ -25,7 +25,7 @@ const maxDelay = 20 * millisecond;
  */
 export class HistoryBudget {
   hasDelayed = false;
-  readonly #history: Pick<RecordedHistory, "room">;
+  readonly #history: Pick<RecordedHistory, "room" | "reserved">;
   readonly #duration: Micros;
   readonly #hasScenario: boolean;
   #began: Micros = 0;
@@ -34,7 +34,7 @@ export class HistoryBudget {
   #delays = 0;
 
   constructor(
-    history: Pick<RecordedHistory, "room">,
+    history: Pick<RecordedHistory, "room" | "reserved">,
     { warmup, duration }: Pick<LoadSettings, "warmup" | "duration">,
     hasScenario: boolean,
   ) {
@@ -65,7 +65,7 @@ export class HistoryBudget {
 
   /** Once the history is cut, nothing is gained by sparing it. */
   get #used(): number {
-    const { room } = this.#history;
-    return room <= 0 ? 0 : 1 - room / this.#room;
+    const { room, reserved } = this.#history;
+    return room <= 0 ? 0 : 1 - (room - reserved) / this.#room;
   }
 }

@@ -85,7 +85,7 @@ const check = async (task: CheckTask, guarantee: Guarantee): Promise<CheckedHist
     witness: witness === undefined ? null : viewOf(witness, kv),
     undecided:
       of !== null && recorded!.invoked === 0
-        ? "a request of the load was still open when it ended; --history checks all"
+        ? "a request of the load could still take effect when it ended; --history checks all"
         : of !== null && verdict.limit !== undefined
           ? `the ${verdict.limit} for a sample did not suffice; fewer clients on each key make the search shorter`
           : whyUndecided(verdict),

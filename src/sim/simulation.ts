@@ -7,7 +7,6 @@ import { statusText } from "../check/status-text.ts";
 import type { CheckName, Evidence } from "../check/violation.ts";
 import type { BudgetedPhase } from "../client/history-budget.ts";
 import { tailOf } from "../client/last-writes.ts";
-import { capabilitiesOf } from "../core/capabilities.ts";
 import { InvariantError } from "../core/assert.ts";
 import { Writer } from "../core/bytes.ts";
 import {
@@ -287,14 +286,8 @@ class Simulation implements World {
     return end;
   }
 
-  /** Clients that learn from votes may have a result before any replica has executed their request. */
-  get #learnsEarly(): boolean {
-    return capabilitiesOf(this.groups[0]!.spec.protocol).multicast;
-  }
-
-  /** Otherwise one group's ledger has seen every execution, and needs these only to name what a power cut has lost. */
+  /** A client may have a result that no replica has executed, if it learns from votes or if the reply was wrong. */
   #noteAcknowledgements(): void {
-    if (this.layout.manager === null && !this.groups[0]!.checks.hasLostRecords && !this.#learnsEarly) return;
     for (let range = 0; range < this.layout.ranges; range++)
       for (const [client, requests] of this.load.generator.acknowledgedBy(range))
         this.#checked.acknowledged(range, client, requests);
@@ -381,7 +374,7 @@ class Simulation implements World {
       )
         continue;
       if (generator.beginSample()) continue;
-      if (this.#learnsEarly) this.#noteAcknowledgements();
+      this.#noteAcknowledgements();
       const isSettled = (group: CheckedGroup): boolean => group.checks.isSettled(this.#stateOf(group));
       if (this.operators.every(({ operator }) => !operator.busy) && this.groups.every(isSettled)) return end - from;
     }

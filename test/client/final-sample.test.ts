@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import epaxos from "../../protocols/epaxos/index.ts";
 import raft from "../../protocols/raft/index.ts";
 import { initialProcess, RecordedHistory, sampleLine } from "../../src/check/recorded-history.ts";
-import { maxSampleClients } from "../../src/client/final-sample.ts";
+import { maxObservers, maxSampleClients } from "../../src/client/final-sample.ts";
 import { LastWrites, maxKeys } from "../../src/client/last-writes.ts";
 import { defaultTransactions } from "../../src/client/transactions/settings.ts";
 import { done } from "../../src/core/operation.ts";
@@ -96,11 +96,17 @@ test("a load that only reads gets a verdict", async () => {
   expect((await sampleOf(raft, loadOf(zipf, { reads: "1" }))).examined.linearizable).toBeGreaterThan(0);
 });
 
+test("a load that only deletes gets a verdict", async () => {
+  const workload = { create: () => ({ next: () => ({ shared: true, operation: { type: "delete", key: "k" } }) }) };
+  expect((await sampleOf(raft, { workload })).examined.linearizable).toBeGreaterThan(0);
+});
+
 test("a hundred clients take part, and read each key before they overwrite it", async () => {
   const { all, examined } = await sampleOf(raft, { clientsPerSite: 100, duration: second / 5 });
   const own = all.slice(all.findIndex(({ f }) => f === "read"));
   const writes = own.filter(({ f }) => f === "write");
-  expect(new Set(writes.map(({ client }) => client)).size).toBe(maxSampleClients);
+  expect(new Set(writes.map(({ client }) => client)).size).toBe(maxSampleClients - maxObservers);
+  expect(new Set(own.map(({ client }) => client)).size).toBe(maxSampleClients);
   const wasRead = (write) =>
     own.some(({ f, key, returned }) => f === "read" && key === write.key && returned < write.called);
   expect(writes.filter((write) => !wasRead(write))).toEqual([]);

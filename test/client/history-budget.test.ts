@@ -33,3 +33,21 @@ test("a scenario keeps its times, and its load is slowed", () => {
   const { warmedUp, measured, budget, faults } = recorded(100_000, { scenario: { name: "late", steps } });
   expect([warmedUp.took, measured, budget.hasDelayed, faults.crash]).toEqual([second, 4 * second, true, 1]);
 });
+
+test.each([0, 0.9])(
+  "room is kept for the replies to many open requests with long values, %d of them reads",
+  (reads) => {
+    const value = new Uint8Array(10_000);
+    const create = ({ random }) => ({
+      next: () => ({
+        shared: true,
+        operation: random.unit() < reads ? { type: "get", key: "k" } : { type: "put", key: "k", value },
+      }),
+    });
+    const history = new RecordedHistory(2_000_000);
+    const budget = new HistoryBudget(history, times, false);
+    simulateProtocol(raft, { ...times, workload: { create }, clientsPerSite: 25 }, { history, budget });
+    expect(history.room).toBeGreaterThan(200_000);
+    expect(history.room).toBeLessThan(500_000);
+  },
+);

@@ -28,14 +28,17 @@ test(
           "run -p multipaxos --transport sim --conflict 0.5 --duration 400ms --warmup 0s --out stale",
         );
         expect(status).toBe(1);
-        expect(stdout).toMatch(/^ {2}linearizable: key "client-15"/m);
+        expect(stdout).toMatch(/^ {2}linearizable: key "shared-key"/m);
         const { runs } = JSON.parse(readFileSync(join(folder, "stale/result.json"), "utf8")) as ResultFile;
         const { checks, sample, files } = runs[0]!;
-        expect(Object.entries(checks).filter(([, verdict]) => verdict === false)).toEqual([["linearizable", false]]);
+        expect(Object.entries(checks).filter(([, verdict]) => verdict === false)).toEqual([
+          ["linearizable", false],
+          ["durable", false],
+        ]);
         expect(sample!.operations).toBeLessThan(sample!.of);
         const line = /line \d+–(\d+) {2}process \d+ {2}read/.exec(stdout.slice(stdout.indexOf("cannot follow")))![1]!;
         const event = readFileSync(join(folder, "stale", files!.history!), "utf8").split("\n")[Number(line) - 1]!;
-        expect(JSON.parse(event)).toMatchObject({ type: "ok", f: "read", key: "client-15" });
+        expect(JSON.parse(event)).toMatchObject({ type: "ok", f: "read", key: "shared-key" });
       },
     ),
   timeout,

@@ -157,7 +157,7 @@ describe("a protocol that breaks the rules is caught", () => {
     ]);
   });
 
-  test("a write that everybody forgets, though all end alike: by key and who had executed it", () => {
+  test("a write that everybody forgets, though all end alike: by its request", () => {
     const crashes = [0, 1, 2].flatMap((replica) => [
       { at: second, fault: { type: "crash", replica } } as const,
       { at: 2 * second, fault: { type: "restart", replica } } as const,
@@ -170,9 +170,7 @@ describe("a protocol that breaks the rules is caught", () => {
     });
     const lost = violations.filter(({ check }) => check === "durable");
     expect(violations.some(({ check }) => check === "converged")).toBe(false);
-    expect(lost[0]?.detail).toMatch(
-      /^key ".+": replica 0 ended without the last \d+ of \d+ writes, from \d+\.\d+ on, which replica \d had executed$/,
-    );
+    expect(lost[0]?.detail).toBe("replica 0 ended without request 0.0, which was acknowledged");
   });
 
   test("but not a replica that nobody is left to bring up to date: what it lacks is not lost", () => {
