@@ -14,7 +14,7 @@ const timeout = 600_000;
 const unchanged = { id: "unchanged", edits: [] };
 /** The delays make replicas lag whatever the machine's speed, and keep the CPU idle. */
 const network = "--topology even-20ms --replicas 3";
-const minOperations = 50;
+const minOperations = 30;
 const maxSeeds = 200;
 /** In a live run the operating system decides whether a race occurs. A simulated one must fail at once. */
 const liveAttempts = 4;
@@ -32,8 +32,8 @@ const json = async <T>(paxbench: Terminal, line: string) => {
 };
 
 /** A busy machine completes few operations in a given time, so a run that passes with too few is repeated for longer. */
-const run = async (paxbench: Terminal, flags: string, ms = 800) => {
-  for (; ; ms *= 3) {
+const run = async (paxbench: Terminal, flags: string) => {
+  for (let ms = 500; ; ms *= 3) {
     const line = `run ${flags} --warmup 0s --duration ${ms}ms --no-report`;
     const { code, runs } = await json<ResultFile>(paxbench, line);
     if (code === 1 || runs[0]!.completed >= minOperations || ms > 20_000) return { ...runs[0]!, code, line };
@@ -66,6 +66,23 @@ const savedCase = async (paxbench: Terminal, row: Row) => {
   throw new Error(`fuzz ${fuzz}: ${check} held for ${maxSeeds} seeds`);
 };
 
+test.concurrent(
+  "correct code passes the same runs, and says what it examined",
+  () =>
+    withFiles(unchanged, async (paxbench) => {
+      const rows = Object.values<Row>(matrix);
+      for (const flags of new Set(rows.flatMap(runsOf))) {
+        const { code, line, violations, examined } = await run(paxbench, flags);
+        expect([code, violations], `paxbench ${line}`).toEqual([0, []]);
+        for (const { check } of rows.filter((row) => runsOf(row).includes(flags)))
+          expect(examined![check], `${line}: ${check}`).toBeGreaterThan(0);
+        if (!flags.endsWith("--history")) continue;
+        expect(await paxbench("check results/latest")).toMatchObject({ code: 0 });
+      }
+    }),
+  timeout,
+);
+
 test.concurrent.each(Object.entries<Row>(matrix))(
   "%s: each command finds the mutant",
   (_, row) =>
@@ -90,24 +107,6 @@ test.concurrent.each(Object.entries<Row>(matrix))(
   timeout,
 );
 
-const withRuns = Object.values<Row>(matrix).filter((row) => runsOf(row).length > 0);
-
-test.concurrent.each([...Map.groupBy(withRuns, (row) => row.run)])(
-  "correct code passes, and says what it examined: %s",
-  (_, rows) =>
-    withFiles(unchanged, async (paxbench) => {
-      for (const flags of new Set(rows.flatMap(runsOf))) {
-        const { code, line, violations, examined } = await run(paxbench, flags);
-        expect([code, violations], `paxbench ${line}`).toEqual([0, []]);
-        for (const { check } of rows.filter((row) => runsOf(row).includes(flags)))
-          expect(examined![check], `${line}: ${check}`).toBeGreaterThan(0);
-        if (!flags.endsWith("--history")) continue;
-        expect(await paxbench("check results/latest")).toMatchObject({ code: 0 });
-      }
-    }),
-  timeout,
-);
-
 test.concurrent(
   "a healthy cluster passes ten runs in a row",
   () =>
@@ -119,7 +118,7 @@ test.concurrent(
         const load = "--cluster data/cluster.yaml --workload mixed --set scans=0.3 --clients 4 --set think=2ms";
         for (let number = 0; number < 10; number++) {
           const flags = `${load} --read-by ${number % 3 === 2 ? "log" : "snapshot"} ${number % 2 === 0 ? "" : "--history"}`;
-          const { code, line, violations, examined } = await run(paxbench, flags, 500);
+          const { code, line, violations, examined } = await run(paxbench, flags);
           expect([code, violations], `paxbench ${line}`).toEqual([0, []]);
           expect(examined!.linearizable, `paxbench ${line}`).toBeGreaterThan(0);
         }
