@@ -10,7 +10,7 @@ import { isOperation, type Operation, type OperationResult } from "../core/opera
 import type { RangeId } from "../core/ranges.ts";
 import type { ResponseHeader } from "../core/read-kind.ts";
 import type { Request } from "../core/request.ts";
-import type { DrawKind, OperationSource } from "../core/workload.ts";
+import type { Draw, DrawKind, OperationSource } from "../core/workload.ts";
 import type { GroupId } from "../group/spec.ts";
 import type { Route } from "./route.ts";
 import { Session, type ReadObserver } from "./session.ts";
@@ -67,6 +67,13 @@ const invalidDraw = (draw: unknown, request: number): UsageError =>
   new UsageError(
     `the workload's next(${request}) returned ${JSON.stringify(draw)}; allowed: { operation, shared }, a txn with operations`,
   );
+
+/** Returns the workload's next operation. Throws a `UsageError` if that is invalid. */
+export const drawFrom = (source: OperationSource, request: number): Draw => {
+  const draw = source.next(request);
+  if (!isOperation(draw?.operation)) throw invalidDraw(draw, request);
+  return draw;
+};
 
 /**
  * This is the client of one group; routed-client.ts extends it to several. Thousands of clients take turns, so each object
@@ -283,8 +290,7 @@ export class Client extends Session {
     if (this.#stopped) return;
     const delay = this.#isClosedLoop ? (this.host.delay?.() ?? 0) : 0;
     if (delay > 0) return this.host.setTimer(delay, this.index);
-    const draw = this.#source.next(this.requests);
-    if (!isOperation(draw?.operation)) throw invalidDraw(draw, this.requests);
+    const draw = drawFrom(this.#source, this.requests);
     this.#begin(draw.operation, draw.shared, now, due, draw.kind);
   }
 

@@ -19,7 +19,7 @@ import type { OperationSource } from "../core/workload.ts";
 import type { OpenRequest } from "../faults/range-liveness.ts";
 import { replicaOn, type GroupId, type NodeId } from "../group/spec.ts";
 import { Arrivals } from "./arrivals.ts";
-import { Client, type ClientHost } from "./client.ts";
+import { Client, drawFrom, type ClientHost } from "./client.ts";
 import { FinalSample } from "./final-sample.ts";
 import { LastWrites } from "./last-writes.ts";
 import type { Learner } from "./learner.ts";
@@ -228,7 +228,7 @@ export class Load implements ClientHost, OpenLoopHost {
     if (this.#histories.length === 0) return false;
     this.#lastWrites = null;
     for (const reads of this.readObservers) reads.sharePositions();
-    const draw = (index: number) => this.#sources[index]!.next(this.#clientAt(index).requests).operation;
+    const draw = (index: number) => drawFrom(this.#sources[index]!, this.#clientAt(index).requests).operation;
     const clients = { count: this.#sources.length, draw, submit: this.#submit };
     this.#sample = new FinalSample(clients, lastWrites, history, this.#host);
     this.#sample.begin();

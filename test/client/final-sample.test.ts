@@ -101,6 +101,12 @@ test("a load that only deletes gets a verdict", async () => {
   expect((await sampleOf(raft, { workload })).examined.linearizable).toBeGreaterThan(0);
 });
 
+test("an invalid operation in the sample is blamed on the workload", async () => {
+  const draw = { shared: true, operation: { type: "get", key: "k" } };
+  const workload = { create: () => ({ next: (sequence) => (sequence === 0 ? draw : undefined) }) };
+  await expect(sampleOf(raft, { workload, commands: 1 })).rejects.toThrow(/the workload's next/);
+});
+
 test("a hundred clients take part, and read each key before they overwrite it", async () => {
   const { all, examined } = await sampleOf(raft, { clientsPerSite: 100, duration: second / 5 });
   const own = all.slice(all.findIndex(({ f }) => f === "read"));
