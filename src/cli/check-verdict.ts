@@ -25,7 +25,7 @@ interface Wording {
   readonly atLimit: string;
 }
 
-const checkFailed = 1;
+export const checkFailed = 1;
 const undecided = 3;
 
 /** This format is paxbench's own, so it is not mentioned in the output. */

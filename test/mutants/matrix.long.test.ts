@@ -52,8 +52,8 @@ const runsOf = ({ run: flags, except = {} }: Row): string[] => {
 const expectCheckFinds = async (paxbench: Terminal, { check, detail = /./, except = {} }: Row): Promise<void> => {
   const { code, stdout } = await paxbench("check results/latest");
   expect(stdout).toMatch(new RegExp(`the run failed these checks: .*${check}`));
-  if ("check" in except) return;
-  expect([code, stdout]).toEqual([1, expect.stringMatching(detail)]);
+  expect(code).toBe(1);
+  if (!("check" in except)) expect(stdout).toMatch(detail);
 };
 
 /** Goes seed by seed, because `fuzz` saves only its first failure, which may be that of another checker. */

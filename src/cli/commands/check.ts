@@ -11,7 +11,7 @@ import { parseDuration } from "../../core/option.ts";
 import { parseWhole } from "../../core/spelling.ts";
 import type { CheckResult, SequentialResult } from "../check-operations.ts";
 import type { TransactionsResult } from "../check-transactions.ts";
-import { writeLines, type CheckRequest } from "../check-verdict.ts";
+import { checkFailed, writeLines, type CheckRequest } from "../check-verdict.ts";
 import { Command } from "../command.ts";
 import { ProgressLine } from "../progress.ts";
 import { byDefault, inGroup, quietFlags } from "../run-flags.ts";
@@ -139,8 +139,12 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
     const histories = [];
     for (const { file, guarantee, failed } of runs) {
       if (runs.length > 1) this.log(`${histories.length === 0 ? "" : "\n"}${file}`);
-      const result = await check({ ...flags, files: [file], guarantee, origin: "run" });
-      if (failed.length > 0) this.log(`\nthe run failed these checks: ${failed.join(", ")}`);
+      const result = { ...(await check({ ...flags, files: [file], guarantee, origin: "run" })), failedInRun: failed };
+      // Some checks look inside the replicas, so a history cannot acquit its run.
+      if (failed.length > 0) {
+        this.log(`\nthe run failed these checks: ${failed.join(", ")}`);
+        process.exitCode = checkFailed;
+      }
       if (runs.length === 1) return result;
       histories.push({ file, ...result });
     }
