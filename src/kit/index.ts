@@ -61,6 +61,7 @@ export {
   type SnapshotOptions,
 } from "./snapshot-transfer.ts";
 export { drawRanges, keyInRange, rangeSplits } from "./range-keys.ts";
+export { LogTransfer } from "./log-transfer.ts";
 export { SendWindow } from "./send-window.ts";
 export { Watermark } from "./watermark.ts";
 

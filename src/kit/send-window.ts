@@ -41,6 +41,11 @@ export class SendWindow {
     this.#older = 0;
   }
 
+  /** Call it when the link is known to carry that many bytes within `maxDelay`. */
+  raise(bytes: number): void {
+    this.#bytes = Math.max(this.#bytes, Math.min(bytes, maxBytes));
+  }
+
   /** Call it when `bytes` more are acknowledged. `roundTrip` is the time since they were sent. */
   acknowledged(roundTrip: Micros, bytes: number): void {
     this.#minRoundTrip = Math.min(this.#minRoundTrip, roundTrip);
