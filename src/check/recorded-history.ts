@@ -57,6 +57,8 @@ const lineLength = 90;
 
 /** The length of the punctuation around an entry of a scan. */
 const entryLength = 6;
+/** The length of the name and the punctuation around each access of a transaction. */
+const accessLength = 16;
 
 const cutLine = `${JSON.stringify(cutEvent)}\n`;
 
@@ -359,7 +361,7 @@ const textOf = (value: Uint8Array | null): Value => (value === null ? null : dec
 
 export const lengthOf = (operation: Operation): number =>
   operation.type === "txn"
-    ? operation.operations.reduce((sum, each) => sum + lengthOfKeyed(each), operation.call?.length ?? 0)
+    ? operation.operations.reduce((sum, each) => sum + accessLength + lengthOfKeyed(each), operation.call?.length ?? 0)
     : operation.type === "scan"
       ? operation.key.length
       : lengthOfKeyed(operation);

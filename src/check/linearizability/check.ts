@@ -95,6 +95,7 @@ export const checkLinearizability = <Op extends Interval>(
     }
     open = more;
   }
+  if (refuted !== undefined) return { linearizable: false, witness: refuted() };
   if (outOfMemory.length > 0)
     return { linearizable: "unknown", reason: "memory", keys: outOfMemory.flatMap(({ keys }) => keys) };
   onOrder?.(merged(orders, operations));
