@@ -87,4 +87,5 @@ const tallyOf = ({ ended }: Verdict): Tally => ({
   faults: ended?.result.faults?.injected ?? {},
   excluded: {},
   coverage: {},
+  remarks: [],
 });

@@ -56,8 +56,9 @@ const shape = z.object({
       undecided: count,
       faults: counts,
       excluded: counts,
-      // Shards of earlier versions have no coverage.
+      // Shards of earlier versions have no coverage and no remarks.
       coverage: z.record(line, z.object({ times: count, seeds: count })).default({}),
+      remarks: z.array(violation.pick({ seed: true, kind: true, detail: true }).extend({ mode: line })).default([]),
       failure: violation.nullable(),
       fatal: z.boolean(),
     }),

@@ -57,6 +57,7 @@ export const fuzzResult = (
   coverage: tally.coverage,
   neverReached: Object.keys(tally.coverage).filter((state) => tally.coverage[state]!.times === 0),
   violations,
+  remarks: tally.remarks,
   ...(replayed && { replayed }),
 });
 
@@ -81,6 +82,8 @@ export const showFuzz = (
     ),
   );
   if (seeds > 1) showCoverage(command, result);
+  for (const { seed, mode, kind, detail } of result.remarks)
+    command.log(`! remark on --seed ${seed} --seeds 1 --mode ${mode}\n${indented(`${kind}: ${detail}`)}`);
   for (const { seed, kind, detail, replay } of violations)
     command.log(`\n${failure(`seed ${seed}, ${kind}\n${indented(detail)}\n  replay: ${replay}`)}`);
   if (violations.length > 0 && unrepeatable) {

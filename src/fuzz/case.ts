@@ -19,7 +19,9 @@ import type { TransactionTimes } from "./transactions.ts";
  * In the mode `time`, simulated links, disks and clocks decide the next step. In `steps` it is drawn: see walked.ts.
  */
 export const modes = ["time", "steps"] as const;
-export type Mode = (typeof modes)[number];
+/** Only some seeds run in these, which simulate time too: see narrow.ts and steady.ts. */
+export const occasionalModes = ["narrow", "progress"] as const;
+export type Mode = (typeof modes | typeof occasionalModes)[number];
 
 /** Overrides for what a seed draws. Flags set them, and shrinking tightens them. */
 export interface CaseLimits {

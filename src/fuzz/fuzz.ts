@@ -5,9 +5,18 @@
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { Piscina } from "piscina";
-import type { CaseLimits } from "./case.ts";
+import type { CaseLimits, Mode } from "./case.ts";
 import { divergenceOf } from "./divergence.ts";
-import { maxFailures, failuresOf, mergeRanges, sumOf, tallyOf, type SeedRange, type Tally } from "./tally.ts";
+import {
+  maxFailures,
+  failuresOf,
+  mergeRanges,
+  remarksOf,
+  sumOf,
+  tallyOf,
+  type SeedRange,
+  type Tally,
+} from "./tally.ts";
 import { limitsOf, type Failure, type FuzzTask, type Kept, type SubjectSpec, type Traced } from "./task.ts";
 import type * as tasks from "./task.ts";
 import { runWithWatchdog, type TaskOutcome } from "./watchdog.ts";
@@ -34,7 +43,7 @@ export const runKept = async (
   maySearch: boolean,
 ): Promise<FuzzOutcome & { readonly divergence: string | null; readonly similar: boolean | null }> => {
   const { seed } = "walk" in kept ? kept.walk : kept.run;
-  const limits: CaseLimits = { mode: "walk" in kept ? "steps" : "time" };
+  const limits: CaseLimits = { mode: modeOf(kept) };
   const task = { subject, seed, limits, kept };
   const replay = await inNewThread("trace", task);
   const divergence = divergenceOf(kept, replay.kept);
@@ -43,7 +52,21 @@ export const runKept = async (
   const finding = traced.findings.find(({ kind }) => kind === sought) ?? traced.findings[0];
   const failures = finding === undefined ? [] : [{ seed, limits, finding }];
   const similar = searches ? failures.length > 0 : null;
-  return { ...tallyOf([replay], []), ranges: [], failures, traced, interrupted: null, divergence, similar };
+  return {
+    ...tallyOf([replay], []),
+    remarks: remarksOf(replay, seed, limits.mode),
+    ranges: [],
+    failures,
+    traced,
+    interrupted: null,
+    divergence,
+    similar,
+  };
+};
+
+const modeOf = (kept: Kept): Mode => {
+  if ("walk" in kept) return "steps";
+  return kept.run.steady !== undefined ? "progress" : kept.run.mbps !== undefined ? "narrow" : "time";
 };
 
 export interface FuzzOutcome extends Tally {

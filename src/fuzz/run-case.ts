@@ -14,7 +14,7 @@ import type { Workload } from "../core/workload.ts";
 import { isTreachery, type FaultCounts, type Step } from "../faults/scenario.ts";
 import { Layout } from "../group/layout.ts";
 import { Coverage } from "../sim/coverage.ts";
-import { simulate } from "../sim/simulation.ts";
+import { FloodError, simulate, type SimulationOutcome } from "../sim/simulation.ts";
 import type { Trace } from "../sim/trace.ts";
 import type { SimulationHooks } from "../sim/world.ts";
 import { outlastsLoss, quorumOf } from "../walk/tolerance.ts";
@@ -24,22 +24,27 @@ import { checkerOf } from "../user-machine/history.ts";
 import { machineIn } from "../user-machine/workload.ts";
 import { stateMachineOf, withMistakeFirst } from "./machine.ts";
 import { managerOf } from "./partitions.ts";
+import { ProgressChecker } from "./progress-checker.ts";
 import { ServiceHistory } from "./service-checker.ts";
+import { steadyWorkload } from "./steady.ts";
 import { transactionSettingsOf, workloadOptionsIn } from "./transactions.ts";
 import type { WalkCase } from "./walked.ts";
 import { workloadIn } from "./workload.ts";
 
 /**
  * A checker's report. `liveness` means that requests stayed open although all faults were healed, `exception` that the
- * run threw, and `hang` that a step did not return. `machine` is a mistake of a user's state machine.
+ * run threw, and `hang` that a step did not return. `machine` is a mistake of a user's state machine. `progress` is
+ * a lack of it while the load went on.
  */
 export interface Finding {
-  readonly kind: CheckName | "exception" | "hang" | "machine";
+  readonly kind: CheckName | "exception" | "hang" | "machine" | "progress";
   readonly detail: string;
 }
 
 export interface CaseOutcome {
   readonly findings: readonly Finding[];
+  /** Findings that do not fail the run; see `Subject.lenient`. */
+  readonly remarks?: readonly Finding[];
   readonly commands: number;
   /**
    * These two count faults by kind: those injected, and those skipped because the protocol's fault model excludes them.
@@ -61,6 +66,8 @@ export interface Subject {
   readonly typed?: readonly string[] | undefined;
   readonly workload: Workload;
   readonly workloadOptions: object;
+  /** If this is true, a lack of progress with limited bandwidth or a steady load is only a remark; see remarks.ts. */
+  readonly lenient?: boolean;
   /** Wraps a run's workload after all variations, to record or replay its operations. */
   readonly intercept?: (workload: Workload) => Workload;
 }
@@ -75,8 +82,16 @@ const maxCheckerTurns = 20_000;
 const maxSequentialTurns = 200;
 const memory = 256 * 2 ** 20;
 
+/** A protocol that repeats long values without pause would fill the memory, so such a run ends after this many bytes. */
+const maxBytesOf = ({ replicas, clients }: FuzzCase): number => 4 * 2 ** 20 * replicas ** 2 * Math.max(4, clients);
+
+/** Returns whether the case is one of the modes `narrow` and `progress`. */
+export const isStressed = ({ mbps, steady }: FuzzCase): boolean => mbps !== undefined || steady !== undefined;
+
 /** The same arguments always give the same outcome. */
-export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationHooks = {}): CaseOutcome => {
+export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHooks = {}): CaseOutcome => {
+  const { mbps, steady } = fuzzCase;
+  const subject = steady === undefined ? given : { ...given, workload: steadyWorkload(steady), workloadOptions: {} };
   const { replicas, spares = 0, clients, commands, rttMs, jitter, sync, duration, seed, course, readBy } = fuzzCase;
   const { batch = 1, gather, pauses, shift = 0, interruption, service, partitioning } = fuzzCase;
   const { protocol } = subject;
@@ -96,7 +111,12 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
     workload: workloadIn(subject, fuzzCase, seed, coverage, serviceHistory?.etcd.model),
     workloadOptions: workloadOptionsIn(subject, fuzzCase),
     ...transactionSettingsOf(fuzzCase, seed),
-    topology: { name: "fuzz", sites: rttMs.map((_, site) => `S${site}`), rttMs },
+    topology: {
+      name: "fuzz",
+      sites: rttMs.map((_, site) => `S${site}`),
+      rttMs,
+      ...(mbps !== undefined && { mbps: rttMs.map((row) => row.map(() => mbps)) }),
+    },
     replicas,
     spares,
     initialLeader: 0,
@@ -112,7 +132,7 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
     // A client that waits for a fault to pass also holds up those that want its locks.
     requestTimeout: fuzzCase.transactions === undefined ? 2 * second : second / 2,
     think: 0,
-    shortestTurn,
+    shortestTurn: steady?.interval ?? shortestTurn,
     jitter,
     course,
     revision: fuzzCase.revision,
@@ -125,19 +145,28 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
     shift,
     interruption,
     scenario: { name: "fuzz", steps },
-    measured: false,
+    measured: steady !== undefined,
     costs: null,
     machine: null,
   };
+  const checker = steady && new ProgressChecker(protocol, options, { ...fuzzCase, steady });
+  let bytes = 0;
+  const sent: SimulationHooks["sent"] = (now, from, to, frame) => {
+    hooks.sent?.(now, from, to, frame);
+    checker?.sent(now, to, frame.length);
+    if ((bytes += frame.length) > maxBytesOf(fuzzCase))
+      throw new FloodError(`at ${now} µs replicas have sent ${bytes} bytes`);
+  };
+  const isLenient = subject.lenient === true && isStressed(fuzzCase);
+  /** Separates the remarks. Findings of the kinds in `delays` may mean no more than that the cluster was too slow. */
+  const classified = (all: readonly Finding[], delays: readonly Finding["kind"][]) => {
+    const remarks = isLenient ? all.filter(({ kind }) => delays.includes(kind)) : [];
+    const failures = all.filter((finding) => !remarks.includes(finding));
+    return { findings: withMistakeFirst(subject, history, failures, seed), remarks };
+  };
   try {
-    const { violations, failed, unknown, settledAfter, faults, excluded, statuses, stalledGroup, moves } = simulate(
-      settings,
-      {
-        ...hooks,
-        history,
-        coverage,
-      },
-    );
+    const outcome = simulate(settings, { ...hooks, history, coverage, ...(isStressed(fuzzCase) && { sent }) });
+    const { violations, failed, unknown, settledAfter, faults, excluded, statuses, stalledGroup, moves } = outcome;
     countAbsentReads(history, coverage);
     const { findings, undecided } = historyFindings(subject, history, hooks.trace, fuzzCase);
     const open = failed + unknown;
@@ -166,18 +195,23 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
             },
           ];
     const violated = violations.map(({ check, detail }): Finding => ({ kind: check, detail }));
+    const progress = (checker?.check(outcome, history.operations) ?? []).map((detail): Finding => ({
+      kind: "progress",
+      detail,
+    }));
+    const lag = hasLaggard(outcome) ? (["converged", "durable"] as const) : [];
     return {
-      findings: withMistakeFirst(subject, history, [...violated, ...findings, ...liveness], seed),
+      ...classified([...violated, ...findings, ...progress, ...liveness], ["progress", "liveness", ...lag]),
       commands: history.operations.length + (serviceHistory?.requests ?? 0),
       faults,
       excluded,
-      undecided,
+      undecided: isLenient ? 0 : undecided,
       reached: coverage.counts,
     };
   } catch (error) {
     const detail = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     return {
-      findings: withMistakeFirst(subject, history, [{ kind: "exception", detail }], seed),
+      ...classified([{ kind: "exception", detail }], error instanceof FloodError ? ["exception"] : []),
       commands: history.operations.length + (serviceHistory?.requests ?? 0),
       faults: {},
       excluded: {},
@@ -186,6 +220,12 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
     };
   }
 };
+
+/** Returns whether some replica ended with fewer commands than another of its group. */
+const hasLaggard = ({ executedCommands, executedInMoreGroups }: SimulationOutcome): boolean =>
+  [executedCommands, ...executedInMoreGroups].some(
+    (counts) => new Set(counts.filter((count) => count !== null)).size > 1,
+  );
 
 /** Drops the permanent crash at the end, unless every possible configuration can do without one replica. */
 const toleratedIn = (fuzzCase: FuzzCase, protocol: Protocol, options: object): FuzzCase["steps"] => {

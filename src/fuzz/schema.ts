@@ -13,6 +13,7 @@ import { fields } from "../text/shaped.ts";
 import { step } from "../walk/step.ts";
 import type { Mix } from "./mix.ts";
 import { maxFuzzedPartitions } from "./partitions.ts";
+import type { SteadyLoad } from "./steady.ts";
 
 const count = z.number().min(0);
 const whole = count.int();
@@ -91,6 +92,10 @@ export const timedCase = fields({
   clients: count,
   /** The round-trip times from the row's site to the column's. */
   rttMs: listOf(listOf(count)),
+  /** The bandwidth of every link in Mbit/s. By default it is unlimited. */
+  mbps: count.positive().optional(),
+  /** If this is set, it replaces the workload, and progress is checked while it goes on. */
+  steady: allOf<SteadyLoad>({ valueBytes: whole.min(32).max(mebibyte), interval: whole.min(1) }).optional(),
   /** The faults, followed by the steps that heal them. */
   steps: listOf(fields({ at: count, fault: fault })),
   // `SimulationSettings` describes the rest.

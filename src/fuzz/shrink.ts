@@ -56,13 +56,18 @@ const candidates = ({ limits, fuzzCase }: Shrunk): CaseLimits[] => {
     ...(faults.length > 3 ? [faults.slice(half), faults.slice(0, half)] : []),
     ...faults.map((_, dropped) => faults.filter((__, index) => index !== dropped)),
   ].map((kept) => ({ ...limits, faults: kept }));
-  return [
+  const smaller = [
     ...smallerLayouts(limits, fuzzCase.partitioning),
     ...[2, 3, 4, 5]
       .filter((replicas) => replicas < members && limits.sizes?.includes(replicas) !== false)
       .map((replicas) => ({ ...limits, replicas })),
     ...fewerFaults,
     ...(fuzzCase.clients > 1 ? [{ ...limits, clients: 1 }] : []),
+  ];
+  // A check of progress needs its whole load.
+  if (fuzzCase.steady !== undefined) return smaller;
+  return [
+    ...smaller,
     ...fewerCommands(limits.commands ?? Infinity).map((commands) => ({ ...limits, commands })),
     ...shorter(fuzzCase.duration).map((duration) => ({ ...limits, duration })),
   ];

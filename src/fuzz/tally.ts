@@ -11,6 +11,16 @@ export interface Reached {
   readonly seeds: number;
 }
 
+/** A finding that fails no seed. */
+export interface Remark {
+  readonly seed: number;
+  readonly mode: string;
+  readonly kind: string;
+  readonly detail: string;
+}
+
+const maxRemarks = 3;
+
 export interface Tally {
   /** The number of seeds that were run. */
   readonly seeds: number;
@@ -21,6 +31,8 @@ export interface Tally {
   readonly excluded: FaultCounts;
   /** This has every rare state, including those that were never reached. */
   readonly coverage: Readonly<Record<string, Reached>>;
+  /** The first few, in the order of their seeds. */
+  readonly remarks: readonly Remark[];
 }
 
 /** A range of consecutive seeds, of which only the last may have failed. */
@@ -49,7 +61,8 @@ export const sumOf = (tallies: readonly Tally[]): Tally => {
     addCounts(sum.excluded, excluded);
   }
   const [faults, excluded] = [byName(Object.entries<number>(sum.faults)), byName(Object.entries<number>(sum.excluded))];
-  return { ...sum, faults, excluded, coverage: byName([...reached]) };
+  const remarks = tallies.flatMap((tally) => tally.remarks).slice(0, maxRemarks);
+  return { ...sum, faults, excluded, coverage: byName([...reached]), remarks };
 };
 
 /** Adds up the runs of one seed. The coverage names `states` even if no run reached them. */
@@ -59,9 +72,13 @@ export const tallyOf = (outcomes: readonly CaseOutcome[], states: readonly strin
     const times = outcomes.reduce((sum, { reached }) => sum + (reached.get(state) ?? 0), 0);
     return [state, { times, seeds: Math.min(times, 1) }];
   });
-  const sum = sumOf(outcomes.map((outcome) => ({ ...outcome, seeds: 0, coverage: {} })));
+  const sum = sumOf(outcomes.map((outcome) => ({ ...outcome, seeds: 0, coverage: {}, remarks: [] })));
   return { ...sum, seeds: 1, coverage: byName(coverage) };
 };
+
+/** Returns the first remark of a run, if it has any. */
+export const remarksOf = ({ remarks = [] }: CaseOutcome, seed: number, mode = "time"): Remark[] =>
+  remarks.slice(0, 1).map((remark) => ({ seed, mode, ...remark }));
 
 const byName = <T>(entries: readonly (readonly [string, T])[]): Record<string, T> =>
   Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1)));

@@ -8,16 +8,23 @@ import type { Interruption } from "../sim/interruption.ts";
 import { caseOf, type CaseLimits, type FuzzCase } from "./case.ts";
 import { conditionsOf } from "./conditions.ts";
 import { addedStepsOf, partitioned } from "./moves.ts";
+import { narrowed } from "./narrow.ts";
 import { hasPartitions } from "./partitions.ts";
 import type { Subject } from "./run-case.ts";
 import { serviceConditionsOf } from "./service-load.ts";
+import { steadyCaseOf } from "./steady.ts";
 import { maxMisdeeds, withMisdeeds } from "./traitors.ts";
 import { hasTransactions, withTransactions } from "./transactions.ts";
 
 const variety = { options: 2 / 3, tries: 0.2, largerQuorums: 0.6, mix: 0.5, usualReads: 0.4 };
 
-/** The misdeeds of traitors have the last indexes among the faults. */
+/** The misdeeds of traitors have the last indexes among the faults, except for the slow replica of the mode `narrow`. */
 export const timedCaseOf = (subject: Subject, seed: number, limits: CaseLimits): FuzzCase => {
+  if (limits.mode === "progress") return steadyCaseOf(subject, seed, limits);
+  if (limits.mode === "narrow") {
+    const hasSlowReplica = limits.faults?.includes(faultCountOf(seed, limits) - 1) !== false;
+    return narrowed(subject, timedCaseOf(subject, seed, { ...limits, mode: "time" }), hasSlowReplica);
+  }
   const drawn = withoutTraitors(subject, seed, { ...limits, traitors: 0 });
   const count = faultCountOf(seed, { ...limits, traitors: 0 });
   return (limits.traitors ?? 0) === 0 ? drawn : withMisdeeds(subject, drawn, count, limits);
@@ -62,6 +69,8 @@ const transacting = (subject: Subject, given: FuzzCase, limits: CaseLimits): Fuz
 
 /** Returns the number of faults that a seed draws. `CaseLimits.faults` refers to them by index. */
 export const faultCountOf = (seed: number, limits: CaseLimits): number => {
+  if (limits.mode === "progress") return 1;
+  if (limits.mode === "narrow") return 1 + faultCountOf(seed, { ...limits, mode: "time" });
   const whole = caseOf(seed, { ...limits, faults: undefined });
   const others = [interruptionOf(whole) !== undefined, hasTransactions(limits) && hasPartitions(limits)];
   const misdeeds = (limits.traitors ?? 0) === 0 ? 0 : maxMisdeeds;

@@ -104,6 +104,9 @@ const catchUpStep: Micros = second / 100;
 /** The number of events between two checks for a flood. */
 const floodCheckInterval = 64;
 
+/** Ends a run whose messages or timers pile up without bound. */
+export class FloodError extends InvariantError {}
+
 export const simulate = (settings: SimulationSettings, hooks: SimulationHooks = {}): SimulationOutcome =>
   new Simulation(settings, hooks).run();
 
@@ -350,7 +353,7 @@ class Simulation implements World {
     if (size <= maxPending) this.#flood = 0;
     else if (this.#flood === 0) this.#flood = size;
     else if (size > 2 * this.#flood) {
-      throw new InvariantError(`at ${now} µs ${size} events are to come: messages or timers multiply`);
+      throw new FloodError(`at ${now} µs ${size} events are to come: messages or timers multiply`);
     }
   }
 
