@@ -26,6 +26,8 @@ export interface ClientHost {
   /** A client has one timer, so setting it again moves it. */
   setTimer(delay: Micros, index: number): void;
   clearTimer(index: number): void;
+  /** Returns how much longer than its timeout a client waits for a reply after this many attempts. */
+  backoff?(request: Request, attempts: number): Micros;
   /** Returns how long a closed loop must wait before it asks again to begin a request, or 0 if it may. */
   delay?(): Micros;
   /** The client is about to send this operation for the first time. */
@@ -320,7 +322,7 @@ export class Client extends Session {
       at = (at + 1) % replicas.length;
     this.#asked = replicas[at]!;
     if (this.outstanding++ > 0 && !this.session.isRead) host.repeated?.(index, group);
-    host.setTimer(this.timeout, index);
+    host.setTimer(this.timeout + (host.backoff?.(request, this.outstanding) ?? 0), index);
     this.transmit(replicas[at]!, request);
   }
 }

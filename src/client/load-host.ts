@@ -59,6 +59,8 @@ export interface LoadPlan extends Pick<
   readonly drawsStarts?: boolean;
   /** This share of the clients sends each request to one replica, although the protocol lets them learn from votes. */
   readonly unicast?: number | undefined;
+  /** The µs that one byte takes on the narrowest link. By default bandwidth is unlimited. */
+  readonly slowestByte?: number;
   readonly history?: RecordedHistory | undefined;
   /** If this is set, the load ends with the final sample, which goes into this history and into `history`. */
   readonly sample?: RecordedHistory | undefined;

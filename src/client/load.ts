@@ -19,6 +19,7 @@ import type { OperationSource } from "../core/workload.ts";
 import type { OpenRequest } from "../faults/range-liveness.ts";
 import { replicaOn, type GroupId, type NodeId } from "../group/spec.ts";
 import { Arrivals } from "./arrivals.ts";
+import { Backoff } from "./backoff.ts";
 import { Client, drawFrom, type ClientHost } from "./client.ts";
 import { FinalSample } from "./final-sample.ts";
 import { LastWrites } from "./last-writes.ts";
@@ -69,6 +70,7 @@ export class Load implements ClientHost, OpenLoopHost {
   readonly #sites: Uint16Array;
   readonly #nodes: readonly (readonly NodeId[])[];
   readonly #routes: Routes;
+  readonly #backoff: Backoff | null;
   readonly #learners: readonly (Learner | null)[];
   /**
    * The source of each client's first session. It is a flat list, because further objects per client would lie between
@@ -113,6 +115,7 @@ export class Load implements ClientHost, OpenLoopHost {
     this.#sites = new Uint16Array(this.capacity).map((_, index) => sites[this.numberOf(index) % sites.length]!);
     this.#nodes = groups.map(({ nodes }) => nodes);
     this.#learners = groups.map(({ learner }) => learner);
+    this.#backoff = plan.slowestByte ? new Backoff(plan.slowestByte) : null;
     this.#histories = plan.history === undefined ? [] : [plan.history];
     this.#lastWrites = plan.sample === undefined ? null : new LastWrites(this.capacity, host);
     this.#ranges = plan.layout.ranges;
@@ -319,6 +322,11 @@ export class Load implements ClientHost, OpenLoopHost {
     this.#host.clearTimer(index);
   }
 
+  backoff(request: Request, attempts: number): Micros {
+    if (this.#backoff === null) return 0;
+    return this.#backoff.delay(request, attempts, (this.openLoop?.open || this.#sources.length) * this.#generators);
+  }
+
   delay(): Micros {
     return this.#plan.budget?.delay(this.#host.now) ?? 0;
   }
@@ -330,6 +338,7 @@ export class Load implements ClientHost, OpenLoopHost {
   }
 
   completedPart(request: Request, result: OperationResult, index: number): void {
+    this.#backoff?.completed(request, result);
     this.#lastWrites?.returned(index, result);
     if (this.#histories.length > 0) this.#recordReply(request, result, index);
     this.#host.returned?.(request, result, index);
@@ -361,6 +370,7 @@ export class Load implements ClientHost, OpenLoopHost {
 
   /** Registers have no sessions, so each attempt at a write is a write of its own. */
   repeated(index: number, group: GroupId): void {
+    this.#plan.recorder?.counted("repeated");
     if (!this.#plan.groups[group]!.registers) return;
     for (const history of this.#histories) history.repeated(this.numberOf(index), this.#host.now);
     this.#hasOrphans = true;

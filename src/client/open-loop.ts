@@ -20,6 +20,8 @@ export interface OpenLoopHost {
 
 /** Session s of client c has the index s × `stride` + c. */
 export class OpenLoop {
+  /** The number of open requests. */
+  open = 0;
   readonly #arrivals: Arrivals;
   readonly #stride: number;
   readonly #outstanding: number;
@@ -67,6 +69,7 @@ export class OpenLoop {
         continue;
       }
       if (this.#awaited[client]! < 0) this.#awaited[client] = index;
+      this.open++;
       this.#host.arrived(index, due);
     }
   }
@@ -77,6 +80,7 @@ export class OpenLoop {
    */
   release(index: number): boolean {
     const client = index % this.#stride;
+    this.open--;
     this.#idle[client]!.push(index);
     if (this.#awaited[client] !== index) return false;
     this.#awaited[client] = -1;

@@ -1,7 +1,7 @@
 /**
  * Encodes what a replica sends to the clients of a node: replies to requests, the current members, and routing hints.
  */
-import { DecodeError, type Reader, type Writer } from "./bytes.ts";
+import { DecodeError, Writer, type Reader } from "./bytes.ts";
 import { bytes } from "./codec.ts";
 import type { ReplicaSet } from "./ids.ts";
 import { readResult, writeResult, type OperationResult } from "./operation.ts";
@@ -42,6 +42,13 @@ export const writeReply = (writer: Writer, { client, sequence, result, header }:
   writer.uint(versions.length);
   for (let i = 0; i < versions.length; i++) writer.uint(versions[i]!);
   if (vote !== undefined) bytes.write(writer, vote);
+};
+
+const scratch = new Writer();
+
+export const replyBytes = (reply: Reply): number => {
+  writeReply(scratch.reset(), reply);
+  return scratch.length;
 };
 
 /** The replies to a table are cut at this many bytes, because a receiver handles a frame only when all of it has arrived. */

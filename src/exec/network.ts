@@ -1,13 +1,13 @@
 /** Carries lines between nodes, clients and services in real time, with the topology's delays and a scenario's faults. */
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import { mebibyte } from "../core/option.ts";
-import { createRandom } from "../core/random.ts";
+import { createRandom, type Random } from "../core/random.ts";
 import { bucketsOf, createHistogram } from "../measure/histograms.ts";
 import { record } from "../measure/latency.ts";
 import { Recorder } from "../measure/recorder.ts";
 import { recordingOf } from "../measure/recording.ts";
 import type { Condition } from "../network/condition.ts";
-import { Path } from "../network/path.ts";
+import { ClientPath, Path } from "../network/path.ts";
 import { microsPerByte, oneWay, type Topology } from "../network/topology.ts";
 import { Alarm } from "../runtime/node/alarm.ts";
 import type { Report } from "../runtime/node/reports.ts";
@@ -19,7 +19,7 @@ import type { MessageLog } from "./message-log.ts";
 export interface Endpoint {
   readonly name: string;
   readonly site: number;
-  /** This is set for a node. Only the links between nodes have faults and a bandwidth. */
+  /** This is set for a node. Only the messages between nodes can be lost, duplicated or reordered. */
   readonly replica?: ReplicaId;
   readonly isClient?: true;
   /** Returns false if the line is lost. */
@@ -28,11 +28,14 @@ export interface Endpoint {
 
 class Link {
   readonly path: Path;
+  /** The traffic of clients and services between the same two sites. */
+  readonly clients: ClientPath;
   /** Each cut adds one, which loses the messages in flight. */
   cuts = 0;
   bytesInFlight = 0;
 
-  constructor(path: Path) {
+  constructor(path: Path, random: Random) {
+    this.clients = new ClientPath(path, random);
     this.path = path;
   }
 }
@@ -73,7 +76,8 @@ export class Network implements Actor {
     const linkOf = (from: ReplicaId, to: ReplicaId): Link => {
       const [trip, perByte] =
         topology === null ? [0, 0] : [oneWay(topology, from, to), microsPerByte(topology, from, to)];
-      return new Link(new Path(trip, createRandom(seed, `link ${from}.${to}`), 0, perByte));
+      const random = createRandom(seed, `link ${from}.${to}`);
+      return new Link(new Path(trip, random, 0, perByte), random);
     };
     this.sentBy = all.map(() => 0);
     this.#timing = all.map(() => ({ late: 0, leftAt: 0 }));
@@ -100,7 +104,10 @@ export class Network implements Actor {
       );
     const trip = this.#topology === null ? 0 : oneWay(this.#topology, from.site, to.site);
     const leftAt = from.replica === undefined || trip <= maxCatchUp ? now : this.#backdated(from.replica, now);
-    if (link === null) return this.#schedule(flight, leftAt + trip, bytes);
+    if (link === null) {
+      const path = from.site === to.site ? null : this.#links[from.site]![to.site]!.clients;
+      return this.#schedule(flight, path?.arrival(leftAt, Buffer.byteLength(line) + 1) ?? leftAt, bytes);
+    }
     this.sentBy[from.replica!]!++;
     const copies = link.path.copies();
     if (copies === 0) this.#log.add(from, to, line, now, now + link.path.trip, false);

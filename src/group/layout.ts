@@ -91,6 +91,11 @@ export class Layout {
     return this.groups[this.groupsOn(node)[0]!]!.nodes;
   }
 
+  /** Returns the node's peer at a site, if it has one. The clients at that site reach the node over that peer's links. */
+  peerAt(node: NodeId, site: number): NodeId | undefined {
+    return this.peersOf(node).find((peer) => this.sites[peer] === site);
+  }
+
   /** Returns the nodes that have one of these replicas of some group, in ascending order. */
   nodesOf(replicasOf: (group: GroupId) => readonly ReplicaId[]): NodeId[] {
     const all = this.groups.flatMap(({ nodes }, group) => replicasOf(group).map((replica) => nodes[replica]!));

@@ -38,6 +38,8 @@ export interface Counts extends ReadCounts, TransactionCounts {
   /** In an open loop, the requests that were due, and those that were dropped because too many were pending. */
   arrived: number;
   dropped: number;
+  /** The writes that a client sent again without having a reply. */
+  repeated: number;
   /** The longest time without a reply to any client. */
   longestStall: Micros;
 }
@@ -73,6 +75,7 @@ export class Recorder {
     bytes: 0,
     arrived: 0,
     dropped: 0,
+    repeated: 0,
     longestStall: 0,
   };
   /** The number of commands on either path, by their number of requests. */
@@ -184,7 +187,7 @@ export class Recorder {
     (this.#latencies.late[site] ??= new Latencies()).add(late);
   }
 
-  counted(event: TransactionEvent): void {
+  counted(event: TransactionEvent | "repeated"): void {
     if (this.#open) this.counts[event]++;
   }
 

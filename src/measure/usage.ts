@@ -27,6 +27,13 @@ export const diskTimeSince = (earlier: DiskTime, later: DiskTime): DiskTime => (
   busy: later.busy - earlier.busy,
 });
 
+/** The time that some traffic takes on the link between two nodes. */
+export interface LinkTime {
+  readonly from: number;
+  readonly to: number;
+  readonly time: Micros;
+}
+
 /** The use of disks and links in the measured window. */
 export interface IoUsage {
   /** Each replica's disk time, or null if it is unknown. */
@@ -35,6 +42,8 @@ export interface IoUsage {
    * For each sender and receiver, how long the link needs to transmit what was sent. It is 0 if bandwidth is unlimited.
    */
   readonly links: readonly (readonly Micros[])[];
+  /** The parts of those times that are a live load's requests, which do not queue with the rest. */
+  readonly requests?: readonly LinkTime[];
 }
 
 /** The CPU time on the cores that the coordinator may use, in the measured window. */

@@ -41,7 +41,7 @@ export class Path {
 
   /** Returns when the last byte of a message arrives if it is sent at `at`. */
   arrival(at: Micros, bytes: number): Micros {
-    const now = this.#perByte === 0 ? at : this.#leaves(at, bytes);
+    const now = this.leaves(at, bytes);
     let trip = this.trip + (this.#jitter === 0 ? 0 : this.#random.below(this.#jitter + 1));
     if (this.condition === healthy) return (this.#lastArrival = Math.max(now + trip, this.#lastArrival));
     const { delay, reorder } = this.condition;
@@ -57,7 +57,8 @@ export class Path {
   }
 
   /** Returns when a message has been transmitted. The link transmits one at a time. */
-  #leaves(now: Micros, bytes: number): Micros {
+  leaves(now: Micros, bytes: number): Micros {
+    if (this.#perByte === 0) return now;
     const time = bytes * this.#perByte;
     this.transmitting += time;
     this.#free = Math.max(now, this.#free) + time;
@@ -67,5 +68,26 @@ export class Path {
   /** Draws only if the probability is positive, so that a healthy link consumes no random numbers. */
   #happens(share: number): boolean {
     return share > 0 && this.#random.unit() < share;
+  }
+}
+
+/**
+ * A connection of clients over a link between two sites. It queues with the link's other traffic and has its delay. It is spared
+ * the other faults, so that clients can still ask an isolated replica.
+ */
+export class ClientPath extends Path {
+  readonly #link: Path;
+
+  constructor(link: Path, random: Random, jitter: Micros = 0) {
+    super(link.trip, random, jitter);
+    this.#link = link;
+  }
+
+  override get isNarrow(): boolean {
+    return this.#link.isNarrow;
+  }
+
+  override leaves(now: Micros, bytes: number): Micros {
+    return this.#link.leaves(now, bytes) + this.#link.condition.delay;
   }
 }

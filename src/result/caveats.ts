@@ -120,6 +120,7 @@ const phrases = new Map([
   ["dropped", "dropped requests are missing from the latencies"],
   ["late", "requests were sent late"],
   ["timeouts", "clients timed out and repeated requests"],
+  ["bandwidth", "clients' requests did not share the links' bandwidth with replicas"],
   ["disk", "journals were on tmpfs, where a sync does nothing"],
   ["errors", "the system returned errors"],
   ["members", "membership changed during the run"],

@@ -19,6 +19,7 @@ export type WarningRule =
   | "dropped"
   | "late"
   | "timeouts"
+  | "bandwidth"
   | "unsteady"
   | "warmup"
   | "dispersion"

@@ -4,7 +4,6 @@ import type { OperationResult } from "../core/operation.ts";
 import { firstAgent } from "../core/ranges.ts";
 import type { Layout } from "../group/layout.ts";
 import type { GroupId } from "../group/spec.ts";
-import { oneWay } from "../network/topology.ts";
 import { operatorNumber } from "./checked-shard.ts";
 import type { Actor } from "./event-queue.ts";
 import { eventFor, nodeEvent } from "./node-events.ts";
@@ -65,9 +64,9 @@ export class SimulatedOperator implements Actor, OperatorHost {
   }
 
   ask(to: ReplicaId, sequence: number, members: ReplicaSet): void {
-    const { queue, settings } = this.#world;
+    const { queue, network } = this.#world;
     const node = this.#nodeOf(to);
-    const arrival = queue.now + oneWay(settings.topology, 0, node.site);
+    const arrival = network.fromSite(0, node.id, queue.now);
     queue.push(arrival, node, eventFor(this.#group, nodeEvent.change), sequence, members);
   }
 
@@ -97,7 +96,7 @@ export class SimulatedOperator implements Actor, OperatorHost {
     return nodes[layout.groups[this.#group]!.nodes[replica]!]!;
   }
 
-  #arrivalFrom({ site }: SimulatedNode): Micros {
-    return this.now + oneWay(this.#world.settings.topology, site, 0);
+  #arrivalFrom({ id }: SimulatedNode): Micros {
+    return this.#world.network.toSite(id, 0, this.now);
   }
 }

@@ -15,6 +15,8 @@ export interface Behaviour {
   readonly nearestFirst: typeof nearestFirst;
   /** A workload's `competes` and `stickyClients` apply. */
   readonly competes: boolean;
+  /** The traffic of clients has the jitter, delay and bandwidth of links, and their timeouts allow for its queues. */
+  readonly shapesClients: boolean;
 }
 
 const lowestAmongEquals = (topology: Topology, replicas: number, site: number): ReplicaId[] =>
@@ -24,11 +26,16 @@ const lowestAmongEquals = (topology: Topology, replicas: number, site: number): 
   );
 
 /** Revision 0 is that of version 0.3.0, and revision 1 that of 0.4.0. */
-const revisions: readonly Behaviour[] = [
-  { noticesCrashes: false, nearestFirst: lowestAmongEquals, competes: false },
-  { noticesCrashes: true, nearestFirst, competes: false },
-  { noticesCrashes: true, nearestFirst, competes: true },
-];
+const revision0: Behaviour = {
+  noticesCrashes: false,
+  nearestFirst: lowestAmongEquals,
+  competes: false,
+  shapesClients: false,
+};
+const revision1: Behaviour = { ...revision0, noticesCrashes: true, nearestFirst };
+const revision2: Behaviour = { ...revision1, competes: true };
+const revision3: Behaviour = { ...revision2, shapesClients: true };
+const revisions = [revision0, revision1, revision2, revision3];
 
 export const latestRevision = revisions.length - 1;
 

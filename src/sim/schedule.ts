@@ -5,6 +5,7 @@ import { Path } from "../network/path.ts";
 /**
  * The delays of all messages of a run, with which it can be replayed even after the random streams have changed. Each
  * link ("0>1") has an entry for each message in the order of sending: one delay for each copy, and none if it was lost.
+ * The requests and replies on a link have a list of their own ("0>1 of clients").
  */
 export type RecordedSchedule = Readonly<Record<string, readonly (readonly Micros[])[]>>;
 
@@ -30,6 +31,10 @@ export class RecordedPath extends Path {
     const arrival = this.#path.arrival(now, bytes);
     this.times.at(-1)!.push(arrival - now);
     return arrival;
+  }
+
+  override leaves(now: Micros, bytes: number): Micros {
+    return this.#path.leaves(now, bytes);
   }
 
   override clear(): void {

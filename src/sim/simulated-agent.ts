@@ -1,13 +1,13 @@
 /**
  * Hosts the agent of one start of a simulated node. Its inputs go through the node's inbox, so it pauses and crashes with
- * the node. Its links have the delays of the topology, and of their faults only cuts affect it.
+ * the node. It uses the node's links as a client does, except that cuts affect it.
  */
 import { Agent, agentInterval, type AgentHost } from "../client/agent.ts";
 import type { Micros } from "../core/ids.ts";
 import type { RangeMap } from "../group/range-map.ts";
 import type { Request } from "../core/request.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
-import { nearestFirst, oneWay } from "../network/topology.ts";
+import { nearestFirst } from "../network/topology.ts";
 import { learnerOf } from "./checked-group.ts";
 import { eventFor, nodeEvent } from "./node-events.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
@@ -53,8 +53,8 @@ export class SimulatedAgent implements AgentHost {
   }
 
   send(to: NodeId, group: GroupId, request: Request): void {
-    const { queue, nodes, network, settings, hooks } = this.#world;
-    const arrival = this.now + oneWay(settings.topology, this.#node.site, nodes[to]!.site);
+    const { queue, nodes, network, hooks } = this.#world;
+    const arrival = network.carry(this.#node.id, to, this.now, request);
     hooks.trace?.requested(this.now, hooks.trace.laneOf(group, to), arrival, request);
     if (!network.isCut(this.#node.id, to))
       queue.push(arrival, nodes[to]!, eventFor(group, nodeEvent.request), 0, 0, request);

@@ -1,6 +1,6 @@
 /**
- * The timer and the connections of one client, or of one session in an open loop. A client's links have the delays of the
- * topology and are never cut, but its connection to a node breaks when that node crashes.
+ * The timer and the connections of one client, or of one session in an open loop. Its connection to a node is never cut,
+ * but breaks when that node crashes.
  */
 import type { Client } from "../client/client.ts";
 import type { Micros, ReplicaSet } from "../core/ids.ts";
@@ -9,7 +9,6 @@ import type { RangeId } from "../core/ranges.ts";
 import type { ResponseHeader } from "../core/read-kind.ts";
 import type { Request } from "../core/request.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
-import { oneWay } from "../network/topology.ts";
 import type { Actor } from "./event-queue.ts";
 import { eventFor, nodeEvent } from "./node-events.ts";
 import type { SimulatedReplica } from "./simulated-replica.ts";
@@ -49,9 +48,9 @@ export class SimulatedClient implements Actor {
   }
 
   transmit(node: NodeId, group: GroupId, request: Request): void {
-    const { queue, settings, nodes, hooks } = this.#world;
+    const { queue, network, nodes, hooks } = this.#world;
     this.#sentAt = queue.now;
-    const arrival = queue.now + oneWay(settings.topology, this.site, nodes[node]!.site);
+    const arrival = network.fromSite(this.site, node, queue.now, request);
     hooks.trace?.requested(queue.now, hooks.trace.laneOf(group, node), arrival, request);
     queue.push(arrival, nodes[node]!, eventFor(group, nodeEvent.request), 0, 0, request);
   }
@@ -63,22 +62,21 @@ export class SimulatedClient implements Actor {
     result: OperationResult | null,
     header?: ResponseHeader,
   ): void {
-    const { queue, settings, hooks } = this.#world;
+    const { queue, network, settings, hooks } = this.#world;
     const node = replica.node.id;
-    const arrival = Math.max(
-      queue.now + oneWay(settings.topology, replica.node.site, this.site),
-      this.#sentAt + settings.shortestTurn,
-    );
-    hooks.trace?.answered(queue.now, replica.lane, this.#numberAt(range), sequence, arrival, result, header);
-    if (replica.changes > 0) this.sendMembers(replica);
+    const client = this.#numberAt(range);
+    const carried = network.toSite(node, this.site, queue.now, { client, sequence, result, header });
+    const arrival = Math.max(carried, this.#sentAt + settings.shortestTurn);
+    hooks.trace?.answered(queue.now, replica.lane, client, sequence, arrival, result, header);
+    if (replica.changes > 0) this.sendMembers(replica, carried);
     const reply: Reply = { group: replica.group.id, range, result, header };
     queue.push(arrival, this, clientEvent.reply, sequence, node, reply);
   }
 
-  /** Sends the client the members that this replica knows. */
-  sendMembers({ node, group, members, changes }: SimulatedReplica): void {
-    const { queue, settings } = this.#world;
-    const arrival = queue.now + oneWay(settings.topology, node.site, this.site);
+  /** Sends the client the members that this replica knows, alone or with a reply that arrives `at` that time. */
+  sendMembers({ node, group, members, changes }: SimulatedReplica, at?: Micros): void {
+    const { queue, network } = this.#world;
+    const arrival = at ?? network.toSite(node.id, this.site, queue.now);
     queue.push(arrival, this, clientEvent.members, members, changes, group.id);
   }
 

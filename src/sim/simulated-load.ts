@@ -1,4 +1,4 @@
-/** Hosts the load generator in virtual time. News from a replica reaches each site after the delay of the topology. */
+/** Hosts the load generator in virtual time. News from a replica reaches each site over the network. */
 import type { LoadHost } from "../client/load-host.ts";
 import { Load } from "../client/load.ts";
 import type { Think } from "../client/think.ts";
@@ -8,7 +8,7 @@ import type { RoutingHint } from "../core/protocol.ts";
 import type { ResponseHeader } from "../core/read-kind.ts";
 import type { Request } from "../core/request.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
-import { clientSites, oneWay } from "../network/topology.ts";
+import { clientSites, slowestByteOf } from "../network/topology.ts";
 import { targetOf } from "./checked-group.ts";
 import type { Actor } from "./event-queue.ts";
 import { behaviourOf } from "./revisions.ts";
@@ -49,6 +49,7 @@ export class SimulatedLoad implements Actor, LoadHost {
         clients: sites.length * clientsPerSite,
         sites,
         nearest: (site) => behaviourOf(settings).nearestFirst(topology, replicas, site),
+        slowestByte: behaviourOf(settings).shapesClients ? slowestByteOf(topology) : 0,
         history: hooks.history,
         sample: hooks.lastLook,
         budget: hooks.budget,
@@ -169,9 +170,9 @@ export class SimulatedLoad implements Actor, LoadHost {
   // --- Helpers. ---
 
   #toEachSite(from: NodeId, arrive: (site: number) => void): void {
-    const { queue, settings, layout } = this.#world;
+    const { queue, network } = this.#world;
     for (const site of this.#sites)
-      queue.push(queue.now + oneWay(settings.topology, layout.sites[from]!, site), { handle: () => arrive(site) }, 0);
+      queue.push(network.toSite(from, site, queue.now), { handle: () => arrive(site) }, 0);
   }
 
   #awaitArrival(): void {

@@ -23,7 +23,6 @@ import type { EngineHost } from "../engine/host.ts";
 import type { GroupSteps } from "../faults/group-steps.ts";
 import { incarnationName, type NodeSettings } from "../group/replica.ts";
 import { replicaOn } from "../group/spec.ts";
-import { oneWay } from "../network/topology.ts";
 import type { CheckedGroup } from "./checked-group.ts";
 import { CheckedReplica } from "./checked-replica.ts";
 import { Compactions } from "./compactions.ts";
@@ -226,12 +225,15 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   }
 
   #replyToAgent(client: number, sequence: number, result: OperationResult | null): void {
-    const { queue, nodes, network, settings } = this.#world;
+    const { queue, nodes, network } = this.#world;
     const node = nodes[nodeOfAgent(client)]!;
-    const delay = Math.max(oneWay(settings.topology, this.node.site, node.site), 1);
-    this.trace?.answered(queue.now, this.lane, client, sequence, queue.now + delay, result);
+    const arrival = Math.max(
+      network.carry(this.node.id, node.id, queue.now, { client, sequence, result }),
+      queue.now + 1,
+    );
+    this.trace?.answered(queue.now, this.lane, client, sequence, arrival, result);
     if (network.isCut(this.node.id, node.id)) return;
-    node.toAgent(queue.now + delay, (agent) => {
+    node.toAgent(arrival, (agent) => {
       this.trace?.replied(queue.now, this.lane, client, sequence);
       agent.reply(this.node.id, this.group.id, client, sequence, result);
     });

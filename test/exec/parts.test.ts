@@ -133,8 +133,10 @@ describe("the network", () => {
     network.send(a, b, "é".repeat(500), 0);
     network.send({ name: "c1", site: 0, isClient: true }, b, "request", 0);
     network.deliverDue(11_000);
-    expect(arrived).toEqual(["request"]);
+    expect(arrived).toEqual([]);
     network.deliverDue(11_001);
+    expect(arrived).toHaveLength(1);
+    network.deliverDue(11_009);
     expect(arrived).toHaveLength(2);
     network.endMeasuring(20_000);
     expect(network.reportsOf(0)[1].recording.counts).toMatchObject({ messages: 1, bytes: 1001 });

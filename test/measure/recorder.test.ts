@@ -47,6 +47,7 @@ test("nothing outside the window leaves a trace", () => {
     bytes: 100,
     arrived: 2,
     dropped: 1,
+    repeated: 0,
     longestStall: second,
   });
   expect([...recorder.commandSizes]).toEqual([
@@ -139,6 +140,7 @@ test.each(["the shorter", "the longer"])(
       bytes: 200,
       arrived: 4,
       dropped: 2,
+      repeated: 0,
       longestStall: 2 * second,
     });
     expect(summarize(sum.histogram("response", 0))).toMatchObject({ count: 2, max: 8.003 });

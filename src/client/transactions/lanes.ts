@@ -50,6 +50,7 @@ export class LanedClient extends Client {
       ...(seat.host.readObservers && { readObservers: seat.host.readObservers }),
       reachable: (replica, _, group) => seat.host.reachable(replica, seat.index, group),
       send: (to, request, range, group) => this.#send(to, request, range, group),
+      backoff: (request, attempts) => seat.host.backoff?.(request, attempts) ?? 0,
       setTimer: (delay, range) => this.#setDeadline(range, seat.host.now + delay),
       clearTimer: (range) => this.#setDeadline(range, Infinity),
       completed: (_, result, _latency, _shared, _sent, range) => this.#answered(range, result),

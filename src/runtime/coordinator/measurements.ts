@@ -5,7 +5,7 @@ import { nodeCountOf } from "../../group/layout.ts";
 import { addBuckets, createHistogram } from "../../measure/histograms.ts";
 import { Recorder } from "../../measure/recorder.ts";
 import { recorderOf } from "../../measure/recording.ts";
-import type { IoUsage, Usage } from "../../measure/usage.ts";
+import type { IoUsage, LinkTime, Usage } from "../../measure/usage.ts";
 import type { WorkDone } from "../../measure/work.ts";
 import type { MeasurementReport } from "../node/reports.ts";
 import { nodesIn, type NodeCounts } from "../nodes.ts";
@@ -28,6 +28,7 @@ export class Measurements {
   recoveredAfter: Micros | null = null;
   readonly #replicas: number;
   readonly #links: (readonly Micros[])[] = [];
+  readonly #requests: LinkTime[] = [];
 
   constructor(counts: NodeCounts) {
     this.#replicas = nodeCountOf(counts);
@@ -37,7 +38,13 @@ export class Measurements {
   }
 
   get io(): IoUsage {
-    return { disks: this.usage.slice(0, this.#replicas).map((usage) => usage?.disk ?? null), links: this.#links };
+    const links = this.#links.map((row) => [...row]);
+    for (const { from, to, time } of this.#requests) (links[from] ??= [])[to] = (links[from][to] ?? 0) + time;
+    return {
+      disks: this.usage.slice(0, this.#replicas).map((usage) => usage?.disk ?? null),
+      links,
+      requests: this.#requests,
+    };
   }
 
   onReport(node: number, report: MeasurementReport): void {
@@ -51,6 +58,7 @@ export class Measurements {
         return;
       case "lateness":
         this.#links[node] = report.transmitting;
+        this.#requests.push(...(report.requests ?? []));
         return void addBuckets(this.lateness, report.histogram);
       case "replica":
         this.replicaWork[node] = report.work;

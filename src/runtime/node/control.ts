@@ -9,6 +9,8 @@ import type { ConfChangeRequest } from "./members.ts";
 export type ControlMessage =
   /** Sets the conditions of these outgoing links. All others stay as they are. */
   | { readonly type: "conditions"; readonly links: readonly LinkCondition[] }
+  /** Tells a load the conditions of a node's links, whose delays apply to the clients beside that node. */
+  | { readonly type: "delays"; readonly from: number; readonly links: readonly LinkCondition[] }
   /** Tells a load whether the cluster is free of faults from now on. */
   | { readonly type: "healthy"; readonly healthy: boolean }
   /** Asks the replica of `group`, by default the node's first, who the members are, and to change them unless `change` is null. */

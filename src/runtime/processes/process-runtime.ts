@@ -229,6 +229,8 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     if (!this.#attached) return;
     if (message.type === "enter") this.#enter(message.phase);
     else if (message.type === "conditions") this.#impose(message.links);
+    else if (message.type === "delays")
+      (this.#shaping ?? this.#shape(this.#settings!)).delayRequests(message.from, message.links);
     else if (message.type === "healthy") this.#role?.onHealth?.(message.healthy);
     else if (message.type === "move") this.#role?.move?.(message.order);
     else if (message.type === "status") this.#role?.onStatusRequest?.();

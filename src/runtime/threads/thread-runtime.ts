@@ -166,6 +166,9 @@ export class ThreadRuntime implements NodeRuntime {
         if (this.#paused) return;
         this.now = this.#clock.now;
         return this.#role.onStatusRequest?.();
+      case "delays":
+        this.#shaping ??= new Shaping(this.node, this.#settings);
+        return this.#shaping.delayRequests(message.from, message.links);
       case "conditions":
         this.#shaping ??= new Shaping(this.node, this.#settings);
         for (const link of message.links) {
