@@ -149,7 +149,7 @@ export class LogTransfer<Entry> {
       if (now - donor.waitsSince >= donor.timeout) {
         donor.waitsSince = now;
         donor.sendsSnapshot = false;
-        this.#setTimeout(donor, 2 * donor.timeout);
+        this.#adjustTimeout(donor, 2 * donor.timeout);
         if (giveUp !== undefined) {
           this.drop(id);
           giveUp(id);
@@ -226,7 +226,7 @@ export class LogTransfer<Entry> {
   #measure(donor: Donor<Entry>, sentAt: Micros, bytes: number): void {
     const { now } = this.#env;
     const { window, burst } = donor;
-    this.#setTimeout(donor, 2 * (now - sentAt));
+    this.#adjustTimeout(donor, 2 * (now - sentAt));
     window.acknowledged(now - sentAt, bytes);
     if (burst?.sentAt !== sentAt) {
       donor.burst = { sentAt, firstAt: now, bytes: 0 };
@@ -237,7 +237,7 @@ export class LogTransfer<Entry> {
       window.raise(Math.min((burst.bytes * this.#maxDelay) / (now - burst.firstAt), maxMeasuredBytes));
   }
 
-  #setTimeout(donor: Donor<Entry>, wanted: Micros): void {
+  #adjustTimeout(donor: Donor<Entry>, wanted: Micros): void {
     const { timeout } = this.#settings;
     donor.timeout = Math.min(Math.max(wanted, timeout), maxBackoff * timeout);
   }
