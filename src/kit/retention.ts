@@ -124,6 +124,8 @@ export class Retention {
   #isRecorded = true;
   /** The number of positions executed since the last report. */
   #unreported = 0;
+  /** This is true if `makeRoom` has asked for reports, and nothing has been executed since. */
+  #hasAsked = false;
 
   /** `logs` is the number of logs. A protocol without a leader has one per replica. */
   constructor(
@@ -152,7 +154,11 @@ export class Retention {
   makeRoom(): boolean {
     if (this.#log.byteSize < this.#keep) return true;
     this.#leaveBehind();
-    return this.#log.byteSize < this.#keep;
+    if (this.#log.byteSize < this.#keep) return true;
+    // Fewer than `trim` long commands can fill the log. Without reports, only `keep` MiB would pass from tick to tick.
+    if (!this.#hasAsked) this.tick();
+    this.#hasAsked = true;
+    return false;
   }
 
   /**
@@ -228,6 +234,7 @@ export class Retention {
     if (more <= 0) return;
     this.#executed[log] = count;
     this.#isRecorded = false;
+    this.#hasAsked = false;
     this.#unreported += more;
     if (this.#unreported >= this.#trim) this.record();
   }
