@@ -25,6 +25,7 @@ export const servicesOf = (
     maxWait: 2 * options.electionTimeout * millisecond,
 
     ballot,
+    mergesCommands: true,
     proposer,
     leader: () => election.leader,
     reachableLeader: () => election.leader,

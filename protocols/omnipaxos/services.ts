@@ -22,6 +22,7 @@ export const servicesOf = (env: Env, effects: Output, options: Options, server: 
     ballot: () => server.paxos.promised,
     leader: () => (isInAcceptPhase() ? env.self : server.reachableLeader()),
     isCurrent: () => server.paxos.leader!.isCurrent,
+    mergesCommands: true,
     proposer: () => (server.paxos.leads ? server.paxos : null),
     reachableLeader: () => server.reachableLeader(),
     transferTo: (successor) =>

@@ -59,7 +59,8 @@ export class Requests {
 
   takeBatch(): Batch {
     let [count, bytes] = [0, 0];
-    while (count < this.#unordered.length && bytes < maxBatchBytes) bytes += this.#unordered[count++]!.payload.length;
+    const limit = Math.min(this.#unordered.length, this.#state.env.batch ?? Infinity);
+    while (count < limit && bytes < maxBatchBytes) bytes += this.#unordered[count++]!.payload.length;
     return this.#unordered.splice(0, count);
   }
 

@@ -13,10 +13,17 @@ export const counterOf = (id: CommandId): number => Math.floor(id / 32);
 
 /** Reads that bypass the log take their counters from here on, so those of executed commands have no gaps. */
 export const readCounters = 2 ** 47;
-export const isOfReads = (id: CommandId): boolean => id >= readCounters * 32;
+export const isOfReads = (id: CommandId): boolean => id >= readCounters * 32 && !isMerged(id);
 
-/** Formats an id as `origin.counter`. */
-export const commandName = (id: CommandId): string => (id === noop.id ? "no-op" : `${originOf(id)}.${counterOf(id)}`);
+/** The commands of `Turn.merge` take their counters from here on, because only their parts are executed. */
+export const mergedCounters = readCounters + 2 ** 46;
+export const isMerged = (id: CommandId): boolean => id >= mergedCounters * 32;
+
+/** Formats an id as `origin.counter`, with an `m` before the counter of a merged command. */
+export const commandName = (id: CommandId): string => {
+  if (id === noop.id) return "no-op";
+  return `${originOf(id)}.${isMerged(id) ? `m${counterOf(id) - mergedCounters}` : counterOf(id)}`;
+};
 
 /** The 31-bit hash of a key. A collision causes a false conflict, which costs time but never safety. */
 export type Key = number;
@@ -39,6 +46,9 @@ export interface Command {
   readonly keys: readonly Key[];
   readonly payload: Slice;
 }
+
+/** A batch is full at this many bytes, so that hundreds of commands for a lagging replica still fit into one frame. */
+export const maxBatchBytes = 2 ** 16;
 
 /** Estimates the memory that a command takes: its payload, its keys, and the objects that hold them. */
 export const byteSizeOf = ({ payload, keys }: Command): number => payload.end - payload.start + 8 * keys.length + 300;

@@ -108,6 +108,10 @@ export interface Env {
   /** This replica's monotonic clock. It does not advance during a step. */
   readonly now: Micros;
   readonly random: Random;
+  /** The setting `batch`. A protocol that forms batches itself puts at most this many requests into one. */
+  readonly batch?: number;
+  /** This is undefined if each input is handled alone: with `batch=1`, or in a simulation in which work takes no time. */
+  readonly turn?: Turn;
   /** Hosts set this if the protocol defines `byzantineFaults`. */
   readonly crypto?: Crypto;
   /**
@@ -115,6 +119,21 @@ export interface Env {
    * effect on the run. Other hosts leave it undefined, so call it as `env.probe?.("lease expired")`.
    */
   readonly probe?: (state: string) => void;
+}
+
+/**
+ * In one *turn* a host gives a replica all the inputs that have arrived, and only then sends its messages. Work that
+ * waits for the end of the turn can therefore be shared by those inputs without delaying them.
+ */
+export interface Turn {
+  /** Calls `step` once, as a step of its own, after the last input of this turn. */
+  atEnd(step: () => void): void;
+  /**
+   * Returns one command with a new id and the keys of all `parts`, which are commands of `onRequest` other than
+   * membership changes. Committing or executing it does so for each part in order, and each part's origin replies to its
+   * own clients. Do not forward or reject it, speculate on it, or decode its payload.
+   */
+  merge(parts: readonly Command[]): Command;
 }
 
 /**

@@ -2,7 +2,7 @@
  * Collects requests into one command, whose payload is their encodings in order and whose keys are the union of theirs.
  */
 import { Writer, type Reader } from "../core/bytes.ts";
-import type { Command, CommandId } from "../core/command.ts";
+import { maxBatchBytes, type Command, type CommandId } from "../core/command.ts";
 import { Footprint } from "../core/footprint.ts";
 import type { Micros } from "../core/ids.ts";
 import type { RequestTable } from "../core/request-table.ts";
@@ -13,9 +13,6 @@ export interface Arrival {
   readonly at: Micros;
   requests: number;
 }
-
-/** A batch is full at this many bytes, so that hundreds of commands for a lagging replica still fit into one frame. */
-const maxBytes = 2 ** 16;
 
 export class Batch {
   readonly #maxRequests: number;
@@ -39,7 +36,7 @@ export class Batch {
   }
 
   get full(): boolean {
-    return this.#requests === this.#maxRequests || this.#payload.length - this.#payload.start >= maxBytes;
+    return this.#requests === this.#maxRequests || this.#payload.length - this.#payload.start >= maxBatchBytes;
   }
 
   add(request: Request, now: Micros): void {
@@ -65,7 +62,7 @@ export class Batch {
   addRows(table: RequestTable, first: number, end: number, now: Micros): number {
     const { starts, gets } = table;
     const start = starts[first]!;
-    const full = start + maxBytes - (this.#payload.length - this.#payload.start);
+    const full = start + maxBatchBytes - (this.#payload.length - this.#payload.start);
     const limit = Math.min(end, first + this.#maxRequests - this.#requests);
     let next = first;
     let reads = 0;

@@ -6,8 +6,7 @@
 import { Reader, Writer } from "../core/bytes.ts";
 import { capabilitiesOf } from "../core/capabilities.ts";
 import { commandIdOf, commandName, everyKey, isOfReads, keysOfChange, noop, originOf } from "../core/command.ts";
-import { wantedMembers, type Command, type CommandId } from "../core/command.ts";
-import { command as commandCodec } from "../core/codec.ts";
+import { isMerged, wantedMembers, type Command, type CommandId } from "../core/command.ts";
 import { hasReplica, noReplicas, withReplica, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { Operation, OperationResult } from "../core/operation.ts";
 import type { Attributes, Effects, Note, Outbox, Protocol, Replica } from "../core/protocol.ts";
@@ -16,7 +15,7 @@ import type { RangeId } from "../core/ranges.ts";
 import type { ReadPath } from "../core/read-kind.ts";
 import { Batch, type Arrival } from "./batch.ts";
 import { Contention } from "./contention.ts";
-import { forwardTag, isForwarding, readForwarded, rejectTag } from "./frames.ts";
+import { isForwarding, readForwarded, writeForwarded } from "./frames.ts";
 import { Batcher } from "./batcher.ts";
 import { firstCounterOf, MutableEnv, type EngineSettings } from "./env.ts";
 import { deliverUntrusted } from "./untrusted.ts";
@@ -32,6 +31,7 @@ import { decoded, encoded } from "./records.ts";
 import { replicaOf } from "./replica.ts";
 import { requestsOf, type Request } from "../core/request.ts";
 import { Executor } from "./executor.ts";
+import { partsOf } from "./turn.ts";
 
 /** The operation of a membership change, which leaves the state machine as it is. */
 const nothing: Operation = { type: "txn", operations: [] };
@@ -164,12 +164,17 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#deliverLoopback();
   }
 
+  /** Ends a turn: proposes its requests, and runs the steps of `Turn.atEnd`. */
   propose(): void {
     this.#deliverLoopback();
     this.#reads.propose();
     const { size, batches } = this.#batcher;
-    if (size === 0) return;
     for (let i = 0; i < batches.length; i++) if (batches[i]!.size > 0) this.#propose(batches[i]!, size);
+    while (this.#env.turn?.runStep() === true) this.#deliverLoopback();
+  }
+
+  get awaitsEndOfTurn(): boolean {
+    return this.#env.turn?.hasSteps === true;
   }
 
   /** Handles a frame from another replica: `bytes` from `start` to `end`. */
@@ -297,20 +302,20 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   forward(to: ReplicaId, command: Command): void {
     if (to === this.#env.self) throw new RangeError(`forward to ${to}, which is this replica: allowed: others`);
     this.#executor.confChanges.passed(command.id);
-    this.#transmitTo(to, this.#encodeOwn(forwardTag, command));
+    this.#transmitTo(to, writeForwarded(this.#host.frame(), "forward", command));
   }
 
   commit(position: number, command: Command, attributes?: Attributes): void {
     if (attributes !== undefined && !Array.isArray(attributes.deps))
       throw new TypeError("commit: attributes are a seq and deps, or none");
     this.#observer.decided(position, command.id, attributes ?? null);
-    const waiting = this.#waiting.get(command.id);
-    if (waiting !== undefined && !waiting.committed) this.#waiting.committed(waiting);
+    this.#waiting.decided(command);
   }
 
   execute(command: Command, answers?: boolean): void {
     if (command.id === noop.id) return;
     if (this.#isWitness) return this.#observer.violated(`a witness executes ${commandName(command.id)}`, "ledger");
+    if (isMerged(command.id)) return this.#executeParts(command, answers);
     // The protocol has put these reads into its log.
     if (isOfReads(command.id)) return this.#reads.answer(command.id, this.#env.now, "log");
     const waiting = this.#waiting.get(command.id);
@@ -366,7 +371,8 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   reject(command: Command): void {
     this.#executor.confChanges.passed(command.id);
     const origin = originOf(command.id);
-    if (origin !== this.#env.self) return this.#transmitTo(origin, this.#encodeOwn(rejectTag, command));
+    if (origin !== this.#env.self)
+      return this.#transmitTo(origin, writeForwarded(this.#host.frame(), "reject", command));
     if (!this.#waiting.delete(command.id)) return this.#reads.reject(command.id);
     this.#respond(command, []);
   }
@@ -418,6 +424,10 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#submit({ ...command, readOnly: false, keys }, arrivals, 1);
   }
 
+  #executeParts(merged: Command, answers?: boolean): void {
+    for (const part of partsOf(merged)) this.execute(part, answers);
+  }
+
   /** Rejects the requests for which `results` has no entry. */
   #respond(command: Command, results: readonly OperationResult[]): void {
     let i = 0;
@@ -462,13 +472,6 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   #encode(message: Tagged): Writer {
     const writer = this.#host.frame();
     this.#protocol.messages.write(writer, message);
-    return writer;
-  }
-
-  #encodeOwn(tag: number, command: Command): Writer {
-    const writer = this.#host.frame();
-    writer.byte(tag);
-    commandCodec.write(writer, command);
     return writer;
   }
 

@@ -5,6 +5,7 @@ import type { Env } from "../core/protocol.ts";
 import type { Random } from "../core/random.ts";
 import type { StateMachine } from "./machine.ts";
 import type { RangeSettings } from "./range-router.ts";
+import { EngineTurn } from "./turn.ts";
 
 export interface EngineSettings {
   readonly self: ReplicaId;
@@ -25,6 +26,10 @@ export interface EngineSettings {
   readonly incarnation: number;
   /** The largest number of requests in one command. */
   readonly batch: number;
+  /** See `Env.batch`. The default is `batch`. A host without turns sets that to 1, but requests can still queue in a protocol. */
+  readonly protocolBatch?: number | undefined;
+  /** If this is false, the protocol gets no `Env.turn`. */
+  readonly sharesTurns?: boolean | undefined;
   /** See `Env.probe`. */
   readonly probe?: ((state: string) => void) | undefined;
 }
@@ -45,6 +50,8 @@ export class MutableEnv implements Env {
   declare readonly nearest: readonly ReplicaId[];
   declare readonly initialLeader: ReplicaId;
   declare readonly random: Random;
+  declare readonly batch: number;
+  declare readonly turn?: EngineTurn;
   declare readonly crypto?: Crypto;
   declare readonly probe?: (state: string) => void;
 
@@ -57,6 +64,9 @@ export class MutableEnv implements Env {
     this.nearest = settings.nearest;
     this.initialLeader = settings.initialLeader;
     this.random = settings.random;
+    this.batch = settings.protocolBatch ?? settings.batch;
+    if (settings.batch > 1 && settings.sharesTurns !== false)
+      this.turn = new EngineTurn(settings.self, firstCounterOf(settings));
     if (settings.crypto !== undefined) this.crypto = settings.crypto;
     if (settings.probe !== undefined) this.probe = settings.probe;
   }

@@ -2,7 +2,7 @@
  * Decodes the frames between replicas. A frame is either a message of the protocol, which begins with its tag, or a
  * proposal that the engine forwards or rejects.
  */
-import type { Reader } from "../core/bytes.ts";
+import type { Reader, Writer } from "../core/bytes.ts";
 import { command as commandCodec } from "../core/codec.ts";
 import type { Command } from "../core/command.ts";
 import type { Protocol, Tagged } from "../core/protocol.ts";
@@ -18,6 +18,12 @@ export interface ForwardedProposal {
   readonly type: "forward" | "reject";
   readonly command: Command;
 }
+
+export const writeForwarded = (writer: Writer, type: ForwardedProposal["type"], command: Command): Writer => {
+  writer.byte(type === "forward" ? forwardTag : rejectTag);
+  commandCodec.write(writer, command);
+  return writer;
+};
 
 /** Throws a `DecodeError`. */
 export const readForwarded = (reader: Reader): ForwardedProposal => {

@@ -1,10 +1,11 @@
 /** The commands that this replica has created and not yet executed, and the measurements of their latency. */
-import { originOf, type Command, type CommandId } from "../core/command.ts";
+import { isMerged, originOf, type Command, type CommandId } from "../core/command.ts";
 import type { Env } from "../core/protocol.ts";
 import type { Arrival } from "./batch.ts";
 import type { Contention, ProposalInfo } from "./contention.ts";
 import type { Executor } from "./executor.ts";
 import type { Observer } from "./host.ts";
+import { partsOf } from "./turn.ts";
 
 /** When this many commands are pending, those whose retries have been executed are dropped. */
 const minSwept = 4096;
@@ -56,6 +57,13 @@ export class OwnCommands {
   takeExecuted(): Command[] {
     const commands = Array.from(this.#waiting.values(), ({ command }) => command);
     return commands.filter((command) => this.#executor.hasExecutedAllOf(command) && this.delete(command.id));
+  }
+
+  /** Measures the commit latency of whatever this replica has contributed to the command. */
+  decided(command: Command): void {
+    if (isMerged(command.id)) for (const part of partsOf(command)) this.decided(part);
+    const waiting = this.get(command.id);
+    if (waiting !== undefined && !waiting.committed) this.committed(waiting);
   }
 
   committed(waiting: Waiting): void {

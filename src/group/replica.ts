@@ -4,12 +4,13 @@ import type { Crypto } from "../core/crypto.ts";
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import { createRandom } from "../core/random.ts";
 import { Engine } from "../engine/engine.ts";
+import type { EngineSettings } from "../engine/env.ts";
 import type { EngineHost, Observer } from "../engine/host.ts";
 import { TraitorEngine } from "../engine/traitor.ts";
 import type { GroupId, GroupSpec } from "./spec.ts";
 
 /** The replicas of one node share these settings. */
-export interface NodeSettings {
+export interface NodeSettings extends Pick<EngineSettings, "protocolBatch" | "sharesTurns"> {
   readonly seed: number;
   /** The most requests in one command. */
   readonly batch: number;
@@ -33,7 +34,7 @@ export const createEngine = (
   spec: GroupSpec,
   group: GroupId,
   self: ReplicaId,
-  { seed, batch, nearest, incarnation, probe, mayBetray = false, cryptoOf }: NodeSettings,
+  { seed, batch, protocolBatch, sharesTurns, nearest, incarnation, probe, mayBetray = false, cryptoOf }: NodeSettings,
   host: EngineHost & Observer,
 ): Engine => {
   const { byzantine } = capabilitiesOf(spec.protocol);
@@ -48,6 +49,8 @@ export const createEngine = (
     machine: spec.machine,
     ranges: spec.ranges,
     batch,
+    protocolBatch,
+    sharesTurns,
     probe,
     crypto: byzantine ? cryptoOf!(group, self) : undefined,
   };

@@ -13,6 +13,7 @@ import {
   type LeadershipTransferMessage,
   type LeadershipTransferOptions,
 } from "./leadership-transfer.ts";
+import { Merger } from "./merger.ts";
 import type { ReadRecord } from "./lease.ts";
 import { readProbes, Reads, type ReadMessage } from "./reads.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";
@@ -66,6 +67,11 @@ export interface ServedReplica extends ReplicatedLog {
   readonly electionTimeout: Micros;
   /** After this time in the queue, a command's clients are assumed to have turned to another replica. */
   readonly maxWait: Micros;
+  /**
+   * Set this to have the commands that reach the leader in one turn proposed as one, so that they share a round of
+   * messages. The protocol must then not rely on a command's origin or payload: see `Turn.merge`.
+   */
+  readonly mergesCommands?: boolean;
   /** Returns false if this replica is no member, and must reject commands. */
   isMember(): boolean;
   /** Returns the leader's part of this replica, or null if it does not lead. */
@@ -92,6 +98,7 @@ export class LeaderServices {
   readonly #transfer: LeadershipTransfer;
   /** Commands that wait for a leader, or for room at this one. */
   readonly #waiting: WaitingQueue;
+  readonly #merger: Merger | null;
   #linked: ReplicaSet;
 
   constructor(env: Env, effects: Output, options: LeaderServiceOptions, log: SnapshotLog, replica: ServedReplica) {
@@ -103,6 +110,8 @@ export class LeaderServices {
     const [take, install] = [log.takeSnapshot.bind(log), log.installSnapshot.bind(log)];
     this.#snapshots = new SnapshotTransfer(env, effects, take, install, options);
     this.#waiting = new WaitingQueue(env, effects, replica.maxWait);
+    const turn = replica.mergesCommands === true ? env.turn : undefined;
+    this.#merger = turn === undefined ? null : new Merger(env, turn, this.#waiting, () => this.serveWaiting());
     this.#reads = new Reads(env, effects, replica, replica.electionTimeout, options.drift);
     this.#transfer = new LeadershipTransfer(env, effects.ahead, options, replica.electionTimeout, {
       ballot: () => replica.ballot(),
@@ -140,11 +149,16 @@ export class LeaderServices {
   /** Proposes the command, forwards it to the leader, queues it, or rejects it. */
   onRequest(command: Command): void {
     this.#transfer.count(command);
+    const isHeld = this.#merger !== null && this.#replica.proposer()?.hasRoom === true && this.#merger.hold(command);
+    if (!isHeld) this.#serve(command);
+  }
+
+  #serve(command: Command): void {
     const replica = this.#replica;
     const proposer = replica.proposer();
     if (!replica.isMember() || (proposer !== null && !this.#retention.makeRoom())) this.#effects.reject(command);
     else if (!this.#canServe) this.#waiting.add(command);
-    else if (proposer !== null) proposer.propose(command);
+    else if (proposer !== null) proposer.propose(this.#merger?.withWaiting(command) ?? command);
     else this.#effects.forward(replica.reachableLeader()!, command);
   }
 
@@ -156,7 +170,8 @@ export class LeaderServices {
   /** Proposes or forwards as many waiting commands as possible. Call it when there is a new leader, or room at this one. */
   serveWaiting(): void {
     this.#replica.beforeServing?.();
-    while (this.#waiting.length > 0 && this.#canServe) this.onRequest(this.#waiting.take());
+    if (this.#merger?.isHolding === true) return;
+    while (this.#waiting.length > 0 && this.#canServe) this.#serve(this.#waiting.take());
   }
 
   /** Rejects the commands that were queued before that time, by default those that have waited for `maxWait`. */

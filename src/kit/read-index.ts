@@ -39,6 +39,8 @@ export class ReadIndex {
   readonly #log: ReplicatedLog | ReadLog;
   readonly #requests = new TrimmedArray<Request>(() => 0);
   #round = 0;
+  /** This is true if a round will begin at the end of this turn. */
+  #isRoundDue = false;
   /** The ballot that `#confirmed` belongs to. */
   #ballot = -1;
   /** The last round that each replica has confirmed. */
@@ -58,9 +60,19 @@ export class ReadIndex {
   /** Handles a request at the leader. With a lease it needs no confirmation. */
   onAsk(from: ReplicaId, read: number, hasLease: boolean): void {
     if (hasLease && this.#log.isCurrent()) return this.#answer(from, read, true);
-    this.#beginRound();
-    this.#requests.push({ from, read, round: this.#round, since: this.#env.now });
+    const { now, turn } = this.#env;
+    this.#requests.push({ from, read, round: this.#round + 1, since: now });
+    if (turn === undefined) return this.#beginRound();
+    if (!this.#isRoundDue) turn.atEnd(this.#endTurn);
+    this.#isRoundDue = true;
   }
+
+  /** One round confirms all requests of a turn. A leader that is a quorum by itself gets no reply, and answers here. */
+  readonly #endTurn = (): void => {
+    this.#isRoundDue = false;
+    if (this.#leads) this.#beginRound();
+    this.answerConfirmed();
+  };
 
   onConfirm(from: ReplicaId, { ballot, round }: MessageOf<"confirm">): void {
     if (ballot >= this.#log.ballot()) this.#outbox.send(from, { type: "confirmed", ballot, round });

@@ -69,6 +69,11 @@ export class WaitingQueue {
     this.#waiting.push({ command, since: this.#env.now });
   }
 
+  /** Returns the oldest command, if there is one. */
+  peek(): Command | undefined {
+    return this.#waiting.at(this.#waiting.start)?.command;
+  }
+
   /** Removes and returns the oldest command. The queue must not be empty. */
   take(): Command {
     const { start } = this.#waiting;

@@ -16,7 +16,7 @@ import { Disk } from "./disk.ts";
 import type { Actor } from "./event-queue.ts";
 import { Inbox } from "./inbox.ts";
 import type { Link } from "./network.ts";
-import { groupOfEvent, nodeEvent, typeOfEvent } from "./node-events.ts";
+import { eventFor, groupOfEvent, nodeEvent, typeOfEvent } from "./node-events.ts";
 import { behaviourOf } from "./revisions.ts";
 import { Sender } from "./sender.ts";
 import { SimulatedAgent, type AgentInput } from "./simulated-agent.ts";
@@ -90,6 +90,7 @@ export class SimulatedNode implements Actor {
     const settings = {
       seed,
       batch: this.turn === null && gather === undefined ? 1 : batch,
+      protocolBatch: batch,
       nearest: layout.nearest(layout.groupsOn(this.id)[0]!, nearestFirst(topology, sites, this.site), this.id),
       incarnation: this.incarnation,
       mayBetray: hasTraitors(scenario?.steps),
@@ -224,7 +225,12 @@ export class SimulatedNode implements Actor {
   #step(replica: SimulatedReplica, type: number, a: number, b: number, payload: unknown): void {
     if (type === nodeEvent.timer && !replica.timers.fires(a)) return;
     try {
-      replica.take(type, a, b, payload, this.clock.read(this.#world.queue.now));
+      const { queue, settings } = this.#world;
+      const mayOpenTurn = settings.gather !== undefined && !replica.engine!.awaitsEndOfTurn;
+      replica.take(type, a, b, payload, this.clock.read(queue.now));
+      // The fuzzer leaves a turn open for a moment, so that further inputs and faults can fall into it.
+      if (mayOpenTurn && replica.engine!.awaitsEndOfTurn)
+        queue.push(queue.now + (settings.gather >> 3), this, eventFor(replica.group.id, nodeEvent.proposed));
       this.#endStep(replica);
     } catch (error) {
       this.#fail(replica, error);

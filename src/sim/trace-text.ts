@@ -2,11 +2,12 @@
 import { proposerOf, roundOf, type Ballot } from "../core/ballot.ts";
 import { Reader } from "../core/bytes.ts";
 import { decode } from "../core/codec.ts";
-import { commandName, noop, type Command } from "../core/command.ts";
+import { commandName, isMerged, noop, type Command } from "../core/command.ts";
 import type { Micros } from "../core/ids.ts";
 import type { Operation, OperationResult } from "../core/operation.ts";
 import type { Tagged } from "../core/protocol.ts";
 import { readRequest, type Request } from "../core/request.ts";
+import { partsOf } from "../engine/turn.ts";
 import { excerpt } from "../core/spelling.ts";
 import { decodeCall, decodeReply, type AttemptId, type DecodedCall } from "../core/transaction-calls.ts";
 import { moveCall, moveKey, moveReply } from "../engine/move-calls.ts";
@@ -148,7 +149,12 @@ const isCommand = (value: unknown): value is Command =>
   typeof value === "object" && value !== null && "id" in value && "keys" in value && "payload" in value;
 
 /** Returns the command's name, and each of its requests with client and sequence number. */
-const commandText = ({ id, payload }: Command, nameOf: Naming): string => {
+const commandText = (command: Command, nameOf: Naming): string => {
+  const { id, payload } = command;
+  if (isMerged(id)) {
+    const parts = partsOf(command).map((part) => commandText(part, nameOf));
+    return `${commandName(id)}[${parts.join(", ")}]`;
+  }
   if (id === noop.id) return "no-op";
   const reader = new Reader(payload.bytes, payload.start, payload.end);
   const requests: string[] = [];

@@ -52,6 +52,8 @@ export interface WalkSettings extends Programs, Pick<SimulationSettings, "transa
   readonly readBy?: ReadKind | undefined;
   /** Requests reach the engine encoded, and up to this many share a command. Without it each is decoded and alone. */
   readonly batch?: number | undefined;
+  /** See `Behaviour.sharesTurns`. */
+  readonly sharesTurns?: boolean | undefined;
   /** See `NodeSettings.mayBetray`. */
   readonly mayBetray?: boolean | undefined;
   readonly seed: number;

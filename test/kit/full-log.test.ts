@@ -4,12 +4,13 @@ import { simulateProtocol } from "paxbench/testing";
 import { expect, test } from "vitest";
 import omnipaxos from "../../protocols/omnipaxos/index.ts";
 
+const completed = (trim: string): number => {
+  const run = { options: { keep: "0.01", trim }, clientsPerSite: 1, duration: 4 * second };
+  const { violations, recorder } = simulateProtocol(omnipaxos, run);
+  expect(violations).toEqual([]);
+  return recorder.counts.completed;
+};
+
 test("a leader whose log is full of executed commands does not wait for its next tick", () => {
-  const completed = (trim: string): number => {
-    const run = { options: { keep: "0.01", trim }, clientsPerSite: 1, duration: 4 * second };
-    const { violations, recorder } = simulateProtocol(omnipaxos, run);
-    expect(violations).toEqual([]);
-    return recorder.counts.completed;
-  };
   expect(completed("64")).toBeGreaterThan(0.75 * completed("1"));
 });
