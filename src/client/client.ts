@@ -52,12 +52,6 @@ export interface ClientHost {
 /** A client waits this long after a rejection before it tries the next replica. */
 const rejectionBackoff: Micros = 10_000;
 
-/**
- * After a failover the client waits this many timeouts before it tries its nearest replica again, because each failed
- * try costs it one timeout.
- */
-const failbackTimeouts = 10;
-
 /** The source of a client that only gets operations through `submit`. */
 export const noWorkload: OperationSource = {
   next: () => {
@@ -192,6 +186,7 @@ export class Client extends Session {
     this.wasRejected = false;
     this.open = null;
     session.onReply(open, result, header);
+    if (this.route.hint !== null) this.route.served(open, now, this.timeout);
     this.finish(open, result, now);
   }
 
@@ -229,12 +224,7 @@ export class Client extends Session {
     if (this.open === null) return this.#next(now, now);
     const route = this.route;
     const next = (this.#askedIndex + 1) % route.replicas.length;
-    if (!this.wasRejected) {
-      route.preferred = next;
-      route.failedOverAt = null;
-      if (route.hintedIndex(this.open, now) === this.#askedIndex)
-        route.ignoresHintUntil = now + failbackTimeouts * this.timeout;
-    }
+    if (!this.wasRejected) route.failOver(this.#askedIndex, this.open, now, this.timeout);
     this.wasRejected = false;
     this.#send(this.open, next);
   }
@@ -252,10 +242,11 @@ export class Client extends Session {
   protected sendFirst(now: Micros): void {
     const route = this.route;
     const open = this.open!;
-    if (route.preferred !== 0 && now - (route.failedOverAt ??= now) > failbackTimeouts * this.timeout)
-      route.preferred = 0;
+    if (route.preferred !== 0) route.failBack(now, this.timeout);
     const hinted = route.hint === null ? -1 : route.hintedIndex(open, now);
-    this.#send(open, hinted < 0 ? route.firstIndex(this.session.isRead) : hinted);
+    const first = hinted < 0 ? route.firstIndex(this.session.isRead) : hinted;
+    this.#send(open, first);
+    if (hinted < 0 && first > 0 && route.probesWith(open)) this.#probe(open, Math.min(first, this.#askedIndex), now);
   }
 
   protected transmit(to: ReplicaId, request: Request): void {
@@ -303,6 +294,19 @@ export class Client extends Session {
     this.#due = due;
     this.#sent = now;
     this.begin(operation, now);
+  }
+
+  /** Probes the replicas before this index of the route. A copy may take effect, so it counts as an attempt. */
+  #probe(request: Request, end: number, now: Micros): void {
+    const { host, route } = this;
+    const probes = route.probes!;
+    for (let at = 0; at < end; at++) {
+      const replica = route.replicas[at]!;
+      if (!probes.isDue(replica, now) || !host.reachable(replica, this.index, this.group)) continue;
+      this.outstanding++;
+      const probe = probes.begin(replica, request, now, host.backoff?.(request, 1) ?? 0);
+      this.transmit(replica, probe);
+    }
   }
 
   #failIfRejected(): void {

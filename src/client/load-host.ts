@@ -61,6 +61,8 @@ export interface LoadPlan extends Pick<
   readonly unicast?: number | undefined;
   /** The µs that one byte takes on the narrowest link. By default bandwidth is unlimited. */
   readonly slowestByte?: number;
+  /** Clients probe the replicas that they have left; see probes.ts. An external system would execute the copies again. */
+  readonly probes?: boolean;
   readonly history?: RecordedHistory | undefined;
   /** If this is set, the load ends with the final sample, which goes into this history and into `history`. */
   readonly sample?: RecordedHistory | undefined;

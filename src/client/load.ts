@@ -28,7 +28,7 @@ import type { LoadHost, LoadPlan } from "./load-host.ts";
 import { OpenLoop, shareable, type OpenLoopHost } from "./open-loop.ts";
 import { ownPart, prefixed, renamed } from "./prefixed.ts";
 import { Preparing, type Submit } from "./preparing.ts";
-import { askOrder, Route, stickyAt, type Sticky } from "./route.ts";
+import { stickyAt, type Sticky } from "./route.ts";
 import { Directory, RoutedClient, type View } from "./routed-client.ts";
 import { Routes } from "./routes.ts";
 import { thinkOf } from "./think.ts";
@@ -99,7 +99,7 @@ export class Load implements ClientHost, OpenLoopHost {
 
   constructor(plan: LoadPlan, host: LoadHost) {
     const workload = competing(plan.workload);
-    const { workloadOptions, groups, clients, sites, seed, ask, openLoop, keyPrefix } = plan;
+    const { workloadOptions, groups, clients, sites, seed, openLoop, keyPrefix } = plan;
     const { generator = 0, generators = 1, firstClient = 0, drawsStarts = true } = plan;
     this.#plan = plan;
     this.#host = host;
@@ -122,16 +122,9 @@ export class Load implements ClientHost, OpenLoopHost {
     const splits = plan.partitioning?.splits;
     const directory = (this.#directory = splits === undefined ? null : new Directory(splits, keyPrefix));
     this.readObservers = groups.map(({ reads }) => reads);
-    // The clients of a site share the lists of replicas, to save cache misses.
-    const nearest = sites.map((site) => [site, plan.nearest(site)] as const);
-    const first = groups.map(({ initialLeader, witnesses, members }, group) => {
-      const routeBy = (order: readonly number[]): Route =>
-        new Route(askOrder(ask, initialLeader, plan.layout.nearest(group, order), witnesses), members);
-      return new Map(nearest.map(([site, order]) => [site, routeBy(order)]));
-    });
     const stickyOf = (client: number): Sticky =>
       workload.stickyClients === true ? stickyAt(Math.floor(this.numberOf(client) / sites.length)) : "none";
-    this.#routes = new Routes(first, (client) => this.siteOf(client), stickyOf);
+    this.#routes = new Routes(plan, (client) => this.siteOf(client), stickyOf);
     const own: number[] = [];
     const ranges = directory && { partitions: directory.ranges };
     for (let client = generator; client < clients; client += generators) {
@@ -252,6 +245,11 @@ export class Load implements ClientHost, OpenLoopHost {
     const { now } = this.#host;
     const index = this.indexOf(client);
     const range = this.#ranges === 1 ? 0 : client % this.#ranges;
+    const probes = this.#routes.probes[group]![this.siteOf(index)];
+    if (probes?.areOpen === true) {
+      const isProbe = probes.onReply(this.#nodes[group]!.indexOf(node), client, sequence, result !== null, now);
+      if (isProbe && result === null) return; // The client still waits for the replica that it has asked.
+    }
     const learner = this.#learners[group]!;
     if (learner === null || !learner.owns(client, sequence, header))
       return this.clients[index]?.reply(sequence, result, now, header, group, range);

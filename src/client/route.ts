@@ -2,6 +2,7 @@
 import { hasReplica, noReplicas, sizeOf, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
 import type { RoutingHint } from "../core/protocol.ts";
 import type { Request } from "../core/request.ts";
+import type { Probes } from "./probes.ts";
 
 /** The replica that a client tries first: the nearest one, or the initial leader. */
 export type Ask = "nearest" | "leader";
@@ -26,6 +27,9 @@ export type Sticky = "none" | "reads" | "all";
  */
 export const stickyAt = (nth: number): Sticky => (["reads", "all", "none", "none"] as const)[nth % 4]!;
 
+/** Without probes, a client waits this many timeouts before it tries a replica again, because a failed try costs one. */
+const failbackTimeouts = 10;
+
 /** The sessions of an open-loop client share its route, so only one of them has to notice a failure. */
 export class Route {
   /** All replicas, spares included, in the order in which they are tried. */
@@ -38,13 +42,22 @@ export class Route {
   preferred = 0;
   sticky: Sticky = "none";
   /** When the first request went to `preferred` after a failover. */
-  failedOverAt: Micros | null = null;
+  #failedOverAt: Micros | null = null;
+  /** The clients of a site share these. */
+  readonly probes: Probes | null;
+  /** When the latest attempt that has timed out was sent. */
+  #silentSince: Micros = 0;
+  /** A request through the log has timed out. Reads beside it then prove nothing, because an isolated replica may serve them. */
+  #needsLog = false;
   hint: RoutingHint | null = null;
   /** The hint is ignored for a while after a replica that it names has timed out. */
-  ignoresHintUntil: Micros = 0;
+  #ignoresHintUntil: Micros = 0;
+  /** When the hint last got a second chance; see `served`. */
+  #hintResumedAt: Micros = -Infinity;
 
   /** Without `members`, all replicas are members. */
-  constructor(order: readonly ReplicaId[], members?: ReplicaSet) {
+  constructor(order: readonly ReplicaId[], members?: ReplicaSet, probes: Probes | null = null) {
+    this.probes = probes;
     this.#order = order;
     this.replicas =
       members === undefined || sizeOf(members) === order.length
@@ -54,7 +67,7 @@ export class Route {
 
   /** Returns a route with the same members and hint, on which no request has failed. */
   copy(sticky = this.sticky): Route {
-    const copy = new Route(this.#order);
+    const copy = new Route(this.#order, undefined, this.probes);
     copy.replicas = this.replicas;
     copy.#changes = this.#changes;
     copy.sticky = sticky;
@@ -70,8 +83,47 @@ export class Route {
     const before = this.hint;
     if (before !== null && hint.epoch <= before.epoch) return false;
     this.hint = hint;
-    this.ignoresHintUntil = 0;
+    this.#ignoresHintUntil = 0;
+    this.#hintResumedAt = -Infinity;
     return before !== null;
+  }
+
+  /** An attempt at the replica with this index has timed out, so new requests begin at the next one. */
+  failOver(from: number, request: Request, now: Micros, timeout: Micros): void {
+    this.#needsLog =
+      (this.#needsLog && this.preferred !== 0) || (request.read === undefined && this.#canProbeWith(request));
+    this.preferred = (from + 1) % this.replicas.length;
+    this.#failedOverAt = null;
+    this.#silentSince = now - timeout;
+    if (this.hintedIndex(request, now) === from && this.#silentSince >= this.#hintResumedAt)
+      this.#ignoresHintUntil = now + failbackTimeouts * timeout;
+  }
+
+  /** Returns to the nearest replica that has served a probe since the failover, or without probes to the first after a while. */
+  failBack(now: Micros, timeout: Micros): void {
+    if (this.probes === null) {
+      if (now - (this.#failedOverAt ??= now) > failbackTimeouts * timeout) this.preferred = 0;
+      return;
+    }
+    for (let at = 0; at < this.preferred; at++)
+      if (this.probes.hasServed(this.replicas[at]!, this.#silentSince, this.#needsLog && this.hint === null))
+        this.preferred = at;
+  }
+
+  /** Returns whether a reply to a copy of this request would let the client return. */
+  probesWith(request: Request): boolean {
+    return this.#canProbeWith(request) && (request.read === undefined || !this.#needsLog || this.hint !== null);
+  }
+
+  /**
+   * The group has served a request. If it has kept a hint that is being ignored, the whole group was probably stalled, so the
+   * hint gets a second chance.
+   */
+  served(request: Request, now: Micros, timeout: Micros): void {
+    if (now >= this.#ignoresHintUntil || this.probes === null || request.read !== undefined) return;
+    if (now - this.#hintResumedAt < failbackTimeouts * timeout) return;
+    this.#ignoresHintUntil = 0;
+    this.#hintResumedAt = now;
   }
 
   /** Returns the index in `replicas` at which a request begins if no hint names one. */
@@ -82,7 +134,7 @@ export class Route {
   /** Returns the index in `replicas` that the hint names for this request, or -1 if it names none. */
   hintedIndex({ read }: Request, now: Micros): number {
     const { hint } = this;
-    if (hint === null || now < this.ignoresHintUntil || read?.by === "local" || read?.by === "snapshot") return -1;
+    if (hint === null || now < this.#ignoresHintUntil || read?.by === "local" || read?.by === "snapshot") return -1;
     return this.replicas.indexOf((read === undefined ? hint.writes : hint.reads) ?? -1);
   }
 
@@ -92,6 +144,11 @@ export class Route {
     this.#changes = changes;
     this.replicas = this.#order.filter((replica) => hasReplica(members, replica));
     this.preferred = 0;
-    this.failedOverAt = null;
+    this.#failedOverAt = null;
+  }
+
+  /** Where there are hints, the reply to a write may come from any replica, so it says nothing about the one that was asked. */
+  #canProbeWith(request: Request): boolean {
+    return this.probes !== null && this.probes.accepts(request) && (this.hint === null || request.read !== undefined);
   }
 }

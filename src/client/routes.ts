@@ -5,23 +5,35 @@
 import type { ReplicaSet } from "../core/ids.ts";
 import type { RoutingHint } from "../core/protocol.ts";
 import type { GroupId } from "../group/spec.ts";
-import type { Route, Sticky } from "./route.ts";
+import type { LoadPlan } from "./load-host.ts";
+import { Probes } from "./probes.ts";
+import { askOrder, Route, type Sticky } from "./route.ts";
 
 export class Routes {
   /** For each group and site, the route of a client that has heard all news but has never sent a request there. */
   readonly #unused: readonly ReadonlyMap<number, Route>[];
   /** For each group, the routes by client. */
   readonly #used: readonly Map<number, Route>[];
+  /** The probes of each group and site. */
+  readonly probes: readonly Probes[][];
   readonly #siteOf: (client: number) => number;
   readonly #stickyOf: (client: number) => Sticky;
 
-  constructor(
-    first: readonly ReadonlyMap<number, Route>[],
-    siteOf: (client: number) => number,
-    stickyOf: (client: number) => Sticky,
-  ) {
-    this.#unused = first;
-    this.#used = first.map(() => new Map());
+  constructor(plan: LoadPlan, siteOf: (client: number) => number, stickyOf: (client: number) => Sticky) {
+    const { groups, layout, ask } = plan;
+    // The clients of a site share the lists of replicas, to save cache misses.
+    const nearest = plan.sites.map((site) => [site, plan.nearest(site)] as const);
+    this.probes = groups.map(() => []);
+    this.#unused = groups.map((target, group) => {
+      const { initialLeader, witnesses, members } = target;
+      const probes = this.probes[group]!;
+      const routeAt = (site: number, order: readonly number[]): Route => {
+        if (plan.probes === true && group !== layout.manager) probes[site] = new Probes(target, plan.requestTimeout);
+        return new Route(askOrder(ask, initialLeader, layout.nearest(group, order), witnesses), members, probes[site]);
+      };
+      return new Map(nearest.map(([site, order]) => [site, routeAt(site, order)]));
+    });
+    this.#used = groups.map(() => new Map());
     this.#siteOf = siteOf;
     this.#stickyOf = stickyOf;
   }

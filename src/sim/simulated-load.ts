@@ -50,6 +50,7 @@ export class SimulatedLoad implements Actor, LoadHost {
         sites,
         nearest: (site) => behaviourOf(settings).nearestFirst(topology, replicas, site),
         slowestByte: behaviourOf(settings).shapesClients ? slowestByteOf(topology) : 0,
+        probes: behaviourOf(settings).probes,
         history: hooks.history,
         sample: hooks.lastLook,
         budget: hooks.budget,
