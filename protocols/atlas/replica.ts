@@ -72,7 +72,7 @@ export class AtlasReplica implements Replica<Message, InstanceRecord, "sweep">, 
     invariant(ballot === ballotOf(0, leader), "no replica recovers a command that its coordinator has not submitted");
     const { seq, deps } = this.#space.attributesOf(command, after);
     const vote = { leader, number, ballot, command, seq, deps };
-    const others = this.#space.nearestPeers(this.#quorums.fast);
+    const others = this.#space.fastestPeers(this.#quorums.fast);
     const proposal = this.#coordinate(vote, withReplica(others, leader));
     this.#space.preAccept(vote, proposal.asked);
     const lacksFastQuorum = (others & ~this.#space.reachable) !== 0;
@@ -117,7 +117,7 @@ export class AtlasReplica implements Replica<Message, InstanceRecord, "sweep">, 
     proposal.phase = "consensus";
     proposal.since = this.#env.now;
     proposal.replies = noReplicas;
-    proposal.asked = withReplica(this.#space.nearestPeers(this.#quorums.slow), this.#env.self);
+    proposal.asked = withReplica(this.#space.fastestPeers(this.#quorums.slow), this.#env.self);
     // MConsensus need not wait for the journal: it is not a vote, and after a restart this replica proposes nothing
     // more in this ballot.
     this.#effects.ahead.broadcast(proposal.asked, requestOf(proposal));

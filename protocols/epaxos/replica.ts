@@ -74,7 +74,7 @@ export class EPaxosReplica implements Replica<Message, JournalRecord, Timer>, Co
     const ballot = this.#space.ballotOf(leader, number);
     invariant(ballot === ballotOf(0, leader), "no replica recovers an instance that its command leader has not begun");
     const { seq, deps } = this.#space.attributesOf(command, after);
-    const peers = this.#space.nearestPeers(this.#fastQuorum);
+    const peers = this.#space.fastestPeers(this.#fastQuorum);
     // The PreAccept may overtake the journal if a restart would not reuse the instance. The leader's own vote counts
     // only once it is durable.
     const outbox = this.#reservation.covers(number) ? this.#effects.ahead : this.#effects;
@@ -157,7 +157,7 @@ export class EPaxosReplica implements Replica<Message, JournalRecord, Timer>, Co
     proposal.replies = noReplicas;
     // Accept need not wait for the journal: it is not a vote, and after a restart this replica proposes nothing more in
     // this ballot. The leader sends Accept to itself too, and votes like any acceptor.
-    const acceptors = withReplica(this.#space.nearestPeers(this.#slowQuorum), this.#env.self);
+    const acceptors = withReplica(this.#space.fastestPeers(this.#slowQuorum), this.#env.self);
     proposal.asked = acceptors;
     this.#sendAccept(this.#effects.ahead, acceptors, proposal);
   }

@@ -61,7 +61,7 @@ export class TempoReplica implements Replica<Message, InstanceRecord, "sweep">, 
     invariant(ballot === ballotOf(0, leader), "no replica recovers a command that its coordinator has not submitted");
     // The timestamp exceeds the clocks of all keys, because a peer may have merged this command's keys into its floor.
     const vote = { leader, number, ballot, command, seq: this.#clocks.highest + 1, deps: after?.deps ?? [] };
-    const members = this.#space.nearestPeers(this.#quorums.fast);
+    const members = this.#space.fastestPeers(this.#quorums.fast);
     const quorum = withReplica(members, leader);
     const proposal = this.#coordinate(vote, quorum);
     const promises = this.#makeProposal(vote, quorum);
@@ -146,7 +146,7 @@ export class TempoReplica implements Replica<Message, InstanceRecord, "sweep">, 
     proposal.phase = "consensus";
     proposal.since = this.#env.now;
     proposal.replies = noReplicas;
-    proposal.asked = withReplica(this.#space.nearestPeers(this.#quorums.slow), this.#env.self);
+    proposal.asked = withReplica(this.#space.fastestPeers(this.#quorums.slow), this.#env.self);
     // MConsensus need not wait for the journal: it is not a vote, and after a restart this replica proposes nothing
     // more in this ballot.
     this.#effects.ahead.broadcast(proposal.asked, requestOf(proposal));

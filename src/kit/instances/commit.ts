@@ -8,6 +8,7 @@ import type { InstanceLog } from "./log.ts";
 import type { Committed, Message, MessageOf, Output, Vote } from "./messages.ts";
 import { commitOf, decidedOf, type Proposals, type Proposal } from "./proposals.ts";
 import type { Proposer } from "./proposer.ts";
+import type { QuorumSelector } from "./quorum-selector.ts";
 import type { RecoveryScheduler } from "./recovery-scheduler.ts";
 import type { RepeatTimeout } from "./repeat-timeout.ts";
 import type { State } from "./state.ts";
@@ -19,6 +20,7 @@ interface Parts<P extends Proposal> {
   readonly state: State;
   readonly backoff: Backoff;
   readonly repeatTimeout: RepeatTimeout;
+  readonly selector: QuorumSelector;
   readonly scheduler: RecoveryScheduler<P>;
   readonly retry: Micros;
   readonly proposeAgain: (command: Command) => void;
@@ -34,6 +36,7 @@ export class Committer<P extends Proposal> {
   readonly #state: State;
   readonly #backoff: Backoff;
   readonly #repeatTimeout: RepeatTimeout;
+  readonly #selector: QuorumSelector;
   readonly #scheduler: RecoveryScheduler<P>;
   readonly #retry: Micros;
   readonly #proposeAgain: (command: Command) => void;
@@ -49,6 +52,7 @@ export class Committer<P extends Proposal> {
     this.#state = parts.state;
     this.#backoff = parts.backoff;
     this.#repeatTimeout = parts.repeatTimeout;
+    this.#selector = parts.selector;
     this.#scheduler = parts.scheduler;
     this.#retry = parts.retry;
     this.#proposeAgain = parts.proposeAgain;
@@ -60,7 +64,7 @@ export class Committer<P extends Proposal> {
    */
   decideDurably(proposal: P): void {
     proposal.phase = "decided";
-    this.#repeatTimeout.observe(this.#env.now - proposal.since);
+    this.#observe(proposal);
     this.#state.persistCommit(decidedOf(proposal));
     this.#sendCommit(this.#effects, this.#env.everyone, proposal);
     this.#effects.note("fast", proposal.vote.command.id);
@@ -69,12 +73,17 @@ export class Committer<P extends Proposal> {
   /** Commits at once. The caller is the command leader, or the replica that recovers the instance. */
   decide(proposal: P, path: "fast" | "slow"): void {
     const vote = decidedOf(proposal);
-    this.#repeatTimeout.observe(this.#env.now - proposal.since);
+    this.#observe(proposal);
     if (vote.leader === this.#env.self && vote.command.id !== noop.id) this.#effects.note(path, vote.command.id);
     // The Commit need not wait for the journal, because durable votes have decided it.
     this.#sendCommit(this.#effects.ahead, this.#env.others, proposal);
     this.#state.persistCommit(vote);
     this.#commit(vote, proposal);
+  }
+
+  #observe({ since }: P): void {
+    this.#repeatTimeout.observe(this.#env.now - since);
+    this.#selector.committed(this.#env.now - since);
   }
 
   /** Only the replicas that have not voted for the command are sent the command itself. */

@@ -48,6 +48,11 @@ export class Peers {
     return (this.#linked & ~this.#silent) as ReplicaSet;
   }
 
+  /** The reachable peers that are not catching up. */
+  get ready(): ReplicaSet {
+    return (this.reachable & ~this.#lagging) as ReplicaSet;
+  }
+
   /** The peers that are connected but have timed out. */
   get silent(): ReplicaSet {
     return (this.#linked & this.#silent) as ReplicaSet;
@@ -140,12 +145,13 @@ export class Peers {
   }
 
   /**
-   * Returns the nearest peers that form a quorum of `size` with this replica. Unreachable and lagging peers come last.
+   * Returns the nearest peers that form a quorum of `size` with this replica. Those that are `slow` or lagging come
+   * after the others, and unreachable ones last.
    */
-  nearest(size: number): ReplicaSet {
-    const first = this.#take(noReplicas, (this.reachable & ~this.#lagging) as ReplicaSet, size - 1);
+  nearest(size: number, slow = noReplicas): ReplicaSet {
+    const first = this.#take(noReplicas, (this.ready & ~slow) as ReplicaSet, size - 1);
     if (sizeOf(first) === size - 1) return first;
-    return this.#take(this.#take(first, this.reachable, size - 1), this.#env.others, size - 1);
+    return [this.ready, this.reachable, this.#env.others].reduce((taken, of) => this.#take(taken, of, size - 1), first);
   }
 
   /** Adds the nearest members of `of` to `taken` until it has `size` members. */

@@ -6,15 +6,7 @@
  */
 import type { Ballot } from "../../core/ballot.ts";
 import type { Command } from "../../core/command.ts";
-import {
-  hasReplica,
-  majorityOf,
-  millisecond,
-  replicaSetOf,
-  type Micros,
-  type ReplicaId,
-  type ReplicaSet,
-} from "../../core/ids.ts";
+import { majorityOf, millisecond, replicaSetOf, type Micros, type ReplicaId, type ReplicaSet } from "../../core/ids.ts";
 import type { Attributes, Env, Status } from "../../core/protocol.ts";
 import type { RetentionOptions } from "../retention.ts";
 import type { SnapshotOptions } from "../snapshot-transfer.ts";
@@ -34,6 +26,7 @@ import { Peers } from "./peers.ts";
 import { Pending } from "./pending.ts";
 import { maxInFlight, owing, Proposals, type Proposal } from "./proposals.ts";
 import type { Proposer } from "./proposer.ts";
+import { isProbe, QuorumSelector } from "./quorum-selector.ts";
 import { RecoveryQueue } from "./recovery-queue.ts";
 import { RecoveryScheduler } from "./recovery-scheduler.ts";
 import { RepeatTimeout } from "./repeat-timeout.ts";
@@ -61,6 +54,7 @@ export class InstanceSpace<P extends Proposal> {
   readonly #execution: Ordering | Execution;
   readonly #pending: Pending;
   readonly #peers: Peers;
+  readonly #selector: QuorumSelector;
   readonly #backoff: Backoff;
   readonly #recoveryQueue: RecoveryQueue;
   readonly #scheduler: RecoveryScheduler<P>;
@@ -87,6 +81,7 @@ export class InstanceSpace<P extends Proposal> {
     const retry = (this.#retry = options.retry * millisecond);
     const repeatTimeout = (this.#repeatTimeout = new RepeatTimeout(retry));
     const peers = (this.#peers = new Peers(env, retry));
+    const selector = (this.#selector = new QuorumSelector(env, effects, peers, this.#proposals, retry / ticksPerSweep));
     const backoff = (this.#backoff = new Backoff(env, retry, (key) => scheduler.isOrphaned(instanceOfKey(key))));
     const log = (this.#log = new InstanceLog(env.replicas, () => env.probe?.(instanceProbes[0])));
     const interference = (this.#interference = new Interference(log));
@@ -110,7 +105,7 @@ export class InstanceSpace<P extends Proposal> {
     const scheduler: RecoveryScheduler<P> = new RecoveryScheduler(env, effects, parts, recoveryQuorum);
     this.#scheduler = scheduler;
     const proposeAgain = (command: Command): void => this.#proposeOld(command);
-    const committerParts = { ...parts, state, backoff, repeatTimeout, scheduler, retry, proposeAgain };
+    const committerParts = { ...parts, state, backoff, repeatTimeout, selector, scheduler, retry, proposeAgain };
     this.#committer = new Committer(env, effects, committerParts);
     this.#snapshots = new Snapshots(env, effects, log, execution, state, catchUp, options, {
       learn: (commits) => this.#committer.learn(commits),
@@ -265,6 +260,11 @@ export class InstanceSpace<P extends Proposal> {
     return this.#peers.nearest(size);
   }
 
+  /** Like `nearestPeers`, but it also avoids peers that reply late. The space then sends probes to find those. */
+  fastestPeers(size: number): ReplicaSet {
+    return this.#selector.fastest(size);
+  }
+
   /** Notes that a message of any kind has arrived from the peer. */
   heardFrom(peer: ReplicaId): void {
     this.#peers.heard(peer);
@@ -348,10 +348,13 @@ export class InstanceSpace<P extends Proposal> {
       case "overtaken":
         return this.#onOvertaken(message);
       case "learn":
+        // A vote waits for the disk, so the reply to a probe must too.
+        if (isProbe(message)) this.#compaction.recordExecuted();
         return this.#catchUp.onLearn(from, message);
       case "learned":
         // This is the reply to the space's own probe, which the protocol need not know about.
         this.#peers.answered(from);
+        if (isProbe(message)) return this.#selector.replied(from, message.question);
         this.#committer.learn(message.commits);
         this.#peers.hasCommitted(from, message.committed);
         return this.#catchUp.answered(from, message);
@@ -376,6 +379,7 @@ export class InstanceSpace<P extends Proposal> {
   onTimer(): void {
     const { now } = this.#env;
     this.#peers.sweep();
+    this.#selector.tick();
     this.#scheduler.tick();
     this.#compaction.onTimer();
     this.#repeatTimeout.update();
@@ -390,7 +394,7 @@ export class InstanceSpace<P extends Proposal> {
     for (const proposal of this.#proposals.values()) {
       if (now - proposal.since < this.#retry || !this.#leadership.has(proposal)) continue;
       this.#peers.keptSilent(owing(proposal));
-      if (now - proposal.since >= repeatAfter) this.#proposer.askAgain(proposal);
+      if (now - proposal.since >= repeatAfter || this.#selector.isHeldUp(proposal)) this.#proposer.askAgain(proposal);
     }
     if (!this.#scheduler.review()) this.#scheduler.takeOver();
     if (isSweep) this.#sweep();
@@ -415,13 +419,7 @@ export class InstanceSpace<P extends Proposal> {
     this.#peers.link(peer, up, this.#log.committed);
     this.#catchUp.link(peer, up);
     this.#snapshots.onLink(peer, up);
-    for (const proposal of this.#proposals.values()) {
-      // Messages in transit on that link are lost.
-      if (!hasReplica(owing(proposal), peer) || !this.#leadership.has(proposal)) continue;
-      if (up) this.#proposer.askLinked(peer, proposal);
-      else this.#proposer.askAgain(proposal);
-    }
-    this.#scheduler.review();
+    this.#scheduler.onLink(peer, up);
   }
 
   #onOvertaken({ leader, number, ballot }: MessageOf<"overtaken">): void {
