@@ -31,7 +31,15 @@ export interface Server {
   resetElectionTimer(): void;
 }
 
-type CoreType = "appendEntries" | "appended" | "mismatch" | "staleTerm" | "commit" | "requestVote" | "vote";
+type CoreType =
+  | "appendEntries"
+  | "appendCommitted"
+  | "appended"
+  | "mismatch"
+  | "staleTerm"
+  | "commit"
+  | "requestVote"
+  | "vote";
 
 export class Extensions {
   readonly #env: Env;

@@ -13,6 +13,7 @@ import {
   readOptions,
   retentionOptions,
   snapshotOptions,
+  ThriftyQuorum,
   UsageError,
   validateQuorums,
 } from "paxbench";
@@ -32,7 +33,7 @@ export default defineProtocol({
   recordsVersion: 1,
   snapshots: true,
   transfersLeadership: true,
-  timers: ["heartbeat", "election", "reads"],
+  timers: ["heartbeat", "election", "reads", "thrifty"],
   probes: [
     "conflicting entries overwritten",
     "joint configuration",
@@ -42,6 +43,7 @@ export default defineProtocol({
     "snapshot of a joint configuration",
     "snapshot arrived at a leader",
     ...leaderServiceProbes,
+    ...ThriftyQuorum.probes,
   ],
   changesMembers: true,
   ignoresKeys: true,
@@ -78,6 +80,7 @@ export default defineProtocol({
     ...snapshotOptions,
     ...readOptions,
     ...leadershipTransferOptions,
+    ...ThriftyQuorum.options,
   },
   quorumSize: (members, options: Options) => quorumSizeOf(members, options),
   closedForm: (distances, options: Options) => closedFormWithLeader(distances, options),

@@ -3,7 +3,9 @@ import {
   hasReplica,
   invariant,
   membersOf,
+  millisecond,
   noReplicas,
+  ThriftyQuorum,
   wantedMembers,
   byteSizeOf,
   withoutReplica,
@@ -17,7 +19,7 @@ import {
 import { MembershipChange } from "./membership-change.ts";
 import type { Committed } from "./committed.ts";
 import { maxEntries, type Log } from "./log.ts";
-import type { MessageOf, Output } from "./messages.ts";
+import type { Entry, MessageOf, Options, Output } from "./messages.ts";
 import { maxInFlight, ProgressTracker } from "./progress.ts";
 
 /** A leader holds at most this many uncommitted entries, of about this many bytes. Further commands wait. */
@@ -51,6 +53,8 @@ export class Leader {
   /** The followers that have replied in this term, and whose link has not broken since. */
   #linked = noReplicas;
   #uncommittedBytes: number;
+  /** This is null unless `thrifty` is set. Its position p is the entry with index p + 1. */
+  readonly thrifty: ThriftyQuorum | null;
 
   constructor(
     env: Env,
@@ -58,7 +62,7 @@ export class Leader {
     log: Log,
     committed: Committed,
     term: number,
-    timeout: Micros,
+    options: Options,
     events: LeaderEvents,
   ) {
     this.#env = env;
@@ -66,12 +70,27 @@ export class Leader {
     this.#log = log;
     this.#committed = committed;
     this.#term = term;
-    this.#timeout = timeout;
+    this.#timeout = options.electionTimeout * millisecond;
     this.#events = events;
     this.#progress = new ProgressTracker(env, log, committed.retention.executedByAll());
     this.#repliedAt = Array.from({ length: env.replicas }, () => env.now);
     this.#uncommittedBytes = log.bytesBetween(committed.index + 1, log.lastIndex + 1);
+    this.thrifty = options.thrifty ? this.#thriftyQuorum() : null;
     this.reconfigured();
+  }
+
+  #thriftyQuorum(): ThriftyQuorum {
+    const { configurations } = this.#log;
+    const term = this.#term;
+    return new ThriftyQuorum(this.#env, this.#effects, {
+      members: () => configurations.latest.members,
+      canDecide: (replicas) => configurations.canCommit(replicas),
+      sendProposal: (to, position, command) => this.#replicate(to, position, [{ term, command }], true),
+      sendDecided: (to, position, commands, acknowledge) => {
+        const entries = commands.map((command) => ({ term, command }));
+        this.#replicate(to, position, entries, acknowledge);
+      },
+    });
   }
 
   /** Whether a client's command may be appended now. */
@@ -87,34 +106,46 @@ export class Leader {
   }
 
   append(command: Command): void {
-    const progress = this.#progress;
     const prevLogIndex = this.#log.lastIndex;
-    const prevLogTerm = this.#log.lastTerm;
     const term = this.#term;
     const entries = [{ term, command }];
     this.#log.append(entries[0]!);
-    const bytes = byteSizeOf(command);
-    this.#uncommittedBytes += bytes;
+    this.#uncommittedBytes += byteSizeOf(command);
     this.#effects.persist({ type: "entries", index: prevLogIndex + 1, entries });
+    const passive = this.thrifty?.propose(prevLogIndex, command) ?? noReplicas;
+    this.#replicate((this.#recipients & ~passive) as ReplicaSet, prevLogIndex, entries, true);
+    // This message waits for the journal, so it comes back when the entry is durable here.
+    this.#effects.send(this.#env.self, { type: "appended", term, matchIndex: prevLogIndex + 1 });
+  }
+
+  /** Sends new entries to those of the followers that were sent all earlier ones, and have room for more. */
+  #replicate(followers: ReplicaSet, prevLogIndex: number, entries: readonly Entry[], getsReply: boolean): void {
+    const progress = this.#progress;
+    let bytes = 0;
+    for (const { command } of entries) bytes += byteSizeOf(command);
     let upToDate = noReplicas;
     for (let follower = 0; follower < this.#env.replicas; follower++) {
-      if (!hasReplica(this.#recipients, follower) || progress.nextIndex(follower) !== prevLogIndex + 1) continue;
+      if (!hasReplica(followers, follower) || progress.nextIndex(follower) !== prevLogIndex + 1) continue;
       if (!progress.hasRoom(follower)) continue;
-      progress.sent(follower, 1, bytes);
+      progress.sent(follower, entries.length, bytes, getsReply);
       upToDate = withReplica(upToDate, follower);
     }
     // The leader replicates while it writes to its own disk (thesis §10.2.1). Its own copy does not count until it is
     // durable. If that copy is lost, the server restarts as a follower, and never writes this index in this term again.
     this.#effects.ahead.broadcast(upToDate, {
-      type: "appendEntries",
-      term,
+      type: getsReply ? "appendEntries" : "appendCommitted",
+      term: this.#term,
       prevLogIndex,
-      prevLogTerm,
+      prevLogTerm: this.#log.termAt(prevLogIndex),
       entries,
       leaderCommit: this.#committed.index,
     });
-    // This message waits for the journal, so it comes back when the entry is durable here.
-    this.#effects.send(this.#env.self, { type: "appended", term, matchIndex: prevLogIndex + 1 });
+  }
+
+  /** Returns how many entries a follower lacks, without those that a thrifty leader withholds from it. */
+  #unsent(follower: ReplicaId): number {
+    const last = this.#log.lastIndex - (this.thrifty?.withheldFrom(follower) ?? 0);
+    return Math.max(0, last + 1 - this.#progress.nextIndex(follower));
   }
 
   /** Sends AppendEntries to every follower. With a `limit` of 0 entries it is a heartbeat. */
@@ -130,7 +161,7 @@ export class Leader {
     if (needsSnapshot && limit > 0) return;
     const prevLogIndex = needsSnapshot ? base : this.#progress.nextIndex(to) - 1;
     const next = prevLogIndex + 1;
-    const entries = this.#log.from(next, limit, this.#progress.room(to));
+    const entries = this.#log.from(next, Math.min(limit, this.#unsent(to)), this.#progress.room(to));
     this.#progress.sent(to, entries.length, this.#log.bytesBetween(next, next + entries.length));
     // This need not wait for the journal: see `append`.
     this.#effects.ahead.send(to, {
@@ -148,12 +179,13 @@ export class Leader {
     const progress = this.#progress;
     this.#heardFrom(from);
     progress.matched(from, matchIndex);
+    this.thrifty?.voted(from, matchIndex - 1);
     if (matchIndex > this.#committed.index) this.#advanceCommitIndex();
     if (this.#change?.finishesCatchUp() === true) this.#appendChange(this.#change);
     if (from === this.#env.self) return;
     // Two messages per reply double the data in flight to a lagging follower with each round trip, without one large
     // burst.
-    for (let i = 0; i < 2 && progress.nextIndex(from) <= this.#log.lastIndex && progress.takesMore(from); i++) {
+    for (let i = 0; i < 2 && this.#unsent(from) > 0 && progress.takesMore(from); i++) {
       this.#sendAppendEntries(from);
     }
   }
@@ -192,7 +224,8 @@ export class Leader {
     // Only followers that were sent the entry are told, or these messages would pile up for a slow one. The others get
     // the commitIndex with the entry. The entry is durable on a majority, so this need not wait for the leader's
     // journal.
-    const notified = this.#progress.sentTo(index);
+    const informed = this.thrifty?.decided(index) ?? noReplicas;
+    const notified = (this.#progress.sentTo(index) & ~informed) as ReplicaSet;
     this.#effects.ahead.broadcast(notified, { type: "commit", term: this.#term, commitIndex: index });
     this.#events.ready();
     this.#continueChange();
@@ -269,6 +302,7 @@ export class Leader {
    * Sends TimeoutNow (thesis §3.10). The last entries need not be acknowledged yet, because the link keeps the order.
    */
   transferTo(successor: ReplicaId): boolean {
+    this.thrifty?.askAll();
     const hasLog = hasReplica(this.#progress.sentTo(this.#log.lastIndex), successor);
     const isReady = this.#change === null && hasLog && this.#log.configurations.canElect(this.#reachable);
     if (isReady) this.#effects.send(successor, { type: "timeoutNow", term: this.#term });
@@ -308,6 +342,7 @@ export class Leader {
 
   onLink(peer: ReplicaId, up: boolean): void {
     this.#progress.lost(peer);
+    this.thrifty?.askAll();
     if (!up) this.#linked = withoutReplica(this.#linked, peer);
     if (up && hasReplica(this.#recipients, peer)) this.#sendAppendEntries(peer);
   }

@@ -33,12 +33,14 @@ const index = uint;
 const entry = struct({ term, command });
 export type Entry = Infer<typeof entry>;
 
+const appendEntries = { term, prevLogIndex: index, prevLogTerm: term, entries: list(entry), leaderCommit: index };
+
 export const messages = union({
   /** RequestVote (§5.2, §5.4.1). `transfer` is true if the leader has asked for this election (thesis §4.2.3). */
   requestVote: { term, lastLogIndex: index, lastLogTerm: term, transfer: bool },
   vote: { term, voteGranted: bool },
   /** AppendEntries (§5.3). Without entries it is a heartbeat (§5.2). */
-  appendEntries: { term, prevLogIndex: index, prevLogTerm: term, entries: list(entry), leaderCommit: index },
+  appendEntries,
   /** The sender's log equals the leader's up to `matchIndex`, and that part is durable. */
   appended: { term, matchIndex: index },
   /**
@@ -69,6 +71,8 @@ export const messages = union({
   askSnapshot: {},
   ...readMessages,
   ...leadershipTransferMessages,
+  /** An AppendEntries of a thrifty leader, whose entries are committed already. It gets a reply only if it fails. */
+  appendCommitted: appendEntries,
 });
 export type Message = Infer<typeof messages>;
 export type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;
@@ -115,7 +119,7 @@ export const records = union({
 export type JournalRecord = Infer<typeof records>;
 export type RecordOf<T extends JournalRecord["type"]> = Extract<JournalRecord, { type: T }>;
 
-export type Timer = "heartbeat" | "election" | "reads";
+export type Timer = "heartbeat" | "election" | "reads" | "thrifty";
 
 export type Output = Required<Effects<Message, JournalRecord, Timer>>;
 
@@ -127,4 +131,5 @@ export interface Options extends LeaderServiceOptions {
   readonly checkQuorum: boolean;
   readonly change: "single" | "joint";
   readonly phase2Quorum: number;
+  readonly thrifty: boolean;
 }

@@ -103,14 +103,15 @@ export class ProgressTracker {
 
   /**
    * Records that `count` entries from `nextIndex` on were sent. A probe does not advance `nextIndex` until it succeeds.
+   * A message that gets no reply cannot measure a round trip.
    */
-  sent(replica: ReplicaId, count: number, bytes: number): void {
+  sent(replica: ReplicaId, count: number, bytes: number, getsReply = true): void {
     const next = this.nextIndex(replica);
     this.#sentIndex[replica] = Math.max(this.#sentIndex[replica]!, next + count - 1);
     if (this.#isProbed(replica)) return;
     this.#nextIndex[replica] = next + count;
     this.#inFlight[replica]! += bytes;
-    if (this.#timed[replica] === null && count > 0)
+    if (this.#timed[replica] === null && count > 0 && getsReply)
       this.#timed[replica] = { index: next + count - 1, sentAt: this.#env.now, bytes: this.#inFlight[replica]! };
   }
 

@@ -36,6 +36,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer>, Serv
     if (hasHigherTerm(message, this.currentTerm)) this.adoptTerm(message.term);
     switch (type) {
       case "appendEntries":
+      case "appendCommitted":
         return this.#onAppendEntries(from, message);
       case "appended":
         return this.leader?.onAppended(from, message);
@@ -56,7 +57,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer>, Serv
 
   // --- Figure 2: AppendEntries RPC. ---
 
-  #onAppendEntries(from: ReplicaId, message: MessageOf<"appendEntries">): void {
+  #onAppendEntries(from: ReplicaId, message: MessageOf<"appendEntries" | "appendCommitted">): void {
     const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = message;
     // 1. Reply false if term < currentTerm (§5.1). The reply promises nothing, so it need not wait for the journal.
     if (term < this.currentTerm) return this.#effects.ahead.send(from, { type: "staleTerm", term: this.currentTerm });
@@ -75,6 +76,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer>, Serv
     // 5. Advance commitIndex, but not past this message's last entry: beyond it this log may differ from the leader's.
     const matchIndex = prevLogIndex + entries.length;
     this.committed.advance(Math.min(leaderCommit, matchIndex));
+    if (message.type === "appendCommitted") return;
     this.#effects.send(from, { type: "appended", term, matchIndex });
     if (entries.length === 0) this.services.onHeartbeat();
   }
@@ -205,7 +207,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer>, Serv
     this.leaderId = this.#lastLeader = this.#env.self;
     this.#effects.clearTimer("election");
     const term = this.currentTerm;
-    const leader = new Leader(this.#env, this.#effects, this.log, this.committed, term, this.electionTimeout, {
+    const leader = new Leader(this.#env, this.#effects, this.log, this.committed, term, this.#options, {
       ready: () => this.services.serveWaiting(),
       removed: (successor) => this.#extensions.leave(successor),
     });
@@ -305,6 +307,8 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer>, Serv
         return this.#onHeartbeatTimer(this.leader!);
       case "reads":
         return this.services.onReadsTimer();
+      case "thrifty":
+        return this.leader?.thrifty?.onTimer();
     }
   }
 

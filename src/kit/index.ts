@@ -18,6 +18,7 @@ export {
   quorumSizeOf,
   validateQuorums,
 } from "./flexible-quorums.ts";
+export { ThriftyQuorum } from "./thrifty-quorum.ts";
 
 // Skewed choices for workloads.
 export { zipf, type Ranks } from "./distribution.ts";
