@@ -5,6 +5,7 @@ import {
   leaderServiceProbes,
   phase2QuorumOf,
   quorumSizeOf,
+  ThriftyQuorum,
   UsageError,
   validateQuorums,
 } from "paxbench";
@@ -26,7 +27,7 @@ export default defineProtocol({
   recordsVersion: 1,
   snapshots: true,
   transfersLeadership: true,
-  timers: ["heartbeat", "election", "reads"],
+  timers: ["heartbeat", "election", "reads", "thrifty"],
   probes: [
     "accepted command proposed again",
     "gap filled with a no-op",
@@ -37,6 +38,7 @@ export default defineProtocol({
     "snapshot arrived at a leader",
     "snapshot deposed a leader",
     ...leaderServiceProbes,
+    ...ThriftyQuorum.probes,
   ],
   changesMembers: true,
   ignoresKeys: true,
@@ -48,8 +50,12 @@ export default defineProtocol({
     brokenConnection: false,
   }),
   quorumSize: (members, chosen: Options) => quorumSizeOf(members, chosen),
-  validate(replicas, { heartbeat, electionTimeout, phase2Quorum }: Options) {
+  validate(replicas, { heartbeat, electionTimeout, phase2Quorum, tellAll, thrifty }: Options) {
     validateQuorums("multipaxos", replicas, phase2Quorum);
+    if (thrifty && tellAll)
+      throw new UsageError(
+        "multipaxos: thrifty=true: tellAll needs each proposal at all replicas; allowed: one of the two",
+      );
     if (electionTimeout > heartbeat) return;
     throw new UsageError(`multipaxos: electionTimeout=${electionTimeout}: allowed: more than heartbeat=${heartbeat}`);
   },

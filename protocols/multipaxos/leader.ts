@@ -7,8 +7,10 @@ import {
   invariant,
   mebibyte,
   membersOf,
+  millisecond,
   noop,
   noReplicas,
+  ThriftyQuorum,
   wantedMembers,
   byteSizeOf,
   withoutReplica,
@@ -25,7 +27,8 @@ import { MembershipChange } from "./membership-change.ts";
 import type { Configuration } from "./configuration.ts";
 import { ProgressTracker } from "./progress.ts";
 import type { Log } from "./log.ts";
-import type { AcceptedSlot, Output } from "./messages.ts";
+import type { AcceptedSlot, Message, Output } from "./messages.ts";
+import type { Options } from "./options.ts";
 
 /** A leader has at most this many undecided slots, of about this many bytes. Further commands wait. */
 const maxInFlight = 4096;
@@ -69,13 +72,15 @@ export class Leader {
   #isClosed = false;
   /** This is true if phase 1 found a change in the slot before `#foundEnd`, and ignored what was accepted after it. */
   #hasFoundChange = false;
+  /** This is null unless `thrifty` is set. */
+  readonly thrifty: ThriftyQuorum | null;
 
   constructor(
     env: Env,
     effects: Output,
     log: Log,
     ballot: Ballot,
-    electionTimeout: Micros,
+    options: Options,
     { decided, configuration, accepted }: Campaign,
     events: LeaderEvents,
   ) {
@@ -83,7 +88,7 @@ export class Leader {
     this.#effects = effects;
     this.#log = log;
     this.#ballot = ballot;
-    this.#electionTimeout = electionTimeout;
+    this.#electionTimeout = options.electionTimeout * millisecond;
     this.#events = events;
     this.#configuration = configuration;
     this.#chosen = this.#nextSlot = decided;
@@ -107,7 +112,22 @@ export class Leader {
     this.#found = accepted;
     this.#foundEnd = end;
     this.#progress = new ProgressTracker(env, log, decided);
+    this.thrifty = options.thrifty ? this.#thriftyQuorum() : null;
     this.#updateRecipients();
+  }
+
+  #thriftyQuorum(): ThriftyQuorum {
+    const ballot = this.#ballot;
+    // These messages need not wait for the journal: see `#proposeNext` and `#decideInOrder`.
+    const send = (to: ReplicaSet, message: Message): void =>
+      this.#effects.ahead.broadcast((to & this.#progress.keepingUp(this.#nextSlot)) as ReplicaSet, message);
+    return new ThriftyQuorum(this.#env, this.#effects, {
+      members: () => this.#configuration.members,
+      canDecide: (replicas) => this.#configuration.isPhase2Quorum(replicas),
+      sendProposal: (to, slot, command) => send(to, { type: "accept", ballot, slot, command }),
+      sendDecided: (to, from, commands, acknowledge) =>
+        send(to, { type: "chosen", ballot, from, commands, acknowledge }),
+    });
   }
 
   get chosen(): number {
@@ -120,6 +140,7 @@ export class Leader {
 
   /** The successor must have been sent all proposals, so that its own promise carries them into the next ballot. */
   transferTo(successor: ReplicaId): boolean {
+    this.thrifty?.askAll();
     const canElect = this.#configuration.isPhase1Quorum(this.#progress.reachable(this.#electionTimeout));
     const isReady =
       this.#change === null && canElect && hasReplica(this.#progress.keepingUp(this.#nextSlot), successor);
@@ -173,14 +194,16 @@ export class Leader {
     this.#votes.set(slot, noReplicas);
     const bytes = byteSizeOf(command);
     this.#bytesInFlight += bytes;
+    const passive = this.thrifty?.propose(slot, command) ?? noReplicas;
     // An accept is not a vote, so it need not wait for the journal. A restarted leader uses a higher ballot, so no
     // other command is ever proposed for this slot in this ballot. The leader's own acceptor persists its vote.
-    const recipients = this.#progress.keepingUp(slot, bytes);
+    const recipients = (this.#progress.keepingUp(slot, bytes) & ~passive) as ReplicaSet;
     this.#effects.ahead.broadcast(recipients, { type: "accept", ballot: this.#ballot, slot, command });
   }
 
   onAccepted(from: ReplicaId, slot: number): void {
     this.#progress.accepted(from, slot);
+    this.thrifty?.voted(from, slot);
     const votes = this.#votes.get(slot);
     if (votes === undefined) return; // The slot is already decided.
     this.#votes.set(slot, withReplica(votes, from));
@@ -203,7 +226,8 @@ export class Leader {
     if (this.#nextSlot < this.#chosen) this.#nextSlot = this.#chosen;
     this.#log.executeAccepted(this.#chosen, this.#ballot);
     this.#lastProgress = this.#env.now;
-    const recipients = withoutReplica(this.#progress.keepingUp(this.#nextSlot), this.#env.self);
+    const informed = this.thrifty?.decided(this.#chosen) ?? noReplicas;
+    const recipients = (this.#progress.keepingUp(this.#nextSlot) & this.#env.others & ~informed) as ReplicaSet;
     // The slots are durable on a quorum, so this need not wait for the leader's journal.
     this.#effects.ahead.broadcast(recipients, { type: "decide", ballot: this.#ballot, upTo: this.#chosen });
     return true;
@@ -224,6 +248,7 @@ export class Leader {
 
   /** Called when a snapshot decides all slots below `upTo`. This leader's proposals for them need no more votes. */
   skipTo(upTo: number): void {
+    this.thrifty?.askAll();
     for (const slot of this.#votes.keys()) {
       if (slot >= upTo) continue;
       this.#bytesInFlight -= byteSizeOf(this.#log.at(slot)!.command);
@@ -262,6 +287,7 @@ export class Leader {
   }
 
   onLink(peer: ReplicaId, up: boolean): void {
+    this.thrifty?.askAll();
     if (!up) return this.#progress.unlinked(peer);
     this.#progress.linked(peer, this.#nextSlot);
     this.#acceptAgain(withReplica(noReplicas, peer));

@@ -64,6 +64,11 @@ export const messages = union({
   ...snapshotMessages,
   ...readMessages,
   ...leadershipTransferMessages,
+  /**
+   * A thrifty leader's proposals for the slots from `from` on, which are chosen already. It replaces their `accept` and
+   * `decide`. The receiver replies with `heard` if `acknowledge` is true.
+   */
+  chosen: { ballot, from: slot, commands: list(command), acknowledge: bool },
 });
 export type Message = Infer<typeof messages>;
 export type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;
@@ -85,6 +90,6 @@ export const records = union({
 });
 export type JournalRecord = Infer<typeof records>;
 
-export type Timer = "heartbeat" | "election" | "reads";
+export type Timer = "heartbeat" | "election" | "reads" | "thrifty";
 
 export type Output = Required<Effects<Message, JournalRecord, Timer>>;

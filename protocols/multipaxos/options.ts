@@ -7,6 +7,7 @@ import {
   readOptions,
   retentionOptions,
   snapshotOptions,
+  ThriftyQuorum,
   type LeaderServiceOptions,
 } from "paxbench";
 
@@ -35,6 +36,7 @@ export const options = {
   ...snapshotOptions,
   ...readOptions,
   ...leadershipTransferOptions,
+  ...ThriftyQuorum.options,
 };
 
 export interface Options extends LeaderServiceOptions {
@@ -44,4 +46,5 @@ export interface Options extends LeaderServiceOptions {
   readonly checkQuorum: boolean;
   readonly phase2Quorum: number;
   readonly tellAll: boolean;
+  readonly thrifty: boolean;
 }

@@ -67,7 +67,7 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
   /** Phase 2a. The leader proposes again what may have been chosen, and fills gaps with no-ops (§3): see leader.ts. */
   #lead(campaign: Campaign): void {
     this.#campaign = null;
-    this.#leader = new Leader(this.#env, this.#effects, this.#log, this.#promised, this.#electionTimeout, campaign, {
+    this.#leader = new Leader(this.#env, this.#effects, this.#log, this.#promised, this.#options, campaign, {
       ready: () => this.#services.serveWaiting(),
       needsPhase1: () => (this.#isVoter(this.#env.self) ? this.#startCampaign() : this.#stepDown()),
       removed: (successor) => this.#leave(successor),
@@ -86,15 +86,19 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
     this.#follow(ballot);
     // A trimmed slot is chosen, so by P2b this is the same command. Promises report `decided`, so no vote is stored.
     if (slot < this.#log.start) return this.#effects.send(from, { type: "accepted", ballot, slot });
+    this.#accept(slot, ballot, command);
+    if (wantedMembers(command) !== null) return this.#voteForChange(slot);
+    this.#effects.send(from, { type: "accepted", ballot, slot });
+    if (this.#tally === null) return;
+    this.#effects.broadcast(withoutReplica(this.#log.configuration.voters, from), { type: "accepted", ballot, slot });
+  }
+
+  #accept(slot: number, ballot: Ballot, command: Command): void {
     const known = this.#log.at(slot);
     if (slot < this.#log.decided) {
       invariant(known!.command.id === command.id, `slot ${slot} is decided: no other command is proposed for it`);
     }
     if (known === undefined || known.ballot < ballot) this.#log.accept(slot, ballot, command);
-    if (wantedMembers(command) !== null) return this.#voteForChange(slot);
-    this.#effects.send(from, { type: "accepted", ballot, slot });
-    if (this.#tally === null) return;
-    this.#effects.broadcast(withoutReplica(this.#log.configuration.voters, from), { type: "accepted", ballot, slot });
   }
 
   /** A proposer abandons its ballot when an acceptor has promised a higher one (end of §2.2). */
@@ -130,6 +134,17 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
     this.#log.executeAccepted(upTo, ballot);
     if (this.#deferredVote === this.#log.decided) this.#voteForChange(this.#deferredVote);
     if (this.#log.decided < upTo) this.#catchUp.request(from);
+  }
+
+  /** A follower outside a thrifty leader's quorum accepts and learns in one step, without a vote. */
+  #onChosen(from: ReplicaId, { ballot, from: first, commands, acknowledge }: MessageOf<"chosen">): void {
+    if (ballot < this.#promised) return; // The next heartbeat gets the refusal.
+    this.#follow(ballot);
+    const upTo = first + commands.length;
+    for (let slot = Math.max(first, this.#log.start); slot < upTo; slot++)
+      this.#accept(slot, ballot, commands[slot - first]!);
+    this.#onDecide(from, { type: "decide", ballot, upTo });
+    if (acknowledge) this.#effects.send(from, { type: "heard", ballot, upTo });
   }
 
   #onLearned(from: ReplicaId, { ballot, from: fromSlot, commands, more }: MessageOf<"learned">): void {
@@ -363,6 +378,8 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
         return this.#onPreempted(message);
       case "decide":
         return this.#onDecide(from, message);
+      case "chosen":
+        return this.#onChosen(from, message);
       case "heartbeat":
         return this.#onHeartbeat(from, message);
       case "heard":
@@ -388,6 +405,7 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
   onTimer(timer: Timer): void {
     if (timer === "election") this.#onElectionTimer();
     else if (timer === "heartbeat") this.#onHeartbeatTimer();
+    else if (timer === "thrifty") this.#leader?.thrifty?.onTimer();
     else this.#services.onReadsTimer();
   }
 
