@@ -10,6 +10,7 @@ import {
   readOptions,
   retentionOptions,
   snapshotOptions,
+  ThriftyQuorum,
   UsageError,
   validateQuorums,
   wholeNumber,
@@ -37,7 +38,7 @@ export default defineProtocol({
   recordsVersion: 1,
   snapshots: true,
   transfersLeadership: true,
-  timers: ["round", "reads"],
+  timers: ["round", "reads", "thrifty"],
   probes: [
     "new leader fetches the log",
     "follower fetches the log",
@@ -46,6 +47,7 @@ export default defineProtocol({
     "snapshot requested",
     "snapshot of a later round installed",
     ...leaderServiceProbes,
+    ...ThriftyQuorum.probes,
   ],
   changesMembers: true,
   ignoresKeys: true,
@@ -73,6 +75,7 @@ export default defineProtocol({
     donors,
     ...quorumOptions,
     ...leadershipTransferOptions,
+    ...ThriftyQuorum.options,
   },
   // The paper assumes sessions. PrepareReq recovers from a broken one, but nothing resends a message that a live one
   // loses.

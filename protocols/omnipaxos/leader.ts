@@ -7,6 +7,8 @@ import {
   mebibyte,
   noReplicas,
   byteSizeOf,
+  sizeOf,
+  ThriftyQuorum,
   withoutReplica,
   withReplica,
   type Ballot,
@@ -19,7 +21,7 @@ import {
 import type { Configuration, Quorums } from "./configuration.ts";
 import type { Log } from "./log.ts";
 import type { LogFetch } from "./log-fetch.ts";
-import type { MessageOf, Output } from "./messages.ts";
+import type { Message, MessageOf, Output } from "./messages.ts";
 
 /** A leader has at most this many undecided slots, of about this many bytes. Further commands wait. */
 const maxInFlight = 4096;
@@ -73,6 +75,8 @@ export class Leader {
   /** Called when there may be room for waiting commands. */
   readonly #ready: () => void;
   #state: Preparing | Accepting;
+  /** This is null unless `thrifty` is set. */
+  readonly thrifty: ThriftyQuorum | null;
 
   constructor(
     env: Env,
@@ -82,6 +86,7 @@ export class Leader {
     configuration: Configuration,
     ballot: Ballot,
     quorums: Quorums,
+    isThrifty: boolean,
     ready: () => void,
   ) {
     this.#env = env;
@@ -93,6 +98,21 @@ export class Leader {
     this.#configuration = configuration;
     this.#quorums = quorums;
     this.#state = { phase: "prepare", promises: new Map() };
+    this.thrifty = isThrifty ? this.#thriftyQuorum() : null;
+  }
+
+  #thriftyQuorum(): ThriftyQuorum {
+    const ballot = this.#ballot;
+    // These messages need not wait for the journal: see `propose` and `#decide`.
+    const send = (to: ReplicaSet, message: Message): void =>
+      this.#effects.ahead.broadcast((to & this.followers) as ReplicaSet, message);
+    return new ThriftyQuorum(this.#env, this.#effects, {
+      members: () => this.#configuration.members,
+      canDecide: (replicas) => sizeOf(replicas) >= this.#quorums.accept,
+      sendProposal: (to, slot, command) => send(to, { type: "accept", ballot, slot, command }),
+      sendDecided: (to, from, commands, acknowledge) =>
+        send(to, { type: "chosen", ballot, from, commands, acknowledge }),
+    });
   }
 
   get phase(): "prepare" | "accept" {
@@ -190,6 +210,8 @@ export class Leader {
     if (from < trimmed || this.#log.bytesBetween(from, decided) > maxBytesToSync)
       return this.#effects.send(follower, { type: "behind", ballot: this.#ballot, decided, trimmed });
     invariant(from <= this.#log.length, "the common prefix is within the leader's log");
+    // The AcceptSync carries the withheld entries too, so they must not follow it.
+    this.thrifty?.askAll();
     state.followers = withReplica(state.followers, follower);
     state.arrived[follower] = from;
     state.leftOutAt[follower] = 0;
@@ -240,10 +262,16 @@ export class Leader {
     const bytes = byteSizeOf(command);
     state.bytesInFlight += bytes;
     state.bytesProposed += bytes;
+    const passive = this.thrifty?.propose(slot, command) ?? noReplicas;
     // An accept is not a vote, so it need not wait for the journal. A restarted leader never leads this round again, so
     // no other command is proposed for this slot in it. The leader's own vote is the message to itself, which waits
     // until the entry is durable.
-    this.#effects.ahead.broadcast(state.followers, { type: "accept", ballot, slot, command });
+    this.#effects.ahead.broadcast((state.followers & ~passive) as ReplicaSet, {
+      type: "accept",
+      ballot,
+      slot,
+      command,
+    });
     this.#effects.send(this.#env.self, { type: "accepted", ballot, length: slot + 1 });
     if (state.bytesProposed >= checkEveryBytes) this.#leaveOutSlow(state);
     return true;
@@ -256,6 +284,8 @@ export class Leader {
     for (const [follower, arrived] of state.arrived.entries()) {
       if (!hasReplica(state.followers, follower)) continue;
       if (this.#log.bytesBetween(Math.max(start, arrived), length) < maxBytesToFollower) continue;
+      // The follower returns once it has accepted the whole log, so it must have been sent all of it.
+      this.thrifty?.askAll();
       state.followers = withoutReplica(state.followers, follower);
       state.leftOutAt[follower] = length;
     }
@@ -272,6 +302,7 @@ export class Leader {
     // A follower that was left out has caught up. Its next promise will say what it lacks.
     if (length === state.leftOutAt[from]) this.onPrepareRequest(from);
     if (length <= this.#log.decided) return;
+    this.thrifty?.voted(from, length - 1);
     const chosen = this.#chosen(accepted);
     if (chosen > this.#log.decided) this.#decide(state, chosen);
   }
@@ -279,8 +310,13 @@ export class Leader {
   #decide(state: Accepting, upTo: number): void {
     state.bytesInFlight -= this.#log.bytesBetween(this.#log.decided, upTo);
     this.#log.decide(upTo);
+    const informed = this.thrifty?.decided(upTo) ?? noReplicas;
     // The slots are durable on a majority, so this need not wait for the leader's journal.
-    this.#effects.ahead.broadcast(state.followers, { type: "decide", ballot: this.#ballot, upTo });
+    this.#effects.ahead.broadcast((state.followers & ~informed) as ReplicaSet, {
+      type: "decide",
+      ballot: this.#ballot,
+      upTo,
+    });
     this.#ready();
   }
 

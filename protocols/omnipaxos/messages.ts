@@ -94,6 +94,11 @@ export const messages = union({
   succeed: { ballot },
   /** The sender takes over with this ballot, as its leader asked. */
   succeeding: { ballot },
+  /**
+   * A thrifty leader's entries from slot `from` on, which are decided already. It replaces their Accept and Decide. The
+   * receiver replies with Accepted if `acknowledge` is true.
+   */
+  chosen: { ballot, from: slot, commands: list(command), acknowledge: bool },
 });
 export type Message = Infer<typeof messages>;
 export type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;
@@ -139,7 +144,7 @@ export type JournalRecord = Infer<typeof records>;
 export type RecordOf<T extends JournalRecord["type"]> = Extract<JournalRecord, { type: T }>;
 
 /** The timer `round` ends a round of heartbeats. */
-export type Timer = "round" | "reads";
+export type Timer = "round" | "reads" | "thrifty";
 
 export type Output = Required<Effects<Message, JournalRecord, Timer>>;
 
@@ -148,4 +153,5 @@ export interface Options extends LeaderServiceOptions {
   readonly promise: number;
   readonly donors: string;
   readonly phase2Quorum: number;
+  readonly thrifty: boolean;
 }

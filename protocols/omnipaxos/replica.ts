@@ -127,6 +127,9 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer>,
 
   #dispatchExtension(from: ReplicaId, message: Exclude<Message, MessageOf<CoreType>>): void {
     switch (message.type) {
+      // The option `thrifty`.
+      case "chosen":
+        return this.paxos.onChosen(from, message);
       // Log synchronization in parts (log-fetch.ts).
       case "behind":
         return this.paxos.onBehind(message);
@@ -213,6 +216,7 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer>,
 
   onTimer(timer: Timer): void {
     if (timer === "round") this.#onRoundTimer();
+    else if (timer === "thrifty") this.paxos.leader?.thrifty?.onTimer();
     else this.services.onReadsTimer();
   }
 

@@ -36,6 +36,7 @@ export class SequencePaxos {
   readonly #effects: Output;
   readonly #configuration: Configuration;
   readonly #quorums: Quorums;
+  readonly #isThrifty: boolean;
   readonly #others: ReplicaSet;
   /** The size limit of the log suffix in a promise, and of one part. */
   readonly #promiseBytes: number;
@@ -75,6 +76,7 @@ export class SequencePaxos {
     this.#effects = effects;
     this.#configuration = configuration;
     this.#quorums = quorumsOf(configuration, options.phase2Quorum);
+    this.#isThrifty = options.thrifty;
     this.#others = withoutReplica(configuration.members, env.self);
     this.#promiseBytes = options.promise * 1024;
     this.#timeout = options.electionTimeout * millisecond;
@@ -94,7 +96,7 @@ export class SequencePaxos {
   }
 
   /** This is null unless this server leads. */
-  get leader(): Pick<Leader, "phase" | "isCurrent"> | null {
+  get leader(): Pick<Leader, "phase" | "isCurrent" | "thrifty"> | null {
     return this.#leader;
   }
 
@@ -140,6 +142,7 @@ export class SequencePaxos {
       this.#configuration,
       ballot,
       this.#quorums,
+      this.#isThrifty,
       this.#ready,
     );
     this.#promised = ballot;
@@ -156,6 +159,7 @@ export class SequencePaxos {
 
   /** The successor must have been sent the whole log, so that the next round starts with all of it. */
   transferTo(successor: ReplicaId): boolean {
+    this.#leader?.thrifty?.askAll();
     const hasAll = hasReplica(this.followers, successor) && !hasReplica(this.#unlinked, successor);
     if (hasAll) this.#effects.send(successor, { type: "succeed", ballot: this.#promised });
     return hasAll;
@@ -242,6 +246,16 @@ export class SequencePaxos {
     this.#log.decide(upTo);
   }
 
+  /** ⟨Accept⟩ and ⟨Decide⟩ in one step, at a follower outside a thrifty leader's quorum. */
+  onChosen(from: ReplicaId, { ballot, from: first, commands, acknowledge }: MessageOf<"chosen">): void {
+    const end = first + commands.length;
+    if (!this.#isFollowing(ballot, end, end)) return;
+    if (first > this.#log.length) return this.#recover(from);
+    while (this.#log.length < end) this.#log.append(commands[this.#log.length - first]!);
+    if (acknowledge) this.#effects.send(from, { type: "accepted", ballot, length: end });
+    this.#log.decide(end);
+  }
+
   /**
    * Returns whether an AcceptSync has made this log the leader's. If that is still to come, it notes that the leader's
    * log has at least that `length`, and is `decided` that far.
@@ -257,6 +271,7 @@ export class SequencePaxos {
 
   onLink(peer: ReplicaId, up: boolean): void {
     this.#unlinked = (up ? withoutReplica : withReplica)(this.#unlinked, peer);
+    this.#leader?.thrifty?.askAll();
     if (up) return this.#onReconnected(peer);
     this.#fetch.dropDonor(peer);
     this.#leader?.withdraw(peer);
