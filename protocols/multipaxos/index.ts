@@ -37,6 +37,7 @@ export default defineProtocol({
     "leader removed",
     "snapshot arrived at a leader",
     "snapshot deposed a leader",
+    "commands merged",
     ...leaderServiceProbes,
     ...ThriftyQuorum.probes,
   ],

@@ -46,6 +46,7 @@ export default defineProtocol({
     "change abandoned",
     "snapshot requested",
     "snapshot of a later round installed",
+    "commands merged",
     ...leaderServiceProbes,
     ...ThriftyQuorum.probes,
   ],

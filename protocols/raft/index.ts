@@ -42,6 +42,7 @@ export default defineProtocol({
     "removed replica campaigns",
     "snapshot of a joint configuration",
     "snapshot arrived at a leader",
+    "commands merged",
     ...leaderServiceProbes,
     ...ThriftyQuorum.probes,
   ],

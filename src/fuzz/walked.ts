@@ -8,6 +8,7 @@ import { firstReplicas, type ReplicaId } from "../core/ids.ts";
 import { createRandom, type Random } from "../core/random.ts";
 import { addCounts, type FaultCounts } from "../faults/scenario.ts";
 import { Coverage } from "../sim/coverage.ts";
+import { behaviourOf } from "../sim/revisions.ts";
 import type { Trace } from "../sim/trace.ts";
 import { acts } from "../walk/acts.ts";
 import { Draw } from "../walk/draw.ts";
@@ -243,6 +244,7 @@ const runWalk = (
       clients,
       readBy,
       batch,
+      sharesTurns: behaviourOf(given).sharesTurns,
       unicast: given.unicast,
       mayBetray: given.mayBetray,
       coverage,

@@ -17,6 +17,8 @@ export interface Behaviour {
   readonly competes: boolean;
   /** The traffic of clients has the jitter, delay and bandwidth of links, and their timeouts allow for its queues. */
   readonly shapesClients: boolean;
+  /** Protocols get `Env.turn`. */
+  readonly sharesTurns: boolean;
   /** Clients probe a replica that they have left. Otherwise they return after ten timeouts. */
   readonly probes: boolean;
 }
@@ -33,11 +35,12 @@ const revision0: Behaviour = {
   nearestFirst: lowestAmongEquals,
   competes: false,
   shapesClients: false,
+  sharesTurns: false,
   probes: false,
 };
 const revision1: Behaviour = { ...revision0, noticesCrashes: true, nearestFirst };
 const revision2: Behaviour = { ...revision1, competes: true };
-const revision3: Behaviour = { ...revision2, shapesClients: true, probes: true };
+const revision3: Behaviour = { ...revision2, shapesClients: true, sharesTurns: true, probes: true };
 const revisions = [revision0, revision1, revision2, revision3];
 
 export const latestRevision = revisions.length - 1;
