@@ -2,6 +2,7 @@
 import {
   hasReplica,
   Retention,
+  SendWindow,
   SnapshotTransfer,
   type Env,
   type Micros,
@@ -24,15 +25,22 @@ interface Parts {
   readonly execution: Execution;
 }
 
+/** The timeout of a request grows to at most this many times the first. */
+const maxBackoff = 8;
+
 export class CatchUp {
   readonly retention: Retention;
   readonly transfer: SnapshotTransfer;
   readonly #env: Env;
   readonly #effects: Output;
   readonly #parts: Parts;
-  readonly #timeout: Micros;
-  /** When the open request counts as lost. */
-  #askedUntil = 0;
+  readonly #firstTimeout: Micros;
+  /** This limits the size of a reply, because the peer's heartbeats and suggestions queue behind it. */
+  readonly #window: SendWindow;
+  #timeout: Micros;
+  /** When the open request was sent, or null if none is open. */
+  #askedAt: Micros | null = null;
+  #isRepeat = false;
   #asked: ReplicaId = 0;
 
   constructor(env: Env, effects: Output, parts: Parts, options: RetentionOptions & SnapshotOptions, timeout: Micros) {
@@ -40,7 +48,8 @@ export class CatchUp {
     this.#env = env;
     this.#effects = effects;
     this.#parts = parts;
-    this.#timeout = timeout;
+    this.#timeout = this.#firstTimeout = timeout;
+    this.#window = new SendWindow(undefined, timeout / 2);
     const compactable = {
       get byteSize() {
         return log.byteSize;
@@ -62,24 +71,28 @@ export class CatchUp {
     return [{ type: "executedByAll", count: this.retention.executedByAll() }, ...this.retention.records()];
   }
 
-  /** Does nothing while another request is open. */
+  /** Does nothing while another request is open. Repeats back off, because the reply may still be on its way. */
   fetch(peer: ReplicaId): void {
-    if (this.#env.now < this.#askedUntil) return;
-    this.#askedUntil = this.#env.now + this.#timeout;
+    const { now, replicas } = this.#env;
+    if (this.#askedAt !== null && now < this.#askedAt + this.#timeout) return;
+    this.#isRepeat = this.#askedAt !== null;
+    if (this.#isRepeat) this.#adjustTimeout(2 * this.#timeout);
+    this.#askedAt = now;
     this.#asked = peer;
-    this.#effects.send(peer, { type: "fetch", known: [...this.#parts.log.known] });
+    const bytes = Math.ceil(this.#window.bytes / replicas);
+    this.#effects.send(peer, { type: "fetch", known: [...this.#parts.log.known], bytes });
   }
 
   /** An unreachable peer will not reply, so another may be asked at once. */
   onReachable(replicas: ReplicaSet): void {
-    if (!hasReplica(replicas, this.#asked)) this.#askedUntil = 0;
+    if (!hasReplica(replicas, this.#asked)) this.#askedAt = null;
   }
 
-  onFetch(peer: ReplicaId, { known }: MessageOf<"fetch">): void {
+  onFetch(peer: ReplicaId, { known, bytes }: MessageOf<"fetch">): void {
     const { log } = this.#parts;
     if (Math.min(...known) < log.start) return this.transfer.offer(peer);
     const chosen = known.map((from, owner) => {
-      const { to, runs } = log.part(from, log.known[owner]!);
+      const { to, runs } = log.part(from, log.known[owner]!, bytes);
       return { from, to, commands: commandsOf(runs) };
     });
     this.#effects.send(peer, { type: "fetched", chosen, more: chosen.some(({ to }, owner) => to < log.known[owner]!) });
@@ -89,14 +102,22 @@ export class CatchUp {
     const { log, acceptor } = this.#parts;
     const news = chosen.filter(({ from, to }, owner) => to > Math.max(from, log.known[owner]!));
     for (const values of news) acceptor.onChosen(values);
-    this.#askedUntil = 0;
-    if (more && news.length > 0) this.fetch(peer);
+    // This is a second copy of a part, and the request for the next one is still open.
+    if (more && news.length === 0) return;
+    // The reply to a repeated request may belong to either copy, so it gives no round trip.
+    if (this.#askedAt !== null && !this.#isRepeat) {
+      const roundTrip = this.#env.now - this.#askedAt;
+      this.#adjustTimeout(2 * roundTrip);
+      if (more) this.#window.acknowledged(roundTrip, this.#window.bytes);
+    }
+    this.#askedAt = null;
+    if (more) this.fetch(peer);
   }
 
   onSnapshotMessage(peer: ReplicaId, message: MessageOf<"snapshotPart" | "snapshotReceived">): void {
     if (message.type === "snapshotPart") this.#parts.execution.awaitSnapshot();
     if (!this.transfer.onMessage(peer, message)) return;
-    this.#askedUntil = 0;
+    this.#askedAt = null;
     this.fetch(peer);
   }
 
@@ -104,6 +125,10 @@ export class CatchUp {
     this.retention.record();
     this.retention.tick();
     this.transfer.tick();
+  }
+
+  #adjustTimeout(wanted: Micros): void {
+    this.#timeout = Math.min(Math.max(wanted, this.#firstTimeout), maxBackoff * this.#firstTimeout);
   }
 
   #install(snapshot: Snapshot): void {

@@ -107,12 +107,12 @@ export class Log {
   }
 
   /** Returns the entries of a span. If they are too large for one message, it returns only those below `to`. */
-  part(from: number, end: number): { to: number; runs: Run[] } {
+  part(from: number, end: number, bytes = Infinity): { to: number; runs: Run[] } {
     const runs = [];
     let byteSize = 0;
     for (const run of this.runs(from, end)) {
       runs.push(run);
-      if ((byteSize += byteSizeOfEntry(run)) >= maxPartBytes) return { to: run.to, runs };
+      if ((byteSize += byteSizeOfEntry(run)) >= Math.min(bytes, maxPartBytes)) return { to: run.to, runs };
     }
     return { to: Math.max(from, end), runs };
   }

@@ -61,7 +61,8 @@ export const messages = union({
     reaches: replicaSet,
     vouches: replicaSet,
   },
-  fetch: { known: list(uint) },
+  /** The reply has about `bytes` of commands for each owner. */
+  fetch: { known: list(uint), bytes: uint },
   fetched: { chosen: list(valuesCodec), more: bool },
   ...retentionMessages,
   /** A snapshot's metadata is the number of slots executed without a gap, then the slots executed out of order. */
