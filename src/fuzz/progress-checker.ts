@@ -17,8 +17,9 @@ type Cluster = Omit<SteadyCase, "steps" | "duration">;
 /** A protocol has this long to adapt to its links, or to a slow replica. */
 export const settlingTime: Micros = 5 * second;
 
-/** A replica that catches up may receive this many times the bytes that it needs. */
+/** A replica that catches up may receive this many times the bytes that it needs, and one window before its link is measured. */
 const maxOverhead = 1.5;
+const firstWindow = 2 ** 18;
 
 /** Returns how long a link needs for one value of each client. */
 const roundTimeOf = ({ replicas, clients, steady, mbps = Infinity }: Cluster): Micros =>
@@ -113,7 +114,7 @@ export class ProgressChecker {
     const needed =
       answeredIn(writes, crashed, returned).length * steady.valueBytes + fresh * Math.max(usual, steady.valueBytes);
     const sent = catchUp.sent.reduce((sum, bytes) => sum + bytes, 0);
-    if (sent > maxOverhead * needed)
+    if (sent > maxOverhead * needed + firstWindow)
       yield `replica ${replica} was sent ${kilobytes(sent)} while it caught up, and needed ${kilobytes(needed)}`;
   }
 

@@ -146,6 +146,7 @@ export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHoo
     interruption,
     scenario: { name: "fuzz", steps },
     measured: steady !== undefined,
+    afterCatchUp: second,
     costs: null,
     machine: null,
   };

@@ -122,8 +122,8 @@ export const steadyCaseOf = (subject: Subject, seed: number, limits: CaseLimits)
       return steadyCase({ ...cluster, steady: load(300_000) }, trouble("down", between(2, 4) * second));
     case "narrow link":
       return steadyCase(
-        narrow(load(of(30_000, 30_000, 100_000)), (interval * between(30, 70)) / 100),
-        trouble("down", between(3, 8) * second),
+        narrow(load(of(30_000, 30_000, 60_000, 200_000)), (interval * between(30, 70)) / 100),
+        trouble("down", between(3, 10) * second),
       );
     case "full links":
       return steadyCase(narrow(load(of(60_000, 240_000)), between(300, 900) * millisecond));

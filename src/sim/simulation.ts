@@ -255,6 +255,8 @@ class Simulation implements World {
     for (let at = opens; this.steps[0]!.catchUps !== null && at < closes; at += catchUpStep) {
       this.#runUntil(at);
       this.#faults.sampleProgress(at);
+      const [first] = this.steps[0]!.catchUps.all;
+      if (first?.done === true && at >= first.to + (this.settings.afterCatchUp ?? Infinity)) this.load.generator.stop();
     }
     return this.#runPhase("measure", opens, closes);
   }

@@ -36,6 +36,8 @@ export interface SimulationSettings extends LoadSettings, Pick<Programs, "stateM
   readonly topology: Topology;
   /** A client stops after this many operations. By default it goes on until the load ends. */
   readonly commands?: number | undefined;
+  /** In a measured run, clients stop this long after the first replica that returns has caught up. */
+  readonly afterCatchUp?: Micros | undefined;
   /** See `LoadPlan.unicast`. */
   readonly unicast?: number | undefined;
   /**

@@ -17,18 +17,18 @@ interface ProgressRun {
 }
 
 const down = (seconds: number): Trouble => ({ type: "down", replica: 2, time: seconds * second });
-const wan = { replicas: 3, rttMs: 100, clients: 2 };
+const wan = { replicas: 3, rttMs: 100 };
 const five = { replicas: 5, rttMs: 20, clients: 1, roundBytes: 500 };
 
 const runs: readonly ProgressRun[] = [
-  { name: "a follower that returns over a long link", ...wan, rttMs: 200, roundBytes: 240_000, trouble: down(3) },
+  { name: "a follower that returns over a long link", ...five, rttMs: 180, roundBytes: 300_000, trouble: down(3) },
   {
     name: "a follower that returns over a narrow link",
     ...five,
-    rttMs: 100,
-    mbps: 2,
-    roundBytes: 34_000,
-    trouble: down(6),
+    rttMs: 60,
+    mbps: 8,
+    roundBytes: 140_000,
+    trouble: down(9),
   },
   { name: "links that a few long values fill", ...wan, clients: 1, mbps: 2, roundBytes: 220_000 },
   { name: "links that many clients fill", ...wan, clients: 10, mbps: 2, roundBytes: 200_000 },
