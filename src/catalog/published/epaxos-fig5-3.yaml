@@ -3,12 +3,12 @@ paper: "I. Moraru, D. Andersen, M. Kaminsky: There Is More Consensus in Egalitar
 figure: "Figure 5, 16 B commands"
 setup: >-
   3 replicas in one EC2 cluster (0.4 ms round trip), open loop up to the highest throughput, no batching between replicas, replies
-  after execution
+  after execution. Multi-Paxos and EPaxos are thrifty. A slow replica shares its machine with two busy loops
 inferred:
-  - "CPU: what a message costs is not printed. Here it is the same for both protocols, which share their code in the paper: the sample values of A. Charapko's model for Paxos (costs even). Ratios depend on which share of the work is receiving messages, not on how fast the machine is"
+  - "CPU: what a message costs is not printed. Here it is the same for all protocols, which share their code in the paper: the sample values of A. Charapko's model for Paxos (costs even). Ratios depend on which share of the work is receiving messages, not on how fast the machine is"
+  - "the speed of a slow replica is not printed. A simulated replica has one core, so beside two busy loops it gets a third of it (scenario leader-busy)"
 differs:
   - "closed loop with enough clients that no replica is idle"
-  - "the Multi-Paxos leader sends to all replicas, and in the paper only to a majority (thrifty); with these costs a thrifty leader would reach 0.82 of EPaxos 0 %"
   - "the costs do not include finding dependencies and ordering their graph"
 tolerance: { share: 0.15, why: "read off plots; CPU is a model of four numbers" }
 unit: ops/s
@@ -39,6 +39,31 @@ series:
       - { at: 3 replicas, value: 45400, readOffPlot: true, error: 300 }
   - name: Multi-Paxos
     measure: { kind: throughput }
-    run: { protocol: multipaxos, conflict: 0, set: { ask: leader } }
+    run: { protocol: multipaxos, conflict: 0, set: { ask: leader, thrifty: true } }
     points:
       - { at: 3 replicas, value: 40200, readOffPlot: true, error: 300 }
+  - name: Mencius
+    measure: { kind: throughput }
+    run: { protocol: mencius, conflict: 0 }
+    points:
+      - { at: 3 replicas, value: 47600, readOffPlot: true, error: 300 }
+  - name: "EPaxos 0 % with slow replica"
+    measure: { kind: throughput }
+    run: { protocol: epaxos, conflict: 0, scenario: leader-busy }
+    points:
+      - { at: 3 replicas, value: 45300, readOffPlot: true, error: 300 }
+  - name: "EPaxos 100 % with slow replica"
+    measure: { kind: throughput }
+    run: { protocol: epaxos, conflict: 1, scenario: leader-busy }
+    points:
+      - { at: 3 replicas, value: 23300, readOffPlot: true, error: 300 }
+  - name: "Mencius with slow replica"
+    measure: { kind: throughput }
+    run: { protocol: mencius, conflict: 0, scenario: leader-busy }
+    points:
+      - { at: 3 replicas, value: 23600, readOffPlot: true, error: 300 }
+  - name: "Multi-Paxos with slow leader"
+    measure: { kind: throughput }
+    run: { protocol: multipaxos, conflict: 0, scenario: leader-busy, set: { ask: leader, thrifty: true } }
+    points:
+      - { at: 3 replicas, value: 16700, readOffPlot: true, error: 300 }

@@ -72,11 +72,11 @@ describe("a value of ours beside the paper's", () => {
     const all = points(throughput, ({ series }) => ({
       result: run(0, { throughputOpsPerSec: ops[series.name] ?? 850 }),
     }));
-    const leader = all.at(-1)!;
+    const leader = all[4]!;
     expect([leader.printed, leader.measured, leader.ours]).toEqual([40_200, 600, 0.6]);
     expect(leader.paper).toBeCloseTo(40_200 / 53_100, 9);
     expect(leader.error).toBeCloseTo((40_200 / 53_100) * (300 / 40_200 + 300 / 53_100), 9);
-    expect(all.map(({ agrees }) => agrees)).toEqual([true, true, true, true, false]);
+    expect(all.slice(0, 5).map(({ agrees }) => agrees)).toEqual([true, true, true, true, false]);
   });
 
   it("nothing, where a work is missing", () => {
