@@ -6,7 +6,7 @@ import type { TransactionModel } from "../check/serializability/models.ts";
 import { readTransactions } from "../check/serializability/reader.ts";
 import { anomalyText } from "../check/serializability/text.ts";
 import { statusLines } from "../check/status-text.ts";
-import type { CheckName } from "../check/violation.ts";
+import type { CheckName, Violation } from "../check/violation.ts";
 import { capabilitiesOf } from "../core/capabilities.ts";
 import { firstReplicas, millisecond, second } from "../core/ids.ts";
 import type { Protocol } from "../core/protocol.ts";
@@ -82,9 +82,6 @@ const maxCheckerTurns = 20_000;
 const maxSequentialTurns = 200;
 const memory = 256 * 2 ** 20;
 
-/** A protocol that repeats long values without pause would fill the memory, so such a run ends after this many bytes. */
-const maxBytesOf = ({ replicas, clients }: FuzzCase): number => 4 * 2 ** 20 * replicas ** 2 * Math.max(4, clients);
-
 /** Returns whether the case is one of the modes `narrow` and `progress`. */
 export const isStressed = ({ mbps, steady }: FuzzCase): boolean => mbps !== undefined || steady !== undefined;
 
@@ -151,13 +148,6 @@ export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHoo
     machine: null,
   };
   const checker = steady && new ProgressChecker(protocol, options, { ...fuzzCase, steady });
-  let bytes = 0;
-  const sent: SimulationHooks["sent"] = (now, from, to, frame) => {
-    hooks.sent?.(now, from, to, frame);
-    checker?.sent(now, to, frame.length);
-    if ((bytes += frame.length) > maxBytesOf(fuzzCase))
-      throw new FloodError(`at ${now} µs replicas have sent ${bytes} bytes`);
-  };
   const isLenient = subject.lenient === true && isStressed(fuzzCase);
   /** Separates the remarks. Findings of the kinds in `delays` may mean no more than that the cluster was too slow. */
   const classified = (all: readonly Finding[], delays: readonly Finding["kind"][]) => {
@@ -166,7 +156,11 @@ export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHoo
     return { findings: withMistakeFirst(subject, history, failures, seed), remarks };
   };
   try {
-    const outcome = simulate(settings, { ...hooks, history, coverage, ...(isStressed(fuzzCase) && { sent }) });
+    const outcome = simulate(settings, {
+      ...(isStressed(fuzzCase) ? countingBytes(hooks, fuzzCase, checker) : hooks),
+      history,
+      coverage,
+    });
     const { violations, failed, unknown, settledAfter, faults, excluded, statuses, stalledGroup, moves } = outcome;
     countAbsentReads(history, coverage);
     const { findings, undecided } = historyFindings(subject, history, hooks.trace, fuzzCase);
@@ -195,7 +189,7 @@ export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHoo
               ].join("\n"),
             },
           ];
-    const violated = violations.map(({ check, detail }): Finding => ({ kind: check, detail }));
+    const violated = violations.map(findingOf);
     const progress = (checker?.check(outcome, history.operations) ?? []).map((detail): Finding => ({
       kind: "progress",
       detail,
@@ -211,8 +205,17 @@ export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHoo
     };
   } catch (error) {
     const detail = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+    // A flood that is only a remark must not hide what went wrong before it.
+    const findings: Finding[] =
+      error instanceof FloodError && isStressed(fuzzCase)
+        ? [
+            ...error.violations.map(findingOf),
+            ...historyFindings(subject, history, hooks.trace, fuzzCase).findings,
+            { kind: "progress", detail: error.message },
+          ]
+        : [{ kind: "exception", detail }];
     return {
-      ...classified([{ kind: "exception", detail }], error instanceof FloodError ? ["exception"] : []),
+      ...classified(findings, ["progress"]),
       commands: history.operations.length + (serviceHistory?.requests ?? 0),
       faults: {},
       excluded: {},
@@ -221,6 +224,31 @@ export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHoo
     };
   }
 };
+
+/** Adds hooks that feed the checker, and end the run before a protocol that keeps repeating long values fills the memory. */
+const countingBytes = (
+  hooks: SimulationHooks,
+  { replicas, clients }: FuzzCase,
+  checker?: ProgressChecker,
+): SimulationHooks => {
+  const maxBytes = 4 * 2 ** 20 * replicas ** 2 * Math.max(4, clients);
+  let bytes = 0;
+  return {
+    ...hooks,
+    sent(now, from, to, frame) {
+      hooks.sent?.(now, from, to, frame);
+      checker?.sent(now, to, frame.length);
+      bytes += frame.length;
+    },
+    // An error in `sent` would count as one of the sending replica.
+    progress(elapsed) {
+      hooks.progress?.(elapsed);
+      if (bytes > maxBytes) throw new FloodError(`replicas sent each other ${bytes} bytes in ${elapsed / second} s`);
+    },
+  };
+};
+
+const findingOf = ({ check, detail }: Violation): Finding => ({ kind: check, detail });
 
 /** Returns whether some replica ended with fewer commands than another of its group. */
 const hasLaggard = ({ executedCommands, executedInMoreGroups }: SimulationOutcome): boolean =>

@@ -4,7 +4,7 @@
  * random stream. So the same settings give the same run, byte for byte.
  */
 import { statusText } from "../check/status-text.ts";
-import type { CheckName, Evidence } from "../check/violation.ts";
+import type { CheckName, Evidence, Violation } from "../check/violation.ts";
 import type { BudgetedPhase } from "../client/history-budget.ts";
 import { tailOf } from "../client/last-writes.ts";
 import { InvariantError } from "../core/assert.ts";
@@ -105,10 +105,21 @@ const catchUpStep: Micros = second / 100;
 const floodCheckInterval = 64;
 
 /** Ends a run whose messages or timers pile up without bound. */
-export class FloodError extends InvariantError {}
+export class FloodError extends InvariantError {
+  /** The first violation that each group had until then. */
+  violations: readonly Violation[] = [];
+}
 
-export const simulate = (settings: SimulationSettings, hooks: SimulationHooks = {}): SimulationOutcome =>
-  new Simulation(settings, hooks).run();
+export const simulate = (settings: SimulationSettings, hooks: SimulationHooks = {}): SimulationOutcome => {
+  const simulation = new Simulation(settings, hooks);
+  try {
+    return simulation.run();
+  } catch (error) {
+    if (error instanceof FloodError)
+      error.violations = simulation.groups.flatMap(({ checks }) => checks.firstViolation ?? []);
+    throw error;
+  }
+};
 
 class Simulation implements World {
   readonly settings: SimulationSettings;
