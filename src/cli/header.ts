@@ -6,7 +6,7 @@ import { virtualTime } from "../report/series/simulated.ts";
 import { terms } from "../report/series/terms.ts";
 import { unlikeOptions } from "../report/series/unlike-options.ts";
 import { lines } from "../report/text.ts";
-import { execNotes, multicastNote, optionsNote, type NamedRuns } from "../result/caveats.ts";
+import { execNotes, multicastNote, optionsNote, routingNotes, type NamedRuns } from "../result/caveats.ts";
 import { detectionNote } from "../result/failure-detection.ts";
 import { leaderTitle } from "../result/leaders.ts";
 import { partitionTerms } from "../result/partitions.ts";
@@ -32,6 +32,7 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [])
     ...traitorNotes(byProtocol(runs)),
     ...detectionNote(byProtocol(runs)),
     ...multicastNote(byProtocol(runs)),
+    ...routingNotes(byProtocol(runs)),
     ...execNotes(byProtocol(runs)),
     ...virtualTime(runs),
     ...more,

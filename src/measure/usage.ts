@@ -44,6 +44,8 @@ export interface IoUsage {
   readonly links: readonly (readonly Micros[])[];
   /** The parts of those times that are a live load's requests, which do not queue with the rest. */
   readonly requests?: readonly LinkTime[];
+  /** The times of the links of sites that have only clients. */
+  readonly clientLinks?: readonly Micros[];
 }
 
 /** The CPU time on the cores that the coordinator may use, in the measured window. */

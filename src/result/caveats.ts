@@ -185,6 +185,32 @@ export function multicastNote(series: readonly NamedRuns[]): string[] {
   ];
 }
 
+const faultsIn = ({ faults }: RunResult): string[] =>
+  Object.entries(faults?.injected ?? {}).flatMap(([type, count]) => (count > 0 ? [type] : []));
+
+const sparingClients: readonly string[] = ["cut", "isolate", "only", "partition", "loss", "duplicate", "reorder"];
+
+/** Returns the notes on runs in which the effect of a fault depends on the clients as well as on the protocol. */
+export function routingNotes(series: readonly NamedRuns[]): string[] {
+  return [
+    ...noteOn(
+      series,
+      "clients still get all replicas' votes, because cuts and losses spare their connections",
+      (run) => run.multicast === true && faultsIn(run).some((type) => sparingClients.includes(type)),
+    ),
+    ...noteOn(
+      series,
+      "with ask=leader, clients prefer the initial leader even after it is replaced",
+      ({ options, leaderChanges, multicast }) => options["ask"] === "leader" && (leaderChanges ?? 0) > 0 && !multicast,
+    ),
+    ...noteOn(
+      series,
+      "clients of an external system avoid a silent member for ten timeouts, even if it recovers sooner",
+      (run) => run.external && faultsIn(run).length > 0,
+    ),
+  ];
+}
+
 /** Returns the notes on the series whose nodes `exec:` has started. */
 export function execNotes(series: readonly NamedRuns[]): string[] {
   const own = series.filter(({ runs }) => runs.some(({ exec }) => exec));

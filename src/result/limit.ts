@@ -31,6 +31,8 @@ type Observed = Pick<
 export interface Setup extends CpuSetup {
   /** Mean pause of a closed-loop client between its requests. */
   readonly thinkMs: number;
+  /** The utilization of the busiest link of a site that has only clients. */
+  readonly clientLink?: number;
 }
 
 /** Above this utilization a resource is saturated even if an open loop kept up. */
@@ -48,7 +50,12 @@ export const limitOf = (run: Observed, setup: Setup): Limit | null => {
   if (run.external) return outsideLimit(run);
   if (run.work === null && !run.simulated) return null;
   const cycleMs = run.latencyMs.response.mean + (run.openLoop === null ? setup.thinkMs : 0);
-  const limit = networkLimit(run) ?? blockedWrites(run) ?? cpuLimit(run, setup, cycleMs) ?? syncLimit(run, cycleMs);
+  const limit =
+    networkLimit(run) ??
+    clientLinkLimit(run, setup) ??
+    blockedWrites(run) ??
+    cpuLimit(run, setup, cycleMs) ??
+    syncLimit(run, cycleMs);
   if (limit !== null) return limit;
   // A resource may have been saturated between two faults, which means over the whole window do not show.
   if ((run.faults?.events.length ?? 0) > 0) return null;
@@ -84,6 +91,11 @@ const isBypassed = ({ utilization }: LinkResult, { durationMs, latencyMs }: Obse
 
 const linkName = ({ from, to }: LinkResult, run: Observed): string =>
   `the link from ${nodeNameIn(run, from)} to ${nodeNameIn(run, to)}`;
+
+const clientLinkLimit = (run: Observed, { clientLink = 0 }: Setup): Limit | null =>
+  clientLink >= (keptUp(run) ? full : nearlyFull)
+    ? { by: "network", detail: `a link of a site with only clients was ${percent(Math.min(1, clientLink))} utilized` }
+    : null;
 
 const networkLimit = (run: Observed): Limit | null => {
   const awaited = (run.links ?? []).filter((link) => !isBypassed(link, run));

@@ -31,6 +31,8 @@ export interface Link {
 
 /** The directed links between the nodes. A cut link loses what is in flight and what is sent later. */
 export class Network {
+  /** The links of sites that have only clients, in the order of their first use. */
+  readonly clientLinks: Path[] = [];
   readonly #settings: NetworkSettings;
   readonly #layout: Layout;
   readonly #random: Random;
@@ -135,7 +137,9 @@ export class Network {
   }
 
   #connect(from: End, to: End): Path {
-    const link = Math.max(from, to) < this.#nodes ? this.path(from, to) : this.#createPath(from, to);
+    const isShared = Math.max(from, to) < this.#nodes;
+    const link = isShared ? this.path(from, to) : this.#createPath(from, to);
+    if (!isShared) this.clientLinks.push(link);
     const path = this.#scheduled(
       `${linkName(from, to)} of clients`,
       new ClientPath(link, this.#random, this.#settings.jitter),

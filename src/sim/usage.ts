@@ -15,7 +15,7 @@ export interface SimulatedUsage {
 export const usageMeter = (world: World): (() => SimulatedUsage) => {
   const before = read(world);
   return () => {
-    const { work, harness, disks, links } = read(world);
+    const { work, harness, disks, links, clientLinks } = read(world);
     return {
       work: world.settings.costs && work.map((later, replica) => workSince(before.work[replica]!, later!)),
       harnessWork: harness && {
@@ -24,6 +24,7 @@ export const usageMeter = (world: World): (() => SimulatedUsage) => {
       },
       io: {
         disks: disks.map((later, replica) => diskTimeSince(before.disks[replica]!, later)),
+        clientLinks: clientLinks.map((later, link) => later - (before.clientLinks[link] ?? 0)),
         links: links.map((row, from) => row.map((later, to) => later - before.links[from]![to]!)),
       },
     };
@@ -34,5 +35,6 @@ const read = ({ nodes, machine, network }: World) => ({
   work: nodes.map(({ work }) => work),
   harness: machine && machine.work,
   disks: nodes.map(({ disk }) => ({ ...disk.time })),
+  clientLinks: network.clientLinks.map(({ transmitting }) => transmitting),
   links: nodes.map((_, from) => network.linksFrom(from).map((link) => link?.path.transmitting ?? 0)),
 });

@@ -1,4 +1,4 @@
-/** Traffic between two sites meets the same conditions, whoever sends it. */
+/** The traffic of clients meets the same conditions between two sites as that of replicas. */
 import { expect, test } from "vitest";
 import raft from "../../protocols/raft/index.ts";
 import swiftpaxos from "../../protocols/swiftpaxos/index.ts";

@@ -1,5 +1,12 @@
 /** The notes below a figure or table about unequal conditions and warnings. */
-import { caveatsOf, execNotes, multicastNote, type NamedRuns, optionsNote } from "../../result/caveats.ts";
+import {
+  caveatsOf,
+  execNotes,
+  multicastNote,
+  type NamedRuns,
+  optionsNote,
+  routingNotes,
+} from "../../result/caveats.ts";
 import { detectionNote } from "../../result/failure-detection.ts";
 import type { RunResult } from "../../result/result.ts";
 import { traitorNotes } from "../../result/traitors.ts";
@@ -31,6 +38,7 @@ export function termNotes(series: readonly NamedRuns[]): string[] {
     ...optionsNote(series),
     ...detectionNote(series),
     ...multicastNote(series),
+    ...routingNotes(series),
     ...execNotes(series),
   ];
 }
