@@ -7,7 +7,7 @@ import epaxos from "../../protocols/epaxos/index.ts";
 import tempo from "../../protocols/tempo/index.ts";
 import { readFrame } from "../../src/engine/frames.ts";
 import type { Fault } from "../../src/faults/scenario.ts";
-import { isProbe } from "../../src/kit/instances/quorum-selector.ts";
+import { isProbe } from "../../src/kit/instances/probe.ts";
 import { roundTrip } from "../../src/network/topology.ts";
 import { topologyFor } from "../../src/plan/topology.ts";
 

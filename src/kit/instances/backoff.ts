@@ -1,5 +1,6 @@
 import type { Micros } from "../../core/ids.ts";
 import type { Env } from "../../core/protocol.ts";
+import type { SilenceTimeout } from "./silence-timeout.ts";
 
 /** The backoff doubles with each attempt, up to this factor. */
 const maxFactor = 8;
@@ -9,13 +10,13 @@ const eagerAttempts = 3;
 /** Randomized exponential backoff between recoveries of an instance, so that one of the competing replicas succeeds. */
 export class Backoff {
   readonly #env: Env;
-  readonly #timeout: Micros;
-  /** Maps an instance key to the number of this replica's attempts, and the time at which it may try again. */
-  readonly #delays = new Map<number, { readonly attempts: number; readonly until: Micros }>();
+  readonly #timeout: SilenceTimeout;
+  /** Maps an instance key to the number of this replica's attempts, when the first began, and when it may try again. */
+  readonly #delays = new Map<number, { readonly attempts: number; readonly since: Micros; readonly until: Micros }>();
   readonly #isOrphaned: (key: number) => boolean;
 
   /** `isOrphaned` says whether the replica with the highest ballot of an instance is unable to finish it. */
-  constructor(env: Env, timeout: Micros, isOrphaned: (key: number) => boolean) {
+  constructor(env: Env, timeout: SilenceTimeout, isOrphaned: (key: number) => boolean) {
     this.#isOrphaned = isOrphaned;
     this.#env = env;
     this.#timeout = timeout;
@@ -29,7 +30,9 @@ export class Backoff {
     const attempts = (this.#delays.get(key)?.attempts ?? 0) + newAttempts;
     const turns =
       (2 + this.#env.random.below(this.#env.replicas)) * Math.min(2 ** Math.max(0, attempts - 1), maxFactor);
-    this.#delays.set(key, { attempts, until: this.#env.now + turns * this.#timeout });
+    const { now } = this.#env;
+    const since = this.#delays.get(key)?.since ?? now;
+    this.#delays.set(key, { attempts, since, until: now + turns * this.#timeout.value });
   }
 
   isOver(key: number): boolean {
@@ -40,7 +43,12 @@ export class Backoff {
 
   /** Registers an instance without a delay, so that `Proposer.recovered` is called when it is committed. */
   watch(key: number): void {
-    if (!this.#delays.has(key)) this.#delays.set(key, { attempts: 0, until: 0 });
+    if (!this.#delays.has(key)) this.#delays.set(key, { attempts: 0, since: this.#env.now, until: 0 });
+  }
+
+  /** When the oldest instance was registered, or Infinity. */
+  get oldestSince(): Micros {
+    return this.#delays.values().next().value?.since ?? Infinity;
   }
 
   keys(): Iterable<number> {

@@ -1,5 +1,5 @@
 /** The commands that no client submits: the no-op, and the compaction command. */
-import { commandIdOf, everyKey, noop, type Command } from "../../core/command.ts";
+import { byteSizeOf, commandIdOf, everyKey, noop, type Command } from "../../core/command.ts";
 import { maxReplicas } from "../../core/ids.ts";
 
 /**
@@ -15,3 +15,6 @@ export const compactCommand: Command = {
 };
 
 export const isClientCommand = ({ id }: Command): boolean => id !== noop.id && id !== compactCommand.id;
+
+/** Copies of such commands can fill a narrow link, so they are not sent on a mere timeout. */
+export const isLong = (command: Command): boolean => byteSizeOf(command) >= 1024;

@@ -6,11 +6,11 @@ import type { Backoff } from "./backoff.ts";
 import { instanceKey, instanceName, isCommitted, sameDeps } from "./instance.ts";
 import type { InstanceLog } from "./log.ts";
 import type { Committed, Message, MessageOf, Output, Vote } from "./messages.ts";
+import type { Peers } from "./peers.ts";
 import { commitOf, decidedOf, type Proposals, type Proposal } from "./proposals.ts";
 import type { Proposer } from "./proposer.ts";
-import type { QuorumSelector } from "./quorum-selector.ts";
 import type { RecoveryScheduler } from "./recovery-scheduler.ts";
-import type { RepeatTimeout } from "./repeat-timeout.ts";
+import type { Retransmitter } from "./retransmitter.ts";
 import type { State } from "./state.ts";
 
 interface Parts<P extends Proposal> {
@@ -19,8 +19,8 @@ interface Parts<P extends Proposal> {
   readonly proposals: Proposals<P>;
   readonly state: State;
   readonly backoff: Backoff;
-  readonly repeatTimeout: RepeatTimeout;
-  readonly selector: QuorumSelector;
+  readonly retransmitter: Retransmitter<P>;
+  readonly peers: Peers;
   readonly scheduler: RecoveryScheduler<P>;
   readonly retry: Micros;
   readonly proposeAgain: (command: Command) => void;
@@ -35,8 +35,8 @@ export class Committer<P extends Proposal> {
   readonly #proposals: Proposals<P>;
   readonly #state: State;
   readonly #backoff: Backoff;
-  readonly #repeatTimeout: RepeatTimeout;
-  readonly #selector: QuorumSelector;
+  readonly #retransmitter: Retransmitter<P>;
+  readonly #peers: Peers;
   readonly #scheduler: RecoveryScheduler<P>;
   readonly #retry: Micros;
   readonly #proposeAgain: (command: Command) => void;
@@ -51,8 +51,8 @@ export class Committer<P extends Proposal> {
     this.#proposals = parts.proposals;
     this.#state = parts.state;
     this.#backoff = parts.backoff;
-    this.#repeatTimeout = parts.repeatTimeout;
-    this.#selector = parts.selector;
+    this.#retransmitter = parts.retransmitter;
+    this.#peers = parts.peers;
     this.#scheduler = parts.scheduler;
     this.#retry = parts.retry;
     this.#proposeAgain = parts.proposeAgain;
@@ -64,7 +64,7 @@ export class Committer<P extends Proposal> {
    */
   decideDurably(proposal: P): void {
     proposal.phase = "decided";
-    this.#observe(proposal);
+    this.#retransmitter.decided(proposal);
     this.#state.persistCommit(decidedOf(proposal));
     this.#sendCommit(this.#effects, this.#env.everyone, proposal);
     this.#effects.note("fast", proposal.vote.command.id);
@@ -73,17 +73,12 @@ export class Committer<P extends Proposal> {
   /** Commits at once. The caller is the command leader, or the replica that recovers the instance. */
   decide(proposal: P, path: "fast" | "slow"): void {
     const vote = decidedOf(proposal);
-    this.#observe(proposal);
+    this.#retransmitter.decided(proposal);
     if (vote.leader === this.#env.self && vote.command.id !== noop.id) this.#effects.note(path, vote.command.id);
     // The Commit need not wait for the journal, because durable votes have decided it.
     this.#sendCommit(this.#effects.ahead, this.#env.others, proposal);
     this.#state.persistCommit(vote);
     this.#commit(vote, proposal);
-  }
-
-  #observe({ since }: P): void {
-    this.#repeatTimeout.observe(this.#env.now - since);
-    this.#selector.committed(this.#env.now - since);
   }
 
   /** Only the replicas that have not voted for the command are sent the command itself. */
@@ -101,6 +96,7 @@ export class Committer<P extends Proposal> {
     const command = sent ?? instance?.command;
     // This replica's vote was lost with its journal. Catch-up will fetch the commit, as if it had been lost.
     if (command === undefined) return;
+    if (sent !== null) this.#peers.received(sent);
     if (isCommitted(instance)) {
       // Stability (§4.2) and Proposition 2 (§4.3.3): an instance is committed with one command and one set of
       // attributes.

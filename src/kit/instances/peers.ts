@@ -1,3 +1,4 @@
+import type { Command } from "../../core/command.ts";
 import {
   hasReplica,
   majorityOf,
@@ -12,6 +13,7 @@ import {
   type ReplicaSet,
 } from "../../core/ids.ts";
 import type { Env } from "../../core/protocol.ts";
+import type { SilenceTimeout } from "./silence-timeout.ts";
 
 /**
  * The failure detector, which also chooses quorums. Safety does not depend on it. A peer is unreachable while its
@@ -28,7 +30,9 @@ export class Peers {
   readonly #askedAt: Micros[];
   /** When the last message of each peer arrived. */
   readonly #heardAt: Micros[];
-  readonly #timeout: Micros;
+  /** How long the sender of the latest message had been silent before it. */
+  #lastGap: Micros = 0;
+  readonly #silence: SilenceTimeout;
   /** The peers whose last report did not name this replica. They may be unable to hear it. */
   #deaf: ReplicaSet = noReplicas;
   /** The peers that have reconnected and are still replaying their journals or catching up. They would reply late. */
@@ -36,12 +40,16 @@ export class Peers {
   /** For each peer, the value of `log.committed` here when it reconnected. */
   readonly #missed: (readonly number[])[] = [];
 
-  constructor(env: Env, timeout: Micros) {
-    this.#timeout = timeout;
+  constructor(env: Env, silence: SilenceTimeout) {
+    this.#silence = silence;
     this.#askedAt = env.nearest.map(() => env.now);
     this.#heardAt = env.nearest.map(() => env.now);
     this.#env = env;
     this.#linked = env.others;
+  }
+
+  get #timeout(): Micros {
+    return this.#silence.value;
   }
 
   get reachable(): ReplicaSet {
@@ -87,7 +95,14 @@ export class Peers {
 
   /** Notes a message of any kind. Unlike a reply, it does not show that the peer hears this replica. */
   heard(peer: ReplicaId): void {
-    this.#heardAt[peer] = this.#env.now;
+    const { now } = this.#env;
+    if (now > this.#heardAt[peer]!) this.#lastGap = now - this.#heardAt[peer]!;
+    this.#heardAt[peer] = now;
+  }
+
+  /** Notes that the latest message has carried this command, which may explain the silence before it. */
+  received(command: Command): void {
+    this.#silence.observe(command, this.#lastGap);
   }
 
   answered(peer: ReplicaId): void {
@@ -129,12 +144,12 @@ export class Peers {
   }
 
   /**
-   * Returns the peers to probe in this tick: those that are silent, or have sent nothing for a quarter of the timeout.
+   * Returns the peers to probe in this tick: those that are silent, or have sent nothing for a quarter of `retry`.
    */
   askQuiet(): ReplicaSet {
     let quiet = this.silent;
     for (const peer of membersOf(this.#linked))
-      if (this.#env.now - this.#heardAt[peer]! >= this.#timeout / 4) quiet = withReplica(quiet, peer);
+      if (this.#env.now - this.#heardAt[peer]! >= this.#silence.retry / 4) quiet = withReplica(quiet, peer);
     return this.#expect(quiet);
   }
 

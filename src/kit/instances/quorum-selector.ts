@@ -3,6 +3,7 @@ import type { Micros, ReplicaId, ReplicaSet } from "../../core/ids.ts";
 import type { Env } from "../../core/protocol.ts";
 import type { Output } from "./messages.ts";
 import type { Peers } from "./peers.ts";
+import { probeAt } from "./probe.ts";
 import { owing, type Proposal, type Proposals } from "./proposals.ts";
 import { deviationOf, maxRounds, meanOf, ReplyTimes, tolerance } from "./reply-times.ts";
 
@@ -13,10 +14,6 @@ const maxSamples = 10;
 const recheckAfter: Micros = 30 * second;
 /** The bounds of the time for which a slow peer stays out of quorums in any case. */
 const [minHold, maxHold] = [2 * second, 16 * second];
-
-/** A probe is a `learn` for no instance, whose id is above all that `CatchUp` uses. */
-const firstProbe = 2 ** 48;
-export const isProbe = ({ question }: { readonly question: number }): boolean => question >= firstProbe;
 
 /**
  * Leaves slow peers out of quorums (README.md, "Slow replicas"). Peers outside the quorum get no requests, so comparing
@@ -46,7 +43,6 @@ export class QuorumSelector {
   /** The commit time at which probes have last found no better quorum, and when that was. */
   #baseline: Micros = 0;
   #checkedAt: Micros = 0;
-  #nextProbe = firstProbe;
 
   constructor(env: Env, effects: Output, peers: Peers, proposals: Proposals, tick: Micros) {
     this.#env = env;
@@ -73,8 +69,8 @@ export class QuorumSelector {
     if (this.#env.now - this.#sampledAt > 1.1 * this.#interval) this.tick();
   }
 
-  replied(peer: ReplicaId, probe: number): void {
-    this.#replyTimes.replied(peer, probe);
+  replied(peer: ReplicaId, sentAt: Micros): void {
+    this.#replyTimes.replied(peer, sentAt);
   }
 
   /** Returns whether a proposal waits for a peer that was found to be slow after it had been asked. */
@@ -147,11 +143,10 @@ export class QuorumSelector {
 
   #probe(): void {
     const { reachable } = this.#peers;
-    const question = this.#nextProbe++;
-    this.#replyTimes.sent(question, reachable);
+    this.#replyTimes.sent(reachable);
     // A probe says nothing about this replica's state, so it need not wait for the journal.
     for (const peer of this.#env.nearest)
-      if (hasReplica(reachable, peer)) this.#effects.ahead.send(peer, { type: "learn", question, spans: [] });
+      if (hasReplica(reachable, peer)) this.#effects.ahead.send(peer, probeAt(this.#env.now));
   }
 
   #stopProbing(baseline: Micros): void {

@@ -81,16 +81,6 @@ export class RecoveryScheduler<P extends Proposal> {
     if (this.#recoveryQueue.noteReferenced(deps) || hasRoom) this.recoverDue();
   }
 
-  /** Resends the proposals that wait for the peer, because messages in transit on its link are lost. */
-  onLink(peer: ReplicaId, up: boolean): void {
-    for (const proposal of this.#proposals.values()) {
-      if (!hasReplica(owing(proposal), peer) || !this.#leadership.has(proposal)) continue;
-      if (up) this.#proposer.askLinked(peer, proposal);
-      else this.#proposer.askAgain(proposal);
-    }
-    this.review();
-  }
-
   /** Reacts to changes in the failure detector since the last call. Returns whether it has called `takeOver`. */
   review(): boolean {
     const { all } = this.#quorate;

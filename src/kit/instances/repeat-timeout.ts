@@ -2,6 +2,7 @@ import { second, type Micros } from "../../core/ids.ts";
 
 /** Sweeps are one timeout apart, so without this bound the samples of a long outage would delay catching up after it. */
 const maxRoundTrip: Micros = 4 * second;
+const maxBackoff = 4;
 
 /**
  * The adaptive timeout after which a request is resent: `retry`, or twice the longest recent round trip if that is
@@ -27,8 +28,17 @@ export class RepeatTimeout {
     if (roundTrip > this.#longest) this.#longest = Math.min(roundTrip, this.#value, maxRoundTrip);
   }
 
-  update(): void {
-    this.#value = Math.max(this.#retry, 2 * this.#longest, 2 * this.#longestBefore);
+  /**
+   * Returns the timeout when the oldest request has been open for `age`. If replies are late, and not just lost, each
+   * repeat waits as long as all before it.
+   */
+  withBackoff(age: Micros): Micros {
+    if (this.#value === this.#retry) return this.#value;
+    return Math.min(Math.max(this.#value, age / 2), maxBackoff * this.#value);
+  }
+
+  update(atLeast = this.#retry): void {
+    this.#value = Math.max(atLeast, 2 * this.#longest, 2 * this.#longestBefore);
   }
 
   sweep(): void {

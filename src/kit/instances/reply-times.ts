@@ -10,7 +10,6 @@ export const maxRounds = 20;
 
 /** The probes that were sent at one instant. A delay in this replica affects them all alike. */
 interface Round {
-  readonly id: number;
   readonly sentAt: Micros;
   readonly asked: ReplicaSet;
   /** Each peer's reply time, or Infinity until it has replied. */
@@ -45,14 +44,14 @@ export class ReplyTimes {
     this.#rounds = [];
   }
 
-  sent(id: number, asked: ReplicaSet): void {
+  sent(asked: ReplicaSet): void {
     const { now, nearest } = this.#env;
     if (this.#rounds.length === maxRounds) this.#rounds.shift();
-    this.#rounds.push({ id, sentAt: now, asked, times: nearest.map(() => Infinity) });
+    this.#rounds.push({ sentAt: Math.floor(now), asked, times: nearest.map(() => Infinity) });
   }
 
-  replied(peer: ReplicaId, id: number): void {
-    const round = this.#rounds.find((each) => each.id === id);
+  replied(peer: ReplicaId, sentAt: Micros): void {
+    const round = this.#rounds.find((each) => each.sentAt === sentAt);
     if (round !== undefined) round.times[peer] = this.#timeOf(peer, round);
   }
 

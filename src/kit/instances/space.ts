@@ -24,12 +24,15 @@ import type { Committed, JournalRecord, Message, MessageOf, Output, Vote } from 
 import { orderedLogOf, type OrderedLog, type Ordering } from "./ordering.ts";
 import { Peers } from "./peers.ts";
 import { Pending } from "./pending.ts";
-import { maxInFlight, owing, Proposals, type Proposal } from "./proposals.ts";
+import { isProbe, sendTimeOf } from "./probe.ts";
+import { maxInFlight, Proposals, type Proposal } from "./proposals.ts";
 import type { Proposer } from "./proposer.ts";
-import { isProbe, QuorumSelector } from "./quorum-selector.ts";
+import { QuorumSelector } from "./quorum-selector.ts";
 import { RecoveryQueue } from "./recovery-queue.ts";
 import { RecoveryScheduler } from "./recovery-scheduler.ts";
 import { RepeatTimeout } from "./repeat-timeout.ts";
+import { Retransmitter } from "./retransmitter.ts";
+import { SilenceTimeout } from "./silence-timeout.ts";
 import { Snapshots } from "./snapshots.ts";
 import { State } from "./state.ts";
 
@@ -43,7 +46,8 @@ export class InstanceSpace<P extends Proposal> {
   readonly #env: Env;
   readonly #effects: Output;
   readonly #proposer: Proposer<P>;
-  readonly #retry: Micros;
+  readonly #silence: SilenceTimeout;
+  readonly #retransmitter: Retransmitter<P>;
   readonly #repeatTimeout: RepeatTimeout;
   readonly #log: InstanceLog;
   readonly #interference: Interference;
@@ -78,11 +82,12 @@ export class InstanceSpace<P extends Proposal> {
     this.#env = env;
     this.#effects = effects;
     this.#proposer = proposer;
-    const retry = (this.#retry = options.retry * millisecond);
+    const retry = options.retry * millisecond;
+    const silence = (this.#silence = new SilenceTimeout(env, retry));
     const repeatTimeout = (this.#repeatTimeout = new RepeatTimeout(retry));
-    const peers = (this.#peers = new Peers(env, retry));
+    const peers = (this.#peers = new Peers(env, silence));
     const selector = (this.#selector = new QuorumSelector(env, effects, peers, this.#proposals, retry / ticksPerSweep));
-    const backoff = (this.#backoff = new Backoff(env, retry, (key) => scheduler.isOrphaned(instanceOfKey(key))));
+    const backoff = (this.#backoff = new Backoff(env, silence, (key) => scheduler.isOrphaned(instanceOfKey(key))));
     const log = (this.#log = new InstanceLog(env.replicas, () => env.probe?.(instanceProbes[0])));
     const interference = (this.#interference = new Interference(log));
     this.#pending = new Pending(env.self, interference);
@@ -105,8 +110,9 @@ export class InstanceSpace<P extends Proposal> {
     const scheduler: RecoveryScheduler<P> = new RecoveryScheduler(env, effects, parts, recoveryQuorum);
     this.#scheduler = scheduler;
     const proposeAgain = (command: Command): void => this.#proposeOld(command);
-    const committerParts = { ...parts, state, backoff, repeatTimeout, selector, scheduler, retry, proposeAgain };
-    this.#committer = new Committer(env, effects, committerParts);
+    this.#retransmitter = new Retransmitter(env, effects, { ...parts, selector, backoff, repeatTimeout, silence });
+    const committerParts = { ...parts, state, backoff, scheduler, retry, proposeAgain };
+    this.#committer = new Committer(env, effects, { ...committerParts, retransmitter: this.#retransmitter });
     this.#snapshots = new Snapshots(env, effects, log, execution, state, catchUp, options, {
       learn: (commits) => this.#committer.learn(commits),
       onSnapshotInstalled: () => this.#onSnapshotInstalled(),
@@ -182,6 +188,9 @@ export class InstanceSpace<P extends Proposal> {
 
   /** Records a vote of phase 1. `quorum` is the fast quorum that the command leader has chosen. */
   preAccept(vote: Vote, quorum: ReplicaSet): Instance {
+    if (vote.leader === this.#env.self) this.#silence.sending(vote.command);
+    else this.#peers.received(vote.command);
+    this.#recoveryQueue.noteCommand(vote.command);
     return this.#state.preAccept(vote, quorum);
   }
 
@@ -252,7 +261,7 @@ export class InstanceSpace<P extends Proposal> {
 
   /** The time after which a request without a reply is repeated. It is `retry`, unless links or peers are overloaded. */
   get repeatAfter(): Micros {
-    return this.#repeatTimeout.value;
+    return this.#retransmitter.repeatAfter;
   }
 
   /** Returns the nearest peers that form a quorum of `size` with this replica. It prefers healthy ones. */
@@ -354,7 +363,7 @@ export class InstanceSpace<P extends Proposal> {
       case "learned":
         // This is the reply to the space's own probe, which the protocol need not know about.
         this.#peers.answered(from);
-        if (isProbe(message)) return this.#selector.replied(from, message.question);
+        if (isProbe(message)) return this.#retransmitter.onProbeReply(from, sendTimeOf(message));
         this.#committer.learn(message.commits);
         this.#peers.hasCommitted(from, message.committed);
         return this.#catchUp.answered(from, message);
@@ -382,20 +391,15 @@ export class InstanceSpace<P extends Proposal> {
     this.#selector.tick();
     this.#scheduler.tick();
     this.#compaction.onTimer();
-    this.#repeatTimeout.update();
-    const { repeatAfter } = this;
-    const isSweep = now - this.#sweptAt >= repeatAfter;
+    this.#retransmitter.updateTimeouts();
+    const isSweep = now - this.#sweptAt >= this.#repeatTimeout.value;
     if (isSweep) {
       this.#sweptAt = now;
       this.#repeatTimeout.sweep();
       this.#recoveryQueue.sweep();
       this.#scheduler.recoverDue();
     }
-    for (const proposal of this.#proposals.values()) {
-      if (now - proposal.since < this.#retry || !this.#leadership.has(proposal)) continue;
-      this.#peers.keptSilent(owing(proposal));
-      if (now - proposal.since >= repeatAfter || this.#selector.isHeldUp(proposal)) this.#proposer.askAgain(proposal);
-    }
+    this.#retransmitter.resendOverdue();
     if (!this.#scheduler.review()) this.#scheduler.takeOver();
     if (isSweep) this.#sweep();
     this.#catchUp.ask((this.#catchUp.expire() | this.#peers.askQuiet()) as ReplicaSet);
@@ -404,7 +408,7 @@ export class InstanceSpace<P extends Proposal> {
   }
 
   #setTimer(): void {
-    this.#effects.setTimer("sweep", Math.ceil(this.#retry / ticksPerSweep));
+    this.#effects.setTimer("sweep", Math.ceil(this.#silence.retry / ticksPerSweep));
   }
 
   #sweep(): void {
@@ -419,7 +423,8 @@ export class InstanceSpace<P extends Proposal> {
     this.#peers.link(peer, up, this.#log.committed);
     this.#catchUp.link(peer, up);
     this.#snapshots.onLink(peer, up);
-    this.#scheduler.onLink(peer, up);
+    this.#retransmitter.onLink(peer, up);
+    this.#scheduler.review();
   }
 
   #onOvertaken({ leader, number, ballot }: MessageOf<"overtaken">): void {
