@@ -1,5 +1,5 @@
 /** The three phases that order a batch within a view (§4.2). */
-import { invariant, type ReplicaId } from "paxbench";
+import { invariant, type Env, type ReplicaId } from "paxbench";
 import type { Execution } from "./execution.ts";
 import type { Message, MessageOf, Request } from "./messages.ts";
 import { hasAllowedSize, type Requests } from "./requests.ts";
@@ -29,15 +29,17 @@ export class NormalCase {
   onRequest(request: Request): void {
     this.#requests.add(request);
     for (const offer of this.#offers.values()) this.#acceptIfAuthentic(offer);
-    this.orderSoon();
+    this.orderSoon(this.#state.env.turn);
   }
 
-  /** Call this whenever the primary may have both requests and room for them. */
-  orderSoon(): void {
+  /** Call this whenever the primary may have both requests and room for them. The other requests of `turn` join the batch. */
+  orderSoon(turn?: Env["turn"]): void {
     if (this.#willOrder || !this.#requests.hasUnordered || !this.#hasRoom) return;
     this.#willOrder = true;
     // This message promises nothing, so it need not wait for the journal.
-    this.#state.effects.ahead.send(this.#state.env.self, { type: "order" });
+    const order = (): void => this.#state.effects.ahead.send(this.#state.env.self, { type: "order" });
+    if (turn === undefined) order();
+    else turn.atEnd(order);
   }
 
   onOrder(): void {

@@ -26,6 +26,7 @@ interface Sent {
 /** Pauses keep the clients out of step, so followers forward single requests. `sent` is what the leader sends to one. */
 const busy = (protocol: AnyProtocol, more: TestRun) => {
   const sent: Sent[] = [];
+  const times: number[] = [];
   const run = {
     replicas: 5,
     topology: evenTopology(5, 0.4),
@@ -37,10 +38,14 @@ const busy = (protocol: AnyProtocol, more: TestRun) => {
     ...more,
   };
   const { violations, unknown, recorder } = simulateProtocol(protocol, run, {
-    sent: (_, from, to, frame) => void (from === 0 && to === 1 && sent.push(readFrame(protocol, new Reader(frame)))),
+    sent(now, from, to, frame) {
+      if (from !== 0 || to !== 1) return;
+      sent.push(readFrame(protocol, new Reader(frame)));
+      times.push(now);
+    },
   });
   expect([violations, unknown]).toEqual([[], 0]);
-  return { sent, completed: recorder.counts.completed };
+  return { sent, times, completed: recorder.counts.completed };
 };
 
 const requestsIn = (command: Command): number =>
@@ -69,6 +74,13 @@ test("one round confirms all reads of a turn, unless batch is 1", () => {
 
 test.each([1, 4])("a pre-prepare of PBFT has up to batch=%i requests", (batch) => {
   expect(Math.max(...busy(pbft, { batch }).sent.map((message) => message.batch?.length ?? 0))).toBe(batch);
+});
+
+test("PBFT's primary orders the requests of a turn together, although votes arrive between them", () => {
+  const { sent, times } = busy(pbft, { batch: 1024 });
+  const departures = times.filter((_, index) => sent[index]!.type === "prePrepare");
+  expect(departures.length).toBeGreaterThan(5);
+  expect(new Set(departures).size).toBe(departures.length);
 });
 
 const part = (origin: number, readOnly: boolean, keys: number[]): Command => ({
