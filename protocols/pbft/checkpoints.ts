@@ -1,7 +1,7 @@
 /** Collects the proofs that make checkpoints stable, and moves the water marks (§4.3). */
 import { invariant, type Digest, type ReplicaId } from "paxbench";
 import type { History } from "./history.ts";
-import type { MessageOf, Stable } from "./messages.ts";
+import type { Message, MessageOf, Stable } from "./messages.ts";
 import { checkpointsInWindow, type State } from "./state.ts";
 
 export class Checkpoints {
@@ -55,10 +55,10 @@ export class Checkpoints {
     this.#history.discardUpTo(stable);
   }
 
-  /** Sends a peer what it needs to get past its stable checkpoint. */
-  retransmit(to: ReplicaId, itsStable: number): void {
-    const { stable, effects, env } = this.#state;
-    if (stable.slot > itsStable) effects.send(to, { type: "stable", stable });
-    for (const vote of this.#votes[env.self]!) if (vote.slot > Math.max(itsStable, stable.slot)) effects.send(to, vote);
+  /** Yields what a peer needs to get past its stable checkpoint. */
+  *after(itsStable: number): Generator<Message> {
+    const { stable, env } = this.#state;
+    if (stable.slot > itsStable) yield { type: "stable", stable };
+    for (const vote of this.#votes[env.self]!) if (vote.slot > Math.max(itsStable, stable.slot)) yield vote;
   }
 }

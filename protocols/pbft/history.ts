@@ -39,6 +39,8 @@ export class History {
   readonly checkpoints = new Map<number, Checkpoint>();
   readonly #state: State;
   #batches: Decided[] = [];
+  /** The latest batches up to the base. They spare a peer that has missed only a few of them the whole state. */
+  #older: Decided[] = [];
   /** This is null until the first checkpoint, which takes a snapshot. */
   #latest: Contents | null = null;
   /** The next checkpoint takes a snapshot if this is 0 or less. */
@@ -57,9 +59,19 @@ export class History {
     return this.baseSlot + this.#batches.length;
   }
 
-  /** Returns undefined unless the slot is executed, and is after the base. */
+  /** The last slot whose batch has been dropped. */
+  get trimmed(): number {
+    return this.baseSlot - this.#older.length;
+  }
+
+  /** Returns undefined unless the slot is executed, and is not trimmed. */
   at(slot: number): Decided | undefined {
-    return this.#batches[slot - this.baseSlot - 1];
+    return slot > this.baseSlot ? this.#batches[slot - this.baseSlot - 1] : this.#older[slot - this.trimmed - 1];
+  }
+
+  /** Drops the batches up to the base. */
+  trim(): void {
+    this.#older = [];
   }
 
   /** Adds the batch that has just been executed. Returns the digest of its checkpoint, or null if it has none. */
@@ -83,7 +95,11 @@ export class History {
     invariant(own.digest === stable.digest, "correct replicas have the same state at a checkpoint");
     const { summary, state } = own;
     if (summary.snapshotSlot === this.baseSlot) return;
-    this.#batches = this.#batches.slice(summary.snapshotSlot - this.baseSlot);
+    // A peer may be fetching the previous base, and then needs these. Earlier ones stay until the state is much the smaller.
+    const covered = this.#batches.splice(0, summary.snapshotSlot - this.baseSlot);
+    let room = covered.reduce((left, { batch }) => left - sizeOfBatch(batch), 2 * state.length);
+    const dropped = this.#older.findLastIndex(({ batch }) => (room -= sizeOfBatch(batch)) < 0);
+    this.#older = [...this.#older.slice(dropped + 1), ...covered];
     this.base = { type: "installed", stable, summary, state };
   }
 
@@ -91,6 +107,7 @@ export class History {
     this.base = base;
     this.checkpoints.clear();
     this.#batches = [];
+    this.trim();
     this.#latest = { summary: { ...base.summary, batches: noBatches }, state: base.state };
     this.#bytesUntilSnapshot = base.state.length;
   }

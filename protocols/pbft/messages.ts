@@ -44,6 +44,10 @@ export type Summary = Infer<typeof summary>;
 const certifiedState = { stable, summary, state: bytes };
 export const transferredState = struct(certifiedState);
 
+/** A replica's word on a batch that it has executed. */
+const claim = struct({ digest, size: uint });
+export type Claim = Infer<typeof claim>;
+
 /** Everything that is signed or hashed, except for batches and states. The tags keep one kind from passing for another. */
 export const statements = union({
   /** The primary signs this for its pre-prepare, and a backup for its prepare. */
@@ -74,11 +78,34 @@ export const messages = union({
 
   // Catching up.
 
-  /** The sender would move to the view `wanted`. It has a stable checkpoint at `stable`, and can send the state after `base`. */
-  status: { view: uint, isActive: bool, wanted: uint, stable: uint, base: uint, executed: uint },
+  status: {
+    /** The number of this status, and of the latest one that the sender has from the receiver. */
+    round: uint,
+    echo: uint,
+    view: uint,
+    isActive: bool,
+    /** The sender would move to this view. */
+    wanted: uint,
+    stable: uint,
+    /** It can send the state after the slot `base`, and the batches after `trimmed` up to `executed`. */
+    base: uint,
+    baseBytes: uint,
+    trimmed: uint,
+    executed: uint,
+    /** It needs no claims up to this slot. */
+    known: uint,
+    /** The last slots of this view for which it has sent a prepare and a commit. A pre-prepare counts as a prepare. */
+    highest: uint,
+    prepared: uint,
+    /** The slots in which it has missed the receiver's votes. */
+    lostPrepares: list(uint),
+    lostCommits: list(uint),
+  },
   stable: { stable },
-  /** The sender has executed this batch in this slot. */
-  executed: { slot: uint, batch },
+  /** The sender has executed these batches, from the slot `first` on. */
+  executed: { first: uint, claims: list(claim) },
+  fetchBatches: { slots: list(uint) },
+  batches: { batches: list(struct({ slot: uint, batch })) },
   fetchState: { executed: uint },
   /** A snapshot is a `transferredState`. */
   ...snapshotMessages,

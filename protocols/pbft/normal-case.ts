@@ -124,6 +124,14 @@ export class NormalCase {
     if (prepared?.view === view) yield commitOf(current);
   }
 
+  /** Returns whether the slot still needs the peer's prepare, or its pre-prepare if it is the primary. */
+  awaitsPrepare(slot: number, peer: ReplicaId): boolean {
+    const state = this.#state;
+    if (peer === state.primaryOf(state.view)) return state.current(slot) === null && !this.#offers.has(slot);
+    const entry = state.log.get(slot);
+    return entry?.prepared?.view !== state.view && entry?.prepares[peer]?.view !== state.view;
+  }
+
   /** Returns whether a correct replica has begun to order the slot in this view, so that it should commit soon. */
   isUnderWay(slot: number): boolean {
     const state = this.#state;

@@ -1,6 +1,7 @@
 /** A replica of PBFT. It passes each input to the part that handles it, and restores them all from the journal. */
 import { invariant, millisecond, UsageError } from "paxbench";
 import type { Command, Env, Replica, ReplicaId, Status } from "paxbench";
+import { BatchFetch } from "./batch-fetch.ts";
 import { CatchUp } from "./catch-up.ts";
 import { Checkpoints } from "./checkpoints.ts";
 import { Execution } from "./execution.ts";
@@ -9,7 +10,9 @@ import type { JournalRecord, Message, Output, RecordOf, Timer } from "./messages
 import { NormalCase } from "./normal-case.ts";
 import type { Options } from "./options.ts";
 import { Requests } from "./requests.ts";
+import { StateFetch } from "./state-fetch.ts";
 import { State } from "./state.ts";
+import { Statuses } from "./statuses.ts";
 import { ViewChanges } from "./view-change.ts";
 
 export class PbftReplica implements Replica<Message, JournalRecord, Timer> {
@@ -20,6 +23,8 @@ export class PbftReplica implements Replica<Message, JournalRecord, Timer> {
   readonly #execution: Execution;
   readonly #normalCase: NormalCase;
   readonly #viewChanges: ViewChanges;
+  readonly #batchFetch: BatchFetch;
+  readonly #stateFetch: StateFetch;
   readonly #catchUp: CatchUp;
 
   constructor(env: Env, effects: Output, options: Options) {
@@ -29,9 +34,12 @@ export class PbftReplica implements Replica<Message, JournalRecord, Timer> {
     const checkpoints = (this.#checkpoints = new Checkpoints(state, history));
     const execution = (this.#execution = new Execution(state, history, requests, checkpoints));
     const normalCase = (this.#normalCase = new NormalCase(state, requests, execution));
-    const parts = { requests, history, checkpoints, execution, normalCase };
+    const statuses = new Statuses();
+    const batchFetch = (this.#batchFetch = new BatchFetch(state, history, execution, statuses));
+    const parts = { requests, history, checkpoints, execution, normalCase, statuses, batchFetch };
+    this.#stateFetch = new StateFetch(state, parts);
     this.#viewChanges = new ViewChanges(state, { ...parts, sendStatus: () => this.#catchUp.sendStatus() });
-    this.#catchUp = new CatchUp(state, { ...parts, viewChanges: this.#viewChanges });
+    this.#catchUp = new CatchUp(state, { ...parts, viewChanges: this.#viewChanges, stateFetch: this.#stateFetch });
   }
 
   restore(journal: Iterable<JournalRecord>): void {
@@ -86,7 +94,7 @@ export class PbftReplica implements Replica<Message, JournalRecord, Timer> {
   }
 
   onLink(peer: ReplicaId, up: boolean): void {
-    this.#catchUp.transfer.onLink(peer, up);
+    this.#stateFetch.transfer.onLink(peer, up);
   }
 
   onPeerDown(peer: ReplicaId): void {
@@ -134,12 +142,16 @@ export class PbftReplica implements Replica<Message, JournalRecord, Timer> {
       case "status":
         return this.#catchUp.onStatus(from, message);
       case "executed":
-        return this.#catchUp.onExecuted(from, message);
+        return this.#batchFetch.onExecuted(from, message);
+      case "fetchBatches":
+        return this.#batchFetch.onFetchBatches(from, message);
+      case "batches":
+        return this.#batchFetch.onBatches(from, message);
       case "fetchState":
-        return this.#catchUp.onFetchState(from, message);
+        return this.#stateFetch.onFetchState(from, message);
       case "snapshotPart":
       case "snapshotReceived":
-        return this.#catchUp.onSnapshot(from, message);
+        return this.#stateFetch.onSnapshot(from, message);
       case "tentative":
         return invariant(false, "tentative results go to clients");
     }

@@ -1,19 +1,23 @@
 /** Replaces the primary (§4.4), and decides when to do so (§4.5.2). */
 import { invariant, millisecond, type Micros, type ReplicaId } from "paxbench";
+import type { BatchFetch } from "./batch-fetch.ts";
 import type { Checkpoints } from "./checkpoints.ts";
 import type { Execution } from "./execution.ts";
-import type { MessageOf, RecordOf, Report, Request, ViewChange } from "./messages.ts";
+import type { Message, MessageOf, RecordOf, Report, Request, ViewChange } from "./messages.ts";
 import { digestsOf, isValid, latestStable } from "./new-view.ts";
 import type { NormalCase } from "./normal-case.ts";
 import { maxBackoff } from "./options.ts";
 import type { Requests } from "./requests.ts";
 import type { State } from "./state.ts";
+import type { Statuses } from "./statuses.ts";
 
 interface Parts {
   readonly requests: Requests;
   readonly normalCase: NormalCase;
   readonly checkpoints: Checkpoints;
   readonly execution: Execution;
+  readonly statuses: Statuses;
+  readonly batchFetch: BatchFetch;
   /** Tells the peers `wanted` at once. */
   readonly sendStatus: () => void;
 }
@@ -32,8 +36,11 @@ export class ViewChanges {
   /** The request, slot or NewView for which the timer runs, and when that was started. */
   #awaited: Awaited = null;
   #since: Micros = 0;
-  /** The timer stands still until this slot is executed. It is 0 until the replica is behind a stable checkpoint. */
-  #excusedUntil = 0;
+  /** An expired timer has no effect until this slot is executed. It is null until the timer expires. */
+  #excusedUntil: number | null = null;
+  /** The factor of the timeout for requests, and since when a quarter of that timeout has been enough. */
+  #patience = 1;
+  #quickSince: Micros = 0;
 
   constructor(state: State, parts: Parts) {
     this.#state = state;
@@ -55,17 +62,37 @@ export class ViewChanges {
 
   /**
    * The timer runs for the oldest request, so a primary cannot leave out some clients while it serves others. A replica that is
-   * behind the stable checkpoint may first catch up, but only once for each request, because the primary can make it fall behind.
+   * behind the others may first catch up, but only once for each request, because the primary can make it fall behind.
    */
   tick(): void {
-    const { env, options, view, isActive, stable } = this.#state;
-    const { executed } = this.#parts.execution;
+    const { env, options, view, isActive } = this.#state;
     const awaited = this.#nextAwaited();
     if (awaited !== this.#awaited) this.#restartTimer(awaited);
-    if (isActive && this.#excusedUntil === 0 && executed < stable.slot) this.#excusedUntil = stable.slot;
-    if (executed < this.#excusedUntil) this.#since = env.now;
+    const waited = awaited === null ? 0 : env.now - this.#since;
     const backoff = Math.min(maxBackoff, 2 ** Math.max(0, view - this.#parts.normalCase.committedIn - 1));
-    if (awaited !== null && env.now - this.#since >= backoff * options.viewTimeout * millisecond) this.suspect();
+    const timeout = Math.max(backoff, isActive ? this.#patience : 1) * options.viewTimeout * millisecond;
+    this.#adapt(waited, timeout);
+    if (waited < timeout) return;
+    this.#excusedUntil ??= isActive ? this.#obtainable : 0;
+    if (this.#parts.execution.executed >= this.#excusedUntil) this.suspect();
+  }
+
+  /** A view may have ended only because the network is slow, so the timeout stays long until requests are quick again. */
+  #adapt(waited: Micros, timeout: Micros): void {
+    const { now } = this.#state.env;
+    if (4 * waited > timeout) this.#quickSince = now;
+    else if (now - this.#quickSince >= 2 * timeout) this.#setPatience(this.#patience / 2);
+  }
+
+  #setPatience(factor: number): void {
+    [this.#patience, this.#quickSince] = [Math.max(1, Math.min(factor, maxBackoff)), this.#state.env.now];
+  }
+
+  /** The correct peers can bring this replica up to this slot, whatever the primary does. */
+  get #obtainable(): number {
+    const { stable, f } = this.#state;
+    const { statuses, batchFetch } = this.#parts;
+    return Math.max(stable.slot, batchFetch.known, statuses.reachedBy(2 * f + 1, "executed"));
   }
 
   suspect(): void {
@@ -83,6 +110,7 @@ export class ViewChanges {
     if (this.wanted > before) this.#parts.sendStatus();
     const agreed = nthHighest(state.quorum);
     if (agreed <= state.view) return;
+    if (state.isActive) this.#setPatience(2 * this.#patience);
     state.record({ type: "viewChange", view: agreed });
     this.#viewChanged();
   }
@@ -112,11 +140,11 @@ export class ViewChanges {
     this.#enter(newView);
   }
 
-  /** Sends a peer that is not active in this replica's view what it needs to get there. */
-  retransmit(to: ReplicaId): void {
+  /** Yields what a peer that is not active in this replica's view needs to get there. */
+  *sentTo(to: ReplicaId): Generator<Message> {
     const state = this.#state;
-    if (this.#own !== null && to === state.primaryOf(state.view)) state.effects.send(to, this.#own);
-    if (state.isPrimary && state.newView !== null) state.effects.send(to, state.newView);
+    if (this.#own !== null && to === state.primaryOf(state.view)) yield this.#own;
+    if (state.isPrimary && state.newView !== null) yield state.newView;
   }
 
   // --- Helpers. ---
@@ -126,7 +154,7 @@ export class ViewChanges {
   }
 
   #restartTimer(awaited: Awaited): void {
-    [this.#awaited, this.#since, this.#excusedUntil] = [awaited, this.#state.env.now, 0];
+    [this.#awaited, this.#since, this.#excusedUntil] = [awaited, this.#state.env.now, null];
   }
 
   #nextAwaited(): Awaited {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { mebibyte, millisecond } from "paxbench";
 import { firstStable } from "../../../protocols/pbft/evidence.ts";
-import { all, Cluster } from "./cluster.ts";
+import { all, batchWith, Cluster } from "./cluster.ts";
 
 const none = new Uint8Array(0);
 const status = (fields) => ({
@@ -12,7 +12,16 @@ const status = (fields) => ({
   wanted: 0,
   stable: 0,
   base: 0,
+  baseBytes: 0,
+  trimmed: 0,
   executed: 0,
+  known: 0,
+  highest: 0,
+  prepared: 0,
+  lostPrepares: [],
+  lostCommits: [],
+  round: 0,
+  echo: 0,
   ...fields,
 });
 
@@ -53,13 +62,37 @@ test("a traitor that offers a state most often is not the only one that is asked
   const asked = [];
   for (let ticks = 0; ticks < 250; ticks++) {
     cluster.pass(200 * millisecond);
-    cluster.forge(0, 3, status({ base: 8, stable: 8, executed: 8 }));
+    cluster.forge(0, 3, status({ base: 8, trimmed: 8, stable: 8, executed: 8 }));
     for (const replica of [1, 2, 3]) cluster.fire(replica, "status");
     cluster.deliverAll({ type: "status", to: 3 });
     asked.push(...cluster.inFlight.filter(({ message }) => message.type === "fetchState").map(({ to }) => to));
     cluster.drop();
   }
   expect(asked.slice(0, 6)).toEqual([0, 1, 2, 0, 1, 2]);
+});
+
+test.each([
+  ["withholds", () => []],
+  ["forges", (slots) => slots.map((slot) => ({ slot, batch: batchWith(99) }))],
+])("other peers send the batches that a traitor %s", (_, replyTo) => {
+  const cluster = withLaggard({ checkpoint: "128" });
+  let lies = 0;
+  for (let ticks = 0; ticks < 18; ticks++) {
+    cluster.pass(200 * millisecond);
+    for (const replica of all) cluster.fire(replica, "status");
+    while (cluster.inFlight.length > 0) {
+      const [{ to, message }] = cluster.inFlight;
+      if (message.type === "prePrepare") cluster.inFlight.shift();
+      else if (to !== 0 || message.type !== "fetchBatches") cluster.deliver();
+      else {
+        lies++;
+        cluster.inFlight.shift();
+        cluster.forge(0, 3, { type: "batches", batches: replyTo(message.slots) });
+      }
+    }
+  }
+  expect(lies).toBeGreaterThan(0);
+  expect(cluster.requestsAt(3)).toEqual(cluster.requestsAt(1));
 });
 
 test("a traitor that withholds its signature from every snapshot does not make the history grow", () => {
@@ -124,10 +157,10 @@ test("a traitor cannot make a replica copy its state again and again", () => {
 test("one status does not get all open batches in reply", () => {
   const cluster = new Cluster();
   for (let id = 0; id < 4; id++) multicastLarge(cluster, [0], id, new Uint8Array(2 * mebibyte));
-  for (let statuses = 0; statuses < 3; statuses++) {
+  for (let statuses = 0; statuses < 2; statuses++) {
     cluster.drop();
     cluster.pass(200 * millisecond);
-    cluster.forge(3, 0, status());
+    cluster.forge(3, 0, status({ lostPrepares: [1, 2, 3, 4] }));
   }
   expect(cluster.sent("prePrepare").map(({ slot }) => slot)).toEqual([1, 2]);
 });
