@@ -1,87 +1,139 @@
-/** Brings committed entries, or a snapshot, to a replica that is too far behind for Sync or NewLeaderAck to carry them. */
-import { mebibyte, SnapshotTransfer } from "paxbench";
+/**
+ * Fetches the entries that a replica lacks, or a snapshot. The leader provides all of its log, and any other replica its committed
+ * entries. Each ballot begins anew, so whatever has been fetched is in the log of the current leader, if there is one.
+ */
+import { byteSizeOf, LogTransfer, mebibyte, SnapshotTransfer } from "paxbench";
 import type { Ballot, Env, Micros, ReplicaId, Snapshot, SnapshotOptions } from "paxbench";
-import type { MessageOf, Output } from "./messages.ts";
+import type { MessageOf, Entry, Output } from "./messages.ts";
 import type { State } from "./state.ts";
 
-/** One message carries committed entries of at most this size. */
-const maxBytes = 8 * mebibyte;
-
-interface Listener {
-  /** Is called with the sender's ballot, before its entries or its snapshot replace anything. */
-  observe(ballot: Ballot): void;
-  /** Is called after entries or a snapshot from this peer have been executed. */
-  advanced(from: ReplicaId): void;
-}
+/** Further entries that arrive behind a gap are dropped, and fetched later. */
+const maxEarlyBytes = 256 * mebibyte;
 
 export class CatchUp {
-  readonly snapshots: SnapshotTransfer;
-  readonly #env: Env;
+  readonly transfer: LogTransfer<Entry>;
+  /** The most entries that a peer has reported as committed in this ballot. */
+  committed = 0;
+  readonly #snapshots: SnapshotTransfer;
   readonly #effects: Output;
   readonly #state: State;
-  readonly #listener: Listener;
-  readonly #timeout: Micros;
-  #askedAt: Micros = -Infinity;
+  readonly #observe: (ballot: Ballot) => void;
+  /** The replica that is asked, and the end of what it provides. */
+  #donor: { readonly id: ReplicaId; readonly isLeader: boolean; readonly end: number } | null = null;
+  /** The leader's FastAcks that have arrived behind a gap, in runs without gaps. They are kept, so that no entry crosses the link twice. */
+  #early: MessageOf<"leaderAck">[][] = [];
+  #earlyBytes = 0;
 
-  /** A request for entries is repeated after `timeout`. */
-  constructor(env: Env, effects: Output, state: State, options: SnapshotOptions, timeout: Micros, listener: Listener) {
-    this.#env = env;
+  /** `observe` is called with a sender's ballot, before its entries or its snapshot replace anything. */
+  constructor(
+    env: Env,
+    effects: Output,
+    state: State,
+    options: SnapshotOptions,
+    timeout: Micros,
+    observe: (ballot: Ballot) => void,
+  ) {
     this.#effects = effects;
     this.#state = state;
-    this.#listener = listener;
-    this.#timeout = timeout;
-    this.snapshots = new SnapshotTransfer(env, effects, this.#take, this.#install, options);
+    this.#observe = observe;
+    this.#snapshots = new SnapshotTransfer(env, effects, this.#take, this.#install, options);
+    this.transfer = new LogTransfer(env, {
+      timeout,
+      byteSizeOf: ({ command }) => byteSizeOf(command),
+      request: (donor, first, end) => effects.send(donor, { type: "fetch", first, end }),
+    });
   }
 
-  /** Asks for missing entries, unless the reply to an earlier request may still come. */
-  fetch(from: ReplicaId): void {
-    if (this.#env.now - this.#askedAt < this.#timeout) return;
-    this.#askedAt = this.#env.now;
-    this.#effects.send(from, { type: "fetch", committed: this.#state.committed });
+  /** The first slot whose entry is missing, or may differ from the leader's. */
+  get next(): number {
+    return this.#state.isNormal ? this.#state.log.length : this.#state.committed;
   }
 
-  /** No reply to the last request is awaited any more. */
   reset(): void {
-    this.#askedAt = -Infinity;
+    this.transfer.cancel();
+    [this.#donor, this.#early, this.#earlyBytes, this.committed] = [null, [], 0, 0];
   }
 
-  /** Returns whether a peer that has committed this many entries lacks more than one message carries. */
-  isFarBehind(count: number): boolean {
-    const { log, committed } = this.#state;
-    return count < log.start || (count < committed && count + log.part(count, Infinity, maxBytes).length < committed);
+  /** Notes what a peer provides. One that does not lead cannot take over a transfer from another such peer. */
+  offered(id: ReplicaId, isLeader: boolean, end: number, committed: number): void {
+    const donor = this.#donor;
+    this.committed = Math.max(this.committed, committed);
+    if (donor !== null && donor.id !== id) {
+      if (!isLeader && !donor.isLeader && donor.end > this.next) return;
+      this.transfer.drop(donor.id);
+    }
+    this.#donor = { id, isLeader, end };
   }
 
-  /** Sends a peer the next committed entries after its first `count`, if there are any. */
-  send(to: ReplicaId, count: number): void {
+  /** Requests the gaps, as far as they are not on their way. */
+  fetch(): void {
+    if (this.#donor === null) return;
+    const { id: donor, end, isLeader } = this.#donor;
+    // Without the leader, a replica may never get to use its FastAcks.
+    const runs = isLeader ? this.#early : [];
+    const starts = [0, ...runs.map((run) => run.at(-1)!.slot + 1)];
+    for (const [nth, from] of starts.entries())
+      this.transfer.fetch(this.next, [{ donor, from, end: runs[nth]?.[0]!.slot ?? end }]);
+  }
+
+  /** Returns true if the message reveals a further gap. */
+  keepEarly(ack: MessageOf<"leaderAck">): boolean {
+    const run = this.#early.at(-1);
+    const last = run?.at(-1)!.slot ?? -Infinity;
+    if (ack.slot <= last || this.#earlyBytes >= maxEarlyBytes) return false;
+    this.#earlyBytes += byteSizeOf(ack.entry.command);
+    if (ack.slot === last + 1) run!.push(ack);
+    else this.#early.push([ack]);
+    return ack.slot > last + 1;
+  }
+
+  /** Returns the FastAcks of the first run that are still needed, or null unless the log has reached that run. */
+  takeEarly(): MessageOf<"leaderAck">[] | null {
+    const first = this.#early[0]?.[0]!.slot ?? Infinity;
+    if (first > this.next) return null;
+    const run = this.#early.shift()!;
+    for (const { entry } of run) this.#earlyBytes -= byteSizeOf(entry.command);
+    return run.slice(this.next - first);
+  }
+
+  onFetch(from: ReplicaId, { first, end }: MessageOf<"fetch">, isLeader: boolean): void {
     const { ballot, log, committed } = this.#state;
-    if (count < log.start) this.snapshots.offer(to);
-    else if (count < committed) {
-      const entries = log.part(count, committed - count, maxBytes);
-      this.#effects.send(to, { type: "committed", ballot, first: count, entries });
+    const count = Math.min(end, isLeader ? log.length : committed) - first;
+    if (first < log.start) this.#snapshots.offer(from);
+    else if (count > 0) {
+      const entries = log.part(first, count, this.transfer.partBytes);
+      this.#effects.send(from, { type: "fetched", ballot, committed, first, entries });
     }
   }
 
-  onCommitted(from: ReplicaId, { ballot, first, entries }: MessageOf<"committed">): void {
-    const { log, committed } = this.#state;
-    const end = first + entries.length;
-    if (first > committed || end <= committed) return;
-    this.#listener.observe(ballot);
-    // Entries that are already right stay, because those after them may be all that a quorum has of a command.
-    let slot = committed;
-    while (slot < end && log.at(slot)?.command.id === entries[slot - first]!.command.id) slot++;
-    if (slot < end) this.#state.accept(slot, entries.slice(slot - first));
-    this.#state.commit(end);
-    this.#env.probe?.("committed entries fetched");
-    this.reset();
-    this.#listener.advanced(from);
+  /** Of an earlier ballot, only committed entries are of use. */
+  onFetched(from: ReplicaId, { ballot, committed, first, entries }: MessageOf<"fetched">): void {
+    this.#observe(ballot);
+    const isCurrent = ballot === this.#state.ballot;
+    this.transfer.onPart(from, first, isCurrent ? entries : entries.slice(0, Math.max(0, committed - first)));
   }
 
-  onSnapshotMessage(from: ReplicaId, message: MessageOf<"snapshotPart" | "snapshotReceived">): void {
-    if (message.type === "snapshotPart" && message.place[0]! <= this.#state.committed)
-      return this.snapshots.decline(from, message);
-    if (!this.snapshots.onMessage(from, message)) return;
-    this.reset();
-    this.#listener.advanced(from);
+  /** Returns true if the message has completed a snapshot. */
+  onSnapshotMessage(from: ReplicaId, message: MessageOf<"snapshotPart" | "snapshotReceived">): boolean {
+    if (message.type === "snapshotPart" && message.place[0]! <= this.#state.committed) {
+      this.#snapshots.decline(from, message);
+      return false;
+    }
+    const isComplete = this.#snapshots.onMessage(from, message);
+    if (message.type === "snapshotPart") this.transfer.onSnapshotPart(from, isComplete);
+    return isComplete;
+  }
+
+  /** The leader is asked again, and any other donor makes way for the next that offers its entries. */
+  tick(): void {
+    this.#snapshots.tick();
+    this.transfer.tick(this.next, this.#donor?.isLeader === true ? undefined : () => (this.#donor = null));
+  }
+
+  onLink(peer: ReplicaId, up: boolean): void {
+    this.#snapshots.onLink(peer, up);
+    this.transfer.drop(peer);
+    if (peer === this.#donor?.id) this.#donor = null;
   }
 
   readonly #take = (to: ReplicaId): Snapshot => {
@@ -91,7 +143,7 @@ export class CatchUp {
   };
 
   readonly #install = ({ metadata: [count, ballot], state }: Snapshot): void => {
-    this.#listener.observe(ballot as Ballot);
+    this.#observe(ballot as Ballot);
     this.#state.install(count!, state);
   };
 }

@@ -1,8 +1,8 @@
 /** A follower's part of Figure 4: it proposes dependencies for requests, and accepts those of the leader. */
-import { proposerOf, touchesEveryKey, WaitingRoom, type Env, type Key, type Micros } from "paxbench";
+import { byteSizeOf, proposerOf, touchesEveryKey, WaitingRoom, type Env, type Key, type Micros } from "paxbench";
 import type { Entry, MessageOf, Output } from "./messages.ts";
 import { isInFastQuorum } from "./quorums.ts";
-import type { State } from "./state.ts";
+import { maxBurstBytes, type State } from "./state.ts";
 
 export class Follower {
   readonly #env: Env;
@@ -75,10 +75,30 @@ export class Follower {
       if (this.#unordered.has(request)) this.onPropagate(this.#unordered.get(request)!.entry);
   }
 
+  /** Asks the leader before any request is passed on, because its FastAck may only be waiting in the queue of a link. */
+  reportOld(before: Micros): void {
+    if (this.#unordered.values().some(({ since }) => since < before))
+      this.#effects.send(proposerOf(this.#state.ballot), { type: "overdue", before: Math.ceil(before) });
+  }
+
+  /** Drops the requests that were executed without passing through `accept`, as those in a snapshot are. */
+  dropExecuted(): void {
+    for (const { entry } of this.#unordered.values()) {
+      if (!this.#state.hasExecuted(entry)) continue;
+      this.#forget(entry.request);
+      this.#state.withdraw(entry.request);
+    }
+    for (const key of this.#deferred.keys()) this.#resume(key);
+  }
+
   /** Sends the leader the requests that came before that time (§4.3), because their clients may not have reached it. */
-  passOnOld(before: Micros): void {
+  passOnOld({ before, length }: MessageOf<"overdueAck">): void {
+    if (length > this.#state.log.length) return;
+    this.dropExecuted();
+    let bytes = 0;
     for (const unordered of this.#unordered.values()) {
-      if (unordered.since >= before) continue;
+      if (unordered.since >= before || bytes >= maxBurstBytes) continue;
+      bytes += byteSizeOf(unordered.entry.command);
       unordered.since = this.#env.now;
       this.#env.probe?.("follower passes a request on");
       this.#effects.send(proposerOf(this.#state.ballot), { type: "propagate", entry: unordered.entry });

@@ -1,18 +1,20 @@
 /** The leader's part of Figure 4: it orders requests, and executes them optimistically. */
-import { mebibyte, noReplicas, withoutReplica, withReplica } from "paxbench";
-import type { Env, ReplicaId } from "paxbench";
+import { hasReplica, mebibyte, noReplicas, withReplica } from "paxbench";
+import type { Env, ReplicaId, ReplicaSet } from "paxbench";
 import type { Entry, Output } from "./messages.ts";
 import type { State } from "./state.ts";
 
-/** This bounds the uncommitted entries, and so the size of Sync. They are also fewer than `generationSlots`. */
+/** This bounds the uncommitted entries, and so the size of NewLeaderAck. They are also fewer than `generationSlots`. */
 export const maxUncommittedBytes = 16 * mebibyte;
 
 export class Leader {
   readonly #env: Env;
   readonly #effects: Output;
   readonly #state: State;
-  /** The followers that have been sent Sync, and can therefore use further entries. */
-  #followers = noReplicas;
+  /** The length of the log with which this ballot began. */
+  readonly #adopted: number;
+  /** The replicas that need no Sync any more. The leader is among them, because a Sync would make it its own follower. */
+  #synced: ReplicaSet;
   /** The speculative state has executed the entries before this slot. It is -1 while there is none. */
   #speculated = -1;
 
@@ -20,6 +22,8 @@ export class Leader {
     this.#env = env;
     this.#effects = effects;
     this.#state = state;
+    this.#adopted = state.log.length;
+    this.#synced = withReplica(noReplicas, env.self);
   }
 
   get hasRoom(): boolean {
@@ -34,7 +38,7 @@ export class Leader {
     paths.accept(slot, entry.command, path);
     this.#state.accept(slot, [entry]);
     // This is the leader's vote, so it waits for the journal.
-    this.#effects.broadcast(this.#followers, { type: "leaderAck", ballot, slot, entry, path });
+    this.#effects.broadcast(this.#env.others, { type: "leaderAck", ballot, slot, entry, path });
     this.#effects.send(this.#env.self, { type: "slowAck", ballot, length: slot + 1 });
     if (replies) this.reply(slot, path.hash);
     else if (this.#speculated === slot) this.#speculateUpTo(slot + 1);
@@ -47,21 +51,20 @@ export class Leader {
     this.#effects.speculate(log.at(this.#speculated++)!.command, { type: "reply", ballot, slot, path, fixed });
   }
 
-  /** Line 65, for one follower, which has committed this many entries. */
+  /** Line 65, for one follower, which has committed this many entries. If Sync is too long or is lost, a heartbeat makes it fetch them. */
   sync(follower: ReplicaId, first: number): void {
     const { ballot, fixed, committed, log } = this.#state;
-    this.#effects.send(follower, { type: "sync", ballot, fixed, committed, first, entries: log.slice(first) });
-    this.#followers = withReplica(this.#followers, follower);
+    if (hasReplica(this.#synced, follower)) return;
+    this.#synced = withReplica(this.#synced, follower);
+    if (!this.#state.fitsMessage(first, this.#adopted)) return this.heartbeat(withReplica(noReplicas, follower));
+    const entries = log.slice(first, Math.max(first, this.#adopted));
+    this.#effects.send(follower, { type: "sync", ballot, fixed, committed, first, entries });
   }
 
-  /** The follower is catching up with committed entries, and has no use for new ones yet. */
-  pause(follower: ReplicaId): void {
-    this.#followers = withoutReplica(this.#followers, follower);
-  }
-
-  heartbeat(): void {
-    const { ballot, committed, log } = this.#state;
-    this.#effects.broadcast(this.#env.others, { type: "heartbeat", ballot, length: log.length, committed });
+  heartbeat(to = this.#env.others): void {
+    const { ballot, fixed, committed, log } = this.#state;
+    const [adopted, { length }] = [this.#adopted, log];
+    this.#effects.broadcast(to, { type: "heartbeat", ballot, fixed, adopted, length, committed });
   }
 
   /** The state is copied only when a client first needs an optimistic result. */

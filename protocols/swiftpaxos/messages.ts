@@ -42,8 +42,11 @@ export const messages = union({
   leaderAck: { ballot, slot: uint, entry, path },
   /** A follower passes on a request that the leader has not ordered in time (§4.3). */
   propagate: { entry },
-  /** The leader's log has `length` entries, of which the first `committed` are committed. */
-  heartbeat: { ballot, length: uint, committed: uint },
+  /** A follower lacks slots for requests that came before that time on its clock. The leader echoes it, behind its FastAcks. */
+  overdue: { before: uint },
+  overdueAck: { before: uint, length: uint },
+  /** The leader has begun its ballot with `adopted` entries. It now has `length`, of which the first `committed` are committed. */
+  heartbeat: { ballot, fixed: replicaSet, adopted: uint, length: uint, committed: uint },
   /** The receiver's ballot is over, because the sender has joined this one. */
   overtaken: { ballot },
 
@@ -54,13 +57,14 @@ export const messages = union({
   newLeader: { ballot, committed: uint },
   /** `synced` is the paper's cbal, and `fixed` its fast quorum. `committed` tells the leader where Sync must begin. */
   newLeaderAck: { ballot, synced: ballot, fixed: replicaSet, committed: uint, ...suffix, proposals: list(proposal) },
-  /** This has the leader's log up to its end. */
+  /** This has the leader's log up to the end of what it has adopted. */
   sync: { ballot, fixed: replicaSet, committed: uint, ...suffix },
 
-  /** The sender lacks entries after its first `committed` ones. */
-  fetch: { committed: uint },
-  /** These entries are committed, in the sender's ballot or an earlier one. */
-  committed: { ballot, ...suffix },
+  /** The sender has committed more entries than the receiver, which may fetch them. */
+  ahead: { ballot, committed: uint },
+  fetch: { first: uint, end: uint },
+  /** Only the leader of `ballot` sends entries beyond the first `committed`. */
+  fetched: { ballot, committed: uint, ...suffix },
   ...retentionMessages,
   /** A snapshot's metadata is the number of entries that it covers, and the sender's ballot. */
   ...snapshotMessages,

@@ -11,8 +11,8 @@
  *              Sync                                `#onSync`
  */
 import { hashPair, hasReplica, majorityOf, millisecond, nextBallot, noBallot, proposerOf, sizeOf } from "paxbench";
-import { invariant, WaitingQueue, WaitingRoom } from "paxbench";
-import type { Ballot, Command, Env, Replica, ReplicaId, Status } from "paxbench";
+import { byteSizeOf, invariant, WaitingQueue, WaitingRoom } from "paxbench";
+import type { Ballot, Command, Env, Micros, Replica, ReplicaId, ReplicaSet, Status } from "paxbench";
 import { CatchUp } from "./catch-up.ts";
 import { Election } from "./election.ts";
 import { Follower } from "./follower.ts";
@@ -21,7 +21,10 @@ import type { Entry, JournalRecord, Message, MessageOf, Output, Timer } from "./
 import type { Options } from "./options.ts";
 import { chooseFastQuorum } from "./quorums.ts";
 import { recover } from "./recovery.ts";
-import { State } from "./state.ts";
+import { maxBurstBytes, State } from "./state.ts";
+
+/** A leader with a backlog waits at most this many election timeouts for an acknowledgement. */
+const maxPatience = 8;
 
 export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer> {
   readonly #env: Env;
@@ -34,6 +37,10 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
   #leader: Leader | null = null;
   #follower: Follower | null = null;
   #acks: Map<ReplicaId, MessageOf<"newLeaderAck">> | null = null;
+  /** The latest heartbeat of this ballot, which has what Sync needs besides the entries. */
+  #heartbeat: MessageOf<"heartbeat"> | null = null;
+  /** A NewLeader of this ballot gets no further reply before this time. */
+  #nextAck: Micros = -Infinity;
   /** How many entries each replica has accepted in this ballot. */
   readonly #accepted: number[];
   /** These wait for a leader, or for room at this one: the requests that were sent to all replicas, and all other commands. */
@@ -47,10 +54,7 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
     this.#options = options;
     this.#state = new State(env, effects, options);
     const { timeout } = (this.#election = new Election(env, effects, options));
-    this.#catchUp = new CatchUp(env, effects, this.#state, options, timeout / 2, {
-      observe: (ballot) => this.#observe(ballot),
-      advanced: (from) => this.#onCaughtUp(from),
-    });
+    this.#catchUp = new CatchUp(env, effects, this.#state, options, timeout / 2, (ballot) => this.#observe(ballot));
     this.#accepted = env.nearest.map(() => 0);
     this.#waiting = new WaitingQueue(env, effects, 2 * timeout);
   }
@@ -69,12 +73,22 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
     this.#leader.order({ request, command: this.#effects.adopt(command) }, true);
   }
 
+  /** The host answers a client's own copy of an executed request. One that has waited or was passed on is checked here. */
+  #onLatePropagate(entry: Entry): void {
+    const { ballot, log } = this.#state;
+    if (!this.#state.hasExecuted(entry)) this.#onPropagate(entry);
+    else if (this.#follower !== null)
+      this.#effects.vote(entry.command, { type: "slowAck", ballot, length: log.length });
+  }
+
   /** Line 23. A gap means that messages were lost. */
   #onLeaderAck(from: ReplicaId, message: MessageOf<"leaderAck">): void {
     if (!this.#isFromLeader(from, message.ballot, "entry")) return;
     const { length } = this.#state.log;
-    if (this.#follower === null || message.slot > length) this.#catchUp.fetch(from);
-    else if (message.slot === length) this.#follower.onLeaderAck(message);
+    if (this.#follower === null || message.slot > length) {
+      if (this.#catchUp.keepEarly(message)) this.#catchUp.fetch();
+      this.#effects.setTimer("slowAck", 0);
+    } else if (message.slot === length) this.#follower.onLeaderAck(message);
   }
 
   /** Lines 30-32, for a slow quorum. A follower's entries show that the leader has accepted them too. */
@@ -90,9 +104,12 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
   }
 
   #sendSlowAck(): void {
+    const { leader } = this.#election;
     const { ballot, log } = this.#state;
     if (this.#follower !== null)
       this.#effects.broadcast(this.#env.everyone, { type: "slowAck", ballot, length: log.length });
+    // The leader must hear from a replica that is catching up, too.
+    else if (leader !== null) this.#effects.send(leader, { type: "slowAck", ballot, length: 0 });
   }
 
   /** A command that has come to this replica alone goes to the leader, as in MultiPaxos, and is answered when it is executed here. */
@@ -120,7 +137,7 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
       if (this.#follower === null && this.#leader?.hasRoom !== true) break;
       this.#propagated.delete(entry.request);
       this.#room.leave(entry.command);
-      this.#onPropagate(entry);
+      this.#onLatePropagate(entry);
     }
     while (this.#waiting.length > 0 && (this.#leader?.hasRoom === true || this.#reachableLeader !== null))
       this.onRequest(this.#waiting.take());
@@ -147,6 +164,7 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
     this.#resign();
     this.#state.join(ballot);
     this.#accepted.fill(0);
+    [this.#heartbeat, this.#nextAck] = [null, -Infinity];
     this.#catchUp.reset();
   }
 
@@ -161,18 +179,24 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
   #onNewLeader(from: ReplicaId, { ballot, committed: first }: MessageOf<"newLeader">): void {
     if (ballot < this.#state.ballot) return this.#effects.send(from, { type: "overtaken", ballot: this.#state.ballot });
     this.#observe(ballot);
-    if (this.#state.isNormal) return;
-    if (this.#catchUp.isFarBehind(first)) return this.#catchUp.send(from, first);
+    if (this.#state.isNormal || this.#env.now < this.#nextAck) return;
+    if (!this.#state.fitsMessage(first, this.#state.committed)) return this.#offerCommitted(from, first);
     const { synced, fixed, committed, log } = this.#state;
     const [entries, proposals] = [log.slice(first), [...this.#state.proposals.values()]];
     this.#effects.send(from, { type: "newLeaderAck", ballot, synced, fixed, committed, first, entries, proposals });
+    // The candidate asks again with each heartbeat, and a long reply may need much more time than that.
+    const bytes = [...entries, ...proposals.map(({ entry }) => entry)].reduce(
+      (sum, { command }) => sum + byteSizeOf(command),
+      0,
+    );
+    this.#nextAck = this.#env.now + (bytes / maxBurstBytes) * this.#election.timeout;
   }
 
   /** Lines 48-65. */
   #onNewLeaderAck(from: ReplicaId, ack: MessageOf<"newLeaderAck">): void {
     const [state, acks] = [this.#state, this.#acks];
     if (ack.ballot !== state.ballot) return;
-    if (acks === null) return this.#leader === null ? undefined : this.#onFetch(from, ack);
+    if (acks === null) return this.#leader?.sync(from, ack.committed);
     if (acks.set(from, ack).size < majorityOf(this.#env.replicas)) return;
     const { accepted, maybeFast } = recover(acks, this.#env);
     const entries = accepted.entries.slice(state.committed - accepted.first);
@@ -181,7 +205,8 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
       entries.push({ request: entry.request, command: this.#effects.adopt(entry.command) });
       this.#postpone(entry);
     }
-    const fixed = chooseFastQuorum(this.#env.nearest, this.#election.up, this.#options);
+    const up = this.#election.upWithin(this.#election.timeout);
+    const fixed = chooseFastQuorum(this.#env.nearest, up, this.#options);
     state.sync(state.ballot, fixed, state.committed, entries);
     this.#lead(acks);
   }
@@ -190,9 +215,10 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
     const { ballot, committed, log } = this.#state;
     const leader = (this.#leader = new Leader(this.#env, this.#effects, this.#state));
     this.#acks = null;
+    this.#catchUp.reset();
     this.#election.won();
     this.#effects.note("leader", ballot);
-    for (const [from, ack] of acks) this.#onFetch(from, ack);
+    for (const [from, ack] of acks) leader.sync(from, ack.committed);
     this.#effects.send(this.#env.self, { type: "slowAck", ballot, length: log.length });
     // The clients of recovered commands need a Reply in this ballot. No follower has proposed paths for them in it.
     for (let slot = committed; slot < log.length; slot++)
@@ -200,21 +226,21 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
     this.#serveWaiting();
   }
 
-  /** Lines 66-76. Within a ballot, Sync only makes up for lost entries. */
   #onSync(from: ReplicaId, { ballot, fixed, committed, first, entries }: MessageOf<"sync">): void {
-    const state = this.#state;
-    if (!this.#isFromLeader(from, ballot, ballot > state.synced ? "sync" : "entry")) return;
+    if (ballot <= this.#state.synced || !this.#isFromLeader(from, ballot, "sync")) return;
     // After a restart this replica may know fewer entries to be committed than it has reported.
-    if (first > (this.#follower === null ? state.committed : state.log.length)) return;
-    this.#catchUp.reset();
-    if (this.#follower === null) {
-      state.sync(ballot, fixed, first, entries);
-      this.#follower = new Follower(this.#env, this.#effects, state);
-    } else if (first + entries.length > state.log.length)
-      this.#follower.accept(entries.slice(state.log.length - first));
+    if (first > this.#state.committed) return;
+    this.#catchUp.offered(from, true, first + entries.length, committed);
+    this.#follow(fixed, first, entries);
+    this.#advance();
+  }
+
+  /** Lines 66-76. The entries must reach the end of the log that the leader has adopted. */
+  #follow(fixed: ReplicaSet, first: number, entries: readonly Entry[]): void {
+    this.#state.sync(this.#state.ballot, fixed, first, entries);
+    this.#follower = new Follower(this.#env, this.#effects, this.#state);
     this.#sendSlowAck();
     this.#serveWaiting();
-    state.commit(Math.min(committed, state.log.length));
   }
 
   // --- Failure detection and lost messages. ---
@@ -230,35 +256,70 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
     return true;
   }
 
-  #onHeartbeat(from: ReplicaId, { ballot, length, committed }: MessageOf<"heartbeat">): void {
+  #onHeartbeat(from: ReplicaId, heartbeat: MessageOf<"heartbeat">): void {
+    const { ballot, length, committed } = heartbeat;
     if (!this.#isFromLeader(from, ballot, "heartbeat")) return;
-    const state = this.#state;
-    if (this.#follower === null || length > state.log.length) this.#catchUp.fetch(from);
-    if (this.#follower !== null) state.commit(Math.min(committed, state.log.length));
-    // The leader must hear from a replica that is catching up, too.
-    else this.#effects.send(from, { type: "slowAck", ballot, length: 0 });
+    this.#heartbeat = heartbeat;
+    this.#catchUp.offered(from, true, length, committed);
+    this.#advance();
     this.#sendSlowAck();
     this.#serveWaiting();
   }
 
-  #onFetch(from: ReplicaId, { committed }: { readonly committed: number }): void {
-    // The leader's own NewLeaderAck may come late, and a Sync would make it its own follower.
-    if (from === this.#env.self) return;
-    if (this.#leader !== null && !this.#catchUp.isFarBehind(committed)) return this.#leader.sync(from, committed);
-    this.#leader?.pause(from);
-    this.#catchUp.send(from, committed);
+  #offerCommitted(to: ReplicaId, itsCommitted: number): void {
+    const { ballot, committed } = this.#state;
+    if (committed > itsCommitted) this.#effects.send(to, { type: "ahead", ballot, committed });
   }
 
-  #onCaughtUp(from: ReplicaId): void {
-    if (this.#acks === null) return this.#leader === null ? this.#catchUp.fetch(from) : undefined;
+  #onAhead(from: ReplicaId, { ballot, committed }: MessageOf<"ahead">): void {
+    if (committed <= this.#state.committed) return;
+    this.#observe(ballot);
+    if (this.#leader !== null || this.#election.leader !== null) return;
+    this.#catchUp.offered(from, false, committed, committed);
+    this.#advance();
+  }
+
+  /** The leader's parts stand in for the heartbeats that wait behind them. */
+  #onPart(from: ReplicaId): void {
+    if (from !== this.#election.leader) return;
+    this.#election.heardFromLeader(from, "entry");
+    this.#effects.setTimer("slowAck", 0);
+  }
+
+  /** Entries or a snapshot have arrived. A candidate asks again once it has all that it was offered. */
+  #onCaughtUp(): void {
+    this.#advance();
+    if (this.#acks === null) return;
     this.#election.resetTimer();
-    this.#sendNewLeader();
+    if (this.#state.committed >= this.#catchUp.committed) this.#sendNewLeader();
   }
 
-  /** A replica that hears a leader refuses, and passes on committed entries instead, because the sender may get none from there. */
+  /** Moves what has arrived into the log, and asks for more. Until Sync is complete, only committed entries may enter. */
+  #advance(): void {
+    const [state, catchUp, heartbeat] = [this.#state, this.#catchUp, this.#heartbeat];
+    const { transfer } = catchUp;
+    if (!state.isNormal) {
+      const entries = transfer.take(state.committed, catchUp.committed);
+      if (entries.length > 0) this.#env.probe?.("committed entries fetched");
+      state.learn(entries);
+      if (heartbeat !== null && transfer.arrivedUpTo(state.committed) >= heartbeat.adopted)
+        this.#follow(heartbeat.fixed, state.committed, transfer.take(state.committed));
+    }
+    while (this.#follower !== null) {
+      const entries = transfer.take(state.log.length);
+      if (entries.length > 0) this.#follower.accept(entries);
+      const early = catchUp.takeEarly();
+      if (early === null) break;
+      for (const ack of early) this.#follower.onLeaderAck(ack);
+    }
+    if (state.isNormal) state.commit(Math.min(catchUp.committed, state.log.length));
+    catchUp.fetch();
+  }
+
+  /** A replica that hears a leader refuses, and offers committed entries instead, because the sender may get none from there. */
   #onPreVote(from: ReplicaId, { round, committed }: MessageOf<"preVote">): void {
     const { leader } = this.#election;
-    if (this.#leader !== null || (leader !== null && leader !== from)) this.#catchUp.send(from, committed);
+    if (this.#leader !== null || (leader !== null && leader !== from)) this.#offerCommitted(from, committed);
     else this.#effects.send(from, { type: "preVoteAck", round, ballot: this.#state.ballot });
   }
 
@@ -270,16 +331,18 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
   }
 
   #tick(): void {
-    const { up, timeout } = this.#election;
+    const { timeout } = this.#election;
     const state = this.#state;
     this.#effects.setTimer("heartbeat", this.#options.heartbeat * millisecond);
     state.retention.record();
     state.retention.tick();
-    this.#catchUp.snapshots.tick();
+    this.#catchUp.tick();
     this.#waiting.rejectOld();
-    this.#follower?.passOnOld(this.#env.now - timeout);
+    if (this.#reachableLeader !== null) this.#follower?.reportOld(this.#env.now - timeout);
     if (this.#acks !== null) this.#sendNewLeader();
     if (this.#leader === null) return;
+    // Acknowledgements may wait behind requests, and a new ballot would send all uncommitted entries again.
+    const up = this.#election.upWithin(timeout * Math.min(1 + state.uncommittedBytes / maxBurstBytes, maxPatience));
     if (sizeOf(up) < majorityOf(this.#env.replicas)) return this.#resign();
     if (this.#env.nearest.every((replica) => hasReplica(up, replica) || !hasReplica(state.fixed, replica)))
       return this.#leader.heartbeat();
@@ -291,17 +354,23 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
   // --- Inputs from the host. ---
 
   onMessage(from: ReplicaId, message: Message): void {
-    this.#election.heardFrom(from);
     switch (message.type) {
       case "leaderAck":
         return this.#onLeaderAck(from, message);
       case "slowAck":
+        this.#election.heardFrom(from);
         return this.#onSlowAck(from, message);
       case "propagate":
-        return this.#leader === null ? undefined : this.#onPropagate(message.entry);
+        return this.#leader === null ? undefined : this.#onLatePropagate(message.entry);
+      case "overdue":
+        if (this.#leader?.hasRoom !== true) return;
+        return this.#effects.send(from, { type: "overdueAck", before: message.before, length: this.#state.log.length });
+      case "overdueAck":
+        return this.#follower?.passOnOld(message);
       case "newLeader":
         return this.#onNewLeader(from, message);
       case "newLeaderAck":
+        this.#election.heardFrom(from);
         return this.#onNewLeaderAck(from, message);
       case "sync":
         return this.#onSync(from, message);
@@ -312,16 +381,24 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
       case "preVote":
         return this.#onPreVote(from, message);
       case "preVoteAck":
+        this.#election.heardFrom(from);
         if (!this.#election.countPreVote(from, message.round)) return;
         this.#observe(message.ballot);
         return this.#recover();
+      case "ahead":
+        return this.#onAhead(from, message);
       case "fetch":
-        return this.#onFetch(from, message);
-      case "committed":
-        return this.#catchUp.onCommitted(from, message);
+        return this.#catchUp.onFetch(from, message, this.#leader !== null);
+      case "fetched":
+        this.#catchUp.onFetched(from, message);
+        this.#onPart(from);
+        return this.#onCaughtUp();
       case "snapshotPart":
       case "snapshotReceived":
-        return this.#catchUp.onSnapshotMessage(from, message);
+        this.#onPart(from);
+        if (!this.#catchUp.onSnapshotMessage(from, message)) return;
+        this.#follower?.dropExecuted();
+        return this.#onCaughtUp();
       case "executed":
       case "askExecuted":
         return this.#state.retention.onMessage(from, message);
@@ -339,8 +416,7 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
 
   onLink(peer: ReplicaId, up: boolean): void {
     this.#election.onLink(peer, up);
-    this.#catchUp.snapshots.onLink(peer, up);
-    this.#catchUp.reset();
+    this.#catchUp.onLink(peer, up);
   }
 
   onPeerDown(peer: ReplicaId): void {

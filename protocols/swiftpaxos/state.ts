@@ -2,10 +2,13 @@
  * The durable state of a replica: its ballots, its proposals, and the commands that it has accepted. Followers accept in the leader's
  * order, so those commands are a log. Each change is one journal record, and `#apply` both makes it and replays it.
  */
-import { byteSizeOf, invariant, noBallot, noReplicas, Retention, TrimmedArray } from "paxbench";
+import { byteSizeOf, invariant, mebibyte, noBallot, noReplicas, Retention, TrimmedArray } from "paxbench";
 import type { Ballot, CompactableLog, Env, ReplicaSet, RetentionOptions } from "paxbench";
 import type { Entry, JournalRecord, Output, Proposal } from "./messages.ts";
 import { Paths } from "./paths.ts";
+
+/** More entries than this are not sent unasked, because they would hold up heartbeats on a narrow link. */
+export const maxBurstBytes = mebibyte / 4;
 
 export class State implements CompactableLog {
   readonly sendsSnapshots = true;
@@ -38,6 +41,17 @@ export class State implements CompactableLog {
   /** Returns whether the request is in the log, and not committed yet. */
   isAccepted(request: number): boolean {
     return this.#uncommitted.has(request);
+  }
+
+  /** Returns whether the request's session has executed it, so that a further slot would have no effect. */
+  hasExecuted({ command: { payload } }: Entry): boolean {
+    return this.#effects.hasExecuted(payload.bytes.subarray(payload.start, payload.end));
+  }
+
+  /** Returns whether one message may carry the entries from `first` up to `end`. */
+  fitsMessage(first: number, end: number): boolean {
+    const { log } = this;
+    return first >= log.start && (first >= end || first + log.part(first, end - first, maxBurstBytes).length === end);
   }
 
   assertInvariants(): void {
@@ -78,6 +92,23 @@ export class State implements CompactableLog {
     this.retention.executed(this.committed);
   }
 
+  /** Commits these entries, which follow the committed ones. */
+  learn(entries: readonly Entry[]): void {
+    const first = this.committed;
+    // Entries that are already right stay, because those after them may be all that a quorum has of a command.
+    const wrong = entries.findIndex(({ command }, i) => this.log.at(first + i)?.command.id !== command.id);
+    if (wrong >= 0) this.accept(first + wrong, entries.slice(wrong));
+    this.commit(first + entries.length);
+  }
+
+  /** Drops the proposal of a request that is accepted or executed. This needs no record, because the journal implies it. */
+  withdraw(request: number): void {
+    const proposal = this.proposals.get(request);
+    if (proposal === undefined) return;
+    this.proposals.delete(request);
+    this.paths.withdraw(proposal);
+  }
+
   /** Installs a snapshot that is ahead of this replica. */
   install(count: number, state: Uint8Array): void {
     const record = { type: "snapshot", count, state, kept: [] } as const;
@@ -92,6 +123,7 @@ export class State implements CompactableLog {
   restore(journal: Iterable<JournalRecord>): void {
     for (const record of journal) this.#apply(record);
     this.retention.restore(this.committed, 0);
+    for (const { entry } of this.proposals.values()) if (this.hasExecuted(entry)) this.withdraw(entry.request);
     // A compacted journal has only the open proposals, and a restart should not depend on whether it was compacted.
     this.paths = new Paths();
     for (const proposal of this.proposals.values()) this.paths.propose(proposal);
@@ -159,10 +191,7 @@ export class State implements CompactableLog {
     this.log.truncate(first);
     for (const entry of entries) {
       this.#append(entry);
-      const proposal = this.proposals.get(entry.request);
-      if (proposal === undefined) continue;
-      this.proposals.delete(entry.request);
-      this.paths.withdraw(proposal);
+      this.withdraw(entry.request);
     }
   }
 

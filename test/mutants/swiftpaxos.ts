@@ -38,7 +38,7 @@ export const swiftpaxos: readonly Mutant[] = [
     protocol,
     what: "the leader's FastAck is taken before those of its dependencies",
     edits: [
-      edit("replica", "|| message.slot > length) this", ") this"),
+      edit("replica", "|| message.slot > length) {", ") {"),
       edit("replica", "slot === length", "slot >= length"),
     ],
     caughtBy: order,

@@ -108,6 +108,8 @@ class Again {
         execute(command);
         this.#executed.push(this.#caused.at(-1)!);
       },
+      // There are no sessions here, so every request counts as new.
+      hasExecuted: () => false,
       snapshot: () => Buffer.from(JSON.stringify(this.#executed.toSorted())),
       install: (state: Uint8Array) => void (this.#executed = executionsOf(Buffer.from(state))),
     } as unknown as Effects<unknown, unknown, string>;

@@ -145,6 +145,25 @@ describe("lost messages", () => {
     expect(learned(cluster, 2)).toEqual(["slow", [1, 2]]);
   });
 
+  test("an executed request that is passed on gets no new slot", () => {
+    const cluster = newCluster(3);
+    cluster.multicast([0, 1], 1, key);
+    const { entry } = cluster.sent("leaderAck")[0].message;
+    cluster.run(200);
+    cluster.incarnations[0]!.replica.onMessage(2, { type: "propagate", entry });
+    expect(cluster.statusOf(0)).toMatchObject({ committed: 1, length: 1 });
+  });
+
+  test("a deaf member leaves the fixed quorum, although it keeps sending", () => {
+    const cluster = newCluster(3);
+    for (let round = 0; round < 3; round++) {
+      cluster.fire(1, "election");
+      cluster.run(500, ({ to }) => to === 1);
+    }
+    cluster.multicast([0, 2], 1, key);
+    expect(learned(cluster, 1)).toEqual(["fast", [1]]);
+  });
+
   test("a request that has missed the leader is passed on", () => {
     const cluster = newCluster(3);
     cluster.multicast([1], 1, key);

@@ -15,7 +15,7 @@ const subject = {
 const isMixed = ({ reached }) => reached.has("batch of several requests") && reached.has("follower corrects its vote");
 
 test("walks with the service find nothing, and mix requests to all replicas with batches to one", () => {
-  const outcomes = Array.from({ length: 14 }, (_, nth) => walkOnce(subject, 14, nth, { service: true, replicas: 3 }));
+  const outcomes = Array.from({ length: 14 }, (_, nth) => walkOnce(subject, 15, nth, { service: true, replicas: 3 }));
   expect(outcomes.flatMap(({ findings }) => findings)).toEqual([]);
   expect(outcomes.some(isMixed)).toBe(true);
 });

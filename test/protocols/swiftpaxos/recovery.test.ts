@@ -111,6 +111,17 @@ describe("ballots", () => {
     expect(learned(cluster, 2)).toEqual(["fast", [1, 2]]);
   });
 
+  test("a follower that has missed Sync joins the ballot's log only when it has fetched all of it", () => {
+    const cluster = newCluster(3);
+    cluster.multicast([0, 1], 1, key);
+    const { synced } = cluster.statusOf(1);
+    elect(cluster, [2, 1], types("sync"));
+    cluster.run(300, around(0), types("fetched"));
+    expect(cluster.statusOf(1)).toMatchObject({ synced, proposals: 1 });
+    cluster.run(1000, around(0));
+    expect(executedBy(cluster, 1)).toEqual([1]);
+  });
+
   test("a leader ignores its own NewLeaderAck if that comes late", () => {
     const cluster = newCluster(3);
     elect(cluster, [1, 2], types("newLeaderAck"));

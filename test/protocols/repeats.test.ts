@@ -1,0 +1,37 @@
+/** On saturated links without a fault, the protocols whose clients send to all replicas keep serving, and repeat no values. */
+import { defineWorkload, second } from "paxbench";
+import { evenTopology, simulateProtocol } from "paxbench/testing";
+import { expect, test } from "vitest";
+import pbft from "../../protocols/pbft/index.ts";
+import swiftpaxos from "../../protocols/swiftpaxos/index.ts";
+
+const value = new Uint8Array(6000);
+const workload = defineWorkload({
+  name: "large",
+  summary: "large values",
+  source: "this test",
+  options: {},
+  create: ({ client }) => ({ next: () => ({ operation: { type: "put", key: `k${client}`, value }, shared: true }) }),
+});
+
+// The open requests take two seconds on a link, which is twice the protocols' timeouts.
+test.each([
+  { name: "pbft", protocol: pbft, replicas: 4, clientsPerSite: 2, mbps: 0.2, seconds: 30, leaders: 3 },
+  { name: "swiftpaxos", protocol: swiftpaxos, replicas: 3, clientsPerSite: 14, mbps: 1, seconds: 15, leaders: 1 },
+])("$name", ({ protocol, replicas, clientsPerSite, mbps, seconds, leaders }) => {
+  const even = evenTopology(replicas, 100);
+  const topology = { ...even, mbps: even.sites.map(() => even.sites.map(() => mbps)) };
+  let [led, bytes] = [0, 0];
+  const { violations, recorder } = simulateProtocol(
+    protocol,
+    { workload, topology, replicas, clientsPerSite, duration: seconds * second },
+    { led: () => led++, sent: (_now, _from, _to, frame) => (bytes += frame.length) },
+  );
+  const { completed } = recorder.counts;
+  // The leader's links carry every value, and a second copy of those from its own site's clients.
+  const capacity = (seconds * mbps * 1e6) / 8 / value.length / (1 + 1 / replicas);
+  expect(violations).toEqual([]);
+  expect(led).toBeLessThanOrEqual(leaders);
+  expect(completed).toBeGreaterThan(0.75 * capacity);
+  expect(bytes).toBeLessThan(1.5 * completed * (replicas - 1) * value.length);
+});
