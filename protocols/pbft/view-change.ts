@@ -39,7 +39,7 @@ export class ViewChanges {
   /** An expired timer has no effect until this slot is executed. It is null until the timer expires. */
   #excusedUntil: number | null = null;
   /** The factor of the timeout for requests, and since when a quarter of that timeout has been enough. */
-  #patience = 1;
+  #timeoutFactor = 1;
   #quickSince: Micros = 0;
 
   constructor(state: State, parts: Parts) {
@@ -70,7 +70,7 @@ export class ViewChanges {
     if (awaited !== this.#awaited) this.#restartTimer(awaited);
     const waited = awaited === null ? 0 : env.now - this.#since;
     const backoff = Math.min(maxBackoff, 2 ** Math.max(0, view - this.#parts.normalCase.committedIn - 1));
-    const timeout = Math.max(backoff, isActive ? this.#patience : 1) * options.viewTimeout * millisecond;
+    const timeout = Math.max(backoff, isActive ? this.#timeoutFactor : 1) * options.viewTimeout * millisecond;
     this.#adapt(waited, timeout);
     if (waited < timeout) return;
     this.#excusedUntil ??= isActive ? this.#obtainable : 0;
@@ -81,11 +81,11 @@ export class ViewChanges {
   #adapt(waited: Micros, timeout: Micros): void {
     const { now } = this.#state.env;
     if (4 * waited > timeout) this.#quickSince = now;
-    else if (now - this.#quickSince >= 2 * timeout) this.#setPatience(this.#patience / 2);
+    else if (now - this.#quickSince >= 2 * timeout) this.#setFactor(this.#timeoutFactor / 2);
   }
 
-  #setPatience(factor: number): void {
-    [this.#patience, this.#quickSince] = [Math.max(1, Math.min(factor, maxBackoff)), this.#state.env.now];
+  #setFactor(factor: number): void {
+    [this.#timeoutFactor, this.#quickSince] = [Math.max(1, Math.min(factor, maxBackoff)), this.#state.env.now];
   }
 
   /** The correct peers can bring this replica up to this slot, whatever the primary does. */
@@ -110,7 +110,7 @@ export class ViewChanges {
     if (this.wanted > before) this.#parts.sendStatus();
     const agreed = nthHighest(state.quorum);
     if (agreed <= state.view) return;
-    if (state.isActive) this.#setPatience(2 * this.#patience);
+    if (state.isActive) this.#setFactor(2 * this.#timeoutFactor);
     state.record({ type: "viewChange", view: agreed });
     this.#viewChanged();
   }

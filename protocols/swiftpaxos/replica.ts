@@ -24,7 +24,7 @@ import { recover } from "./recovery.ts";
 import { maxBurstBytes, State } from "./state.ts";
 
 /** A leader with a backlog waits at most this many election timeouts for an acknowledgement. */
-const maxPatience = 8;
+const maxTimeouts = 8;
 
 export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer> {
   readonly #env: Env;
@@ -342,7 +342,7 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
     if (this.#acks !== null) this.#sendNewLeader();
     if (this.#leader === null) return;
     // Acknowledgements may wait behind requests, and a new ballot would send all uncommitted entries again.
-    const up = this.#election.upWithin(timeout * Math.min(1 + state.uncommittedBytes / maxBurstBytes, maxPatience));
+    const up = this.#election.upWithin(timeout * Math.min(1 + state.uncommittedBytes / maxBurstBytes, maxTimeouts));
     if (sizeOf(up) < majorityOf(this.#env.replicas)) return this.#resign();
     if (this.#env.nearest.every((replica) => hasReplica(up, replica) || !hasReplica(state.fixed, replica)))
       return this.#leader.heartbeat();
