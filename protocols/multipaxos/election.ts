@@ -79,11 +79,12 @@ export class Election {
    * Handles any message from the leader of `ballot`. Returns true if that leader has just become known or reachable.
    */
   heard(ballot: Ballot): boolean {
+    const wasSilent = this.isPreCandidate;
     this.setTimer();
     this.#preVote = null;
     this.#leaderHeardAt = this.#env.now;
     const leader = proposerOf(ballot);
-    if (this.leader === leader) return false;
+    if (this.leader === leader) return wasSilent;
     this.#leader = this.#lastLeader = leader;
     this.#unlinked = false;
     return true;

@@ -33,6 +33,8 @@ import type { Options } from "./options.ts";
 /** A leader has at most this many undecided slots, of about this many bytes. Further commands wait. */
 const maxInFlight = 4096;
 const maxBytesInFlight = 16 * mebibyte;
+/** Accepts are sent again after at most this many election timeouts. */
+const maxBackoff = 8;
 
 interface LeaderEvents {
   /** Called when there may be room for waiting commands. */
@@ -66,6 +68,8 @@ export class Leader {
   #bytesInFlight = 0;
   /** The last time that a slot was decided, the first undecided slot was proposed, or all were sent again. */
   #lastProgress: Micros;
+  /** The election timeouts from then until accepts are sent again. It doubles while no slot is decided. */
+  #backoff = 1;
   /** The membership change that the operator has requested, until its first slot is decided. */
   #change: MembershipChange | null = null;
   /** This is true once a change is the last command for these members, so that no client's command may follow it. */
@@ -226,6 +230,7 @@ export class Leader {
     if (this.#nextSlot < this.#chosen) this.#nextSlot = this.#chosen;
     this.#log.executeAccepted(this.#chosen, this.#ballot);
     this.#lastProgress = this.#env.now;
+    this.#backoff = 1;
     const informed = this.thrifty?.decided(this.#chosen) ?? noReplicas;
     const recipients = (this.#progress.keepingUp(this.#nextSlot) & this.#env.others & ~informed) as ReplicaSet;
     // The slots are durable on a quorum, so this need not wait for the leader's journal.
@@ -266,9 +271,11 @@ export class Leader {
     const recipients = withoutReplica(this.#progress.recipients, this.#env.self);
     this.#effects.ahead.broadcast(recipients, { type: "heartbeat", ballot: this.#ballot, upTo: this.#chosen });
     this.#progress.refresh(this.#nextSlot);
-    if (this.#env.now - this.#lastProgress >= this.#electionTimeout) {
+    if (this.#votes.size > 0 && this.#env.now - this.#lastProgress >= this.#backoff * this.#electionTimeout) {
+      this.#backoff = Math.min(2 * this.#backoff, maxBackoff);
       this.#lastProgress = this.#env.now;
-      this.#acceptAgain(this.#progress.recipients);
+      // A vote that waits in a queue is not lost, and a repeated accept would make the queue longer.
+      this.#acceptAgain((this.#progress.recipients & ~this.#progress.queueing(this.#electionTimeout)) as ReplicaSet);
     }
     if (this.#change?.isStalled === true) this.#abandonChange();
     this.#prepareChange();
@@ -279,11 +286,17 @@ export class Leader {
    * and a leader with only those would neither decide nor let another replica lead.
    */
   get canDecide(): boolean {
-    return this.#configuration.isPhase2Quorum(this.#progress.responding(this.#electionTimeout));
+    const alive = this.#progress.responding(this.#electionTimeout) | this.#progress.queueing(this.#electionTimeout);
+    return this.#configuration.isPhase2Quorum(alive as ReplicaSet);
   }
 
   onHeard(from: ReplicaId, upTo: number): void {
     this.#progress.heard(from, upTo);
+  }
+
+  /** A follower's replies may queue behind the commands that it forwards, which it does only while it hears the leader. */
+  onForwarded(from: ReplicaId): void {
+    this.#progress.forwarded(from);
   }
 
   onLink(peer: ReplicaId, up: boolean): void {

@@ -214,11 +214,10 @@ export class Log implements SnapshotLog {
     this.#events.reconfigured();
   }
 
-  /**
-   * Returns about `bytes` of executed commands, but at least one if there is any, from the untrimmed slot `from` on.
-   */
-  executedFrom(from: number, bytes: number): Command[] {
-    return this.#entries.part(from, Math.max(0, this.#decided - from), bytes).map((entry) => entry!.command);
+  /** Returns up to `bytes` of the executed commands in these untrimmed slots, but at least one if there is any. */
+  executedBetween(from: number, end: number, bytes: number): Command[] {
+    const count = Math.max(0, Math.min(end, this.#decided) - from);
+    return this.#entries.part(from, count, bytes).map((entry) => entry!.command);
   }
 
   // --- Compaction. ---

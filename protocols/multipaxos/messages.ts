@@ -45,13 +45,13 @@ export const messages = union({
   decide: { ballot, upTo: slot },
   /** The leader sends this regularly to show that it is alive. It also acts as a `decide`. */
   heartbeat: { ballot, upTo: slot },
-  /** A lagging replica asks for the chosen commands in slots ≥ `from`. */
-  learn: { from: slot },
+  /** A lagging replica asks for the chosen commands from slot `from` up to but excluding `end`. */
+  learn: { from: slot, end: slot },
   /**
    * The chosen commands from slot `from` on, all chosen in ballots ≤ `ballot`. The list is empty if the sender has
    * none.
    */
-  learned: { ballot, from: slot, commands: list(command), more: bool },
+  learned: { ballot, from: slot, commands: list(command) },
   /** The reply to a heartbeat, which repeats its fields. */
   heard: { ballot, upTo: slot },
   /** Asks whether the receiver would promise if the sender campaigned. */

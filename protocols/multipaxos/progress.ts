@@ -30,6 +30,10 @@ export class ProgressTracker {
   readonly #log: Log;
   /** When each replica last replied. */
   readonly #repliedAt: Micros[];
+  /** When each replica last replied to a message from before the latest decision. */
+  readonly #lateAt: Micros[];
+  /** When each replica last forwarded a command. */
+  readonly #forwardedAt: Micros[];
   /** For each replica, a slot below which no accept is still in flight to it. */
   readonly #acknowledged: number[];
   /** The replicas that the leader sends to, including itself. */
@@ -46,6 +50,8 @@ export class ProgressTracker {
     this.#env = env;
     this.#log = log;
     this.#repliedAt = Array.from({ length: env.replicas }, () => env.now);
+    this.#lateAt = Array.from({ length: env.replicas }, () => -Infinity);
+    this.#forwardedAt = Array.from({ length: env.replicas }, () => -Infinity);
     this.#acknowledged = Array.from({ length: env.replicas }, () => slot);
   }
 
@@ -97,13 +103,29 @@ export class ProgressTracker {
   accepted(replica: ReplicaId, slot: number): void {
     // A vote also shows that the follower is alive, because on a slow link heartbeats queue behind accepts.
     this.#repliedAt[replica] = this.#env.now;
+    if (slot < this.#log.decided) this.#lateAt[replica] = this.#env.now;
     if (slot >= this.#acknowledged[replica]!) this.#acknowledged[replica] = slot + 1;
   }
 
   /** The replica has answered a heartbeat, which followed the accepts of all slots below `upTo` on the link. */
   heard(replica: ReplicaId, upTo: number): void {
     this.#repliedAt[replica] = this.#env.now;
+    if (upTo < this.#log.decided) this.#lateAt[replica] = this.#env.now;
     if (upTo > this.#acknowledged[replica]!) this.#acknowledged[replica] = upTo;
+  }
+
+  forwarded(replica: ReplicaId): void {
+    this.#forwardedAt[replica] = this.#env.now;
+  }
+
+  /** Returns the followers from which only old replies or forwarded commands arrive, which shows a queue on their links. */
+  queueing(timeout: Micros): ReplicaSet {
+    const { now } = this.#env;
+    const queues = (replica: ReplicaId): boolean =>
+      now - this.#repliedAt[replica]! < timeout / 2
+        ? this.#lateAt[replica] === this.#repliedAt[replica]
+        : now - this.#forwardedAt[replica]! < timeout;
+    return replicaSetOf(membersOf(withoutReplica(this.#recipients, this.#env.self)).filter(queues));
   }
 
   /** The link is up again, so nothing is in flight on it. */

@@ -3,7 +3,7 @@
  * is an acceptor and a learner, and becomes a proposer when it campaigns. README.md lists what the paper leaves open.
  */
 import { hasReplica, invariant, millisecond, nextBallot, noBallot, proposerOf } from "paxbench";
-import { wantedMembers, withoutReplica } from "paxbench";
+import { originOf, wantedMembers, withoutReplica } from "paxbench";
 import type { Ballot, Command, Env, LeaderServices, Micros, ReadPath, Replica, ReplicaId, Status } from "paxbench";
 import { Campaign } from "./campaign.ts";
 import { CatchUp } from "./catch-up.ts";
@@ -57,7 +57,7 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
     if (campaign === null) return this.#leader?.onPromise(from, message.decided);
     const { configuration } = campaign;
     campaign.onPromise(from, message);
-    if (!hasReplica(campaign.configuration.voters, this.#env.self)) this.#onRemoved(from);
+    if (!hasReplica(campaign.configuration.voters, this.#env.self)) this.#onRemoved(campaign);
     else if (campaign.isWon) this.#lead(campaign);
     else if (campaign.configuration !== configuration) this.#prepareNewMembers(campaign);
   }
@@ -75,7 +75,7 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
     this.#effects.note("leader", this.#promised);
     this.#election.won();
     this.#catchUp.reset();
-    if (this.#log.decided < campaign.decided) this.#catchUp.request(campaign.source);
+    if (this.#log.decided < campaign.decided) this.#catchUp.request(campaign.source, campaign.decided);
     this.#leader.fillWindow();
     this.#onHeartbeatTimer();
   }
@@ -127,13 +127,13 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
   #onDecide(from: ReplicaId, { ballot, upTo }: MessageOf<"decide">): void {
     if (ballot < this.#promised) {
       // Decisions hold in every ballot, and a removed candidate can only learn of its removal from a lower one.
-      if (this.#campaign !== null && this.#log.decided < upTo) this.#catchUp.request(from);
+      if (this.#campaign !== null && this.#log.decided < upTo) this.#catchUp.request(from, upTo);
       return;
     }
     this.#follow(ballot);
     this.#log.executeAccepted(upTo, ballot);
+    if (this.#log.decided < upTo) this.#catchUp.request(from, upTo, ballot);
     if (this.#deferredVote === this.#log.decided) this.#voteForChange(this.#deferredVote);
-    if (this.#log.decided < upTo) this.#catchUp.request(from);
   }
 
   /** A follower outside a thrifty leader's quorum accepts and learns in one step, without a vote. */
@@ -147,12 +147,11 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
     if (acknowledge) this.#effects.send(from, { type: "heard", ballot, upTo });
   }
 
-  #onLearned(from: ReplicaId, { ballot, from: fromSlot, commands, more }: MessageOf<"learned">): void {
+  #onLearned(from: ReplicaId, message: MessageOf<"learned">): void {
+    const { ballot } = message;
     if (ballot > this.#promised) this.#promise(ballot);
-    this.#catchUp.reset();
-    this.#log.learn(fromSlot, commands, this.#promised);
-    this.#afterLearning();
-    if (more) this.#catchUp.request(from);
+    this.#catchUp.onLearned(from, message);
+    this.#afterLearning(from);
   }
 
   /** A leader of a lower ballot must step down, or its heartbeats would announce its own lost proposals as chosen. */
@@ -163,7 +162,9 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
     this.#leader?.skipTo(upTo);
   }
 
-  #afterLearning(): void {
+  #afterLearning(source: ReplicaId): void {
+    // On a narrow link, the leader's heartbeats queue behind the parts that it sends.
+    if (source === this.#election.leader) this.#follow(this.#promised);
     if (this.#deferredVote === this.#log.decided) this.#voteForChange(this.#deferredVote);
     this.#leader?.learned();
   }
@@ -173,6 +174,7 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
   #onElectionTimer(): void {
     this.#rejectAged();
     this.#services.onElectionTimeout();
+    this.#catchUp.tick();
     if (!this.#isVoter(this.#env.self)) this.#election.setTimer();
     else if (this.#options.preVote) this.#election.requestPreVotes(this.#log.configuration);
     else this.#startCampaign();
@@ -197,7 +199,8 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
     const leader = this.#leader!;
     if (this.#options.checkQuorum && !leader.canDecide) return this.#stepDown();
     // The replica that knew the chosen commands may have crashed. A new phase 1 finds them again.
-    if (this.#log.decided < leader.chosen && !this.#catchUp.isWaiting) return this.#startCampaign();
+    this.#catchUp.tick(() => this.#startCampaign());
+    if (this.#leader === null) return;
     this.#services.tick(() => leader.heartbeat());
     this.#effects.setTimer("heartbeat", this.#options.heartbeat * millisecond);
   }
@@ -206,6 +209,7 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
     if (ballot < this.#promised) return this.#effects.send(from, { type: "preempted", ballot: this.#promised });
     this.#onDecide(from, { type: "decide", ballot, upTo });
     this.#services.onHeartbeat();
+    this.#catchUp.tick();
     // The reply only says that the heartbeat arrived, so it need not wait for the journal.
     this.#effects.ahead.send(from, { type: "heard", ballot, upTo });
   }
@@ -265,9 +269,9 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
   }
 
   /** A promise has shown that this candidate was removed, so it learns the slots that say so. */
-  #onRemoved(source: ReplicaId): void {
+  #onRemoved({ source, decided }: Campaign): void {
     this.#stepDown();
-    this.#catchUp.request(source);
+    this.#catchUp.request(source, decided);
   }
 
   /**
@@ -315,11 +319,14 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
     });
     this.#tally = options.tellAll ? new Tally(this.#log) : null;
     this.#election = new Election(env, effects, options.heartbeat * millisecond, this.#electionTimeout);
-    this.#catchUp = new CatchUp(env, effects, this.#log, this.#electionTimeout);
+    this.#catchUp = new CatchUp(env, effects, this.#log, this.#electionTimeout, () => this.#promised);
     this.#services = servicesOf(env, effects, options, this.#log, this.#election, {
       ballot: () => this.#promised,
       proposer: () => this.#leader,
-      afterSnapshotMessage: () => this.#afterLearning(),
+      afterSnapshotMessage: (from, isComplete) => {
+        this.#catchUp.onSnapshotPart(from, isComplete);
+        this.#afterLearning(from);
+      },
     });
   }
 
@@ -350,6 +357,7 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
   }
 
   onRequest(command: Command): void {
+    this.#leader?.onForwarded(originOf(command.id));
     this.#services.onRequest(command);
   }
 
@@ -386,7 +394,7 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
         if (message.ballot === this.#promised) this.#leader?.onHeard(from, message.upTo);
         return;
       case "learn":
-        return this.#catchUp.onLearn(from, message, this.#promised);
+        return this.#catchUp.onLearn(from, message);
       case "learned":
         return this.#onLearned(from, message);
       case "requestPreVote":
@@ -411,7 +419,8 @@ export class MultiPaxosReplica implements Replica<Message, JournalRecord, Timer>
 
   onLink(peer: ReplicaId, up: boolean): void {
     this.#services.onLink(peer, up);
-    if (!up) this.#election.linkBroke(peer);
+    if (up) this.#catchUp.onLinked(peer);
+    else this.#election.linkBroke(peer);
     this.#leader?.onLink(peer, up);
   }
 

@@ -1,5 +1,5 @@
 /** Describes a MultiPaxos replica to `LeaderServices`, which queues commands, serves reads and sends snapshots. */
-import { hasReplica, LeaderServices, millisecond, type Ballot, type Env } from "paxbench";
+import { hasReplica, LeaderServices, millisecond, type Ballot, type Env, type ReplicaId } from "paxbench";
 import type { Election } from "./election.ts";
 import type { Leader } from "./leader.ts";
 import type { Log } from "./log.ts";
@@ -9,7 +9,7 @@ import type { Options } from "./options.ts";
 interface Role {
   readonly ballot: () => Ballot;
   readonly proposer: () => Leader | null;
-  readonly afterSnapshotMessage: () => void;
+  readonly afterSnapshotMessage: (from: ReplicaId, isComplete: boolean) => void;
 }
 
 export const servicesOf = (
@@ -28,7 +28,7 @@ export const servicesOf = (
     mergesCommands: true,
     proposer,
     leader: () => election.leader,
-    reachableLeader: () => election.leader,
+    reachableLeader: () => (election.isPreCandidate ? null : election.leader),
     transferTo: (successor) => proposer()!.transferTo(successor),
     isCurrent: () => proposer()!.isCurrent,
 

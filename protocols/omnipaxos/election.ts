@@ -7,6 +7,7 @@ import {
   ballotOf,
   hasReplica,
   invariant,
+  membersOf,
   nextBallot,
   noBallot,
   noReplicas,
@@ -57,6 +58,10 @@ export class BallotLeaderElection {
   #lostLeader = noBallot;
   /** The ballot of a leader that did not reply in the last round and has sent nothing since. */
   #silentLeader: Ballot | null = null;
+  /** The members that have replicated the log with this server in this round. */
+  #replicating: ReplicaSet = noReplicas;
+  /** The members that were not quorum-connected when they sent their last request. */
+  #disconnected: ReplicaSet = noReplicas;
 
   /**
    * `leader` is the value of l before a restart, or the configuration's lowest ballot. `elected` is the event ⟨Leader⟩,
@@ -166,15 +171,25 @@ export class BallotLeaderElection {
 
   #beginRound(): void {
     this.#round++;
-    this.#replied = noReplicas;
+    this.#replied = this.#replicating = noReplicas;
     this.#highestCandidate = this.#lowestBallot;
-    const { number: configuration } = this.#configuration;
-    this.#effects.ahead.broadcast(this.#others, { type: "heartbeat", round: this.#round, configuration });
+    this.#effects.ahead.broadcast(this.#others, this.#heartbeat());
     this.#effects.setTimer("round", this.#delay);
   }
 
+  #heartbeat(): MessageOf<"heartbeat"> {
+    const { number: configuration } = this.#configuration;
+    return { type: "heartbeat", round: this.#round, configuration, quorumConnected: this.#quorumConnected };
+  }
+
+  /** A message of the current leader's round stands in for its sender's HBReply, which may be queued behind many of them. */
+  onReplication(from: ReplicaId, ballot: Ballot): void {
+    if (ballot === this.#leader) this.#replicating = withReplica(this.#replicating, from);
+  }
+
   /** ⟨HBRequest⟩. */
-  onHeartbeat(from: ReplicaId, { round }: MessageOf<"heartbeat">): void {
+  onHeartbeat(from: ReplicaId, { round, quorumConnected }: MessageOf<"heartbeat">): void {
+    this.#disconnected = (quorumConnected ? withoutReplica : withReplica)(this.#disconnected, from);
     const reply = {
       type: "heartbeatReply",
       round,
@@ -187,7 +202,7 @@ export class BallotLeaderElection {
     // the leader would seem not to be connected to a majority.
     const { number: configuration } = this.#configuration;
     if (configuration > 0 && this.#round === 1 && !hasReplica(this.#replied, from))
-      this.#effects.ahead.send(from, { type: "heartbeat", round: 1, configuration });
+      this.#effects.ahead.send(from, this.#heartbeat());
   }
 
   /** ⟨HBReply⟩. */
@@ -209,6 +224,8 @@ export class BallotLeaderElection {
   /** Handles the timeout of the figure's startTimer. */
   endRound(): void {
     this.#insert(this.#env.self, this.#ballot, this.#quorumConnected);
+    for (const late of membersOf((this.#replicating & this.#others & ~this.#replied) as ReplicaSet))
+      this.#insert(late, this.#leader, late === proposerOf(this.#leader) && !hasReplica(this.#disconnected, late));
     this.#repliedBefore = this.#replied;
     this.#silentLeader = hasReplica(this.#replied, proposerOf(this.#leader)) ? null : this.#leader;
     const hearsQuorum = sizeOf(this.#replied) >= this.#quorum();

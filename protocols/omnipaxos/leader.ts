@@ -5,6 +5,7 @@ import {
   hasReplica,
   invariant,
   mebibyte,
+  membersOf,
   noReplicas,
   byteSizeOf,
   sizeOf,
@@ -14,7 +15,6 @@ import {
   type Ballot,
   type Command,
   type Env,
-  type Micros,
   type ReplicaId,
   type ReplicaSet,
 } from "paxbench";
@@ -27,11 +27,15 @@ import type { Message, MessageOf, Output } from "./messages.ts";
 const maxInFlight = 4096;
 const maxBytesInFlight = 16 * mebibyte;
 /**
- * A follower with this many bytes in flight is left out until it has accepted them. It is more than an AcceptSync
- * carries.
+ * A follower with this many bytes in flight is left out until it has accepted them. It is more than
+ * `#synchronize` sends.
  */
 const maxBytesToFollower = 2 * maxBytesInFlight;
-/** A follower that lacks more decided bytes than this fetches them before it gets an AcceptSync. */
+/**
+ * A follower that lacks more decided bytes than the minimum fetches them before it gets an AcceptSync. After that it
+ * lacks only the load of the last round trips, and the maximum applies.
+ */
+const minBytesToSync = mebibyte / 4;
 const maxBytesToSync = 8 * mebibyte;
 /** The leader checks for slow followers whenever it has proposed this many bytes. */
 const checkEveryBytes = mebibyte;
@@ -48,6 +52,8 @@ interface Accepting {
   readonly phase: "accept";
   /** maxProm is the promise whose log was adopted. */
   readonly adopted: MessageOf<"promise">;
+  /** The log's length when this leader entered the round. */
+  readonly enteredAt: number;
   /** The servers that have promised and were sent an AcceptSync, so that later accepts fit their logs. */
   followers: ReplicaSet;
   /** How much of the log each server has accepted in this round. */
@@ -56,6 +62,12 @@ interface Accepting {
   readonly arrived: number[];
   /** The log's length when each server was left out. It is prepared again once it has accepted that much. */
   readonly leftOutAt: number[];
+  /** Where each server's last AcceptSync ends. */
+  readonly syncEnd: number[];
+  /** The decided index that each server has been told to fetch since then, or 0. */
+  readonly offered: number[];
+  /** The followers whose last promise got no reply, because an AcceptSync was in flight. */
+  unanswered: ReplicaSet;
   /** The size of the undecided slots. */
   bytesInFlight: number;
   /** The bytes proposed since the last check for slow followers. */
@@ -189,10 +201,14 @@ export class Leader {
     const state: Accepting = {
       phase: "accept",
       adopted: highest,
+      enteredAt: this.#log.length,
       followers: noReplicas,
       accepted: zeros(),
       arrived: zeros(),
       leftOutAt: zeros(),
+      syncEnd: zeros(),
+      offered: zeros(),
+      unanswered: noReplicas,
       bytesInFlight,
       bytesProposed: 0,
     };
@@ -206,22 +222,49 @@ export class Leader {
   #synchronize(state: Accepting, follower: ReplicaId, promise: MessageOf<"promise">): void {
     const { start: trimmed, decided } = this.#log;
     const from = commonLength(promise, state.adopted);
-    // Like a promise, this waits for the journal, because the offered slots must survive a restart.
-    if (from < trimmed || this.#log.bytesBetween(from, decided) > maxBytesToSync)
+    // A returning follower may be prepared several times. One AcceptSync answers all promises that it makes before that arrives.
+    if (hasReplica(state.followers, follower) && from < state.syncEnd[follower]!) {
+      state.unanswered = withReplica(state.unanswered, follower);
+      return;
+    }
+    const offered = state.offered[follower]!;
+    const limit = offered > 0 && from >= offered ? maxBytesToSync : minBytesToSync;
+    if (from < trimmed || this.#log.bytesBetween(from, decided) > limit) {
+      state.followers = withoutReplica(state.followers, follower);
+      state.offered[follower] = decided;
+      // Like a promise, this waits for the journal, because the offered slots must survive a restart.
       return this.#effects.send(follower, { type: "behind", ballot: this.#ballot, decided, trimmed });
+    }
     invariant(from <= this.#log.length, "the common prefix is within the leader's log");
     // The AcceptSync carries the withheld entries too, so they must not follow it.
     this.thrifty?.askAll();
     state.followers = withReplica(state.followers, follower);
     state.arrived[follower] = from;
-    state.leftOutAt[follower] = 0;
-    const suffix = this.#log.slice(from);
-    // Like the accepts that follow it, this need not wait for the journal: see `propose`.
-    this.#effects.ahead.send(follower, { type: "acceptSync", ballot: this.#ballot, from, suffix, decided });
+    state.leftOutAt[follower] = state.offered[follower] = 0;
+    this.#sendLog(state, follower, from);
   }
 
-  /** ⟨PrepareReq⟩ from a follower. */
+  /** The AcceptSync carries one part, and accepts carry the rest, because a follower hears nothing during a long message. */
+  #sendLog(state: Accepting, follower: ReplicaId, from: number): void {
+    const ballot = this.#ballot;
+    const { length, decided } = this.#log;
+    const partEnd = from + this.#log.part(from, length, this.#fetch.transfer.partBytes).length;
+    // A log of this round that lacked adopted slots could win a later prepare phase, and hide chosen commands.
+    const end = Math.max(partEnd, state.enteredAt);
+    state.syncEnd[follower] = end;
+    const suffix = this.#log.part(from, end, Infinity);
+    // These messages need not wait for the journal: see `propose`.
+    const { ahead } = this.#effects;
+    ahead.send(follower, { type: "acceptSync", ballot, from, suffix, decided: Math.min(decided, end) });
+    for (let slot = end; slot < length; slot++) {
+      ahead.send(follower, { type: "accept", ballot, slot, command: this.#log.at(slot)! });
+      if (slot + 1 === decided) ahead.send(follower, { type: "decide", ballot, upTo: decided });
+    }
+  }
+
+  /** ⟨PrepareReq⟩ from a follower. It gets no accepts until its AcceptSync, because it would drop them. */
   onPrepareRequest(from: ReplicaId): void {
+    if (this.#state.phase === "accept") this.#state.followers = withoutReplica(this.#state.followers, from);
     this.#effects.send(from, this.prepare());
   }
 
@@ -230,14 +273,18 @@ export class Leader {
     if (this.#state.phase === "prepare") this.#synchronizeOwn(this.#state.promises);
   }
 
-  /** Called regularly. A follower that was asked for a part and has sent nothing for `timeout` must promise again. */
-  tick(timeout: Micros): void {
-    if (this.#state.phase === "accept") return;
-    for (const donor of this.#fetch.silent(timeout)) {
-      this.#fetch.dropDonor(donor);
-      this.withdraw(donor);
-      this.onPrepareRequest(donor);
+  /** Called regularly. A donor that has timed out must promise again, and so must a follower that may have dropped its AcceptSync. */
+  tick(): void {
+    const state = this.#state;
+    if (state.phase === "prepare") {
+      return this.#fetch.tick((donor) => {
+        this.withdraw(donor);
+        this.onPrepareRequest(donor);
+      });
     }
+    for (const follower of membersOf(state.unanswered))
+      if (state.accepted[follower]! < state.syncEnd[follower]!) this.onPrepareRequest(follower);
+    state.unanswered = noReplicas;
   }
 
   /**

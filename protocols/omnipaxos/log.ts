@@ -121,8 +121,9 @@ export class Log implements SnapshotLog {
     return this.#commands.at(slot);
   }
 
-  slice(from: number): Command[] {
-    return this.#commands.slice(from);
+  /** Returns as many slots from `from` up to but excluding `end` as fit into `bytes`, but at least one if there is any. */
+  part(from: number, end: number, bytes: number): Command[] {
+    return this.#commands.part(from, end - from, bytes);
   }
 
   /** Returns the slots from `from` on if they are one command or take at most about `bytes`, and otherwise none. */
@@ -210,9 +211,15 @@ export class Log implements SnapshotLog {
   /** Answers a fetch with about `bytes` of the log, or with a snapshot if those slots are trimmed. */
   donate(to: ReplicaId, { ballot, from, end }: MessageOf<"fetch">, bytes: number): void {
     if (from < this.start) return this.snapshots.offer(to);
-    // The requester has only estimated the size, so a part that is somewhat larger is not split.
-    const commands = this.#commands.part(from, end - from, 2 * bytes);
-    this.#effects.send(to, { type: "part", ballot, from, commands, decidedRound: this.decidedRound });
+    const commands = this.part(from, end, bytes);
+    this.#effects.send(to, {
+      type: "part",
+      ballot,
+      from,
+      commands,
+      decided: this.#decided,
+      decidedRound: this.decidedRound,
+    });
   }
 
   /** Stores and executes decided slots from another server. */

@@ -26,8 +26,8 @@ export const slot = uint;
 export const messages = union({
   // Ballot Leader Election (Figure 4).
 
-  /** HBRequest starts the sender's `round`. The sender is in that configuration. */
-  heartbeat: { round: uint, configuration: uint },
+  /** HBRequest starts the sender's `round`. The sender is in that configuration, and has that qc. */
+  heartbeat: { round: uint, configuration: uint, quorumConnected: bool },
   /**
    * HBReply has the sender's ballot, and whether it heard from a majority in its own last round. `lostLeader` is the
    * ballot of a leader that the sender has lost and cannot replace, or 0.
@@ -44,8 +44,8 @@ export const messages = union({
    */
   promise: { ballot, acceptedRound: ballot, length: slot, decided: slot, trimmed: slot, suffix: list(command) },
   /**
-   * `suffix` replaces the follower's log from `from` on, which makes it the leader's. The slots < `decided` are
-   * decided.
+   * `suffix` replaces the follower's log from `from` on, which makes it a prefix of the leader's. The slots <
+   * `decided` are decided.
    */
   acceptSync: { ballot, from: slot, suffix: list(command), decided: slot },
   accept: { ballot, slot, command },
@@ -67,8 +67,8 @@ export const messages = union({
   behind: { ballot, decided: slot, trimmed: slot },
   /** Requests the slots from `from` up to but excluding `end` of the log that was promised. */
   fetch: { ballot, from: slot, end: slot },
-  /** Carries all of these slots, or the first of them. The decided ones were chosen in rounds up to `decidedRound`. */
-  part: { ballot, from: slot, commands: list(command), decidedRound: ballot },
+  /** Carries all of these slots, or the first of them. The slots < `decided` were chosen in rounds up to `decidedRound`. */
+  part: { ballot, from: slot, commands: list(command), decided: slot, decidedRound: ballot },
 
   // Reconfiguration (§6).
 

@@ -3,11 +3,9 @@ import {
   hasReplica,
   invariant,
   membersOf,
-  millisecond,
   noReplicas,
   withReplica,
   type Env,
-  type Micros,
   type ReplicaId,
   type ReplicaSet,
 } from "paxbench";
@@ -27,7 +25,6 @@ export class Migration {
   readonly #effects: Output;
   readonly #log: Log;
   readonly #fetch: LogFetch;
-  readonly #timeout: Micros;
   /** The option `donors`. It is null if all servers may donate. */
   readonly #named: readonly ReplicaId[] | null;
   /** The last offer of each donor. The map is empty while this server lacks nothing. */
@@ -41,8 +38,7 @@ export class Migration {
     this.#env = env;
     this.#effects = effects;
     this.#log = log;
-    this.#fetch = new LogFetch(env, effects, log, options.promise * 1024);
-    this.#timeout = options.electionTimeout * millisecond;
+    this.#fetch = new LogFetch(env, effects, log, options);
     this.#named = donorsOf(options);
   }
 
@@ -95,7 +91,7 @@ export class Migration {
   /** Called for each part of a donor's snapshot. `isComplete` is true for the last one. */
   onSnapshotPart(from: ReplicaId, isComplete: boolean): void {
     this.#hasProgress = true;
-    this.#fetch.onSnapshotPart(from, isComplete);
+    this.#fetch.transfer.onSnapshotPart(from, isComplete);
     if (isComplete) this.#resume();
   }
 
@@ -103,18 +99,18 @@ export class Migration {
   tick(): void {
     if (!this.#hasProgress) this.#close();
     this.#hasProgress = false;
-    for (const donor of this.#fetch.silent(this.#timeout)) this.lost(donor);
+    this.#fetch.tick((donor) => this.lost(donor));
   }
 
   lost(donor: ReplicaId): void {
-    this.#fetch.dropDonor(donor);
+    this.#fetch.transfer.drop(donor);
     if (this.#donors.delete(donor)) this.#resume();
   }
 
   /** Parts that arrive while no migration is open are dropped, so the next migration must not wait for them. */
   #close(): void {
     this.#donors.clear();
-    this.#fetch.cancel();
+    this.#fetch.transfer.cancel();
   }
 
   #resume(): void {

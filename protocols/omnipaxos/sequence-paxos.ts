@@ -6,7 +6,6 @@
 import {
   hasReplica,
   invariant,
-  millisecond,
   noReplicas,
   withReplica,
   proposerOf,
@@ -14,7 +13,6 @@ import {
   type Ballot,
   type Command,
   type Env,
-  type Micros,
   type ReplicaId,
   type ReplicaSet,
   type Status,
@@ -40,8 +38,6 @@ export class SequencePaxos {
   readonly #others: ReplicaSet;
   /** The size limit of the log suffix in a promise, and of one part. */
   readonly #promiseBytes: number;
-  /** After this time without a part, another donor is asked. */
-  readonly #timeout: Micros;
   /** Called when waiting commands may have a leader, or room at this one. */
   readonly #ready: () => void;
 
@@ -79,12 +75,11 @@ export class SequencePaxos {
     this.#isThrifty = options.thrifty;
     this.#others = withoutReplica(configuration.members, env.self);
     this.#promiseBytes = options.promise * 1024;
-    this.#timeout = options.electionTimeout * millisecond;
     this.#ready = ready;
     this.#log = log;
     this.#promised = promised;
     this.#phase = promised === lowestBallotOf(configuration.number) ? "prepare" : "recover";
-    this.#fetch = new LogFetch(env, effects, log, this.#promiseBytes);
+    this.#fetch = new LogFetch(env, effects, log, options);
   }
 
   get promised(): Ballot {
@@ -107,13 +102,13 @@ export class SequencePaxos {
 
   /** Called once per heartbeat round. */
   tick(): void {
-    this.#leader?.tick(this.#timeout);
-    if (this.#offer === null || this.#fetch.silent(this.#timeout).length === 0) return;
+    if (this.#leader !== null) return this.#leader.tick();
+    if (this.#offer === null) return;
     // The leader sends no second snapshot right after the first, so it must be asked again.
-    const leader = proposerOf(this.#promised);
-    this.#fetch.dropDonor(leader);
-    this.#offer = null;
-    this.#recover(leader);
+    this.#fetch.tick((leader) => {
+      this.#offer = null;
+      this.#recover(leader);
+    });
   }
 
   /** Whether `propose` will take another command. */
@@ -273,7 +268,7 @@ export class SequencePaxos {
     this.#unlinked = (up ? withoutReplica : withReplica)(this.#unlinked, peer);
     this.#leader?.thrifty?.askAll();
     if (up) return this.#onReconnected(peer);
-    this.#fetch.dropDonor(peer);
+    this.#fetch.transfer.drop(peer);
     this.#leader?.withdraw(peer);
   }
 
@@ -310,13 +305,17 @@ export class SequencePaxos {
 
   onPart(from: ReplicaId, message: MessageOf<"part">): void {
     if (message.ballot !== this.#promised || message.decidedRound > this.#promised) return;
+    // While the link is the limit, a follower also fetches what has been decided since, so that the link is never idle.
+    const { decided } = message;
+    if (this.#offer !== null && decided > this.#offer.decided && this.#fetch.transfer.isBusy(from))
+      this.#offer = { ...this.#offer, length: decided, decided };
     this.#fetch.onPart(from, message);
     this.#resume();
   }
 
   /** Called for each part of a snapshot, which replaces trimmed slots. `isComplete` is true for the last one. */
   onSnapshotPart(from: ReplicaId, isComplete: boolean): void {
-    this.#fetch.onSnapshotPart(from, isComplete);
+    this.#fetch.transfer.onSnapshotPart(from, isComplete);
     if (isComplete) this.#resume();
   }
 

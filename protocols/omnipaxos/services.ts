@@ -24,7 +24,8 @@ export const servicesOf = (env: Env, effects: Output, options: Options, server: 
     isCurrent: () => server.paxos.leader!.isCurrent,
     mergesCommands: true,
     proposer: () => (server.paxos.leads ? server.paxos : null),
-    reachableLeader: () => server.reachableLeader(),
+    // Commands are forwarded after the promise, which would otherwise queue behind them.
+    reachableLeader: () => (server.election.leader > server.paxos.promised ? null : server.reachableLeader()),
     transferTo: (successor) =>
       !changes.isOpen && changes.wouldHaveQuorum(server.configuration.members) && server.paxos.transferTo(successor),
     beforeServing() {
@@ -36,7 +37,10 @@ export const servicesOf = (env: Env, effects: Output, options: Options, server: 
     length: () => log.length,
     commandAt: (slot) => log.at(slot),
     beforeSnapshotPart: () => !isInAcceptPhase(),
-    afterSnapshotMessage: (from, isComplete) => serviceLayer.afterSnapshotMessage(from, isComplete),
+    afterSnapshotMessage(from, isComplete) {
+      server.election.onReplication(from, server.paxos.promised);
+      serviceLayer.afterSnapshotMessage(from, isComplete);
+    },
 
     isMember: () => serviceLayer.isMember,
     voters: () => log.latest.members,

@@ -72,7 +72,7 @@ export class Leader {
     this.#term = term;
     this.#timeout = options.electionTimeout * millisecond;
     this.#events = events;
-    this.#progress = new ProgressTracker(env, log, committed.retention.executedByAll());
+    this.#progress = new ProgressTracker(env, log, committed.retention.executedByAll(), this.#timeout);
     this.#repliedAt = Array.from({ length: env.replicas }, () => env.now);
     this.#uncommittedBytes = log.bytesBetween(committed.index + 1, log.lastIndex + 1);
     this.thrifty = options.thrifty ? this.#thriftyQuorum() : null;
@@ -201,6 +201,11 @@ export class Leader {
 
   onHeard(from: ReplicaId, { term }: MessageOf<"heard">): void {
     if (term === this.#term) this.#heardFrom(from);
+  }
+
+  /** A follower's replies may queue behind the commands that it forwards, which it does only while it hears the leader. */
+  onForwarded(from: ReplicaId): void {
+    this.#repliedAt[from] = this.#env.now;
   }
 
   #heardFrom(follower: ReplicaId): void {

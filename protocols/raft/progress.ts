@@ -49,12 +49,14 @@ export class ProgressTracker {
   readonly #timed: (Timed | null)[];
   /** The highest index that was ever sent to each follower. */
   readonly #sentIndex: number[];
+  /** The last index of each follower's latest probe. Its entries may be sent again before their reply arrives. */
+  readonly #probeEnd: number[];
 
   /**
    * As in Figure 2, `nextIndex` starts at the last log index + 1. `matchIndex` starts at 0, except that the logs of
    * voters are already known to match up to `match`.
    */
-  constructor(env: Env, log: Log, match: number) {
+  constructor(env: Env, log: Log, match: number, electionTimeout: Micros) {
     const { replicas } = env;
     this.#env = env;
     this.#log = log;
@@ -63,9 +65,10 @@ export class ProgressTracker {
       log.configurations.isVoter(replica) ? match : 0,
     );
     this.#inFlight = Array.from({ length: replicas }, () => 0);
-    this.#windows = Array.from({ length: replicas }, () => new SendWindow());
+    this.#windows = Array.from({ length: replicas }, () => new SendWindow(undefined, electionTimeout / 4));
     this.#timed = Array.from({ length: replicas }, () => null);
     this.#sentIndex = Array.from({ length: replicas }, () => 0);
+    this.#probeEnd = Array.from({ length: replicas }, () => 0);
     this.#probed = firstReplicas(replicas);
   }
 
@@ -108,10 +111,14 @@ export class ProgressTracker {
   sent(replica: ReplicaId, count: number, bytes: number, getsReply = true): void {
     const next = this.nextIndex(replica);
     this.#sentIndex[replica] = Math.max(this.#sentIndex[replica]!, next + count - 1);
-    if (this.#isProbed(replica)) return;
+    if (this.#isProbed(replica)) {
+      if (count > 0) this.#probeEnd[replica] = next + count - 1;
+      return;
+    }
     this.#nextIndex[replica] = next + count;
     this.#inFlight[replica]! += bytes;
-    if (this.#timed[replica] === null && count > 0 && getsReply)
+    // The reply to the probe would end the measurement of its copy too early (Karn's algorithm).
+    if (this.#timed[replica] === null && count > 0 && getsReply && next + count - 1 > this.#probeEnd[replica]!)
       this.#timed[replica] = { index: next + count - 1, sentAt: this.#env.now, bytes: this.#inFlight[replica]! };
   }
 

@@ -3,7 +3,7 @@
  * (Extended Version)" (2014). Sections and figures are that paper's. "Thesis" is D. Ongaro, "Consensus: Bridging Theory
  * and Practice" (2014), whose additions are in extensions.ts. README.md lists where this differs from both.
  */
-import { invariant, millisecond, noop, noReplicas, withReplica } from "paxbench";
+import { invariant, millisecond, noop, noReplicas, originOf, withReplica } from "paxbench";
 import type { Command, Env, LeaderServices, Micros, ReadPath, Replica, ReplicaId, Status } from "paxbench";
 import { Committed } from "./committed.ts";
 import { Configurations } from "./configurations.ts";
@@ -286,6 +286,7 @@ export class RaftReplica implements Replica<Message, JournalRecord, Timer>, Serv
   }
 
   onRequest(command: Command): void {
+    this.leader?.onForwarded(originOf(command.id));
     this.services.onRequest(command);
   }
 

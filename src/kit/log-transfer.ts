@@ -87,6 +87,11 @@ export class LogTransfer<Entry> {
     while (open.length > 0) open = open.filter((range) => this.#requestPart(next, range));
   }
 
+  /** Returns whether further requests to this donor must wait for its replies. */
+  isBusy(donor: ReplicaId): boolean {
+    return !this.#hasRoom(this.#donor(donor));
+  }
+
   /** Stores a reply. One that is empty, a duplicate, or no longer awaited is ignored. */
   onPart(sender: ReplicaId, from: number, entries: readonly Entry[]): void {
     const donor = this.#donor(sender);
@@ -190,9 +195,7 @@ export class LogTransfer<Entry> {
     let from = Math.max(next, range.from);
     let at = 0;
     for (; at < parts.length && parts[at]!.from <= from; at++) from = Math.max(from, parts[at]!.end);
-    // The size is only an estimate. The margin keeps most parts from being split, which costs a round trip.
-    const count = Math.max(1, Math.floor(this.partBytes / (1.25 * (this.#entryBytes ?? 200))));
-    const end = Math.min(range.end, parts[at]?.from ?? Infinity, from + count);
+    const end = Math.min(range.end, parts[at]?.from ?? Infinity, from + this.#entriesPerPart(range.end - next));
     if (from >= end) return false;
     if (donor.requests.length === 0) {
       donor.waitsSince = this.#env.now;
@@ -202,6 +205,13 @@ export class LogTransfer<Entry> {
     parts.splice(at, 0, part);
     this.#send(range.donor, part, false);
     return true;
+  }
+
+  #entriesPerPart(missing: number): number {
+    // The size is only an estimate. The margin keeps most parts from being split, which costs a round trip.
+    const count = Math.max(1, Math.floor(this.partBytes / (1.25 * (this.#entryBytes ?? 200))));
+    // A hundred entries of unknown size may fill the first window, so they are spread over all its parts.
+    return this.#entryBytes === null ? Math.min(count, Math.max(16, Math.ceil(missing / firstParts))) : count;
   }
 
   #hasRoom({ requests, window, sendsSnapshot }: Donor<Entry>): boolean {

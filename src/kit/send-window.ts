@@ -38,7 +38,8 @@ export class SendWindow {
   /** Call it when the bytes in flight may have been lost. */
   lost(): void {
     this.#bytes = minBytes;
-    this.#older = 0;
+    this.#older = this.#before = 0;
+    this.#minRoundTrip = Infinity;
   }
 
   /** Call it when the link is known to carry that many bytes within `maxDelay`. */
@@ -54,7 +55,11 @@ export class SendWindow {
     const delay = roundTrip - this.#minRoundTrip;
     if (delay <= maxDelay / 2) this.#bytes = Math.min(this.#bytes + bytes, maxBytes);
     if (delay <= maxDelay) return;
-    if (this.#older <= 0) this.#older = this.#before = this.#bytes;
+    if (this.#older <= 0) {
+      // A delay that outlasts the smallest window is not its queue: the path has changed, or the minimum was wrong.
+      if (this.#before === minBytes && this.#bytes === minBytes) this.#minRoundTrip = roundTrip;
+      this.#older = this.#before = this.#bytes;
+    }
     const wanted = (this.#before * (this.#minRoundTrip + maxDelay)) / roundTrip;
     this.#bytes = Math.max(Math.min(this.#bytes, wanted), minBytes);
   }

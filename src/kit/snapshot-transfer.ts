@@ -73,10 +73,10 @@ export const snapshotProbes = [
   "partial snapshot discarded",
 ] as const;
 
-/** Parts that are not acknowledged within this time are sent again. */
+/** Parts that are not acknowledged within this time, or within two round trips, are sent again. Each repeat doubles it. */
 const timeout = 1000 * millisecond;
-/** Both sides abandon a transfer after this many timeouts. The receiver asks again if it still needs a snapshot. */
-const maxTimeouts = 10;
+/** Both sides abandon a transfer after this long without progress. The receiver asks again if it still needs a snapshot. */
+const maxSilence = 10 * timeout;
 
 /** A snapshot that is being sent to one replica. */
 interface Outgoing extends Identity {
@@ -87,7 +87,10 @@ interface Outgoing extends Identity {
   /** When each unacknowledged part was sent, oldest first. */
   readonly sentAt: Micros[];
   heardAt: Micros;
-  timeouts: number;
+  /** The silence after which parts are sent again. */
+  repeatAfter: Micros;
+  /** The bytes below this position may have been sent more than once. */
+  repeated: number;
   /** When the transfer last began again, because the receiver had lost the beginning. */
   restartedAt?: Micros;
 }
@@ -154,7 +157,8 @@ export class SnapshotTransfer {
       window: new SendWindow(this.#partBytes),
       sentAt: [],
       heardAt: now,
-      timeouts: 0,
+      repeatAfter: timeout,
+      repeated: 0,
     };
     this.#outgoing.set(to, outgoing);
     this.#send(to, outgoing);
@@ -163,15 +167,17 @@ export class SnapshotTransfer {
   /** Sends lost parts again and abandons stalled transfers. Senders and receivers call it regularly. */
   tick(): void {
     const { now } = this.#env;
-    for (const [from, { heardAt }] of this.#incoming) if (now - heardAt > maxTimeouts * timeout) this.#discard(from);
+    for (const [from, { heardAt }] of this.#incoming) if (now - heardAt > maxSilence) this.#discard(from);
     for (const [to, outgoing] of this.#outgoing) {
-      if (now - outgoing.heardAt < timeout) continue;
-      if (++outgoing.timeouts > maxTimeouts) {
+      const silence = now - outgoing.heardAt;
+      if (silence > maxSilence) {
         this.#outgoing.delete(to);
         continue;
       }
+      if (silence < outgoing.repeatAfter) continue;
       if (outgoing.received > 0) this.#env.probe?.("snapshot resumed");
-      outgoing.heardAt = now;
+      outgoing.repeatAfter = 2 * silence + timeout;
+      outgoing.repeated = Math.max(outgoing.repeated, outgoing.sent);
       outgoing.sent = outgoing.received;
       outgoing.window.lost();
       outgoing.sentAt.length = 0;
@@ -271,10 +277,13 @@ export class SnapshotTransfer {
     } else if (length > outgoing.received) {
       const parts = Math.ceil((length - outgoing.received) / this.#partBytes);
       const roundTrip = now - (outgoing.sentAt.splice(0, parts)[0] ?? now);
-      outgoing.window.acknowledged(roundTrip, length - outgoing.received);
+      const { window, received, repeated } = outgoing;
+      // The reply to a repeated part may belong to its first copy, and would then show too short a round trip.
+      if (received < repeated) window.raise(window.bytes + length - received);
+      else window.acknowledged(roundTrip, length - received);
       outgoing.received = length;
       outgoing.heardAt = now;
-      outgoing.timeouts = 0;
+      outgoing.repeatAfter = Math.max(timeout, 2 * roundTrip);
       this.#send(from, outgoing);
     } else if (length === 0 && outgoing.received > 0) {
       // Every part in flight gets this reply, and only the first reply may cause a new snapshot. Late replies to an

@@ -37,3 +37,10 @@ test("it may begin with more", () => {
   expect(new SendWindow(mebibyte).bytes).toBe(mebibyte);
   expect(sent(12.5, 2 * mebibyte).longest).toBeLessThan(roundTrip + 200 * millisecond);
 });
+
+test("one round trip that is too short does not keep the window small", () => {
+  const window = new SendWindow();
+  window.acknowledged(millisecond, part);
+  for (let i = 0; i < 10; i++) window.acknowledged(200 * millisecond, window.bytes);
+  expect(window.bytes).toBeGreaterThan(mebibyte);
+});

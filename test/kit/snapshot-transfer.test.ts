@@ -114,3 +114,18 @@ test("late replies to an earlier attempt make a transfer begin again only once p
   reply(0);
   expect(taken).toBe(3);
 });
+
+test("repeated parts back off, until the transfer is abandoned", () => {
+  const clock = { now: 0 };
+  const sentAt: number[] = [];
+  const snapshot = { metadata: [7], state: new Uint8Array(100) };
+  const sender = new SnapshotTransfer(
+    clock,
+    { send: () => sentAt.push(clock.now / second) },
+    () => snapshot,
+    () => {},
+  );
+  sender.offer(1);
+  for (; clock.now < 30 * second; clock.now += second / 10) sender.tick();
+  expect(sentAt).toEqual([0, 1, 3, 7]);
+});

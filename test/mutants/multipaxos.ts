@@ -281,8 +281,8 @@ export const multipaxos: readonly Mutant[] = [
     what: "what a lagging replica learns is stored as accepted in the lowest ballot",
     edits: [
       {
-        file,
-        find: "this.#log.learn(fromSlot, commands, this.#promised);",
+        file: "protocols/multipaxos/catch-up.ts",
+        find: "this.#log.learn(fromSlot, commands, this.#promised());",
         replace: "this.#log.learn(fromSlot, commands, noBallot);",
       },
     ],

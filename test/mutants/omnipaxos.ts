@@ -9,8 +9,8 @@ const protocol = "omnipaxos";
 /** So that a follower that lacks some commands fetches them. */
 export const smallSync = {
   file: leader,
-  find: "const maxBytesToSync = 8 * mebibyte;",
-  replace: "const maxBytesToSync = mebibyte / 2048;",
+  find: "const minBytesToSync = mebibyte / 4;\nconst maxBytesToSync = 8 * mebibyte;",
+  replace: "const minBytesToSync = mebibyte / 2048;\nconst maxBytesToSync = minBytesToSync;",
 };
 /** So that a follower is left out when some commands are on their way to it. */
 export const smallWindow = [
@@ -273,9 +273,8 @@ export const omnipaxos: readonly Mutant[] = [
       smallSync,
       {
         file: fetch,
-        find: "      log.learn(from, commands.slice(0, decided - from));\n",
-        replace:
-          "      log.learn(from, commands.slice(0, decided - from));\n      log.enter(this.#ballot, log.length, []);\n",
+        find: "log.learn(log.decided, commands);",
+        replace: "{ log.learn(log.decided, commands); log.enter(this.#ballot, log.length, []); }",
       },
     ],
     set: small,

@@ -44,7 +44,9 @@ describe("a decide message", () => {
     const cluster = clusterWithDisks([{}, { accepted: { 0: [first, v(0)], 1: [second, v(1)] } }, {}]);
     inject(cluster, 0, 1, decide);
     expect(cluster.executed(1)).toEqual([v(0), v(1)].slice(0, executed).map(nameOf));
-    expect(messagesOf(cluster, "learn", 1, 0)).toEqual(executed === 2 ? [] : [{ type: "learn", from: executed }]);
+    expect(messagesOf(cluster, "learn", 1, 0)).toEqual(
+      executed === 2 ? [] : [{ type: "learn", from: executed, end: executed + 1 }],
+    );
   });
 
   test("stops at a slot that was never accepted here", () => {
@@ -77,8 +79,8 @@ describe("a decide message", () => {
 });
 
 describe("a lagging replica", () => {
-  test("catches up in answers of 4 MiB, one after the other, and asks no more when it is there", () => {
-    const { cluster, commands } = clusterWithLaggard(7, mebibyte);
+  test("catches up in answers of 64 KiB, and asks no more when it is there", () => {
+    const { cluster, commands } = clusterWithLaggard(4, mebibyte / 64);
     heartbeat(cluster);
     const chunks: number[] = [];
     while (messagesOf(cluster, "learn").length > 0) {
@@ -86,7 +88,7 @@ describe("a lagging replica", () => {
       chunks.push(messagesOf(cluster, "learned")[0]!.commands.length);
       cluster.deliver({ from: 0, to: 2, type: "learned" });
     }
-    expect(chunks).toEqual([3, 3, 1]);
+    expect(chunks).toEqual([3, 1]);
     expect(cluster.executed(2)).toEqual(commands);
   });
 
@@ -109,7 +111,6 @@ describe("a lagging replica", () => {
       ballot: b(1, 0),
       from,
       commands: cluster.incarnations[0]!.executed.slice(from),
-      more: false,
     });
     inject(cluster, 0, 2, told(1)); // not from where it stands
     expect(cluster.executed(2)).toEqual([]);
@@ -132,7 +133,7 @@ describe("a lagging replica", () => {
   test("that learns from a leader follows it: an older ballot's accept is refused, not compared", () => {
     // 2 asked the leader of ballot 9, and restarted before the answer. An accept of ballot 7 comes late.
     const cluster = clusterWithDisks([{}, {}, {}]);
-    inject(cluster, 0, 2, { type: "learned", ballot: b(9, 0), from: 0, commands: [v(1)], more: false });
+    inject(cluster, 0, 2, { type: "learned", ballot: b(9, 0), from: 0, commands: [v(1)] });
     inject(cluster, 1, 2, { type: "accept", ballot: b(7, 1), slot: 0, command: v(2) });
     expect(messagesOf(cluster, "accepted")).toEqual([]);
     expect(messagesOf(cluster, "preempted", 2, 1)).toEqual([{ type: "preempted", ballot: b(9, 0) }]);
@@ -142,21 +143,20 @@ describe("a lagging replica", () => {
     expect(statusOf(cluster, 2).ballot).toBe(b(9, 0));
   });
 
-  test("learns thousands of commands in one round trip", () => {
+  test("learns thousands of commands in two round trips", () => {
     const { cluster, commands } = clusterWithLaggard(5000);
     heartbeat(cluster);
-    cluster.deliver({ from: 2, to: 0, type: "learn" });
-    cluster.deliver({ from: 0, to: 2, type: "learned" });
+    for (const type of ["learn", "learned", "learn", "learned"]) cluster.deliverAll({ type });
     expect(cluster.executed(2)).toEqual(commands);
   });
 
   test("learns from any replica, because a chosen command never changes", () => {
     const { cluster, commands } = clusterWithLaggard(2);
-    inject(cluster, 2, 1, { type: "learn", from: 0 });
+    inject(cluster, 2, 1, { type: "learn", from: 0, end: 2 });
     cluster.deliver({ from: 1, to: 2, type: "learned" });
     expect(cluster.executed(2)).toEqual(commands);
-    inject(cluster, 0, 2, { type: "learn", from: 2 });
-    expect(messagesOf(cluster, "learned", 2, 0)).toMatchObject([{ commands: [], more: false }]);
+    inject(cluster, 0, 2, { type: "learn", from: 2, end: 3 });
+    expect(messagesOf(cluster, "learned", 2, 0)).toMatchObject([{ commands: [] }]);
   });
 
   test("that was told so late that it has promised another ballot takes it all the same, and keeps its promise", () => {
@@ -219,7 +219,7 @@ describe("a lagging replica that comes to lead", () => {
     campaign(cluster, 2, [1]);
     expect(proposals(cluster, 2, 1)).toHaveLength(3);
     cluster.drop();
-    inject(cluster, 2, 0, { type: "learn", from: 0 });
+    inject(cluster, 2, 0, { type: "learn", from: 0, end: 3 });
     cluster.deliver({ from: 0, to: 2, type: "learned" });
     expect(cluster.executed(2)).toEqual(commands);
     cluster.drop();

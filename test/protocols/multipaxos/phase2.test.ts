@@ -144,12 +144,13 @@ describe("accepts that were lost", () => {
     for (let replica = 0; replica < 5; replica++) expect(cluster.executed(replica)).toEqual(commands);
   });
 
-  test("are sent again once a timeout, not with every heartbeat", () => {
+  test("are sent again after one timeout, and then after two", () => {
     const cluster = clusterWithLeader(3);
     cluster.request(0, 1);
     heartbeat(cluster, electionTimeout);
     expect(cluster.drop({ type: "accept" })).toBe(4);
     heartbeat(cluster, electionTimeout / 2);
+    heartbeat(cluster, electionTimeout);
     expect(messagesOf(cluster, "accept")).toEqual([]);
     heartbeat(cluster, electionTimeout / 2);
     expect(messagesOf(cluster, "accept")).toHaveLength(2);

@@ -13,7 +13,9 @@ test("commands wait for the first leader, and for another one while the link to 
   const cluster = newCluster(3);
   const first = cluster.request(1, 1);
   expect(cluster.incarnations[1]!.forwarded).toEqual([]);
-  settleUntil(cluster, "prepare"); // elected: no need to wait for its prepare
+  settleUntil(cluster, "prepare");
+  expect(cluster.incarnations[1]!.forwarded).toEqual([]); // The promise must not queue behind it.
+  cluster.deliver({ to: 1, type: "prepare" });
   expect(cluster.incarnations[1]!.forwarded).toEqual([{ to: 0, command: first }]);
   settle(cluster);
   cluster.crash(0);

@@ -1,4 +1,4 @@
-/** A follower that lacks more than 8 MiB of what is decided fetches it in parts, before its AcceptSync. */
+/** A follower that lacks much of what is decided fetches it in parts, before its AcceptSync. */
 import { commandName, mebibyte, nextBallot, type Command } from "paxbench";
 import { expect, test } from "vitest";
 import {
@@ -19,7 +19,7 @@ import {
 
 const names = (commands: readonly Command[]) => commands.map(({ id }) => commandName(id));
 
-/** Commands of which each is a part, and three are too much for an AcceptSync. */
+/** Commands of which each is a part, and too much for an AcceptSync. */
 const heavy = (cluster: Cluster, replica: number, count: number, links?: Links): Command[] =>
   Array.from({ length: count }, () => {
     const command = cluster.request(replica, 1, { bytes: 3 * mebibyte });
@@ -52,15 +52,28 @@ test("a follower fetches what is decided, promises again, and enters the round w
   settleUntil(cluster, "part");
   cluster.deliver({ type: "part" });
   expect(cluster.executed(2)).toEqual(names(commands.slice(0, 1)));
-  expect(inFlight(cluster, "fetch")).toMatchObject([1, 2, 3, 4, 5, 6].map((from) => ({ from, end: from + 1 })));
-  const next = cluster.request(0, 2);
+  expect(inFlight(cluster, "fetch")).toMatchObject([1, 2].map((from) => ({ from, end: from + 1 })));
+  commands.push(cluster.request(0, 2));
   settleUntil(cluster, "promise");
-  expect(inFlight(cluster, "promise")).toMatchObject([{ sender: 2, decided: 7 }]);
+  expect(inFlight(cluster, "promise")).toMatchObject([{ sender: 2, decided: 8 }]);
+  const next = cluster.request(0, 2);
   settleUntil(cluster, "acceptSync");
-  expect(inFlight(cluster, "acceptSync")).toMatchObject([{ from: 7, suffix: [{ id: next.id }], decided: 8 }]);
+  expect(inFlight(cluster, "acceptSync")).toMatchObject([{ from: 8, suffix: [{ id: next.id }], decided: 8 }]);
   settle(cluster);
   expect(phaseOf(cluster, 2)).toBe("follower, accept");
   expect(cluster.executed(2)).toEqual(names([...commands, next]));
+});
+
+test("an AcceptSync carries all of the adopted log, even if that is more than a part", () => {
+  const cluster = startedCluster(3, { promise: "1" });
+  for (let key = 0; key < 10; key++) cluster.request(0, key);
+  cluster.deliverAll({ to: 2, type: "accept" });
+  cluster.drop();
+  cluster.crash(0);
+  rounds(2, cluster);
+  for (const replica of [1, 2]) cluster.fire(replica, "round");
+  settleUntil(cluster, "acceptSync");
+  expect(inFlight(cluster, "acceptSync").map(({ suffix }) => suffix.length)).toEqual([10]);
 });
 
 test("others are served meanwhile", () => {
@@ -98,16 +111,16 @@ test("a crash in between costs none either", () => {
 
 test("an AcceptSync that comes late brings what the part after it has: the follower asks for the rest all the same", () => {
   const cluster = startedCluster(3);
-  const commands = heavy(cluster, 0, 1, within([0, 2]));
+  const commands = [cluster.request(0, 1)];
+  settle(cluster, within([0, 2]));
   reconnect(cluster, 0, 1);
   settleUntil(cluster, "prepare");
-  const prepare = cluster.inFlight[0]!.message;
   settleUntil(cluster, "acceptSync");
   const late = cluster.inFlight[0]!.message;
   cluster.drop({ type: "acceptSync" });
   for (const key of [2, 3, 4]) commands.push(cluster.request(0, key, { bytes: 3 * mebibyte }));
   for (const type of ["accept", "accepted", "decide"]) cluster.deliverAll({ type });
-  cluster.incarnations[1]!.replica.onMessage(0, prepare); // a second time
+  cluster.incarnations[0]!.replica.onMessage(1, { type: "prepareRequest" }); // a second time
   settleUntil(cluster, "part");
   cluster.incarnations[1]!.replica.onMessage(0, late);
   settle(cluster);

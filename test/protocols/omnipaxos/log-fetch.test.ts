@@ -178,12 +178,12 @@ test("parts come twice and in any order", () => {
 test("a leader that restarts has what was decided of that, and fetches the rest in its next round", () => {
   const { cluster, commands } = lagging(5, 40);
   electLast(cluster);
-  for (let parts = 0; parts < 6; parts++) {
+  while (cluster.executed(4).length <= 10) {
     settleUntil(cluster, "part");
     cluster.deliver();
   }
   const before = cluster.executed(4);
-  expect(before.length).toBeGreaterThan(10);
+  expect(before.length).toBeLessThan(40);
   cluster.fire(4, "round"); // records how far it is
   cluster.drop();
   cluster.crash(4);

@@ -75,7 +75,10 @@ test("a slot that has arrived is executed although a part that a snapshot has ov
   const asked = [];
   const log = { decided: 1, acceptedRound: 0, learn: (from, commands) => (log.decided = from + commands.length) };
   const effects = { send: (donor, { from, end }) => asked.push([donor, from, end]) };
-  const fetch = new LogFetch({ self: 0, nearest: [0, 1, 2], now: 0 }, effects, log, 4096);
+  const fetch = new LogFetch({ self: 0, nearest: [0, 1, 2], now: 0 }, effects, log, {
+    promise: 4,
+    electionTimeout: 1000,
+  });
   const offers = new Map([
     [1, { acceptedRound: 0, length: 4, decided: 4, trimmed: 1 }],
     [2, { acceptedRound: 0, length: 7, decided: 7, trimmed: 6 }],

@@ -1,0 +1,49 @@
+/** The protocols with a leader on links of 2 Mbit/s and 100 ms, which carry 250 kB in a second. */
+import { defineWorkload, second } from "paxbench";
+import { evenTopology, simulateProtocol, type TestRun } from "paxbench/testing";
+import { describe, expect, test } from "vitest";
+import multipaxos from "../../protocols/multipaxos/index.ts";
+import omnipaxos from "../../protocols/omnipaxos/index.ts";
+import raft from "../../protocols/raft/index.ts";
+import { scenario } from "../support/leader-runs.ts";
+
+const value = new Uint8Array(6000);
+const workload = defineWorkload({
+  name: "long",
+  summary: "long values",
+  source: "this test",
+  options: {},
+  create: ({ client }) => ({ next: () => ({ operation: { type: "put", key: `k${client}`, value }, shared: false }) }),
+});
+const topology = { ...evenTopology(3, 100), mbps: Array.from({ length: 3 }, () => [2, 2, 2]) };
+
+describe.each([multipaxos, omnipaxos, raft])("$name", (protocol) => {
+  /** Expects that the first leader stays. */
+  const run = (settings: TestRun) => {
+    const leaders: number[] = [];
+    const options = { ...settings.options, ...(protocol === raft && { preVote: "true", checkQuorum: "true" }) };
+    const outcome = simulateProtocol(
+      protocol,
+      { workload, topology, warmup: 0, duration: 15 * second, ...settings, options },
+      { led: (_now, replica) => void leaders.push(replica) },
+    );
+    expect({ leaders, violations: outcome.violations }).toEqual({ leaders: [0], violations: [] });
+    return outcome;
+  };
+
+  test.each([
+    ["a crash", { type: "crash", replica: 2 }, { type: "restart", replica: 2 }],
+    ["isolation", { type: "isolate", replica: 2 }, { type: "heal" }],
+  ])("a follower catches up under load after %s, and gets each command once", (_, leaves, returns) => {
+    const { catchUps, recorder } = run({ clientsPerSite: 1, scenario: scenario([1, leaves], [7, returns]) });
+    expect(catchUps).toMatchObject([{ done: true }]);
+    const [{ to, sent }] = catchUps;
+    const needed = (recorder.counts.completed * value.length * (to - second)) / (15 * second);
+    expect(sent[0]).toBeLessThan(1.2 * needed);
+  });
+
+  test("queues of several seconds in both directions cost neither the leader nor the bandwidth", () => {
+    const { recorder } = run({ clientsPerSite: 80, requestTimeout: 60 * second });
+    expect(recorder.counts.completed * value.length).toBeGreaterThan(0.7 * 15 * 250_000);
+  });
+});
