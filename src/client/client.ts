@@ -214,7 +214,7 @@ export class Client extends Session {
   hintChanged(now: Micros): void {
     const open = this.open;
     if (open === null || this.hasGivenUp) return;
-    const hinted = this.route.hintedIndex(open, now);
+    const hinted = this.route.hint === null ? 0 : this.route.hintedIndex(open, now); // A new leader comes first.
     if (hinted >= 0 && hinted !== this.#askedIndex) this.#send(open, hinted);
   }
 

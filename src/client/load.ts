@@ -10,10 +10,10 @@ import type { RecordedHistory } from "../check/recorded-history.ts";
 import { competing } from "../core/competing.ts";
 import type { Micros, ReplicaId, ReplicaSet } from "../core/ids.ts";
 import type { Operation, OperationResult } from "../core/operation.ts";
-import type { RoutingHint } from "../core/protocol.ts";
 import { createRandom, mixBits } from "../core/random.ts";
 import { rangeOf, type RangeId } from "../core/ranges.ts";
 import type { ResponseHeader } from "../core/read-kind.ts";
+import type { Hint } from "../core/replies.ts";
 import type { Request } from "../core/request.ts";
 import type { OperationSource } from "../core/workload.ts";
 import type { OpenRequest } from "../faults/range-liveness.ts";
@@ -265,7 +265,13 @@ export class Load implements ClientHost, OpenLoopHost {
     this.#forEachAt(site, (client) => client.disconnected(replicaOn(groups[client.group]!, node)));
   }
 
-  hinted(group: GroupId, hint: RoutingHint, site?: number): void {
+  /** Returns false if clients have no use for the hints of the group's leaders. */
+  followsLeader(group: GroupId): boolean {
+    return this.#plan.ask === "leader" && this.#learners[group] === null;
+  }
+
+  hinted(group: GroupId, hint: Hint, site?: number): void {
+    if (hint.isLeader === true && !this.followsLeader(group)) return;
     const replaced = this.#routes.setHint(group, hint, site);
     this.#forEachAt(site, (client, index) => {
       if (replaced.has(index % this.#stride) && client.group === group) client.hintChanged(this.#host.now);

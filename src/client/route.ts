@@ -1,22 +1,24 @@
 /** Chooses the replica of a group that a client sends a request to. */
-import { hasReplica, noReplicas, sizeOf, type Micros, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
+import {
+  hasReplica,
+  noReplicas,
+  replicaSetOf,
+  sizeOf,
+  type Micros,
+  type ReplicaId,
+  type ReplicaSet,
+} from "../core/ids.ts";
 import type { RoutingHint } from "../core/protocol.ts";
+import type { Hint } from "../core/replies.ts";
 import type { Request } from "../core/request.ts";
 import type { Probes } from "./probes.ts";
 
-/** The replica that a client tries first: the nearest one, or the initial leader. */
+/** The replica that a client tries first: the nearest one, or the leader. */
 export type Ask = "nearest" | "leader";
 
-/** Returns the replicas in the order in which a client tries them. `nearest` has all of them, by their distance. */
-export const askOrder = (
-  ask: Ask,
-  leader: ReplicaId,
-  nearest: readonly ReplicaId[],
-  witnesses = noReplicas,
-): readonly ReplicaId[] =>
-  (ask === "nearest" ? nearest : [leader, ...nearest.filter((replica) => replica !== leader)]).filter(
-    (replica) => !hasReplica(witnesses, replica),
-  );
+/** Returns the replicas that a client may ask. `nearest` has all of them, by their distance. */
+export const askOrder = (nearest: readonly ReplicaId[], witnesses = noReplicas): readonly ReplicaId[] =>
+  nearest.filter((replica) => !hasReplica(witnesses, replica));
 
 /** The requests that go to a client's first replica even after that has timed out. */
 export type Sticky = "none" | "reads" | "all";
@@ -32,10 +34,12 @@ const failbackTimeouts = 10;
 
 /** The sessions of an open-loop client share its route, so only one of them has to notice a failure. */
 export class Route {
-  /** All replicas, spares included, in the order in which they are tried. */
+  /** All replicas, spares included, by their distance. */
   readonly #order: readonly ReplicaId[];
-  /** Those of them that are members, as far as the client knows. */
+  /** Those of them that are members, as far as the client knows, in the order in which they are tried. */
   replicas: readonly ReplicaId[];
+  /** The latest leader's hint, if the client asks the leader. */
+  #leader: Hint | null = null;
   /** The number of the latest change of members that the client knows of. */
   #changes = 0;
   /** The index in `replicas` at which new requests begin. */
@@ -69,6 +73,7 @@ export class Route {
   copy(sticky = this.sticky): Route {
     const copy = new Route(this.#order, undefined, this.probes);
     copy.replicas = this.replicas;
+    copy.#leader = this.#leader;
     copy.#changes = this.#changes;
     copy.sticky = sticky;
     copy.hint = this.hint;
@@ -79,7 +84,8 @@ export class Route {
    * Takes the hint unless it is outdated, and returns whether it replaces an earlier one. Only then must open requests be
    * sent again, because replicas forward those that were sent without any hint.
    */
-  setHint(hint: RoutingHint): boolean {
+  setHint(hint: Hint): boolean {
+    if (hint.isLeader === true) return this.#follow(hint);
     const before = this.hint;
     if (before !== null && hint.epoch <= before.epoch) return false;
     this.hint = hint;
@@ -142,7 +148,24 @@ export class Route {
   membersChanged(members: ReplicaSet, changes: number): void {
     if (changes <= this.#changes) return;
     this.#changes = changes;
-    this.replicas = this.#order.filter((replica) => hasReplica(members, replica));
+    this.#arrange(members);
+  }
+
+  /** A leader only changes the order, so that timeouts, probes and sticky clients treat it as they do the nearest replica. */
+  #follow(hint: Hint): boolean {
+    const before = this.#leader;
+    if (before !== null && hint.epoch <= before.epoch) return false;
+    this.#leader = hint;
+    if (hint.writes === before?.writes) return false;
+    this.#arrange(replicaSetOf(this.replicas));
+    return this.hint === null && this.replicas[0] === hint.writes;
+  }
+
+  #arrange(members: ReplicaSet): void {
+    const leader = this.#leader?.writes;
+    this.replicas = this.#order
+      .filter((replica) => hasReplica(members, replica))
+      .sort((a, b) => Number(b === leader) - Number(a === leader));
     this.preferred = 0;
     this.#failedOverAt = null;
   }

@@ -3,7 +3,7 @@
  * few of many groups take little memory.
  */
 import type { ReplicaSet } from "../core/ids.ts";
-import type { RoutingHint } from "../core/protocol.ts";
+import { leaderHint, type Hint } from "../core/replies.ts";
 import type { GroupId } from "../group/spec.ts";
 import type { LoadPlan } from "./load-host.ts";
 import { Probes } from "./probes.ts";
@@ -29,7 +29,9 @@ export class Routes {
       const probes = this.probes[group]!;
       const routeAt = (site: number, order: readonly number[]): Route => {
         if (plan.probes === true && group !== layout.manager) probes[site] = new Probes(target, plan.requestTimeout);
-        return new Route(askOrder(ask, initialLeader, layout.nearest(group, order), witnesses), members, probes[site]);
+        const route = new Route(askOrder(layout.nearest(group, order), witnesses), members, probes[site]);
+        if (ask === "leader") route.setHint(leaderHint(initialLeader, -1));
+        return route;
       };
       return new Map(nearest.map(([site, order]) => [site, routeAt(site, order)]));
     });
@@ -46,7 +48,7 @@ export class Routes {
   }
 
   /** Gives a hint to the clients at `site`, or to all. Returns those for which it replaces an earlier one. */
-  setHint(group: GroupId, hint: RoutingHint, site: number | undefined): Set<number> {
+  setHint(group: GroupId, hint: Hint, site: number | undefined): Set<number> {
     const replaced = new Set<number>();
     for (const [at, route] of this.#unused[group]!) if ((site ?? at) === at) route.setHint(hint);
     for (const [client, route] of this.#used[group]!)

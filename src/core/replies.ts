@@ -3,7 +3,7 @@
  */
 import { DecodeError, Writer, type Reader } from "./bytes.ts";
 import { bytes } from "./codec.ts";
-import type { ReplicaSet } from "./ids.ts";
+import type { ReplicaId, ReplicaSet } from "./ids.ts";
 import { readResult, writeResult, type OperationResult } from "./operation.ts";
 import type { RoutingHint } from "./protocol.ts";
 import type { ResponseHeader } from "./read-kind.ts";
@@ -22,6 +22,21 @@ export interface Members {
   readonly members: ReplicaSet;
   readonly changes: number;
 }
+
+export interface Hint extends RoutingHint {
+  /** The host has sent this for a new leader, whose ballot is the epoch. A protocol's own hints take precedence. */
+  readonly isLeader?: true;
+}
+
+export const leaderHint = (leader: ReplicaId, ballot: number): Hint => ({
+  epoch: ballot,
+  writes: leader,
+  reads: leader,
+  isLeader: true,
+});
+
+/** A plug-in may report any number as its ballot, or none. */
+export const isEpoch = (ballot: unknown): ballot is number => Number.isSafeInteger(ballot) && (ballot as number) >= 0;
 
 /** These are the bits of the byte after client and sequence number. `negative` is the sign of the sequence number. */
 const kind = { answered: 1, members: 2, header: 4, negative: 8, routingHint: 16, vote: 32 } as const;
@@ -99,12 +114,13 @@ export const writeMembers = (writer: Writer, { members, changes }: Members): voi
   writer.byte(kind.members);
 };
 
-export const writeRoutingHint = (writer: Writer, { epoch, writes, reads, copies }: RoutingHint): void => {
+export const writeRoutingHint = (writer: Writer, { epoch, writes, reads, copies, isLeader }: Hint): void => {
   writer.uint(epoch);
   writer.uint(writes);
   writer.byte(kind.routingHint);
   writer.uint(reads === null ? 0 : reads + 1);
   writer.uint(copies === undefined ? 0 : copies + 1);
+  writer.byte(isLeader === true ? 1 : 0);
 };
 
 /**
@@ -143,7 +159,7 @@ export const validRepliesIn = (reader: Reader): Reply[] => {
   return replies;
 };
 
-export const readNotice = (reader: Reader): Members | RoutingHint => {
+export const readNotice = (reader: Reader): Members | Hint => {
   const [first, second] = [reader.uint(), reader.uint()];
   if (reader.byte() === kind.members) return { members: first as ReplicaSet, changes: second };
   const [reads, copies] = [reader.uint(), reader.uint()];
@@ -152,5 +168,6 @@ export const readNotice = (reader: Reader): Members | RoutingHint => {
     writes: second,
     reads: reads === 0 ? null : reads - 1,
     ...(copies > 0 && { copies: copies - 1 }),
+    ...(reader.byte() === 1 && { isLeader: true }),
   };
 };

@@ -6,6 +6,7 @@ import type { Histogram } from "hdr-histogram-js";
 import type { Micros } from "../core/ids.ts";
 import type { RoutingHint, Note } from "../core/protocol.ts";
 import type { ReadKind } from "../core/read-kind.ts";
+import type { Hint } from "../core/replies.ts";
 import { drawKinds, type DrawKind } from "../core/workload.ts";
 import { Latencies, merged, recordedKinds, sumOf, type LatencyKind, type RecordedKind } from "./latency.ts";
 import { noTransactions, type TransactionCounts, type TransactionEvent } from "./transactions.ts";
@@ -224,8 +225,8 @@ export class Recorder {
   }
 
   /** Records a routing hint that clients received. A lagging replica may still send one from an earlier epoch. */
-  directed(hint: RoutingHint, now: Micros, partition = 0): void {
-    if (hint.epoch <= (this.#hints.get(partition)?.epoch ?? -1)) return;
+  directed(hint: Hint, now: Micros, partition = 0): void {
+    if (hint.isLeader === true || hint.epoch <= (this.#hints.get(partition)?.epoch ?? -1)) return;
     this.#countCopies(now);
     this.#hints.set(partition, hint);
     this.#copies = Math.min(...Array.from(this.#hints.values(), ({ copies = Infinity }) => copies));

@@ -57,7 +57,7 @@ export const harnessOptions: Options<Required<HarnessOptions>> = {
   ask: oneOf(
     "nearest",
     ["nearest", "leader"],
-    "the replica that clients ask first: the nearest, or the one that --leader names",
+    "the replica that clients ask first: the nearest, or the current leader",
   ),
   arrivals: oneOf("poisson", arrivalKinds, "with --rate: the gaps between requests are exponential or constant"),
   outstanding: wholeNumber(

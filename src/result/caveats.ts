@@ -200,11 +200,6 @@ export function routingNotes(series: readonly NamedRuns[]): string[] {
     ),
     ...noteOn(
       series,
-      "with ask=leader, clients prefer the initial leader even after it is replaced",
-      ({ options, leaderChanges, multicast }) => options["ask"] === "leader" && (leaderChanges ?? 0) > 0 && !multicast,
-    ),
-    ...noteOn(
-      series,
       "clients of an external system avoid a silent member for ten timeouts, even if it recovers sooner",
       (run) => run.external && faultsIn(run).length > 0,
     ),

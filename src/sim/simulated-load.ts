@@ -4,8 +4,8 @@ import { Load } from "../client/load.ts";
 import type { Think } from "../client/think.ts";
 import type { Micros } from "../core/ids.ts";
 import type { OperationResult } from "../core/operation.ts";
-import type { RoutingHint } from "../core/protocol.ts";
 import type { ResponseHeader } from "../core/read-kind.ts";
+import type { Hint } from "../core/replies.ts";
 import type { Request } from "../core/request.ts";
 import type { GroupId, NodeId } from "../group/spec.ts";
 import { clientSites, slowestByteOf } from "../network/topology.ts";
@@ -90,7 +90,7 @@ export class SimulatedLoad implements Actor, LoadHost {
     this.generator.clients.forEach((_, index) => this.clientAt(index).sendMembers(replica));
   }
 
-  sendHint({ node, group }: SimulatedReplica, hint: RoutingHint): void {
+  sendHint({ node, group }: SimulatedReplica, hint: Hint): void {
     if (group.id !== this.#world.layout.manager) this.#world.recorder.directed(hint, this.now, group.id);
     this.#toEachSite(node.id, (site) => this.generator.hinted(group.id, hint, site));
   }

@@ -16,6 +16,7 @@ import type { Note, RoutingHint } from "../core/protocol.ts";
 import { createRandom } from "../core/random.ts";
 import { firstAgent } from "../core/ranges.ts";
 import type { ReadKind, ResponseHeader } from "../core/read-kind.ts";
+import { isEpoch, leaderHint } from "../core/replies.ts";
 import type { Request } from "../core/request.ts";
 import { Slice } from "../core/slice.ts";
 import type { Engine } from "../engine/engine.ts";
@@ -202,6 +203,8 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
     super.noted(note, value);
     this.node.recorder.noted(note, value);
     if (note !== "leader") return;
+    if (isEpoch(value) && world.load.generator.followsLeader(this.group.id))
+      this.hintRoute(leaderHint(this.self, value));
     world.leaderHistory.led(this.group.id, this.self, world.queue.now);
     this.#steps.led(this.self);
     this.node.becameLeader(this.group.id);

@@ -3,6 +3,7 @@ import { replicaSetOf } from "paxbench";
 import { describe, expect, test } from "vitest";
 import { Client } from "../../src/client/client.ts";
 import { askOrder, Route } from "../../src/client/route.ts";
+import { leaderHint } from "../../src/core/replies.ts";
 
 const timeout = 1000;
 const done = { ok: true, value: null };
@@ -28,8 +29,10 @@ const started = (direction, operation = { type: "delete", key: "k" }) => {
 };
 
 test("no client asks a witness, also not one that was to lead", () => {
-  expect(askOrder("nearest", 0, [2, 0, 1], replicaSetOf([2]))).toEqual([0, 1]);
-  expect(askOrder("leader", 1, [2, 0, 1], replicaSetOf([1]))).toEqual([2, 0]);
+  expect(askOrder([2, 0, 1], replicaSetOf([2]))).toEqual([0, 1]);
+  const route = new Route(askOrder([2, 0, 1], replicaSetOf([1])));
+  route.setHint(leaderHint(1, 0));
+  expect(route.replicas).toEqual([2, 0]);
 });
 
 describe("a direction", () => {

@@ -4,8 +4,6 @@ import { routingNotes } from "../../src/result/caveats.ts";
 test.each([
   [{ multicast: true, faults: { injected: { isolate: 1 } } }, ["all replicas' votes"]],
   [{ multicast: true, faults: { injected: { delay: 1 } } }, []],
-  [{ options: { ask: "leader" }, leaderChanges: 1 }, ["initial leader"]],
-  [{ options: { ask: "leader" }, leaderChanges: 0 }, []],
   [{ external: true, faults: { injected: { pause: 1 } } }, ["ten timeouts"]],
   [{ external: true }, []],
 ])("a run with %j has the notes %j", (run, parts) => {

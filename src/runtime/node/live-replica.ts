@@ -20,6 +20,8 @@ import type { Recorder } from "../../measure/recorder.ts";
 import type { NodeJournal } from "../../storage/node-journal.ts";
 import { beginFrame, joinFrame, prefixOf, type GroupPrefix } from "../../transport/group-prefix.ts";
 import {
+  isEpoch,
+  leaderHint,
   writeMembers,
   writeReplies,
   writeReply,
@@ -160,6 +162,7 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
     const peer = this.#replicaOn[node];
     if (peer === undefined) {
       if (up && this.members.changes > 0) this.#sendMembers(node);
+      if (up) this.#sendHint();
     } else if (peer >= 0) this.engine.link(peer, up, this.#runtime.now);
   }
 
@@ -172,7 +175,7 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
   repeatNotices(): void {
     if (this.members.changes > 0)
       for (let load = 0; load < this.#loads; load++) this.#sendMembers(this.#nodeOfLoad(load));
-    if (this.#hint !== null) this.hintRoute(this.#hint);
+    this.#sendHint();
   }
 
   flushReports(): void {
@@ -281,11 +284,7 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
 
   hintRoute(hint: RoutingHint): void {
     this.#hint = hint;
-    for (let load = 0; load < this.#loads; load++) {
-      const frames = this.#runtime.frames(this.#nodeOfLoad(load));
-      writeRoutingHint(beginFrame(frames, this.#prefix), hint);
-      frames.end();
-    }
+    this.#sendHint();
   }
 
   // --- Observer ---
@@ -349,11 +348,23 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
     if (note === "leader") {
       this.led = value ?? null;
       this.#report({ type: "led", ballot: value });
+      this.#sendHint();
     }
     this.#node.recorder.noted(note, value);
   }
 
   // --- Helpers. ---
+
+  /** A cluster outlives its runs, so a leader cannot know whether clients want to follow it. */
+  #sendHint(): void {
+    const hint = this.#hint ?? (isEpoch(this.led) ? leaderHint(this.#replicaOn[this.#node.id]!, this.led) : null);
+    if (hint === null) return;
+    for (let load = 0; load < this.#loads; load++) {
+      const frames = this.#runtime.frames(this.#nodeOfLoad(load));
+      writeRoutingHint(beginFrame(frames, this.#prefix), hint);
+      frames.end();
+    }
+  }
 
   #report(report: GroupReport, transfer?: readonly ArrayBuffer[]): void {
     this.#runtime.report(this.group === 0 ? report : { ...report, group: this.group }, transfer);

@@ -82,10 +82,7 @@ export class Sessions implements ClientHost {
     this.#routes = homes.map((_, home) =>
       groups.map(({ nodes, members }, group) => {
         const order = nearestTo(home % nodes.length, { replicas: nodes.length, topology: null });
-        return new Route(
-          askOrder("nearest", home, order, group === manager ? config.manager!.witnesses : witnesses),
-          members,
-        );
+        return new Route(askOrder(order, group === manager ? config.manager!.witnesses : witnesses), members);
       }),
     );
     this.#maps = new Agreeing(config.manager?.toleratedTraitors ?? 0);
