@@ -15,14 +15,9 @@ const suites = await Promise.all(
 describe.each(suites)("$name", ({ name, cases, remarks }) => {
   // The quick tier gives every protocol its random faults, and a seventh of the other cases.
   const some = new Set(everyNth(7, cases));
-  it.each(cases.filter((each) => some.has(each) || each.name.startsWith("random faults")))(
-    "$name",
-    async ({ name: title, run }) => {
-      await expect(run()).resolves.toBeUndefined();
-      // The built-in protocols do not pass these checks yet.
-      if (/^progress|narrow links/.test(title)) remarks.length = 0;
-      // Without PreVote and CheckQuorum, a Raft server that cannot hear the leader keeps deposing it.
-      expect(remarks.splice(0).filter((remark) => name !== "raft" || !remark.includes("interrupting"))).toEqual([]);
-    },
-  );
+  it.each(cases.filter((each) => some.has(each) || each.name.startsWith("random faults")))("$name", async ({ run }) => {
+    await expect(run()).resolves.toBeUndefined();
+    // Without PreVote and CheckQuorum, a Raft server that cannot hear the leader keeps deposing it.
+    expect(remarks.splice(0).filter((remark) => name !== "raft" || !remark.includes("interrupting"))).toEqual([]);
+  });
 });

@@ -103,7 +103,9 @@ export class ProgressChecker {
     if (answeredIn(writes, returned - second, returned).length === 0) return;
     const leader = elected.findLast(({ at }) => at < returned)?.replica;
     const successor = elected.find((each) => each.at >= returned && each.replica !== leader);
-    if (leader !== undefined && successor !== undefined)
+    // With this option of the library, a healthy leader hands over on purpose.
+    const followsLoad = "lead" in this.#options && this.#options.lead === "busiest";
+    if (leader !== undefined && successor !== undefined && !followsLoad)
       yield `replica ${successor.replica} replaced the healthy leader ${seconds(successor.at - returned)} after replica ${replica} had returned`;
     const catchUp = catchUps.find((each) => each.replica === replica);
     if (catchUp === undefined) return;

@@ -8,10 +8,6 @@ import type { SubjectSpec } from "./task.ts";
  * default timeouts and limits, for which the links of those modes are sized.
  */
 export const promisesProgress = ({ protocol, workload, options, workloadOptions, typed = [] }: SubjectSpec): boolean =>
-  isEnforced &&
   isBuiltIn(protocol) &&
   isBuiltIn(workload) &&
   !numericOptionsOf({ ...options, ...workloadOptions }).some((name) => typed.includes(name));
-
-/** The built-in protocols do not pass these checks yet. */
-const isEnforced = false;
