@@ -3,6 +3,8 @@ import { millisecond, type Micros } from "../core/ids.ts";
 import type { Random } from "../core/random.ts";
 import { healthy, type Condition } from "./condition.ts";
 
+export type Senders = "replicas" | "clients";
+
 /** Messages stay in order, as on a TCP connection, unless the link's condition says otherwise. */
 export class Path {
   condition: Condition = healthy;
@@ -16,6 +18,8 @@ export class Path {
   readonly #random: Random;
   /** The time at which everything sent so far has been transmitted. */
   #free = 0;
+  /** The same for the messages of replicas alone. */
+  #freeOfReplicas = 0;
   #lastArrival: Micros = 0;
 
   /** `jitter` is the maximum of a uniformly distributed extra delay for each message. */
@@ -53,16 +57,22 @@ export class Path {
 
   /** Forgets the messages in flight, which are lost and delay nothing any more. */
   clear(): void {
-    this.#free = this.#lastArrival = 0;
+    this.#free = this.#freeOfReplicas = this.#lastArrival = 0;
   }
 
-  /** Returns when a message has been transmitted. The link transmits one at a time. */
-  leaves(now: Micros, bytes: number): Micros {
+  /**
+   * Returns when a message has been transmitted. Replicas have their own connection, so they get at least half of the
+   * bandwidth, however much clients have queued. Arrivals are final, so a message that overtakes delays only later ones. Clients
+   * never overtake, because they could then be served faster than the link replicates their requests.
+   */
+  leaves(now: Micros, bytes: number, senders: Senders = "replicas"): Micros {
     if (this.#perByte === 0) return now;
     const time = bytes * this.#perByte;
     this.transmitting += time;
     this.#free = Math.max(now, this.#free) + time;
-    return Math.ceil(this.#free);
+    if (senders === "clients") return Math.ceil(this.#free);
+    const atHalfRate = Math.max(now, this.#freeOfReplicas) + 2 * time;
+    return Math.ceil((this.#freeOfReplicas = Math.min(this.#free, atHalfRate)));
   }
 
   /** Draws only if the probability is positive, so that a healthy link consumes no random numbers. */
@@ -72,7 +82,7 @@ export class Path {
 }
 
 /**
- * A connection of clients over a link between two sites. It queues with the link's other traffic and has its delay. It is spared
+ * A connection of clients over a link between two sites. It shares the link's bandwidth and has its delay. It is spared
  * the other faults, so that clients can still ask an isolated replica.
  */
 export class ClientPath extends Path {
@@ -88,6 +98,6 @@ export class ClientPath extends Path {
   }
 
   override leaves(now: Micros, bytes: number): Micros {
-    return this.#link.leaves(now, bytes) + this.#link.condition.delay;
+    return this.#link.leaves(now, bytes, "clients") + this.#link.condition.delay;
   }
 }

@@ -1,6 +1,6 @@
 import type { Micros, ReplicaId } from "../core/ids.ts";
 import type { Random } from "../core/random.ts";
-import { Path } from "../network/path.ts";
+import { Path, type Senders } from "../network/path.ts";
 
 /**
  * The delays of all messages of a run, with which it can be replayed even after the random streams have changed. Each
@@ -33,8 +33,8 @@ export class RecordedPath extends Path {
     return arrival;
   }
 
-  override leaves(now: Micros, bytes: number): Micros {
-    return this.#path.leaves(now, bytes);
+  override leaves(now: Micros, bytes: number, senders?: Senders): Micros {
+    return this.#path.leaves(now, bytes, senders);
   }
 
   override clear(): void {

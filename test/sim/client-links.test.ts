@@ -3,7 +3,9 @@ import { expect, test } from "vitest";
 import raft from "../../protocols/raft/index.ts";
 import swiftpaxos from "../../protocols/swiftpaxos/index.ts";
 import { second } from "../../src/core/ids.ts";
+import { createRandom } from "../../src/core/random.ts";
 import { summarize } from "../../src/measure/latency.ts";
+import { ClientPath, Path } from "../../src/network/path.ts";
 import { evenTopology } from "../../src/network/topology.ts";
 import { simulate } from "../../src/sim/simulation.ts";
 import { settingsFor, simulateProtocol, type AnyProtocol, type TestRun } from "../../src/testing/simulation.ts";
@@ -21,6 +23,29 @@ test("a delay applies to requests and to replies", () => {
   const scenario = { name: "late", steps };
   expect(medianAt(1, swiftpaxos, { scenario })).toBeCloseTo(30, 0);
   expect(medianAt(1, raft, { scenario, ask: "leader" })).toBeCloseTo(60, 0);
+});
+
+/** Returns the paths of the replicas and of the clients on a link that carries a byte per µs. */
+const sharedLink = () => {
+  const random = createRandom(1, "link");
+  const link = new Path(0, random, 0, 1);
+  return [link, new ClientPath(link, random)] as const;
+};
+
+test("a vote does not wait for the clients' backlog, but takes from their bandwidth", () => {
+  const [replicas, clients] = sharedLink();
+  expect([clients.arrival(0, 5000), replicas.arrival(0, 10), clients.arrival(0, 100)]).toEqual([5000, 20, 5110]);
+});
+
+test.each([10, 1000, 5000])("replicas and clients that send %d bytes at a time together just fill a link", (bytes) => {
+  const senders = sharedLink().map((path, index) => ({ path, size: index === 0 ? 1000 : bytes, now: 0 }));
+  let sent = 0;
+  while (senders.sort((a, b) => a.now - b.now)[0]!.now < second) {
+    const next = senders[0]!;
+    next.now = next.path.arrival(next.now, next.size);
+    sent += next.size;
+  }
+  expect(sent / second).toBeCloseTo(1, 1);
 });
 
 /** Runs on links that carry 100 values per second. */
