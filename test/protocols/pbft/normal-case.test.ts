@@ -60,6 +60,16 @@ test("a backup that has missed the request follows the primary and f others", ()
   expect(cluster.requestsAt(2)).toEqual([7]);
 });
 
+test("a batch is executed on the word of f+1 peers, and not of f", () => {
+  const cluster = new Cluster();
+  const executed = [1, 2].map((peer) => {
+    cluster.forge(peer, 3, { type: "executed", first: 1, claims: [{ digest: cluster.digestOf(7), size: 73 }] });
+    cluster.forge(peer, 3, { type: "batches", batches: [{ slot: 1, batch: batchWith(7) }] });
+    return cluster.requestsAt(3);
+  });
+  expect(executed).toEqual([[], [7]]);
+});
+
 test("a pre-prepare above the high water mark is ignored", () => {
   const cluster = new Cluster({ checkpoint: "2" });
   cluster.multicast([1], 7, 1);
