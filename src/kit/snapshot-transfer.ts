@@ -77,6 +77,8 @@ export const snapshotProbes = [
 const timeout = 1000 * millisecond;
 /** Both sides abandon a transfer after this long without progress. The receiver asks again if it still needs a snapshot. */
 const maxSilence = 10 * timeout;
+/** The backoff ends here, so that the last repeat leaves shortly before the transfer is abandoned. */
+const maxTimeout = 3 * timeout;
 
 /** A snapshot that is being sent to one replica. */
 interface Outgoing extends Identity {
@@ -176,7 +178,7 @@ export class SnapshotTransfer {
       }
       if (silence < outgoing.repeatAfter) continue;
       if (outgoing.received > 0) this.#env.probe?.("snapshot resumed");
-      outgoing.repeatAfter = 2 * silence + timeout;
+      outgoing.repeatAfter = silence + Math.min(silence + timeout, maxTimeout);
       outgoing.repeated = Math.max(outgoing.repeated, outgoing.sent);
       outgoing.sent = outgoing.received;
       outgoing.window.lost();

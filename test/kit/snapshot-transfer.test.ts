@@ -127,5 +127,5 @@ test("repeated parts back off, until the transfer is abandoned", () => {
   );
   sender.offer(1);
   for (; clock.now < 30 * second; clock.now += second / 10) sender.tick();
-  expect(sentAt).toEqual([0, 1, 3, 7]);
+  expect(sentAt).toEqual([0, 1, 3, 6, 9]);
 });
