@@ -96,9 +96,9 @@ export class ProgressChecker {
     returned: Micros,
   ): Generator<string> {
     const { replicas, clients, duration, steady } = this.#case;
-    const { registers, witnesses } = capabilitiesOf(this.#protocol);
+    const capabilities = capabilitiesOf(this.#protocol);
     // Registers and witnesses need not execute what they have missed.
-    if (registers || hasReplica(witnesses(replicas, this.#options), replica)) return;
+    if (capabilities.registers || hasReplica(capabilities.witnesses(replicas, this.#options), replica)) return;
     // If the others have waited for the replica, it has missed nothing, and they may need an election.
     if (answeredIn(writes, returned - second, returned).length === 0) return;
     const leader = elected.findLast(({ at }) => at < returned)?.replica;

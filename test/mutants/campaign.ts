@@ -73,7 +73,8 @@ interface Row {
 
 const rowOf = async (mutant: Mutant): Promise<Row> => {
   const reports = [];
-  for (const mode of modes)
+  // The mode `progress` simulates time too, and takes that column.
+  for (const mode of mutant.limits?.mode === "progress" ? (["progress", "steps"] as const) : modes)
     reports.push(await hunt({ ...mutant, limits: { ...mutant.limits, mode } }, firstSeeds, seeds));
   const catches = reports.flat().filter((found) => found !== null);
   const unexpected = catches.filter((found) => !checksOf(found).some((check) => mutant.caughtBy.includes(check)));

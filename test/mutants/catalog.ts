@@ -17,6 +17,7 @@ import { omnipaxos } from "./omnipaxos.ts";
 import { omnipaxosMembers } from "./omnipaxos-members.ts";
 import { partitions } from "./partitions.ts";
 import { pbft } from "./pbft.ts";
+import { progress } from "./progress.ts";
 import { quorums } from "./quorums.ts";
 import { raft } from "./raft.ts";
 import { mutants as reads } from "./reads.ts";
@@ -54,4 +55,5 @@ export const mutants: readonly Mutant[] = [
   ...mencius,
   ...chain,
   ...abd,
+  ...progress,
 ];
