@@ -163,15 +163,22 @@ export class Leader {
     const next = prevLogIndex + 1;
     const entries = this.#log.from(next, Math.min(limit, this.#unsent(to)), this.#progress.room(to));
     this.#progress.sent(to, entries.length, this.#log.bytesBetween(next, next + entries.length));
-    // This need not wait for the journal: see `append`.
-    this.#effects.ahead.send(to, {
-      type: "appendEntries",
-      term: this.#term,
-      prevLogIndex,
-      prevLogTerm: this.#log.termAt(prevLogIndex),
-      entries,
-      leaderCommit: this.#committed.index,
-    });
+    // A follower hears nothing while one message arrives, so a whole window in one could cause an election.
+    const end = next + entries.length;
+    let index = next;
+    do {
+      const part = this.#log.from(index, end - index, this.#progress.messageBytes(to));
+      // This need not wait for the journal: see `#replicate`.
+      this.#effects.ahead.send(to, {
+        type: "appendEntries",
+        term: this.#term,
+        prevLogIndex: index - 1,
+        prevLogTerm: this.#log.termAt(index - 1),
+        entries: part,
+        leaderCommit: this.#committed.index,
+      });
+      index += part.length;
+    } while (index < end);
   }
 
   onAppended(from: ReplicaId, { term, matchIndex }: MessageOf<"appended">): void {

@@ -92,7 +92,13 @@ export class ProgressTracker {
 
   /** Returns how many bytes may be sent to a lagging follower now. */
   room(replica: ReplicaId): number {
+    if (this.#isProbed(replica)) return this.messageBytes(replica);
     return this.#windows[replica]!.bytes - this.#inFlight[replica]!;
+  }
+
+  /** Returns the size limit of one message to a lagging follower. */
+  messageBytes(replica: ReplicaId): number {
+    return this.#windows[replica]!.bytes / 4;
   }
 
   /** Returns the followers that were sent the entry at `index`. */

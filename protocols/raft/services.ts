@@ -43,5 +43,9 @@ export const servicesOf = (env: Env, effects: Output, options: Options, server: 
       env.probe?.("snapshot arrived at a leader");
       return false;
     },
+    // Each part is a sign of life (§7), because the leader's heartbeats queue behind the parts.
+    afterSnapshotMessage(from) {
+      if (from === server.leaderId) server.resetElectionTimer();
+    },
   });
 };

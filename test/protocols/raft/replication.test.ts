@@ -285,7 +285,7 @@ describe("bounds", () => {
   test("a lagging follower catches up in messages of at most 512 entries", () => {
     const cluster = clusterWithLeader(3);
     cluster.link(0, 2, false);
-    for (let key = 0; key < 2000; key++) cluster.request(0, key);
+    for (let key = 0; key < 10_000; key++) cluster.request(0, key);
     cluster.deliverAll();
     cluster.link(0, 2, true);
     let largest = 0;
@@ -295,7 +295,7 @@ describe("bounds", () => {
     }
     expect(largest).toBe(512);
     expect(cluster.executed(2)).toEqual(cluster.executed(0));
-    expect(cluster.executed(2)).toHaveLength(2000);
+    expect(cluster.executed(2)).toHaveLength(10_000);
   });
 
   test("a follower that does not answer gets 16 MiB of entries and their commit messages, the others go on", () => {
