@@ -285,7 +285,7 @@ export class SnapshotTransfer {
       else window.acknowledged(roundTrip, length - received);
       outgoing.received = length;
       outgoing.heardAt = now;
-      outgoing.repeatAfter = Math.max(timeout, 2 * roundTrip);
+      outgoing.repeatAfter = received < repeated ? maxTimeout : Math.max(timeout, 2 * roundTrip);
       this.#send(from, outgoing);
     } else if (length === 0 && outgoing.received > 0) {
       // Every part in flight gets this reply, and only the first reply may cause a new snapshot. Late replies to an

@@ -129,3 +129,20 @@ test("repeated parts back off, until the transfer is abandoned", () => {
   for (; clock.now < 30 * second; clock.now += second / 10) sender.tick();
   expect(sentAt).toEqual([0, 1, 3, 6, 9]);
 });
+
+test("the reply to a repeated part does not end the backoff, because the next parts queue behind the copy", () => {
+  const clock = { now: 0 };
+  const sent: SnapshotMessage[] = [];
+  const snapshot = { metadata: [7], state: new Uint8Array(2 * 65_536) };
+  const sender = new SnapshotTransfer(
+    clock,
+    { send: (_, part) => sent.push(part) },
+    () => snapshot,
+    () => {},
+  );
+  sender.offer(1);
+  for (; clock.now < 1.2 * second; clock.now += second / 10) sender.tick();
+  sender.onMessage(1, { ...sent[0]!, type: "snapshotReceived", length: 65_536 });
+  for (; clock.now < 3.6 * second; clock.now += second / 10) sender.tick();
+  expect(sent).toMatchObject([{ at: 0 }, { at: 0 }, { at: 65_536 }]);
+});
