@@ -40,6 +40,8 @@ export class Copier {
   #meanBytes = byteSizeOf(noop);
   /** Rounds are numbered, because a duplicate of an earlier reply must not end a round, or rounds would multiply. */
   #round = 0;
+  /** Replies to the rounds up to this one are obsolete. */
+  #resetIn = 0;
   #askedAt: Micros = 0;
   #askedFrom = 0;
   #awaited = noReplicas;
@@ -58,6 +60,7 @@ export class Copier {
   reset(): void {
     // Rounds that a donor answers with a snapshot time out, which says nothing about the distance.
     this.#timeout = this.#suspect;
+    this.#resetIn = this.#round;
     this.isClose = false;
     this.#awaited = noReplicas;
     this.#early = [];
@@ -82,10 +85,17 @@ export class Copier {
 
   onCopy(sender: ReplicaId, copy: MessageOf<"copy">): void {
     const { membership, history } = this.#parts;
-    if (copy.round !== this.#round || copy.epoch > membership.epoch || !hasReplica(this.#awaited, sender)) return;
+    if (copy.round <= this.#resetIn || copy.epoch > membership.epoch) return;
+    // On a narrow link a part may outlast its round, and dropping it would send it over that link again.
+    if (copy.round < this.#round && copy.from <= history.length) this.#append(copy);
+    if (copy.round !== this.#round || !hasReplica(this.#awaited, sender)) return;
     this.#awaited = withoutReplica(this.#awaited, sender);
     this.#early = [...this.#early, copy].sort((a, b) => a.from - b.from);
-    while (this.#early.length > 0 && this.#early[0]!.from <= history.length) this.#append(this.#early.shift()!);
+    while (this.#early.length > 0 && this.#early[0]!.from <= history.length) {
+      const next = this.#early.shift()!;
+      this.isClose = !next.more;
+      this.#append(next);
+    }
     if (this.#early.length > 0) this.#env.probe?.("copy arrives before an earlier part");
     if (this.#awaited !== noReplicas) return;
     const took = this.#env.now - this.#askedAt;
@@ -102,9 +112,8 @@ export class Copier {
     this.#timeout = Math.min(Math.max(wanted, this.#suspect), maxBackoff * this.#suspect);
   }
 
-  #append({ epoch, from, commands, more }: MessageOf<"copy">): void {
+  #append({ epoch, from, commands }: MessageOf<"copy">): void {
     const { history, updates } = this.#parts;
-    this.isClose = !more;
     if (history.extend(from, commands).length === 0) return;
     this.#env.probe?.("missing updates copied");
     this.#meanBytes = commands.reduce((sum, command) => sum + byteSizeOf(command), 0) / commands.length;

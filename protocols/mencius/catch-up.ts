@@ -38,9 +38,8 @@ export class CatchUp {
   /** This limits the size of a reply, because the peer's heartbeats and suggestions queue behind it. */
   readonly #window: SendWindow;
   #timeout: Micros;
-  /** When the open request was sent, or null if none is open. */
-  #askedAt: Micros | null = null;
-  #isRepeat = false;
+  /** When the first and the latest copy of the open request were sent. */
+  #open: { readonly first: Micros; readonly latest: Micros } | null = null;
   #asked: ReplicaId = 0;
 
   constructor(env: Env, effects: Output, parts: Parts, options: RetentionOptions & SnapshotOptions, timeout: Micros) {
@@ -74,50 +73,51 @@ export class CatchUp {
   /** Does nothing while another request is open. Repeats back off, because the reply may still be on its way. */
   fetch(peer: ReplicaId): void {
     const { now, replicas } = this.#env;
-    if (this.#askedAt !== null && now < this.#askedAt + this.#timeout) return;
-    this.#isRepeat = this.#askedAt !== null;
-    if (this.#isRepeat) this.#adjustTimeout(2 * this.#timeout);
-    this.#askedAt = now;
+    if (this.#open !== null) {
+      if (now < this.#open.latest + this.#timeout) return;
+      this.#adjustTimeout(2 * this.#timeout);
+    }
+    const askedAt = Math.floor(now);
+    this.#open = { first: this.#open?.first ?? askedAt, latest: now };
     this.#asked = peer;
     const bytes = Math.ceil(this.#window.bytes / replicas);
-    this.#effects.send(peer, { type: "fetch", known: [...this.#parts.log.known], bytes });
+    this.#effects.send(peer, { type: "fetch", known: [...this.#parts.log.known], bytes, askedAt });
   }
 
   /** An unreachable peer will not reply, so another may be asked at once. */
   onReachable(replicas: ReplicaSet): void {
-    if (!hasReplica(replicas, this.#asked)) this.#askedAt = null;
+    if (!hasReplica(replicas, this.#asked)) this.#open = null;
   }
 
-  onFetch(peer: ReplicaId, { known, bytes }: MessageOf<"fetch">): void {
+  onFetch(peer: ReplicaId, { known, bytes, askedAt }: MessageOf<"fetch">): void {
     const { log } = this.#parts;
     if (Math.min(...known) < log.start) return this.transfer.offer(peer);
     const chosen = known.map((from, owner) => {
       const { to, runs } = log.part(from, log.known[owner]!, bytes);
       return { from, to, commands: commandsOf(runs) };
     });
-    this.#effects.send(peer, { type: "fetched", chosen, more: chosen.some(({ to }, owner) => to < log.known[owner]!) });
+    const more = chosen.some(({ to }, owner) => to < log.known[owner]!);
+    this.#effects.send(peer, { type: "fetched", chosen, more, askedAt });
   }
 
-  onFetched(peer: ReplicaId, { chosen, more }: MessageOf<"fetched">): void {
+  onFetched(peer: ReplicaId, { chosen, more, askedAt }: MessageOf<"fetched">): void {
     const { log, acceptor } = this.#parts;
     const news = chosen.filter(({ from, to }, owner) => to > Math.max(from, log.known[owner]!));
     for (const values of news) acceptor.onChosen(values);
-    // This is a second copy of a part, and the request for the next one is still open.
-    if (more && news.length === 0) return;
-    // The reply to a repeated request may belong to either copy, so it gives no round trip.
-    if (this.#askedAt !== null && !this.#isRepeat) {
-      const roundTrip = this.#env.now - this.#askedAt;
-      this.#adjustTimeout(2 * roundTrip);
-      if (more) this.#window.acknowledged(roundTrip, this.#window.bytes);
-    }
-    this.#askedAt = null;
-    if (more) this.fetch(peer);
+    const roundTrip = this.#env.now - askedAt;
+    // A reply to an earlier request must not start a second series of them. One from before a restart may have any time.
+    if (this.#open === null || askedAt < this.#open.first || roundTrip < 0) return;
+    // The next reply may be twice as long, and may queue behind a second copy of this one.
+    this.#adjustTimeout(3 * roundTrip);
+    if (more) this.#window.acknowledged(roundTrip, this.#window.bytes);
+    this.#open = null;
+    if (more && news.length > 0) this.fetch(peer);
   }
 
   onSnapshotMessage(peer: ReplicaId, message: MessageOf<"snapshotPart" | "snapshotReceived">): void {
     if (message.type === "snapshotPart") this.#parts.execution.awaitSnapshot();
     if (!this.transfer.onMessage(peer, message)) return;
-    this.#askedAt = null;
+    this.#open = null;
     this.fetch(peer);
   }
 

@@ -61,9 +61,9 @@ export const messages = union({
     reaches: replicaSet,
     vouches: replicaSet,
   },
-  /** The reply has about `bytes` of commands for each owner. */
-  fetch: { known: list(uint), bytes: uint },
-  fetched: { chosen: list(valuesCodec), more: bool },
+  /** The reply has about `bytes` of commands for each owner, and echoes `askedAt`. */
+  fetch: { known: list(uint), bytes: uint, askedAt: uint },
+  fetched: { chosen: list(valuesCodec), more: bool, askedAt: uint },
   ...retentionMessages,
   /** A snapshot's metadata is the number of slots executed without a gap, then the slots executed out of order. */
   ...snapshotMessages,
