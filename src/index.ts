@@ -1,7 +1,7 @@
 /** The entry point `"paxbench"`: everything that the author of a protocol or a workload may import. */
 
 // The contract between a protocol and its hosts.
-export { defineProtocol, faultKinds } from "./core/protocol.ts";
+export { defineProtocol, faultKinds } from "./sdk/core/protocol.ts";
 export type {
   Attributes,
   Direction,
@@ -16,10 +16,10 @@ export type {
   RoutingHint,
   Status,
   Tagged,
-} from "./core/protocol.ts";
-export { batchOf, type ClientReply, type Learned } from "./core/multicast.ts";
-export { digest, type Crypto, type Digest } from "./core/crypto.ts";
-export type { ClosedForm, Distances } from "./core/closed-form.ts";
+} from "./sdk/core/protocol.ts";
+export { batchOf, type ClientReply, type Learned } from "./sdk/core/multicast.ts";
+export { digest, type Crypto, type Digest } from "./sdk/core/crypto.ts";
+export type { ClosedForm, Distances } from "./sdk/core/closed-form.ts";
 
 // Codecs. A protocol declares its messages and records with them, and gets both types and encoders.
 export {
@@ -39,7 +39,7 @@ export {
   union,
   type Codec,
   type Infer,
-} from "./core/codec.ts";
+} from "./sdk/core/codec.ts";
 
 // Commands, which replicas agree on, and the conflicts between them.
 export {
@@ -59,7 +59,7 @@ export {
   type Command,
   type CommandId,
   type Key,
-} from "./core/command.ts";
+} from "./sdk/core/command.ts";
 
 // Replica ids, sets of replicas, and time.
 export {
@@ -79,10 +79,10 @@ export {
   type Micros,
   type ReplicaId,
   type ReplicaSet,
-} from "./core/ids.ts";
+} from "./sdk/core/ids.ts";
 
 // Ballots, which pair a round with its proposer.
-export { ballotOf, nextBallot, noBallot, proposerOf, roundOf, type Ballot } from "./core/ballot.ts";
+export { ballotOf, nextBallot, noBallot, proposerOf, roundOf, type Ballot } from "./sdk/core/ballot.ts";
 
 // Options of protocols and workloads.
 export {
@@ -102,17 +102,25 @@ export {
   type Option,
   type Options,
   type OptionValue,
-} from "./core/option.ts";
-export { largeFile, type Conversion, type LargeInput, type Scratch, type ScratchFile } from "./core/large-file.ts";
+} from "./sdk/core/option.ts";
+export { largeFile, type Conversion, type LargeInput, type Scratch, type ScratchFile } from "./sdk/core/large-file.ts";
 
 // The contract of a workload, which generates the operations of clients.
-export { decimal, defineWorkload, oncePerRun, pooledValue, readOf, uniqueValue, writeOf } from "./core/workload.ts";
-export type { ClientEnv, Draw, DrawKind, OperationSource, Preparation, Properties, Workload } from "./core/workload.ts";
+export { decimal, defineWorkload, oncePerRun, pooledValue, readOf, uniqueValue, writeOf } from "./sdk/core/workload.ts";
+export type {
+  ClientEnv,
+  Draw,
+  DrawKind,
+  OperationSource,
+  Preparation,
+  Properties,
+  Workload,
+} from "./sdk/core/workload.ts";
 
 // The parser and the size limits for workloads that replay recorded operations.
-export { readEvents, type RecordedEvent } from "./history/events.ts";
-export { streamEvents } from "./history/stream.ts";
-export { inputLimits } from "./core/limits.ts";
+export { readEvents, type RecordedEvent } from "./sdk/history/events.ts";
+export { streamEvents } from "./sdk/history/stream.ts";
+export { inputLimits } from "./sdk/core/limits.ts";
 
 // Operations on the key-value store, their results, and the encoding of both.
 export {
@@ -133,25 +141,25 @@ export {
   type ScanResult,
   type Touched,
   type TxnResult,
-} from "./core/operation.ts";
-export { operationsOf } from "./core/request.ts";
+} from "./sdk/core/operation.ts";
+export { operationsOf } from "./sdk/core/request.ts";
 
 // Seeded random numbers, and hashes.
-export { createRandom, hashAscii, hashPair, hashText, mixBits, type Random } from "./core/random.ts";
+export { createRandom, hashAscii, hashPair, hashText, mixBits, type Random } from "./sdk/core/random.ts";
 
 // The kinds of read.
-export type { ReadKind, ReadPath } from "./core/read-kind.ts";
+export type { ReadKind, ReadPath } from "./sdk/core/read-kind.ts";
 
 // Data structures for logs and bytes.
-export { IntervalSet } from "./core/interval-set.ts";
-export { Reader, sameBytes, Writer } from "./core/bytes.ts";
-export { Slice, sliceOf } from "./core/slice.ts";
-export { TrimmedArray } from "./core/trimmed-array.ts";
+export { IntervalSet } from "./sdk/core/interval-set.ts";
+export { Reader, sameBytes, Writer } from "./sdk/core/bytes.ts";
+export { Slice, sliceOf } from "./sdk/core/slice.ts";
+export { TrimmedArray } from "./sdk/core/trimmed-array.ts";
 
 // Errors: `UsageError` for bad input, `InvariantError` for a bug.
-export { UsageError } from "./core/errors.ts";
-export { invariant, InvariantError } from "./core/assert.ts";
+export { UsageError } from "./sdk/core/errors.ts";
+export { invariant, InvariantError } from "./sdk/core/assert.ts";
 
 // The library that protocols are built from.
-export * from "./kit/index.ts";
-export * from "./kit/instances/index.ts";
+export * from "./sdk/kit/index.ts";
+export * from "./sdk/kit/instances/index.ts";

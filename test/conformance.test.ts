@@ -1,7 +1,7 @@
 /** Every folder of protocols/, by path: through the door that a stranger's protocol takes. */
 import { describe, expect, it } from "vitest";
 import { protocolSuite } from "paxbench/testing";
-import { listPlugins, resolvePlugin } from "../src/plugins/modules.ts";
+import { listPlugins, resolvePlugin } from "../src/hosts/plugins/modules.ts";
 import { byTier, everyNth } from "./support/tiers.ts";
 
 const suites = await Promise.all(

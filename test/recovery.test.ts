@@ -7,7 +7,7 @@
 import { createRandom, millisecond, type Random } from "paxbench";
 import { evenTopology, simulateProtocol } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
-import type { Fault, Unsynced } from "../src/faults/scenario.ts";
+import type { Fault, Unsynced } from "../src/cluster/faults/scenario.ts";
 import { subjects, T } from "./scenarios/measure.ts";
 import { byTier, everyNth, seeds } from "./support/tiers.ts";
 

@@ -4,9 +4,9 @@
  *
  *   Algorithm 1   submit, MCollect, MCollectAck   `propose`, `#onCollect`, `#onCollectAck`
  *                 MConsensus, MConsensusAck       `#runConsensus`, `#onConsensus`, `#onConsensusAck`
- *                 MCommit                         `InstanceSpace`, in src/kit/instances/commit.ts
+ *                 MCommit                         `InstanceSpace`, in src/sdk/kit/instances/commit.ts
  *   Algorithm 2   recovery                        recovery.ts
- *   Algorithm 3   execution                       `InstanceSpace`, in src/kit/instances/execution.ts
+ *   Algorithm 3   execution                       `InstanceSpace`, in src/sdk/kit/instances/execution.ts
  */
 import {
   ballotOf,

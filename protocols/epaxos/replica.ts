@@ -4,8 +4,8 @@
  *
  *   Figure 2, lines 1-15    phase 1           `propose`, `#onPreAccept`, `#onPreAcceptOk`
  *   Figure 2, lines 16-20   Paxos-Accept      `#runAccept`, `#onAccept`, `#onAcceptOk`
- *   Figure 2, lines 21-24   Commit            `InstanceSpace`, in src/kit/instances/commit.ts
- *   §4.3.2                  execution         `InstanceSpace`, in src/kit/instances/execution.ts
+ *   Figure 2, lines 21-24   Commit            `InstanceSpace`, in src/sdk/kit/instances/commit.ts
+ *   §4.3.2                  execution         `InstanceSpace`, in src/sdk/kit/instances/execution.ts
  *   Figure 3, §4.4          Explicit Prepare  recovery.ts
  */
 import {

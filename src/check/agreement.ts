@@ -2,9 +2,9 @@
  * Checks agreement: every position of a log or an instance space is decided as one command with one set of attributes,
  * at all replicas and across restarts.
  */
-import { commandName, type CommandId } from "../core/command.ts";
-import { firstReplicas, noReplicas, withReplica, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
-import type { Attributes } from "../core/protocol.ts";
+import { commandName, type CommandId } from "../sdk/core/command.ts";
+import { firstReplicas, noReplicas, withReplica, type ReplicaId, type ReplicaSet } from "../sdk/core/ids.ts";
+import type { Attributes } from "../sdk/core/protocol.ts";
 import type { Violation } from "./violation.ts";
 
 /** A broken protocol disagrees at every position, and more reports would only bury the first. */

@@ -1,4 +1,4 @@
-import type { Micros } from "../core/ids.ts";
+import type { Micros } from "../sdk/core/ids.ts";
 import type { HistoryOperation } from "./history.ts";
 
 const onlyReads = ({ f, value }: HistoryOperation): boolean =>

@@ -2,8 +2,8 @@
  * Chooses the checkers for a history, and says what their verdict rests on. `run`, `fuzz` and `check` all come here, and
  * differ only in their limits.
  */
-import type { Micros } from "../core/ids.ts";
-import type { ReadKind } from "../core/read-kind.ts";
+import type { Micros } from "../sdk/core/ids.ts";
+import type { ReadKind } from "../sdk/core/read-kind.ts";
 import { backdated } from "./backdated.ts";
 import type { ByKind, HistoryOperation } from "./history.ts";
 import { checkLinearizability } from "./linearizability/check.ts";

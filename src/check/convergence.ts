@@ -1,5 +1,5 @@
 /** Checks convergence: all replicas that are up at the end of a run have the same state. */
-import type { ReplicaId } from "../core/ids.ts";
+import type { ReplicaId } from "../sdk/core/ids.ts";
 import type { Violation } from "./violation.ts";
 
 /** Returns whether there are enough states to compare: two, or one in a cluster of one replica. */

@@ -1,9 +1,9 @@
 /** Keeps the events of a history in flat memory. As objects, the garbage collector would copy and mark each of them while the load runs. */
-import { Reader, Writer } from "../core/bytes.ts";
-import type { Micros } from "../core/ids.ts";
-import { readOperation, readResult, writeOperation, writeResult } from "../core/operation.ts";
-import type { Operation, OperationResult } from "../core/operation.ts";
-import { readText, writeText } from "../core/text.ts";
+import { Reader, Writer } from "../sdk/core/bytes.ts";
+import type { Micros } from "../sdk/core/ids.ts";
+import { readOperation, readResult, writeOperation, writeResult } from "../sdk/core/operation.ts";
+import type { Operation, OperationResult } from "../sdk/core/operation.ts";
+import { readText, writeText } from "../sdk/core/text.ts";
 
 const types = ["called", "returned", "failed", "abandoned", "repeated"] as const;
 type Plain = Exclude<(typeof types)[number], "called" | "returned">;

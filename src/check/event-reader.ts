@@ -1,10 +1,10 @@
 /** Reads the calls and responses in the files of a history, pairs them and validates them, for every model. */
-import { UsageError } from "../core/errors.ts";
-import { excerpt } from "../core/spelling.ts";
-import { Events, isLocking, parseErrorOf, wordOf, type RecordedEvent } from "../history/events.ts";
-import { json } from "../history/notation.ts";
-import { reject } from "../history/parse-error.ts";
-import { Records, type Fields } from "../history/records.ts";
+import { UsageError } from "../sdk/core/errors.ts";
+import { excerpt } from "../sdk/core/spelling.ts";
+import { Events, isLocking, parseErrorOf, wordOf, type RecordedEvent } from "../sdk/history/events.ts";
+import { json } from "../sdk/history/notation.ts";
+import { reject } from "../sdk/history/parse-error.ts";
+import { Records, type Fields } from "../sdk/history/records.ts";
 import { parseTime, timeOf } from "./foreign/dates.ts";
 import { Gaps } from "./foreign/gaps.ts";
 import { UnusualEvents } from "./foreign/jepsen.ts";

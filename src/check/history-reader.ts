@@ -1,8 +1,8 @@
 /** Builds the operations of a key-value store from the events of a history. */
-import { wordOf } from "../history/events.ts";
-import { ParseError, reject } from "../history/parse-error.ts";
-import { json } from "../history/notation.ts";
-import type { Fields } from "../history/records.ts";
+import { wordOf } from "../sdk/history/events.ts";
+import { ParseError, reject } from "../sdk/history/parse-error.ts";
+import { json } from "../sdk/history/notation.ts";
+import type { Fields } from "../sdk/history/records.ts";
 import { asLines, EventReader, namesOf, type EventType, type ValidEvent } from "./event-reader.ts";
 import { Flags } from "./foreign/flags.ts";
 import { Names, type FieldMap } from "./foreign/names.ts";

@@ -2,7 +2,7 @@
  * Handles runs in which a power cut destroyed journal records that a replica had acknowledged. Every protocol relies on
  * its journal, so all later violations have this one cause, and are reported as a single failure of `durable`.
  */
-import type { ReplicaId } from "../core/ids.ts";
+import type { ReplicaId } from "../sdk/core/ids.ts";
 import type { Ledger } from "./ledger.ts";
 import { examinedWhere, type Evidence, type Violation } from "./violation.ts";
 

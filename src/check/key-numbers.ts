@@ -1,6 +1,6 @@
 /** Interns keys as small integers, so that the checkers can keep their per-key data in flat arrays. */
-import { Reader, Writer } from "../core/bytes.ts";
-import { readText, skipText, writeText } from "../core/text.ts";
+import { Reader, Writer } from "../sdk/core/bytes.ts";
+import { readText, skipText, writeText } from "../sdk/core/text.ts";
 
 /** A slot has two words: the key's hash, and the offset of its entry plus 1, which is 0 in a free slot. */
 const slotWords = 2;

@@ -1,5 +1,5 @@
 /** Checks election safety: a ballot or term is led by at most one incarnation of one replica. */
-import type { ReplicaId } from "../core/ids.ts";
+import type { ReplicaId } from "../sdk/core/ids.ts";
 import type { Violation } from "./violation.ts";
 
 /**

@@ -7,7 +7,7 @@
  * - membership changes have the same order everywhere, and
  * - no replica executes a request twice.
  */
-import type { Reader } from "../core/bytes.ts";
+import type { Reader } from "../sdk/core/bytes.ts";
 import {
   firstReplicas,
   hasReplica,
@@ -17,9 +17,9 @@ import {
   withReplica,
   type ReplicaId,
   type ReplicaSet,
-} from "../core/ids.ts";
-import { mixBits } from "../core/random.ts";
-import { SequenceSets, type Executed } from "../core/sequence-sets.ts";
+} from "../sdk/core/ids.ts";
+import { mixBits } from "../sdk/core/random.ts";
+import { SequenceSets, type Executed } from "../sdk/core/sequence-sets.ts";
 import { KeyNumbers } from "./key-numbers.ts";
 import { ReadPositions } from "./read-positions.ts";
 import type { Violation } from "./violation.ts";

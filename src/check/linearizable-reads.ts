@@ -5,9 +5,9 @@
  * Only the order of calls and responses matters. So they are queued and checked many at a time, which lets the cache misses of
  * their keys overlap.
  */
-import { Reader, Writer } from "../core/bytes.ts";
-import { keysOf, type Operation, type OperationResult } from "../core/operation.ts";
-import { writeText } from "../core/text.ts";
+import { Reader, Writer } from "../sdk/core/bytes.ts";
+import { keysOf, type Operation, type OperationResult } from "../sdk/core/operation.ts";
+import { writeText } from "../sdk/core/text.ts";
 import { KeyNumbers } from "./key-numbers.ts";
 
 /**

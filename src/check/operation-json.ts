@@ -2,8 +2,8 @@
  * Parses and formats the values of operations in history files. They follow the operation maps and micro-operations of
  * Jepsen and Elle (K. Kingsbury).
  */
-import { reject } from "../history/parse-error.ts";
-import { json, textOf } from "../history/notation.ts";
+import { reject } from "../sdk/history/parse-error.ts";
+import { json, textOf } from "../sdk/history/notation.ts";
 import { keyFunctions, type Access, type HistoryOperation, type ScanOperation, type Value } from "./history.ts";
 
 const oneOf = <T extends string>(field: string, value: unknown, allowed: readonly T[]): T =>

@@ -1,6 +1,6 @@
 /** The ledger's table of reads that some replicas have executed and others not yet. */
-import { withReplica, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
-import { mixBits } from "../core/random.ts";
+import { withReplica, type ReplicaId, type ReplicaSet } from "../sdk/core/ids.ts";
+import { mixBits } from "../sdk/core/random.ts";
 
 /** The words of a row. A row is free if its `seenBy` is empty. */
 const [keyAt, clientAt, sequenceAt, positionAt, byAt, seenByAt, rowWords] = [0, 1, 2, 3, 4, 5, 6];

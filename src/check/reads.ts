@@ -5,8 +5,8 @@
  * It does not notice a key that a scan lacks, and learns no version from a response that a session repeats. The check of
  * a whole history covers both. The mutants RD-1 to RD-10 test this checker.
  */
-import type { Operation, OperationResult } from "../core/operation.ts";
-import type { ReadKind, ResponseHeader } from "../core/read-kind.ts";
+import type { Operation, OperationResult } from "../sdk/core/operation.ts";
+import type { ReadKind, ResponseHeader } from "../sdk/core/read-kind.ts";
 import { LinearizableReads } from "./linearizable-reads.ts";
 import type { Violation } from "./violation.ts";
 

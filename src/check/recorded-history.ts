@@ -2,7 +2,7 @@
  * Records the calls and responses of a run's clients as a history, for the checkers and for history files. They are only logged
  * while the load runs, and become objects when someone asks for them.
  */
-import type { Micros } from "../core/ids.ts";
+import type { Micros } from "../sdk/core/ids.ts";
 import {
   done,
   moved,
@@ -10,7 +10,7 @@ import {
   type KeyResult,
   type Operation,
   type OperationResult,
-} from "../core/operation.ts";
+} from "../sdk/core/operation.ts";
 import { cutEvent, hasCondition, type Access, type ByKind, type HistoryOperation, type Value } from "./history.ts";
 import { EventLog, type LoggedEvent } from "./event-log.ts";
 import { answerValue, callValue } from "./operation-json.ts";

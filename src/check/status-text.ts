@@ -1,5 +1,5 @@
 /** Formats the status that replicas report about themselves, for messages about stuck or diverged runs. */
-import type { Status } from "../core/protocol.ts";
+import type { Status } from "../sdk/core/protocol.ts";
 
 export const statusText = (status: Status): string =>
   Object.entries(status)

@@ -3,7 +3,7 @@
  * in the state in which it left. Each tenure has a ledger of its own. The latest one must contain every request that the
  * range has ever acknowledged, which fails if sessions are left behind or a former owner goes on serving.
  */
-import type { RangeId, Tenure } from "../core/ranges.ts";
+import type { RangeId, Tenure } from "../sdk/core/ranges.ts";
 import type { Violation } from "./violation.ts";
 
 interface Known {

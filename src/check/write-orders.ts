@@ -1,5 +1,5 @@
 /** The ledger's record of the order of each key's writes, and of how far each replica has executed it. */
-import { hasReplica, type ReplicaId, type ReplicaSet } from "../core/ids.ts";
+import { hasReplica, type ReplicaId, type ReplicaSet } from "../sdk/core/ids.ts";
 
 /** A request that wrote a key. `by` is the replica that executed it first, for error messages. */
 export interface Write {

@@ -1,10 +1,10 @@
 /** The built-in names that flags take, for shell completion and for hints in error messages. */
-import { planNames } from "../experiment/sweep/plan-file.ts";
-import { costNames } from "../plan/load-costs.ts";
-import { scenarioNames } from "../plan/scenario.ts";
-import { topologyNames } from "../plan/topology.ts";
-import { listPlugins } from "../plugins/modules.ts";
-import { protocolSets } from "../plugins/protocol-sets.ts";
+import { planNames } from "../bench/sweep/plan-file.ts";
+import { costNames } from "../bench/plan/load-costs.ts";
+import { scenarioNames } from "../bench/plan/scenario.ts";
+import { topologyNames } from "../bench/plan/topology.ts";
+import { listPlugins } from "../hosts/plugins/modules.ts";
+import { protocolSets } from "../hosts/plugins/protocol-sets.ts";
 
 const builtInNames: Readonly<Record<string, readonly string[]>> = {
   protocol: [...listPlugins("protocol"), ...listPlugins("external system"), ...protocolSets.keys()],

@@ -19,7 +19,7 @@ import { neverSucceeded } from "../check/operation-counts.ts";
 import { orderLines } from "../check/order-text.ts";
 import { machineKey } from "../check/recorded-history.ts";
 import type { SequentialWitness } from "../check/sequential/check.ts";
-import { UsageError } from "../core/errors.ts";
+import { UsageError } from "../sdk/core/errors.ts";
 import { counted, plainest, showVerdict, unread, writeLines, type CheckRequest } from "./check-verdict.ts";
 import type { Command } from "./command.ts";
 import { readHistories } from "./history-files.ts";

@@ -9,7 +9,7 @@ import type { TransactionVerdict } from "../check/serializability/check.ts";
 import type { IsolationLevel, TransactionModel } from "../check/serializability/models.ts";
 import { TransactionReader } from "../check/serializability/reader.ts";
 import { levelWords } from "../check/serializability/text.ts";
-import { linesOf } from "../text/file.ts";
+import { linesOf } from "../sdk/text/file.ts";
 import { counted, plainest, showVerdict, unread, type CheckRequest } from "./check-verdict.ts";
 import type { Command } from "./command.ts";
 import type { ProgressLine } from "./progress.ts";

@@ -1,7 +1,7 @@
 /** The base class of all commands. It adapts oclif's output and errors to paxbench's conventions. */
 import { Command as OclifCommand } from "@oclif/core/command";
 import { CLIError } from "@oclif/core/errors";
-import { UsageError } from "../core/errors.ts";
+import { UsageError } from "../sdk/core/errors.ts";
 
 /**
  * A command throws a `UsageError` for bad input, returns what `--json` prints, and sets `process.exitCode` for any

@@ -1,5 +1,5 @@
 /** Generates the completion scripts for bash, zsh and fish. */
-import { quoted } from "../text/shell.ts";
+import { quoted } from "../sdk/text/shell.ts";
 
 export interface Completed {
   readonly command: string;

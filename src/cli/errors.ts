@@ -1,8 +1,8 @@
 /** Prints the error that ended a command, and chooses the exit code for it. */
 import { stripVTControlCharacters } from "node:util";
 import type { CLIError } from "@oclif/core/errors";
-import { UsageError } from "../core/errors.ts";
-import { excerpt } from "../core/spelling.ts";
+import { UsageError } from "../sdk/core/errors.ts";
+import { excerpt } from "../sdk/core/spelling.ts";
 
 export const badUsage = 2;
 /** The exit code for a bug in paxbench: EX_SOFTWARE of sysexits(3). Code 1 would mean that a check failed. */

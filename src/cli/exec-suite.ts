@@ -1,9 +1,9 @@
 /** The cases of `paxbench test` for the nodes of `exec:`. */
 import { join } from "node:path";
-import { second } from "../core/ids.ts";
-import { drawnRun, faultless, fixedCases, type FaultyRun } from "../exec/faults.ts";
-import type { ConformanceCase } from "../testing/suite.ts";
-import { quoted } from "../text/shell.ts";
+import { second } from "../sdk/core/ids.ts";
+import { drawnRun, faultless, fixedCases, type FaultyRun } from "../hosts/exec/faults.ts";
+import type { ConformanceCase } from "../extras/testing/suite.ts";
+import { quoted } from "../sdk/text/shell.ts";
 import { keepEvidence, NodeRuns } from "./exec-runs.ts";
 
 /** A case throws if it fails. Ctrl-C simply ends the process, and the nodes with it. */

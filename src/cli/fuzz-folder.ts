@@ -5,12 +5,12 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { z } from "zod";
-import { UsageError } from "../core/errors.ts";
-import { missingShards, maxShards, type ShardFolder } from "../text/shard.ts";
-import { onOneLine } from "../core/spelling.ts";
-import { writableFolder, writeWhole } from "../experiment/result-folder.ts";
-import { failuresOf, mergeRanges, sumOf, type SeedRange } from "../fuzz/tally.ts";
-import { readShaped } from "../text/shaped.ts";
+import { UsageError } from "../sdk/core/errors.ts";
+import { missingShards, maxShards, type ShardFolder } from "../sdk/text/shard.ts";
+import { onOneLine } from "../sdk/core/spelling.ts";
+import { writableFolder, writeWhole } from "../bench/run/result-folder.ts";
+import { failuresOf, mergeRanges, sumOf, type SeedRange } from "../extras/fuzz/tally.ts";
+import { readShaped } from "../sdk/text/shaped.ts";
 import { fuzzResult, type FuzzResult, type FuzzViolation } from "./fuzz-result.ts";
 
 const resultFile = "fuzz.json";

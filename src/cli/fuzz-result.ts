@@ -1,8 +1,9 @@
 /** Presents the outcome of a `fuzz` campaign as JSON, as terminal output and as an exit code. */
-import type { Tally } from "../fuzz/tally.ts";
+import type { Replayed } from "../extras/fuzz/case-file.ts";
+import type { Tally } from "../extras/fuzz/tally.ts";
 import type { Command } from "./command.ts";
-import { table } from "./table.ts";
-import { failure, prose } from "./terminal.ts";
+import { table } from "../report/terminal/table.ts";
+import { failure, prose } from "../report/terminal/terminal.ts";
 
 const violationFound = 1;
 const undecided = 3;
@@ -16,18 +17,6 @@ export interface FuzzResult extends Tally {
   readonly violations: readonly FuzzViolation[];
   /** This is set with `--case`. */
   readonly replayed?: Replayed;
-}
-
-export interface Replayed {
-  /** The version that saved the case, if the file names it, and what it found. */
-  readonly version: string | null;
-  readonly finding: Pick<FuzzViolation, "kind" | "detail"> | null;
-  /** This is "unknown" if nothing differs, but the case is too old to record requests and messages. */
-  readonly followed: boolean | "unknown";
-  /** Where the replay left its recording, if it did. */
-  readonly divergence: string | null;
-  /** If this is true, the violation is that of a similar run. It is null if none was tried; see fuzz/similar.ts. */
-  readonly similarRunFails: boolean | null;
 }
 
 export interface FuzzViolation {

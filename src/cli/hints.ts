@@ -1,10 +1,10 @@
 /** Guesses what a user meant by a wrong command line. This module is loaded only after an error. */
-import { parseList } from "../core/spelling.ts";
-import { variedFlags } from "../experiment/sweep/vary.ts";
-import { harnessOptions } from "../plan/harness-options.ts";
-import { builtInPlugin, listPlugins, loadProtocol, loadWorkload } from "../plugins/modules.ts";
-import { didYouMean } from "../text/did-you-mean.ts";
-import { quoted } from "../text/shell.ts";
+import { parseList } from "../sdk/core/spelling.ts";
+import { variedFlags } from "../bench/sweep/vary.ts";
+import { harnessOptions } from "../bench/plan/harness-options.ts";
+import { builtInPlugin, listPlugins, loadProtocol, loadWorkload } from "../hosts/plugins/modules.ts";
+import { didYouMean } from "../sdk/text/did-you-mean.ts";
+import { quoted } from "../sdk/text/shell.ts";
 import { valuesOfFlag } from "./built-in-names.ts";
 
 type Flags = Readonly<Record<string, { readonly type: string; readonly helpValue?: unknown }>>;

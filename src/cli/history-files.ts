@@ -5,11 +5,11 @@ import { getHeapStatistics } from "node:v8";
 import { guaranteeOf, type Guarantee } from "../check/check-history.ts";
 import type { HistoryReader } from "../check/history-reader.ts";
 import { transactionModels } from "../check/serializability/models.ts";
-import { UsageError } from "../core/errors.ts";
-import { millisecond } from "../core/ids.ts";
-import type { ResultFile } from "../result/result.ts";
-import { stalenessOf } from "../result/skipped-checks.ts";
-import { linesOf } from "../text/file.ts";
+import { UsageError } from "../sdk/core/errors.ts";
+import { millisecond } from "../sdk/core/ids.ts";
+import type { ResultFile } from "../bench/result/result.ts";
+import { stalenessOf } from "../bench/result/skipped-checks.ts";
+import { linesOf } from "../sdk/text/file.ts";
 import type { ProgressLine } from "./progress.ts";
 
 /** The fraction of the heap that a history may take. The check needs the rest. */

@@ -1,8 +1,8 @@
 /** Handles the ways in which a command that fills a result folder can end: complete, interrupted or failed. */
-import { UsageError } from "../core/errors.ts";
-import { RunFailure } from "../experiment/experiment.ts";
-import type { ResultFolder } from "../experiment/result-folder.ts";
-import { blamesDisk } from "../result/accidents.ts";
+import { UsageError } from "../sdk/core/errors.ts";
+import { RunFailure } from "../bench/run/experiment.ts";
+import type { ResultFolder } from "../bench/run/result-folder.ts";
+import { blamesDisk } from "../bench/result/accidents.ts";
 import type { Command } from "./command.ts";
 import type { ProgressLine } from "./progress.ts";
 import { checkFailed, interrupted } from "./show-results.ts";

@@ -1,8 +1,8 @@
 /** The entry point of the command line: dispatches to a command, and turns errors into messages and exit codes. */
 import { writeSync } from "node:fs";
-import { didYouMean } from "../text/did-you-mean.ts";
-import { UsageError } from "../core/errors.ts";
-import { onNotice } from "../text/notices.ts";
+import { didYouMean } from "../sdk/text/did-you-mean.ts";
+import { UsageError } from "../sdk/core/errors.ts";
+import { onNotice } from "../sdk/text/notices.ts";
 import { help, versions } from "./help.ts";
 import { guardOutput, isOutputError } from "./output.ts";
 import { summaries } from "./summaries.ts";

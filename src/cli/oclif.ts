@@ -2,7 +2,7 @@
 import { Config } from "@oclif/core/config";
 import { run } from "@oclif/core/run";
 import { settings } from "@oclif/core/settings";
-import { watchMachine } from "../runtime/tuning/scheduling.ts";
+import { watchMachine } from "../hosts/runtime/tuning/scheduling.ts";
 
 /** `name` must be an existing command. */
 export const runCommand = async (name: string, args: string[]): Promise<void> => {

@@ -1,13 +1,13 @@
 /** Applies `-p` and `--label` of `paxbench report` to the results that it has read. */
-import { UsageError } from "../core/errors.ts";
-import { inputLimits } from "../core/limits.ts";
-import { excerpt, onOneLine, parseList, spelled } from "../core/spelling.ts";
-import { namedProtocols } from "../plan/protocols.ts";
+import { UsageError } from "../sdk/core/errors.ts";
+import { inputLimits } from "../sdk/core/limits.ts";
+import { excerpt, onOneLine, parseList, spelled } from "../sdk/core/spelling.ts";
+import { namedProtocols } from "../bench/plan/protocols.ts";
 import { distinct } from "../report/list.ts";
 import { withLabels, withOnly } from "../report/series/selection.ts";
 import { namer } from "../report/series/setting.ts";
 import { allRuns, type Source } from "../report/series/source.ts";
-import { didYouMean } from "../text/did-you-mean.ts";
+import { didYouMean } from "../sdk/text/did-you-mean.ts";
 
 export interface Selection {
   readonly protocol?: readonly string[] | undefined;

@@ -1,9 +1,9 @@
 /** The life cycle of the processes `paxbench replica` and `paxbench load`. */
 import { writeSync } from "node:fs";
-import { UsageError } from "../core/errors.ts";
-import type { DiscoveryFlags } from "../plan/discovery.ts";
-import { readNodeKeys } from "../plan/key-files.ts";
-import { failedIo, startedByRun, type ClusterConfig } from "../runtime/processes/config.ts";
+import { UsageError } from "../sdk/core/errors.ts";
+import type { DiscoveryFlags } from "../bench/plan/discovery.ts";
+import { readNodeKeys } from "../bench/plan/key-files.ts";
+import { failedIo, startedByRun, type ClusterConfig } from "../hosts/runtime/processes/config.ts";
 import { reportError } from "./errors.ts";
 
 /** The errors that mean that a node cannot listen at its address. */
@@ -44,12 +44,12 @@ export const servingReplicas = async (
   node: number,
   flags: DiscoveryFlags & { readonly lie?: boolean },
 ): Promise<void> => {
-  const { serveReplica } = await import("../runtime/processes/replica.ts");
+  const { serveReplica } = await import("../hosts/runtime/processes/replica.ts");
   const extras = { keys: config.keys && readNodeKeys(config.keys, node), lies: flags.lie };
-  const { discoveryOf, ownAddressOf } = await import("../plan/discovery.ts");
+  const { discoveryOf, ownAddressOf } = await import("../bench/plan/discovery.ts");
   const settings = discoveryOf(flags, config);
   if (settings === null) return serving((fail) => serveReplica(config, node, fail, extras));
-  const { Registrant } = await import("../runtime/discovery/registrant.ts");
+  const { Registrant } = await import("../hosts/runtime/discovery/registrant.ts");
   const registrant = new Registrant(config, settings, node, ownAddressOf(flags, config, node), log);
   return serving(
     (fail) => serveReplica(registrant.config, node, fail, { ...extras, registrant }),

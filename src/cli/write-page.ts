@@ -1,6 +1,6 @@
 /** Writes a page or another file that accompanies a verdict. */
-import { UsageError } from "../core/errors.ts";
-import { writeWhole } from "../experiment/result-folder.ts";
+import { UsageError } from "../sdk/core/errors.ts";
+import { writeWhole } from "../bench/run/result-folder.ts";
 import type { Command } from "./command.ts";
 import { badUsage } from "./errors.ts";
 

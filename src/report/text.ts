@@ -1,5 +1,5 @@
 /** Formats numbers and text for reports. */
-import { onOneLine } from "../core/spelling.ts";
+import { onOneLine } from "../sdk/core/spelling.ts";
 
 /** The locale is fixed, so that a result gives the same bytes everywhere. */
 

@@ -9,8 +9,8 @@
  * crash again.
  */
 import { parseArgs } from "node:util";
-import { table } from "../../src/cli/table.ts";
-import { parseSettings } from "../../src/core/option.ts";
+import { table } from "../../src/report/terminal/table.ts";
+import { parseSettings } from "../../src/sdk/core/option.ts";
 import {
   changeOf,
   changingProtocols,

@@ -5,12 +5,12 @@
 import { createRandom, millisecond, second, type Micros, type Option, type ReplicaId } from "paxbench";
 import { evenTopology } from "paxbench/testing";
 import { RecordedHistory } from "../../src/check/recorded-history.ts";
-import { historyFindings } from "../../src/fuzz/run-case.ts";
-import { listPlugins, loadProtocol, resolvePlugin } from "../../src/plugins/modules.ts";
-import { simulate } from "../../src/sim/simulation.ts";
-import { Trace } from "../../src/sim/trace.ts";
-import type { SimulationHooks } from "../../src/sim/world.ts";
-import { settingsFor, type AnyProtocol } from "../../src/testing/simulation.ts";
+import { historyFindings } from "../../src/extras/fuzz/run-case.ts";
+import { listPlugins, loadProtocol, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
+import { simulate } from "../../src/hosts/sim/simulation.ts";
+import { Trace } from "../../src/hosts/sim/trace.ts";
+import type { SimulationHooks } from "../../src/hosts/sim/world.ts";
+import { settingsFor, type AnyProtocol } from "../../src/extras/testing/simulation.ts";
 
 /** How many replicas leave, stay and join. */
 export interface Kind {

@@ -2,9 +2,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { jobsOf, runExperiment } from "../../src/experiment/experiment.ts";
-import { planOf } from "../../src/plan/plan.ts";
-import type { RunResult } from "../../src/result/result.ts";
+import { jobsOf, runExperiment } from "../../src/bench/run/experiment.ts";
+import { planOf } from "../../src/bench/plan/plan.ts";
+import type { RunResult } from "../../src/bench/result/result.ts";
 import { flagsOf } from "../support/flags.ts";
 
 /** Of three replicas: whom to kill, by words of a scenario. */

@@ -28,9 +28,9 @@ import {
 } from "paxbench";
 import omnipaxos from "../../protocols/omnipaxos/index.ts";
 import type { JournalRecord, Message, Output, Timer } from "../../protocols/omnipaxos/messages.ts";
-import { Writer } from "../../src/core/bytes.ts";
-import { Path } from "../../src/network/path.ts";
-import { EventQueue, type Actor } from "../../src/sim/event-queue.ts";
+import { Writer } from "../../src/sdk/core/bytes.ts";
+import { Path } from "../../src/cluster/network/path.ts";
+import { EventQueue, type Actor } from "../../src/hosts/sim/event-queue.ts";
 
 const { values } = parseArgs({
   options: {

@@ -9,8 +9,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { listPlugins, loadProtocol, resolvePlugin } from "../../src/plugins/modules.ts";
-import { ordeal } from "../serve/ordeal.ts";
+import { listPlugins, loadProtocol, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
+import { ordeal } from "../extras/serve/ordeal.ts";
 
 const number = (value) => ({ type: "string", default: String(value) });
 const { values } = parseArgs({

@@ -7,9 +7,9 @@
  */
 import { createHash } from "node:crypto";
 import { parseArgs } from "node:util";
-import { parseOptions, parseSettings } from "../../src/core/option.ts";
-import { fuzz, type FuzzOutcome } from "../../src/fuzz/fuzz.ts";
-import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../src/plugins/modules.ts";
+import { parseOptions, parseSettings } from "../../src/sdk/core/option.ts";
+import { fuzz, type FuzzOutcome } from "../../src/extras/fuzz/fuzz.ts";
+import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 
 const { values } = parseArgs({
   options: {

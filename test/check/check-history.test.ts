@@ -3,7 +3,7 @@ import { checkHistory, guaranteeOf } from "../../src/check/check-history.ts";
 import { defaultLimits } from "../../src/check/linearizability/limits.ts";
 import { RecordedHistory } from "../../src/check/recorded-history.ts";
 import { verdictOf } from "../../src/check/violation.ts";
-import { done } from "../../src/core/operation.ts";
+import { done } from "../../src/sdk/core/operation.ts";
 
 const value = Uint8Array.of(49);
 const cas = { type: "cas", key: "k", expected: null, value };

@@ -6,7 +6,7 @@ import { nilHint, withoutNilReads } from "../../src/check/foreign/nil.ts";
 import { HistoryReader } from "../../src/check/history-reader.ts";
 import { checkLinearizability, kv, type HistoryOperation } from "../../src/check/index.ts";
 import { witnessText } from "../../src/check/linearizability/witness-text.ts";
-import { linesOf } from "../../src/text/file.ts";
+import { linesOf } from "../../src/sdk/text/file.ts";
 import { saved, savings } from "../support/saved.ts";
 
 const read = (texts: string | string[], order?: "lines" | "time") => {

@@ -1,4 +1,4 @@
-import { UsageError } from "../../src/core/errors.ts";
+import { UsageError } from "../../src/sdk/core/errors.ts";
 import { describe, expect, test } from "vitest";
 import { HistoryReader, readHistory } from "../../src/check/history-reader.ts";
 

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Ledger } from "../../src/check/ledger.ts";
-import { replicaSetOf } from "../../src/core/ids.ts";
+import { replicaSetOf } from "../../src/sdk/core/ids.ts";
 
 const newLedger = (replicas = 3, restarts = false): Ledger => new Ledger(replicas, { restarts });
 

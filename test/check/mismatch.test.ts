@@ -7,8 +7,8 @@ import { defaultLimits } from "../../src/check/linearizability/limits.ts";
 import { witnessJson } from "../../src/check/linearizability/witness-json.ts";
 import { witnessText } from "../../src/check/linearizability/witness-text.ts";
 import { RecordedHistory } from "../../src/check/recorded-history.ts";
-import { done, moved } from "../../src/core/operation.ts";
-import { encodeReply } from "../../src/core/transaction-calls.ts";
+import { done, moved } from "../../src/sdk/core/operation.ts";
+import { encodeReply } from "../../src/sdk/core/transaction-calls.ts";
 import { hasOrder } from "./linearizability/oracle.ts";
 
 const put = (key: string, value: string) => ({ type: "put", key, value: Buffer.from(value) }) as const;

@@ -1,7 +1,7 @@
 import { createRandom } from "paxbench";
 import { expect, test } from "vitest";
 import { ReadChecker } from "../../src/check/reads.ts";
-import type { Operation, OperationResult } from "../../src/core/operation.ts";
+import type { Operation, OperationResult } from "../../src/sdk/core/operation.ts";
 
 const value = Uint8Array.of(1);
 const done = { ok: true, value: null };

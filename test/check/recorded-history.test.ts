@@ -2,7 +2,7 @@ import type { Operation, OperationResult } from "paxbench";
 import { expect, test } from "vitest";
 import { HistoryReader } from "../../src/check/history-reader.ts";
 import { isCut, RecordedHistory } from "../../src/check/recorded-history.ts";
-import checkTask from "../../src/experiment/check-task.ts";
+import checkTask from "../../src/bench/run/check-task.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const done: OperationResult = { ok: true, value: null };

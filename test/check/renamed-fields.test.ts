@@ -7,7 +7,7 @@ import type { KeyOperation } from "../../src/check/history.ts";
 import { checkLinearizability, checkTransactions, kv } from "../../src/check/index.ts";
 import { transactionModels } from "../../src/check/serializability/models.ts";
 import { TransactionReader } from "../../src/check/serializability/reader.ts";
-import { UsageError } from "../../src/core/errors.ts";
+import { UsageError } from "../../src/sdk/core/errors.ts";
 import { seeds } from "../support/tiers.ts";
 import { formats, type Format, type Json } from "./formats.ts";
 import { linearizableHistory } from "./linearizability/histories.ts";

@@ -6,7 +6,7 @@ import { sequentialText } from "../../src/check/sequential/check.ts";
 import { Events } from "../../src/check/sequential/events.ts";
 import { orderByPosition } from "../../src/check/sequential/replay.ts";
 import { Search } from "../../src/check/sequential/search.ts";
-import { createRandom, type Random } from "../../src/core/random.ts";
+import { createRandom, type Random } from "../../src/sdk/core/random.ts";
 
 const access = (f: Access["f"], key: string, value: Value, seen: Value): Access => ({
   f,

@@ -5,7 +5,7 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freePorts } from "../../src/runtime/processes/ports.ts";
+import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
 import { written } from "../support/cluster.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { isLong } from "../support/tiers.ts";

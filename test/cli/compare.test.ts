@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { RunResult } from "../../src/result/result.ts";
+import type { RunResult } from "../../src/bench/result/result.ts";
 import { resultOf, run } from "../report/fixture.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { everyNth, isLong } from "../support/tiers.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { loadWorkload, builtInPlugin } from "../../src/plugins/modules.ts";
+import { loadWorkload, builtInPlugin } from "../../src/hosts/plugins/modules.ts";
 import { summaries } from "../../src/cli/summaries.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { everyNth } from "../support/tiers.ts";

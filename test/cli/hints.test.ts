@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import commands from "../../src/cli/commands/index.ts";
 import { argumentHint, flagHint, withListHint } from "../../src/cli/hints.ts";
 import { joinLists } from "../../src/cli/oclif.ts";
-import { planOf } from "../../src/plan/plan.ts";
+import { planOf } from "../../src/bench/plan/plan.ts";
 import { flagsOf } from "../support/flags.ts";
 
 const parsed = (line: string) => {

@@ -3,14 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import type { ResultFile } from "../../src/result/result.ts";
+import type { ResultFile } from "../../src/bench/result/result.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { byTier } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-liveness-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const protocol = fileURLToPath(new URL("../faults/delaying-changes.ts", import.meta.url));
+const protocol = fileURLToPath(new URL("../cluster/faults/delaying-changes.ts", import.meta.url));
 writeFileSync(join(folder, "add.yaml"), "name: add\nsteps:\n  - { at: 200ms, add: 3 }\n");
 
 test.concurrent.each(byTier(["sim"], ["sim", "inproc", "tcp"]))(

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { selected } from "../../src/cli/report-selection.ts";
-import { UsageError } from "../../src/core/errors.ts";
+import { UsageError } from "../../src/sdk/core/errors.ts";
 import { measuredRuns } from "../../src/report/series/source.ts";
 import { resultOf, run, sectionsOf, sourceOf } from "../report/fixture.ts";
 

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import type { ReproductionFile } from "../../src/experiment/reproduce/reproduction.ts";
+import type { ReproductionFile } from "../../src/extras/studies/reproduce/reproduction.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { everyNth, isLong } from "../support/tiers.ts";
 

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { ResultFile } from "../../src/result/result.ts";
-import { FakeEtcd, serve, type Mood } from "../external/etcd/fake-etcd.ts";
+import type { ResultFile } from "../../src/bench/result/result.ts";
+import { FakeEtcd, serve, type Mood } from "../hosts/external/etcd/fake-etcd.ts";
 import { launcher, runNode } from "../support/command.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-external-")));
@@ -78,7 +78,7 @@ describe("a running cluster", () => {
 
 describe.skipIf(process.platform !== "linux")("a program that is taken for etcd", () => {
   beforeAll(() => {
-    const program = fileURLToPath(new URL("../external/etcd/fake-program.ts", import.meta.url));
+    const program = fileURLToPath(new URL("../hosts/external/etcd/fake-program.ts", import.meta.url));
     writeFileSync(join(folder, "etcd"), `#!/bin/sh\nexec "${process.execPath}" "${program}" "$@"\n`);
     chmodSync(join(folder, "etcd"), 0o755);
     process.env["PATH"] = `${folder}${delimiter}${path}`;

@@ -3,9 +3,9 @@ import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, statSync,
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { parseShard } from "../../src/text/shard.ts";
-import { planSweep, sweepJobs } from "../../src/experiment/sweep/plan.ts";
-import { runDefaults } from "../../src/plan/flags.ts";
+import { parseShard } from "../../src/sdk/text/shard.ts";
+import { planSweep, sweepJobs } from "../../src/bench/sweep/plan.ts";
+import { runDefaults } from "../../src/bench/plan/flags.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { hearsay } from "../support/hearsay.ts";
 import { isLong } from "../support/tiers.ts";

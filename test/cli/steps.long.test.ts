@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readResult } from "../../src/experiment/read-result.ts";
+import { readResult } from "../../src/bench/read-result.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { folderWith } from "../support/saved.ts";
 

@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
 import { afterAll, describe, expect, test } from "vitest";
-import { accidentOf } from "../../src/result/accidents.ts";
-import type { ResultFile } from "../../src/result/result.ts";
+import { accidentOf } from "../../src/bench/result/accidents.ts";
+import type { ResultFile } from "../../src/bench/result/result.ts";
 import { until } from "../support/cluster.ts";
 import { launcher } from "../support/command.ts";
 

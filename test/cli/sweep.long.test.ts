@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import type { ResultFile } from "../../src/result/result.ts";
+import type { ResultFile } from "../../src/bench/result/result.ts";
 import { launcher, runNode } from "../support/command.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-sweep-")));

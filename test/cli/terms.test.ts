@@ -1,13 +1,13 @@
 /** The terminal and runs.csv show everything that makes a comparison unequal. */
 import { parse } from "csv-parse/sync";
 import { describe, expect, test } from "vitest";
-import { fastPathExplainer } from "../../src/cli/fast-path.ts";
-import { saturationSummary } from "../../src/cli/saturation-summary.ts";
-import { summary } from "../../src/cli/summary.ts";
-import { sweepSummary } from "../../src/cli/sweep-summary.ts";
-import { planOf } from "../../src/plan/plan.ts";
-import { csvOf } from "../../src/result/result-csv.ts";
-import type { RunResult } from "../../src/result/result.ts";
+import { fastPathExplainer } from "../../src/report/terminal/fast-path.ts";
+import { saturationSummary } from "../../src/report/terminal/saturation-summary.ts";
+import { summary } from "../../src/report/terminal/summary.ts";
+import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
+import { planOf } from "../../src/bench/plan/plan.ts";
+import { csvOf } from "../../src/bench/result/result-csv.ts";
+import type { RunResult } from "../../src/bench/result/result.ts";
 import { resultOf, run } from "../report/fixture.ts";
 import { flagsOf } from "../support/flags.ts";
 

@@ -1,6 +1,6 @@
 /** Traitors through the command line, in each transport. */
 import { expect, test } from "vitest";
-import { readResult } from "../../src/experiment/read-result.ts";
+import { readResult } from "../../src/bench/read-result.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { folderWith } from "../support/saved.ts";
 

@@ -21,7 +21,7 @@ export const pages: readonly Page[] = globSync(
     "protocols/**/*.md",
     "deploy/*.md",
     "test/README.md",
-    "test/bench/README.md",
+    "test/benchmarks/README.md",
     "test/mutants/DESIGN.md",
   ],
   { cwd: root, exclude: ["**/node_modules"] },

@@ -4,17 +4,16 @@ import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { UsageError } from "paxbench";
-import { loadPlan, runFields } from "../../src/experiment/sweep/plan-file.ts";
-import { variedFlags } from "../../src/experiment/sweep/vary.ts";
+import { loadPlan, runFields } from "../../src/bench/sweep/plan-file.ts";
+import { variedFlags } from "../../src/bench/sweep/vary.ts";
 import { nodeOptions } from "../../src/cli/exec-runs.ts";
-import { harnessOptions } from "../../src/plan/harness-options.ts";
-import { costKinds } from "../../src/plan/cost-file.ts";
-import { loadCosts } from "../../src/plan/load-costs.ts";
-import { loadScenario } from "../../src/plan/scenario.ts";
-import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../src/plugins/modules.ts";
-import { metrics } from "../../src/result/metric.ts";
+import { harnessOptions } from "../../src/bench/plan/harness-options.ts";
+import { costKinds } from "../../src/bench/plan/cost-file.ts";
+import { loadCosts } from "../../src/bench/plan/load-costs.ts";
+import { loadScenario } from "../../src/bench/plan/scenario.ts";
+import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
+import { metrics } from "../../src/bench/result/metric.ts";
 import packageJson from "../../package.json" with { type: "json" };
-import { brokenRules } from "../support/layers.ts";
 import {
   anchorsOf,
   blocksOf,
@@ -54,7 +53,7 @@ const problemOf = (words: readonly string[]): string | null => {
     return script === "bench" &&
       bench !== undefined &&
       !/^[-…]/.test(bench) &&
-      !existsSync(`${root}test/bench/${bench}.ts`)
+      !existsSync(`${root}test/benchmarks/${bench}.ts`)
       ? `no benchmark ${bench}`
       : null;
   }
@@ -167,28 +166,4 @@ describe("formats", () => {
     const { text } = pageAt(path);
     expect(names.filter((name) => !text.includes(`\`${name}\``) && !text.includes(`(${name})`))).toEqual([]);
   });
-});
-
-const mayImport = (folder: string, other: string): boolean =>
-  brokenRules(new Map([[`src/${folder}/x.ts`, `import { y } from "../${other}/y.ts";`]]), []).length === 0;
-
-it("docs/development.md has the import rules", () => {
-  const rows = [...pageAt("docs/development.md").text.matchAll(/^\| `([\w-]+)` \| [^|]* \|([^|]*)\|$/gm)].map(
-    ([, folder, allowed]) => [folder!, allowed!.trim()] as const,
-  );
-  const layers = rows.map(([folder]) => folder).filter((folder) => folder !== "catalog");
-  expect(rows.map(([folder]) => folder).sort()).toEqual(
-    globSync("src/*/", { cwd: root })
-      .map((path) => path.split("/")[1]!)
-      .sort(),
-  );
-  for (const [folder, allowed] of rows.filter(([name]) => name !== "catalog")) {
-    expect([
-      folder,
-      ...allowed
-        .split(" ")
-        .filter((name) => name !== "")
-        .sort(),
-    ]).toEqual([folder, ...layers.filter((other) => other !== folder && mayImport(folder, other)).sort()]);
-  }
 });

@@ -5,11 +5,11 @@ import { vi } from "vitest";
 import { UsageError } from "paxbench";
 import commands from "../../src/cli/commands/index.ts";
 import { oneLine } from "../../src/cli/errors.ts";
-import { parseSettings } from "../../src/core/option.ts";
-import { readCluster } from "../../src/plan/cluster-file.ts";
-import { wantedGroupOf, wantedMembersOf } from "../../src/plan/wanted-members.ts";
-import { wantedMoveOf } from "../../src/plan/wanted-move.ts";
-import { protocolSuite } from "../../src/testing/suite.ts";
+import { parseSettings } from "../../src/sdk/core/option.ts";
+import { readCluster } from "../../src/bench/plan/cluster-file.ts";
+import { wantedGroupOf, wantedMembersOf } from "../../src/bench/plan/wanted-members.ts";
+import { wantedMoveOf } from "../../src/extras/serve/plan/wanted-move.ts";
+import { protocolSuite } from "../../src/extras/testing/suite.ts";
 import { root } from "./markdown.ts";
 
 const config = await Config.load({ root: `${root}src/cli`, ignoreManifest: true, userPlugins: false });

@@ -68,7 +68,7 @@ export const atlas: readonly Mutant[] = [
     what: "until its own commit has come back, a coordinator answers a recovery as if nothing were decided",
     edits: [
       {
-        file: "src/kit/instances/leadership.ts",
+        file: "src/sdk/kit/instances/leadership.ts",
         find: 'proposal !== undefined && proposal.phase === "decided"',
         replace: "false",
       },
@@ -109,7 +109,7 @@ export const atlas: readonly Mutant[] = [
     what: "votes of a restarted replica do not depend on the no-ops that it has accepted",
     edits: [
       {
-        file: "src/kit/instances/state.ts",
+        file: "src/sdk/kit/instances/state.ts",
         find: 'status === "accepted" && command.id === noop.id',
         replace: "false",
       },
@@ -124,7 +124,7 @@ export const atlas: readonly Mutant[] = [
     what: "a quorum read waits for one reply fewer than a majority",
     edits: [
       {
-        file: "src/kit/quorum-reads.ts",
+        file: "src/sdk/kit/quorum-reads.ts",
         find: "< majorityOf(this.#env.replicas)",
         replace: "< majorityOf(this.#env.replicas) - 1",
       },

@@ -1,8 +1,8 @@
 /** Mistakes on the way of a live run's requests, from an encoded frame to a batch, and in counting votes. */
 import type { Mutant } from "./mutant.ts";
 
-const puts = "src/core/request-table.ts";
-const [batcher, intake, batch] = ["batcher", "intake", "batch"].map((name) => `src/engine/${name}.ts`) as [
+const puts = "src/sdk/core/request-table.ts";
+const [batcher, intake, batch] = ["batcher", "intake", "batch"].map((name) => `src/cluster/engine/${name}.ts`) as [
   string,
   string,
   string,
@@ -124,7 +124,7 @@ export const batching: readonly Mutant[] = [
     what: "a retry in a table of requests takes effect again",
     edits: [
       {
-        file: "src/engine/sessions.ts",
+        file: "src/cluster/engine/sessions.ts",
         find: "if (!this.record(session, sequences[row]!, done)) return row;",
         replace: "this.record(session, sequences[row]!, done);",
       },
@@ -153,7 +153,7 @@ export const batching: readonly Mutant[] = [
     id: "BA-12",
     protocol: "raft",
     what: "the gets of a table leave no value in their sessions, so a retry finds the key absent",
-    edits: [{ file: "src/engine/shard.ts", find: "this.#sessions.recordValues(table);", replace: "" }],
+    edits: [{ file: "src/cluster/engine/shard.ts", find: "this.#sessions.recordValues(table);", replace: "" }],
     caughtBy: wrongData,
     bound: 500,
     limits,
@@ -164,7 +164,7 @@ export const batching: readonly Mutant[] = [
     what: "a table of reads beside the log is answered as if all its keys were absent",
     edits: [
       {
-        file: "src/engine/shard.ts",
+        file: "src/cluster/engine/shard.ts",
         find: "this.machine.applyTable!(shared);",
         replace: "this.machine.applyTable!(shared);\nshared.valueLengths.fill(-1);",
       },
@@ -177,7 +177,7 @@ export const batching: readonly Mutant[] = [
     id: "BA-14",
     protocol: "raft",
     what: "a get of a table returns a long value that a request outside a table has overwritten",
-    edits: [{ file: "src/machines/kv/cells.ts", find: "this.#recent?.forget(cell);", replace: "" }],
+    edits: [{ file: "src/cluster/machines/kv/cells.ts", find: "this.#recent?.forget(cell);", replace: "" }],
     caughtBy: wrongData,
     bound: 500,
     limits,

@@ -8,8 +8,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { modes } from "../../src/fuzz/case.ts";
-import { listPlugins } from "../../src/plugins/modules.ts";
+import { modes } from "../../src/extras/fuzz/case.ts";
+import { listPlugins } from "../../src/hosts/plugins/modules.ts";
 import { mutants } from "./catalog.ts";
 import { hunt, huntUnchanged, checksOf, scheduleFails } from "./hunt.ts";
 import type { Catch } from "./hunter.ts";

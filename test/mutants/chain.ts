@@ -82,7 +82,7 @@ export const chain: readonly Mutant[] = [
     what: "a request that is sent again after the head has failed takes effect again",
     edits: [
       {
-        file: "src/engine/shard.ts",
+        file: "src/cluster/engine/shard.ts",
         find: "const isNew = !this.#sessions.executed(session, sequence);",
         replace: "const isNew = true;",
       },

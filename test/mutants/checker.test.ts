@@ -46,7 +46,7 @@ const firstWrong = (checker: Checker): string | undefined =>
 const withMistake = async <T>(mutant: CheckerMutant, use: (checker: Checker) => T): Promise<T> => {
   const folder = mkdtempSync(join(tmpdir(), "paxbench-mutant-"));
   try {
-    for (const part of ["src/core", "src/history", "src/check"])
+    for (const part of ["src/sdk/core", "src/sdk/history", "src/check"])
       cpSync(fileURLToPath(new URL(part, root)), join(folder, part), { recursive: true });
     writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module" }));
     symlinkSync(fileURLToPath(new URL("node_modules", root)), join(folder, "node_modules"));

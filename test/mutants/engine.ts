@@ -1,7 +1,7 @@
 import type { Mutant } from "./mutant.ts";
 
-const file = "src/engine/engine.ts";
-const shard = "src/engine/shard.ts";
+const file = "src/cluster/engine/engine.ts";
+const shard = "src/cluster/engine/shard.ts";
 const order = ["agreement", "durable", "ledger", "converged", "linearizable", "invariants"] as const;
 
 /** What every protocol relies on, and no protocol's test can show to be right. */
@@ -45,7 +45,7 @@ export const engine: readonly Mutant[] = [
     what: "of a client only the largest executed sequence is remembered, and smaller ones count as executed",
     edits: [
       {
-        file: "src/engine/sessions.ts",
+        file: "src/cluster/engine/sessions.ts",
         find: "return this.#executed.has(session, sequence);",
         replace: "return this.#executed.highest(session) >= sequence;",
       },
@@ -64,7 +64,7 @@ export const engine: readonly Mutant[] = [
     caughtBy: [...order, "leaders"],
     bound: 1000,
     schedule: {
-      file: "test/engine/engine.test.ts",
+      file: "test/cluster/engine/engine.test.ts",
       test: "what is sent after a record waits for it; `ahead` does not",
     },
   },
@@ -76,7 +76,7 @@ export const engine: readonly Mutant[] = [
     caughtBy: order,
     bound: null,
     schedule: {
-      file: "test/engine/engine.test.ts",
+      file: "test/cluster/engine/engine.test.ts",
       test: "each message leaves when the records before it are durable, in the order of sending",
     },
   },
@@ -144,7 +144,7 @@ export const engine: readonly Mutant[] = [
     what: "a compare-and-swap swaps whatever is there",
     edits: [
       {
-        file: "src/machines/kv/store.ts",
+        file: "src/cluster/machines/kv/store.ts",
         find: "        if (!cells.equals(cell, operation.expected)) return notSwapped;\n",
         replace: "",
       },
@@ -159,7 +159,7 @@ export const engine: readonly Mutant[] = [
     what: "what all but one replica have executed is forgotten",
     edits: [
       {
-        file: "src/kit/watermark.ts",
+        file: "src/sdk/kit/watermark.ts",
         find: "return lowest;",
         replace: "return this.#reached.toSorted((a, b) => a - b)[1] ?? lowest;",
       },

@@ -1,7 +1,7 @@
 /** Mistakes in EPaxos' recovery. */
 import type { Mutant } from "./mutant.ts";
 
-const log = "src/kit/instances/log.ts";
+const log = "src/sdk/kit/instances/log.ts";
 const recovery = "protocols/epaxos/recovery.ts";
 const protocol = "epaxos";
 const order = ["agreement", "durable", "ledger", "converged", "linearizable", "invariants"] as const;

@@ -2,15 +2,15 @@
 import type { Mutant } from "./mutant.ts";
 
 const replica = "protocols/epaxos/replica.ts";
-const log = "src/kit/instances/log.ts";
-const state = "src/kit/instances/state.ts";
+const log = "src/sdk/kit/instances/log.ts";
+const state = "src/sdk/kit/instances/state.ts";
 const reservation = "protocols/epaxos/reservation.ts";
-const execution = "src/kit/instances/execution.ts";
+const execution = "src/sdk/kit/instances/execution.ts";
 const protocol = "epaxos";
 /** So that some instances are all that may be under way at a replica. */
 export const smallWindow = [
   {
-    file: "src/kit/instances/proposals.ts",
+    file: "src/sdk/kit/instances/proposals.ts",
     find: "const maxBytesInFlight = 16 * mebibyte;",
     replace: "const maxBytesInFlight = mebibyte / 512;",
   },
@@ -92,7 +92,7 @@ export const epaxos: readonly Mutant[] = [
     what: "execution waits for an instance without ever starting its recovery",
     edits: [
       {
-        file: "src/kit/instances/recovery-scheduler.ts",
+        file: "src/sdk/kit/instances/recovery-scheduler.ts",
         find: "    for (const { leader, number } of this.#recoveryQueue.takeDue()) this.#proposer.recover(leader, number);\n",
         replace: "",
       },
@@ -128,7 +128,7 @@ export const epaxos: readonly Mutant[] = [
     what: "a command leader goes on counting replies after it answered a higher Prepare",
     edits: [
       {
-        file: "src/kit/instances/leadership.ts",
+        file: "src/sdk/kit/instances/leadership.ts",
         find: "return this.has(proposal) ? proposal : undefined;",
         replace: "return proposal;",
       },
@@ -160,7 +160,7 @@ export const epaxos: readonly Mutant[] = [
     what: "a replica that hears of a commit takes the attributes, and keeps its own command or none",
     edits: [
       {
-        file: "src/kit/instances/commit.ts",
+        file: "src/sdk/kit/instances/commit.ts",
         find: "const vote = { leader, number, ballot: this.#log.ballotOf(leader, number), command, seq, deps };",
         replace:
           "const vote = { leader, number, ballot: this.#log.ballotOf(leader, number), command: instance?.command ?? noop, seq, deps };",
@@ -238,7 +238,7 @@ export const epaxos: readonly Mutant[] = [
     what: "a replica reports that it has executed something before its journal has it",
     edits: [
       {
-        file: "src/kit/instances/log-compaction.ts",
+        file: "src/sdk/kit/instances/log-compaction.ts",
         find: "new Retention(env, effects, this",
         replace: "new Retention(env, effects.ahead, this",
       },
@@ -255,7 +255,7 @@ export const epaxos: readonly Mutant[] = [
     what: "a late request about a trimmed instance is handled as if the instance were unknown",
     edits: [
       {
-        file: "src/kit/instances/leadership.ts",
+        file: "src/sdk/kit/instances/leadership.ts",
         find: `    if (this.#log.isTrimmed(leader, number)) return true;\n`,
         replace: "",
       },
@@ -348,7 +348,7 @@ export const epaxos: readonly Mutant[] = [
     id: "E-31",
     protocol,
     what: "a command leader that restarts proposes a command again that has lost its instance",
-    edits: [{ file: "src/kit/instances/commit.ts", find: " && number > this.lastBeforeRestart", replace: "" }],
+    edits: [{ file: "src/sdk/kit/instances/commit.ts", find: " && number > this.lastBeforeRestart", replace: "" }],
     caughtBy: ["exactlyOnce"],
     bound: null,
     schedule: {

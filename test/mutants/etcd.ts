@@ -2,7 +2,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const [state, revisions, execution] = ["state", "revisions", "execution"].map(
-  (name) => `src/machines/etcd/${name}.ts`,
+  (name) => `src/cluster/machines/etcd/${name}.ts`,
 ) as [string, string, string];
 
 const mutant = (id: string, what: string, file: string, find: string, replace: string): Mutant => ({

@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
-import { resolvePlugin } from "../../src/plugins/modules.ts";
+import { resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 import type { Assignment, Catch, Report } from "./hunter.ts";
 import { withCopy, withProject, type Check, type Mutant } from "./mutant.ts";
 

@@ -8,7 +8,7 @@ const onFiles = {
   caughtBy,
   bound: null,
   schedule: {
-    file: "test/storage/rewrite.test.ts",
+    file: "test/hosts/storage/rewrite.test.ts",
     test: "loses nothing that was synced, whenever the power is cut",
   },
   why: "simulated disks have no files",
@@ -21,7 +21,7 @@ export const journals: readonly Mutant[] = [
     what: "what is appended while the second file is written is not in it",
     edits: [
       {
-        file: "src/storage/rewrite.ts",
+        file: "src/hosts/storage/rewrite.ts",
         find: "for (const end = this.#old.start; this.#copied < end;) {",
         replace: "for (const end = (this.#copied = this.#old.start); this.#copied < end;) {",
       },
@@ -33,7 +33,7 @@ export const journals: readonly Mutant[] = [
     what: "the second file takes the journal's name before its last records are synced",
     edits: [
       {
-        file: "src/storage/journal.ts",
+        file: "src/hosts/storage/journal.ts",
         find: "if (this.#sync) await rewrite.sync();",
         replace: "",
       },

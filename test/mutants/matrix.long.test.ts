@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { FuzzResult } from "../../src/cli/fuzz-result.ts";
-import type { ResultFile } from "../../src/result/result.ts";
+import type { ResultFile } from "../../src/bench/result/result.ts";
 import { until } from "../support/cluster.ts";
 import { Service } from "../support/service.ts";
 import { files, matrix, type Column, type Row } from "./matrix.ts";

@@ -41,7 +41,7 @@ const decoding = ({ id, edits }: Row["mutant"]): Row["mutant"] => {
     "    while (!reader.done) {",
     "for (; !reader.done; requests++) this.#decoded.request(readRequest(reader), now);",
   );
-  return { id, edits: [...edits, { file: "src/engine/intake.ts", find, replace }] };
+  return { id, edits: [...edits, { file: "src/cluster/engine/intake.ts", find, replace }] };
 };
 
 const inside = { check: "a history shows nothing of the replicas" };
@@ -64,7 +64,7 @@ export const matrix: { readonly [Check in CheckName]: Row<Check> } & Readonly<Re
   },
   converged: {
     check: "converged",
-    mutant: blunt("replica 2 ends with another state", "src/engine/engine.ts", [
+    mutant: blunt("replica 2 ends with another state", "src/cluster/engine/engine.ts", [
       "return this.machine.digest();",
       "return this.machine.digest() + Number(this.#env.self === 2);",
     ]),
@@ -77,7 +77,7 @@ export const matrix: { readonly [Check in CheckName]: Row<Check> } & Readonly<Re
     mutant: decoding(
       blunt(
         "a cas is acknowledged and never proposed",
-        "src/engine/engine.ts",
+        "src/cluster/engine/engine.ts",
         before(
           "    const batch = this.#batcher.add(request, now);",
           'if (request.operation.type === "cas") return this.#host.respond(request.client, request.sequence, { ok: true, value: null });',
@@ -123,7 +123,7 @@ export const matrix: { readonly [Check in CheckName]: Row<Check> } & Readonly<Re
   },
   agreement: {
     check: "agreement",
-    mutant: blunt("replica 2 decides each command one position later", "src/engine/engine.ts", [
+    mutant: blunt("replica 2 decides each command one position later", "src/cluster/engine/engine.ts", [
       "decided(position,",
       "decided(position + Number(this.#env.self === 2),",
     ]),
@@ -169,7 +169,7 @@ export const matrix: { readonly [Check in CheckName]: Row<Check> } & Readonly<Re
   },
   failedCas: {
     check: "linearizable",
-    mutant: blunt("a cas fails although its key is absent as it expects", "src/machines/kv/store.ts", [
+    mutant: blunt("a cas fails although its key is absent as it expects", "src/cluster/machines/kv/store.ts", [
       "if (!cells.equals(",
       "if (operation.expected === null || !cells.equals(",
     ]),
@@ -180,7 +180,7 @@ export const matrix: { readonly [Check in CheckName]: Row<Check> } & Readonly<Re
     check: "linearizable",
     mutant: blunt(
       "the store ignores a long value for a key that is present",
-      "src/machines/kv/cells.ts",
+      "src/cluster/machines/kv/cells.ts",
       before("    this.#recent?.forget(cell);", "if (length > 100 && this.has(cell)) return;"),
     ),
     run: "-p raft --workload ycsb --set records=30",
@@ -190,7 +190,7 @@ export const matrix: { readonly [Check in CheckName]: Row<Check> } & Readonly<Re
     check: "linearizable",
     mutant: blunt(
       "a write leaves the old value in the cache of long values",
-      "src/machines/kv/cells.ts",
+      "src/cluster/machines/kv/cells.ts",
       ["this.#recent?.forget(cell);", ""],
       ["this.#recent?.add(cell, bytes, valueStarts[row]!);", ";"],
     ),

@@ -242,7 +242,7 @@ export const multipaxos: readonly Mutant[] = [
     what: "a replica tells that it has executed something before its journal has it",
     edits: [
       {
-        file: "src/kit/leader-services.ts",
+        file: "src/sdk/kit/leader-services.ts",
         find: "new Retention(env, effects,",
         replace: "new Retention(env, effects.ahead,",
       },

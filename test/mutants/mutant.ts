@@ -6,9 +6,9 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type { CaseLimits } from "../../src/fuzz/case.ts";
-import type { Finding } from "../../src/fuzz/run-case.ts";
-import { resolvePlugin } from "../../src/plugins/modules.ts";
+import type { CaseLimits } from "../../src/extras/fuzz/case.ts";
+import type { Finding } from "../../src/extras/fuzz/run-case.ts";
+import { resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 
 export type Check = Finding["kind"];
 

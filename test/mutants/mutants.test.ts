@@ -126,7 +126,7 @@ describe.runIf(isLong)("no check fails without a mistake", () => {
     "$of's protocol, where few commands are under way, and the others wait or are rejected",
     async ({ of, window }) => {
       const small = {
-        file: "src/kit/waiting.ts",
+        file: "src/sdk/kit/waiting.ts",
         find: "const maxBytes = 32 * mebibyte;",
         replace: "const maxBytes = mebibyte / 512;",
       };

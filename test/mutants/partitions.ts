@@ -1,14 +1,14 @@
 /** Mistakes in partitions, in moves of ranges, and in the clients and agents that follow them. */
-import type { CaseLimits } from "../../src/fuzz/case.ts";
+import type { CaseLimits } from "../../src/extras/fuzz/case.ts";
 import type { Edit, Mutant } from "./mutant.ts";
 
-const table = "src/engine/range-table.ts";
-const router = "src/engine/range-router.ts";
-const calls = "src/engine/move-calls.ts";
-const shard = "src/engine/shard.ts";
-const client = "src/client/routed-client.ts";
-const mover = "src/client/mover.ts";
-const agent = "src/client/agent.ts";
+const table = "src/cluster/engine/range-table.ts";
+const router = "src/cluster/engine/range-router.ts";
+const calls = "src/cluster/engine/move-calls.ts";
+const shard = "src/cluster/engine/shard.ts";
+const client = "src/cluster/client/routed-client.ts";
+const mover = "src/cluster/client/mover.ts";
+const agent = "src/cluster/client/agent.ts";
 
 const mutant = (
   id: string,

@@ -228,7 +228,7 @@ export const pbft: readonly Mutant[] = [
     id: "PB-16",
     what: "a client counts replies instead of replicas",
     edits: [
-      { file: "src/client/learner.ts", find: "countSenders(equal, hasResult)", replace: "equal.length" },
+      { file: "src/cluster/client/learner.ts", find: "countSenders(equal, hasResult)", replace: "equal.length" },
       edit("client", "countSenders(executed) >", "executed.length >"),
     ],
     bound: 100,

@@ -12,7 +12,7 @@ export const quorums: readonly Mutant[] = [
     what: "the quorums of the two phases add up to n, and need not meet",
     edits: [
       {
-        file: "src/kit/flexible-quorums.ts",
+        file: "src/sdk/kit/flexible-quorums.ts",
         find: "members + 1 - phase2QuorumOf",
         replace: "members - phase2QuorumOf",
       },
@@ -29,7 +29,7 @@ export const quorums: readonly Mutant[] = [
     what: "the same in Raft",
     edits: [
       {
-        file: "src/kit/flexible-quorums.ts",
+        file: "src/sdk/kit/flexible-quorums.ts",
         find: "members + 1 - phase2QuorumOf",
         replace: "members - phase2QuorumOf",
       },
@@ -49,7 +49,7 @@ export const quorums: readonly Mutant[] = [
     what: "the same in Omni-Paxos",
     edits: [
       {
-        file: "src/kit/flexible-quorums.ts",
+        file: "src/sdk/kit/flexible-quorums.ts",
         find: "members + 1 - phase2QuorumOf",
         replace: "members - phase2QuorumOf",
       },

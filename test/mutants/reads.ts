@@ -1,8 +1,8 @@
 /** Mistakes with reads beside the log, most of them once made by others. */
-import type { ReadKind } from "../../src/core/read-kind.ts";
+import type { ReadKind } from "../../src/sdk/core/read-kind.ts";
 import type { Edit, Mutant } from "./mutant.ts";
 
-const [lease, reads, index] = ["src/kit/lease.ts", "src/kit/reads.ts", "src/kit/read-index.ts"];
+const [lease, reads, index] = ["src/sdk/kit/lease.ts", "src/sdk/kit/reads.ts", "src/sdk/kit/read-index.ts"];
 const replica = "protocols/raft/replica.ts";
 
 const of = (readBy: ReadKind, test: string | null, bound: number | null, protocol = "raft") => ({
@@ -113,7 +113,9 @@ export const mutants: readonly Mutant[] = [
   {
     id: "RD-9",
     what: "a local read does not wait for what its client has seen",
-    edits: [edit("src/engine/pending-reads.ts", "if (minPosition > this.#executor.executedCommands)", "if (false)")],
+    edits: [
+      edit("src/cluster/engine/pending-reads.ts", "if (minPosition > this.#executor.executedCommands)", "if (false)"),
+    ],
     ...of("local", null, 20),
   },
   {

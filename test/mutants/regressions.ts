@@ -2,7 +2,7 @@
 import type { Edit, Mutant, Schedule } from "./mutant.ts";
 
 const wrongData = ["agreement", "ledger", "reads", "converged", "durable", "linearizable", "invariants"] as const;
-const transfer = "src/kit/snapshot-transfer.ts";
+const transfer = "src/sdk/kit/snapshot-transfer.ts";
 const quorums = (test: string): Schedule => ({ file: "test/protocols/configured-quorums.test.ts", test });
 const lateLearning = (test: string): Schedule => ({ file: "test/protocols/multipaxos/late-learning.test.ts", test });
 const laterRounds = (test: string): Schedule => ({ file: "test/protocols/omnipaxos/later-rounds.test.ts", test });
@@ -29,7 +29,7 @@ export const regressions: readonly Mutant[] = [
     bound: 2000,
     limits: { mode: "steps" },
     schedule: {
-      file: "test/kit/snapshot-identity.test.ts",
+      file: "test/sdk/kit/snapshot-identity.test.ts",
       test: "parts of two snapshots of the same metadata and length are never joined",
     },
   })),
@@ -159,7 +159,7 @@ export const regressions: readonly Mutant[] = [
     id: "SF-8",
     protocol: "raft",
     what: "commands are kept for a majority, although fewer replicas can decide",
-    edits: [{ file: "src/kit/retention.ts", find: "this.#log.canDecide?.(replicas) ?? ", replace: "" }],
+    edits: [{ file: "src/sdk/kit/retention.ts", find: "this.#log.canDecide?.(replicas) ?? ", replace: "" }],
     caughtBy: ["liveness"],
     bound: null,
     schedule: quorums("two of four that can decide go on beyond keep"),
@@ -169,7 +169,7 @@ export const regressions: readonly Mutant[] = [
     id: "SF-13",
     protocol: "raft",
     what: "the return of an earlier lease ends one that was granted before a restart",
-    edits: [{ file: "src/kit/lease.ts", find: "this.#until = this.#inheritedUntil;", replace: "this.#until = 0;" }],
+    edits: [{ file: "src/sdk/kit/lease.ts", find: "this.#until = this.#inheritedUntil;", replace: "this.#until = 0;" }],
     caughtBy: ["reads", "linearizable"],
     bound: null,
     schedule: quorums("late messages about an earlier lease do not end one that was granted before a restart"),

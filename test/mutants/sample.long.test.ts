@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { ResultFile } from "../../src/result/result.ts";
+import type { ResultFile } from "../../src/bench/result/result.ts";
 import { mutants } from "./catalog.ts";
 import { withProject } from "./mutant.ts";
 

@@ -1,8 +1,8 @@
 /** Mistakes in the state machine of the service. */
 import type { Mutant } from "./mutant.ts";
 
-const state = "src/machines/service/state.ts";
-const machine = "src/machines/service/machine.ts";
+const state = "src/cluster/machines/service/state.ts";
+const machine = "src/cluster/machines/service/machine.ts";
 
 const mutant = (id: string, what: string, caughtBy: Mutant["caughtBy"], edit: Mutant["edits"][number]): Mutant => ({
   id,

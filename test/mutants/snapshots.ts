@@ -47,7 +47,7 @@ export const snapshots: readonly Mutant[] = [
     what: "a snapshot does not say which requests took effect",
     edits: [
       {
-        file: "src/engine/sessions.ts",
+        file: "src/cluster/engine/sessions.ts",
         find: "      this.#executed.set(session, intervals);\n",
         replace: "",
       },
@@ -103,7 +103,7 @@ export const snapshots: readonly Mutant[] = [
     what: "a snapshot is sent whole, and heartbeats wait behind it",
     edits: [
       {
-        file: "src/kit/snapshot-transfer.ts",
+        file: "src/sdk/kit/snapshot-transfer.ts",
         find: "this.#partBytes = snapshotPart;",
         replace: "this.#partBytes = 64 * mebibyte;",
       },
@@ -118,7 +118,11 @@ export const snapshots: readonly Mutant[] = [
     protocol: "epaxos",
     what: "a snapshot does not say what is executed of each key",
     edits: [
-      { file: "src/kit/instances/state.ts", find: "byKey: this.#interference.executedByKey()", replace: "byKey: []" },
+      {
+        file: "src/sdk/kit/instances/state.ts",
+        find: "byKey: this.#interference.executedByKey()",
+        replace: "byKey: []",
+      },
     ],
     set,
     caughtBy: order,
@@ -135,7 +139,7 @@ export const snapshots: readonly Mutant[] = [
     what: "a snapshot does not say what it has executed above what is forgotten",
     edits: [
       {
-        file: "src/kit/instances/state.ts",
+        file: "src/sdk/kit/instances/state.ts",
         find: "executed: spansOf(this.#log, (instance) => this.#isExecuted(instance))",
         replace: "executed: spansOf(this.#log, () => false)",
       },
@@ -150,12 +154,12 @@ export const snapshots: readonly Mutant[] = [
     what: "a replica gets a state that lacks what it has executed",
     edits: [
       {
-        file: "src/kit/instances/snapshots.ts",
+        file: "src/sdk/kit/instances/snapshots.ts",
         find: " && isCoveredBy(message.executed, this.#log.executed)",
         replace: "",
       },
       {
-        file: "src/kit/instances/snapshots.ts",
+        file: "src/sdk/kit/instances/snapshots.ts",
         find: "    if (!isCoveredBy(this.#state.lastExecuted, metadata)) return;\n",
         replace: "",
       },
@@ -173,7 +177,7 @@ export const snapshots: readonly Mutant[] = [
     id: "SN-11",
     protocol: "epaxos",
     what: "a compacted journal lacks a commit on the fast path that has not come back to its leader",
-    edits: [{ file: "src/kit/instances/space.ts", find: "    yield* this.#proposals.decided();\n", replace: "" }],
+    edits: [{ file: "src/sdk/kit/instances/space.ts", find: "    yield* this.#proposals.decided();\n", replace: "" }],
     set,
     caughtBy: order,
     bound: null,
@@ -189,7 +193,7 @@ export const snapshots: readonly Mutant[] = [
     what: "each replica forgets on its own what others lack",
     edits: [
       {
-        file: "src/kit/instances/log-compaction.ts",
+        file: "src/sdk/kit/instances/log-compaction.ts",
         find: "    this.#proposed = this.#propose(upTo);\n",
         replace: "    this.decide(upTo);\n    this.drop();\n",
       },

@@ -2,15 +2,15 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { checkStreams } from "../../src/check/streams.ts";
-import { createRandom } from "../../src/core/random.ts";
-import { encode } from "../../src/core/codec.ts";
-import { call, serviceLimits } from "../../src/machines/service/calls.ts";
-import { ServiceState } from "../../src/machines/service/state.ts";
-import { Changes } from "../../src/serve/gateway/changes.ts";
+import { createRandom } from "../../src/sdk/core/random.ts";
+import { encode } from "../../src/sdk/core/codec.ts";
+import { call, serviceLimits } from "../../src/cluster/machines/service/calls.ts";
+import { ServiceState } from "../../src/cluster/machines/service/state.ts";
+import { Changes } from "../../src/extras/serve/gateway/changes.ts";
 import { withCopy } from "./mutant.ts";
 import { everyNth, seeds } from "../support/tiers.ts";
 
-const file = "src/serve/gateway/changes.ts";
+const file = "src/extras/serve/gateway/changes.ts";
 
 const mutants = [
   {
@@ -89,7 +89,7 @@ test.each(seeds(1, 3))("without a mistake the checker finds nothing, seed %i", a
 
 test.each(everyNth(3, mutants))("$id: $what", ({ id, find, replace, rule }) =>
   withCopy({ id, protocol: "raft", edits: [{ file, find, replace }] }, async ({ source }) => {
-    const mutated = await import(`${source}serve/gateway/changes.ts`);
+    const mutated = await import(`${source}extras/serve/gateway/changes.ts`);
     expect((await violationsOf(mutated.Changes, 1)).map((violation) => violation.rule)).toContain(rule);
   }),
 );

@@ -171,9 +171,14 @@ export const swiftpaxos: readonly Mutant[] = [
     id: "SW-14",
     protocol,
     what: "votes do not wait for the journal",
-    edits: [{ file: "src/engine/multicast.ts", find: "barrier === 0 && this.#held.length === 0", replace: "true" }],
+    edits: [
+      { file: "src/cluster/engine/multicast.ts", find: "barrier === 0 && this.#held.length === 0", replace: "true" },
+    ],
     caughtBy: result,
     bound: null,
-    schedule: { file: "test/engine/multicast.test.ts", test: "votes and speculative results wait for earlier records" },
+    schedule: {
+      file: "test/cluster/engine/multicast.test.ts",
+      test: "votes and speculative results wait for earlier records",
+    },
   },
 ];

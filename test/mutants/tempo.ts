@@ -97,7 +97,7 @@ export const tempo: readonly Mutant[] = [
     what: "until its own commit has come back, a coordinator replies to a recovery as if nothing were decided",
     edits: [
       {
-        file: "src/kit/instances/leadership.ts",
+        file: "src/sdk/kit/instances/leadership.ts",
         find: 'proposal !== undefined && proposal.phase === "decided"',
         replace: "false",
       },

@@ -1,14 +1,14 @@
 /** Mistakes in two-phase commit, in snapshot reads, and in the use of TrueTime. */
-import type { CaseLimits } from "../../src/fuzz/case.ts";
+import type { CaseLimits } from "../../src/extras/fuzz/case.ts";
 import type { Edit, Mutant } from "./mutant.ts";
 
-const coordinator = "src/client/transactions/coordinator.ts";
-const client = "src/client/transactions/client.ts";
-const closer = "src/client/transactions/closer.ts";
-const machine = "src/machines/kv/machine.ts";
-const participant = "src/machines/kv/participant.ts";
-const decisions = "src/machines/kv/decisions.ts";
-const locks = "src/machines/kv/locks.ts";
+const coordinator = "src/cluster/client/transactions/coordinator.ts";
+const client = "src/cluster/client/transactions/client.ts";
+const closer = "src/cluster/client/transactions/closer.ts";
+const machine = "src/cluster/machines/kv/machine.ts";
+const participant = "src/cluster/machines/kv/participant.ts";
+const decisions = "src/cluster/machines/kv/decisions.ts";
+const locks = "src/cluster/machines/kv/locks.ts";
 
 const mutant = (
   id: string,
@@ -65,7 +65,7 @@ export const transactions: readonly Mutant[] = [
     [...inHistory, "converged", "ledger", "invariants"],
     [
       {
-        file: "src/engine/engine.ts",
+        file: "src/cluster/engine/engine.ts",
         find: "  note(note: Note, value?: number): void {",
         replace: `  note(note: Note, value?: number): void {
     if (note === "leader") for (const range of [0, 1]) this.machineOf(range)?.forgetLocks?.();`,
@@ -109,7 +109,7 @@ export const transactions: readonly Mutant[] = [
     "TX-6",
     "a replica answers a read before its time is closed",
     inHistory,
-    [{ file: "src/engine/shard.ts", find: "(this.machine.closedTime ?? Infinity) < time", replace: "false" }],
+    [{ file: "src/cluster/engine/shard.ts", find: "(this.machine.closedTime ?? Infinity) < time", replace: "false" }],
     snapshots,
   ),
   mutant(

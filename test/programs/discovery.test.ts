@@ -6,7 +6,7 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { freePorts } from "../../src/runtime/processes/ports.ts";
+import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";

@@ -1,6 +1,6 @@
 /** A gRPC client for any server of etcd's API. Its answers are plain data, so that those of two servers can be compared. */
 import * as grpc from "@grpc/grpc-js";
-import { etcdMethod } from "../serve/etcd-client.ts";
+import { etcdMethod } from "../extras/serve/etcd-client.ts";
 
 /** Bytes become Latin-1 text, and a header keeps only its revision, because the rest names the server. */
 const plain = (value) => {

@@ -1,5 +1,5 @@
 /** Random requests of etcd's API. They use few keys, values and leases, so that they often meet. */
-import type { Random } from "../../src/core/random.ts";
+import type { Random } from "../../src/sdk/core/random.ts";
 import { bytes } from "./etcd-client.ts";
 
 // Go's sort keeps the order of ties only in short lists, so there are no more than six keys.

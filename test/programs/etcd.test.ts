@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import etcd from "../../protocols/external/etcd/index.ts";
-import { localMembers, untilReady } from "../../src/external/members.ts";
-import { Programs } from "../../src/external/programs.ts";
+import { localMembers, untilReady } from "../../src/hosts/external/members.ts";
+import { Programs } from "../../src/hosts/external/programs.ts";
 import { folderWith } from "../support/saved.ts";
 import { run, runsOf, withFaults } from "./support.ts";
 

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { ResultFile } from "../../src/result/result.ts";
+import type { ResultFile } from "../../src/bench/result/result.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { folderWith } from "../support/saved.ts";
 

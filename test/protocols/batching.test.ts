@@ -6,15 +6,15 @@ import multipaxos from "../../protocols/multipaxos/index.ts";
 import omnipaxos from "../../protocols/omnipaxos/index.ts";
 import pbft from "../../protocols/pbft/index.ts";
 import raft from "../../protocols/raft/index.ts";
-import { Reader } from "../../src/core/bytes.ts";
-import { command as commandCodec, decode, encode } from "../../src/core/codec.ts";
-import { commandIdOf, commandName, everyKey, isMerged, isOfReads } from "../../src/core/command.ts";
-import { requestCountOf } from "../../src/core/request.ts";
-import { sliceOf } from "../../src/core/slice.ts";
-import { readFrame } from "../../src/engine/frames.ts";
-import { EngineTurn, partsOf } from "../../src/engine/turn.ts";
-import { evenTopology } from "../../src/network/topology.ts";
-import { noCosts } from "../../src/sim/costs.ts";
+import { Reader } from "../../src/sdk/core/bytes.ts";
+import { command as commandCodec, decode, encode } from "../../src/sdk/core/codec.ts";
+import { commandIdOf, commandName, everyKey, isMerged, isOfReads } from "../../src/sdk/core/command.ts";
+import { requestCountOf } from "../../src/sdk/core/request.ts";
+import { sliceOf } from "../../src/sdk/core/slice.ts";
+import { readFrame } from "../../src/cluster/engine/frames.ts";
+import { EngineTurn, partsOf } from "../../src/cluster/engine/turn.ts";
+import { evenTopology } from "../../src/cluster/network/topology.ts";
+import { noCosts } from "../../src/hosts/sim/costs.ts";
 
 interface Sent {
   readonly type: string;

@@ -1,7 +1,7 @@
 /** The option `phase2Quorum`, in each protocol with a leader. Replica 0 leads first. */
 import type { ReplicaId } from "paxbench";
 import { describe, expect, test } from "vitest";
-import { loadProtocol, resolvePlugin } from "../../src/plugins/modules.ts";
+import { loadProtocol, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 import { around, namesOf, Stage, type Held } from "./stage.ts";
 
 const led = async (name: string, replicas: number, quorum: number, options = {}) =>

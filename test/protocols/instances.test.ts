@@ -17,9 +17,9 @@ import { evenTopology, ScriptedCluster, settingsFor, simulateProtocol, type AnyP
 import { describe, expect, test } from "vitest";
 import atlas from "../../protocols/atlas/index.ts";
 import epaxos from "../../protocols/epaxos/index.ts";
-import { readFrame } from "../../src/engine/frames.ts";
-import type { Fault } from "../../src/faults/scenario.ts";
-import { simulate } from "../../src/sim/simulation.ts";
+import { readFrame } from "../../src/cluster/engine/frames.ts";
+import type { Fault } from "../../src/cluster/faults/scenario.ts";
+import { simulate } from "../../src/hosts/sim/simulation.ts";
 
 const protocols: [string, AnyProtocol, Record<string, string>][] = [
   ["EPaxos", epaxos, {}],

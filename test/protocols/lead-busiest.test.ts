@@ -5,9 +5,9 @@ import { describe, expect, test } from "vitest";
 import multipaxos from "../../protocols/multipaxos/index.ts";
 import omnipaxos from "../../protocols/omnipaxos/index.ts";
 import raft from "../../protocols/raft/index.ts";
-import { readFrame } from "../../src/engine/frames.ts";
-import { summarize } from "../../src/measure/latency.ts";
-import { topologyFor } from "../../src/plan/topology.ts";
+import { readFrame } from "../../src/cluster/engine/frames.ts";
+import { summarize } from "../../src/cluster/measure/latency.ts";
+import { topologyFor } from "../../src/bench/plan/topology.ts";
 
 const { topology } = topologyFor("epaxos5-aws-2020", null);
 const shift = 10 * second;

@@ -5,8 +5,8 @@ import { describe, expect, test } from "vitest";
 import multipaxos from "../../protocols/multipaxos/index.ts";
 import omnipaxos from "../../protocols/omnipaxos/index.ts";
 import raft from "../../protocols/raft/index.ts";
-import { summarize } from "../../src/measure/latency.ts";
-import { nearestFirst, roundTrip, type Topology } from "../../src/network/topology.ts";
+import { summarize } from "../../src/cluster/measure/latency.ts";
+import { nearestFirst, roundTrip, type Topology } from "../../src/cluster/network/topology.ts";
 import { expectCorrect, scenario } from "../support/leader-runs.ts";
 import { seeds } from "../support/tiers.ts";
 

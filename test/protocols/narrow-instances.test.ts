@@ -5,8 +5,8 @@ import { describe, expect, test } from "vitest";
 import atlas from "../../protocols/atlas/index.ts";
 import epaxos from "../../protocols/epaxos/index.ts";
 import tempo from "../../protocols/tempo/index.ts";
-import { RepeatTimeout } from "../../src/kit/instances/repeat-timeout.ts";
-import { simulate } from "../../src/sim/simulation.ts";
+import { RepeatTimeout } from "../../src/sdk/kit/instances/repeat-timeout.ts";
+import { simulate } from "../../src/hosts/sim/simulation.ts";
 
 const even = evenTopology(3, 20);
 const topology = { ...even, mbps: even.rttMs.map((row) => row.map(() => 1)) };

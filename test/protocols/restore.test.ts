@@ -1,7 +1,7 @@
 import { ScriptedCluster } from "paxbench/testing";
 import { firstReplicas, type Protocol } from "paxbench";
 import { expect, test } from "vitest";
-import { loadProtocol, resolvePlugin } from "../../src/plugins/modules.ts";
+import { loadProtocol, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 
 test.each(["raft", "multipaxos", "omnipaxos"])(
   "%s persists nothing while it restores a journal that ends with a snapshot",

@@ -5,11 +5,11 @@ import { expect, test } from "vitest";
 import atlas from "../../protocols/atlas/index.ts";
 import epaxos from "../../protocols/epaxos/index.ts";
 import tempo from "../../protocols/tempo/index.ts";
-import { readFrame } from "../../src/engine/frames.ts";
-import type { Fault } from "../../src/faults/scenario.ts";
-import { isProbe } from "../../src/kit/instances/probe.ts";
-import { roundTrip } from "../../src/network/topology.ts";
-import { topologyFor } from "../../src/plan/topology.ts";
+import { readFrame } from "../../src/cluster/engine/frames.ts";
+import type { Fault } from "../../src/cluster/faults/scenario.ts";
+import { isProbe } from "../../src/sdk/kit/instances/probe.ts";
+import { roundTrip } from "../../src/cluster/network/topology.ts";
+import { topologyFor } from "../../src/bench/plan/topology.ts";
 
 const { topology } = topologyFor("epaxos5-aws-2020", 5);
 const sites = [0, 1, 2, 3, 4];

@@ -1,7 +1,7 @@
 /** What snapshots leave in the journal, in every protocol that sends them. */
 import { describe, expect, test } from "vitest";
-import { Writer } from "../../src/core/bytes.ts";
-import { listPlugins, loadProtocol, resolvePlugin } from "../../src/plugins/modules.ts";
+import { Writer } from "../../src/sdk/core/bytes.ts";
+import { listPlugins, loadProtocol, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 import { Stage } from "./stage.ts";
 
 const all = await Promise.all(

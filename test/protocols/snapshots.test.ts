@@ -8,8 +8,8 @@ import epaxos from "../../protocols/epaxos/index.ts";
 import multipaxos from "../../protocols/multipaxos/index.ts";
 import omnipaxos from "../../protocols/omnipaxos/index.ts";
 import raft from "../../protocols/raft/index.ts";
-import { readFrame } from "../../src/engine/frames.ts";
-import { Reader } from "../../src/core/bytes.ts";
+import { readFrame } from "../../src/cluster/engine/frames.ts";
+import { Reader } from "../../src/sdk/core/bytes.ts";
 import { everyNth } from "../support/tiers.ts";
 
 /** 2 MB, which take two seconds on the link. */

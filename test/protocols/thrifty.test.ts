@@ -5,8 +5,8 @@ import { describe, expect, test } from "vitest";
 import multipaxos from "../../protocols/multipaxos/index.ts";
 import omnipaxos from "../../protocols/omnipaxos/index.ts";
 import raft from "../../protocols/raft/index.ts";
-import { readFrame } from "../../src/engine/frames.ts";
-import { summarize } from "../../src/measure/latency.ts";
+import { readFrame } from "../../src/cluster/engine/frames.ts";
+import { summarize } from "../../src/cluster/measure/latency.ts";
 import { isLong } from "../support/tiers.ts";
 
 const sites = [0, 1, 2, 3, 4];

@@ -9,7 +9,7 @@ import epaxos from "../../protocols/epaxos/index.ts";
 import multipaxos from "../../protocols/multipaxos/index.ts";
 import omnipaxos from "../../protocols/omnipaxos/index.ts";
 import raft from "../../protocols/raft/index.ts";
-import type { AnyProtocol } from "../../src/testing/simulation.ts";
+import type { AnyProtocol } from "../../src/extras/testing/simulation.ts";
 import { everyNth } from "../support/tiers.ts";
 
 type Cluster = ScriptedCluster<{ type: string }, { type: string }, string, unknown>;

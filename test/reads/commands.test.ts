@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { ResultFile } from "../../src/result/result.ts";
+import type { ResultFile } from "../../src/bench/result/result.ts";
 import { afterAll, expect, test } from "vitest";
 import { launcher, runNode } from "../support/command.ts";
 import { isLong } from "../support/tiers.ts";

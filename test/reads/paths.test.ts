@@ -2,8 +2,8 @@
 import { millisecond, second } from "paxbench";
 import { simulateProtocol, type TestRun } from "paxbench/testing";
 import { expect, test } from "vitest";
-import { readKinds } from "../../src/core/read-kind.ts";
-import { loadProtocol, resolvePlugin } from "../../src/plugins/modules.ts";
+import { readKinds } from "../../src/sdk/core/read-kind.ts";
+import { loadProtocol, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 
 const singleKeys = { scans: "0", txns: "0", reads: "0.9", keys: "100" };
 

@@ -10,7 +10,7 @@ import {
 } from "paxbench";
 import { ScriptedCluster, type InFlight } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
-import { loadProtocol, resolvePlugin } from "../../src/plugins/modules.ts";
+import { loadProtocol, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 
 type Cluster = ScriptedCluster<Tagged, Tagged, string, object>;
 type Held = (flight: InFlight<Tagged>) => boolean;

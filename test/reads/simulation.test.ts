@@ -2,7 +2,7 @@
 import { createRandom, millisecond, second, type Protocol, type ReadKind, type Replica, type Tagged } from "paxbench";
 import { simulateProtocol, type Fault, type TestRun } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
-import { loadProtocol, resolvePlugin } from "../../src/plugins/modules.ts";
+import { loadProtocol, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 
 const load = (name: string): Promise<Protocol> => loadProtocol(resolvePlugin("protocol", name, "."));
 const checksOf = (protocol: Protocol, run: TestRun): string[] => [

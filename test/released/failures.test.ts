@@ -2,9 +2,9 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { readCase } from "../../src/cli/fuzz-case.ts";
-import { divergenceOf } from "../../src/fuzz/divergence.ts";
-import { trace } from "../../src/fuzz/task.ts";
+import { readCase } from "../../src/extras/fuzz/case-file.ts";
+import { divergenceOf } from "../../src/extras/fuzz/divergence.ts";
+import { trace } from "../../src/extras/fuzz/task.ts";
 import { failures, specOf } from "../support/cases.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { folderWith, saved } from "../support/saved.ts";

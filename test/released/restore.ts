@@ -2,25 +2,25 @@
 import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Writer } from "../../src/core/bytes.ts";
-import { decode } from "../../src/core/codec.ts";
-import { operationsOf } from "../../src/core/request.ts";
-import { decodeCall } from "../../src/core/transaction-calls.ts";
-import { moveCall, moveKey } from "../../src/engine/move-calls.ts";
-import { Layout } from "../../src/group/layout.ts";
-import { createEngine } from "../../src/group/replica.ts";
-import { call as etcdCall, etcdKey } from "../../src/machines/etcd/calls.ts";
-import { call as serviceCall, serviceKey } from "../../src/machines/service/calls.ts";
-import { createServiceMachine } from "../../src/machines/service/machine.ts";
-import { decodePhase } from "../../src/machines/service/phases.ts";
-import { readCluster } from "../../src/plan/cluster-file.ts";
-import { loadReplicated } from "../../src/plugins/machine.ts";
-import { loadProtocol } from "../../src/plugins/modules.ts";
-import { groupIn, journalFolder, shapeOf } from "../../src/runtime/processes/config.ts";
-import { journalOwner } from "../../src/runtime/processes/journal-owner.ts";
-import { readContents } from "../../src/storage/format.ts";
-import { readHeader } from "../../src/storage/header.ts";
-import { NodeJournal } from "../../src/storage/node-journal.ts";
+import { Writer } from "../../src/sdk/core/bytes.ts";
+import { decode } from "../../src/sdk/core/codec.ts";
+import { operationsOf } from "../../src/sdk/core/request.ts";
+import { decodeCall } from "../../src/sdk/core/transaction-calls.ts";
+import { moveCall, moveKey } from "../../src/cluster/engine/move-calls.ts";
+import { Layout } from "../../src/cluster/group/layout.ts";
+import { createEngine } from "../../src/cluster/group/replica.ts";
+import { call as etcdCall, etcdKey } from "../../src/cluster/machines/etcd/calls.ts";
+import { call as serviceCall, serviceKey } from "../../src/cluster/machines/service/calls.ts";
+import { createServiceMachine } from "../../src/cluster/machines/service/machine.ts";
+import { decodePhase } from "../../src/cluster/machines/service/phases.ts";
+import { readCluster } from "../../src/bench/plan/cluster-file.ts";
+import { loadReplicated } from "../../src/hosts/plugins/machine.ts";
+import { loadProtocol } from "../../src/hosts/plugins/modules.ts";
+import { groupIn, journalFolder, shapeOf } from "../../src/hosts/runtime/processes/config.ts";
+import { journalOwner } from "../../src/hosts/runtime/processes/journal-owner.ts";
+import { readContents } from "../../src/hosts/storage/format.ts";
+import { readHeader } from "../../src/hosts/storage/header.ts";
+import { NodeJournal } from "../../src/hosts/storage/node-journal.ts";
 
 /** The manager of a stored cluster has the protocol of its partitions. */
 export const journalsIn = async (folder: string) => {

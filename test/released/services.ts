@@ -1,9 +1,9 @@
 /** The requests that were sent to the stored services, and what a replica restores from its journal. */
 import { hash } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { createServiceMachine, serviceOf } from "../../src/machines/service/machine.ts";
+import { createServiceMachine, serviceOf } from "../../src/cluster/machines/service/machine.ts";
 
 /** Each kind of step and of condition occurs in these requests. */
 const writes = (key: string) =>
@@ -44,7 +44,9 @@ const shown = (value?: Uint8Array): string =>
 
 /** What each replica of the service in `data` restores, with the sources of the checkout at `root`. */
 export const restoredService = async (root: string, data: string) => {
-  const source = (path: string) => import(pathToFileURL(join(root, "src", `${path}.ts`)).href);
+  // Up to 0.4.0, these folders are directly below src.
+  const source = (path: string) =>
+    import(pathToFileURL(join(root, globSync(`src/**/${path}.ts`, { cwd: root })[0]!)).href);
   const [
     { Writer },
     { createRandom },

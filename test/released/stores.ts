@@ -2,8 +2,8 @@
 import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { freePorts } from "../../src/runtime/processes/ports.ts";
-import { EtcdClient } from "../serve/etcd-client.ts";
+import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
+import { EtcdClient } from "../extras/serve/etcd-client.ts";
 
 /** Replaces the journals below `folder` by their unpacked content. */
 export const gunzipJournals = (folder: string): void => {

@@ -4,7 +4,7 @@ import { describe, expect, test, vi } from "vitest";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import { overallTables } from "../../src/report/page/page.ts";
 import { csvOfTable, markdownOf } from "../../src/report/tables/table.ts";
-import { caveatsOf, optionsNote } from "../../src/result/caveats.ts";
+import { caveatsOf, optionsNote } from "../../src/bench/result/caveats.ts";
 import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 
 const warned = (...rules) => ({ warnings: rules.map((rule) => ({ rule, detail: "" })) });

@@ -1,5 +1,5 @@
 /** Reads findings.md as a person would, and checks each claim against the runs. It uses no code of the report. */
-import type { RunResult } from "../../src/result/result.ts";
+import type { RunResult } from "../../src/bench/result/result.ts";
 
 interface Point {
   /** The varied value as it is printed, or "" without a sweep. */

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import { csvOfTable, markdownOf } from "../../src/report/tables/table.ts";
 import { conditionTable, runTable, verdictTable } from "../../src/report/tables/tables.ts";
-import { compareResults } from "../../src/result/comparison.ts";
+import { compareResults } from "../../src/bench/result/comparison.ts";
 import { exported, figuresOf, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 
 const sweepOf = (vary, runs) => sourceOf({ ...resultOf(...runs), sweep: { vary } });

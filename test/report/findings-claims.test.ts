@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ResultFile, RunResult } from "../../src/result/result.ts";
+import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 import { markdownFindings } from "../../src/report/page/findings-markdown.ts";
 import { seeds } from "../support/tiers.ts";
 import { checkClaims } from "./claims.ts";

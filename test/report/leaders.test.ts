@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { summary } from "../../src/cli/summary.ts";
-import { LeaderHistory } from "../../src/measure/leaders.ts";
+import { summary } from "../../src/report/terminal/summary.ts";
+import { LeaderHistory } from "../../src/cluster/measure/leaders.ts";
 import { throughputAround } from "../../src/report/faults.ts";
 import { leaderTable } from "../../src/report/tables/leaders.ts";
-import { tenuresOf } from "../../src/result/leaders.ts";
+import { tenuresOf } from "../../src/bench/result/leaders.ts";
 import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 
 const timeline = { windowMs: 1000, completed: [10, 10, 30, 30, 30] };

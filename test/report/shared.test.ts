@@ -3,7 +3,7 @@ import { cpSync, globSync, readFileSync, renameSync, rmSync, writeFileSync } fro
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { expect, test } from "vitest";
-import { readFolder } from "../../src/experiment/read-result.ts";
+import { readFolder } from "../../src/bench/read-result.ts";
 import { renderReport } from "../../src/report/index.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { folderWith } from "../support/saved.ts";

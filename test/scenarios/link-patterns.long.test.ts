@@ -1,6 +1,6 @@
 /** conformance.test.ts has the patterns in a healthy cluster. Here every third one follows another, and clients also read. */
 import { expect, test } from "vitest";
-import { listPlugins } from "../../src/plugins/modules.ts";
+import { listPlugins } from "../../src/hosts/plugins/modules.ts";
 import { underPatterns } from "./link-patterns.ts";
 
 const subjects: [string, Record<string, string>][] = [

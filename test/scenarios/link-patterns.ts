@@ -1,10 +1,10 @@
 /** Runs a protocol under every pattern of broken links, for link-patterns.long.test.ts. */
 import { linkPatterns, patternText, serviceUnder, type Service } from "paxbench/testing";
-import { majorityOf } from "../../src/core/ids.ts";
-import { parseOptions } from "../../src/core/option.ts";
-import { createRandom } from "../../src/core/random.ts";
-import { readKinds } from "../../src/core/read-kind.ts";
-import { accepts, loadProtocol, resolvePlugin } from "../../src/plugins/modules.ts";
+import { majorityOf } from "../../src/sdk/core/ids.ts";
+import { parseOptions } from "../../src/sdk/core/option.ts";
+import { createRandom } from "../../src/sdk/core/random.ts";
+import { readKinds } from "../../src/sdk/core/read-kind.ts";
+import { accepts, loadProtocol, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 
 const replicas = 5;
 

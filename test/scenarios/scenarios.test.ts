@@ -4,8 +4,8 @@
  * docs/studies/scenarios.md explains the outcomes.
  */
 import { describe, expect, test } from "vitest";
-import { Reader } from "../../src/core/bytes.ts";
-import { readFrame } from "../../src/engine/frames.ts";
+import { Reader } from "../../src/sdk/core/bytes.ts";
+import { readFrame } from "../../src/cluster/engine/frames.ts";
 import raft from "../../protocols/raft/index.ts";
 import {
   measure,

@@ -1,7 +1,7 @@
 /** Simulated transactions are within 1 % of the closed forms of docs/studies/transactions.md. */
 import { expect, test } from "vitest";
-import { planSweep } from "../../src/experiment/sweep/plan.ts";
-import type { RunFlags } from "../../src/plan/flags.ts";
+import { planSweep } from "../../src/bench/sweep/plan.ts";
+import type { RunFlags } from "../../src/bench/plan/flags.ts";
 import { flagsOf } from "../support/flags.ts";
 import { simulatedResult } from "../support/simulated-result.ts";
 import { isLong } from "../support/tiers.ts";

@@ -1,9 +1,9 @@
 /** The closed forms of docs/studies/transactions.md, for a closed loop of writes that do not conflict. */
-import { clientTrip, distancesFrom } from "../../src/network/closed-forms.ts";
-import { clientSites } from "../../src/network/topology.ts";
-import { layoutOf, spreadOf, type Plan } from "../../src/plan/plan.ts";
-import type { SubjectUse } from "../../src/plan/subject.ts";
-import { loadProtocol } from "../../src/plugins/modules.ts";
+import { clientTrip, distancesFrom } from "../../src/cluster/network/closed-forms.ts";
+import { clientSites } from "../../src/cluster/network/topology.ts";
+import { layoutOf, spreadOf, type Plan } from "../../src/bench/plan/plan.ts";
+import type { SubjectUse } from "../../src/bench/plan/subject.ts";
+import { loadProtocol } from "../../src/hosts/plugins/modules.ts";
 
 export interface Prediction {
   /** The mean latency in ms at each site with clients, and that of all requests together. */

@@ -1,6 +1,6 @@
 /** refresh.ts fills the tables of the studies with the right cells, and refuses a result that does not fit them. */
 import { expect, test } from "vitest";
-import type { ResultFile, RunResult } from "../../src/result/result.ts";
+import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 import { sweepTable } from "./tables.ts";
 
 const run = (protocol: string, conflict: number, longestStallMs: number, leaderChanges = 0) =>

@@ -1,8 +1,8 @@
 /** Fills the Markdown tables of docs/studies from results. The rows and their labels stay as the page has them. */
-import type { ReproductionFile } from "../../src/experiment/reproduce/reproduction.ts";
+import type { ReproductionFile } from "../../src/extras/studies/reproduce/reproduction.ts";
 import { median } from "../../src/report/list.ts";
 import { isInPercent } from "../../src/report/series/sweep-points.ts";
-import type { ResultFile, RunResult } from "../../src/result/result.ts";
+import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 
 /** Returns a cell for the repeats of one protocol at one point. */
 type Cell = (runs: readonly RunResult[]) => string;

@@ -1,8 +1,8 @@
 /** Runs fuzz cases without the command line. */
 import { fileURLToPath } from "node:url";
-import { parseOptions } from "../../src/core/option.ts";
-import type { SubjectSpec } from "../../src/fuzz/task.ts";
-import { loadProtocol, loadWorkload, resolvePlugin } from "../../src/plugins/modules.ts";
+import { parseOptions } from "../../src/sdk/core/option.ts";
+import type { SubjectSpec } from "../../src/extras/fuzz/task.ts";
+import { loadProtocol, loadWorkload, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 
 /** This folder has the failing cases of each release, and their plug-ins. */
 export const failures = fileURLToPath(new URL("../released/failures/", import.meta.url));

@@ -3,8 +3,8 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { UsageError } from "../../src/core/errors.ts";
-import type { ResultFile, RunResult } from "../../src/result/result.ts";
+import { UsageError } from "../../src/sdk/core/errors.ts";
+import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 
 export const ownCheckout = resolve(import.meta.dirname, "../..");
 

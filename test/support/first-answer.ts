@@ -1,6 +1,6 @@
 /**
  * A workload that tells when its first command was answered: ms since 1970, a line in the file that FIRST_ANSWER names.
- * For test/bench/startup.ts.
+ * For test/benchmarks/startup.ts.
  */
 import { appendFileSync } from "node:fs";
 import { defineWorkload, type OperationSource } from "paxbench";
@@ -15,7 +15,7 @@ const create = (): OperationSource => ({
 export default defineWorkload({
   name: "first-answer",
   summary: "tells when the first command was answered",
-  source: "test/bench/startup.ts",
+  source: "test/benchmarks/startup.ts",
   options: {},
   create,
 });

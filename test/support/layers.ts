@@ -1,146 +1,24 @@
 /** The import rules of docs/development.md as data and code. Pure: files in, complaints out. */
 import { posix } from "node:path";
 
-/** A folder of src may import from itself and from these. Arrows never turn back. */
-const layers: Readonly<Record<string, readonly string[]>> = {
-  core: [],
-  kit: ["core"],
-  history: ["core"],
-  engine: ["core"],
-  machines: ["core", "engine"],
-  check: ["core", "history"],
-  measure: ["core"],
-  network: ["core"],
-  text: ["core"],
-  group: ["core", "engine", "check"],
-  faults: ["core", "network", "group"],
-  client: ["core", "engine", "check", "measure", "faults", "group"],
-  "user-machine": ["core", "engine", "machines", "check"],
-  plugins: ["core", "engine", "text", "user-machine"],
-  sim: ["core", "engine", "machines", "group", "client", "check", "measure", "network", "faults"],
-  transport: ["core", "engine", "network"],
-  storage: ["core"],
-  runtime: [
-    "core",
-    "engine",
-    "machines",
-    "group",
-    "client",
-    "check",
-    "measure",
-    "network",
-    "faults",
-    "transport",
-    "storage",
-    "plugins",
-  ],
-  external: ["core", "machines", "check", "transport", "runtime", "plugins"],
-  exec: ["core", "check", "measure", "network", "faults", "sim", "runtime", "plugins", "external"],
-  result: ["core", "group", "check", "client", "faults", "measure", "sim", "runtime", "text"],
-  plan: [
-    "core",
-    "group",
-    "client",
-    "exec",
-    "external",
-    "faults",
-    "network",
-    "plugins",
-    "result",
-    "runtime",
-    "sim",
-    "storage",
-    "text",
-    "transport",
-    "user-machine",
-  ],
-  experiment: [
-    "core",
-    "group",
-    "check",
-    "client",
-    "exec",
-    "external",
-    "faults",
-    "history",
-    "measure",
-    "network",
-    "plan",
-    "plugins",
-    "result",
-    "runtime",
-    "sim",
-    "text",
-    "user-machine",
-  ],
-  walk: ["core", "engine", "machines", "group", "client", "check", "faults", "sim"],
-  fuzz: [
-    "core",
-    "engine",
-    "machines",
-    "group",
-    "check",
-    "faults",
-    "network",
-    "plugins",
-    "sim",
-    "text",
-    "user-machine",
-    "walk",
-  ],
-  testing: ["core", "check", "engine", "faults", "fuzz", "network", "plugins", "runtime", "sim", "text"],
-  report: ["core", "check", "faults", "measure", "sim", "result", "experiment", "text"],
-  serve: [
-    "core",
-    "group",
-    "client",
-    "machines",
-    "faults",
-    "measure",
-    "network",
-    "plan",
-    "report",
-    "result",
-    "runtime",
-    "text",
-    "transport",
-    "user-machine",
-  ],
-  run: ["core", "result"],
-  cli: [
-    "core",
-    "check",
-    "exec",
-    "experiment",
-    "external",
-    "fuzz",
-    "plan",
-    "plugins",
-    "report",
-    "result",
-    "runtime",
-    "serve",
-    "testing",
-    "text",
-  ],
+/** The entries of src, and those of five of its folders. Each may import only those after it. */
+const orders: Readonly<Record<string, readonly string[]>> = {
+  src: ["cli", "extras", "report", "bench", "hosts", "cluster", "check", "index.ts", "sdk"],
+  "src/extras": ["studies", "serve", "testing", "fuzz", "walk"],
+  "src/bench": ["api", "read-result.ts", "saturation", "sweep", "run", "plan", "result"],
+  "src/hosts": ["exec", "external", "runtime", "sim", "transport", "storage", "plugins"],
+  "src/cluster": ["client", "faults", "group", "machines", "engine", "network", "measure"],
+  "src/sdk": ["text", "history", "kit", "core"],
 };
 
-/** No I/O, clock or chance of their own: what happens in them follows from their inputs. */
-const pure = [
-  "core",
-  "kit",
-  "history",
-  "engine",
-  "machines",
-  "group",
-  "client",
-  "check",
-  "measure",
-  "network",
-  "faults",
-  "sim",
-  "walk",
-];
+const isBelow = (file: string, folders: readonly string[]): boolean =>
+  folders.some((folder) => file.startsWith(`src/${folder}/`));
+
+/** These have no I/O, clock or randomness of their own, so what happens in them follows from their inputs. */
+const pure = ["sdk/core", "sdk/kit", "sdk/history", "check", "cluster", "hosts/sim", "extras/walk"];
+/** This folder watches a user's code for clocks and promises, so it must name them. */
+const audits = "cluster/machines/user";
+const isPure = (file: string): boolean => isBelow(file, pure) && !isBelow(file, [audits]);
 
 const impurities: readonly (readonly [RegExp, string])[] = [
   [/\bDate\b/, "Date"],
@@ -160,17 +38,17 @@ export type Files = ReadonlyMap<string, string>;
 export const brokenRules = (files: Files, protocols: readonly string[]): string[] =>
   [...files].flatMap(([file, text]) => {
     const code = withoutComments(text);
-    const [top, folder = ""] = file.split("/");
+    const [top] = file.split("/");
     // An adapter does I/O, and may use any package for it.
     if (file.startsWith("protocols/external/"))
       return plugInImports(file, code).filter((rule) => rule.includes(" imports ."));
     if (top === "protocols" || top === "workloads") return [...plugInImports(file, code), ...impure(file, code)];
     if (top !== "src") return [];
     return [
-      ...layerImports(file, folder, code),
-      ...(pure.includes(folder) ? [...impure(file, code), ...platformImports(file, code)] : []),
+      ...layerImports(file, code),
+      ...(isPure(file) ? [...impure(file, code), ...platformImports(file, code)] : []),
       ...namesProtocol(file, code, protocols),
-      ...(hosts.includes(folder) ? rawCapabilities(file, code) : []),
+      ...(isBelow(file, hosts) ? rawCapabilities(file, code) : []),
     ];
   });
 
@@ -210,29 +88,42 @@ const importsOf = (code: string): string[] =>
 
 const target = (file: string, specifier: string): string => posix.join(posix.dirname(file), specifier);
 
-const layerImports = (file: string, folder: string, code: string): string[] => {
-  if (file.split("/").length === 2) {
-    return importsOf(code)
-      .filter((specifier) => !/^\.\/(core|kit|history)\//.test(specifier))
-      .map(
-        (specifier) => `${file} imports ${specifier}: authors of plug-ins get core, kit and history, and nothing else`,
-      );
+const entryOf = (folder: string, file: string): string | undefined =>
+  file.startsWith(`${folder}/`) ? file.slice(folder.length + 1).split("/")[0] : undefined;
+
+/** Returns the rule that forbids `file` to import `other`, or null. */
+const ruleAgainst = (file: string, other: string): string | null => {
+  if (!other.startsWith("src/")) return "src imports nothing outside it";
+  if (file === "src/index.ts")
+    return isBelow(other, ["sdk/core", "sdk/kit", "sdk/history"])
+      ? null
+      : "authors of plug-ins get core, kit and history, and nothing else";
+  if (other === "src/index.ts" || (isBelow(other, ["sdk/kit"]) && !isBelow(file, ["sdk/kit"])))
+    return "only plug-ins use the kit";
+  for (const [folder, order] of Object.entries(orders)) {
+    const [from, to] = [entryOf(folder, file), entryOf(folder, other)];
+    if (from === undefined || to === undefined || from === to) continue;
+    const allowed = order.slice(order.indexOf(from) + 1);
+    if (!allowed.includes(to)) return `${from} may import ${allowed.join(", ") || "nothing"} in ${folder}`;
   }
-  const allowed = layers[folder];
-  if (allowed === undefined) return [`${file}: src/${folder} is no layer`];
-  return importsOf(code)
-    .filter((specifier) => specifier.startsWith("."))
-    .filter((specifier) => {
-      const [top, other] = target(file, specifier).split("/");
-      return top !== "src" || (other !== folder && !allowed.includes(other!));
-    })
-    .map((specifier) => `${file} imports ${specifier}: ${folder} may import ${allowed.join(", ") || "nothing"}`);
+  return isPure(file) && !isPure(other) ? "pure code imports only pure code" : null;
+};
+
+const layerImports = (file: string, code: string): string[] => {
+  for (const [folder, order] of Object.entries(orders)) {
+    const entry = entryOf(folder, file);
+    if (entry !== undefined && !order.includes(entry)) return [`${file}: ${folder}/${entry} is no layer`];
+  }
+  return importsOf(code).flatMap((specifier) => {
+    const rule = specifier.startsWith(".") ? ruleAgainst(file, target(file, specifier)) : null;
+    return rule === null ? [] : `${file} imports ${specifier}: ${rule}`;
+  });
 };
 
 const platformImports = (file: string, code: string): string[] =>
   importsOf(code)
     .filter((specifier) => specifier.startsWith("node:"))
-    .filter((specifier) => !(file === "src/measure/histograms.ts" && specifier === "node:module")) // an import of one file of a package
+    .filter((specifier) => !(file === "src/cluster/measure/histograms.ts" && specifier === "node:module")) // an import of one file of a package
     .map((specifier) => `${file} imports ${specifier}: no I/O in ${pure.join(", ")}`);
 
 const plugInImports = (file: string, code: string): string[] => {
@@ -253,7 +144,7 @@ const impure = (file: string, code: string): string[] =>
     .filter(([pattern]) => pattern.test(code))
     .map(([, name]) => `${file} uses ${name}: time and chance are given`);
 
-const hosts = ["engine", "group", "client", "faults", "sim", "walk", "runtime", "fuzz", "testing", "serve"];
+const hosts = ["cluster", "hosts/sim", "hosts/runtime", "extras/walk", "extras/fuzz", "extras/testing", "extras/serve"];
 
 const rawCapabilities = (file: string, code: string): string[] =>
   [

@@ -1,8 +1,8 @@
 /** Helpers for simulated runs of the protocols with a leader. */
 import { second } from "paxbench";
 import { expect } from "vitest";
-import type { Fault, Scenario } from "../../src/faults/scenario.ts";
-import type { SimulationOutcome } from "../../src/sim/simulation.ts";
+import type { Fault, Scenario } from "../../src/cluster/faults/scenario.ts";
+import type { SimulationOutcome } from "../../src/hosts/sim/simulation.ts";
 
 export const scenario = (...steps: readonly (readonly [seconds: number, fault: Fault])[]): Scenario => ({
   name: "test",

@@ -1,6 +1,6 @@
 import { commandIdOf, createRandom, type Effects, type Env, type Replica } from "paxbench";
-import { copyOf } from "../../src/testing/codecs.ts";
-import type { AnyProtocol } from "../../src/testing/simulation.ts";
+import { copyOf } from "../../src/extras/testing/codecs.ts";
+import type { AnyProtocol } from "../../src/extras/testing/simulation.ts";
 
 export type AnyReplica = Replica<unknown, unknown, string>;
 

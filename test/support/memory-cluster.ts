@@ -3,20 +3,20 @@
  * passed in memory, so a benchmark sees the cost of the code without that of scheduling.
  */
 import { Ledger } from "../../src/check/ledger.ts";
-import type { Micros } from "../../src/core/ids.ts";
-import { parseOptions } from "../../src/core/option.ts";
-import { Recorder, type Counts } from "../../src/measure/recorder.ts";
-import { recorderOf } from "../../src/measure/recording.ts";
-import { loadProtocol, loadWorkload, resolvePlugin } from "../../src/plugins/modules.ts";
-import { inFrames } from "../../src/runtime/node/request-sender.ts";
-import { ClientsHost } from "../../src/runtime/node/clients-host.ts";
-import { ExecutionReader } from "../../src/runtime/node/executions.ts";
-import { phase, type Phase } from "../../src/runtime/node/phase.ts";
-import type { NodeRuntime, NodeRole } from "../../src/runtime/node/runtime.ts";
-import { LiveNode } from "../../src/runtime/node/live-node.ts";
-import type { Report } from "../../src/runtime/node/reports.ts";
-import type { RunSettings } from "../../src/runtime/node/settings.ts";
-import { FrameQueue, FrameSplitter } from "../../src/transport/frames.ts";
+import type { Micros } from "../../src/sdk/core/ids.ts";
+import { parseOptions } from "../../src/sdk/core/option.ts";
+import { Recorder, type Counts } from "../../src/cluster/measure/recorder.ts";
+import { recorderOf } from "../../src/cluster/measure/recording.ts";
+import { loadProtocol, loadWorkload, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
+import { inFrames } from "../../src/hosts/runtime/node/request-sender.ts";
+import { ClientsHost } from "../../src/hosts/runtime/node/clients-host.ts";
+import { ExecutionReader } from "../../src/hosts/runtime/node/executions.ts";
+import { phase, type Phase } from "../../src/hosts/runtime/node/phase.ts";
+import type { NodeRuntime, NodeRole } from "../../src/hosts/runtime/node/runtime.ts";
+import { LiveNode } from "../../src/hosts/runtime/node/live-node.ts";
+import type { Report } from "../../src/hosts/runtime/node/reports.ts";
+import type { RunSettings } from "../../src/hosts/runtime/node/settings.ts";
+import { FrameQueue, FrameSplitter } from "../../src/hosts/transport/frames.ts";
 
 export interface Shape {
   readonly protocol: string;

@@ -1,7 +1,7 @@
 /** What benchmarks that go round after round have in common. */
-import { UsageError } from "../../src/core/errors.ts";
+import { UsageError } from "../../src/sdk/core/errors.ts";
 import { spread } from "../../src/report/series/spread.ts";
-import type { RunResult } from "../../src/result/result.ts";
+import type { RunResult } from "../../src/bench/result/result.ts";
 
 /** Throws a `UsageError`. */
 export const roundsOf = (flag: string): number => {

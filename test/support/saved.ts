@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
-import { onNotice } from "../../src/text/notices.ts";
+import { onNotice } from "../../src/sdk/text/notices.ts";
 
 export const folderWith = (files: Record<string, string | Uint8Array> = {}) => {
   const folder = mkdtempSync(join(tmpdir(), "paxbench-saved-"));

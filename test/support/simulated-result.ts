@@ -1,9 +1,9 @@
-import { resultOf } from "../../src/experiment/outcome.ts";
-import simulateTask from "../../src/experiment/simulate-task.ts";
-import { recorderOf } from "../../src/measure/recording.ts";
-import { runsOf, type Plan } from "../../src/plan/plan.ts";
-import { environmentNow } from "../../src/result/environment.ts";
-import type { RunResult } from "../../src/result/result.ts";
+import { resultOf } from "../../src/bench/run/outcome.ts";
+import simulateTask from "../../src/bench/run/simulate-task.ts";
+import { recorderOf } from "../../src/cluster/measure/recording.ts";
+import { runsOf, type Plan } from "../../src/bench/plan/plan.ts";
+import { environmentNow } from "../../src/bench/result/environment.ts";
+import type { RunResult } from "../../src/bench/result/result.ts";
 
 const environment = environmentNow("none");
 

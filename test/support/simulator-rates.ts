@@ -3,8 +3,8 @@ import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { second } from "../../src/core/ids.ts";
-import { topologyFor } from "../../src/plan/topology.ts";
+import { second } from "../../src/sdk/core/ids.ts";
+import { topologyFor } from "../../src/bench/plan/topology.ts";
 import { median } from "../../src/report/list.ts";
 import type { Minutes, Taken } from "./simulated-minutes.ts";
 

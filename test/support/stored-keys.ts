@@ -1,9 +1,9 @@
 /** Reads and writes the keys of a running cluster as a gateway does. */
-import { loadProtocol } from "../../src/plugins/modules.ts";
-import type { ClusterConfig } from "../../src/runtime/processes/config.ts";
-import { Links } from "../../src/serve/gateway/links.ts";
-import { Store } from "../../src/serve/gateway/store.ts";
-import { done } from "../../src/serve/http/calls.ts";
+import { loadProtocol } from "../../src/hosts/plugins/modules.ts";
+import type { ClusterConfig } from "../../src/hosts/runtime/processes/config.ts";
+import { Links } from "../../src/extras/serve/gateway/links.ts";
+import { Store } from "../../src/extras/serve/gateway/store.ts";
+import { done } from "../../src/extras/serve/http/calls.ts";
 
 export const keysOf = async (config: ClusterConfig) => {
   const links = new Links(config);

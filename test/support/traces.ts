@@ -1,6 +1,6 @@
 /** Opens traces, and describes the operations that clients draw from them. */
 import { createRandom, parseOptions, type Draw } from "paxbench";
-import { withFiles } from "../../src/plugins/option-files.ts";
+import { withFiles } from "../../src/hosts/plugins/option-files.ts";
 import trace from "../../workloads/trace/index.ts";
 import { saved } from "./saved.ts";
 

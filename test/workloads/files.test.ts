@@ -1,7 +1,7 @@
 /** Tests how YCSB's properties shape its operations. */
 import { expect, test } from "vitest";
-import { parseOptions } from "../../src/core/option.ts";
-import { createRandom } from "../../src/core/random.ts";
+import { parseOptions } from "../../src/sdk/core/option.ts";
+import { createRandom } from "../../src/sdk/core/random.ts";
 import ycsb from "../../workloads/ycsb/index.ts";
 
 const drawn = (given: Record<string, string | number>) => {

@@ -4,7 +4,7 @@ import { settingsFor } from "paxbench/testing";
 import { expect, test } from "vitest";
 import raft from "../../protocols/raft/index.ts";
 import { RecordedHistory } from "../../src/check/recorded-history.ts";
-import { simulate } from "../../src/sim/simulation.ts";
+import { simulate } from "../../src/hosts/sim/simulation.ts";
 import linKv from "../../workloads/lin-kv/index.ts";
 import mixed from "../../workloads/mixed/index.ts";
 

@@ -2,9 +2,9 @@
  * Parses times, including RFC 3339 timestamps as Go and Python write them. JavaScript's own parser drops digits below a
  * millisecond.
  */
-import { json } from "../../history/notation.ts";
-import { reject } from "../../history/parse-error.ts";
-import { parseNumber } from "../../core/spelling.ts";
+import { json } from "../../sdk/history/notation.ts";
+import { reject } from "../../sdk/history/parse-error.ts";
+import { parseNumber } from "../../sdk/core/spelling.ts";
 
 const form =
   /^(\d{4})-(0[1-9]|1[0-2])-([0-3]\d)[T ]([0-2]\d):([0-5]\d):([0-6]\d(?:\.\d+)?)(?:Z|([+-])(\d\d):?(\d\d))?$/;

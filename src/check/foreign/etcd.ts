@@ -2,9 +2,9 @@
  * Reads the histories of etcd's robustness tests (etcd-io/etcd, tests/robustness/model). Only keys and values are
  * checked. Whatever depends on revisions or leases is given its weakest meaning, so that a reported violation is real.
  */
-import { reject } from "../../history/parse-error.ts";
-import { json } from "../../history/notation.ts";
-import { isMapping, type Fields } from "../../history/records.ts";
+import { reject } from "../../sdk/history/parse-error.ts";
+import { json } from "../../sdk/history/notation.ts";
+import { isMapping, type Fields } from "../../sdk/history/records.ts";
 import type { Gaps } from "./gaps.ts";
 import { Scope, type Names } from "./names.ts";
 

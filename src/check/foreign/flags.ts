@@ -2,7 +2,7 @@
  * Interprets the success flags of gets, puts and cas operations, once all are known. A flag such as `Ok` may report
  * success, a key that exists, or only the result of a cas, and Go's `omitempty` omits it if it is false.
  */
-import { UsageError } from "../../core/errors.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
 import type { HistoryOperation } from "../history.ts";
 import type { Gaps } from "./gaps.ts";
 import type { Names } from "./names.ts";

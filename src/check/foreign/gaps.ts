@@ -2,11 +2,11 @@
  * Decides whether a field that a record lacks may be there under another name. Many fields are optional, and tools add
  * their own, so neither a missing nor an unknown field is an error by itself.
  */
-import { UsageError } from "../../core/errors.ts";
-import { excerpt } from "../../core/spelling.ts";
-import { wordOf } from "../../history/events.ts";
-import { reject } from "../../history/parse-error.ts";
-import { json, textOf } from "../../history/notation.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { excerpt } from "../../sdk/core/spelling.ts";
+import { wordOf } from "../../sdk/history/events.ts";
+import { reject } from "../../sdk/history/parse-error.ts";
+import { json, textOf } from "../../sdk/history/notation.ts";
 import { parseTime } from "./dates.ts";
 import type { Names, Unused } from "./names.ts";
 

@@ -1,5 +1,5 @@
 /** Supports `--initial`, for histories of stores in which a key that was never written reads as "" or 0. */
-import { UsageError } from "../../core/errors.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
 import type { Access, HistoryOperation, Value } from "../history.ts";
 
 const accessesIn = (operation: HistoryOperation): readonly Access[] =>

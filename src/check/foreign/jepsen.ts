@@ -1,8 +1,8 @@
 /** Examines events in Jepsen's form, which is also ours, that have other fields than the usual ones. */
-import { json } from "../../history/notation.ts";
-import { reject } from "../../history/parse-error.ts";
-import { wordOf, type RecordedEvent } from "../../history/events.ts";
-import type { Fields } from "../../history/records.ts";
+import { json } from "../../sdk/history/notation.ts";
+import { reject } from "../../sdk/history/parse-error.ts";
+import { wordOf, type RecordedEvent } from "../../sdk/history/events.ts";
+import type { Fields } from "../../sdk/history/records.ts";
 import { parseTime } from "./dates.ts";
 import { isHarmless, isKey, isLikely, isTime, type Gaps } from "./gaps.ts";
 import { isEmpty, type Names, type Scope, type Unused } from "./names.ts";

@@ -1,10 +1,10 @@
 /** Maps the names in another tool's history to ours, and tracks which fields of a record a reader has used. */
-import { UsageError } from "../../core/errors.ts";
-import { excerpt } from "../../core/spelling.ts";
-import { plainName, wordOf } from "../../history/events.ts";
-import { textOf } from "../../history/notation.ts";
-import { reject } from "../../history/parse-error.ts";
-import type { Fields } from "../../history/records.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { excerpt } from "../../sdk/core/spelling.ts";
+import { plainName, wordOf } from "../../sdk/history/events.ts";
+import { textOf } from "../../sdk/history/notation.ts";
+import { reject } from "../../sdk/history/parse-error.ts";
+import type { Fields } from "../../sdk/history/records.ts";
 import { functions } from "../history.ts";
 
 /**

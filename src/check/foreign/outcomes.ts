@@ -1,8 +1,8 @@
 /** Interprets the errors, statuses and flags with which other tools report the outcome of an operation. */
-import { excerpt } from "../../core/spelling.ts";
-import { plainName } from "../../history/events.ts";
-import { json } from "../../history/notation.ts";
-import { reject } from "../../history/parse-error.ts";
+import { excerpt } from "../../sdk/core/spelling.ts";
+import { plainName } from "../../sdk/history/events.ts";
+import { json } from "../../sdk/history/notation.ts";
+import { reject } from "../../sdk/history/parse-error.ts";
 import type { Reply } from "../history.ts";
 import type { Names } from "./names.ts";
 

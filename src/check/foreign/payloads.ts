@@ -2,12 +2,12 @@
  * Reads the Input and the Output of Porcupine's histories. Each project defines its own, so this accepts the usual
  * names, reports what it assumes about omitted fields, and leaves all other names to `Gaps`.
  */
-import { wordOf } from "../../history/events.ts";
-import { json } from "../../history/notation.ts";
-import { reject } from "../../history/parse-error.ts";
-import { isMapping, type Fields } from "../../history/records.ts";
-import { UsageError } from "../../core/errors.ts";
-import { excerpt } from "../../core/spelling.ts";
+import { wordOf } from "../../sdk/history/events.ts";
+import { json } from "../../sdk/history/notation.ts";
+import { reject } from "../../sdk/history/parse-error.ts";
+import { isMapping, type Fields } from "../../sdk/history/records.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { excerpt } from "../../sdk/core/spelling.ts";
 import { isKey, isLikely, someOf, type Gaps } from "./gaps.ts";
 import { isEmpty, Scope, type Names, type Unused } from "./names.ts";
 import { flagOf, isOutcome, isTrouble, outcomeOf, replyOf } from "./outcomes.ts";

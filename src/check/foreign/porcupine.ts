@@ -3,10 +3,10 @@
  * Input, Call, Output, Return. An event has one of them: ClientId, Kind, Value, Id. Op, Key and Value may also stand at
  * the top level.
  */
-import { wordOf } from "../../history/events.ts";
-import { reject } from "../../history/parse-error.ts";
-import { json, textOf } from "../../history/notation.ts";
-import { isMapping, type Fields } from "../../history/records.ts";
+import { wordOf } from "../../sdk/history/events.ts";
+import { reject } from "../../sdk/history/parse-error.ts";
+import { json, textOf } from "../../sdk/history/notation.ts";
+import { isMapping, type Fields } from "../../sdk/history/records.ts";
 import { etcdOperations, isOfEtcd } from "./etcd.ts";
 import { isTime, type Gaps } from "./gaps.ts";
 import { isEmpty, Scope, type Names } from "./names.ts";

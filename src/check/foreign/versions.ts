@@ -2,7 +2,7 @@
  * Decides whether the puts of a history are versioned, as in the labs of MIT's 6.5840. That is known only at the end of
  * the file, because Go may omit a version of 0, and other tools record versions that are no condition.
  */
-import { UsageError } from "../../core/errors.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
 import { callLine, type HistoryOperation, type KeyOperation, type Reply } from "../history.ts";
 import type { Gaps } from "./gaps.ts";
 import type { Names } from "./names.ts";

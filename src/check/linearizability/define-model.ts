@@ -1,5 +1,5 @@
 /** `defineModel`: turns a user's sequential specification of an object into a model for the linearizability checker. */
-import { UsageError } from "../../core/errors.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
 import { refused, type Interval, type Machine, type Model, type State } from "./model.ts";
 
 /** An operation with its result, which is null or missing if it returned nothing. Other fields hold its arguments. */

@@ -1,5 +1,5 @@
 /** The search machine for one key of a key-value store. It prunes the search by looking at the remaining operations. */
-import { invariant } from "../../core/assert.ts";
+import { invariant } from "../../sdk/core/assert.ts";
 import type { KeyOperation, Value } from "../history.ts";
 import { any, settleAppends, type Appends } from "./kv-appends.ts";
 import { KvStates } from "./kv-states.ts";

@@ -1,5 +1,5 @@
 /** `kv`: the sequential specification of a key-value store, for the linearizability checker. */
-import { invariant } from "../../core/assert.ts";
+import { invariant } from "../../sdk/core/assert.ts";
 import type { Access, HistoryOperation, KeyOperation, ScanOperation, Value } from "../history.ts";
 import { KvMachine } from "./kv-machine.ts";
 import { conditionsOf, covers, isOnOneKey, isScanResult, stepsIn } from "./kv-steps.ts";

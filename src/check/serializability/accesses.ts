@@ -1,7 +1,7 @@
 /** Parses the reads and writes of transactions, and refuses those that do not fit the model. */
-import { wordOf } from "../../history/events.ts";
-import { json, textOf } from "../../history/notation.ts";
-import { reject } from "../../history/parse-error.ts";
+import { wordOf } from "../../sdk/history/events.ts";
+import { json, textOf } from "../../sdk/history/notation.ts";
+import { reject } from "../../sdk/history/parse-error.ts";
 import type { ValidEvent } from "../event-reader.ts";
 import { linesOf } from "./describe.ts";
 import { none, type Scalar, type Transactions } from "./transactions.ts";

@@ -5,8 +5,8 @@
  * An acyclic graph does not suffice for a positive verdict, because the reads may leave the order of writes open. The
  * verdict is true only if an order of all writes has been found that keeps the graph acyclic.
  */
-import { UsageError } from "../../core/errors.ts";
-import type { Micros } from "../../core/ids.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import type { Micros } from "../../sdk/core/ids.ts";
 import { defaultLimits, type Limits } from "../linearizability/limits.ts";
 import { anomalyNames, type Anomaly, type AnomalyType } from "./anomaly.ts";
 import { findCycles, type FoundCycles } from "./cycles.ts";

@@ -1,6 +1,6 @@
 /** Puts transactions, dependencies and anomalies into words. */
-import { excerpt, onOneLine } from "../../core/spelling.ts";
-import { textOf } from "../../history/notation.ts";
+import { excerpt, onOneLine } from "../../sdk/core/spelling.ts";
+import { textOf } from "../../sdk/history/notation.ts";
 import { anomalyNames, type Anomaly, type AnomalyType, type DescribedTransaction, type Step } from "./anomaly.ts";
 import { none, type Transactions } from "./transactions.ts";
 

@@ -1,8 +1,8 @@
 /** Builds transactions from the events of a history. It keeps failed ones, because a read of their writes has its own name. */
-import { UsageError } from "../../core/errors.ts";
-import { json } from "../../history/notation.ts";
-import { reject } from "../../history/parse-error.ts";
-import { linesIn } from "../../history/records.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { json } from "../../sdk/history/notation.ts";
+import { reject } from "../../sdk/history/parse-error.ts";
+import { linesIn } from "../../sdk/history/records.ts";
 import { asLines, EventReader, namesOf, type ValidEvent } from "../event-reader.ts";
 import { Names, type FieldMap } from "../foreign/names.ts";
 import type { Facts } from "../foreign/payloads.ts";

@@ -1,6 +1,6 @@
 /** Checks the transactions that the clients of a run recorded. */
-import { UsageError } from "../../core/errors.ts";
-import type { Micros } from "../../core/ids.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import type { Micros } from "../../sdk/core/ids.ts";
 import { checkHistory, guaranteeOf, whyUndecided } from "../check-history.ts";
 import { defaultLimits, type Limits } from "../linearizability/limits.ts";
 import { isCut, sampledFrom } from "../recorded-history.ts";

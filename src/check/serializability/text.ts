@@ -1,5 +1,5 @@
 /** Draws anomalies for the terminal. */
-import { onOneLine } from "../../core/spelling.ts";
+import { onOneLine } from "../../sdk/core/spelling.ts";
 import type { Anomaly, DescribedTransaction } from "./anomaly.ts";
 
 /** The middle of a longer cycle is left out, and so is the end of a longer transaction. */

@@ -1,7 +1,7 @@
 /** `paxbench client`: executes the commands on standard input in a running cluster, one after the other. */
 import * as Flags from "@oclif/core/flags";
-import { UsageError } from "../../core/errors.ts";
-import { millisecond } from "../../core/ids.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { millisecond } from "../../sdk/core/ids.ts";
 import { Command } from "../command.ts";
 import { reportError } from "../errors.ts";
 import { discoveryFlag } from "../run-flags.ts";
@@ -20,10 +20,10 @@ export default class Client extends Command {
 
   async run(): Promise<void> {
     const { flags } = await this.parse(Client);
-    const timeout = (await import("../../plan/plan.ts")).duration("--timeout", flags.timeout, millisecond);
-    const config = await (await import("../../plan/discovery.ts")).locatedCluster(flags.cluster, flags.discovery);
-    const { runLines } = await import("../../serve/line-session.ts");
-    const protocol = await (await import("../../plugins/modules.ts")).loadProtocol(config.protocol);
+    const timeout = (await import("../../bench/plan/plan.ts")).duration("--timeout", flags.timeout, millisecond);
+    const config = await (await import("../../bench/plan/discovery.ts")).locatedCluster(flags.cluster, flags.discovery);
+    const { runLines } = await import("../../extras/serve/line-session.ts");
+    const protocol = await (await import("../../hosts/plugins/modules.ts")).loadProtocol(config.protocol);
     await runLines(config, protocol, timeout / millisecond, {
       input: process.stdin,
       output: process.stdout,

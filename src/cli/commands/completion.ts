@@ -28,7 +28,7 @@ export default class Completion extends Command {
 const completed = async (): Promise<Completed[]> => {
   const { default: commands } = await import("./index.ts");
   const { listedNames, valuesOfFlag } = await import("../built-in-names.ts");
-  const { publishedIds } = await import("../../experiment/reproduce/published.ts");
+  const { publishedIds } = await import("../../extras/studies/reproduce/published.ts");
   const argumentValues: Readonly<Record<string, readonly string[]>> = {
     list: listedNames(),
     reproduce: ["all", ...publishedIds()],

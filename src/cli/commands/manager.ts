@@ -1,5 +1,5 @@
 /** `paxbench manager`: runs one node of the manager of a cluster with partitions, as a process. */
-import { UsageError } from "../../core/errors.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
 import { Command } from "../command.ts";
 import { discoveryFlags, nodeFlags } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
@@ -11,7 +11,7 @@ export default class Manager extends Command {
 
   async run(): Promise<void> {
     const { flags } = await this.parse(Manager);
-    const { readCluster, memberOf } = await import("../../plan/cluster-file.ts");
+    const { readCluster, memberOf } = await import("../../bench/plan/cluster-file.ts");
     const config = await readCluster(flags.cluster, flags.discovery !== undefined);
     const { servingReplicas } = await import("../serving.ts");
     if (config.partitioning === undefined)

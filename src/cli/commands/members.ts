@@ -1,9 +1,9 @@
 /** `paxbench members`: shows or changes the members of a running cluster, or of one of its groups. */
 import * as Args from "@oclif/core/args";
 import * as Flags from "@oclif/core/flags";
-import { UsageError } from "../../core/errors.ts";
-import { replicaSetOf } from "../../core/ids.ts";
-import type { RunningReplica } from "../../runtime/processes/running-members.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { replicaSetOf } from "../../sdk/core/ids.ts";
+import type { RunningReplica } from "../../hosts/runtime/processes/running-members.ts";
 import { Command } from "../command.ts";
 import { ProgressLine } from "../progress.ts";
 import { discoveryFlag, quietFlags } from "../run-flags.ts";
@@ -37,13 +37,13 @@ export default class Members extends Command {
   async run(): Promise<{ readonly replicas: readonly RunningReplica[] }> {
     const { argv, flags } = await this.parse(Members);
     const words = argv as string[];
-    const { wantedGroupOf, wantedMembersOf } = await import("../../plan/wanted-members.ts");
-    const { readCluster } = await import("../../plan/cluster-file.ts");
+    const { wantedGroupOf, wantedMembersOf } = await import("../../bench/plan/wanted-members.ts");
+    const { readCluster } = await import("../../bench/plan/cluster-file.ts");
     const config = await readCluster(flags.cluster, flags.discovery !== undefined);
     const group = wantedGroupOf(flags, config);
     const change = await wantedMembersOf(words, config, group);
-    const { RunningMembers } = await import("../../runtime/processes/running-members.ts");
-    const { directoryOf } = await import("../../plan/discovery.ts");
+    const { RunningMembers } = await import("../../hosts/runtime/processes/running-members.ts");
+    const { directoryOf } = await import("../../bench/plan/discovery.ts");
     const directory = await directoryOf(flags, config);
     const running = new RunningMembers(directory?.config ?? config, group);
     try {
@@ -64,7 +64,7 @@ export default class Members extends Command {
         await waiting(running.change(replicaSetOf(wanted)), wanted.join(","), new ProgressLine(flags));
         replicas = await running.look();
       }
-      const { table } = await import("../table.ts");
+      const { table } = await import("../../report/terminal/table.ts");
       this.log(table(["replica", "state", "address"], replicas.map(rowOf)));
       return { replicas };
     } finally {

@@ -1,8 +1,8 @@
 /** `paxbench partitions`: shows the ranges of a running cluster, or moves one. */
 import * as Args from "@oclif/core/args";
 import * as Flags from "@oclif/core/flags";
-import { UsageError } from "../../core/errors.ts";
-import type { PartitionsView } from "../../serve/running-partitions.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import type { PartitionsView } from "../../extras/serve/running-partitions.ts";
 import { Command } from "../command.ts";
 import { ProgressLine } from "../progress.ts";
 import { discoveryFlag, quietFlags } from "../run-flags.ts";
@@ -27,12 +27,12 @@ export default class Partitions extends Command {
 
   async run(): Promise<PartitionsView> {
     const { argv, flags } = await this.parse(Partitions);
-    const config = await (await import("../../plan/discovery.ts")).locatedCluster(flags.cluster, flags.discovery);
+    const config = await (await import("../../bench/plan/discovery.ts")).locatedCluster(flags.cluster, flags.discovery);
     if (config.partitioning === undefined)
       throw new UsageError(`${flags.cluster} has no partitions; allowed: a file with partitions and manager`);
     const typed = `partitions ${argv.join(" ")}`;
-    const move = await (await import("../../plan/wanted-move.ts")).wantedMoveOf(argv as string[], config);
-    const running = new (await import("../../serve/running-partitions.ts")).RunningPartitions(config);
+    const move = await (await import("../../extras/serve/plan/wanted-move.ts")).wantedMoveOf(argv as string[], config);
+    const running = new (await import("../../extras/serve/running-partitions.ts")).RunningPartitions(config);
     const progress = new ProgressLine(flags);
     try {
       let view = await running.look();
@@ -57,7 +57,7 @@ export default class Partitions extends Command {
 }
 
 const textOf = async ({ ranges, nodes }: PartitionsView): Promise<string> => {
-  const { table } = await import("../table.ts");
+  const { table } = await import("../../report/terminal/table.ts");
   const ofRanges = ranges.map(({ range, from, partition, movingTo }) => [
     String(range),
     JSON.stringify(from),

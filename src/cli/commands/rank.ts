@@ -2,12 +2,12 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as Flags from "@oclif/core/flags";
-import { UsageError } from "../../core/errors.ts";
-import { parseList } from "../../core/spelling.ts";
-import type { Job } from "../../experiment/experiment.ts";
-import type { Row } from "../../experiment/rank.ts";
-import { runDefaults } from "../../plan/flags.ts";
-import type { RunResult } from "../../result/result.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { parseList } from "../../sdk/core/spelling.ts";
+import type { Job } from "../../bench/run/experiment.ts";
+import type { Row } from "../../extras/studies/rank/rank.ts";
+import { runDefaults } from "../../bench/plan/flags.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { Command } from "../command.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { bar, ProgressLine } from "../progress.ts";
@@ -70,14 +70,14 @@ export default class Rank extends Command {
 
   async run(): Promise<RankFile> {
     const { simulate, quiet, "read-by": readBy, ...flags } = (await this.parse(Rank)).flags;
-    flags.protocol.forEach((await import("../../plugins/alias.ts")).refuseExec);
+    flags.protocol.forEach((await import("../../hosts/plugins/alias.ts")).refuseExec);
     if (flags.topology === undefined && flags.sites === undefined)
       throw new UsageError(
         "--sites or --topology is missing: allowed: cloud regions, as in --sites us-east-1,eu-west-1,ap-northeast-1, or --topology NAME|FILE",
       );
-    const { oneOf, planOf } = await import("../../plan/plan.ts");
+    const { oneOf, planOf } = await import("../../bench/plan/plan.ts");
     const wanted = oneOf("--simulate", simulate, ["best", "all", "none"]);
-    const { rank, rankedKinds } = await import("../../experiment/rank.ts");
+    const { rank, rankedKinds } = await import("../../extras/studies/rank/rank.ts");
     const protocol = flags.protocol.length === 0 ? ["all"] : flags.protocol;
     const plan = await planOf({ ...runDefaults, ...flags, protocol, transport: "sim" }, process.cwd());
     const { reads } = plan.workload.options;
@@ -88,7 +88,7 @@ export default class Rank extends Command {
     const ranking = await rank(plan, [...new Set(kinds)], wanted, (jobs, results) =>
       this.#simulate(jobs, results, (signal ??= onInterrupt()), new ProgressLine({ quiet })),
     );
-    const { rankSummary } = await import("../rank-summary.ts");
+    const { rankSummary } = await import("../../extras/studies/rank/summary.ts");
     const { text, advice } = rankSummary(plan, ranking);
     this.log(text);
     if (ranking.results.some(({ violations }) => violations.length > 0)) process.exitCode ||= checkFailed;
@@ -101,7 +101,7 @@ export default class Rank extends Command {
     signal: AbortSignal,
     line: ProgressLine,
   ): Promise<boolean> {
-    const { runExperiment, RunFailure } = await import("../../experiment/experiment.ts");
+    const { runExperiment, RunFailure } = await import("../../bench/run/experiment.ts");
     const hooks = {
       progress: (doing: string, done: number) => line.show(`${bar(done)}${line.left(done)}  ${doing}`),
       finished: ({ index }: Job, result: RunResult) => void results.set(index, result),

@@ -2,7 +2,7 @@
 import { rmSync } from "node:fs";
 import { relative } from "node:path";
 import * as Flags from "@oclif/core/flags";
-import { UsageError } from "../../core/errors.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
 import { Command } from "../command.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { byDefault, discoveryFlags, inGroup, listenFlags, partitionFlags, repeatable } from "../run-flags.ts";
@@ -96,9 +96,9 @@ export default class Serve extends Command {
 
   async run(): Promise<void> {
     const { flags } = await this.parse(Serve);
-    const { servicePlanOf } = await import("../../plan/service.ts");
+    const { servicePlanOf } = await import("../../extras/serve/plan/service.ts");
     const plan = await servicePlanOf(flags, process.cwd());
-    const { serve } = await import("../../serve/serve.ts");
+    const { serve } = await import("../../extras/serve/serve.ts");
     const { protocol, config, file } = plan;
     const inside = relative("", file);
     const parts = config.partitioning === undefined ? "" : `, ${config.partitioning.splits.length + 1} partitions`;
@@ -113,7 +113,7 @@ export default class Serve extends Command {
     if (plan.listening.origins.includes("*") && plan.listening.tokens === null)
       hooks.log("--allow-origin * without --tokens: any web site that you visit can read, write and inject faults");
     if (config.toleratedTraitors !== undefined) {
-      const { traitorsText } = await import("../../result/traitors.ts");
+      const { traitorsText } = await import("../../bench/result/traitors.ts");
       const tolerated = Math.min(
         config.toleratedTraitors,
         config.manager ? (config.manager.toleratedTraitors ?? 0) : Infinity,
@@ -123,7 +123,7 @@ export default class Serve extends Command {
       );
     }
     const signal = onInterrupt();
-    const { directoryOf } = await import("../../plan/discovery.ts");
+    const { directoryOf } = await import("../../bench/plan/discovery.ts");
     const directory = await directoryOf(flags, config, plan.starts);
     try {
       await serve({ ...plan, config: directory?.config ?? config }, hooks, signal, directory);

@@ -1,11 +1,11 @@
 /** `paxbench test`: runs the conformance suite of "paxbench/testing" on a protocol. */
 import * as Flags from "@oclif/core/flags";
-import { UsageError } from "../../core/errors.ts";
-import { parseSettings, wholeNumber } from "../../core/option.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { parseSettings, wholeNumber } from "../../sdk/core/option.ts";
 import { Command } from "../command.ts";
 import { quietFlags, repeatable } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
-import { failure } from "../terminal.ts";
+import { failure } from "../../report/terminal/terminal.ts";
 
 const caseFailed = 1;
 
@@ -54,7 +54,7 @@ export default class Test extends Command {
 
   async run(): Promise<TestResult> {
     const { flags, metadata } = await this.parse(Test);
-    const { aliased, isExec } = await import("../../plugins/alias.ts");
+    const { aliased, isExec } = await import("../../hosts/plugins/alias.ts");
     const { alias, spec } = aliased(flags.protocol);
     const protocol = alias ?? flags.protocol;
     const pending: string[] = [];
@@ -63,7 +63,9 @@ export default class Test extends Command {
     const options = Object.fromEntries(parseSettings(flags.set));
     const suite = isExec(spec)
       ? await (await import("../exec-suite.ts")).nodeSuite(flags.protocol, flags.set, seeds, onRemark)
-      : await (await import("../../testing/suite.ts")).protocolSuite(flags.protocol, { options, seeds, onRemark });
+      : await (
+          await import("../../extras/testing/suite.ts")
+        ).protocolSuite(flags.protocol, { options, seeds, onRemark });
     const chosen = suite.filter(({ name }) => name.includes(flags.only));
     if (chosen.length === 0)
       throw new UsageError(

@@ -1,6 +1,6 @@
 /** The figure of commit and execution latency over a sweep's numeric key. */
 import type { TopLevelSpec } from "vega-lite";
-import type { LatencyKind } from "../../measure/latency.ts";
+import type { LatencyKind } from "../../cluster/measure/latency.ts";
 import { hover, spreadText, sweptPosition } from "./hover.ts";
 import { limitedLayer } from "./limited.ts";
 import type { Measure } from "../series/measures.ts";

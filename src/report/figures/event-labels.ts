@@ -1,11 +1,11 @@
 /** Places the labels of faults, membership changes, catch-ups and leaders above a run's throughput over time. */
-import { second } from "../../core/ids.ts";
-import { bandsOf, type NodesOf } from "../../faults/bands.ts";
-import { changesMembers, groupName, hasScope, isClusterWide, isMaintenance } from "../../faults/scenario.ts";
-import { leaderName, tenuresOf } from "../../result/leaders.ts";
-import { maintenanceText } from "../../result/maintenance.ts";
-import { isManagerIn } from "../../result/partitions.ts";
-import type { RunResult } from "../../result/result.ts";
+import { second } from "../../sdk/core/ids.ts";
+import { bandsOf, type NodesOf } from "../../cluster/faults/bands.ts";
+import { changesMembers, groupName, hasScope, isClusterWide, isMaintenance } from "../../cluster/faults/scenario.ts";
+import { leaderName, tenuresOf } from "../../bench/result/leaders.ts";
+import { maintenanceText } from "../../bench/result/maintenance.ts";
+import { isManagerIn } from "../../bench/result/partitions.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { faultText, replicaText } from "../faults.ts";
 import { distinct } from "../list.ts";
 import { duration } from "../text.ts";

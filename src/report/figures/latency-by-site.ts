@@ -1,8 +1,8 @@
 /** The figures of latency at each site: a bar for the median, a whisker to the p99, and the network's lower bound. */
 import type { TopLevelSpec } from "vega-lite";
-import type { LatencySummary } from "../../measure/latency.ts";
-import { hadAccident } from "../../result/accidents.ts";
-import type { RunResult, SiteResult } from "../../result/result.ts";
+import type { LatencySummary } from "../../cluster/measure/latency.ts";
+import { hadAccident } from "../../bench/result/accidents.ts";
+import type { RunResult, SiteResult } from "../../bench/result/result.ts";
 import { distinct, median } from "../list.ts";
 import { panelOf } from "../series/families.ts";
 import { sitesDiffer } from "../series/measures.ts";

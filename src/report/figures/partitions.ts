@@ -1,7 +1,7 @@
 /** The figures of each partition's throughput and latency. */
 import type { TopLevelSpec } from "vega-lite";
-import { partitionCount, type PartitionResult } from "../../result/partitions.ts";
-import type { RunResult } from "../../result/result.ts";
+import { partitionCount, type PartitionResult } from "../../bench/result/partitions.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { distinct, median } from "../list.ts";
 import { panelOf } from "../series/families.ts";
 import { byNumbers, type Setting } from "../series/setting.ts";

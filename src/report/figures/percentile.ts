@@ -1,5 +1,5 @@
 /** The percentile axis of latency distributions, which stretches the tail. */
-import type { Curve } from "../../measure/distribution.ts";
+import type { Curve } from "../../cluster/measure/distribution.ts";
 
 /** A percentile is drawn only if at least this many samples lie beyond it. */
 const minBeyond = 10;

@@ -1,7 +1,7 @@
 /** The figures of latency per site that compare reads with writes, and the kinds of read with each other. */
 import type { TopLevelSpec } from "vega-lite";
-import { operationKinds, type OperationKind } from "../../measure/latency.ts";
-import { readByIn, type SiteResult } from "../../result/result.ts";
+import { operationKinds, type OperationKind } from "../../cluster/measure/latency.ts";
+import { readByIn, type SiteResult } from "../../bench/result/result.ts";
 import { operationMeasures } from "../series/measures.ts";
 import { kindsCompared } from "../series/read-kinds.ts";
 import type { Setting } from "../series/setting.ts";

@@ -1,6 +1,6 @@
 /** The figure of latency over throughput, for sweeps that raise the load. */
 import type { TopLevelSpec } from "vega-lite";
-import { loadKeys } from "../../result/caveats.ts";
+import { loadKeys } from "../../bench/result/caveats.ts";
 import { figure, hover, spreadText, sweptPosition } from "./hover.ts";
 import { limitedLayer } from "./limited.ts";
 import { distinct } from "../list.ts";

@@ -1,9 +1,9 @@
 /** Findings that a reader must know before trusting a comparison: its conditions, its limits and its warnings. */
-import { readKinds } from "../../core/read-kind.ts";
-import { cannotSaturate, execNotes, multicastNote, optionsNote } from "../../result/caveats.ts";
-import { detectionNote } from "../../result/failure-detection.ts";
-import { readByIn, type RunResult } from "../../result/result.ts";
-import { traitorNotes } from "../../result/traitors.ts";
+import { readKinds } from "../../sdk/core/read-kind.ts";
+import { cannotSaturate, execNotes, multicastNote, optionsNote } from "../../bench/result/caveats.ts";
+import { detectionNote } from "../../bench/result/failure-detection.ts";
+import { readByIn, type RunResult } from "../../bench/result/result.ts";
+import { traitorNotes } from "../../bench/result/traitors.ts";
 import { distinct } from "../list.ts";
 import { sitesDiffer } from "../series/measures.ts";
 import { namedSeries } from "../series/notes.ts";

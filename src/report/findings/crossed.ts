@@ -1,5 +1,5 @@
 /** Finds the points of a sweep at which one series falls behind another, and puts them into words. */
-import { isGeneratorLimited } from "../../result/caveats.ts";
+import { isGeneratorLimited } from "../../bench/result/caveats.ts";
 import { distinct } from "../list.ts";
 import { isInPercent, scaled } from "../series/sweep-points.ts";
 import { number, spoken } from "../text.ts";

@@ -1,6 +1,6 @@
 /** The finding about runs in which the leader changed. */
-import { leaderName, tenuresOf } from "../../result/leaders.ts";
-import type { RunResult } from "../../result/result.ts";
+import { leaderName, tenuresOf } from "../../bench/result/leaders.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { duration } from "../text.ts";
 import type { Finding } from "./finding.ts";

@@ -2,7 +2,7 @@
  * Findings about which series is best by a metric. Every number in a sentence is computed from all the points that
  * the sentence names.
  */
-import { isGeneratorLimited } from "../../result/caveats.ts";
+import { isGeneratorLimited } from "../../bench/result/caveats.ts";
 import { distinct } from "../list.ts";
 import type { Measure } from "../series/measures.ts";
 import type { Finding } from "./finding.ts";

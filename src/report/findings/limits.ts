@@ -1,6 +1,6 @@
 /** The finding about which resource limited the runs. */
-import { hadAccident } from "../../result/accidents.ts";
-import { type Limit, limitKinds, type RunResult } from "../../result/result.ts";
+import { hadAccident } from "../../bench/result/accidents.ts";
+import { type Limit, limitKinds, type RunResult } from "../../bench/result/result.ts";
 import type { Finding } from "./finding.ts";
 import { type Affected, affected, type Point } from "./points.ts";
 import { capitalized } from "./words.ts";

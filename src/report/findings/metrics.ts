@@ -9,7 +9,7 @@ import {
   sitesDiffer,
   throughputMeasure,
 } from "../series/measures.ts";
-import type { RunResult, SiteResult } from "../../result/result.ts";
+import type { RunResult, SiteResult } from "../../bench/result/result.ts";
 
 export interface Metric {
   readonly measure: Measure;

@@ -1,6 +1,6 @@
 /** The points at which series are compared, and the words that name a set of them. */
-import { rankable } from "../../result/accidents.ts";
-import type { RunResult } from "../../result/result.ts";
+import { rankable } from "../../bench/result/accidents.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { panelOf } from "../series/families.ts";
 import type { Setting } from "../series/setting.ts";

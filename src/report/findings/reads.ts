@@ -1,6 +1,6 @@
 /** Findings that compare the kinds of read in a sweep. */
-import { isGeneratorLimited } from "../../result/caveats.ts";
-import { readByIn } from "../../result/result.ts";
+import { isGeneratorLimited } from "../../bench/result/caveats.ts";
+import { readByIn } from "../../bench/result/result.ts";
 import { kindsCompared, type KindsCompared } from "../series/read-kinds.ts";
 import type { Setting } from "../series/setting.ts";
 import { type Finding, type FindingGroup, groupsOf } from "./finding.ts";

@@ -1,6 +1,6 @@
 /** Builds `report.html` from the sections, their rendered figures, and the tables about all runs. */
 import { readFileSync } from "node:fs";
-import type { RunResult } from "../../result/result.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import type { FindingGroup } from "../findings/finding.ts";
 import { notices } from "../findings/verdict.ts";
 import { type Figure, metaOf } from "../figures/figures.ts";

@@ -1,5 +1,5 @@
 /** Writes the captions of a paper, which hold everything that its figures and tables leave out. */
-import type { RunResult } from "../../result/result.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { namedSeries, warningNotes } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";

@@ -1,5 +1,5 @@
 /** The small tables that a paper has room for: throughput, median and p99, with a row for each series. */
-import type { RunResult } from "../../result/result.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { endingOf } from "../figures/figures.ts";
 import { pooled } from "../figures/theme.ts";
 import { median } from "../list.ts";

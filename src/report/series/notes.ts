@@ -6,10 +6,10 @@ import {
   type NamedRuns,
   optionsNote,
   routingNotes,
-} from "../../result/caveats.ts";
-import { detectionNote } from "../../result/failure-detection.ts";
-import type { RunResult } from "../../result/result.ts";
-import { traitorNotes } from "../../result/traitors.ts";
+} from "../../bench/result/caveats.ts";
+import { detectionNote } from "../../bench/result/failure-detection.ts";
+import type { RunResult } from "../../bench/result/result.ts";
+import { traitorNotes } from "../../bench/result/traitors.ts";
 import { namer, type Setting } from "./setting.ts";
 import { toleranceKey } from "./tolerance.ts";
 

@@ -1,6 +1,6 @@
 /** Selects the runs of a setting that its figures show. */
-import { accidentsText, hadAccident, shownRepeats } from "../../result/accidents.ts";
-import { accidentNotes } from "../../result/caveats.ts";
+import { accidentsText, hadAccident, shownRepeats } from "../../bench/result/accidents.ts";
+import { accidentNotes } from "../../bench/result/caveats.ts";
 import { namedSeries } from "./notes.ts";
 import type { Setting } from "./setting.ts";
 

@@ -1,6 +1,6 @@
 /** Finds the runs of a sweep that compare kinds of read. */
-import { readKinds } from "../../core/read-kind.ts";
-import { readByIn, type RunResult } from "../../result/result.ts";
+import { readKinds } from "../../sdk/core/read-kind.ts";
+import { readByIn, type RunResult } from "../../bench/result/result.ts";
 import { distinct, median } from "../list.ts";
 import { panelOf } from "./families.ts";
 import { styleOf } from "./style.ts";

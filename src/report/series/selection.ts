@@ -1,5 +1,5 @@
 /** Narrows a report to some protocols, and gives protocols the labels that the user chose. */
-import type { RunResult } from "../../result/result.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import type { Source } from "./source.ts";
 
 /** Keeps the runs and knees of these protocols. The other runs become `leftOut`, so that the report can name them. */

@@ -1,5 +1,5 @@
 /** The notes that mark results as simulated, and name their CPU costs. */
-import type { RunResult } from "../../result/result.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 
 /** Returns, for example, "CPU costs ppm", or nothing if no run had costs. */

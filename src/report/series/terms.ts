@@ -2,7 +2,7 @@
  * Names the kind of read and the durability, which appear above every table and figure because they most often make a
  * comparison unfair.
  */
-import { readByIn, type RunResult } from "../../result/result.ts";
+import { readByIn, type RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { isLabelled } from "./selection.ts";
 

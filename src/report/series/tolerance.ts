@@ -1,5 +1,5 @@
 /** Shows how many failures each series tolerates, where that makes a comparison unequal. */
-import type { RunResult } from "../../result/result.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { isLabelled } from "./selection.ts";
 

@@ -1,5 +1,5 @@
 /** Points out options of the same name that have different values in different protocols. */
-import type { RunResult } from "../../result/result.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 
 /**

@@ -1,5 +1,5 @@
 /** The vertical time axis of a space-time diagram. */
-import type { Micros } from "../../core/ids.ts";
+import type { Micros } from "../../sdk/core/ids.ts";
 
 /** An event that needs a position on the axis. Marks are given in chronological order. */
 export interface Mark {

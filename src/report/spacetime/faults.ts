@@ -1,8 +1,8 @@
 /** Finds the duration of each fault in a trace, and the replicas that it affects. */
-import type { Micros, ReplicaId } from "../../core/ids.ts";
-import { bandsOf as faultBands } from "../../faults/bands.ts";
-import { groupOfScope, isTreachery, traitorSteps, type Fault } from "../../faults/scenario.ts";
-import type { Lane, Place, TracedRun } from "../../sim/trace.ts";
+import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
+import { bandsOf as faultBands } from "../../cluster/faults/bands.ts";
+import { groupOfScope, isTreachery, traitorSteps, type Fault } from "../../cluster/faults/scenario.ts";
+import type { Lane, Place, TracedRun } from "../../hosts/sim/trace.ts";
 import { faultText } from "../faults.ts";
 
 /** A fault and its duration. */

@@ -1,6 +1,6 @@
 /** Selects the part of a run that a space-time diagram shows, and computes where everything goes. */
-import type { Micros } from "../../core/ids.ts";
-import type { Lane, TracedRun, TraceEvent } from "../../sim/trace.ts";
+import type { Micros } from "../../sdk/core/ids.ts";
+import type { Lane, TracedRun, TraceEvent } from "../../hosts/sim/trace.ts";
 import { axisOf, type Axis } from "./axis.ts";
 import { bandsOf } from "./faults.ts";
 import { Room } from "./room.ts";

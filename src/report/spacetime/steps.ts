@@ -1,5 +1,5 @@
 /** Follows causality through a trace, to separate the messages that mattered from idle heartbeats. */
-import type { Lane, TraceEvent } from "../../sim/trace.ts";
+import type { Lane, TraceEvent } from "../../hosts/sim/trace.ts";
 
 export interface Causes {
   /** For each event, whether its step or anything that it caused made progress. The other events are called quiet. */

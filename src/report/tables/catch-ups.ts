@@ -1,5 +1,5 @@
 /** The table of how replicas caught up after an absence. The terminal's summary shares its columns. */
-import type { CatchUpResult } from "../../result/result.ts";
+import type { CatchUpResult } from "../../bench/result/result.ts";
 import { duration, size } from "../text.ts";
 import type { StepKind } from "./steps.ts";
 import { type Cell, type Column, durationCell, noCell, numberCell, plainCell } from "./table.ts";

@@ -1,5 +1,5 @@
 /** The table of what membership changes cost. The terminal's summary shares its columns. */
-import type { ChangeResult } from "../../result/result.ts";
+import type { ChangeResult } from "../../bench/result/result.ts";
 import { duration, percent } from "../text.ts";
 import { sizeCell } from "./catch-ups.ts";
 import type { StepKind } from "./steps.ts";

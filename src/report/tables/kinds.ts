@@ -1,6 +1,6 @@
 /** The table of latency by kind of operation, as YCSB prints it. */
-import { kindColumns, kindRows } from "../../result/kinds.ts";
-import type { RunResult } from "../../result/result.ts";
+import { kindColumns, kindRows } from "../../bench/result/kinds.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { conditions, varying } from "../series/conditions.ts";
 import { namer } from "../series/setting.ts";
 import { nameCell, numberCell, plainCell, plainColumn, type Table } from "./table.ts";

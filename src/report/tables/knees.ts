@@ -1,6 +1,6 @@
 /** The small table that opens the report of a ramp: the highest rate that each protocol sustained. */
-import { accidentsText } from "../../result/accidents.ts";
-import { isGeneratorLimited } from "../../result/caveats.ts";
+import { accidentsText } from "../../bench/result/accidents.ts";
+import { isGeneratorLimited } from "../../bench/result/caveats.ts";
 import { shownByOne } from "../findings/rank.ts";
 import { distinct } from "../list.ts";
 import { namedRuns } from "../series/notes.ts";

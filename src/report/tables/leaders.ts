@@ -1,6 +1,6 @@
 /** The table of the leaders of each run. The terminal's summary shares its columns. */
-import { leaderName, tenuresOf, type Tenure } from "../../result/leaders.ts";
-import type { RunResult } from "../../result/result.ts";
+import { leaderName, tenuresOf, type Tenure } from "../../bench/result/leaders.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { namer } from "../series/setting.ts";
 import {
   type Cell,

@@ -1,7 +1,7 @@
 /** Adds the columns that say what limited each row of a table. */
-import { accidentsText, rankable } from "../../result/accidents.ts";
-import { rulesOf } from "../../result/caveats.ts";
-import type { Limit, RunResult } from "../../result/result.ts";
+import { accidentsText, rankable } from "../../bench/result/accidents.ts";
+import { rulesOf } from "../../bench/result/caveats.ts";
+import type { Limit, RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { differInTolerance, toleranceOf } from "../series/tolerance.ts";
 import { type Cell, type Column, noCell, plainCell, plainColumn, type Table } from "./table.ts";

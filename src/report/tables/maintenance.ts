@@ -1,5 +1,5 @@
 /** The table of leadership transfers and snapshots. The terminal's summary shares its columns. */
-import { maintenanceText, type MaintenanceResult } from "../../result/maintenance.ts";
+import { maintenanceText, type MaintenanceResult } from "../../bench/result/maintenance.ts";
 import { duration } from "../text.ts";
 import { sizeCell } from "./catch-ups.ts";
 import type { StepKind } from "./steps.ts";

@@ -1,7 +1,7 @@
 /** The table of the partitions of each run. The terminal's summary shares its columns. */
-import { leaderName } from "../../result/leaders.ts";
-import { partitionCount, type PartitionResult } from "../../result/partitions.ts";
-import type { RunResult } from "../../result/result.ts";
+import { leaderName } from "../../bench/result/leaders.ts";
+import { partitionCount, type PartitionResult } from "../../bench/result/partitions.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { conditions, varying } from "../series/conditions.ts";
 import { namer } from "../series/setting.ts";
 import { percent } from "../text.ts";

@@ -1,6 +1,6 @@
 /** Tables with a row for each series at each point of a sweep, or for each series alone if nothing varies. */
-import { shownRepeats } from "../../result/accidents.ts";
-import type { RunResult, SiteResult } from "../../result/result.ts";
+import { shownRepeats } from "../../bench/result/accidents.ts";
+import type { RunResult, SiteResult } from "../../bench/result/result.ts";
 import { bounded } from "../findings/words.ts";
 import { distinct, median } from "../list.ts";
 import { panelOf } from "../series/families.ts";

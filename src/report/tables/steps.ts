@@ -1,7 +1,7 @@
 /** Builds the tables that have a row for each step of a scenario, or for each of its effects. */
-import { groupName, hasScope, isFailure, type Scope } from "../../faults/scenario.ts";
-import type { MoveResult } from "../../result/moves.ts";
-import type { Faults, RunResult } from "../../result/result.ts";
+import { groupName, hasScope, isFailure, type Scope } from "../../cluster/faults/scenario.ts";
+import type { MoveResult } from "../../bench/result/moves.ts";
+import type { Faults, RunResult } from "../../bench/result/result.ts";
 import { faultText } from "../faults.ts";
 import { namer } from "../series/setting.ts";
 import { type Cell, type Column, durationCell, nameCell, noCell, plainCell, plainColumn, type Table } from "./table.ts";

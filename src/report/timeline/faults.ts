@@ -1,6 +1,6 @@
 /** Turns the lines of Jepsen's nemesis into faults with a beginning and an end. */
 import type { FaultEvent } from "../../check/history.ts";
-import { excerpt, onOneLine } from "../../core/spelling.ts";
+import { excerpt, onOneLine } from "../../sdk/core/spelling.ts";
 
 export interface Fault {
   /** The operation that injected it, such as `start-partition`. */

@@ -4,7 +4,7 @@ import type { Anomaly } from "../../../src/check/serializability/anomaly.ts";
 import { checkTransactions } from "../../../src/check/serializability/check.ts";
 import { readTransactions } from "../../../src/check/serializability/reader.ts";
 import { isolationLevels, transactionModels, type IsolationLevel } from "../../../src/check/serializability/models.ts";
-import { createRandom } from "../../../src/core/random.ts";
+import { createRandom } from "../../../src/sdk/core/random.ts";
 import { byTier, seeds } from "../../support/tiers.ts";
 import { isValid } from "./oracle.ts";
 import { generate, type Event, type Load, type Micro } from "./store.ts";

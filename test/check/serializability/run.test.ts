@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { checkRunTransactions } from "../../../src/check/index.ts";
 import { RecordedHistory, sampleLine } from "../../../src/check/recorded-history.ts";
-import type { KeyOperation } from "../../../src/core/operation.ts";
+import type { KeyOperation } from "../../../src/sdk/core/operation.ts";
 
 const bytes = (text: string | null) => (text === null ? null : new TextEncoder().encode(text));
 const get: KeyOperation = { type: "get", key: "k" };

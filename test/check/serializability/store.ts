@@ -1,6 +1,6 @@
 /** Generates histories by running random transactions on a store that keeps all versions. */
 import type { TransactionModel } from "../../../src/check/index.ts";
-import { createRandom } from "../../../src/core/random.ts";
+import { createRandom } from "../../../src/sdk/core/random.ts";
 
 export type Micro = [f: "r" | "w" | "append", key: number, value: number | number[] | null];
 

@@ -2,7 +2,7 @@
 import { commandIdOf } from "paxbench";
 import { expect, test } from "vitest";
 import abd from "../../../protocols/abd/index.ts";
-import { commandOf } from "../../engine/puppet.ts";
+import { commandOf } from "../../cluster/engine/puppet.ts";
 import { around, Stage, types } from "../stage.ts";
 
 const get = { type: "get", key: "k" };

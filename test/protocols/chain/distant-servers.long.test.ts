@@ -2,7 +2,7 @@
 import { second } from "paxbench";
 import { evenTopology, settingsFor } from "paxbench/testing";
 import { expect, test } from "vitest";
-import { simulate } from "../../../src/sim/simulation.ts";
+import { simulate } from "../../../src/hosts/sim/simulation.ts";
 import { chain } from "./support.ts";
 
 const steps = [

@@ -3,8 +3,8 @@ import { millisecond, second } from "paxbench";
 import { evenTopology, simulateProtocol } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
 import { RecordedHistory } from "../../../src/check/recorded-history.ts";
-import { Reader } from "../../../src/core/bytes.ts";
-import { readFrame } from "../../../src/engine/frames.ts";
+import { Reader } from "../../../src/sdk/core/bytes.ts";
+import { readFrame } from "../../../src/cluster/engine/frames.ts";
 import { chain, craq } from "./support.ts";
 
 const delay = 10 * millisecond;

@@ -14,7 +14,7 @@ import {
   type ReplicaId,
 } from "paxbench";
 import { describe, expect, test } from "vitest";
-import { sameDeps } from "../../../src/kit/instances/instance.ts";
+import { sameDeps } from "../../../src/sdk/kit/instances/instance.ts";
 import {
   commitAt,
   depsOf,

@@ -3,9 +3,9 @@
  */
 import { describe, expect, test } from "vitest";
 import epaxos from "../../../protocols/epaxos/index.ts";
-import { parseOptions } from "../../../src/core/option.ts";
-import { modes } from "../../../src/fuzz/case.ts";
-import { runSeed } from "../../../src/fuzz/run-seed.ts";
+import { parseOptions } from "../../../src/sdk/core/option.ts";
+import { modes } from "../../../src/extras/fuzz/case.ts";
+import { runSeed } from "../../../src/extras/fuzz/run-seed.ts";
 import mixed from "../../../workloads/mixed/index.ts";
 import { preAcceptAt, recordsOf, writeOf } from "./support.ts";
 import { Stage } from "./stage.ts";

@@ -1,9 +1,9 @@
 /** Compares `Interference` with its definition: two commands interfere if they share a key and at least one writes. */
 import { ballotOf, conflicts, createRandom, everyKey, noop, type Command, type Random } from "paxbench";
 import { describe, expect, test } from "vitest";
-import { Instance } from "../../../src/kit/instances/instance.ts";
-import { Interference } from "../../../src/kit/instances/interference.ts";
-import { InstanceLog } from "../../../src/kit/instances/log.ts";
+import { Instance } from "../../../src/sdk/kit/instances/instance.ts";
+import { Interference } from "../../../src/sdk/kit/instances/interference.ts";
+import { InstanceLog } from "../../../src/sdk/kit/instances/log.ts";
 import { depsOf, readOf, writeOf } from "./support.ts";
 
 const replicas = 3;

@@ -1,8 +1,8 @@
 /** Compares `OpenList` with a plain array, under insertions and removals in any order, mostly at the front. */
 import { ballotOf, createRandom } from "paxbench";
 import { expect, test } from "vitest";
-import { Instance } from "../../../src/kit/instances/instance.ts";
-import { OpenList } from "../../../src/kit/instances/open-list.ts";
+import { Instance } from "../../../src/sdk/kit/instances/instance.ts";
+import { OpenList } from "../../../src/sdk/kit/instances/open-list.ts";
 import { writeOf } from "./support.ts";
 import { byTier } from "../../support/tiers.ts";
 

@@ -3,8 +3,8 @@ import { second } from "paxbench";
 import { evenTopology, simulateProtocol } from "paxbench/testing";
 import { expect, test } from "vitest";
 import epaxos from "../../../protocols/epaxos/index.ts";
-import { Reader } from "../../../src/core/bytes.ts";
-import { readFrame } from "../../../src/engine/frames.ts";
+import { Reader } from "../../../src/sdk/core/bytes.ts";
+import { readFrame } from "../../../src/cluster/engine/frames.ts";
 import type { Message } from "../../../protocols/epaxos/messages.ts";
 import { committed, messagesOf, newCluster, sweep } from "./support.ts";
 

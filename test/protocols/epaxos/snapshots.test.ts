@@ -1,6 +1,6 @@
 /** A replica that lacks compacted instances gets a snapshot from a peer, and neither loses what it has executed. */
 import { describe, expect, test } from "vitest";
-import { compactCommand } from "../../../src/kit/instances/commands.ts";
+import { compactCommand } from "../../../src/sdk/kit/instances/commands.ts";
 import { inject, messagesOf, newCluster, settle, sweep, type EPaxosCluster } from "./support.ts";
 
 const [earlyKey, key, otherKey] = [6, 7, 8];

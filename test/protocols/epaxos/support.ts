@@ -19,10 +19,10 @@ import {
   type ReplicaSet,
 } from "paxbench";
 import epaxos from "../../../protocols/epaxos/index.ts";
-import type { Committed } from "../../../src/kit/instances/messages.ts";
+import type { Committed } from "../../../src/sdk/kit/instances/messages.ts";
 import type { JournalRecord, Message, MessageOf, Output, Timer } from "../../../protocols/epaxos/messages.ts";
 import type { Options } from "../../../protocols/epaxos/options.ts";
-import { parseOptions } from "../../../src/core/option.ts";
+import { parseOptions } from "../../../src/sdk/core/option.ts";
 import { ScriptedCluster } from "paxbench/testing";
 
 export type EPaxosCluster = ScriptedCluster<Message, JournalRecord, Timer, Options>;

@@ -6,8 +6,8 @@ import { firstReplicas, millisecond, noBallot, second } from "paxbench";
 import { evenTopology, simulateProtocol, type TestRun } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
 import multipaxos from "../../../protocols/multipaxos/index.ts";
-import type { Fault } from "../../../src/faults/scenario.ts";
-import { encoded } from "../../../src/testing/codecs.ts";
+import type { Fault } from "../../../src/cluster/faults/scenario.ts";
+import { encoded } from "../../../src/extras/testing/codecs.ts";
 import { byTier } from "../../support/tiers.ts";
 
 /** What the frames of promises begin with. */

@@ -16,7 +16,7 @@ import {
 import multipaxos from "../../../protocols/multipaxos/index.ts";
 import type { JournalRecord, Message, MessageOf, Timer } from "../../../protocols/multipaxos/messages.ts";
 import type { Options } from "../../../protocols/multipaxos/options.ts";
-import { parseOptions } from "../../../src/core/option.ts";
+import { parseOptions } from "../../../src/sdk/core/option.ts";
 import { ScriptedCluster } from "paxbench/testing";
 
 export type PaxosCluster = ScriptedCluster<Message, JournalRecord, Timer, Options>;

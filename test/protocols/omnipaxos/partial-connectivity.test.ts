@@ -6,9 +6,9 @@
 import type { Micros, ReplicaId } from "paxbench";
 import { describe, expect, test } from "vitest";
 import omnipaxos from "../../../protocols/omnipaxos/index.ts";
-import { Reader } from "../../../src/core/bytes.ts";
-import { readFrame } from "../../../src/engine/frames.ts";
-import type { Step } from "../../../src/faults/scenario.ts";
+import { Reader } from "../../../src/sdk/core/bytes.ts";
+import { readFrame } from "../../../src/cluster/engine/frames.ts";
+import type { Step } from "../../../src/cluster/faults/scenario.ts";
 import { evenTopology, simulateProtocol } from "paxbench/testing";
 import { seeds } from "../../support/tiers.ts";
 

@@ -3,9 +3,9 @@ import { defineWorkload, millisecond, second, type Micros } from "paxbench";
 import { describe, expect, test } from "vitest";
 import omnipaxos from "../../../protocols/omnipaxos/index.ts";
 import type { MessageOf } from "../../../protocols/omnipaxos/messages.ts";
-import { Reader } from "../../../src/core/bytes.ts";
-import { readFrame } from "../../../src/engine/frames.ts";
-import type { Fault, Scenario } from "../../../src/faults/scenario.ts";
+import { Reader } from "../../../src/sdk/core/bytes.ts";
+import { readFrame } from "../../../src/cluster/engine/frames.ts";
+import type { Fault, Scenario } from "../../../src/cluster/faults/scenario.ts";
 import { evenTopology, simulateProtocol, traceOf, type TestRun } from "paxbench/testing";
 import { isLong } from "../../support/tiers.ts";
 

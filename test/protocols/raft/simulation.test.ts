@@ -2,7 +2,7 @@
 import { createRandom, millisecond, second } from "paxbench";
 import { describe, expect, test } from "vitest";
 import raft from "../../../protocols/raft/index.ts";
-import type { Scenario, Step, Target } from "../../../src/faults/scenario.ts";
+import type { Scenario, Step, Target } from "../../../src/cluster/faults/scenario.ts";
 import { settingsFor, simulateProtocol, type TestRun } from "paxbench/testing";
 import { expectCorrect } from "../../support/leader-runs.ts";
 

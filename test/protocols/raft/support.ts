@@ -14,7 +14,7 @@ import {
 } from "paxbench";
 import raft from "../../../protocols/raft/index.ts";
 import type { Entry, JournalRecord, Message, MessageOf, Options, Timer } from "../../../protocols/raft/messages.ts";
-import { parseOptions } from "../../../src/core/option.ts";
+import { parseOptions } from "../../../src/sdk/core/option.ts";
 import { ScriptedCluster } from "paxbench/testing";
 
 export type RaftCluster = ScriptedCluster<Infer<typeof raft.messages>, JournalRecord, Timer, Options>;

@@ -1,8 +1,8 @@
 /** The fuzzer's checkers must allow for clients that have a result before any replica has executed their request. */
 import { expect, test } from "vitest";
 import swiftpaxos from "../../../protocols/swiftpaxos/index.ts";
-import { parseOptions } from "../../../src/core/option.ts";
-import { walkOnce } from "../../../src/fuzz/walked.ts";
+import { parseOptions } from "../../../src/sdk/core/option.ts";
+import { walkOnce } from "../../../src/extras/fuzz/walked.ts";
 import mixed from "../../../workloads/mixed/index.ts";
 
 const subject = {

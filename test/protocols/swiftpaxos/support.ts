@@ -2,8 +2,8 @@
 import { commandName, second, uint, type Command, type ReplicaId } from "paxbench";
 import swiftpaxos from "../../../protocols/swiftpaxos/index.ts";
 import { learn } from "../../../protocols/swiftpaxos/client.ts";
-import { decode } from "../../../src/core/codec.ts";
-import { done } from "../../../src/core/operation.ts";
+import { decode } from "../../../src/sdk/core/codec.ts";
+import { done } from "../../../src/sdk/core/operation.ts";
 import { outside, Stage, type Held } from "../stage.ts";
 
 export const key = 7;

@@ -2,8 +2,8 @@
 import { second } from "paxbench";
 import { simulateProtocol } from "paxbench/testing";
 import { expect, test } from "vitest";
-import { topologyFor } from "../../../src/plan/topology.ts";
-import { summarize } from "../../../src/measure/latency.ts";
+import { topologyFor } from "../../../src/bench/plan/topology.ts";
+import { summarize } from "../../../src/cluster/measure/latency.ts";
 import fastPath from "../../../protocols/yardsticks/fast-path-log/index.ts";
 
 const { topology } = topologyFor("epaxos5-aws-2020", null);

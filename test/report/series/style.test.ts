@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { listPlugins } from "../../../src/plugins/modules.ts";
+import { listPlugins } from "../../../src/hosts/plugins/modules.ts";
 import { assignStyles, styledProtocols, styleOf } from "../../../src/report/series/style.ts";
 import { distance, grey, visions } from "./vision.ts";
 

@@ -1,6 +1,6 @@
 import type { TopLevelSpec } from "vega-lite";
 import { describe, expect, test } from "vitest";
-import type { ResultFile, RunResult, Varied } from "../../../src/result/result.ts";
+import type { ResultFile, RunResult, Varied } from "../../../src/bench/result/result.ts";
 import { sweepCells } from "../../../src/report/series/sweep.ts";
 import { figuresOf, resultOf, run, sourceOf } from "../fixture.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { sweepSummary } from "../../../src/cli/sweep-summary.ts";
-import { summary } from "../../../src/cli/summary.ts";
+import { sweepSummary } from "../../../src/report/terminal/sweep-summary.ts";
+import { summary } from "../../../src/report/terminal/summary.ts";
 import { unlikeOptions } from "../../../src/report/series/unlike-options.ts";
 import { figuresOf, pageOf, resultOf, run, sourceOf } from "../fixture.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { spacetimePage, type Caption } from "../../../src/report/spacetime/page.ts";
-import type { TracedRun, TraceEvent } from "../../../src/sim/trace.ts";
+import type { TracedRun, TraceEvent } from "../../../src/hosts/sim/trace.ts";
 
 const caption: Caption = {
   title: "chatter",

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ChangeResult } from "../../../src/result/result.ts";
+import type { ChangeResult } from "../../../src/bench/result/result.ts";
 import { changeSteps } from "../../../src/report/tables/changes.ts";
 import { stepTable } from "../../../src/report/tables/steps.ts";
 import { csvOfTable } from "../../../src/report/tables/table.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { OpenLoopResult } from "../../../src/result/result.ts";
+import type { OpenLoopResult } from "../../../src/bench/result/result.ts";
 import { figuresOf, pageOf, resultOf, run, sourceOf } from "../fixture.ts";
 
 const { response } = run(0).latencyMs;

@@ -1,0 +1,40 @@
+/**
+ * Resolves the name of a topology, scenario, plan or cost profile to a file in src/catalog or to the user's own file.
+ */
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { basename, extname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { didYouMean } from "../../sdk/text/did-you-mean.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { spelled } from "../../sdk/core/spelling.ts";
+import { firstRelease } from "../../hosts/plugins/first-release.ts";
+
+/** Returns the files in a folder of the catalog, by their names without the extension. */
+export const builtIn = (folder: "topologies" | "scenarios" | "plans" | "costs" | "published"): Map<string, string> => {
+  const path = fileURLToPath(new URL(`../../catalog/${folder}/`, import.meta.url));
+  return new Map(
+    readdirSync(path)
+      .sort()
+      .map((file) => [basename(file, extname(file)), join(path, file)]),
+  );
+};
+
+const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+
+/** Returns the file that `spec` means, which is a name in `known` or a path. May throw a `UsageError`. */
+export const fileOf = (
+  flag: string,
+  spec: string,
+  known: ReadonlyMap<string, string>,
+  others: readonly string[] = [],
+): string => {
+  // A user's file takes precedence over a built-in one of the same name that came after the first release.
+  const isOwn = known.has(spec) && isFile(spec) && !firstRelease().files[flag]!.includes(spec);
+  if (isOwn) return spec;
+  const file = known.get(spec) ?? (existsSync(spec) ? spec : known.get(spelled(spec, [...known.keys()]) ?? ""));
+  if (file !== undefined) return file;
+  const names = [...others, ...known.keys()];
+  throw new UsageError(
+    `${flag} ${spec}: no such name or file${didYouMean(spec, names)}; allowed: ${names.join(", ")}, or a file`,
+  );
+};

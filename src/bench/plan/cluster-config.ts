@@ -1,0 +1,202 @@
+/** Turns the content of a cluster file into a configuration. A run that describes its own cluster needs no parser for that. */
+import { dirname, resolve } from "node:path";
+import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { parseOptions, type OptionValue } from "../../sdk/core/option.ts";
+import type { Protocol } from "../../sdk/core/protocol.ts";
+import type { ClusterShape, Layout, Partitioning } from "../../cluster/group/layout.ts";
+import { loadProtocol, resolvePlugin, validateOptions } from "../../hosts/plugins/modules.ts";
+import { programOf } from "../../hosts/runtime/node/settings.ts";
+import { fingerprintOf, type ClusterConfig } from "../../hosts/runtime/processes/config.ts";
+import { version } from "../result/environment.ts";
+import { isLoopback } from "./address.ts";
+import type { Given } from "./cluster-file.ts";
+import { readKeyFolder } from "./key-files.ts";
+import { readText } from "../../sdk/text/file.ts";
+
+/** Returns the fields of a cluster file that give the layout's nodes these addresses. */
+export const nodesInFile = <A>(
+  { groups }: Layout,
+  partitioning: Partitioning | undefined,
+  nodes: readonly A[],
+): { replicas?: A[]; partitions?: { from: string; replicas?: A[] }[]; manager?: { replicas: A[] } } => {
+  const replicasOf = (group: number) => ({ replicas: groups.at(group)!.nodes.map((node) => nodes[node]!) });
+  if (partitioning === undefined) return replicasOf(0);
+  const { splits, spread } = partitioning;
+  const partitions = ["", ...splits].map((from, group) => ({ from, ...(spread && replicasOf(group)) }));
+  return { ...(!spread && replicasOf(0)), partitions, manager: replicasOf(-1) };
+};
+
+/** See `readCluster`. Paths are relative to `file`, and errors name it. */
+export const configOf = async (given: Given, file: string, discovers = false): Promise<ClusterConfig> => {
+  const { name, protocol: spec, options, spares, loads, leader, seed, batch, durability, data, tls, insecure } = given;
+  const { replicas, size, partitioning } = nodesOf(given, file);
+  const listed = [...replicas, ...loads].filter(({ port }) => port !== 0);
+  if (!discovers && listed.length < replicas.length + loads.length)
+    throw new UsageError(`${file}: replicas: their addresses are missing; allowed: a list of them, or --discovery`);
+  if (!discovers && loads.length === 0) throw new UsageError(`${file}: loads: missing; allowed: a list of addresses`);
+  const exposed = listed.find(({ host }) => !isLoopback(host));
+  if (exposed !== undefined && tls === undefined && !insecure) {
+    throw new UsageError(
+      `${file}: ${exposed.host} is not this machine, and what goes there is in the clear; allowed with tls, or with insecure: true`,
+    );
+  }
+  const members = size - spares;
+  if (members > 0 && leader >= members)
+    throw new UsageError(`${file}: leader ${leader}: allowed: a replica in 0..${members - 1}`);
+  const named = listed.map(({ host, port }) => `${host}:${port}`);
+  const twice = named.find((address, node) => named.indexOf(address) < node);
+  if (twice !== undefined) throw new UsageError(`${file}: ${twice} is given twice; allowed: one node an address`);
+  const { url, protocol, protocolOptions } = await protocolOf(spec, options, size, spares, dirname(file)).catch(
+    naming(file),
+  );
+  const manager = partitioning && (await managerOf(given, file));
+  const signing = capabilitiesOf(protocol).byzantine ? protocol.name : manager?.byzantine === true && manager.name;
+  if (signing !== false && given.keys === undefined)
+    throw new UsageError(
+      `${file}: keys: missing, and ${signing} signs its messages; allowed: a folder with replica-0.pub, replica-0.key and so on, as docs/deploy.md describes`,
+    );
+  const nodes = { replicas: size, spares, initialLeader: leader, partitioning };
+  const config = {
+    name,
+    protocol: url,
+    protocolOptions,
+    chosen: Object.keys(options),
+    ...(given.machine !== undefined && { machine: await machineOf(given.machine, given, file).catch(naming(file)) }),
+    ...toleranceOf(protocol, size, protocolOptions),
+    replicas,
+    ...(partitioning && { partitioning, manager: manager! }),
+    spares,
+    loads,
+    initialLeader: leader,
+    seed,
+    batch,
+    durability,
+    data: resolve(dirname(file), data),
+    ...(insecure && { insecure }),
+    ...(given.keys !== undefined && { keys: keysOf(file, name, given.keys, nodes) }),
+    secure:
+      tls === undefined
+        ? null
+        : { ca: pem(file, "ca", tls.ca), cert: pem(file, "cert", tls.cert), key: pem(file, "key", tls.key) },
+  };
+  return { ...config, fingerprint: fingerprintOf(version, protocol.name, protocolOptions, config) };
+};
+
+const naming =
+  (where: string) =>
+  (error: unknown): never => {
+    throw error instanceof UsageError ? new UsageError(`${where}: ${error.message}`) : error;
+  };
+
+/** Returns the addresses of all nodes with replicas, and the `size` of one partition. May throw a `UsageError`. */
+export const nodesOf = ({ replicas, partitions, manager }: Given, file: string) => {
+  const refuse = (message: string): never => naming(file)(new UsageError(message));
+  if (partitions !== undefined && manager === undefined)
+    refuse("partitions without a manager; allowed with manager: { replicas: [host:port, …] }");
+  const all = partitions ?? [{ from: "" }];
+  const own = all.flatMap((each) => (each.replicas === undefined ? [] : [each.replicas]));
+  if (own.length !== (replicas === undefined ? all.length : 0))
+    refuse(
+      `replicas: ${replicas === undefined ? "missing" : "given for the cluster and for a partition"}; allowed: one list for the cluster, or one for each partition`,
+    );
+  const size = (replicas ?? own[0]!).length;
+  for (const [index, { from, replicas: its }] of all.entries()) {
+    if (index === 0 ? from !== "" : from <= all[index - 1]!.from)
+      refuse(
+        `partitions[${index}].from is ${JSON.stringify(from)}; allowed: none in the first, and then ascending keys`,
+      );
+    if (its !== undefined && its.length !== size)
+      refuse(`partitions[${index}] has ${its.length} replicas; allowed: ${size}, as the first has`);
+  }
+  const splits = all.slice(1).map(({ from }) => from);
+  return {
+    replicas: [...(replicas ?? own.flat()), ...(manager?.replicas ?? [])],
+    size,
+    partitioning: manager && {
+      splits,
+      spread: replicas === undefined,
+      managers: manager.replicas.length,
+      ...(manager.spares > 0 && { managerSpares: manager.spares }),
+    },
+  };
+};
+
+const managerOf = async (given: Given, file: string): Promise<NonNullable<ClusterConfig["manager"]>> => {
+  const { replicas, spares, protocol: spec, options = spec === undefined ? given.options : {} } = given.manager!;
+  const { url, protocol, protocolOptions } = await protocolOf(
+    spec ?? given.protocol,
+    options,
+    replicas.length,
+    spares,
+    dirname(file),
+  ).catch(naming(`${file}: manager`));
+  return {
+    ...programOf(url, protocol, protocolOptions, replicas.length),
+    name: protocol.name,
+    chosen: Object.keys(options),
+    ...toleranceOf(protocol, replicas.length, protocolOptions),
+  };
+};
+
+const machineOf = async (
+  path: string,
+  { manager }: Given,
+  file: string,
+): Promise<NonNullable<ClusterConfig["machine"]>> => {
+  if (manager !== undefined)
+    throw new UsageError("machine: its state cannot be split; allowed without partitions and manager");
+  const { loadMachine, resolveMachine } = await import("../../hosts/plugins/machine.ts");
+  const url = resolveMachine(path, dirname(file));
+  return { url, name: (await loadMachine(url)).name };
+};
+
+const toleranceOf = (protocol: Protocol, replicas: number, options: object) => {
+  const capabilities = capabilitiesOf(protocol);
+  return capabilities.byzantine ? { toleratedTraitors: capabilities.toleratedTraitors(replicas, options) } : {};
+};
+
+const protocolOf = async (
+  spec: string,
+  options: Readonly<Record<string, OptionValue>>,
+  replicas: number,
+  spares: number,
+  folder: string,
+) => {
+  if (spares >= replicas) throw new UsageError(`spares ${spares}: allowed: fewer than the ${replicas} replicas`);
+  const url = resolvePlugin("protocol", spec, folder);
+  const protocol = await loadProtocol(url);
+  const given = new Map(Object.entries(options).map(([key, value]) => [key, String(value)]));
+  for (const key of given.keys()) {
+    if (Object.hasOwn(protocol.options, key)) continue;
+    throw new UsageError(
+      `options: ${protocol.name} has no ${key}; allowed: ${Object.keys(protocol.options).join(", ") || "none"}`,
+    );
+  }
+  const protocolOptions: Readonly<Record<string, OptionValue>> = parseOptions(
+    protocol.name,
+    protocol.options as never,
+    given,
+  );
+  validateOptions(protocol, replicas - spares, protocolOptions);
+  if (spares > 0 && !capabilitiesOf(protocol).changesMembers)
+    throw new UsageError(`spares ${spares}: the members of ${protocol.name} do not change; allowed: 0`);
+  return { url, protocol, protocolOptions };
+};
+
+const keysOf = (file: string, cluster: string, folder: string, nodes: ClusterShape) => {
+  try {
+    return readKeyFolder(cluster, resolve(dirname(file), folder), nodes);
+  } catch (error) {
+    return naming(file)(error);
+  }
+};
+
+const pem = (file: string, name: string, path: string): string => {
+  const resolved = resolve(dirname(file), path);
+  try {
+    return readText(resolved);
+  } catch (error) {
+    throw new UsageError(`${file}: tls.${name}: ${(error as Error).message}`);
+  }
+};

@@ -1,0 +1,46 @@
+/** Cost profiles, which say how much CPU time each kind of work takes in a simulation. See docs/costs.md. */
+import { cryptoKinds, noCosts, type Costs } from "../../hosts/sim/costs.ts";
+import type { MachineSettings } from "../../hosts/sim/shared-machine.ts";
+import type { Durability } from "../../hosts/runtime/node/settings.ts";
+import type { SubjectUse } from "./subject.ts";
+
+export interface CostFile {
+  readonly name: string;
+  /** Where the numbers come from. */
+  readonly source: string;
+  /** The costs of every protocol. A kind of work that is not listed is free. */
+  readonly costs: Partial<Costs>;
+  /** Overrides for single protocols. */
+  readonly protocols: Readonly<Record<string, Partial<Costs>>>;
+  /** The costs of the clients' node and of the checker. They apply if those share cores with the replicas. */
+  readonly load: Partial<Costs>;
+  readonly judge: Partial<Costs>;
+}
+
+type CostKind = Exclude<keyof Costs, "inputs">;
+
+/** The costs in µs that `calibrate` prints, and all that a file may name. */
+export const usualCostKinds = [
+  ...Object.keys(noCosts).filter((kind) => kind !== "inputs"),
+  ...cryptoKinds,
+] as CostKind[];
+export const costKinds: readonly CostKind[] = [...usualCostKinds, "query", "update"];
+
+/** Looks a protocol up by its alias, and then by its own name. Without durability, journal work is free. */
+export const costsOf = (
+  file: CostFile,
+  { name, aliasOf = name }: Pick<SubjectUse, "name" | "aliasOf">,
+  durability: Durability,
+): Costs => ({
+  ...noCosts,
+  ...file.costs,
+  ...(file.protocols[name] ?? file.protocols[aliasOf]),
+  ...(durability === "none" ? { record: 0, sync: 0 } : {}),
+});
+
+/**
+ * Puts replicas, clients and checker on one machine. With 0 cores, each replica has its own and the others cost
+ * nothing.
+ */
+export const sharedMachineOf = ({ load, judge: checker }: CostFile, cores: number): MachineSettings | null =>
+  cores === 0 ? null : { cores, load: { ...noCosts, ...load }, checker: { ...noCosts, ...checker } };

@@ -1,0 +1,137 @@
+/** Plans the external systems that `-p` names, and refuses the flags that do not apply to them. */
+import { UsageError } from "../../sdk/core/errors.ts";
+import { maxReplicas } from "../../sdk/core/ids.ts";
+import { parseList, parseWhole } from "../../sdk/core/spelling.ts";
+import { demandOf } from "../../hosts/external/demand.ts";
+import { installed, refuseBeyond, runningAt } from "../../hosts/external/find.ts";
+import { adapterAt, loadExternal } from "../../hosts/external/load.ts";
+import { isExec } from "../../hosts/plugins/alias.ts";
+import { listPlugins, loadWorkload } from "../../hosts/plugins/modules.ts";
+import { withFiles } from "../../hosts/plugins/option-files.ts";
+import type { RunFlags } from "./flags.ts";
+import type { Named } from "./protocols.ts";
+import type { PluginUse, SubjectUse } from "./subject.ts";
+
+/**
+ * Separates the external systems from the protocols. Throws a `UsageError` if one is missing or a flag does not apply.
+ */
+export const externalsOf = async (
+  flags: RunFlags,
+  named: readonly Named[],
+  cwd: string,
+): Promise<{ readonly externals: SubjectUse[]; readonly ours: Named[] }> => {
+  const specs = new Map<string, string>();
+  const ours: Named[] = [];
+  const programs: SubjectUse[] = [];
+  for (const each of named) {
+    const { alias, spec } = each;
+    if (alias !== null && listPlugins("external system").includes(alias))
+      refuse(`--protocol ${alias}=${spec}: ${alias} is an external system`, "allowed: another alias");
+    if (isExec(spec)) {
+      programs.push(await programOf(flags, each, cwd));
+      continue;
+    }
+    const url = await adapterAt(spec, cwd);
+    if (url === null) ours.push(each);
+    else if (alias === null) specs.set(url, spec);
+    else refuse(`--protocol ${alias}=${spec}: ${spec} is external and keeps its name`, `allowed: ${spec}`);
+  }
+  if (flags.endpoints !== undefined && specs.size !== 1) {
+    const which = specs.size === 0 ? "no external system is" : `${specs.size} external systems are`;
+    refuse(`--endpoints ${flags.endpoints}: ${which} named`, "allowed with one, such as -p etcd");
+  }
+  const externals: SubjectUse[] = [];
+  const systems = [];
+  for (const [url, spec] of specs) systems.push(await subjectOf(flags, url, spec));
+  for (const subject of [...programs, ...systems]) {
+    const namesake = externals.find(({ name }) => name === subject.name);
+    if (namesake !== undefined)
+      refuse(
+        `--protocol: ${namesake.spec} and ${subject.spec} are both named "${subject.name}"`,
+        "allowed: one of them, or aliases for exec:",
+      );
+    externals.push(subject);
+  }
+  return { externals, ours };
+};
+
+export const externalTitle = (name: string, version: string, durability: string): string =>
+  `${name} ${version} (external${durability === "unknown" ? "" : `, ${durability}`})`;
+
+/** Throws a `UsageError` for a workload that one of the systems would refuse in the middle of the run. */
+export const refuseUnfit = async (externals: readonly SubjectUse[], { url, options }: PluginUse): Promise<void> => {
+  if (externals.length === 0) return;
+  const workload = await loadWorkload(url);
+  const demand = demandOf(workload, withFiles(workload, options));
+  for (const subject of externals) {
+    if (subject.external!.command === undefined)
+      await refuseBeyond(await loadExternal(subject.url), subject.external!, demand);
+    else (await import("../../hosts/exec/clients.ts")).refuseUnsupported(subject.name, demand.types);
+  }
+};
+
+const programOf = async ({ transport }: RunFlags, { alias, spec }: Named, cwd: string): Promise<SubjectUse> => {
+  const { name: own, words } = (await import("../../hosts/exec/command.ts")).nodeCommandOf(spec, cwd);
+  const name = alias ?? own;
+  if (transport?.toLowerCase() === "sim")
+    refuse(
+      `--transport ${transport}: the nodes of ${name} are processes, which run in real time`,
+      "allowed: tcp, inproc",
+    );
+  const external = {
+    version: "unknown",
+    endpoints: null,
+    file: words[0]!,
+    durability: "unknown",
+    command: words,
+  } as const;
+  return {
+    spec,
+    name,
+    title: `${name} (exec)`,
+    url: spec,
+    source: null,
+    options: {},
+    external,
+    orders: true,
+    ...(alias !== null && { aliasOf: own }),
+  };
+};
+
+const subjectOf = async (
+  { endpoints, transport, topology, sites, scenario, replicas }: RunFlags,
+  url: string,
+  spec: string,
+): Promise<SubjectUse> => {
+  const system = await loadExternal(url);
+  const { name } = system;
+  if (transport !== undefined && transport.toLowerCase() !== "tcp")
+    refuse(`--transport ${transport}: ${name} is external and has its own processes and sockets`, "allowed: tcp");
+  if (topology !== undefined)
+    refuse(`--topology ${topology}: ${name} is external, so paxbench cannot delay its messages`, "allowed without it");
+  if (sites !== undefined)
+    refuse(`--sites ${sites}: ${name} is external, so paxbench cannot delay its messages`, "allowed without it");
+  if (scenario !== undefined && endpoints !== undefined)
+    refuse(
+      `--scenario ${scenario}: paxbench injects no faults into the members at --endpoints`,
+      "allowed without --endpoints",
+    );
+  const members = endpoints === undefined ? null : endpointsOf(endpoints);
+  if (members !== null && replicas !== undefined && parseWhole(replicas) !== members.length)
+    refuse(`--replicas ${replicas}: --endpoints names ${members.length}`, `allowed: ${members.length}`);
+  const external = members === null ? installed(system) : await runningAt(system, members);
+  const title = externalTitle(name, external.version, external.durability);
+  return { spec, name, title, url, source: null, options: {}, external, orders: true };
+};
+
+const refuse = (what: string, allowed: string): never => {
+  throw new UsageError(`${what}; ${allowed}`);
+};
+
+const endpointsOf = (typed: string): readonly string[] => {
+  const endpoints = parseList(typed).map((endpoint) => endpoint.replace(/\/$/, ""));
+  const twice = endpoints.find((endpoint, i) => endpoints.indexOf(endpoint) < i);
+  if (twice !== undefined) throw new UsageError(`--endpoints ${twice}: it is named twice`);
+  if (endpoints.length <= maxReplicas) return endpoints;
+  throw new UsageError(`--endpoints: ${endpoints.length} are named; allowed: at most ${maxReplicas}`);
+};

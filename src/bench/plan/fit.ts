@@ -1,0 +1,36 @@
+/** Adapts each protocol's settings to the operations of the workload, or refuses a workload that it cannot serve. */
+import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { isReadOnly } from "../../sdk/core/operation.ts";
+import { firstOperationsOf } from "../../hosts/external/demand.ts";
+import { loadProtocol, loadWorkload, ofMachine } from "../../hosts/plugins/modules.ts";
+import { withFiles } from "../../hosts/plugins/option-files.ts";
+import type { PluginUse, SubjectUse } from "./subject.ts";
+
+const ofRegisters: readonly string[] = ["get", "put", "delete"];
+
+/**
+ * Looks at the workload's first operations. `typed` is true if the user chose a kind of read. Throws a `UsageError` if
+ * a protocol does not support the operations.
+ */
+export const fitted = (uses: readonly SubjectUse[], load: PluginUse, typed: boolean): Promise<SubjectUse[]> =>
+  Promise.all(
+    uses.map(async (use) => {
+      if (use.external !== null) return use;
+      const { registers, defaultRead } = capabilitiesOf(await loadProtocol(use.url));
+      if (!registers && (typed || defaultRead === "log")) return use;
+      const workload = await loadWorkload(load.url);
+      const operations = [...firstOperationsOf(workload, withFiles(workload, load.options))];
+      if (!registers) return operations.some(isReadOnly) ? { ...use, readBy: defaultRead } : use;
+      const other = operations.find(({ type }) => !ofRegisters.includes(type));
+      if (other === undefined) return { ...use, registers };
+      if (load.url.endsWith(ofMachine))
+        throw new UsageError(
+          `--machine ${load.spec}: ${use.name} has only registers; allowed: a protocol that orders commands`,
+        );
+      const hint = "registers" in load.options ? ", as with --set registers=true" : "";
+      throw new UsageError(
+        `--workload ${load.spec}: ${use.name} has registers and no ${other.type}; allowed: get, put and delete${hint}`,
+      );
+    }),
+  );

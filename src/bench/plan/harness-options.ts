@@ -1,0 +1,86 @@
+/** The options of the harness itself that `--set` can change. */
+import { arrivalKinds, type ArrivalKind } from "../../cluster/client/arrivals.ts";
+import { defaultTransactions } from "../../cluster/client/transactions/settings.ts";
+import { millisecond } from "../../sdk/core/ids.ts";
+import {
+  flag,
+  milliseconds,
+  number,
+  oneOf,
+  parseDuration,
+  wholeNumber,
+  type Option,
+  type Options,
+} from "../../sdk/core/option.ts";
+
+export interface HarnessOptions {
+  readonly batch: number;
+  readonly requestTimeout: number;
+  /** This is absent in the sweeps of earlier versions. The plan's timeouts are already scaled. */
+  readonly timeoutScale?: number;
+  /** In ms. */
+  readonly think: number;
+  /** In ms. It is absent in the sweeps of earlier versions, and then 0. */
+  readonly shift?: number;
+  readonly ask: "nearest" | "leader";
+  readonly arrivals: ArrivalKind;
+  readonly outstanding: number;
+  readonly jitter: number;
+  readonly diskSync: number;
+  readonly cores: number;
+  /** This is absent in the sweeps of earlier versions, which were tuned. */
+  readonly tuning?: boolean;
+  /** These four are absent in the sweeps of earlier versions. The times are in ms; see `TransactionSettings`. */
+  readonly transactions?: boolean;
+  readonly epsilon?: number;
+  readonly staleness?: number;
+  readonly versions?: number;
+}
+
+/** Declares a time in ms that may have a fraction. Users type it with a unit, or as a number of ms. */
+const time = (value: number, max: number, doc: string): Option<number> => ({
+  default: value,
+  doc,
+  allowed: `a time such as 500us or 5ms, at most ${max / 1000}s`,
+  parse(text) {
+    const micros = parseDuration(text) ?? parseDuration(`${text} ms`);
+    return micros !== undefined && micros <= max * millisecond ? micros / millisecond : undefined;
+  },
+});
+
+export const harnessOptions: Options<Required<HarnessOptions>> = {
+  batch: wholeNumber(1024, 1, 65_536, "maximum requests per command; those that arrive together share one"),
+  requestTimeout: milliseconds(2000, 1, 600_000, "a client tries the next replica after this time without a reply"),
+  timeoutScale: number(1, 0.01, 100, "multiplies the timeouts and heartbeats of all protocols, and requestTimeout"),
+  think: time(0, 60_000, "without --rate: each client pauses before its next request, exponentially with this mean"),
+  shift: time(0, 3_600_000, "without --rate: the load moves; each site's clients are active in turn for this long"),
+  ask: oneOf(
+    "nearest",
+    ["nearest", "leader"],
+    "the replica that clients ask first: the nearest, or the current leader",
+  ),
+  arrivals: oneOf("poisson", arrivalKinds, "with --rate: the gaps between requests are exponential or constant"),
+  outstanding: wholeNumber(
+    64,
+    1,
+    10_000,
+    "with --rate: maximum open requests per client; further ones are dropped and counted",
+  ),
+  jitter: wholeNumber(0, 0, 10_000_000, "sim: each message is late by up to this much, uniformly, µs"),
+  diskSync: wholeNumber(200, 1, 10_000_000, "sim, with --durability fsync: time to make records durable, µs"),
+  cores: wholeNumber(
+    0,
+    0,
+    1024,
+    "sim, with --costs: cores that replicas, clients and checker share; 0: each replica has one of its own, clients are free",
+  ),
+  tuning: flag(true, "live runs: nodes get V8 options and a scheduling policy that suit them; off uses the defaults"),
+  transactions: flag(false, "use two-phase commit even if a sample of the workload has no transaction across ranges"),
+  epsilon: time(0, 10_000, "clocks are within this of the true time, and each write waits out that uncertainty"),
+  staleness: time(0, 3_600_000, "with --read-by snapshot: reads see the state of this long ago"),
+  versions: time(
+    defaultTransactions.versions / millisecond,
+    3_600_000,
+    "with --read-by snapshot: how long replicas keep an overwritten value",
+  ),
+};

@@ -1,0 +1,34 @@
+/** Plans `--machine`, and refuses the flags that do not go with it. */
+import { UsageError } from "../../sdk/core/errors.ts";
+import { parseSettings } from "../../sdk/core/option.ts";
+import { loadWorkloadOfMachine, resolveMachine } from "../../hosts/plugins/machine.ts";
+import { runDefaults, type RunFlags } from "./flags.ts";
+import type { SubjectUse } from "./subject.ts";
+import type { LoadedWorkload } from "./workload.ts";
+
+const ofTransactions = ["transactions", "epsilon", "staleness", "versions"];
+
+/** Throws a `UsageError`. */
+export const findMachine = async (
+  flags: RunFlags,
+  externals: readonly SubjectUse[],
+  cwd: string,
+): Promise<LoadedWorkload> => {
+  const spec = flags.machine!;
+  const url = resolveMachine(spec, cwd);
+  const module = await loadWorkloadOfMachine(url);
+  const settings = parseSettings(flags.set);
+  const setting = ofTransactions.find((name) => settings.has(name) && !Object.hasOwn(module.options, name));
+  const conflicts = [
+    flags.workload !== runDefaults.workload && `--workload ${flags.workload}: the machine brings its own`,
+    flags.cluster !== undefined &&
+      "--cluster: its history is checked from the initial state, which a running cluster has left",
+    flags.partitions !== undefined && "--partitions: its state cannot be split",
+    flags["read-by"]?.toLowerCase() === "snapshot" && "--read-by snapshot: it keeps no old versions",
+    setting !== undefined && `--set ${setting}: that is for the key-value store`,
+    externals.length > 0 && `--protocol ${externals[0]?.name}: an external system has its own state`,
+  ];
+  const conflict = conflicts.find((each) => each !== false);
+  if (conflict !== undefined) throw new UsageError(`--machine with ${conflict}; allowed: one of the two`);
+  return { spec, isFile: false, url, module };
+};

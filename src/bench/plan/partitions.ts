@@ -1,0 +1,66 @@
+/** Validates `--partitions`, `--spread` and `--manager-replicas`, and cuts the ranges for a run's workload. */
+import { UsageError } from "../../sdk/core/errors.ts";
+import { maxReplicas } from "../../sdk/core/ids.ts";
+import { maxPartitions, type Partitioning } from "../../cluster/group/layout.ts";
+import { loadProtocol, loadWorkload, validateOptions } from "../../hosts/plugins/modules.ts";
+import { withFiles } from "../../hosts/plugins/option-files.ts";
+import { maxClients } from "../../hosts/runtime/client-numbers.ts";
+import type { RunFlags } from "./flags.ts";
+import { wholeNumber, type Plan } from "./plan.ts";
+import { rangesOf } from "./splits.ts";
+
+export type PartitionFlags = Pick<RunFlags, "partitions" | "spread" | "manager-replicas">;
+
+/** Returns undefined for one partition, which is a cluster without a manager. May throw a `UsageError`. */
+export const partitionFlagsOf = (
+  flags: PartitionFlags,
+  members: number,
+): (Omit<Partitioning, "splits"> & { readonly count: number }) | undefined => {
+  const { partitions, spread = false, "manager-replicas": typed } = flags;
+  if (partitions === undefined && (spread || typed !== undefined))
+    throw new UsageError(`--${spread ? "spread" : `manager-replicas ${typed}`}: allowed with --partitions`);
+  const count = wholeNumber("--partitions", partitions ?? "1", 1, maxPartitions);
+  const managers = typed === undefined ? members : wholeNumber("--manager-replicas", typed, 1, maxReplicas);
+  return count === 1 ? undefined : { count, spread, managers };
+};
+
+/** Returns undefined for a plan without partitions. May throw a `UsageError`. */
+export const partitioningOf = async (
+  plan: Plan,
+): Promise<(Partitioning & { readonly areSpanned: boolean }) | undefined> => {
+  const { typed, cluster, replicas, topology, openLoop, seed } = plan;
+  const running = cluster?.config.partitioning;
+  const wanted = running ? { ...running, count: running.splits.length + 1 } : partitionFlagsOf(typed, replicas);
+  if (wanted === undefined) return undefined;
+  const { count, spread, managers } = wanted;
+  const flag = running ? `--cluster ${typed.cluster}` : `--partitions ${count}`;
+  if (plan.readBy === "local")
+    throw new UsageError(
+      `${flag}: local reads of several partitions are not sequentially consistent together; allowed with another --read-by`,
+    );
+  for (const { name, url, external, options } of plan.protocols) {
+    if (external !== null) throw new UsageError(`${flag}: ${name} is an external system; allowed with protocols`);
+    if (running === undefined) await requireManager(url, options, managers);
+  }
+  const sites = topology?.clients?.length ?? replicas;
+  const clients = sites * plan.clientsPerSite;
+  if (clients * (openLoop?.outstanding ?? 1) * count > 8 * maxClients)
+    throw new UsageError(
+      `${flag}: each of ${clients * (openLoop?.outstanding ?? 1)} sessions has a part in every range; allowed: ${8 * maxClients} parts in all`,
+    );
+  const workload = await loadWorkload(plan.workload.url);
+  const workloadOptions = withFiles(workload, plan.workload.options);
+  // A run has keys of its own, so even on a running cluster it chooses which of them go to which range.
+  const load = { workload, workloadOptions, clients, sites, seed };
+  const ranges = rangesOf(load, count, running && `${flag}, which has ${count} partitions`);
+  return { ...running, ...ranges, spread, managers };
+};
+
+/** Throws a `UsageError` unless the protocol runs with these options on the manager's replicas. */
+export const requireManager = async (url: string, options: object, managers: number): Promise<void> => {
+  try {
+    validateOptions(await loadProtocol(url), managers, options);
+  } catch (error) {
+    throw error instanceof UsageError ? new UsageError(`--manager-replicas ${managers}: ${error.message}`) : error;
+  }
+};

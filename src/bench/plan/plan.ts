@@ -1,0 +1,466 @@
+/**
+ * Turns the flags of `run` into a validated `Plan`. Every error in the input is found here, before anything starts.
+ *
+ * The file parsers are imported only if a file is given, which lets a run in threads get its first reply a tenth
+ * sooner.
+ */
+import { join, resolve } from "node:path";
+import type { OpenLoopSettings } from "../../cluster/client/open-loop.ts";
+import { didYouMean } from "../../sdk/text/did-you-mean.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { maxReplicas, millisecond, second, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
+import { inputLimits } from "../../sdk/core/limits.ts";
+import { parseDuration, parseOptions, parseSettings, share, type OptionValue } from "../../sdk/core/option.ts";
+import type { ReadKind } from "../../sdk/core/read-kind.ts";
+import { parseNumber, parseWhole, punctuationHint, spelled } from "../../sdk/core/spelling.ts";
+import { settingsFor } from "../../hosts/plugins/alias.ts";
+import { loadProtocol } from "../../hosts/plugins/modules.ts";
+import { durabilities, type Durability } from "../../hosts/runtime/node/settings.ts";
+import type { Scenario } from "../../cluster/faults/scenario.ts";
+import { Layout, type Partitioning } from "../../cluster/group/layout.ts";
+import { type Spread } from "../../cluster/network/closed-forms.ts";
+import { unnamedSites, type Topology } from "../../cluster/network/topology.ts";
+import { shapeOf, type ClusterConfig } from "../../hosts/runtime/processes/config.ts";
+import type { CostFile } from "./cost-file.ts";
+import { isOwnOption, type PluginUse, type SubjectUse } from "./subject.ts";
+import { harnessOptions, type HarnessOptions } from "./harness-options.ts";
+import { fitted } from "./fit.ts";
+import { refuseUnlessLive } from "./live-scenario.ts";
+import { refuseFixedMembers, refuseNoMembers, refuseUnorderedMoves } from "./member-steps.ts";
+import { readByOf } from "./read-by.ts";
+import { lan, topologyHints, type RunFlags } from "./flags.ts";
+import { parseThreshold, type Threshold } from "../result/threshold.ts";
+import { externalsOf, refuseUnfit } from "./externals.ts";
+import { replicaNamed } from "./replica-name.ts";
+import { harnessName, harnessSettings } from "./precedence.ts";
+import { withTimeoutScale } from "./timers.ts";
+import { declared, loadProtocols, namedProtocols, withOptions } from "./protocols.ts";
+import { transactionsOf, type PlannedTransactions } from "./transactions.ts";
+import { findWorkload, workloadOf } from "./workload.ts";
+
+/** In ops/s. */
+export const maxRate = 10_000_000;
+
+export const transports = ["inproc", "tcp", "sim"] as const;
+export type Transport = (typeof transports)[number];
+
+type Values = Readonly<Record<string, OptionValue>>;
+
+/** An experiment, as plain data: each protocol runs `repeats` times under the same load. */
+export interface Plan {
+  readonly typed: RunFlags;
+  readonly protocols: readonly SubjectUse[];
+  readonly workload: PluginUse;
+  readonly transport: Transport;
+  /** This is null if links have no added delay. */
+  readonly topology: Topology | null;
+  /** The site of each replica, followed by the sites that have only clients. */
+  readonly sites: readonly string[];
+  readonly replicas: number;
+  /** The number of additional replicas that stand by. It is absent in the sweeps of earlier versions, and then 0. */
+  readonly spares?: number;
+  readonly initialLeader: ReplicaId;
+  /** This is absent without partitions. With them, `replicas` and `spares` are those of each partition. */
+  readonly partitioning?: Partitioning;
+  /** This is absent in a run without transactions. */
+  readonly transactions?: PlannedTransactions;
+  readonly clientsPerSite: number;
+  /** This is null for a closed loop. */
+  readonly openLoop: OpenLoopSettings | null;
+  /** With `untilSteady`, this is the longest that the warm-up may take. */
+  readonly warmup: Micros;
+  readonly untilSteady: boolean;
+  readonly duration: Micros;
+  /** The seed of the first repeat. Each further repeat adds 1. */
+  readonly seed: number;
+  readonly repeats: number;
+  readonly scenario: Scenario | null;
+  /** `fuzz` sets this for the nodes of `exec:`; see `ExecSetup.healedAfter`. */
+  readonly healedAfter?: Micros;
+  /** The CPU costs in a simulation, or null if work takes no time. */
+  readonly costs: CostFile | null;
+  readonly durability: Durability;
+  /** This is absent in the sweeps of earlier versions, and then `log`. */
+  readonly readBy?: ReadKind;
+  /** True to record and check everything that clients see. */
+  readonly history: boolean;
+  /** The folder for CPU profiles, or null for none. */
+  readonly profiles: string | null;
+  /**
+   * True to give each node of a run in threads its own thread, however few the cores, so that its CPU time can be
+   * measured.
+   */
+  readonly apart: boolean;
+  readonly harness: HarnessOptions;
+  readonly thresholds: readonly Threshold[];
+  /** A cluster that is already running, or null if each run starts its own. */
+  readonly cluster: RunningCluster | null;
+}
+
+export interface RunningCluster {
+  readonly file: string;
+  readonly discovery?: string;
+  readonly config: ClusterConfig;
+}
+
+/** One run of a plan. */
+export interface PlannedRun {
+  readonly protocol: SubjectUse;
+  readonly repeat: number;
+  readonly seed: number;
+}
+
+/** Returns the runs in order. The protocols alternate, so that drift in the machine's speed affects all alike. */
+export const runsOf = ({ protocols, repeats, seed }: Plan): PlannedRun[] =>
+  Array.from({ length: repeats }, (_, repeat) =>
+    protocols.map((protocol) => ({ protocol, repeat, seed: seed + repeat })),
+  ).flat();
+
+export const readByOfRun = ({ readBy = "log" }: Plan, { protocol }: PlannedRun): ReadKind => protocol.readBy ?? readBy;
+
+/** Says how much of its clients' history a run records and checks. */
+export const historyOf = ({ history, transactions, cluster, typed }: Plan): boolean | "sample" => {
+  if ((cluster?.config.loads.length ?? 1) > 1) return false;
+  return history || transactions?.model !== undefined || typed.machine !== undefined || "sample";
+};
+
+/**
+ * A wrong write shows only in a later read, so every history of a key-value store ends with the final sample. Workloads
+ * with a model and state machines read what they write, and their checkers know no other operations.
+ */
+export const endsWithSample = (plan: Plan): boolean =>
+  historyOf(plan) !== false && plan.transactions?.model === undefined && plan.typed.machine === undefined;
+
+/** Returns the URL of the plan's state machine, unless that is the key-value store. */
+export const machineOf = ({ typed, workload }: Plan): string | undefined =>
+  typed.machine === undefined ? undefined : workload.url;
+
+export const layoutOf = (plan: Plan): Layout => new Layout({ ...plan, replicas: plan.replicas + (plan.spares ?? 0) });
+
+/** The plan must have a topology. */
+export const spreadOf = ({ topology, replicas, initialLeader: leader, harness }: Plan): Spread => ({
+  topology: topology!,
+  replicas,
+  leader,
+  ask: harness.ask,
+});
+
+/** Returns the path prefix of a run's CPU profiles, or null if none are taken. */
+export const profilePrefix = ({ profiles, repeats }: Plan, { protocol, repeat }: PlannedRun): string | null =>
+  profiles === null
+    ? null
+    : join(profiles, `${protocol.name}${repeats === 1 ? "" : `-${repeat}`}`.replaceAll(/[^\w.-]/g, "_"));
+
+/** Paths are relative to `cwd`. Throws a `UsageError` for invalid flags. */
+export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
+  if (flags.discovery !== undefined && flags.cluster === undefined)
+    throw new UsageError("--discovery: allowed with --cluster");
+  const cluster = flags.cluster === undefined ? null : await runningCluster(flags, resolve(cwd, flags.cluster));
+  const { externals, ours } = await externalsOf(flags, namedProtocols(flags.protocol, cwd), cwd);
+  const transport = oneOf(
+    "--transport",
+    cluster !== null ? "tcp" : (flags.transport ?? (externals.length === 0 ? "inproc" : "tcp")),
+    transports,
+  );
+  const asked = flags.replicas === undefined ? null : wholeNumber("--replicas", flags.replicas, 1, maxReplicas);
+  const spares =
+    cluster?.config.spares ??
+    (flags.spares === undefined ? 0 : wholeNumber("--spares", flags.spares, 0, maxReplicas - (asked ?? 3)));
+  const given =
+    (cluster && shapeOf(cluster.config).replicas - spares) ?? externals[0]?.external!.endpoints?.length ?? asked;
+  const durability = cluster?.config.durability ?? oneOf("--durability", flags.durability, durabilities);
+  refuseWhatIsMissing(transport, durability, flags.costs);
+  const { topology, replicas } = await placementOf(flags, transport, given, spares);
+  const sites = topology?.sites ?? unnamedSites(replicas + spares);
+  const replicaSites = sites.slice(0, replicas + spares);
+  const settings = settingsOf(flags);
+  const loaded = cluster === null ? await loadProtocols(ours, externals, cwd) : [];
+  const load = await (flags.machine === undefined
+    ? findWorkload(flags.workload, cwd)
+    : (await import("./machine.ts")).findMachine(flags, externals, cwd));
+  const modules = [...loaded, load];
+  const workload = await workloadOf(load, modules, settings, cwd);
+  const owners = [...loaded.map(({ name, url, module }) => ({ name, url, options: module.options })), ...externals];
+  const ofHarness = harnessSettings(settings, owners, workload);
+  const { timeoutScale } = parseOptions(harnessName, harnessOptions, ofHarness);
+  if (timeoutScale !== 1 && (cluster !== null || externals.length > 0))
+    throw new UsageError(
+      `--set timeoutScale=${timeoutScale}: ${cluster?.file ?? externals[0]!.name} has timeouts of its own; allowed for protocols that the run starts`,
+    );
+  const own = [...loaded.map((each) => withOptions(each, modules, settings, replicas, timeoutScale)), ...externals];
+  const protocols = cluster === null ? own : [await declared(await protocolOf(cluster.config), replicas)];
+  const harness = {
+    ...parseOptions(harnessName, harnessOptions, withTimeoutScale("clients", harnessOptions, ofHarness, timeoutScale)),
+    ...(cluster !== null && { batch: cluster.config.batch }),
+  };
+  const unclaimed = new Map([...settings].filter(([name]) => workload.properties?.includes(name) !== true));
+  refuseUnclaimed(unclaimed, [...own, { name: harnessName, options: harness }], workload.options);
+  if (harness.cores > 0 && flags.costs === undefined)
+    throw new UsageError(`--set cores=${harness.cores}: without costs, work uses no cores; allowed with --costs`);
+  const clientsPerSite = wholeNumber("--clients", flags.clients, 1, inputLimits.clients);
+  const openLoop = openLoopOf(flags.rate, harness, ofHarness, (topology?.clients?.length ?? replicas) * clientsPerSite);
+  const scenario = flags.scenario === undefined ? null : await scenarioOf(flags, replicaSites, replicas);
+  await refuseFixedMembers(protocols, scenario, spares);
+  if (scenario !== null) refuseNoMembers(scenario, replicas);
+  if (scenario !== null) refuseUnorderedMoves(protocols, scenario);
+  const length = duration("--duration", flags.duration, millisecond);
+  if (scenario !== null) refuseTooLate(scenario, length);
+  for (const { external } of externals)
+    if (scenario !== null)
+      refuseUnlessLive(scenario, external!.command ? "a node of exec:" : "an external system", true);
+  if (scenario !== null && transport !== "sim" && protocols.some((each) => each.external === null))
+    refuseUnlessLive(scenario, transport, durability !== "none");
+  await refuseUnfit(externals, workload);
+  const plan = {
+    typed: flags,
+    protocols: await fitted(protocols, workload, flags["read-by"] !== undefined),
+    workload,
+    transport,
+    topology,
+    sites,
+    replicas,
+    spares,
+    initialLeader: cluster?.config.initialLeader ?? leaderOf(flags.leader, sites.slice(0, replicas)),
+    clientsPerSite,
+    openLoop,
+    ...warmupOf(flags.warmup),
+    duration: length,
+    seed: wholeNumber("--seed", flags.seed, 0, Number.MAX_SAFE_INTEGER),
+    repeats: wholeNumber("--repeat", flags.repeat, 1, inputLimits.repeats),
+    scenario,
+    costs: flags.costs === undefined ? null : (await import("./load-costs.ts")).loadCosts(flags.costs, protocols),
+    durability,
+    readBy: await readByOf(flags["read-by"], protocols, replicas),
+    history: flags.history ?? false,
+    profiles: profilesOf(flags, protocols, cwd),
+    apart: flags.cpuProf !== undefined,
+    harness,
+    thresholds: (flags.threshold ?? []).map(parseThreshold),
+    cluster,
+  };
+  const mayHavePartitions =
+    flags.partitions ?? flags["manager-replicas"] ?? cluster?.config.partitioning ?? flags.spread;
+  const ranges = mayHavePartitions ? await (await import("./partitions.ts")).partitioningOf(plan) : undefined;
+  const { areSpanned = false, ...partitioning } = ranges ?? {};
+  const placed = ranges === undefined ? plan : { ...plan, partitioning: partitioning as Partitioning };
+  const transactions = await transactionsOf(placed, ofHarness, load.module, areSpanned);
+  return transactions === undefined ? placed : { ...placed, transactions };
+};
+
+const scenarioOf = async (flags: RunFlags, sites: readonly string[], members: number): Promise<Scenario> => {
+  const groups =
+    flags.partitions === undefined ? undefined : (await import("./partitions.ts")).partitionFlagsOf(flags, members);
+  return (await import("./scenario.ts")).loadScenario(flags.scenario!, sites, groups);
+};
+
+/** `given` is the number of replicas, unless the topology decides it. May throw a `UsageError`. */
+const placementOf = async (
+  flags: RunFlags,
+  transport: Transport,
+  given: number | null,
+  spares: number,
+): Promise<Pick<Plan, "topology" | "replicas">> => {
+  const { topology: spec, sites } = flags;
+  const hint = topologyHints.find((flag) => (flags[flag] ?? false) !== false);
+  if (hint !== undefined && (spec ?? lan).toLowerCase() === lan)
+    throw new UsageError(`--${hint}: there is no topology file for it to describe; allowed with --topology FILE`);
+  // Only the simulator needs a topology. Live links have their real delays.
+  if (spec === undefined && sites === undefined && transport !== "sim") return { topology: null, replicas: given ?? 3 };
+  const { topologyAt, topologyFor } = await import("./topology.ts");
+  const hints = (await import("./distances/hints.ts")).hintsOf(flags);
+  const placement =
+    sites === undefined
+      ? topologyFor(spec ?? lan, given, spares, hints)
+      : topologyAt(sites, spec, given, spares, hints);
+  if (placement.topology.clients !== undefined && transport !== "sim") {
+    throw new UsageError(
+      `--topology ${spec}: says which sites have clients; allowed with --transport sim, live clients stand beside each replica`,
+    );
+  }
+  return placement;
+};
+
+/** Reads the cluster file. Throws a `UsageError` for flags that the cluster has already decided. */
+const runningCluster = async (flags: RunFlags, file: string): Promise<RunningCluster> => {
+  const decided: readonly (readonly [string, boolean])[] = [
+    ["protocol", flags.protocol.length > 0],
+    ["replicas", flags.replicas !== undefined],
+    ["spares", flags.spares !== undefined],
+    ["partitions", flags.partitions !== undefined],
+    ["spread", flags.spread === true],
+    ["manager-replicas", flags["manager-replicas"] !== undefined],
+    ["leader", flags.leader !== "0"],
+    ["transport", flags.transport !== undefined && flags.transport !== "tcp"],
+    ["durability", flags.durability !== "none"],
+    ["topology", flags.topology !== undefined],
+    ["sites", flags.sites !== undefined],
+    ["scenario", flags.scenario !== undefined],
+    ["cpu-prof", flags.cpuProf !== undefined],
+    ["set batch", settingsFor(harnessName, parseSettings(flags.set)).has("batch")],
+  ];
+  const refused = decided.find(([, given]) => given);
+  if (refused !== undefined)
+    throw new UsageError(
+      `--${refused[0]} with --cluster: ${file} and its machines decide that; allowed without --cluster`,
+    );
+  const { discovery } = flags;
+  const config = await (await import("./discovery.ts")).locatedCluster(file, discovery);
+  if (config.loads.length === 0) throw new UsageError(`${file}: loads: missing; allowed: a list of addresses`);
+  if (flags.history === true && config.loads.length > 1) {
+    throw new UsageError(
+      `--history: ${file} has ${config.loads.length} loads, whose clocks cannot be compared; allowed with one`,
+    );
+  }
+  return { file, config, ...(discovery !== undefined && { discovery }) };
+};
+
+/** Describes the protocol of a running cluster. */
+export const protocolOf = async ({
+  protocol: url,
+  protocolOptions,
+}: Pick<ClusterConfig, "protocol" | "protocolOptions">): Promise<SubjectUse> => {
+  const { name, title, orders = true } = await loadProtocol(url);
+  return { spec: url, name, title, url, source: null, options: protocolOptions as Values, external: null, orders };
+};
+
+/** Parses a choice, or throws a `UsageError`. */
+export const oneOf = <const T extends string>(flag: string, text: string, allowed: readonly T[]): T => {
+  const found = spelled(text, allowed);
+  if (found === undefined) throw new UsageError(`${flag} ${text}: allowed: ${allowed.join(", ")}`);
+  return found;
+};
+
+export const wholeNumber = (flag: string, text: string, min: number, max: number): number => {
+  const number = parseWhole(text, min, max);
+  if (number !== undefined) return number;
+  throw new UsageError(`${flag} ${text}: allowed: a whole number in ${min}..${max}${punctuationHint(text)}`);
+};
+
+const longestTime = 86_400 * second;
+const longestWarmup = 30 * second;
+
+export const duration = (flag: string, text: string, min: Micros): Micros => {
+  const micros = parseDuration(text);
+  if (micros !== undefined && micros >= min && micros <= longestTime) return micros;
+  throw new UsageError(
+    `${flag} ${text}: allowed: a time such as 500ms, 10s or 1m30s${min > 0 ? ", above 0" : ""}, at most a day`,
+  );
+};
+
+/**
+ * Throws a `UsageError` if the scenario starts after the run ends, since the run would then say nothing about faults.
+ */
+const refuseTooLate = ({ name, steps }: Scenario, length: Micros): void => {
+  const first = Math.min(...steps.map(({ at }) => at));
+  if (first < length || steps.length === 0) return;
+  throw new UsageError(
+    `--scenario ${name}: its first step comes at ${first / millisecond}ms, after the end of the load; allowed with a longer --duration`,
+  );
+};
+
+/** Parses a time, `auto`, or `auto:` followed by a limit. */
+const warmupOf = (text: string): Pick<Plan, "warmup" | "untilSteady"> => {
+  if (text.toLowerCase() === "auto") return { warmup: longestWarmup, untilSteady: true };
+  const [, longest] = /^auto:(.*)$/i.exec(text) ?? [];
+  if (longest !== undefined) return { warmup: duration("--warmup auto:", longest, millisecond), untilSteady: true };
+  const micros = parseDuration(text);
+  if (micros !== undefined && micros <= longestTime) return { warmup: micros, untilSteady: false };
+  throw new UsageError(
+    `--warmup ${text}: allowed: a time such as 500ms, 10s or 1m30s, at most a day, or auto, or auto:TIME`,
+  );
+};
+
+/** Returns the folder in which the nodes write their profiles. May throw a `UsageError`. */
+const profilesOf = ({ cpuProf }: RunFlags, protocols: readonly SubjectUse[], cwd: string): string | null => {
+  if (cpuProf === undefined) return null;
+  if (protocols.every(({ external }) => external !== null))
+    throw new UsageError(
+      `--cpu-prof ${cpuProf}: no protocol here is one that can be profiled; allowed with one of paxbench's`,
+    );
+  return resolve(cwd, cpuProf);
+};
+
+const refuseWhatIsMissing = (transport: Transport, durability: Durability, costs: string | undefined): void => {
+  if (costs !== undefined && transport !== "sim") {
+    throw new UsageError(`--costs ${costs}: ${transport} runs use real CPU time; allowed with --transport sim`);
+  }
+  if (transport === "inproc" && durability !== "none") {
+    throw new UsageError(`--durability ${durability}: inproc keeps no journal; allowed with --transport tcp or sim`);
+  }
+};
+
+/** Collects `--set name=value`, and `--conflict`, which sets the workload's option of that name. */
+const settingsOf = ({ set, conflict }: RunFlags): Map<string, string> => {
+  const settings = parseSettings(set);
+  if (conflict === undefined) return settings;
+  const probability = share(0, "");
+  if (probability.parse(conflict) === undefined)
+    throw new UsageError(`--conflict ${conflict}: allowed: ${probability.allowed}${punctuationHint(conflict)}`);
+  if (settings.has("conflict")) throw new UsageError(`--conflict ${conflict}: conflict is given twice`);
+  return settings.set("conflict", conflict);
+};
+
+/** This is half the client numbers that the ledger supports, which leaves room for rounding them up. */
+const maxSessions = 2 ** 20;
+
+/** `clients` counts all sites. May throw a `UsageError`. */
+const openLoopOf = (
+  flag: string | undefined,
+  { arrivals, outstanding }: HarnessOptions,
+  settings: ReadonlyMap<string, string>,
+  clients: number,
+): OpenLoopSettings | null => {
+  if (flag === undefined) {
+    const idle = ["arrivals", "outstanding"].find((name) => settings.has(name));
+    if (idle !== undefined)
+      throw new UsageError(
+        `--set ${idle}=${settings.get(idle)}: this is an option of the open loop; allowed with --rate`,
+      );
+    return null;
+  }
+  const rate = parseNumber(flag);
+  if (rate === undefined || rate <= 0 || rate > maxRate) {
+    throw new UsageError(
+      `--rate ${flag}: allowed: a number of operations per second over all clients, above 0, at most ${maxRate}${punctuationHint(flag)}`,
+    );
+  }
+  const pause = ["think", "shift"].find((name) => settings.has(name));
+  if (pause !== undefined)
+    throw new UsageError(
+      `--set ${pause}=${settings.get(pause)}: --rate determines when requests are sent; allowed without it`,
+    );
+  if (clients * outstanding > maxSessions) {
+    throw new UsageError(
+      `--rate ${flag}: ${clients} clients with up to ${outstanding} open requests each; allowed: ${maxSessions} in all: fewer --clients, or a smaller --set outstanding`,
+    );
+  }
+  return { rate, arrivals, outstanding };
+};
+
+/** Refuses a `--set` that matches no option, since the run would not be the one that the user meant. */
+const refuseUnclaimed = (
+  settings: ReadonlyMap<string, string>,
+  owners: readonly { readonly name: string; readonly options: object }[],
+  ofWorkload: object,
+): void => {
+  const taken = new Set([...owners.map(({ options }) => options), ofWorkload].flatMap((own) => Object.keys(own)));
+  for (const name of settings.keys()) {
+    if (taken.has(name) || owners.some((owner) => isOwnOption(owner, name))) continue;
+    const meant = owners.find((owner) => name.startsWith(`${owner.name}.`));
+    if (meant !== undefined)
+      throw new UsageError(
+        `--set ${name}: ${meant.name} has no such option; allowed: ${Object.keys(meant.options).sort().join(", ") || "none"}`,
+      );
+    throw new UsageError(
+      `--set ${name}: nothing here has this option${didYouMean(name, [...taken])}; allowed: ${[...taken].sort().join(", ")}`,
+    );
+  }
+};
+
+const leaderOf = (text: string, sites: readonly string[]): ReplicaId => {
+  const replica = replicaNamed(text, sites);
+  if (replica !== undefined) return replica;
+  throw new UsageError(
+    `--leader ${text}: allowed: a site (${sites.join(", ")}) or a replica in 0..${sites.length - 1}`,
+  );
+};

@@ -1,0 +1,122 @@
+/** Loads the protocols that `-p` names, and resolves their options. */
+import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import type { Protocol } from "../../sdk/core/protocol.ts";
+import { parseList } from "../../sdk/core/spelling.ts";
+import { aliased, settingsFor, type Aliased } from "../../hosts/plugins/alias.ts";
+import {
+  builtInPlugin,
+  isBuiltIn,
+  listPlugins,
+  loadProtocol,
+  packageInPlaceOf,
+  resolvePlugin,
+  validateOptions,
+} from "../../hosts/plugins/modules.ts";
+import { protocolSets, setNames } from "../../hosts/plugins/protocol-sets.ts";
+import { notice } from "../../sdk/text/notices.ts";
+import { overriddenOptions, without, type Loaded, type Settings } from "./precedence.ts";
+import { declaredBy, useOf, type SubjectUse } from "./subject.ts";
+import { scaledTimers, withTimeoutScale } from "./timers.ts";
+
+export interface Named extends Aliased {
+  /** The set through which alone it is named, such as `all`. */
+  readonly impliedBy: string | null;
+}
+
+export interface LoadedProtocol extends Named, Loaded {
+  /** Its alias, or the name that it gives itself. */
+  readonly name: string;
+  readonly module: Protocol;
+}
+
+/** The command of `exec:` may have commas inside quotes. */
+const itemsOf = (list: string): string[] =>
+  /exec:/i.test(list) ? (list.match(/(?:"[^"]*"|'[^']*'|[^,])+/g) ?? []).map((item) => item.trim()) : parseList(list);
+
+/** Expands comma-separated lists, and sets such as `all`. May throw a `UsageError`. */
+export const namedProtocols = (typed: readonly string[], cwd: string): Named[] => {
+  const specs = typed.flatMap(itemsOf).filter((spec) => spec !== "");
+  const memberOf = (set: string, name: string): Named => {
+    // A package may have taken the name.
+    const url = builtInPlugin("protocol", name);
+    const spec = resolvePlugin("protocol", name, cwd) === url ? name : url;
+    return { alias: null, spec, impliedBy: specs.includes(spec) ? null : set };
+  };
+  return specs.flatMap((spec) => {
+    const set = spec.toLowerCase();
+    // The sets other than `all` came after the first release, so a package keeps such a name.
+    const isSet = protocolSets.has(set) && (set === "all" || packageInPlaceOf("protocol", spec, cwd) === undefined);
+    return isSet ? protocolSets.get(set)!.map((name) => memberOf(set, name)) : { ...aliased(spec), impliedBy: null };
+  });
+};
+
+/** Loads each protocol once. A plug-in or an alias replaces the member of a set that has its name. May throw a `UsageError`. */
+export const loadProtocols = async (
+  named: readonly Named[],
+  externals: readonly SubjectUse[],
+  cwd: string,
+): Promise<LoadedProtocol[]> => {
+  if (named.length + externals.length === 0)
+    throw new UsageError(
+      `--protocol is missing: allowed: ${listPlugins("protocol").join(", ")}, ${setNames()}, a path or a package; or --cluster FILE`,
+    );
+  const all: LoadedProtocol[] = [];
+  for (const each of named) {
+    const url = resolvePlugin("protocol", each.spec, cwd);
+    if (each.alias === null && all.some((other) => other.url === url && other.alias === null)) continue;
+    const module = await loadProtocol(url);
+    all.push({ ...each, url, module, name: each.alias ?? module.name });
+  }
+  const own = [
+    ...all.filter(({ url, alias }) => alias !== null || !isBuiltIn(url)),
+    ...externals.filter(({ url }) => !isBuiltIn(url)),
+  ];
+  const loaded = all.filter(({ name, impliedBy }) => {
+    const other = impliedBy === null ? undefined : own.find((each) => each.name === name);
+    if (other !== undefined) notice(`--protocol ${impliedBy}: ${other.spec} takes the place of the built-in ${name}`);
+    return other === undefined;
+  });
+  for (const [index, { name, spec }] of loaded.entries()) {
+    const namesake = [...loaded.slice(0, index), ...externals].find((other) => other.name === name);
+    if (namesake === undefined) continue;
+    throw new UsageError(
+      `--protocol: ${namesake.spec} and ${spec} are both named "${name}", and results go by names; allowed: an alias, such as other=${spec}`,
+    );
+  }
+  return loaded;
+};
+
+/** Resolves a protocol's options. `all` has the plan's protocols and its workload. May throw a `UsageError`. */
+export const withOptions = (
+  protocol: LoadedProtocol,
+  all: readonly Loaded[],
+  settings: Settings,
+  replicas: number,
+  timeoutScale: number,
+): SubjectUse => {
+  const { alias, spec, url, name, module, impliedBy } = protocol;
+  const overridden = overriddenOptions("protocol", protocol, all, settings, impliedBy !== null);
+  const own = withTimeoutScale(name, module.options, settingsFor(name, without(settings, overridden)), timeoutScale);
+  const use = useOf(spec, url, alias === null ? module : { name, title: name, options: module.options }, own);
+  const scaled = scaledTimers(module, replicas, use.options, own);
+  const options = { ...use.options, ...scaled };
+  validateOptions(module, replicas, options);
+  for (const [timer, value] of Object.entries(scaled))
+    notice(`${name}: ${timer}=${value}, in proportion to the timers that were set`);
+  return {
+    ...use,
+    options,
+    ...declaredBy(module, replicas, options),
+    ...(overridden.length > 0 && { overridden }),
+    external: null,
+    orders: capabilitiesOf(module).orders,
+    ...(alias !== null && { aliasOf: module.name }),
+  };
+};
+
+/** Adds what the protocol declares to one that already runs in a cluster. */
+export const declared = async (use: SubjectUse, replicas: number): Promise<SubjectUse> => ({
+  ...use,
+  ...declaredBy(await loadProtocol(use.url), replicas, use.options),
+});

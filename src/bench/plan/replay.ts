@@ -1,0 +1,54 @@
+/** Builds the command that repeats one run of a plan. Every result stores it. */
+import { quoted } from "../../sdk/text/shell.ts";
+import type { Plan, PlannedRun } from "./plan.ts";
+import { reachesHarness } from "./precedence.ts";
+import { isOwnOption, type PluginUse } from "./subject.ts";
+
+/** A topology or scenario file is named as it was typed. Its content is in the manifest. */
+export const replayOf = ({ typed, protocols, workload }: Plan, { protocol, seed }: PlannedRun): string => {
+  const words = ["paxbench", "run"];
+  const flag = (name: string, value: string | undefined): void => {
+    if (value !== undefined) words.push(`--${name}`, quoted(value));
+  };
+  if (typed.cluster === undefined)
+    flag("protocol", protocol.aliasOf === undefined ? protocol.spec : `${protocol.name}=${protocol.spec}`);
+  else flag("cluster", typed.cluster);
+  if (protocol.external !== null) flag("endpoints", typed.endpoints);
+  flag("seed", String(seed));
+  for (const name of [
+    "transport",
+    "topology",
+    "topology-fields",
+    "sites",
+    "replicas",
+    "spares",
+    "partitions",
+    "manager-replicas",
+    "leader",
+    "clients",
+    "rate",
+    typed.machine === undefined ? "workload" : "machine",
+    "conflict",
+  ] as const)
+    flag(name, typed[name]);
+  for (const name of ["duration", "warmup", "scenario", "costs", "read-by"] as const) flag(name, typed[name]);
+  if (typed.cluster === undefined) flag("durability", typed.durability); // otherwise the cluster file sets it
+  for (const threshold of typed.threshold ?? []) flag("threshold", threshold);
+  if (typed["one-way"] === true) words.push("--one-way");
+  if (typed.spread === true) words.push("--spread");
+  if (typed.history === true) words.push("--history");
+  const names = typed.set.map((setting) => setting.split("=", 1)[0]!.trim());
+  for (const [index, name] of names.entries()) {
+    const isOwn = takes(protocol, name) || isOwnOption(protocol, name);
+    if (!isOwn && !takes(workload, name) && !reachesHarness(name, protocols, workload)) continue;
+    flag("set", typed.set[index]);
+    // Without the other plug-ins in the command, the protocol might take a setting that is meant for the workload.
+    const qualified = `${protocol.name}.${name}`;
+    if (!isOwn && Object.hasOwn(protocol.options, name) && !names.includes(qualified))
+      flag("set", `${qualified}=${protocol.options[name]}`);
+  }
+  return words.join(" ");
+};
+
+const takes = ({ options, properties = [], overridden = [] }: PluginUse, name: string): boolean =>
+  (Object.hasOwn(options, name) || properties.includes(name)) && !overridden.includes(name);

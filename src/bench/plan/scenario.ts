@@ -1,0 +1,252 @@
+/** Reads and validates scenario files, which list faults and their times. See docs/faults.md. */
+import { z } from "zod";
+import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
+import { inputLimits } from "../../sdk/core/limits.ts";
+import { parseDuration, share as shareOption } from "../../sdk/core/option.ts";
+import { spelled } from "../../sdk/core/spelling.ts";
+import {
+  changesMembers,
+  traitorSteps,
+  type Fault,
+  type Scenario,
+  type Step,
+  type Target,
+} from "../../cluster/faults/scenario.ts";
+import { unnamedSites } from "../../cluster/network/topology.ts";
+import { builtIn, fileOf } from "./catalog.ts";
+import { fields, nameField, readShaped } from "../../sdk/text/shaped.ts";
+import { replicaNamed } from "./replica-name.ts";
+import { numberBelow, oneGroup, scoped, type GroupCounts } from "./step-scope.ts";
+
+export const scenarioNames = (): string[] => [...builtIn("scenarios").keys()];
+
+/** Returns the one-line summary of a built-in scenario, without validating its steps. */
+export const scenarioSummary = (name: string): string =>
+  readShaped(builtIn("scenarios").get(name)!, z.looseObject({ summary: z.string().default("") })).summary;
+
+/** Returns a scalar as it would be typed after a flag, or "" for a list or a mapping. */
+const typedAs = (given: unknown): string =>
+  typeof given === "string" || typeof given === "number" ? String(given) : "";
+
+const duration = z.unknown().transform((given, context): Micros => {
+  const micros = parseDuration(typedAs(given));
+  if (micros !== undefined) return micros;
+  const what = given === undefined ? "missing" : `${JSON.stringify(given)} is not a time`;
+  context.addIssue({ code: "custom", message: `${what}: allowed: a number with us, ms, s or m` });
+  return z.NEVER;
+});
+
+const numberIn = (min: number, max: number) => {
+  const error = `allowed: a number in ${min}..${max}`;
+  return z.number({ error }).min(min, { error }).max(max, { error });
+};
+
+type Word = Exclude<Target, ReplicaId>;
+
+const unsynced = z.enum(["lost", "kept", "torn"], { error: "allowed: lost, kept or torn" });
+
+/** Accepts a word or a mapping. Unlike a union, it reports the errors of the form that was meant. */
+const either = <A, B>(word: z.ZodType<A>, mapping: z.ZodType<B>) =>
+  z.unknown().transform((given, context): A | B => {
+    const result = (typeof given === "object" ? mapping : word).safeParse(given);
+    if (result.success) return result.data;
+    for (const issue of result.error.issues) context.addIssue({ ...issue });
+    return z.NEVER;
+  });
+
+const under = (field: string, shape: z.ZodType<Fault>) =>
+  fields({ [field]: shape }).transform((given) => given[field]!);
+
+/**
+ * Returns the schema of each fault under its type, as in `crash: leader` or `loss: { from: leader, to: all, share: 0.1
+ * }`. A replica is named by its number, its site, or a role of `Target`. `mappings` has the form beside a scope, if that
+ * is another one.
+ */
+const faultsAt = (sites: readonly string[], groupCounts?: GroupCounts) => {
+  const followers = sites.slice(1).map((_, index): Word => `follower${index + 1}`);
+  const replicaOr = <const W extends Word | "all">(words: readonly W[], more: readonly W[] = []) =>
+    z.unknown().transform((given, context): ReplicaId | W => {
+      const text = typedAs(given);
+      const named = [...words, ...more];
+      const meant = named.find((word) => word === text) ?? replicaNamed(text, sites) ?? spelled(text, named);
+      if (meant !== undefined) return meant;
+      const allowed = [...words, `0..${sites.length - 1}`, ...sites, ...more].join(", ");
+      const problem = given === undefined ? "missing" : `no replica ${JSON.stringify(given)}`;
+      context.addIssue({ code: "custom", message: `${problem}: allowed: ${allowed}` });
+      return z.NEVER;
+    });
+  const target = replicaOr<Word>(["leader", "asked", "follower"], followers);
+  const end = replicaOr<Word | "all">(["all", "leader", "asked", "follower"], followers);
+  const link = z.tuple([end, end], { error: "allowed: [from, to]" });
+  const site = replicaOr<never>([]);
+  const members = "allowed: a list of replicas";
+  const pairs = "allowed: a list of pairs: [[replica, replica], …]";
+  const groups = "allowed: a list of groups of replicas: [[0, 1], [2, 3, 4]]";
+  const fraction = z.preprocess((given) => shareOption(0, "").parse(typedAs(given)), numberIn(0, 1));
+  const share = fields({ from: end, to: end, share: fraction });
+  const alone = target.transform((replica) => ({ replica }));
+  const crashed = end.transform((replica) => ({ replica }));
+  const withFate = fields({ replica: end, unsynced });
+  const peers = z.array(target, { error: members }).exactOptional();
+  const whole = fraction.default(1);
+  const ranges = groupCounts?.count ?? 0;
+  const move = fields({ range: numberBelow(ranges, "range"), to: numberBelow(ranges, "partition") });
+  const plain = {
+    crash: either(crashed, withFate).transform((given): Fault => ({ type: "crash", ...given })),
+    restart: replicaOr(["all"]).transform((replica): Fault => ({ type: "restart", replica })),
+    crashBeforeSync: alone.transform((given): Fault => ({ type: "crashBeforeSync", ...given })),
+    crashNewLeader: z.literal(true, { error: "allowed: true" }).transform((): Fault => ({ type: "crashNewLeader" })),
+    wipe: alone.transform((given): Fault => ({ type: "wipe", ...given })),
+    damage: alone.transform((given): Fault => ({ type: "damage", ...given })),
+    pause: fields({ replica: target, for: duration }).transform((given): Fault => ({ type: "pause", ...given })),
+    slow: fields({ replica: target, each: duration }).transform((given): Fault => ({ type: "slow", ...given })),
+    slowDisk: fields({ replica: target, sync: duration }).transform((given): Fault => ({ type: "slowDisk", ...given })),
+    clock: fields({ replica: target, rate: numberIn(0.01, 100).default(1), jump: duration.default(0) }).transform(
+      (given): Fault => ({ type: "clock", ...given }),
+    ),
+    cut: link.transform(([from, to]): Fault => ({ type: "cut", from, to })),
+    loss: share.transform((given): Fault => ({ type: "loss", ...given })),
+    duplicate: share.transform((given): Fault => ({ type: "duplicate", ...given })),
+    reorder: share.transform((given): Fault => ({ type: "reorder", ...given })),
+    delay: fields({ from: end, to: end, extra: duration }).transform((given): Fault => ({ type: "delay", ...given })),
+    isolate: alone.transform((given): Fault => ({ type: "isolate", ...given })),
+    twin: either(alone, fields({ replica: target, peers })).transform((given): Fault => ({ type: "twin", ...given })),
+    silent: either(alone, fields({ replica: target, peers })).transform((given): Fault => ({
+      type: "silent",
+      ...given,
+    })),
+    corrupt: either(alone, fields({ replica: target, peers, share: whole })).transform((given): Fault => ({
+      type: "corrupt",
+      share: 1,
+      ...given,
+    })),
+    lie: either(alone, fields({ replica: target, share: whole })).transform((given): Fault => ({
+      type: "lie",
+      share: 1,
+      ...given,
+    })),
+    only: z
+      .array(z.tuple([target, target], { error: pairs }), { error: pairs })
+      .transform((pairs): Fault => ({ type: "only", pairs })),
+    partition: z
+      .array(z.array(target, { error: groups }).min(1, { error: groups }), { error: groups })
+      .min(1, { error: groups })
+      .superRefine(refuseRepeated)
+      .transform((groups): Fault => ({ type: "partition", groups })),
+    move: (ranges === 0 ? z.never({ error: oneGroup }) : move).transform((given): Fault => ({
+      type: "move",
+      ...given,
+    })),
+    transfer: alone.transform((given): Fault => ({ type: "transfer", ...given })),
+    snapshot: end.transform((replica): Fault => ({ type: "snapshot", replica })),
+    members: z
+      .array(site, { error: members })
+      .min(1, { error: members })
+      .transform((members): Fault => ({ type: "members", members })),
+    add: site.transform((replica): Fault => ({ type: "add", replica })),
+    remove: alone.transform((given): Fault => ({ type: "remove", ...given })),
+    replace: fields({ old: target, new: site }).transform((given): Fault => ({ type: "replace", ...given })),
+    heal: either(
+      z.literal("all", { error: "allowed: all or [from, to]" }).transform((): Fault => ({ type: "heal" })),
+      link.transform(([from, to]): Fault => ({ type: "heal", from, to })),
+    ),
+  };
+  const ends = { from: end, to: end };
+  const mappings: Partial<Record<Kind, z.ZodType<Fault>>> = {
+    ...Object.fromEntries(Object.entries(mainFields).map(([kind, field]) => [kind, under(field, plain[kind as Kind])])),
+    crash: fields({ replica: end, unsynced: unsynced.exactOptional() }).transform((given): Fault => ({
+      type: "crash",
+      ...given,
+    })),
+    crashNewLeader: fields({}).transform((): Fault => ({ type: "crashNewLeader" })),
+    isolate: fields({ replica: end }).transform((given): Fault => ({ type: "isolate", ...given })),
+    cut: fields(ends).transform((given): Fault => ({ type: "cut", ...given })),
+    heal: fields({ from: end.exactOptional(), to: end.exactOptional() }).transform(({ from, to }): Fault =>
+      from === undefined && to === undefined
+        ? { type: "heal" }
+        : { type: "heal", from: from ?? "all", to: to ?? "all" },
+    ),
+  };
+  return { plain, mappings };
+};
+
+type Kind = Fault["type"];
+
+/** Beside a scope, the value of these steps moves into a field. */
+const mainFields: Partial<Record<Kind, string>> = {
+  restart: "replica",
+  crashBeforeSync: "replica",
+  wipe: "replica",
+  damage: "replica",
+  transfer: "replica",
+  snapshot: "replica",
+  add: "replica",
+  remove: "replica",
+  only: "pairs",
+  partition: "groups",
+  members: "members",
+};
+const withReplica: readonly Kind[] = ["crash", "isolate", "pause", "slow", "slowDisk", "clock", ...traitorSteps];
+
+/** Returns the schema of each fault under its type, with an optional scope. */
+const scopedFaultsAt = (sites: readonly string[], groups: GroupCounts | undefined): Record<Kind, z.ZodType<Fault>> => {
+  const own = faultsAt(sites, groups);
+  const ofManager = groups === undefined ? own : faultsAt(unnamedSites(groups.managers));
+  const shapeOf = (kind: Kind): z.ZodType<Fault> => {
+    const fieldsFor = (isManager: boolean): z.ZodType<Fault> | string => {
+      if (kind === "move") return "a move has no such field: allowed: range, to";
+      if (isManager && changesMembers({ type: kind })) return "the manager keeps its members: allowed for a partition";
+      const { plain, mappings } = isManager ? ofManager : own;
+      return mappings[kind] ?? plain[kind];
+    };
+    const main = mainFields[kind] ?? (withReplica.includes(kind) ? "replica" : null);
+    return scoped({ plain: own.plain[kind], fieldsFor, main }, groups);
+  };
+  return Object.fromEntries(Object.keys(own.plain).map((kind) => [kind, shapeOf(kind as Kind)])) as Record<
+    Kind,
+    z.ZodType<Fault>
+  >;
+};
+
+const refuseRepeated = (groups: readonly (readonly Target[])[], context: z.RefinementCtx): void => {
+  const named = groups.flatMap((group, outer) => group.map((replica, inner) => ({ replica, path: [outer, inner] })));
+  const repeated = named.find(({ replica }, index) => named.findIndex((other) => other.replica === replica) < index);
+  if (repeated === undefined) return;
+  const name = typeof repeated.replica === "number" ? `replica ${repeated.replica}` : repeated.replica;
+  const message = `${name} is named twice: allowed: each replica once`;
+  context.addIssue({ code: "custom", path: repeated.path, message });
+};
+
+/** Returns the one fault that a step names. */
+const onlyFault = (given: Record<string, Fault | undefined>, kinds: object, context: z.RefinementCtx): Fault => {
+  const [fault, ...more] = Object.values(given).filter((value) => value !== undefined);
+  if (fault !== undefined && more.length === 0) return fault;
+  context.addIssue({ code: "custom", message: `a step has exactly one of ${Object.keys(kinds).join(", ")}` });
+  return z.NEVER;
+};
+
+/** Returns the schema of a step without its time. */
+export const faultShape = (sites: readonly string[], groups?: GroupCounts): z.ZodType<Fault> => {
+  const faults = scopedFaultsAt(sites, groups);
+  return fields(z.object(faults).partial().shape).transform((given, context) => onlyFault(given, faults, context));
+};
+
+/** Returns the schema of a file: a `name`, and `steps` that each have a time after the warm-up and one fault. */
+const shapeFor = (sites: readonly string[], groups: GroupCounts | undefined): z.ZodType<Scenario> => {
+  const faults = scopedFaultsAt(sites, groups);
+  const step = fields({ at: duration, ...z.object(faults).partial().shape }).transform(
+    ({ at, ...given }, context): Step => ({ at, fault: onlyFault(given, faults, context) }),
+  );
+  const text = z.string({ error: "allowed: a text" });
+  const steps = z
+    .array(step, { error: "allowed: a list of steps, each a time and a fault" })
+    .max(inputLimits.steps, { error: `too many steps; allowed: ${inputLimits.steps}` });
+  return fields({ name: nameField, summary: text.default(""), steps });
+};
+
+/** Loads a built-in scenario by name, or a file. May throw a `UsageError`. */
+export const loadScenario = (spec: string, sites: readonly string[], groups?: GroupCounts): Scenario => {
+  const file = fileOf("--scenario", spec, builtIn("scenarios"));
+  // Built-in scenarios name replicas by number, whatever the sites are called.
+  return readShaped(file, shapeFor(file === spec ? sites : unnamedSites(sites.length), groups));
+};

@@ -1,0 +1,84 @@
+/** Describes the protocol or external system that a run tests, and its workload, as plain data. */
+import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
+import type { ExternalUse } from "../../hosts/external/find.ts";
+import { parseOptions, type Option, type Options, type OptionValue } from "../../sdk/core/option.ts";
+import type { FailureDetection, Protocol } from "../../sdk/core/protocol.ts";
+import type { ReadKind } from "../../sdk/core/read-kind.ts";
+import { sourceDigest } from "../../hosts/plugins/source-digest.ts";
+
+/** A protocol or a workload with its options. It names the module by URL, so that any thread can load it. */
+export interface PluginUse {
+  /** The name or path that the user typed. */
+  readonly spec: string;
+  readonly name: string;
+  readonly title: string;
+  readonly url: string;
+  /** A digest of its code, or null if it is already running elsewhere. */
+  readonly source: string | null;
+  readonly options: Readonly<Record<string, OptionValue>>;
+  /** The defaults of its options. They are absent for an external system, and in a stored plan until it is upgraded. */
+  readonly defaults?: Readonly<Record<string, OptionValue>>;
+  /** The names after `--set` that the workload took as properties. */
+  readonly properties?: readonly string[];
+  /** Names after `--set` that did not reach this built-in one, because they are options of a plug-in. */
+  readonly overridden?: readonly string[];
+}
+
+/** The system under test: a protocol module, or an external system that runs by itself. */
+export interface SubjectUse extends PluginUse {
+  readonly external: ExternalUse | null;
+  /** The protocol's own name, if `name` and `title` are an alias. */
+  readonly aliasOf?: string;
+  /** If this is false, the checks that rely on an order are skipped. */
+  readonly orders: boolean;
+  /** If this is set, only the history is checked. */
+  readonly registers?: true;
+  /** The protocol's default kind of read, if the user chose none and the workload reads. */
+  readonly readBy?: ReadKind;
+  /** See `RunResult.toleratedFailures`. */
+  readonly toleratedFailures?: number | null;
+  /** See `RunResult.multicast`. */
+  readonly multicast?: true;
+  readonly byzantine?: true;
+  /** This is absent if the protocol does not declare it. */
+  readonly failureDetection?: FailureDetection | "none";
+}
+
+/** Returns whether `--set name=…` addresses this owner alone, as `owner.option`. */
+export const isOwnOption = (
+  { name: owner, options }: { readonly name: string; readonly options: object },
+  name: string,
+): boolean => name.startsWith(`${owner}.`) && Object.hasOwn(options, name.slice(owner.length + 1));
+
+interface Plugin {
+  readonly name: string;
+  readonly title: string;
+  readonly options: Options<object>;
+}
+
+/** Parses the plug-in's options from `settings`. May throw a `UsageError`. */
+export const useOf = (spec: string, url: string, module: Plugin, settings: ReadonlyMap<string, string>): PluginUse => ({
+  spec,
+  name: module.name,
+  title: module.title,
+  url,
+  source: sourceDigest(url),
+  options: parseOptions(module.name, module.options as Options<PluginUse["options"]>, settings),
+  defaults: defaultsOf(module),
+});
+
+export const defaultsOf = ({ options }: { readonly options: object }): PluginUse["options"] =>
+  Object.fromEntries(Object.entries(options as Record<string, Option>).map(([name, option]) => [name, option.default]));
+
+/** Returns what a plan records about a protocol with these options and this number of members. */
+export const declaredBy = (
+  protocol: Protocol,
+  members: number,
+  options: object,
+): Pick<SubjectUse, "defaults" | "toleratedFailures" | "failureDetection" | "multicast" | "byzantine"> => ({
+  defaults: defaultsOf(protocol),
+  toleratedFailures: capabilitiesOf(protocol).toleratedFailures(members, options),
+  ...(capabilitiesOf(protocol).multicast && { multicast: true }),
+  ...(capabilitiesOf(protocol).byzantine && { byzantine: true }),
+  ...(protocol.failureDetection !== undefined && { failureDetection: protocol.failureDetection(options) }),
+});

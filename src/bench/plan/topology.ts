@@ -1,0 +1,155 @@
+/** Resolves `--topology` and `--sites` to the sites, delays and number of replicas of a run. */
+import { existsSync } from "node:fs";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { maxReplicas } from "../../sdk/core/ids.ts";
+import { spelled } from "../../sdk/core/spelling.ts";
+import { evenTopology, type Topology } from "../../cluster/network/topology.ts";
+import { builtIn, fileOf } from "./catalog.ts";
+import { noHints, type Hints } from "./distances/hints.ts";
+import { someOf } from "./distances/measured.ts";
+import { matrixOf, readTopology, type TopologyFile } from "./distances/topology-file.ts";
+import { lan } from "./flags.ts";
+import { replicaNamed } from "./replica-name.ts";
+import { builtInWith, chosenSites, cloudOf, similarSite, siteList } from "./sites.ts";
+
+/** The round trip between two machines in one data centre: the mean of the LAN model in A. Charapko's ppm. */
+const lanRttMs = 0.427;
+
+/** A run's topology, and how many of its first sites have a replica that is no spare. */
+export interface Placement {
+  readonly topology: Topology;
+  readonly replicas: number;
+}
+
+/** Returns the built-in names, with `lan` first. */
+export const topologyNames = (): string[] => [lan, ...builtIn("topologies").keys()];
+
+/** Loads a built-in topology other than `lan` by name, or a file. May throw a `UsageError`. */
+export const loadTopology = (spec: string, hints: Hints = noHints): TopologyFile => {
+  const isUnknown = !existsSync(spec) && spelled(spec, topologyNames()) === undefined;
+  if (isUnknown && siteList(spec).some((name) => builtInWith([name]) !== undefined))
+    throw new UsageError(
+      `--topology ${spec}: no such name or file (did you mean --sites ${spec}?); allowed: a file, or a name from paxbench list topologies`,
+    );
+  return readTopology(fileOf("--topology", spec, builtIn("topologies"), [lan]), hints);
+};
+
+/** Returns whether `spec` is a built-in topology that has none of the sites that `--sites` names. */
+export const lacksSites = (spec: string, typed: string): boolean => {
+  if (!builtIn("topologies").has(spec)) return spec === lan;
+  const { sites } = loadTopology(spec);
+  return siteList(typed).every((name) => !sites.some((site) => site.toLowerCase() === name.toLowerCase()));
+};
+
+/** Handles `NAME@A+B`, which means that only the sites A and B have clients. */
+const withClients = (spec: string, hints: Hints): TopologyFile => {
+  const [, file, named] = (existsSync(spec) ? null : /^(.+)@([^/]*)$/.exec(spec)) ?? [];
+  if (file === undefined) return loadTopology(spec, hints);
+  if (file.toLowerCase() === lan)
+    throw new UsageError(`--topology ${spec}: ${lan} has no sites of its own; allowed: another topology before the @`);
+  const topology = loadTopology(file, hints);
+  const { name, sites } = topology;
+  const clients = siteList(named!, sites).map((text) => {
+    const site = replicaNamed(text, sites);
+    if (site !== undefined) return sites[site]!;
+    throw new UsageError(
+      `--topology ${spec}: no site "${text}"${similarSite(text, sites)}; allowed: ${someOf(sites, 30)}`,
+    );
+  });
+  return { ...topology, name: `${name}@${named}`, clients: [...new Set(clients)] };
+};
+
+/**
+ * Places the replicas at the first sites of a topology. If their number is not `given`, there is one per replica site of
+ * the file, or 3 for `lan`. Spares take the sites after those of the replicas. May throw a `UsageError`.
+ */
+export const topologyFor = (spec: string, given: number | null, spares = 0, hints: Hints = noHints): Placement => {
+  if (spec.toLowerCase() === lan) {
+    const replicas = given ?? 3;
+    return { topology: { ...evenTopology(replicas + spares, lanRttMs), name: lan }, replicas };
+  }
+  const file = withClients(spec, hints);
+  const { name, sites, replicas: replicaSites = sites } = file;
+  const replicas = given ?? Math.max(1, replicaSites.length - spares);
+  const all = replicas + spares;
+  if (all > maxReplicas)
+    throw new UsageError(
+      `--topology ${spec}: ${all} sites for replicas; allowed: ${maxReplicas}: choose them with --sites, or the first with --replicas`,
+    );
+  if (all > replicaSites.length) {
+    throw new UsageError(
+      `--replicas ${replicas}${spares > 0 ? ` --spares ${spares}` : ""}: topology ${name} has ${replicaSites.length} sites for them, and a replica has one of its own`,
+    );
+  }
+  return { topology: restricted(file, replicaSites.slice(0, all)), replicas };
+};
+
+/**
+ * Places a replica at each site that `--sites` names, and spares at the last of them. Without `spec` the sites are
+ * cloud regions. May throw a `UsageError`.
+ */
+export const topologyAt = (
+  typed: string,
+  spec: string | undefined,
+  given: number | null,
+  spares: number,
+  hints: Hints,
+): Placement => {
+  const refuse = (why: string): never => {
+    throw new UsageError(`--sites ${typed}: ${why}`);
+  };
+  if (spec?.toLowerCase() === lan)
+    refuse(`topology ${lan} has no sites of its own; allowed with another topology, or with none for cloud regions`);
+  const file = spec === undefined ? cloudOf(typed) : withClients(spec, hints);
+  const sites = chosenSites(typed, file);
+  const replicas = sites.length - spares;
+  const count = `${sites.length} ${sites.length === 1 ? "site" : "sites"}`;
+  const withSpares = spares > 0 ? ` and --spares ${spares}` : "";
+  if (sites.length > maxReplicas) refuse(`${count}; allowed: at most ${maxReplicas}`);
+  if (given !== null && given !== replicas)
+    refuse(`${count} for --replicas ${given}${withSpares}; allowed: ${given + spares} sites, or no --replicas`);
+  // A user who names one region most likely expects a whole cluster in it.
+  if (given === null && replicas < 2)
+    refuse(
+      spares > 0
+        ? `${count}${withSpares}, but each spare takes one of the sites; allowed: ${spares + 2} sites or more`
+        : `one site gets one replica; allowed: two sites or more, or --topology ${lan} for one data centre`,
+    );
+  return { topology: restricted(file, sites), replicas };
+};
+
+/**
+ * Keeps the sites with a replica, followed by those that have only clients. Throws a `UsageError` if two sites that
+ * exchange messages have no delay.
+ */
+const restricted = ({ name, sites, clients, rttMs, mbps }: TopologyFile, withReplica: readonly string[]): Topology => {
+  const used = [...withReplica, ...(clients ?? []).filter((site) => !withReplica.includes(site))];
+  const rows = used.map((site) => sites.indexOf(site));
+  const among = (matrix: readonly (readonly number[])[]): number[][] =>
+    rows.map((a) => rows.map((b) => matrix[a]![b]!));
+  const delays = among(rttMs);
+  refuseGaps(name, used, withReplica.length, delays);
+  return {
+    name,
+    sites: used,
+    // Clients send nothing to each other, so a gap between them is filled with the path through the first replica.
+    rttMs: delays.map((row) => row.map((ms, to) => (Number.isNaN(ms) ? row[0]! + delays[0]![to]! : ms))),
+    ...(clients === undefined ? {} : { clients: clients.map((site) => used.indexOf(site)) }),
+    ...(mbps === undefined ? {} : { mbps: among(matrixOf(mbps, sites.length)) }),
+  };
+};
+
+/** Names the site with the most gaps, because leaving it out helps most. The first `replicas` sites have a replica. */
+const refuseGaps = (name: string, used: readonly string[], replicas: number, delays: readonly number[][]): void => {
+  const gaps = delays.map((row, from) =>
+    used.filter((_, to) => Number.isNaN(row[to]) && Math.min(from, to) < replicas),
+  );
+  const most = Math.max(...gaps.map(({ length }) => length));
+  if (most === 0) return;
+  const worst = gaps.findLastIndex(({ length }) => length === most);
+  const [site, [first, ...others]] = [used[worst]!, gaps[worst]!];
+  const more = others.length === 0 ? "" : ` (nor between ${site} and ${someOf(others, 3)})`;
+  throw new UsageError(
+    `topology ${name}: no delay between ${first!} and ${site}${more}; allowed: a delay in either direction, or ${worst < replicas ? "--sites" : "clients"} without ${site}`,
+  );
+};

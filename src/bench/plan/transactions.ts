@@ -1,0 +1,70 @@
+/** Decides whether a run's clients coordinate transactions, and validates the options of that. */
+import type { TransactionSettings } from "../../cluster/client/transactions/settings.ts";
+import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { millisecond } from "../../sdk/core/ids.ts";
+import type { Workload } from "../../sdk/core/workload.ts";
+import { loadProtocol } from "../../hosts/plugins/modules.ts";
+import { maxClients } from "../../hosts/runtime/client-numbers.ts";
+import type { HarnessOptions } from "./harness-options.ts";
+import type { Plan } from "./plan.ts";
+import type { Settings } from "./precedence.ts";
+
+/** Each session takes two client numbers, and their count is rounded up. */
+const maxSessions = maxClients / 4;
+
+/** These options of the harness are allowed only with `--read-by snapshot`. */
+export const snapshotOptions: readonly string[] = ["staleness", "versions"];
+
+export interface PlannedTransactions extends TransactionSettings {
+  /** See `Workload.model`. The run then records and checks its whole history. */
+  readonly model?: Workload["model"];
+}
+
+/**
+ * Returns undefined for a run without transactions. `typed` has the harness's options as the user gave them, and `spansRanges`
+ * is true if the workload was seen to have a transaction across ranges. May throw a `UsageError`.
+ */
+export const transactionsOf = async (
+  plan: Plan & { readonly harness: Required<HarnessOptions> },
+  typed: Settings,
+  { name, model }: Workload,
+  spansRanges: boolean,
+): Promise<PlannedTransactions | undefined> => {
+  const { readBy, harness, partitioning } = plan;
+  const { epsilon, staleness, versions } = harness;
+  const idle = snapshotOptions.find((option) => typed.has(option));
+  if (idle !== undefined && readBy !== "snapshot")
+    throw new UsageError(
+      `--set ${idle}=${typed.get(idle)}: this is an option of snapshot reads; allowed with --read-by snapshot`,
+    );
+  if (staleness >= versions)
+    throw new UsageError(
+      `--set staleness=${staleness}ms: replicas drop old versions after ${versions}ms, so every read would be refused; allowed: less than --set versions`,
+    );
+  const reasons = [
+    [readBy === "snapshot", "--read-by snapshot"],
+    [epsilon > 0, `--set epsilon=${typed.get("epsilon")}`],
+    [harness.transactions, "--set transactions"],
+    [spansRanges || (model !== undefined && partitioning !== undefined), `--workload ${name} with partitions`],
+  ] as const;
+  const reason = reasons.find(([holds]) => holds)?.[1];
+  if (reason === undefined && model === undefined) return undefined;
+  if (readBy === "local")
+    throw new UsageError(
+      `--read-by local: such reads are not strictly serializable, which ${reason ?? `--workload ${name}`} is for; allowed: another kind, such as snapshot`,
+    );
+  const sessions =
+    (plan.topology?.clients?.length ?? plan.replicas) * plan.clientsPerSite * (plan.openLoop?.outstanding ?? 1);
+  if (sessions > maxSessions)
+    throw new UsageError(
+      `--clients ${plan.clientsPerSite}: that makes ${sessions} sessions in all; allowed with transactions: ${maxSessions}`,
+    );
+  for (const protocol of reason === undefined ? [] : plan.protocols)
+    if (protocol.external !== null || !capabilitiesOf(await loadProtocol(protocol.url)).transactions)
+      throw new UsageError(
+        `${reason}: transactions are commands in a log, and ${protocol.name} ${protocol.external === null ? "orders none" : "is an external system"}; allowed with protocols that order commands`,
+      );
+  const [bound, age, kept] = [epsilon, staleness, versions].map((ms) => Math.round(ms * millisecond));
+  return { epsilon: bound!, staleness: age!, versions: kept!, ...(model && { model }) };
+};

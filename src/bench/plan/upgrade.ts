@@ -1,0 +1,87 @@
+/**
+ * Updates stored plans, which may come from an earlier version of paxbench or of a plug-in, so that a sweep can resume.
+ */
+import { parseOptions } from "../../sdk/core/option.ts";
+import { spelled } from "../../sdk/core/spelling.ts";
+import {
+  builtInPlugin,
+  listPlugins,
+  loadProtocol,
+  loadWorkload,
+  validateOptions,
+} from "../../hosts/plugins/modules.ts";
+import { sourceDigest } from "../../hosts/plugins/source-digest.ts";
+import { runDefaults, type RunFlags } from "./flags.ts";
+import { harnessOptions } from "./harness-options.ts";
+import type { Plan } from "./plan.ts";
+import { declared } from "./protocols.ts";
+import { declaredBy, defaultsOf, type PluginUse, type SubjectUse } from "./subject.ts";
+
+/**
+ * Returns the plan with the current code, and with defaults for options that were added since. May throw a
+ * `UsageError`.
+ */
+export const upgraded = async (plan: Plan): Promise<Plan> => {
+  const cluster =
+    plan.cluster === null
+      ? null
+      : {
+          ...plan.cluster,
+          config: await (await import("./discovery.ts")).locatedCluster(plan.cluster.file, plan.cluster.discovery),
+        };
+  return {
+    ...plan,
+    protocols: await Promise.all(plan.protocols.map((use) => upgradedProtocol(use, plan.replicas))),
+    workload: await upgradedWorkload(plan.workload),
+    harness: { ...parseOptions("run", harnessOptions, new Map()), ...plan.harness },
+    cluster,
+  };
+};
+
+const upgradedProtocol = async (use: SubjectUse, replicas: number): Promise<SubjectUse> => {
+  if (use.external !== null) return use;
+  if (use.source === null) return declared(use, replicas); // It runs in a cluster.
+  const url = builtInUrlOf("protocol", use) ?? use.url;
+  const protocol = await loadProtocol(url);
+  const options = { ...defaultsOf(protocol), ...use.options };
+  validateOptions(protocol, replicas, options);
+  return { ...use, url, source: sourceDigest(url), options, ...declaredBy(protocol, replicas, options) };
+};
+
+const upgradedWorkload = async (use: PluginUse): Promise<PluginUse> => {
+  const url = builtInUrlOf("workload", use) ?? use.url;
+  const workload = await loadWorkload(url);
+  const defaults = defaultsOf(workload);
+  return { ...use, url, source: sourceDigest(url), options: { ...defaults, ...use.options }, defaults };
+};
+
+/** Returns today's URL of what was built in, wherever paxbench was installed then. Returns undefined for a plug-in. */
+const builtInUrlOf = (kind: "protocol" | "workload", { spec, url }: PluginUse): string | undefined => {
+  for (const each of kind === "protocol" ? ([kind, "yardstick"] as const) : [kind]) {
+    const name = spelled(spec, listPlugins(each));
+    const today = name === undefined ? undefined : builtInPlugin(each, name);
+    // A package may have the same name.
+    if (today !== undefined && url.endsWith(today.slice(today.lastIndexOf(`/${kind}s/`)))) return today;
+  }
+  return undefined;
+};
+
+/**
+ * Returns a string that identifies what the user asked for, independent of the code that would run it. Flags at their
+ * defaults are omitted, so that a newer flag makes no difference. Built-in protocols count as they were typed, because
+ * `all` may include more of them today.
+ */
+export const askedFor = ({ typed, protocols, workload, topology, scenario, costs }: Plan): string => {
+  const defaults: Readonly<Record<string, unknown>> = runDefaults;
+  const flags = Object.entries(typed satisfies RunFlags).filter(
+    ([name, value]) => name !== "json" && !isEmpty(value) && value !== defaults[name],
+  );
+  const plugins = protocols.filter((use) => builtInUrlOf("protocol", use) === undefined);
+  const modules = [...plugins, workload].map(({ spec, name, url }) =>
+    url.startsWith("file:") && /^(\.|\/|file:)/.test(spec) ? url : name,
+  );
+  return JSON.stringify([flags.sort(([a], [b]) => (a < b ? -1 : 1)), modules, topology, scenario, costs]);
+};
+
+const isEmpty = (value: unknown): boolean =>
+  value === undefined || value === false || (Array.isArray(value) && value.length === 0);

@@ -1,0 +1,113 @@
+/** Loads a plan's workload and resolves its options. Options override typed properties, which override a file's. */
+import { statSync } from "node:fs";
+import { resolve } from "node:path";
+import { didYouMean } from "../../sdk/text/did-you-mean.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import type { OptionValue } from "../../sdk/core/option.ts";
+import { excerpt, folded, punctuationHint } from "../../sdk/core/spelling.ts";
+import type { Properties, Workload } from "../../sdk/core/workload.ts";
+import { builtInPlugin, listPlugins, loadWorkload, resolvePlugin } from "../../hosts/plugins/modules.ts";
+import { checkWorkload, withPaths } from "../../hosts/plugins/option-files.ts";
+import { readTyped } from "../../sdk/text/file.ts";
+import { notice } from "../../sdk/text/notices.ts";
+import type { Property } from "../../sdk/text/properties.ts";
+import { overriddenOptions, without, type Loaded, type Settings } from "./precedence.ts";
+import { useOf, type PluginUse } from "./subject.ts";
+
+export interface LoadedWorkload extends Loaded {
+  readonly spec: string;
+  /** True if `spec` is a properties file. */
+  readonly isFile: boolean;
+  readonly module: Workload;
+}
+
+/** May throw a `UsageError`. */
+export const findWorkload = async (spec: string, cwd: string): Promise<LoadedWorkload> => {
+  const isFile = !listPlugins("workload").includes(spec) && isPropertiesFile(resolve(cwd, spec));
+  const url = isFile ? await readerOfProperties() : resolvePlugin("workload", spec, cwd);
+  return { spec, isFile, url, module: await loadWorkload(url) };
+};
+
+/** `all` has the plan's protocols and its workload. May throw a `UsageError`. */
+export const workloadOf = async (
+  loaded: LoadedWorkload,
+  all: readonly Loaded[],
+  given: Settings,
+  cwd: string,
+): Promise<PluginUse> => {
+  const { spec, isFile, url, module: workload } = loaded;
+  const overridden = overriddenOptions("workload", loaded, all, given);
+  const settings = without(given, overridden);
+  if (isFile && settings.has("file"))
+    throw new UsageError(`--set file: --workload ${spec} is one already; allowed: one file`);
+  const plain = useOf(isFile ? workload.name : spec, url, { ...workload, title: workload.name }, settings);
+  const file = isFile ? spec : settings.get("file");
+  const { properties } = workload;
+  const use =
+    properties === undefined ? plain : await withProperties(plain, properties, settings, file && resolve(cwd, file));
+  const options = withPaths(workload, use.options, cwd);
+  checkWorkload(workload, options);
+  return { ...use, options, ...(overridden.length > 0 && { overridden }) };
+};
+
+/** A properties file is recognized by an assignment on its first line that is not a comment. */
+const isPropertiesFile = (path: string): boolean => {
+  if (/\.[cm]?[jt]s$/.test(path) || statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false;
+  const first = readTyped(path)
+    .split("\n")
+    .find((line) => /^\s*[^\s#!/]/.test(line));
+  return /^\s*[\w.]+\s*[=:]/.test(first ?? "");
+};
+
+/** Returns the URL of the built-in workload that takes properties. */
+const readerOfProperties = async (): Promise<string> => {
+  const urls = listPlugins("workload").map((name) => builtInPlugin("workload", name));
+  const workloads = await Promise.all(urls.map(loadWorkload));
+  return urls[workloads.findIndex(({ properties }) => properties !== undefined)]!;
+};
+
+const withProperties = async (
+  use: PluginUse,
+  properties: Properties<object>,
+  settings: Settings,
+  file: string | undefined,
+): Promise<PluginUse> => {
+  const known = [...Object.keys(properties.options), ...Object.keys(properties.unused)];
+  const isKnown = ({ name }: Property): boolean => known.includes(folded(name));
+  const typed = [...settings].map(([name, text]) => ({ name, text, location: "--set" })).filter(isKnown);
+  if (typed.length === 0 && file === undefined) return use;
+  const filed = file === undefined ? [] : (await import("../../sdk/text/properties.ts")).readProperties(file);
+  if (file !== undefined && !filed.some(isKnown))
+    throw new UsageError(`${file}: has no property of ${use.name}; allowed: lines name=value, of ${known.join(", ")}`);
+  const unknown = filed.filter((property) => !isKnown(property)).map(({ name }) => name);
+  const named = unknown.slice(0, 20).map((name) => excerpt(name) + didYouMean(name, known));
+  if (named.length > 0)
+    notice(`${file!}: passed over: ${named.join(", ")}${unknown.length > named.length ? ", …" : ""}`);
+
+  const [ofFile, ofFlags] = [valuesOf(filed.filter(isKnown), properties), valuesOf(typed, properties)];
+  const resolved = properties.resolve({ ...ofFile, ...ofFlags }, file !== undefined);
+  const own = Object.entries(use.options).filter(([name]) => settings.has(name));
+  const twice = own.find(([name]) => Object.hasOwn(properties.resolve(ofFlags, false), name));
+  if (twice !== undefined)
+    throw new UsageError(
+      `--set ${twice[0]}: is given twice, by ${Object.keys(ofFlags).join(" or ")} too; allowed: one of them`,
+    );
+  const options = { ...use.options, ...resolved, ...Object.fromEntries(own) };
+  return { ...use, options, properties: ["file", ...typed.map(({ name }) => name)] };
+};
+
+/** If a name occurs twice, the last one counts, as in Java. */
+const valuesOf = (given: readonly Property[], { options, unused }: Properties<object>): Record<string, OptionValue> => {
+  const values: Record<string, OptionValue> = {};
+  for (const { name, text, location } of new Map(given.map((property) => [folded(property.name), property])).values()) {
+    const option = options[folded(name)];
+    const value = option?.parse(text);
+    if (option === undefined) notice(`${location}: ${name} is not used, because ${unused[folded(name)]!}`);
+    else if (value !== undefined) values[folded(name)] = value;
+    else
+      throw new UsageError(
+        `${location}: ${name}=${excerpt(text, 60)}: allowed: ${option.allowed}${punctuationHint(text)}`,
+      );
+  }
+  return values;
+};

@@ -1,0 +1,410 @@
+/**
+ * Reads and validates stored results, including those of earlier releases. Damage is reported in one line, with its
+ * location.
+ */
+import { existsSync, realpathSync, statSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { z } from "zod";
+import type { CheckName } from "../check/violation.ts";
+import { UsageError } from "../sdk/core/errors.ts";
+import { inputLimits } from "../sdk/core/limits.ts";
+import { hashText } from "../sdk/core/random.ts";
+import { fault } from "../cluster/faults/schema.ts";
+import { curveOf } from "../cluster/measure/distribution.ts";
+import { readKinds } from "../sdk/core/read-kind.ts";
+import { onOneLine } from "../sdk/core/spelling.ts";
+import { latencyKinds } from "../cluster/measure/latency.ts";
+import { shaped } from "../sdk/text/shaped.ts";
+import { SweepFolder, sweepFile } from "./sweep/folder.ts";
+import {
+  limitKinds,
+  type LatencyCurve,
+  type ResultFile,
+  type RunResult,
+  type Knee,
+  type OpenLoopResult,
+  type WarningRule,
+} from "./result/result.ts";
+import { documentOf } from "../sdk/text/document.ts";
+import { readText } from "../sdk/text/file.ts";
+
+const count = z.number().min(0);
+// A result is untrusted input. Its strings must not break a table's line, control a terminal, or name outside files.
+const line = z.string().transform(onOneLine);
+const sentences = z.string().transform((text) => text.split("\n").map(onOneLine).join("\n"));
+/** Older versions accepted names of any length. The hash keeps shortened names distinct. */
+const label = line.transform((text) =>
+  text.length <= 3 * inputLimits.name ? text : `${text.slice(0, inputLimits.name)}…${hashText(text).toString(16)}`,
+);
+const inFolder = z.string().regex(/^(?![/\\])(?!.*\.\.[/\\])\P{Cc}+$/u, "allowed: a file within the result's folder");
+const scalar = z.union([label, z.number(), z.boolean()]);
+/** A name from a fixed set. Any text passes, because a newer version may have added names. */
+const nameIn = <T extends string>() => label.transform((text) => text as T);
+/** A field that is passed through without validation. Naming it lets the compiler match the schema to the type. */
+const unchecked = <T>() => z.custom<T>().optional() as z.ZodType<T>;
+
+const ofKinds = <T extends z.ZodType>(shape: T) => z.looseObject({ commit: shape, execute: shape, response: shape });
+
+const summary = z.looseObject({
+  count,
+  mean: count,
+  min: count,
+  p50: count,
+  p90: count,
+  p95: count,
+  p99: count,
+  p999: count,
+  max: count,
+});
+const latencies = ofKinds(summary).extend({
+  byOperation: z.object({ read: summary, write: summary }).catchall(summary).exactOptional(),
+});
+const site = z.looseObject({
+  site: label,
+  replica: count.nullable(),
+  throughputOpsPerSec: count,
+  latencyMs: latencies,
+  floorMs: count.nullable(),
+});
+const sent = z.array(z.looseObject({ replica: count, bytes: count, leads: z.boolean() }));
+const catchUp = z.looseObject({
+  replica: count,
+  fromMs: count,
+  toMs: count,
+  caughtUp: z.boolean(),
+  sent,
+  throughputOpsPerSec: z.looseObject({ before: count.nullable(), during: count.nullable() }),
+});
+const change = z.looseObject({
+  before: z.array(count),
+  after: z.array(count),
+  fromMs: count,
+  toMs: count,
+  carriedOut: z.boolean(),
+  sent,
+  longestStallMs: count,
+  reducedMs: count.nullable(),
+  throughputOpsPerSec: z.looseObject({ before: count.nullable(), reduced: count.nullable() }),
+});
+const maintenance = z.looseObject({
+  type: z.enum(["transfer", "snapshot"]),
+  replica: count,
+  fromMs: count,
+  toMs: count,
+  done: z.boolean(),
+  note: line.nullable(),
+  bytes: count.exactOptional(),
+  longestStallMs: count,
+});
+const excuse = z.looseObject({ stuck: z.boolean(), reason: line });
+const move = z.looseObject({
+  range: count,
+  source: count.nullable(),
+  target: count,
+  fromMs: count,
+  toMs: count.nullable(),
+  frozenMs: count.nullable(),
+  open: excuse.exactOptional(),
+});
+const faults = z.looseObject({
+  injected: z.record(label, count),
+  excluded: z.record(label, count),
+  events: z.array(z.looseObject({ atMs: z.number(), fault })),
+  recoveredAfterMs: count.nullable(),
+  catchUps: z.array(catchUp).exactOptional(),
+  changes: z.array(change).exactOptional(),
+  maintenance: z.array(maintenance).exactOptional(),
+  moves: z.array(move).exactOptional(),
+  openRequests: z.array(excuse.extend({ range: count, requests: count })).exactOptional(),
+  openChanges: z
+    .array(change.pick({ before: true, after: true }).extend({ sinceMs: count, stuck: z.boolean(), reason: line }))
+    .exactOptional(),
+});
+const openLoop = z.looseObject({
+  rateOpsPerSec: count,
+  arrivals: nameIn<OpenLoopResult["arrivals"]>(),
+  outstanding: count,
+  arrived: count,
+  offeredOpsPerSec: count,
+  dropped: count,
+  lateMs: summary,
+  coordinatedMs: summary,
+});
+const node = z.looseObject({
+  node: label,
+  cpu: count.nullable(),
+  busy: count,
+  pauses: z.looseObject({ count, totalMs: count, longestMs: count }),
+});
+
+const leaders = z.array(z.looseObject({ atMs: count, replica: count, site: label }));
+const timeline = z.looseObject({ windowMs: z.number().positive(), completed: z.array(count) });
+const partition = z.looseObject({
+  partition: count,
+  nodes: z.array(count).min(1),
+  ranges: z.array(count),
+  leader: label.nullable(),
+  leaders,
+  completed: count,
+  throughputOpsPerSec: count,
+  timeline,
+  latencyMs: z.looseObject({ response: summary }),
+});
+
+const run = z.looseObject({
+  protocol: label,
+  title: label,
+  external: z.boolean(),
+  transport: label,
+  simulated: z.boolean(),
+  costs: z
+    .looseObject({ name: label, source: line, micros: unchecked<NonNullable<RunResult["costs"]>["micros"]>() })
+    .nullable()
+    .default(null),
+  topology: label.nullable(),
+  replicas: count,
+  leader: label,
+  leaders: leaders.exactOptional(),
+  workload: z.record(label, scalar).pipe(z.object({ name: label }).catchall(scalar)),
+  scenario: label.nullable().exactOptional(),
+  steps: label.exactOptional(),
+  distances: label.exactOptional(),
+  replicaSites: z.array(label).exactOptional(),
+  clientSites: z.array(label).exactOptional(),
+  options: z.record(label, scalar),
+  nonDefault: z.record(label, scalar).exactOptional(),
+  toleratedFailures: count.nullable().exactOptional(),
+  failureDetection: z
+    .object({
+      replicas: z.union([
+        z.object({ silenceMs: z.tuple([count, count]), brokenConnection: z.boolean() }),
+        z.literal("none"),
+        z.null(),
+      ]),
+      clientTimeoutMs: count,
+    })
+    .exactOptional(),
+  clientsPerSite: count,
+  openLoop: openLoop.nullable().default(null),
+  seed: z.number(),
+  repeat: count,
+  varied: z.record(label, z.union([label, z.number()])).exactOptional(),
+  durationMs: count,
+  warmupMs: count,
+  steady: z
+    .looseObject({
+      found: z.boolean(),
+      transientMs: count.nullable(),
+      limitMs: unchecked<number>(),
+      rule: unchecked<string>(),
+    })
+    .nullable()
+    .default(null),
+  completed: count,
+  failed: count,
+  unknown: count,
+  throughputOpsPerSec: count,
+  timeline,
+  latencyMs: latencies,
+  sites: z.array(site),
+  partitioning: z
+    .looseObject({ spread: z.boolean(), managerReplicas: count, splits: z.array(line), nodes: z.array(label) })
+    .exactOptional(),
+  partitions: z.array(partition).min(1).exactOptional(),
+  paths: z
+    .looseObject({
+      fast: count,
+      slow: count,
+      fastRate: count,
+      fastRateOfRequests: count.nullable().exactOptional(),
+      requestsP50: count.nullable().exactOptional(),
+      interference: z.looseObject({ requests: count, commands: count }).nullable().exactOptional(),
+    })
+    .nullable(),
+  conflictRate: z.looseObject({ nominal: count, measured: count }).nullable(),
+  messages: z.looseObject({ count, bytes: count, perCommand: count }).nullable(),
+  leaderChanges: count.nullable(),
+  copies: z.looseObject({ configured: count, fewest: count, reducedMs: count }).exactOptional(),
+  longestStallMs: count,
+  linkLatenessMs: unchecked<RunResult["linkLatenessMs"]>(),
+  faults: faults.nullable(),
+  work: unchecked<RunResult["work"]>(),
+  nodes: z.array(node).nullable().default(null),
+  machine: unchecked<RunResult["machine"]>(),
+  warnings: z.array(z.looseObject({ rule: nameIn<WarningRule>(), detail: sentences })).default([]),
+  gone: z.array(count),
+  lost: z.array(z.looseObject({ replica: count, reason: line })),
+  traitors: z
+    .looseObject({
+      replicas: z.array(count),
+      tolerated: count,
+      tooMany: z.boolean(),
+      droppedMessages: count,
+      unexplainedDrop: sentences.nullable(),
+    })
+    .exactOptional(),
+  readBy: z.enum(readKinds).exactOptional(),
+  ownReads: z.literal(true).exactOptional(),
+  stateMachine: z.looseObject({ name: label, source: line.nullable() }).exactOptional(),
+  exec: z.literal(true).exactOptional(),
+  multicast: z.literal(true).exactOptional(),
+  readPaths: z.partialRecord(z.enum(readKinds), count).exactOptional(),
+  disks: z.array(z.looseObject({ replica: count, busy: count, syncMs: count })).exactOptional(),
+  links: z.array(z.looseObject({ from: count, to: count, utilization: count })).exactOptional(),
+  limit: z
+    .looseObject({ by: z.enum(limitKinds), detail: line })
+    .nullable()
+    .exactOptional(),
+  throughputByOperation: z.looseObject({ read: count, write: count }).exactOptional(),
+  transactions: z
+    .looseObject({
+      commits: count,
+      crossGroup: count,
+      aborts: count,
+      retries: count,
+      lockWaits: count,
+      expiredReads: count,
+      audits: count,
+      commitsPerSec: count,
+    })
+    .exactOptional(),
+  // An older result may lack a check, and a newer one may have more.
+  checks: z
+    .record(label, z.union([z.boolean(), z.literal("unknown")]))
+    .transform((all) => all as typeof all & RunResult["checks"]),
+  violations: z.array(z.looseObject({ check: nameIn<CheckName>(), detail: sentences })),
+  thresholds: z.array(
+    z.looseObject({
+      threshold: label,
+      measured: unchecked<number | null>(),
+      unit: unchecked<string>(),
+      held: z.boolean(),
+    }),
+  ),
+  files: z
+    .looseObject({
+      histograms: ofKinds(inFolder),
+      history: inFolder.nullable(),
+      diagram: inFolder.exactOptional(),
+      stderr: z.array(inFolder).exactOptional(),
+      timeline: inFolder.regex(/^[^/\\]+\.html$/, "allowed: a page in the result's folder").nullable(),
+    })
+    .exactOptional(),
+  replay: line,
+  // The keys are in the order in which they are written, so a result that is read back is shown the same way.
+  environment: z.looseObject({
+    paxbench: label,
+    git: label,
+    node: label,
+    cpu: label,
+    cores: count,
+    load: count,
+    durability: label,
+  }),
+});
+
+const knee = z.looseObject({
+  protocol: label,
+  rateOpsPerSec: count.nullable(),
+  answeredOpsPerSec: count.nullable(),
+  responseP99Ms: count.nullable(),
+  brokeAtOpsPerSec: count.nullable(),
+  broke: line.nullable(),
+  rule: line,
+  steps: unchecked<Knee["steps"]>(),
+});
+
+/** The fields that readers rely on. Newer versions may add more. */
+const fields = z.looseObject({
+  schema: z.literal("paxbench.result/1", { error: 'allowed: "paxbench.result/1"' }),
+  incomplete: z.boolean().default(false),
+  sweep: z
+    .looseObject({
+      vary: z.array(z.looseObject({ key: label, values: z.array(z.union([label, z.number()])) })),
+      shard: label.exactOptional(),
+    })
+    .exactOptional(),
+  knees: z.array(knee).exactOptional(),
+  runs: z.array(run),
+});
+
+const shape = fields.superRefine(({ sweep, runs }, context) => {
+  for (const [index, { varied, partitions, partitioning }] of runs.entries()) {
+    if (partitions !== undefined && partitioning === undefined)
+      context.addIssue({
+        code: "custom",
+        path: ["runs", index],
+        message: "has no partitioning; allowed: both or neither of partitions and partitioning",
+      });
+    const missing = sweep?.vary.find(({ key }) => !Object.hasOwn(varied ?? {}, key))?.key;
+    if (missing !== undefined)
+      context.addIssue({
+        code: "custom",
+        path: ["runs", index, "varied"],
+        message: `has no ${missing}; allowed: a value for each key that the sweep varies`,
+      });
+  }
+});
+
+/** Reads a result folder, or the `result.json` in it. Throws a `UsageError` that locates the error in the file. */
+export const readResult = (path: string, cwd: string): ResultFile => {
+  const given = resolve(cwd, path);
+  const stats = statSync(given, { throwIfNoEntry: false });
+  if (stats === undefined) throw new UsageError(`${path}: no such result; allowed: a result folder or its result.json`);
+  return resultIn(stats.isDirectory() ? join(given, "result.json") : given);
+};
+
+/** Everything in a result folder that a report shows. */
+export interface StoredResult {
+  /** Its path, with symbolic links resolved. */
+  readonly folder: string;
+  readonly result: ResultFile;
+  readonly curves: readonly LatencyCurve[];
+}
+
+/** Reads a result with its histograms. May throw a `UsageError`. */
+export const readFolder = (path: string, cwd: string): StoredResult => {
+  const given = resolve(cwd, path);
+  const stats = statSync(given, { throwIfNoEntry: false });
+  if (stats === undefined) throw new UsageError(`${path}: no such folder; allowed: a result folder`);
+  if (!stats.isDirectory()) throw new UsageError(`${path}: is a file; allowed: a result folder`);
+  const folder = realpathSync(given);
+  const file = join(given, "result.json");
+  if (!existsSync(file)) throw new UsageError(`${path}: has no result.json; allowed: a result folder of run or sweep`);
+  const result = resultIn(file);
+  // A sweep that was killed or is still running has finished more runs than its result.json lists.
+  if (result.incomplete && existsSync(join(given, sweepFile))) {
+    const { results } = SweepFolder.open(given);
+    const whole = shaped({ content: results.result, locationOf: () => join(given, "runs") }, shape);
+    return { folder, result: whole, curves: results.curves };
+  }
+  return { folder, result, curves: result.runs.flatMap((one, index) => curvesIn(given, one, index)) };
+};
+
+const resultIn = (file: string): ResultFile => {
+  const text = readText(file, inputLimits.result);
+  try {
+    // JSON.parse is several times faster than the parser that tracks locations, which is only needed for errors.
+    return shape.parse(JSON.parse(text));
+  } catch {
+    return shaped(documentOf(file, text), shape);
+  }
+};
+
+const curvesIn = (folder: string, { files }: RunResult, index: number): LatencyCurve[] => {
+  if (files === undefined)
+    throw new UsageError(
+      `${join(folder, "result.json")}: runs.${index}.files: missing; allowed: the names of its histograms`,
+    );
+  return latencyKinds.map((kind) => {
+    const file = join(folder, files.histograms[kind]);
+    if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) {
+      throw new UsageError(
+        `${file}: missing, though runs.${index} names it; allowed: a result folder with all of its histograms`,
+      );
+    }
+    const curve = curveOf(readText(file));
+    if (curve === null) throw new UsageError(`${file}: damaged; allowed: a whole .hgrm file`);
+    return { run: index, kind, ...curve };
+  });
+};

@@ -1,0 +1,103 @@
+/**
+ * Estimates how close the CPUs were to saturation. Utilization does not show that: a node that batches is busy at any
+ * load, and serves more clients with longer turns. Only the work that grows with the number of requests can saturate.
+ */
+import type { Work } from "../../cluster/measure/work.ts";
+import type { Costs } from "../../hosts/sim/costs.ts";
+import { nodeNameIn } from "./partitions.ts";
+import type { CpuTime, RunResult } from "./result.ts";
+
+type Observed = Pick<RunResult, "transport" | "costs" | "nodes" | "durationMs" | "partitioning"> & {
+  readonly work: NonNullable<RunResult["work"]>;
+};
+
+export interface CpuSetup {
+  /** The cores that all nodes share, or Infinity if each has its own. */
+  readonly cores: number;
+  /** The maximum number of requests in a command. */
+  readonly batch: number;
+  /** The costs of the simulated load generator, or null if it is live or takes no time. */
+  readonly loadCosts: Costs | null;
+}
+
+export interface CpuPressure {
+  /** Utilization of the busiest node, or of the shared cores, by per-request work alone. */
+  readonly utilization: number;
+  /**
+   * Share of a client's cycle that it waits for per-request work. If all clients travel in a few batches, the nodes
+   * work one after the other, and more clients only make the batches slower although no node is always busy.
+   */
+  readonly delay: number;
+}
+
+type Node = CpuTime & { readonly done: Work };
+
+/**
+ * A request waits for about this many mean turns of a node. It passes the node twice, finds a turn in progress each
+ * time, and is more likely to be in a long turn than in a short one.
+ */
+const turnsWaited = 8;
+
+/** `cycleMs` is the mean time from one request of a client to its next. */
+export const cpuPressureOf = (run: Observed, { cores, batch, loadCosts }: CpuSetup, cycleMs: number): CpuPressure => {
+  const { work, nodes, costs, durationMs } = run;
+  const described = (node: Node, name: string, share: number) => {
+    const busy = nodes?.find((each) => each.node === name)?.busy ?? node.cpu;
+    const turnsPerCycle = (node.done.turn * cycleMs) / durationMs;
+    return { cpu: node.cpu, busy, share, waited: busy * Math.min(1, turnsWaited / turnsPerCycle) };
+  };
+  const commandsGrow = batch > 1 && work.replicas.every(({ done }) => done.request < (done.turn * batch) / 2);
+  const shareOf = (node: Node, simulated: Costs | null, isReplica: boolean): number => {
+    if (node.cpuMs === 0 || node.done.turn === 0) return 0;
+    if (simulated !== null) return simulatedShare(node, simulated, isReplica && commandsGrow);
+    return liveShare(node, run.transport === "inproc" ? turnInThreads : turnOverTcp, isReplica);
+  };
+  const replicas = work.replicas.map((node) =>
+    described(node, nodeNameIn(run, node.replica), shareOf(node, costs && costs.micros, true)),
+  );
+  const loads = work.loads.map((node, load) => described(node, `load ${load}`, shareOf(node, loadCosts, false)));
+  const all = [...replicas, ...loads];
+  const total = sum(all.map(({ cpu, share }) => cpu * share)) + (work.judge?.cpu ?? 0);
+  // A request passes its load generator, the replica that orders it, and one that acknowledges it.
+  const path = costs?.micros.inputs === 1 ? [] : [...busiest(loads, 1), ...busiest(replicas, 2)];
+  return {
+    utilization: Math.max(total / cores, ...all.map(({ busy, share }) => busy * share)),
+    delay: sum(path.map(({ waited, share }) => waited * share)) / Math.max(1, sum(path.map(({ waited }) => waited))),
+  };
+};
+
+const perTurn = ["turn", "read", "write", "sync"] as const;
+const perCommand = ["receive", "send", "record"] as const;
+
+/** The share of a simulated node's CPU time that larger batches would not save. */
+const simulatedShare = ({ done, cpuMs }: Node, costs: Costs, commandsGrow: boolean): number => {
+  const inputs = done.receive + done.request;
+  if (costs.inputs === 1 || (costs.inputs > 1 && inputs >= (done.turn * costs.inputs) / 2)) return 1;
+  const saved = commandsGrow ? [...perTurn, ...perCommand] : perTurn;
+  return 1 - sum(saved.map((kind) => costs[kind] * done[kind])) / 1000 / cpuMs;
+};
+
+/**
+ * Describes the cost of an empty turn of a live node. `items` is the number of requests, messages or kilobytes that cost as much
+ * in the built-in protocols; this ratio depends little on the machine. `maxMicros` is a bound for a slow machine, by
+ * which a protocol that spends much more on a request is recognized.
+ */
+interface EmptyTurn {
+  readonly items: number;
+  readonly maxMicros: number;
+}
+
+const turnInThreads: EmptyTurn = { items: 40, maxMicros: 100 };
+const turnOverTcp: EmptyTurn = { items: 128, maxMicros: 500 };
+
+/** Estimates the same share for a live node, where the kernel reports only the sum of all work. */
+const liveShare = ({ done, cpuMs }: Node, empty: EmptyTurn, isReplica: boolean): number => {
+  const kilobytes = (done.byteIn + done.byteOut) / 1000;
+  const items = done.receive + kilobytes + (isReplica ? done.execute + done.send : 0);
+  return Math.max(items / (items + done.turn * empty.items), 1 - (done.turn * empty.maxMicros) / 1000 / cpuMs);
+};
+
+const busiest = <T extends { readonly cpu: number }>(nodes: readonly T[], count: number): T[] =>
+  nodes.toSorted((a, b) => b.cpu - a.cpu).slice(0, count);
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

@@ -1,0 +1,43 @@
+/** Says how soon each protocol reacts to a failure, because that decides most of what a run with faults measures. */
+import { isFailure } from "../../cluster/faults/scenario.ts";
+import type { NamedRuns } from "./caveats.ts";
+import type { RunResult } from "./result.ts";
+
+type Detection = NonNullable<RunResult["failureDetection"]>;
+
+/** Returns one note, or none if no run had faults. A sweep over timeouts gets their whole range. */
+export function detectionNote(series: readonly NamedRuns[]): string[] {
+  const described = series.flatMap(({ name, runs }) => {
+    const all = runs.flatMap(({ failureDetection }) => failureDetection ?? []);
+    return all.length === 0 ? [] : [{ name, all, text: reactionOf(all) }];
+  });
+  if (described.length === 0) return [];
+  const protocols = [...Map.groupBy(described, ({ text }) => text)].map(
+    ([text, own]) => `${own.map(({ name }) => name).join(", ")} ${text}`,
+  );
+  const clients = span(described.flatMap(({ all }) => all.map(({ clientTimeoutMs }) => clientTimeoutMs)));
+  const older = series.filter(({ runs }) => runs.every(lacksDetection)).map(({ name }) => name);
+  const unknown = older.length === 0 ? "" : `; not recorded for ${older.join(", ")}`;
+  return [`failure detection: ${protocols.join("; ")}; clients after ${clients}${unknown}`];
+}
+
+/** Results of earlier versions have faults, but no detection times. */
+const lacksDetection = ({ faults, failureDetection }: RunResult): boolean =>
+  failureDetection === undefined && faults?.events.some(({ fault }) => isFailure(fault)) === true;
+
+function reactionOf(all: readonly Detection[]): string {
+  if (all.some(({ replicas }) => replicas === null)) return "not declared";
+  const known = all.flatMap(({ replicas }) => (replicas === null || replicas === "none" ? [] : [replicas]));
+  if (known.length === 0) return "not needed";
+  const silence = `${span(known.flatMap(({ silenceMs }) => silenceMs))} of silence`;
+  return known.some(({ brokenConnection }) => brokenConnection)
+    ? `on a broken connection or after ${silence}`
+    : `after ${silence}`;
+}
+
+function span(ms: readonly number[]): string {
+  const [low, high] = [Math.min(...ms), Math.max(...ms)];
+  const [per, unit] = low >= 1000 ? [1000, "s"] : [1, "ms"];
+  const text = (value: number): number => Number((value / per).toPrecision(3));
+  return low === high ? `${text(low)} ${unit}` : `${text(low)} to ${text(high)} ${unit}`;
+}

@@ -1,0 +1,455 @@
+/**
+ * The types of `result.json` (schema `paxbench.result/1`), which records what an experiment measured. Its keys are
+ * released, so none may be renamed or removed.
+ */
+import type { TracedRun } from "../../hosts/sim/trace.ts";
+import type { WitnessView } from "../../check/linearizability/witness-view.ts";
+import type { FailureDetection } from "../../sdk/core/protocol.ts";
+import type { ReadKind } from "../../sdk/core/read-kind.ts";
+import type { Curve } from "../../cluster/measure/distribution.ts";
+import type { ArrivalKind } from "../../cluster/client/arrivals.ts";
+import type { DrawKind } from "../../sdk/core/workload.ts";
+import type { LatencyKind, LatencySummary, OperationKind } from "../../cluster/measure/latency.ts";
+import type { OpenRequests } from "../../cluster/faults/range-liveness.ts";
+import type { Fault, FaultCounts, Scope } from "../../cluster/faults/scenario.ts";
+import type { Work } from "../../cluster/measure/work.ts";
+import type { Costs } from "../../hosts/sim/costs.ts";
+import type { Verdicts } from "./checks.ts";
+import type { LeaderResult } from "./leaders.ts";
+import type { MaintenanceResult } from "./maintenance.ts";
+import type { MoveResult } from "./moves.ts";
+import type { PartitioningResult, PartitionResult } from "./partitions.ts";
+import type {
+  CpuPerOperation,
+  CpuTime,
+  DiskResult,
+  Limit,
+  LinkResult,
+  MachineResult,
+  NodeResult,
+} from "./resources.ts";
+import type { TransactionResult } from "./transactions.ts";
+import type { Traitors } from "./traitors.ts";
+import type { Warning } from "./warning-rules.ts";
+
+export * from "./resources.ts";
+export type { Checks, CheckValue } from "./checks.ts";
+export type { Warning, WarningRule } from "./warning-rules.ts";
+
+export type Latencies = Readonly<Record<LatencyKind, LatencySummary>> & {
+  /**
+   * The response latency of reads, of writes, and of each kind that the workload names. It is absent in older results.
+   */
+  readonly byOperation?: Readonly<Record<OperationKind, LatencySummary> & Partial<Record<DrawKind, LatencySummary>>>;
+};
+
+export interface SiteResult {
+  readonly site: string;
+  /** This is null if the site has only clients. */
+  readonly replica: number | null;
+  /** The throughput of the site's clients. */
+  readonly throughputOpsPerSec: number;
+  /** Commit and execute latency are measured at the site's replica, and response latency at its clients. */
+  readonly latencyMs: Latencies;
+  /**
+   * The round trip to the nearest majority, through the best replica if the site has none. No protocol that decides by
+   * majority answers sooner. It is null without a topology, and for a spare replica without clients.
+   */
+  readonly floorMs: number | null;
+}
+
+/** Commands that their command leader committed on the fast and on the slow path. */
+export interface Paths {
+  readonly fast: number;
+  readonly slow: number;
+  readonly fastRate: number;
+  /**
+   * The same rate by requests, of which a command may have many. It is null if the protocol does not report it, and
+   * absent in older results.
+   */
+  readonly fastRateOfRequests?: number | null;
+  /** The median number of requests in a command. */
+  readonly requestsP50?: number | null;
+  /** The fractions of requests that conflicted with another replica's command, and that were in a command that did. */
+  readonly interference?: { readonly requests: number; readonly commands: number } | null;
+}
+
+/** Returns the fast-path rate to show: by requests if that is known, and otherwise by commands. */
+export const fastShare = ({ fastRate, fastRateOfRequests }: Paths): number => fastRateOfRequests ?? fastRate;
+
+export interface Environment {
+  readonly paxbench: string;
+  readonly git: string;
+  readonly node: string;
+  readonly cpu: string;
+  /** The cores that the run could use. Under a container's limit this may be a fraction. */
+  readonly cores: number;
+  /** The cores of the whole machine, if known. */
+  readonly machineCores?: number;
+  /** The Linux scheduling policy of the processes that the run started. */
+  readonly scheduling?: "batch" | "ordinary";
+  /** V8 options of the nodes, separated by spaces. Absent in simulated runs and in older results. */
+  readonly v8Options?: string;
+  /** The one-minute load average when the run began, or 0 in a simulated run. */
+  readonly load: number;
+  readonly durability: string;
+}
+
+/** A replica caught up after an absence. Times count from the start of the measured window. */
+export interface CatchUpResult extends Scope {
+  readonly replica: number;
+  /** When it came back. */
+  readonly fromMs: number;
+  /**
+   * When it had executed everything that others had at its return, and was at most half a second behind. If that never
+   * happened, this is when it went away again or the load ended.
+   */
+  readonly toMs: number;
+  /** This is false if it had not caught up by `toMs`. */
+  readonly caughtUp: boolean;
+  /**
+   * The bytes that each other replica sent to it meanwhile, including new commands but not framing. Replicas that sent
+   * nothing are omitted. `leads` marks the leader at the end.
+   */
+  readonly sent: readonly { readonly replica: number; readonly bytes: number; readonly leads: boolean }[];
+  /**
+   * The throughput before the first fault and during the catch-up, in whole timeline windows, or null if there was
+   * none.
+   */
+  readonly throughputOpsPerSec: { readonly before: number | null; readonly during: number | null };
+}
+
+/** A requested membership change. Times count from the start of the measured window. */
+export interface ChangeResult extends Scope {
+  /** The old members, and the requested ones. */
+  readonly before: readonly number[];
+  readonly after: readonly number[];
+  /** When the operator requested it, which is after the previous change completed. */
+  readonly fromMs: number;
+  /** When the operator got the reply or, without one, when the load ended. */
+  readonly toMs: number;
+  /** This is false if the change had not completed by `toMs`. */
+  readonly carriedOut: boolean;
+  /**
+   * The bytes that each replica sent to others meanwhile, including clients' commands but not framing. Replicas that
+   * sent nothing are omitted. `leads` marks the leader at the time of the request.
+   */
+  readonly sent: readonly { readonly replica: number; readonly bytes: number; readonly leads: boolean }[];
+  /** Longest time without a reply to any client, from `fromMs` until the next change or fault, or the load's end. */
+  readonly longestStallMs: number;
+  /**
+   * For how long in that period throughput was below 90 % of its level before the first fault, in whole timeline
+   * windows. A shortfall counts only if it is more than twice the largest before. It is null if no window came before.
+   */
+  readonly reducedMs: number | null;
+  /** The throughput before the first fault and while it was reduced, or null if there was no such window. */
+  readonly throughputOpsPerSec: { readonly before: number | null; readonly reduced: number | null };
+}
+
+/** What a scenario did to the run. */
+export interface Faults {
+  /** The number of injected faults by type. Types that did not occur are absent. */
+  readonly injected: FaultCounts;
+  /** The number of steps that were skipped because the protocol's failure model excludes their fault. */
+  readonly excluded: FaultCounts;
+  /**
+   * The faults in order, with replicas by number. They include the final heal of whatever is broken when the load ends.
+   */
+  readonly events: readonly {
+    /** The ms from the start of the measured window. For a restart, this is when the replica was up again. */
+    readonly atMs: number;
+    readonly fault: Fault;
+  }[];
+  /** The ms from the last heal to the next reply to a client, or null if there was none. */
+  readonly recoveredAfterMs: number | null;
+  /** The catch-ups in the order of their starts. They are absent for external systems and in older results. */
+  readonly catchUps?: readonly CatchUpResult[];
+  /** The membership changes in order. They are absent for external systems and in older results. */
+  readonly changes?: readonly ChangeResult[];
+  /** Leadership transfers and snapshots, done or not. Absent if the run requested none. */
+  readonly maintenance?: readonly MaintenanceResult[];
+  /** The moves of ranges in order. Absent if the run requested none. */
+  readonly moves?: readonly MoveResult[];
+  /** The requests that got no reply, by range and reason. Absent without partitions. */
+  readonly openRequests?: readonly OpenRequests[];
+  /** Changes that did not complete in time, the drain included. Absent if the run requested none. */
+  readonly openChanges?: readonly OpenChangeResult[];
+}
+
+export interface OpenChangeResult extends Pick<ChangeResult, "before" | "after">, Scope {
+  /** When the scenario requested it, in ms from the start of the measured window. */
+  readonly sinceMs: number;
+  /** True if it fails the liveness check. False if the run was interrupted. */
+  readonly stuck: boolean;
+  readonly reason: string;
+}
+
+export interface RunFiles {
+  /** The `.hgrm` files, with values in ms. */
+  readonly histograms: Readonly<Record<LatencyKind, string>>;
+  /** This is null if no history was kept. */
+  readonly history: string | null;
+  /** A page that shows why the history is not linearizable, or null if it is. */
+  readonly timeline: string | null;
+  /** For `exec:`, a space-time diagram of the messages around that violation. */
+  readonly diagram?: string;
+  /** For `exec:`, the standard error of each node that has written any, or of all after a violation. */
+  readonly stderr?: readonly string[];
+}
+
+/** For a run with `--rate`: how requests arrived in the measured window, and what a closed loop would have hidden. */
+export interface OpenLoopResult {
+  /** The requested rate. */
+  readonly rateOpsPerSec: number;
+  readonly arrivals: ArrivalKind;
+  /** The maximum number of open requests per client. */
+  readonly outstanding: number;
+  /** The requests that were due, including dropped ones, in total and per second. */
+  readonly arrived: number;
+  readonly offeredOpsPerSec: number;
+  /** The requests that were not sent because their client had too many open. No latency includes them. */
+  readonly dropped: number;
+  /**
+   * The time from the intended to the actual send, which grows if the generator is busy. `latencyMs.response` includes
+   * it.
+   */
+  readonly lateMs: LatencySummary;
+  /**
+   * What closed-loop clients would have reported. They start their clock at the actual send, and do not send what
+   * arrives while they wait for a reply. `latencyMs.response` includes what this hides.
+   */
+  readonly coordinatedMs: LatencySummary;
+}
+
+/** The values of a sweep's varied keys. Numeric values are stored as numbers. */
+export type Varied = Readonly<Record<string, string | number>>;
+
+export interface ThresholdVerdict {
+  readonly threshold: string;
+  /** The value in the metric's unit. It is null if the run has none, and the threshold then fails. */
+  readonly measured: number | null;
+  readonly unit: string;
+  readonly held: boolean;
+}
+
+/** The result of one run: one protocol under one load with one seed. */
+export interface RunResult extends Verdicts {
+  readonly protocol: string;
+  /** The protocol's display name. */
+  readonly title: string;
+  /** A digest of the protocol's code, or null if it was already running in a cluster. It is absent in older results. */
+  readonly source?: string | null;
+  /** True for an external system, which is seen only from outside, so only its response latency is known. */
+  readonly external: boolean;
+  /** This is set by `--machine`. `source` is a digest of its code. */
+  readonly stateMachine?: { readonly name: string; readonly source: string | null };
+  /** This is set, besides `external`, for nodes that `exec:` has started. */
+  readonly exec?: true;
+  readonly transport: string;
+  /** True if all times in this result are virtual. */
+  readonly simulated: boolean;
+  /** The simulated CPU costs in µs, and their source. It is null without costs, and in live runs. */
+  readonly costs: { readonly name: string; readonly source: string; readonly micros: Costs } | null;
+  readonly topology: string | null;
+  /** For a topology from a file, a digest of its delays and sites, because a file can change under its name. */
+  readonly distances?: string;
+  /** The sites that `--sites` named. Runs at different sites of one topology are no repeats of each other. */
+  readonly replicaSites?: readonly string[];
+  /** The sites with clients, if the topology names them. Otherwise each replica's site has clients. */
+  readonly clientSites?: readonly string[];
+  /** The scenario's name, or null if there was none. It is absent in older results. */
+  readonly scenario?: string | null;
+  /** For a scenario from a file, a digest of its steps. */
+  readonly steps?: string;
+  readonly replicas: number;
+  /** The site of the replica that was asked to lead first. Leaderless protocols ignore it. */
+  readonly leader: string;
+  /** The leader when the measured window began, and each one elected in it. Several partitions have their own. */
+  readonly leaders?: readonly LeaderResult[];
+  readonly workload: Readonly<Record<string, string | number | boolean>> & { readonly name: string };
+  /** The values of the protocol's options. */
+  readonly options: Readonly<Record<string, string | number | boolean>>;
+  /** Options of the protocol, the workload and the harness that are not at their defaults. Absent in older results. */
+  readonly nonDefault?: Readonly<Record<string, string | number | boolean>>;
+  /** How many replicas may fail while the protocol is sure to continue. Null if unknown, absent in older results. */
+  readonly toleratedFailures?: number | null;
+  /** Only runs with faults have it. `replicas` is null if the protocol does not declare when it reacts. */
+  readonly failureDetection?: { readonly replicas: FailureDetection | "none" | null; readonly clientTimeoutMs: number };
+  /** The kind of read. It is absent in older results; see `readByIn`. */
+  readonly readBy?: ReadKind;
+  /** This is set if the user chose no kind of read, and `readBy` is the protocol's default. */
+  readonly ownReads?: true;
+  /** This is set if clients send to all replicas. Only the protocol can then batch requests, and `messages` lacks theirs. */
+  readonly multicast?: true;
+  /** Reads in the measured window by the path that they took, which may differ from `readBy`. Absent without reads. */
+  readonly readPaths?: Readonly<Partial<Record<ReadKind, number>>>;
+  /** The number of clients at each site that has any. */
+  readonly clientsPerSite: number;
+  /** This is null for a closed loop. */
+  readonly openLoop: OpenLoopResult | null;
+  readonly seed: number;
+  readonly repeat: number;
+  /** In a sweep, this run's values of the varied keys. */
+  readonly varied?: Varied;
+  readonly durationMs: number;
+  /**
+   * The actual length of the measured window, on which throughput is based. In a live run it is slightly longer than
+   * requested, and under overload much longer. It is absent in older results.
+   */
+  readonly measuredMs?: number;
+  /** The actual length of the warm-up. */
+  readonly warmupMs: number;
+  /**
+   * This is set if the warm-up ends when throughput is steady. `transientMs` is how long it was unsteady, or null if it
+   * did not become steady within the limit.
+   */
+  readonly steady: {
+    readonly found: boolean;
+    readonly transientMs: number | null;
+    readonly limitMs: number;
+    readonly rule: string;
+  } | null;
+  readonly completed: number;
+  /** The requests that were given up after the load, with every attempt definitely rejected. */
+  readonly failed: number;
+  /** The requests that were still open at the end. They may or may not take effect. */
+  readonly unknown: number;
+  readonly throughputOpsPerSec: number;
+  /** The requests answered in each window of the measured time. */
+  readonly timeline: { readonly windowMs: number; readonly completed: readonly number[] };
+  readonly latencyMs: Latencies;
+  /** The ops/s of reads and of writes. It is absent in older results. */
+  readonly throughputByOperation?: Readonly<Record<OperationKind, number>>;
+  /** This is absent in a run without transactions. */
+  readonly transactions?: TransactionResult;
+  readonly sites: readonly SiteResult[];
+  /** These two are absent without `--partitions`. With it, `replicas` and `toleratedFailures` are those of a group. */
+  readonly partitioning?: PartitioningResult;
+  readonly partitions?: readonly PartitionResult[];
+  /** This is null for protocols without a fast path. */
+  readonly paths: Paths | null;
+  /** The fraction of operations on the shared hot key. */
+  readonly conflictRate: { readonly nominal: number; readonly measured: number } | null;
+  /**
+   * The messages between replicas in the measured window. It is null for external systems, and in a live run in which a
+   * killed replica's counters were lost. Despite its name, `perCommand` is messages per operation.
+   */
+  readonly messages: { readonly count: number; readonly bytes: number; readonly perCommand: number } | null;
+  /** This is null for external systems. */
+  readonly leaderChanges: number | null;
+  /**
+   * Only for protocols that take replicas out of service: how many replicas should store each write (all but the
+   * witnesses), the fewest that did in the measured window, and for how long they were fewer than they should be.
+   */
+  readonly copies?: { readonly configured: number; readonly fewest: number; readonly reducedMs: number };
+  /** Only runs of a Byzantine protocol or with traitors have this. */
+  readonly traitors?: Traitors;
+  /** Longest time without a reply to any client in the measured window, ms. */
+  readonly longestStallMs: number;
+  /**
+   * For live links with delays, how long after it was due a frame was handed to its connection or ring. It is null if
+   * nothing was delayed, and in a simulation.
+   */
+  readonly linkLatenessMs: LatencySummary | null;
+  /** This is null without a scenario. */
+  readonly faults: Faults | null;
+  /**
+   * The CPU time and the work (docs/costs.md) of each node's thread in the measured window. It covers the replicas that
+   * survived the window, the load generators, and the checker (`judge`), which a simulation has only with `cores`. It
+   * is null for external systems, and in a simulation without costs.
+   */
+  readonly work: {
+    readonly replicas: readonly (CpuTime & { readonly replica: number; readonly done: Work })[];
+    readonly loads: readonly (CpuTime & { readonly done: Work })[];
+    readonly judge: CpuTime | null;
+  } | null;
+  /**
+   * The CPU time per operation. The busiest replica is the leader, if there is one. It is null if `work` is or if a
+   * replica was killed, and absent in older results.
+   */
+  readonly cpuMicrosPerOperation?: CpuPerOperation | null;
+  /** The nodes that survived to the end. It is null in a simulation. */
+  readonly nodes: readonly NodeResult[] | null;
+  /** This is null in a simulation, and if the replicas ran in other programs or on other machines. */
+  readonly machine: MachineResult | null;
+  /** This is absent if no replica waited for a disk, and in older results. */
+  readonly disks?: readonly DiskResult[];
+  /** This is absent unless the topology limits bandwidth, and in older results. */
+  readonly links?: readonly LinkResult[];
+  /** This is null if it cannot be determined, and absent in older results. */
+  readonly limit?: Limit | null;
+  /** Reasons to doubt these numbers; see docs/load.md. */
+  readonly warnings: readonly Warning[];
+  /** The replicas that were down or lost when the run ended. What they lack is not checked. */
+  readonly gone: readonly number[];
+  /**
+   * The replicas that stopped by themselves because their disk was full or failed, or that did not restart, with their
+   * messages.
+   */
+  readonly lost: readonly { readonly replica: number; readonly reason: string }[];
+  /** The verdicts on `--threshold`. */
+  readonly thresholds: readonly ThresholdVerdict[];
+  /** The run's other files, relative to the result folder. It is absent if there is no folder. */
+  readonly files?: RunFiles;
+  /** A command line that repeats this run. */
+  readonly replay: string;
+  readonly environment: Environment;
+}
+
+/** The highest rate that a protocol sustained in a ramp, and the rule that decided it. */
+export interface Knee {
+  readonly protocol: string;
+  /** This is null if even the lowest rate failed. */
+  readonly rateOpsPerSec: number | null;
+  /** The throughput and the latency at that rate. */
+  readonly answeredOpsPerSec: number | null;
+  readonly responseP99Ms: number | null;
+  /** The lowest rate that broke the rule, and how. Both are null if no rate did. */
+  readonly brokeAtOpsPerSec: number | null;
+  readonly broke: string | null;
+  /** The rule in words. */
+  readonly rule: string;
+  /** The rates in the order in which they were tried. `broke` is null if the rule held. */
+  readonly steps: readonly { readonly rateOpsPerSec: number; readonly broke: string | null }[];
+}
+
+export interface ResultFile {
+  readonly schema: "paxbench.result/1";
+  /** True while runs are missing, for example because the experiment was interrupted. */
+  readonly incomplete: boolean;
+  /** What a sweep varies, in the order in which it was given. */
+  readonly sweep?: {
+    readonly vary: readonly { readonly key: string; readonly values: readonly (string | number)[] }[];
+    /** A value such as `3/16` means that the result has only that shard's runs. */
+    readonly shard?: string;
+  };
+  /** For a ramp, the knee of each protocol. */
+  readonly knees?: readonly Knee[];
+  readonly runs: readonly RunResult[];
+}
+
+/** A recorded history that is not linearizable. */
+export interface Refutation {
+  /** Index into `ResultFile.runs`. */
+  readonly run: number;
+  /** The history's file in the result folder. */
+  readonly file: string;
+  readonly operations: number;
+  readonly keys: number;
+  readonly witness: WitnessView;
+  readonly diagram?: TracedRun;
+}
+
+/** One latency distribution as a curve, for plots. */
+export interface LatencyCurve extends Curve {
+  /** Index into `ResultFile.runs`. */
+  readonly run: number;
+  readonly kind: LatencyKind;
+}
+
+/** Returns a run's kind of read, also for older results. */
+export const readByIn = ({ readBy, external }: RunResult): ReadKind => readBy ?? (external ? "index" : "log");
+
+/** Omits flags that are off, so that results from before a workload had such a flag count as the same load. */
+export const parametersOf = (workload: RunResult["workload"]) =>
+  Object.fromEntries(Object.entries(workload).filter(([key, value]) => key !== "name" && value !== false));

@@ -1,0 +1,89 @@
+/**
+ * Explains why a check has no verdict: it needs a flag, this run made it impossible, or it does not apply to the
+ * system.
+ */
+import type { CheckName } from "../../check/violation.ts";
+import { noQuorum } from "../../cluster/faults/range-liveness.ts";
+import { leftOpen } from "./liveness.ts";
+import type { RunResult } from "./result.ts";
+
+export interface SkippedCheck {
+  readonly check: CheckName;
+  /** This is false if the check is meaningless for such a system. */
+  readonly applies: boolean;
+  /** The reason in a few words. */
+  readonly why: string;
+}
+
+type Reason = Omit<SkippedCheck, "check">;
+
+/** Returns a reason for each check that is "unknown" in the result. */
+export const skippedChecks = (run: RunResult): SkippedCheck[] =>
+  (Object.keys(run.checks) as CheckName[])
+    .filter((check) => run.checks[check] === "unknown")
+    .map((check) => ({ check, ...reasonOf(check, run) }));
+
+/** Returns how many ms in the past the run's reads were. */
+export const stalenessOf = ({ readBy, options }: RunResult): number =>
+  readBy === "snapshot" ? Number(options["run.staleness"] ?? options["staleness"] ?? 0) : 0;
+
+const cannot = (why: string): Reason => ({ applies: false, why });
+const missing = (why: string): Reason => ({ applies: true, why });
+
+const inside: readonly CheckName[] = ["ledger", "exactlyOnce", "durable", "agreement", "leaders", "invariants"];
+const ofOrder: readonly CheckName[] = ["linearizable", "serializable", "reads", "ledger", "converged"];
+const ofSimulator: readonly CheckName[] = ["agreement", "invariants"];
+
+const reasonOf = (check: CheckName, run: RunResult): Reason => {
+  const { checks, external, simulated } = run;
+  const isEmpty = (name: CheckName): boolean => run.unexamined?.includes(name) ?? false;
+  if (isEmpty(check) && !(check === "reads" && run.readBy === "snapshot")) return missing("nothing to examine");
+  if (check === "liveness")
+    return missing(
+      withoutQuorum(run)
+        ? "a group has no quorum"
+        : `interrupted with ${run.faults?.openRequests ? "work" : "a change of members"} open`,
+    );
+  const lost = checks.durable === false;
+  if (external && (inside.includes(check) || (run.exec && check !== "linearizable")))
+    return cannot("not seen from outside");
+  if (external && (check === "reads" || (check === "converged" && unfinished(run) === "cut short")))
+    return cannot("its adapter does not report it");
+  const hasNoOrder = !external && !lost && checks.ledger === "unknown" && !isEmpty("ledger");
+  const hasRegisters = hasNoOrder && checks.exactlyOnce === "unknown" && !isEmpty("exactlyOnce");
+  if (hasRegisters && check !== "linearizable" && check !== "invariants")
+    return cannot("registers: only the history is checked");
+  // The order of commands is checked in all other runs, except after a loss of acknowledged writes.
+  if (hasNoOrder && !hasRegisters && ofOrder.includes(check)) return cannot("no order promised");
+  if (check === "linearizable" && run.readBy === "local") return cannot("local reads are sequentially consistent");
+  if (check === "linearizable" && stalenessOf(run) > 0) return cannot("snapshot reads are in the past");
+  if (check === "reads" && run.readBy === "snapshot") return cannot("snapshot reads are checked as transactions");
+  if (check === "linearizable" && run.stateMachine && checks.invariants === false)
+    return missing("a machine with a mistake cannot serve as the model");
+  if (check === "linearizable" || check === "serializable")
+    return missing(warned(run, "history") ? "not decided" : "--history");
+  if (check === "invariants" && warned(run, "invalid")) return missing("a message of a correct replica was dropped");
+  if (!simulated && ofSimulator.includes(check)) return missing("simulator only");
+  if (lost) return missing("acknowledged writes were lost before");
+  if (check === "converged" || check === "durable") return missing(unfinished(run));
+  if (check !== "leaders") return cannot("no decisions reported");
+  // A cluster that serves many runs may have elected its leader before this one.
+  return run.completed === 0 || (!simulated && run.machine === null)
+    ? missing("no leader was elected")
+    : cannot("no leader");
+};
+
+const withoutQuorum = ({ faults }: RunResult): boolean => leftOpen(faults).some(({ text }) => text.includes(noQuorum));
+
+const warned = ({ warnings }: RunResult, wanted: string): boolean => warnings.some(({ rule }) => rule === wanted);
+
+/** Returns why the final states of the replicas cannot be compared. */
+const unfinished = (run: RunResult): string => {
+  const gone = run.partitions?.map(({ nodes }) => nodes.filter((node) => run.gone.includes(node))) ?? [run.gone];
+  if (run.replicas > 1 && gone.some(({ length }) => length >= run.replicas - 1)) return "fewer than two replicas left";
+  if (withoutQuorum(run)) return "a group has no quorum";
+  if (warned(run, "lagging")) return "a replica was still at work";
+  if (run.failed + run.unknown > 0) return "requests left open";
+  if (run.checks.converged === true) return "all members were replaced";
+  return run.checks.converged === false ? "states differ" : "cut short";
+};

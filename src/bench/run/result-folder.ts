@@ -1,0 +1,335 @@
+/**
+ * Writes a result folder, `results/<name>/<UTC time>/`. The folder is valid at every moment, and is marked incomplete
+ * until all runs have finished.
+ */
+import {
+  accessSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  realpathSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { curveOf, distributionOf } from "../../cluster/measure/distribution.ts";
+import { latencyKinds, type LatencyKind } from "../../cluster/measure/latency.ts";
+import type { Outcome, RunHistory } from "./outcome.ts";
+import { runsOf, type Plan } from "../plan/plan.ts";
+import type { Environment, LatencyCurve, Refutation, ResultFile, RunResult } from "../result/result.ts";
+import { csvOf } from "../result/result-csv.ts";
+
+export interface Manifest {
+  readonly schema: "paxbench.manifest/1";
+  /** The time in ISO 8601, UTC. */
+  readonly startedAt: string;
+  /** The arguments after `paxbench`. */
+  readonly command: readonly string[];
+  /** For a sweep, this is the name of the file that has its points and their plans. */
+  readonly plan: Plan | string;
+  readonly environment: Environment;
+}
+
+/** The plain data that a result folder keeps about one run, besides its histograms and its history. */
+export interface KeptRun {
+  readonly result: RunResult;
+  readonly curves: readonly Omit<LatencyCurve, "run">[];
+  /** This is null unless its history is not linearizable. */
+  readonly refutation: Omit<Refutation, "run"> | null;
+}
+
+interface Latest {
+  readonly link: string;
+  readonly before: string | null;
+}
+
+export class ResultFolder {
+  readonly path: string;
+  /** The `latest` link, and its previous target. */
+  readonly #latest: Latest | null;
+  /** The runs by index. The array has holes while runs are missing. */
+  readonly #kept: KeptRun[] = [];
+  #incomplete = true;
+  #severalRuns = true;
+  /** What distinguishes the runs of a sweep, and the knees that a ramp found. */
+  about: Pick<ResultFile, "sweep" | "knees">;
+
+  private constructor(path: string, latest: Latest | null, sweep: ResultFile["sweep"]) {
+    this.path = path;
+    this.#latest = latest;
+    this.about = sweep === undefined ? {} : { sweep };
+  }
+
+  /** Opens an existing folder to add runs to it. */
+  static reopen(path: string, sweep: ResultFile["sweep"]): ResultFolder {
+    return new ResultFolder(path, null, sweep);
+  }
+
+  /**
+   * Uses `out`, which must be absent or empty. Without it, creates a folder under `results/` in `cwd` and points
+   * `results/latest` to it. May throw a `UsageError`.
+   */
+  static create(
+    out: string | undefined,
+    name: string,
+    startedAt: Date,
+    cwd: string,
+    sweep?: ResultFile["sweep"],
+  ): ResultFolder {
+    const results = join(cwd, "results");
+    const latest = out === undefined ? join(results, "latest") : null;
+    const path = out === undefined ? newFolder(join(results, name, timeOf(startedAt))) : resolve(cwd, out);
+    attempt(out === undefined ? path : `--out ${out}`, () => {
+      makeFolder(path);
+      if (readdirSync(path).length > 0)
+        throw new UsageError(`--out ${out}: the folder is not empty; allowed: an absent or empty one`);
+      mkdirSync(join(path, "histograms"));
+    });
+    if (latest === null) return new ResultFolder(path, null, sweep);
+    const before = targetOf(latest);
+    attempt(latest, () => pointLatest(latest, path), "a link, or nothing, in a folder that can be written");
+    return new ResultFolder(path, { link: latest, before }, sweep);
+  }
+
+  writeManifest(manifest: Manifest): void {
+    this.#severalRuns = typeof manifest.plan === "string" || runsOf(manifest.plan).length > 1;
+    this.write("manifest.json", json(manifest));
+    this.writeResults();
+  }
+
+  /** Writes the histograms and the history of run number `index`, and keeps the rest for `writeResults`. */
+  keep(index: number, result: RunResult, { recorder, history, exec }: Outcome): KeptRun {
+    const histogramOf = (kind: LatencyKind): string => join("histograms", nameOf(index, result, `${kind}.hgrm`));
+    const histograms = latencyKinds.map((kind) => ({ kind, text: distributionOf(recorder.latencies(kind)) }));
+    // Derive the curves from the text, so that a later report shows the same.
+    const curves = histograms.map(({ kind, text }) => ({ kind, ...curveOf(text)! }));
+    const own = (name: string): string => (this.#severalRuns ? nameOf(index, result, name) : name);
+    const refuted = refutationOf(own("history.jsonl"), history);
+    const refutation = refuted && exec?.diagram ? { ...refuted, diagram: exec.diagram } : refuted;
+    const logs = (exec?.stderr ?? []).flatMap((text, node) =>
+      text === "" && refuted === null ? [] : { file: own(`n${node}.stderr.log`), text },
+    );
+    const jsonLines = history?.isKept === true ? history.jsonLines : null;
+    const files = {
+      histograms: { commit: histogramOf("commit"), execute: histogramOf("execute"), response: histogramOf("response") },
+      history: jsonLines === null ? null : own("history.jsonl"),
+      timeline: refutation === null ? null : own("linearizability.html"),
+      ...(exec?.diagram && { diagram: own("messages.html") }),
+      ...(logs.length > 0 && { stderr: logs.map(({ file }) => file) }),
+    };
+    const kept = this.take(index, { result: { ...result, files }, curves, refutation }); // shown even if the disk is full
+    for (const { kind, text } of histograms) this.write(histogramOf(kind), text);
+    if (jsonLines !== null) this.write(own("history.jsonl"), jsonLines);
+    for (const { file, text } of logs) this.write(file, text);
+    return kept;
+  }
+
+  /** Adds a run that was stored earlier. */
+  take(index: number, run: KeptRun): KeptRun {
+    return (this.#kept[index] = run);
+  }
+
+  /** Marks the result as complete. */
+  complete(): void {
+    this.#incomplete = false;
+    this.writeResults();
+  }
+
+  /** Removes the folder and restores the `latest` link, for a command that produced nothing. */
+  discard(): void {
+    rmSync(this.path, { recursive: true });
+    if (this.#latest === null) return;
+    const { link, before } = this.#latest;
+    if (before === null) removeLink(link);
+    else setLink(link, before);
+    for (const folder of [dirname(this.path), dirname(link)]) if (readdirSync(folder).length === 0) rmdirSync(folder);
+  }
+
+  /** True if the user chose the path, as with `--out`. */
+  get isNamed(): boolean {
+    return this.#latest === null;
+  }
+
+  get result(): ResultFile {
+    const runs = this.#runs.map(({ result }) => result);
+    return { schema: "paxbench.result/1", incomplete: this.#incomplete, ...this.about, runs };
+  }
+
+  get curves(): readonly LatencyCurve[] {
+    return this.#runs.flatMap(({ curves }, run) => curves.map((curve) => ({ run, ...curve })));
+  }
+
+  get refutations(): readonly Refutation[] {
+    return this.#runs.flatMap(({ refutation }, run) => (refutation === null ? [] : [{ run, ...refutation }]));
+  }
+
+  writeResults(): void {
+    const { runs, sweep } = this.result;
+    this.write("result.json", json(this.result));
+    this.write("runs.csv", csvOf(runs, sweep?.vary.map(({ key }) => key) ?? []));
+  }
+
+  /** Replaces the file atomically; see `replaceFile`. */
+  write(name: string, text: string): void {
+    replaceFile(join(this.path, name), text);
+  }
+
+  /** The runs without the holes. */
+  get #runs(): KeptRun[] {
+    return this.#kept.filter(() => true);
+  }
+}
+
+/**
+ * Returns the folder for a report. It is `out`, which must be absent, empty or a report. Without `out`, it is the
+ * folder of the only result, or a new one under `results/` in `cwd` for several. May throw a `UsageError`.
+ */
+export const reportFolder = (
+  out: string | undefined,
+  sources: readonly string[],
+  startedAt: Date,
+  cwd: string,
+): string => {
+  if (out === undefined && sources.length === 1) {
+    attempt(
+      sources[0]!,
+      () => accessSync(sources[0]!, constants.W_OK),
+      "a folder that can be written, as with --out DIR",
+    );
+    return sources[0]!;
+  }
+  const path = out === undefined ? newFolder(join(cwd, "results", "report", timeOf(startedAt))) : resolve(cwd, out);
+  attempt(out === undefined ? path : `--out ${out}`, () => {
+    makeFolder(path);
+    const drawnAgain = sources.length === 1 && sources[0] === realpathSync(path);
+    const replaced = existsSync(join(path, "report.html")) && !existsSync(join(path, "result.json"));
+    if (readdirSync(path).length > 0 && !drawnAgain && !replaced) {
+      throw new UsageError(
+        `--out ${out}: the folder is not empty; allowed: an absent or empty one, or one with nothing but a report`,
+      );
+    }
+    accessSync(path, constants.W_OK);
+  });
+  return realpathSync(path);
+};
+
+const refutationOf = (file: string, history: RunHistory | null): KeptRun["refutation"] => {
+  if (history === null || history.witness === null) return null;
+  const { operations, keys, witness } = history;
+  return { file, operations, keys, witness };
+};
+
+/** Creates a folder if needed. Throws a `UsageError` that names `flag` if it is not writable. */
+export const writableFolder = (flag: string, folder: string): void =>
+  attempt(`${flag} ${folder}`, () => {
+    makeFolder(folder);
+    accessSync(folder, constants.W_OK);
+  });
+
+/** Writes a file, and creates its folders. Throws a `UsageError` that names `flag` if that fails. */
+export const writeWhole = (flag: string, file: string, text: string): void =>
+  attempt(`${flag} ${file}`, () => {
+    makeFolder(dirname(resolve(file)));
+    replaceFile(file, text);
+  });
+
+/** Writes and renames, so a concurrent reader, or one after a kill, finds either the old file or the new one. */
+const replaceFile = (file: string, text: string): void => {
+  const part = `${file}.part`;
+  try {
+    writeFileSync(part, text);
+    renameSync(part, file);
+  } catch (error) {
+    rmSync(part, { force: true }); // free the space again if the disk is full
+    throw error;
+  }
+};
+
+const nameOf = (run: number, { protocol }: RunResult, ending: string): string => `${run}-${protocol}-${ending}`;
+
+const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
+
+/** This avoids mkdir's `recursive` option, which never returns below /proc. */
+const makeFolder = (path: string): void => {
+  if (existsSync(path)) return;
+  makeFolder(dirname(path));
+  tryMkdir(path);
+};
+
+/** Returns false if the folder exists, for example because another process has just created it. */
+const tryMkdir = (path: string): boolean => {
+  try {
+    mkdirSync(path);
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EEXIST") return false;
+    throw error;
+  }
+};
+
+const timeOf = (date: Date): string =>
+  date
+    .toISOString()
+    .replace(/\.\d+Z$/, "Z")
+    .replaceAll(":", "-");
+
+/** Creates a folder, with a number after `path` if that is taken, because two runs may start in the same second. */
+const newFolder = (path: string): string => {
+  let candidate = path;
+  attempt(path, () => {
+    makeFolder(dirname(path));
+    for (let count = 2; !tryMkdir(candidate); count++) candidate = `${path}-${count}`;
+  });
+  return candidate;
+};
+
+/** This avoids `rmSync`, with which Node 24.4 to 24.13 refuse to remove a link to a folder. */
+const removeLink = (link: string): void => {
+  try {
+    unlinkSync(link);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+  }
+};
+
+/** Returns null if there is no link. */
+const targetOf = (link: string): string | null => {
+  try {
+    return readlinkSync(link);
+  } catch {
+    return null;
+  }
+};
+
+const pointLatest = (link: string, target: string): void => setLink(link, relative(dirname(link), target));
+
+/** Replaces a link atomically. */
+const setLink = (link: string, target: string): void => {
+  const next = `${link}.${process.pid}`;
+  removeLink(next);
+  symlinkSync(target, next);
+  try {
+    renameSync(next, link);
+  } catch (error) {
+    unlinkSync(next);
+    throw error;
+  }
+};
+
+const attempt = (what: string, write: () => void, allowed = "a folder that can be written"): void => {
+  try {
+    write();
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    throw new UsageError(
+      `${what}: cannot write there (${(error as NodeJS.ErrnoException).code ?? String(error)}); allowed: ${allowed}`,
+    );
+  }
+};

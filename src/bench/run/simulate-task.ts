@@ -1,0 +1,182 @@
+/**
+ * Executes one simulated run, as a task in a worker pool. Its input and output cross threads, so they are plain data.
+ */
+import type { MessagePort } from "node:worker_threads";
+import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
+import { millisecond, type ReplicaId, type ReplicaSet } from "../../sdk/core/ids.ts";
+import { RecordedHistory, sampleLine } from "../../check/recorded-history.ts";
+import type { Evidence } from "../../check/violation.ts";
+import { budgetEffectOf, HistoryBudget } from "../../cluster/client/history-budget.ts";
+import type { WarmedUp } from "../../cluster/measure/steady.ts";
+import type { IoUsage } from "../../cluster/measure/usage.ts";
+import { recordingOf, type Recording } from "../../cluster/measure/recording.ts";
+import { redirectConsole } from "../../hosts/plugins/worker-console.ts";
+import { loadProtocol, loadWorkload } from "../../hosts/plugins/modules.ts";
+import { withFiles } from "../../hosts/plugins/option-files.ts";
+import { profiled } from "../../hosts/runtime/node/profile.ts";
+import { machineAt, type Durability } from "../../hosts/runtime/node/settings.ts";
+import type { LostWithPower } from "../../hosts/sim/journal.ts";
+import { simulate } from "../../hosts/sim/simulation.ts";
+import { costsOf, sharedMachineOf } from "../plan/cost-file.ts";
+import check from "./check-task.ts";
+import type { Outcome, RunHistory } from "./outcome.ts";
+import { traitorsOf } from "./traitors.ts";
+import { checkRecorded } from "./verdicts.ts";
+import {
+  endsWithSample,
+  historyOf,
+  machineOf,
+  profilePrefix,
+  readByOfRun,
+  type Plan,
+  type PlannedRun,
+} from "../plan/plan.ts";
+
+redirectConsole();
+
+export interface SimulateTask {
+  readonly plan: Plan;
+  readonly run: PlannedRun;
+  /** The task posts a `SimulationProgress` to this port periodically. */
+  readonly progress: MessagePort;
+}
+
+/** `share` is the finished fraction of the current phase, 0 … 1. */
+export interface SimulationProgress {
+  readonly doing: "loading" | "simulating";
+  readonly share: number;
+}
+
+export interface SimulatedRun extends Evidence {
+  readonly recording: Recording;
+  readonly warmedUp: WarmedUp;
+  readonly measured: Outcome["measured"];
+  readonly budgetEffect: Outcome["budgetEffect"];
+  readonly electedByGroup: Outcome["electedByGroup"];
+  readonly owners: Outcome["owners"];
+  readonly failed: number;
+  readonly unknown: number;
+  readonly gone: readonly ReplicaId[];
+  readonly lost: Outcome["lost"];
+  readonly work: Outcome["work"];
+  readonly io: IoUsage;
+  readonly faults: Outcome["faults"];
+  readonly witnesses: ReplicaSet;
+  readonly traitors: Outcome["traitors"];
+  readonly history: RunHistory | null;
+}
+
+/**
+ * The minimum time in µs between a client's requests. Theory has no such bound, so it must be small beside any delay.
+ */
+const shortestTurn = 100;
+/** With costs, the work itself limits a client's rate. */
+const shortestTurnAtCosts = 1;
+
+const lostWithPower = { none: "journal", wal: "life", fsync: "unsynced" } as const satisfies Readonly<
+  Record<Durability, LostWithPower>
+>;
+
+export default async ({ plan, run, progress }: SimulateTask): Promise<SimulatedRun> => {
+  const { harness, durability, spares = 0 } = plan;
+  const history = historyOf(plan) === true ? new RecordedHistory() : null;
+  const lastLook = endsWithSample(plan) ? new RecordedHistory() : null;
+  const budget = plan.history ? new HistoryBudget(history!, plan, plan.scenario !== null) : undefined;
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a port of worker threads, not a window
+  const report = (update: SimulationProgress): void => progress.postMessage(update);
+  const workload = await loadWorkload(plan.workload.url);
+  const protocol = await loadProtocol(run.protocol.url);
+  const machineUrl = machineOf(plan);
+  const stateMachine = await machineAt(machineUrl);
+  const prefix = profilePrefix(plan, run);
+  const { recorder, violations, examined, failed, unknown, gone, work, warmedUp, lost, ...rest } = profiled(
+    prefix && `${prefix}-simulation.cpuprofile`,
+    () =>
+      simulate(
+        {
+          protocol,
+          protocolOptions: run.protocol.options,
+          stateMachine,
+          workload,
+          workloadOptions: withFiles(workload, plan.workload.options),
+          topology: plan.topology!,
+          replicas: plan.replicas + spares,
+          spares,
+          initialLeader: plan.initialLeader,
+          partitioning: plan.partitioning,
+          transactions: plan.transactions,
+          clientsPerSite: plan.clientsPerSite,
+          ask: harness.ask,
+          readBy: readByOfRun(plan, run),
+          openLoop: plan.openLoop,
+          seed: run.seed,
+          warmup: plan.warmup,
+          untilSteady: plan.untilSteady,
+          duration: plan.duration,
+          requestTimeout: harness.requestTimeout * millisecond,
+          think: harness.think * millisecond,
+          shift: (harness.shift ?? 0) * millisecond,
+          shortestTurn: plan.costs === null ? shortestTurn : shortestTurnAtCosts,
+          jitter: harness.jitter,
+          sync: durability === "fsync" ? harness.diskSync : 0,
+          lostWithPower: lostWithPower[durability],
+          batch: harness.batch,
+          scenario: plan.scenario,
+          allowsDrops: true,
+          costs: plan.costs && costsOf(plan.costs, run.protocol, durability),
+          machine: plan.costs && sharedMachineOf(plan.costs, harness.cores),
+        },
+        {
+          prepared: (share) => report({ doing: "loading", share }),
+          progress: (elapsed) =>
+            report({ doing: "simulating", share: Math.min(1, elapsed / (plan.warmup + plan.duration)) }),
+          ...(history && { history, budget }),
+          ...(lastLook && { lastLook }),
+        },
+      ),
+  );
+  const recording = recordingOf(recorder);
+  const { faults, excluded, faultEvents, recoveredAfter, catchUps, changes, openChanges, maintenance, moves } = rest;
+  const { openRequests, electedByGroup, owners, harnessWork, io, measured } = rest;
+  const sample = lastLook && {
+    jsonLines: lastLook.toJsonLines() + sampleLine(recorder.counts.completed + lastLook.invoked),
+    recorded: lastLook,
+  };
+  const recorded = history === null ? sample : { jsonLines: history.toJsonLines(), recorded: history };
+  const isShortened = measured < plan.duration || (!plan.untilSteady && warmedUp.took < plan.warmup);
+  return {
+    recording,
+    warmedUp,
+    measured,
+    budgetEffect: budgetEffectOf(isShortened, budget?.hasDelayed ?? false),
+    examined,
+    failed,
+    unknown,
+    gone,
+    lost,
+    witnesses: capabilitiesOf(protocol).witnesses(plan.replicas + spares, run.protocol.options),
+    traitors: await traitorsOf(plan, run.protocol, rest.treasonByGroup),
+    work: work && {
+      replicas: work,
+      loads: harnessWork ? [harnessWork.load] : [],
+      judge: harnessWork && harnessWork.checker,
+    },
+    io,
+    electedByGroup,
+    owners,
+    faults: {
+      faults,
+      excluded,
+      faultEvents,
+      recoveredAfter,
+      catchUps,
+      changes,
+      openChanges,
+      maintenance,
+      moves,
+      openRequests,
+    },
+    violations,
+    history: recorded && (await checkRecorded(plan, recorded, history && sample, check)),
+  };
+};

@@ -1,0 +1,62 @@
+/**
+ * Records the conditions of a run that can make a comparison unfair, such as options that differ from their defaults.
+ */
+import type { OptionValue } from "../../sdk/core/option.ts";
+import { readKinds, type ReadKind } from "../../sdk/core/read-kind.ts";
+import { isFailure } from "../../cluster/faults/scenario.ts";
+import type { Counts } from "../../cluster/measure/recorder.ts";
+import { harnessOptions } from "../plan/harness-options.ts";
+import { readByOfRun, type Plan, type PlannedRun } from "../plan/plan.ts";
+import { harnessName } from "../plan/precedence.ts";
+import { defaultsOf, type SubjectUse } from "../plan/subject.ts";
+import type { RunResult } from "../result/result.ts";
+import type { Outcome } from "./outcome.ts";
+
+type Terms = Pick<RunResult, "nonDefault" | "toleratedFailures" | "multicast" | "readPaths" | "failureDetection">;
+type Values = Readonly<Record<string, OptionValue>>;
+
+export const termsOf = (plan: Plan, run: PlannedRun, { recorder }: Outcome): Terms => ({
+  nonDefault: nonDefaultOf(plan, run.protocol),
+  toleratedFailures: run.protocol.toleratedFailures ?? null,
+  ...(run.protocol.multicast && { multicast: true }),
+  ...(run.protocol.external === null && readPathsOf(readByOfRun(plan, run), recorder.counts)),
+  ...(plan.scenario?.steps.some(({ fault }) => isFailure(fault)) === true && {
+    failureDetection: { replicas: run.protocol.failureDetection ?? null, clientTimeoutMs: plan.harness.requestTimeout },
+  }),
+});
+
+/** A read through the log takes no other path, and only its client knows that it is a read. */
+const readPathsOf = (readBy: ReadKind, counts: Counts): Pick<Terms, "readPaths"> => {
+  const paths = readBy === "log" ? { ...counts, log: counts.reads } : counts;
+  const taken = readKinds.filter((kind) => paths[kind] > 0);
+  return taken.length === 0 ? {} : { readPaths: Object.fromEntries(taken.map((kind) => [kind, paths[kind]])) };
+};
+
+/** Only these options of the harness affect an external system. */
+const ofClients: readonly string[] = ["requestTimeout", "think", "shift", "arrivals", "outstanding", "tuning"];
+
+/**
+ * Returns the options that differ from their defaults, under the names that `--set` takes. A name has its owner as a
+ * prefix only if protocol, workload and harness have different values under it.
+ */
+export const nonDefaultOf = ({ workload, harness }: Plan, protocol: SubjectUse): Values => {
+  const inForce = Object.entries(harness).filter(([name]) => protocol.external === null || ofClients.includes(name));
+  const owners: readonly { prefix: string; options: Values; defaults?: Values }[] = [
+    { ...protocol, prefix: `${protocol.name}.` },
+    { ...workload, prefix: "" },
+    {
+      prefix: `${harnessName}.`,
+      options: Object.fromEntries(inForce),
+      defaults: defaultsOf({ options: harnessOptions }),
+    },
+  ];
+  const isAmbiguous = (name: string, value: OptionValue): boolean =>
+    owners.some(({ options }) => Object.hasOwn(options, name) && options[name] !== value);
+  return Object.fromEntries(
+    owners.flatMap(({ prefix, options, defaults }) =>
+      Object.entries(options)
+        .filter(([name, value]) => value !== defaults?.[name])
+        .map(([name, value]) => [isAmbiguous(name, value) ? prefix + name : name, value]),
+    ),
+  );
+};

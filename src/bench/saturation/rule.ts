@@ -1,0 +1,44 @@
+/** The rule that decides whether a protocol sustained a rate, and the explanation if it did not. */
+import type { RunResult } from "../result/result.ts";
+import { checkThresholds, type Threshold } from "../result/threshold.ts";
+
+export interface Rule {
+  /** The limit on the response p99, as a multiple of that at the lowest rate. */
+  readonly factor: number;
+  /** If there are any thresholds, they replace `factor`. */
+  readonly thresholds: readonly Threshold[];
+}
+
+const minAnswered = 0.95;
+const maxDropped = 0.001;
+
+export const ruleText = ({ factor, thresholds }: Rule): string => {
+  const latency =
+    thresholds.length > 0
+      ? thresholds.map(({ text }) => text).join(" and ")
+      : `response p99 is at most ${factor} times that at the lowest rate`;
+  return `at least ${minAnswered * 100} % of the offered load is answered in time, at most ${maxDropped * 100} % is dropped, and ${latency}`;
+};
+
+/**
+ * Returns which condition a run broke, or null if all held. `unloaded` is the run at the lowest rate, or null if this
+ * is it.
+ */
+export const brokenBy = (run: RunResult, unloaded: RunResult | null, { factor, thresholds }: Rule): string | null => {
+  const { offeredOpsPerSec: offered, arrived, dropped } = run.openLoop!;
+  if (run.violations.length > 0) return "a check failed";
+  if (run.throughputOpsPerSec < minAnswered * offered)
+    return `${percent(run.throughputOpsPerSec / offered)} answered in time`;
+  if (dropped > maxDropped * arrived) return `${percent(dropped / arrived)} dropped`;
+  const missed = checkThresholds(thresholds, run).find(({ held }) => !held);
+  if (missed !== undefined)
+    return `${missed.threshold}: ${missed.measured === null ? "not measured" : `${figure(missed.measured)} ${missed.unit}`.trim()}`;
+  if (thresholds.length > 0 || unloaded === null) return null;
+  const [p99, least] = [run.latencyMs.response.p99, unloaded.latencyMs.response.p99];
+  return p99 > factor * least
+    ? `response p99 ${figure(p99)} ms, ${figure(p99 / least)} times the ${figure(least)} ms at the lowest rate`
+    : null;
+};
+
+const percent = (share: number): string => `${figure(share * 100)} %`;
+const figure = (value: number): string => Number(value.toPrecision(3)).toLocaleString("en-US");

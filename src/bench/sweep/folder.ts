@@ -1,0 +1,136 @@
+/**
+ * The result folder of a sweep. Besides the files of a run, it has `sweep.json` with all points and their plans, and a
+ * file in `runs/` for each finished run. These let an interrupted sweep resume at any later time.
+ */
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { inputLimits } from "../../sdk/core/limits.ts";
+import { shardSuffix } from "../../sdk/text/shard.ts";
+import { askedFor, upgraded } from "../plan/upgrade.ts";
+import { needsRepeat } from "../result/accidents.ts";
+import { environmentNow } from "../result/environment.ts";
+import type { Outcome } from "../run/outcome.ts";
+import { ResultFolder, type KeptRun } from "../run/result-folder.ts";
+import type { RunResult } from "../result/result.ts";
+import { usableCores } from "../../hosts/runtime/coordinator/machine.ts";
+import { readText } from "../../sdk/text/file.ts";
+import { sweepJobs, sweepOf, type SweepJob, type SweepPlan } from "./plan.ts";
+
+export const sweepFile = "sweep.json";
+const fileOf = (index: number): string => join("runs", `${index}.json`);
+
+export class SweepFolder {
+  readonly results: ResultFolder;
+  readonly jobs: readonly SweepJob[];
+  /** The jobs that have not been run, or that an accident broke. A broken run is kept until its repeat has finished. */
+  readonly waiting: readonly SweepJob[];
+  /** The finished runs, by job index. */
+  readonly kept = new Map<number, KeptRun>();
+
+  private constructor(results: ResultFolder, plan: SweepPlan) {
+    this.results = results;
+    this.jobs = sweepJobs(plan);
+    const cores = usableCores();
+    this.waiting = this.jobs.filter(({ index }) => {
+      const file = join(results.path, fileOf(index));
+      if (!existsSync(file)) return true;
+      this.kept.set(index, results.take(index, unsealed(file) as KeptRun));
+      return needsRepeat(this.kept.get(index)!.result, cores);
+    });
+  }
+
+  /**
+   * `out` must be absent, empty, or the folder of the same sweep, which then resumes. `words` are the arguments after
+   * `paxbench`. May throw a `UsageError`.
+   */
+  static async create(
+    out: string | undefined,
+    plan: SweepPlan,
+    words: readonly string[],
+    cwd: string,
+  ): Promise<SweepFolder> {
+    if (out !== undefined && existsSync(join(resolve(cwd, out), sweepFile))) {
+      const folder = resolve(cwd, out);
+      if (sweepAskedFor(planIn(folder)) === sweepAskedFor(plan)) return SweepFolder.resume(folder);
+      throw new UsageError(
+        `--out ${out}: the folder has another sweep; allowed: the same one, or an absent or empty folder`,
+      );
+    }
+    const startedAt = new Date();
+    const name = plan.name.replaceAll(/[^\w.+-]/g, "_") + shardSuffix(plan.shard);
+    const results = ResultFolder.create(out, name, startedAt, cwd, sweepOf(plan));
+    mkdirSync(join(results.path, "runs"));
+    results.write(sweepFile, sealed(plan));
+    results.writeManifest({
+      schema: "paxbench.manifest/1",
+      startedAt: startedAt.toISOString(),
+      command: words,
+      plan: sweepFile,
+      environment: environmentNow(plan.points[0]!.plan.durability),
+    });
+    return new SweepFolder(results, plan);
+  }
+
+  /** Opens a sweep for reading. May throw a `UsageError`. */
+  static open(folder: string): SweepFolder {
+    const plan = planIn(folder);
+    return new SweepFolder(ResultFolder.reopen(resolve(folder), sweepOf(plan)), plan);
+  }
+
+  /**
+   * Opens a sweep to continue it. The remaining runs use the current code, and each result records which code that was.
+   * May throw a `UsageError`.
+   */
+  static async resume(folder: string): Promise<SweepFolder> {
+    const plan = planIn(folder);
+    const points = await Promise.all(
+      plan.points.map(async (point) => ({ ...point, plan: await upgraded(point.plan) })),
+    );
+    return new SweepFolder(ResultFolder.reopen(resolve(folder), sweepOf(plan)), { ...plan, points });
+  }
+
+  keep({ index, varied }: SweepJob, result: RunResult, outcome: Outcome): void {
+    this.adopt(index, this.results.keep(index, { ...result, varied }, outcome));
+  }
+
+  /** Adds a run whose histograms and history are already in the folder. */
+  adopt(index: number, run: KeptRun): void {
+    this.kept.set(index, this.results.take(index, run));
+    this.results.write(fileOf(index), sealed(run));
+  }
+}
+
+export const sweepAskedFor = ({ name, axes, points, shard }: SweepPlan): string =>
+  JSON.stringify([name, axes, points.map(({ plan }) => askedFor(plan)), shard]);
+
+export const planIn = (folder: string): SweepPlan => {
+  const file = join(folder, sweepFile);
+  if (!existsSync(file))
+    throw new UsageError(`no sweep in ${folder}: there is no ${sweepFile}; allowed: the result folder of a sweep`);
+  return unsealed(file) as SweepPlan;
+};
+
+/** Wraps content with a checksum. Nothing else validates these files, so any change must be detected. */
+const sealed = (content: unknown): string => {
+  const text = JSON.stringify(content);
+  return `{"sha256":"${digestOf(text)}","content":${text}}\n`;
+};
+
+const unsealed = (file: string): unknown => {
+  try {
+    const { sha256, content } = JSON.parse(readText(file, inputLimits.result)) as {
+      readonly sha256: string;
+      readonly content: unknown;
+    };
+    if (sha256 === digestOf(JSON.stringify(content))) return content;
+  } catch {
+    // The error below covers this case too.
+  }
+  throw new UsageError(
+    `${file}: damaged, or changed by hand; allowed: what the sweep has written (a run's file may be removed: it is then run again)`,
+  );
+};
+
+const digestOf = (text: string): string => createHash("sha256").update(text).digest("hex");

@@ -1,0 +1,59 @@
+/** Merges the shards of a sweep into the folder that the whole sweep would have written on one machine. */
+import { existsSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { missingShards } from "../../sdk/text/shard.ts";
+import type { KeptRun } from "../run/result-folder.ts";
+import { planIn, sweepAskedFor, sweepFile, SweepFolder } from "./folder.ts";
+import type { SweepPlan } from "./plan.ts";
+
+export const isSweepShard = (folder: string): boolean =>
+  existsSync(join(folder, sweepFile)) && planIn(folder).shard !== undefined;
+
+export interface MergedSweep {
+  readonly folder: SweepFolder;
+  /** A sentence about the missing shards, or null if all are present. */
+  readonly missing: string | null;
+}
+
+/**
+ * `out` and `words` are as in `SweepFolder.create`. Missing runs stay waiting in the folder. May throw a `UsageError`.
+ */
+export const mergeSweep = async (
+  paths: readonly string[],
+  out: string | undefined,
+  words: readonly string[],
+  cwd: string,
+): Promise<MergedSweep> => {
+  const plans = paths.map(planIn);
+  const { shard: _, ...whole } = plans[0]!;
+  const missing = missingShards(
+    plans.map(({ shard, ...plan }, index) => ({ path: paths[index]!, shard: shard!, campaign: campaignOf(plan) })),
+  );
+  const runs = paths.flatMap((path) => [...SweepFolder.open(path).kept].map(([index, run]) => ({ path, index, run })));
+  for (const { path, run } of runs) {
+    const lost = filesOf(run).find((name) => !existsSync(join(path, name)));
+    if (lost !== undefined)
+      throw new UsageError(`${join(path, lost)}: missing; allowed: a shard's folder with all of its files`);
+  }
+  const folder = await SweepFolder.create(out, whole, words, cwd);
+  if (campaignOf(planIn(folder.results.path)) !== campaignOf(whole))
+    throw new UsageError(`--out ${out}: the folder has a sweep of other protocols; allowed: an absent or empty folder`);
+  for (const { path, index, run } of runs) {
+    for (const name of filesOf(run)) folder.results.write(name, readFileSync(join(path, name), "utf8"));
+    folder.adopt(index, run);
+  }
+  if (folder.kept.size === folder.jobs.length) folder.results.complete();
+  else folder.results.writeResults();
+  return { folder, missing };
+};
+
+/** Runs are merged by their numbers, so `-p all` must have meant the same protocols. */
+const campaignOf = (plan: SweepPlan): string =>
+  JSON.stringify([sweepAskedFor(plan), plan.points[0]!.plan.protocols.map(({ name }) => name)]);
+
+/** Uses only base names, because the folder is untrusted input. Timelines are not copied but drawn again. */
+const filesOf = ({ result: { files } }: KeptRun): string[] => [
+  ...Object.values(files!.histograms).map((file) => join("histograms", basename(file))),
+  ...(files!.history === null ? [] : [basename(files!.history)]),
+];

@@ -1,0 +1,107 @@
+/** Reads the plan files that describe sweeps (`--plan`). */
+import { z } from "zod";
+import type { RunFlags } from "../plan/flags.ts";
+import { builtIn, fileOf } from "../plan/catalog.ts";
+import { fields, nameField, readLocated, readShaped } from "../../sdk/text/shaped.ts";
+import { problemOfKey, valuesOf, variedFlags, type Axis } from "./vary.ts";
+
+export interface PlanFile {
+  readonly name: string;
+  readonly summary: string;
+  /** The flags of `run` that the file sets. */
+  readonly run: Partial<RunFlags>;
+  readonly axes: readonly Axis[];
+  /** Returns the `file:line:column` of a key, or of the whole `vary` section. */
+  locationOf(key: string | undefined): string;
+}
+
+export const planNames = (): string[] => [...builtIn("plans").keys()];
+
+/** Returns the one-line summary of a built-in plan. */
+export const planSummary = (name: string): string =>
+  readShaped(builtIn("plans").get(name)!, z.looseObject({ summary: z.string().default("") })).summary;
+
+const scalar = z
+  .union([z.string().min(1), z.number(), z.boolean()], { error: "allowed: a text, a number, true or false" })
+  .transform(String);
+
+const listed = (given: unknown): unknown => (Array.isArray(given) ? given : [given]);
+
+/** Values are a list, or a string as `--vary` takes it, with commas and ranges such as 1..8. */
+const values = z
+  .preprocess(
+    (given) => (typeof given === "string" ? given.split(",") : listed(given)),
+    z.array(scalar).min(1, { error: "allowed: a list with at least one value" }),
+  )
+  .transform((texts, context) => {
+    const found = valuesOf(texts);
+    if (typeof found !== "string") return found;
+    context.addIssue({ code: "custom", message: found });
+    return z.NEVER;
+  });
+
+const said = (what: string) => ({
+  error: ({ input }: { readonly input?: unknown }): string => (input === undefined ? `is missing: ${what}` : what),
+});
+
+const mapping = said("allowed: a mapping of names to values");
+
+const vary = z.record(z.string(), values, mapping).superRefine((given, context) => {
+  for (const key of Object.keys(given)) {
+    const problem = problemOfKey(key);
+    if (problem !== null) context.addIssue({ code: "custom", path: [key], message: problem });
+  }
+});
+
+/** The flags of `run`, as a file spells them. */
+export const runFields = fields({
+  protocol: z.preprocess(listed, z.array(scalar)).optional(),
+  ...(Object.fromEntries(variedFlags.map((flag) => [flag, scalar.optional()])) as Record<
+    Exclude<(typeof variedFlags)[number], "spread">,
+    z.ZodOptional<typeof scalar>
+  >),
+  sites: z
+    .preprocess(listed, z.array(scalar))
+    .transform((names) => names.join(","))
+    .optional(),
+  "one-way": z.boolean({ error: "allowed: true or false" }).optional(),
+  "topology-fields": z.string({ error: "allowed: a text such as from=a,to=b,delay=p90" }).optional(),
+  spread: z.boolean({ error: "allowed: true or false" }).optional(),
+  spares: scalar.optional(),
+  repeat: scalar.optional(),
+  history: z.boolean({ error: "allowed: true or false" }).optional(),
+  set: z
+    .record(z.string(), scalar, mapping)
+    .transform((given) => Object.entries(given).map(([name, value]) => `${name}=${value}`))
+    .optional(),
+});
+
+const text = z.string(said("allowed: a text"));
+const shape = fields({
+  name: nameField,
+  summary: text.default(""),
+  run: runFields.default({}),
+  vary,
+});
+
+/** Loads a built-in plan by name, or a file. May throw a `UsageError`. */
+export const loadPlan = (spec: string): PlanFile => {
+  const { content, locationOf } = readLocated(fileOf("--plan", spec, builtIn("plans")), shape);
+  const { name, summary, vary: varied } = content;
+  return {
+    name,
+    summary,
+    run: Object.fromEntries(Object.entries(content.run).filter(([, value]) => value !== undefined)),
+    axes: Object.entries(varied).map(([key, texts]) => ({ key, texts })),
+    locationOf: (key) =>
+      locationOf(
+        key === undefined
+          ? ["vary"]
+          : key in varied
+            ? ["vary", key]
+            : key in content.run
+              ? ["run", key]
+              : ["run", "set", key],
+      ),
+  };
+};

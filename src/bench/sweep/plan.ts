@@ -1,0 +1,247 @@
+/** Expands the flags and the plan file of a sweep into all of its runs, and validates each before any starts. */
+import { UsageError } from "../../sdk/core/errors.ts";
+import { inputLimits } from "../../sdk/core/limits.ts";
+import { parseWhole, spelled } from "../../sdk/core/spelling.ts";
+import { shardText, type Shard } from "../../sdk/text/shard.ts";
+import type { Job } from "../run/experiment.ts";
+import { planOf, runsOf, type Plan } from "../plan/plan.ts";
+import type { RunFlags } from "../plan/flags.ts";
+import { harnessName, hasOption, type Loaded } from "../plan/precedence.ts";
+import { loadProtocols, namedProtocols } from "../plan/protocols.ts";
+import { siteList } from "../plan/sites.ts";
+import { lacksSites } from "../plan/topology.ts";
+import { snapshotOptions } from "../plan/transactions.ts";
+import { findWorkload } from "../plan/workload.ts";
+import type { ResultFile, Varied } from "../result/result.ts";
+import { loadPlan, type PlanFile } from "./plan-file.ts";
+import { laterKeys, parseAxis, pointsOf, valueOf, variedFlags, type Axis, type PointFlags } from "./vary.ts";
+
+/** One combination of the varied values. */
+export interface SweepPoint {
+  readonly varied: Varied;
+  readonly plan: Plan;
+}
+
+/** This is plain data. It is stored, so that the sweep can resume. */
+export interface SweepPlan {
+  readonly name: string;
+  readonly axes: readonly Axis[];
+  readonly points: readonly SweepPoint[];
+  /** If this is set, only that part of the runs is executed. */
+  readonly shard?: Shard;
+}
+
+/** A run of a sweep. */
+export interface SweepJob extends Job {
+  readonly varied: Varied;
+}
+
+/** The command line of a sweep. */
+export interface SweepFlags {
+  /** The flags of `run`, with defaults filled in. */
+  readonly flags: RunFlags;
+  /** The names of the flags that the user typed. They override the plan file's. */
+  readonly typed: ReadonlySet<string>;
+  readonly vary: readonly string[];
+  /** A built-in name or a file. */
+  readonly plan?: string | undefined;
+}
+
+/** Paths are relative to `cwd`. May throw a `UsageError`. */
+export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPlan> => {
+  const loaded = given.plan === undefined ? null : loadPlan(given.plan);
+  const shadowed = await shadowedKeys(given, loaded, cwd);
+  const typedAxes = typedAxesOf(given, shadowed);
+  const varied = typedAxes.find(({ key }) => key === "sites" && !shadowed.includes(key));
+  const file = loaded && movedTo(given.flags.sites === undefined ? varied?.texts : [given.flags.sites], loaded);
+  if (file === null && typedAxes.length === 0)
+    throw new UsageError("--vary is missing: allowed: KEY=LIST, such as conflict=0,0.1,1, or --plan NAME|FILE");
+  const all = merged(given, file, typedAxes);
+  const flags = withProtocols(all);
+  const axes = all.axes.filter(({ key }) => key !== "protocol");
+  if (flags.repeat !== "1" && axes.some(({ key }) => key === "seed")) {
+    throw new UsageError(
+      `--repeat ${flags.repeat}: each repeat takes the next seed, which --vary seed has, too, and one run would count twice; allowed: one of them`,
+    );
+  }
+  const points: SweepPoint[] = [];
+  refuseTooMany(axes, flags);
+  const expanded = pointsOf(flags, axes, shadowed);
+  for (const point of expanded)
+    points.push({ varied: point.varied, plan: await planOfPoint(withoutIdle(point, expanded, shadowed), file, cwd) });
+  return { name: file?.name ?? all.axes.map(({ key }) => key).join("-"), axes, points };
+};
+
+/**
+ * Returns the jobs in running order. Each repeat visits all points, so drift in the machine's speed affects all alike.
+ */
+export const sweepJobs = ({ points, shard }: SweepPlan): SweepJob[] => {
+  const ofPoints = points.flatMap(({ varied, plan }) => runsOf(plan).map((run) => ({ varied, plan, run })));
+  const jobs = ofPoints.toSorted((a, b) => a.run.repeat - b.run.repeat).map((job, index) => ({ ...job, index }));
+  return shard === undefined ? jobs : shareOf(jobs, shard);
+};
+
+/**
+ * Assigns jobs round-robin. Live runs of one point and repeat stay together, because they are compared with each other.
+ */
+const shareOf = (jobs: readonly SweepJob[], { part, of }: Shard): SweepJob[] => {
+  let turn = -1;
+  return jobs.filter(({ plan, run }, index) => {
+    const last = jobs[index - 1];
+    if (plan.transport === "sim" || last?.plan !== plan || last.run.repeat !== run.repeat) turn++;
+    return turn % of === part - 1;
+  });
+};
+
+export const sweepOf = ({ axes, shard }: SweepPlan): NonNullable<ResultFile["sweep"]> => ({
+  vary: axes.map(({ key, texts }) => ({ key, values: texts.map(valueOf) })),
+  ...(shard && { shard: shardText(shard) }),
+});
+
+/** Returns those of `laterKeys` and `snapshotOptions` that are options of the sweep's protocols or workloads. */
+const shadowedKeys = async (given: SweepFlags, file: PlanFile | null, cwd: string): Promise<string[]> => {
+  const all = merged(
+    given,
+    file,
+    given.vary.map((text) => parseAxis(text, laterKeys)),
+  );
+  if (!all.axes.some(({ key }) => laterKeys.includes(key))) return [];
+  const { protocol, workload } = withProtocols(all);
+  const workloads = all.axes.find(({ key }) => key === "workload")?.texts ?? [workload];
+  // What cannot be loaded is reported when its point is planned.
+  const loaded = await Promise.allSettled([
+    loadProtocols(namedProtocols(protocol, cwd), [], cwd),
+    ...workloads.map(async (spec) => [await findWorkload(spec, cwd)]),
+  ]);
+  const modules = loaded.flatMap<Loaded>((each) => (each.status === "fulfilled" ? each.value : []));
+  return [...laterKeys, ...snapshotOptions].filter((key) => modules.some((module) => hasOption(module, key)));
+};
+
+const typedAxesOf = ({ vary, flags, typed }: SweepFlags, shadowed: readonly string[]): Axis[] => {
+  const axes = vary.map((text) => parseAxis(text, shadowed));
+  for (const [index, { key }] of axes.entries()) {
+    const twice =
+      axes.findIndex((axis) => axis.key === key) < index ||
+      typed.has(key) ||
+      flags.set.some((setting) => setting.startsWith(`${key}=`));
+    if (twice) throw new UsageError(`--vary ${vary[index]!}: ${key} is given twice`);
+  }
+  return axes;
+};
+
+interface Merged {
+  readonly flags: RunFlags;
+  readonly axes: readonly Axis[];
+}
+
+/** The command line overrides the file's value of a flag or option, whether or not the file varies it. */
+const merged = ({ flags, typed }: SweepFlags, file: PlanFile | null, typedAxes: readonly Axis[]): Merged => {
+  if (file === null) return { flags, axes: typedAxes };
+  const set = new Set(flags.set.map(keyOf));
+  const overruled = (key: string): boolean => typed.has(key) || set.has(key);
+  const axes = file.axes
+    .filter(({ key }) => !overruled(key))
+    .map((axis) => typedAxes.find(({ key }) => key === axis.key) ?? axis);
+  const varied = new Set(typedAxes.map(({ key }) => key));
+  const typedFlags = Object.fromEntries(Object.entries(flags).filter(([name]) => typed.has(name)));
+  const fileSet = (file.run.set ?? []).filter((setting) => !overruled(keyOf(setting)) && !varied.has(keyOf(setting)));
+  // What a plan says about its own topology file does not hold for another one.
+  const { "one-way": _oneWay, "topology-fields": _fields, ...withoutHints } = file.run;
+  const hasTopology = file.run.topology !== undefined || file.axes.some(({ key }) => key === "topology");
+  const isReplaced = (typed.has("topology") && flags.topology !== file.run.topology) || varied.has("topology");
+  return {
+    flags: {
+      ...flags,
+      ...(hasTopology && isReplaced ? withoutHints : file.run),
+      ...typedFlags,
+      set: [...fileSet, ...flags.set],
+    },
+    axes: [...axes, ...typedAxes.filter((axis) => !axes.includes(axis))],
+  };
+};
+
+/**
+ * Removes from a plan what contradicts the lists of sites on the command line: its number of replicas, a leader at
+ * another site, and a built-in topology of other sites.
+ */
+const movedTo = (lists: readonly string[] | undefined, file: PlanFile): PlanFile => {
+  if (lists === undefined) return file;
+  const { replicas: _, leader, topology, ...run } = file.run;
+  const keepsLeader =
+    leader !== undefined && lists.every((list) => /^\d+$/.test(leader) || spelled(leader, siteList(list)));
+  const keepsTopology = topology !== undefined && !lists.every((list) => lacksSites(topology, list));
+  return {
+    ...file,
+    run: { ...run, ...(keepsLeader && { leader }), ...(keepsTopology && { topology }) },
+    axes: file.axes.filter(({ key }) => key !== "replicas"),
+  };
+};
+
+const readsSnapshots = ({ flags }: PointFlags): boolean => spelled(flags["read-by"] ?? "", ["snapshot"]) !== undefined;
+
+/** In a sweep that compares snapshot reads with other kinds, their options reach only the points that have them. */
+const withoutIdle = (point: PointFlags, all: readonly PointFlags[], shadowed: readonly string[]): PointFlags => {
+  if (readsSnapshots(point) || !all.some(readsSnapshots)) return point;
+  const idle = snapshotOptions.flatMap((name) => [
+    ...(shadowed.includes(name) ? [] : [name]),
+    `${harnessName}.${name}`,
+  ]);
+  const set = point.flags.set.filter((setting) => !idle.includes(keyOf(setting)));
+  return { ...point, flags: { ...point.flags, set } };
+};
+
+const keyOf = (setting: string): string => setting.split("=")[0]!;
+
+/** Every point is run with each protocol, so varying the protocol is the same as naming several. */
+const withProtocols = ({ flags, axes }: Merged): RunFlags => {
+  const axis = axes.find(({ key }) => key === "protocol");
+  return axis === undefined ? flags : { ...flags, protocol: axis.texts };
+};
+
+const refuseTooMany = (axes: readonly Axis[], { repeat }: RunFlags): void => {
+  const runs = axes.reduce((product, { texts }) => product * texts.length, parseWhole(repeat, 1) ?? 1);
+  if (runs > inputLimits.runs)
+    throw new UsageError(`the sweep has ${runs} runs of each protocol: allowed: ${inputLimits.runs}`);
+};
+
+/** Plans one point. An error names the point and, if the cause is in the plan file, its location. */
+const planOfPoint = async ({ flags, varied }: PointFlags, file: PlanFile | null, cwd: string): Promise<Plan> => {
+  try {
+    return await planOf(flags, cwd);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const point = Object.entries(varied)
+      .map(([key, value]) => `${key}=${value}`)
+      .join(" ");
+    const location = file === null ? [] : [file.locationOf(culprit(error.message, file))];
+    throw new UsageError(
+      [...location, ...(point === "" ? [] : [`point ${point}`]), rewordUnknownKey(error.message, varied)].join(": "),
+    );
+  }
+};
+
+/** Rewords the error for an unknown option, because a varied key may also have been meant as a flag. */
+const rewordUnknownKey = (message: string, varied: Varied): string => {
+  const [, key, allowed] = /^--set (\S+): nothing here has this option; allowed: (.*)$/.exec(message) ?? [];
+  return key !== undefined && Object.hasOwn(varied, key)
+    ? `no flag or option ${key}; allowed: protocol, ${[...variedFlags, allowed].join(", ")}`
+    : message;
+};
+
+const errorPrefixes = (key: string): string[] => [
+  `--${key} `,
+  `--set ${key}:`,
+  `unknown ${key} `,
+  `no ${key} `,
+  `cannot load ${key} `,
+];
+
+/** Returns the file's key that an error is about, as in `--key value: …`, `--set key: …` or `owner: key=value: …`. */
+const culprit = (message: string, { axes, run }: PlanFile): string | undefined => {
+  const keys = [...axes.map(({ key }) => key), ...Object.keys(run), ...(run.set ?? []).map(keyOf)].filter(
+    (key) => key !== "set",
+  );
+  return keys.find(
+    (key) => errorPrefixes(key).some((start) => message.startsWith(start)) || message.includes(`: ${key}=`),
+  );
+};

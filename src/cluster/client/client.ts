@@ -1,0 +1,332 @@
+/**
+ * A client has at most one request open. In a closed loop it sends the next one when the reply arrives, and in an open
+ * loop when `open-loop.ts` says so. After a timeout it sends the same request to the next replica, and its session in the
+ * engine makes the request take effect once. Like a replica, a client has no I/O and no clock of its own.
+ */
+import { InvariantError } from "../../sdk/core/assert.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
+import { isOperation, type Operation, type OperationResult } from "../../sdk/core/operation.ts";
+import type { RangeId } from "../../sdk/core/ranges.ts";
+import type { ResponseHeader } from "../../sdk/core/read-kind.ts";
+import type { Request } from "../../sdk/core/request.ts";
+import type { Draw, DrawKind, OperationSource } from "../../sdk/core/workload.ts";
+import type { GroupId } from "../group/spec.ts";
+import type { Route } from "./route.ts";
+import { Session, type ReadObserver } from "./session.ts";
+import type { Think } from "./think.ts";
+
+/** Gives clients their timers and their network. One host can serve many clients, which it tells apart by `index`. */
+export interface ClientHost {
+  /** One for each range. Without them, reads go through the log. */
+  readonly readObservers?: readonly ReadObserver[];
+  /** Returns false if a request to this replica would certainly be lost. */
+  reachable(replica: ReplicaId, index: number, group: GroupId): boolean;
+  send(to: ReplicaId, request: Request, index: number, group: GroupId): void;
+  /** A client has one timer, so setting it again moves it. */
+  setTimer(delay: Micros, index: number): void;
+  clearTimer(index: number): void;
+  /** Returns how much longer than its timeout a client waits for a reply after this many attempts. */
+  backoff?(request: Request, attempts: number): Micros;
+  /** Returns how long a closed loop must wait before it asks again to begin a request, or 0 if it may. */
+  delay?(): Micros;
+  /** The client is about to send this operation for the first time. */
+  began?(operation: Operation, index: number): void;
+  /** `latency` counts from the time at which the request was due, and `sinceSent` from its first attempt. */
+  completed(
+    request: Request,
+    result: OperationResult,
+    latency: Micros,
+    shared: boolean,
+    sinceSent: Micros,
+    index: number,
+  ): void;
+  /** One part of an operation on several ranges is done. `began` follows for the next, and `completed` for the last. */
+  completedPart?(request: Request, result: OperationResult, index: number): void;
+  /** A write is being sent again, although an earlier attempt may have taken effect. */
+  repeated?(index: number, group: GroupId): void;
+  /** The open request was given up, and has certainly taken no effect. */
+  failed(index: number): void;
+}
+
+/** A client waits this long after a rejection before it tries the next replica. */
+const rejectionBackoff: Micros = 10_000;
+
+/** The source of a client that only gets operations through `submit`. */
+export const noWorkload: OperationSource = {
+  next: () => {
+    throw new InvariantError("this client has no workload");
+  },
+};
+
+const invalidDraw = (draw: unknown, request: number): UsageError =>
+  new UsageError(
+    `the workload's next(${request}) returned ${JSON.stringify(draw)}; allowed: { operation, shared }, a txn with operations`,
+  );
+
+/** Returns the workload's next operation. Throws a `UsageError` if that is invalid. */
+export const drawFrom = (source: OperationSource, request: number): Draw => {
+  const draw = source.next(request);
+  if (!isOperation(draw?.operation)) throw invalidDraw(draw, request);
+  return draw;
+};
+
+/**
+ * This is the client of one group; routed-client.ts extends it to several. Thousands of clients take turns, so each object
+ * that a request touches is a cache miss. That is why a client is its own session.
+ */
+export class Client extends Session {
+  /** The group of the latest request, with its session and route. */
+  group: GroupId = 0;
+  session: Session = this;
+  protected route: Route;
+  readonly #source: OperationSource;
+  protected readonly timeout: Micros;
+  protected readonly host: ClientHost;
+  protected readonly index: number;
+  readonly #think: Think | null;
+  /** The requests that the client has begun, and those that were answered. */
+  requests = 0;
+  answered = 0;
+  protected open: Request | null = null;
+  /** The attempts at the open request that were not rejected. Each of them may have taken effect, or may yet. */
+  protected outstanding = 0;
+  #shared = false;
+  /** The kind of the latest request, if its workload names one. */
+  kind: DrawKind | undefined;
+  #due: Micros = 0;
+  #sent: Micros = 0;
+  /** The replica that got the latest attempt. */
+  #asked: ReplicaId = -1;
+  /** That replica has rejected the attempt. It is alive, so the client does not avoid it afterwards. */
+  protected wasRejected = false;
+  #isClosedLoop = false;
+  #stopped = false;
+  protected hasGivenUp = false;
+
+  constructor(
+    number: number,
+    route: Route,
+    source: OperationSource,
+    timeout: Micros,
+    host: ClientHost,
+    index = 0,
+    think: Think | null = null,
+  ) {
+    super(number, host.readObservers?.[0]);
+    this.route = route;
+    this.#source = source;
+    this.timeout = timeout;
+    this.host = host;
+    this.index = index;
+    this.#think = think;
+  }
+
+  /** Returns true while a request is open, so that its outcome is unknown. */
+  get busy(): boolean {
+    return this.open !== null;
+  }
+
+  get operation(): Operation | undefined {
+    return this.open?.operation;
+  }
+
+  /** The clients that send this one's requests, and need the news of their groups. See transactions/lanes.ts. */
+  get lanes(): readonly Client[] {
+    return [this];
+  }
+
+  /** See `Session.acknowledged`. A group without partitions has only range 0. */
+  acknowledgedBy(_range: RangeId): number {
+    return this.acknowledged;
+  }
+
+  /** Begins a closed loop with its first request. */
+  start(now: Micros): void {
+    this.#isClosedLoop = true;
+    this.#next(now, now);
+  }
+
+  /** Sends the workload's next operation, which was due at that time. No request may be open. */
+  sendNext(now: Micros, due: Micros): void {
+    this.#next(now, due);
+  }
+
+  /** Sends an operation that is not from the workload. No request may be open. */
+  submit(operation: Operation, now: Micros): void {
+    this.#begin(operation, false, now, now);
+  }
+
+  /** Begins no further request, but keeps trying the open one. */
+  stop(): void {
+    this.#stopped = true;
+  }
+
+  /** Makes no further attempt. The open request fails once all its attempts are rejected; until then it stays open. */
+  giveUp(): void {
+    this.#stopped = true;
+    this.hasGivenUp = true;
+    this.host.clearTimer(this.index);
+    this.#failIfRejected();
+  }
+
+  /** A null `result` is a rejection. A reply to any attempt at the open request counts, and all others are ignored. */
+  reply(
+    sequence: number,
+    result: OperationResult | null,
+    now: Micros,
+    header?: ResponseHeader,
+    _group?: GroupId,
+    _range?: RangeId,
+  ): void {
+    const open = this.open;
+    const { session } = this;
+    if (open === null || sequence !== session.sequence) return;
+    if (result === null) return this.onRejection();
+    this.wasRejected = false;
+    this.open = null;
+    session.onReply(open, result, header);
+    if (this.route.hint !== null) this.route.served(open, now, this.timeout);
+    this.finish(open, result, now);
+  }
+
+  /** Drops the open request, whose outcome will never be known. */
+  abandon(now: Micros): void {
+    this.open = null;
+    this.wasRejected = false;
+    this.host.clearTimer(this.index);
+    if (this.#isClosedLoop) this.#continueLoop(now);
+  }
+
+  /** The connection to this replica of `this.group` has broken, so a request that is open there moves on at once. */
+  disconnected(replica: ReplicaId): void {
+    if (this.open === null || this.hasGivenUp || this.#asked !== replica) return;
+    // Another session with the same route may have learned that the replica is no longer a member.
+    this.#send(this.open, Math.max(0, this.#askedIndex));
+  }
+
+  /** Resends a request that is open at a removed replica, because that replica may never learn its outcome. */
+  membersChanged(): void {
+    if (this.open !== null && !this.hasGivenUp && this.#askedIndex < 0) this.#send(this.open, 0);
+  }
+
+  /** Resends the open request if the route's new hint names another replica for it. */
+  hintChanged(now: Micros): void {
+    const open = this.open;
+    if (open === null || this.hasGivenUp) return;
+    const hinted = this.route.hint === null ? 0 : this.route.hintedIndex(open, now); // A new leader comes first.
+    if (hinted >= 0 && hinted !== this.#askedIndex) this.#send(open, hinted);
+  }
+
+  /** Sends the open request to the next replica. If none is open, the think time is over. */
+  timer(now: Micros): void {
+    if (this.hasGivenUp) return;
+    if (this.open === null) return this.#next(now, now);
+    const route = this.route;
+    const next = (this.#askedIndex + 1) % route.replicas.length;
+    if (!this.wasRejected) route.failOver(this.#askedIndex, this.open, now, this.timeout);
+    this.wasRejected = false;
+    this.#send(this.open, next);
+  }
+
+  // --- The steps of a request. ---
+
+  protected begin(operation: Operation, now: Micros): void {
+    this.host.began?.(operation, this.index);
+    this.open = this.session.request(operation);
+    this.outstanding = 0;
+    this.sendFirst(now);
+  }
+
+  /** Sends the open request to the replica that the route prefers. */
+  protected sendFirst(now: Micros): void {
+    const route = this.route;
+    const open = this.open!;
+    if (route.preferred !== 0) route.failBack(now, this.timeout);
+    const hinted = route.hint === null ? -1 : route.hintedIndex(open, now);
+    const first = hinted < 0 ? route.firstIndex(this.session.isRead) : hinted;
+    this.#send(open, first);
+    if (hinted < 0 && first > 0 && route.probesWith(open)) this.#probe(open, Math.min(first, this.#askedIndex), now);
+  }
+
+  protected transmit(to: ReplicaId, request: Request): void {
+    this.host.send(to, request, this.index, this.group);
+  }
+
+  protected finish(request: Request, result: OperationResult, now: Micros): void {
+    this.answered++;
+    this.host.clearTimer(this.index);
+    this.host.completed(request, result, now - this.#due, this.#shared, now - this.#sent, this.index);
+    if (this.#isClosedLoop) this.#continueLoop(now);
+  }
+
+  protected onRejection(): void {
+    this.outstanding--;
+    if (this.hasGivenUp) return this.#failIfRejected();
+    this.wasRejected = true;
+    this.host.setTimer(rejectionBackoff, this.index);
+  }
+
+  // --- Helpers. ---
+
+  /** The index in the route of the replica that got the latest attempt, or -1 if it is no longer a member. */
+  get #askedIndex(): number {
+    return this.route.replicas.indexOf(this.#asked);
+  }
+
+  #continueLoop(now: Micros): void {
+    if (this.#think === null) this.#next(now, now);
+    else if (!this.#stopped) this.host.setTimer(this.#think(now), this.index);
+  }
+
+  #next(now: Micros, due: Micros): void {
+    if (this.#stopped) return;
+    const delay = this.#isClosedLoop ? (this.host.delay?.() ?? 0) : 0;
+    if (delay > 0) return this.host.setTimer(delay, this.index);
+    const draw = drawFrom(this.#source, this.requests);
+    this.#begin(draw.operation, draw.shared, now, due, draw.kind);
+  }
+
+  #begin(operation: Operation, shared: boolean, now: Micros, due: Micros, kind?: DrawKind): void {
+    this.kind = kind;
+    this.requests++;
+    this.#shared = shared;
+    this.#due = due;
+    this.#sent = now;
+    this.begin(operation, now);
+  }
+
+  /** Probes the replicas before this index of the route. A copy may take effect, so it counts as an attempt. */
+  #probe(request: Request, end: number, now: Micros): void {
+    const { host, route } = this;
+    const probes = route.probes!;
+    for (let at = 0; at < end; at++) {
+      const replica = route.replicas[at]!;
+      if (!probes.isDue(replica, now) || !host.reachable(replica, this.index, this.group)) continue;
+      this.outstanding++;
+      const probe = probes.begin(replica, request, now, host.backoff?.(request, 1) ?? 0);
+      this.transmit(replica, probe);
+    }
+  }
+
+  #failIfRejected(): void {
+    if (this.open === null || this.outstanding > 0) return;
+    this.open = null;
+    this.host.failed(this.index);
+  }
+
+  /** Sends the request to the replica at this index of the route, or to the next one that is reachable. */
+  #send(request: Request, first: number): void {
+    const { replicas } = this.route;
+    const host = this.host;
+    const index = this.index;
+    const { group } = this;
+    let at = first;
+    for (let tried = 1; tried < replicas.length && !host.reachable(replicas[at]!, index, group); tried++)
+      at = (at + 1) % replicas.length;
+    this.#asked = replicas[at]!;
+    if (this.outstanding++ > 0 && !this.session.isRead) host.repeated?.(index, group);
+    host.setTimer(this.timeout + (host.backoff?.(request, this.outstanding) ?? 0), index);
+    this.transmit(replicas[at]!, request);
+  }
+}

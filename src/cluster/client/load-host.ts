@@ -1,0 +1,88 @@
+/** A host gives the load generator these: the plan of the load, a clock, timers and a network. */
+import type { ReadChecker } from "../../check/reads.ts";
+import type { RecordedHistory } from "../../check/recorded-history.ts";
+import type { Micros, ReplicaSet } from "../../sdk/core/ids.ts";
+import type { OperationResult } from "../../sdk/core/operation.ts";
+import type { Request } from "../../sdk/core/request.ts";
+import type { Workload } from "../../sdk/core/workload.ts";
+import type { Recovery } from "../faults/recovery.ts";
+import type { Layout } from "../group/layout.ts";
+import type { GroupId, NodeId, Placement } from "../group/spec.ts";
+import type { Recorder } from "../measure/recorder.ts";
+import type { ClientHost } from "./client.ts";
+import type { HistoryBudget } from "./history-budget.ts";
+import type { Learner } from "./learner.ts";
+import type { LoadSettings } from "./load-settings.ts";
+import type { Think } from "./think.ts";
+import type { TransactionWatcher } from "./transactions/watcher.ts";
+
+/** Describes a group to its clients. */
+export interface TargetGroup extends Placement {
+  readonly witnesses: ReplicaSet;
+  /** See `Protocol.registers`. */
+  readonly registers: boolean;
+  /** In a partition, this checks the reads of its first range, wherever that moves. */
+  readonly reads: ReadChecker;
+  /** This is null unless clients learn from votes. */
+  readonly learner: Learner | null;
+}
+
+export interface LoadPlan extends Pick<
+  LoadSettings,
+  | "workloadOptions"
+  | "seed"
+  | "ask"
+  | "openLoop"
+  | "requestTimeout"
+  | "think"
+  | "shift"
+  | "partitioning"
+  | "transactions"
+> {
+  readonly workload: Pick<Workload, "create" | "prepare" | "model" | "competes" | "stickyClients">;
+  readonly layout: Layout;
+  readonly groups: readonly TargetGroup[];
+  /** The clients of all generators together. Client c is at `sites[c % sites.length]`. */
+  readonly clients: number;
+  readonly sites: readonly number[];
+  /** Returns the sites of all replicas, by their distance from a site. */
+  nearest(site: number): readonly number[];
+  /** This generator's number, and how many there are. By default it is the only one. */
+  readonly generator?: number;
+  readonly generators?: number;
+  /** On a cluster that also serves others, these keep the run's client numbers and keys apart from theirs. */
+  readonly firstClient?: number | undefined;
+  readonly keyPrefix?: string | undefined;
+  /** A client stops after this many operations. By default it goes on until the load ends. */
+  readonly commands?: number | undefined;
+  /** This is false if the host starts each request itself, so that clients draw no start times and times are closed on demand. */
+  readonly drawsStarts?: boolean;
+  /** This share of the clients sends each request to one replica, although the protocol lets them learn from votes. */
+  readonly unicast?: number | undefined;
+  /** The µs that one byte takes on the narrowest link. By default bandwidth is unlimited. */
+  readonly slowestByte?: number;
+  /** Clients probe the replicas that they have left; see probes.ts. An external system would execute the copies again. */
+  readonly probes?: boolean;
+  readonly history?: RecordedHistory | undefined;
+  /** If this is set, the load ends with the final sample, which goes into this history and into `history`. */
+  readonly sample?: RecordedHistory | undefined;
+  readonly budget?: HistoryBudget | undefined;
+  readonly recorder?: Recorder;
+  readonly recovery?: Recovery;
+}
+
+export interface LoadHost extends Pick<ClientHost, "setTimer" | "clearTimer"> {
+  readonly now: Micros;
+  /** Returns false if a request of this client to that node would certainly be lost. */
+  reachable(node: NodeId, index: number): boolean;
+  send(node: NodeId, group: GroupId, request: Request, index: number): void;
+  /** Returns what a client's clock shows, in µs. All clocks of a cluster must agree within epsilon. */
+  clockOf(index: number): Micros;
+  /** Lets the host lengthen a client's think times. */
+  think?(think: Think | null): Think | null;
+  /** A client has accepted a reply. */
+  returned?(request: Request, result: OperationResult, index: number): void;
+  /** One more operation of the preparation is done. */
+  prepared?(): void;
+  readonly watcher?: TransactionWatcher | undefined;
+}

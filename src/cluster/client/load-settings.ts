@@ -1,0 +1,40 @@
+import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
+import type { ReadKind } from "../../sdk/core/read-kind.ts";
+import type { Partitioning } from "../group/layout.ts";
+import type { OpenLoopSettings } from "./open-loop.ts";
+import type { Ask } from "./route.ts";
+import type { TransactionSettings } from "./transactions/settings.ts";
+
+/** The settings that live and simulated runs have in common. */
+export interface LoadSettings {
+  readonly protocolOptions: object;
+  readonly workloadOptions: object;
+  /** The number of replicas, spares included. */
+  readonly replicas: number;
+  /** This many replicas, the last ones, stand by until they become members. The default is 0. */
+  readonly spares?: number;
+  readonly initialLeader: ReplicaId;
+  /** With this, `replicas`, `spares` and `initialLeader` describe each partition. */
+  readonly partitioning?: Partitioning | undefined;
+  readonly seed: number;
+  /** The most requests in one command. */
+  readonly batch: number;
+  readonly clientsPerSite: number;
+  readonly ask: Ask;
+  /** The kind of read that clients use. The default is `log`. */
+  readonly readBy?: ReadKind | undefined;
+  /** Transactions across ranges need this. Snapshot reads, and workloads with a model, have the defaults without it. */
+  readonly transactions?: TransactionSettings | undefined;
+  /** This is null in a closed loop. */
+  readonly openLoop: OpenLoopSettings | null;
+  /** With `untilSteady` this is only the limit, and the warm-up ends as soon as throughput is steady. */
+  readonly warmup: Micros;
+  readonly untilSteady: boolean;
+  readonly duration: Micros;
+  /** A client without a reply turns to the next replica after this time. */
+  readonly requestTimeout: Micros;
+  /** The mean pause of a closed-loop client before its next request. */
+  readonly think: Micros;
+  /** If this is above 0, the sites of a closed loop take turns of this length, in which only their clients send. */
+  readonly shift?: Micros;
+}

@@ -1,0 +1,498 @@
+/**
+ * The load generator of every host. It builds the clients from a workload, takes them through preparation, load and final
+ * sample, and records their history and latencies. The host provides the clock, the timers and the way to the nodes.
+ *
+ * Clients are known by their index here. In an open loop each session is a `Client` of its own, with the index
+ * `session × stride + client`. Where several generators share a run, each has every `generators`-th client.
+ */
+import type { ReadChecker } from "../../check/reads.ts";
+import type { RecordedHistory } from "../../check/recorded-history.ts";
+import { competing } from "../../sdk/core/competing.ts";
+import type { Micros, ReplicaId, ReplicaSet } from "../../sdk/core/ids.ts";
+import type { Operation, OperationResult } from "../../sdk/core/operation.ts";
+import { createRandom, mixBits } from "../../sdk/core/random.ts";
+import { rangeOf, type RangeId } from "../../sdk/core/ranges.ts";
+import type { ResponseHeader } from "../../sdk/core/read-kind.ts";
+import type { Hint } from "../../sdk/core/replies.ts";
+import type { Request } from "../../sdk/core/request.ts";
+import type { OperationSource } from "../../sdk/core/workload.ts";
+import type { OpenRequest } from "../faults/range-liveness.ts";
+import { replicaOn, type GroupId, type NodeId } from "../group/spec.ts";
+import { Arrivals } from "./arrivals.ts";
+import { Backoff } from "./backoff.ts";
+import { Client, drawFrom, type ClientHost } from "./client.ts";
+import { FinalSample } from "./final-sample.ts";
+import { LastWrites } from "./last-writes.ts";
+import type { Learner } from "./learner.ts";
+import type { LoadHost, LoadPlan } from "./load-host.ts";
+import { OpenLoop, shareable, type OpenLoopHost } from "./open-loop.ts";
+import { ownPart, prefixed, renamed } from "./prefixed.ts";
+import { Preparing, type Submit } from "./preparing.ts";
+import { stickyAt, type Sticky } from "./route.ts";
+import { Directory, RoutedClient, type View } from "./routed-client.ts";
+import { Routes } from "./routes.ts";
+import { thinkOf } from "./think.ts";
+import type { TransactionClient } from "./transactions/client.ts";
+import { indexesWithTransactions, TransactionClients } from "./transactions/clients.ts";
+import { defaultTransactions } from "./transactions/settings.ts";
+
+/** Closed-loop clients start within this time, so that they do not march in step. */
+const startSpread: Micros = 100_000;
+
+export class Load implements ClientHost, OpenLoopHost {
+  /** Sessions of an open loop that were never needed are holes. */
+  readonly clients: Client[] = [];
+  /** For each client of a closed loop, the time from the beginning of the load at which the host should start it. */
+  readonly starts: Micros[] = [];
+  /** This is null in a closed loop. */
+  readonly openLoop: OpenLoop | null;
+  /** This is null if the workload needs nothing in the store before the load. */
+  readonly preparation: Preparing | null;
+  readonly readObservers: readonly ReadChecker[];
+  /** All indexes are below this. */
+  readonly capacity: number;
+  /** The requests that were answered, that were rejected for good, and whose outcome will never be known. */
+  answered = 0;
+  rejected = 0;
+  abandoned = 0;
+  /** The requests that have ended in an error which says that they had no effect. */
+  aborted = 0;
+  /** With partitions, the requests that were open at `giveUp`. */
+  givenUp: readonly OpenRequest[] = [];
+  readonly #plan: LoadPlan;
+  readonly #host: LoadHost;
+  readonly #generator: number;
+  readonly #generators: number;
+  readonly #firstClient: number;
+  /** This is a multiple of the number of sites, so that all sessions of a client are at its site. */
+  readonly #stride: number;
+  /** The site of each index, and the nodes of each group. Every request needs both, so they are one load away. */
+  readonly #sites: Uint16Array;
+  readonly #nodes: readonly (readonly NodeId[])[];
+  readonly #routes: Routes;
+  readonly #backoff: Backoff | null;
+  readonly #learners: readonly (Learner | null)[];
+  /**
+   * The source of each client's first session. It is a flat list, because further objects per client would lie between
+   * those that every request touches, and cause cache misses.
+   */
+  readonly #sources: OperationSource[] = [];
+  /** These two are null and empty without partitions. Each client has a view. */
+  readonly #directory: Directory | null;
+  readonly #views: View[] = [];
+  readonly #ranges: number;
+  /** In an open loop, these return the source of each session of a client. */
+  readonly #sessionSources: ((session: number) => OperationSource)[] = [];
+  /** With `commands`, how many operations of the load each client has completed. */
+  readonly #operations: number[] = [];
+  /** This is null in a load without transactions. */
+  readonly #transactions: TransactionClients | null;
+  readonly #readsSnapshots: boolean;
+  /** The histories that the clients' operations go into now. */
+  readonly #histories: RecordedHistory[];
+  /** This is null if there will be no final sample, or once that has begun. */
+  #lastWrites: LastWrites | null;
+  #sample: FinalSample | null = null;
+  /** This is true if an attempt at a write may still take effect although its client has a reply. */
+  #hasOrphans = false;
+  #stopped = false;
+
+  constructor(plan: LoadPlan, host: LoadHost) {
+    const workload = competing(plan.workload);
+    const { workloadOptions, groups, clients, sites, seed, openLoop, keyPrefix } = plan;
+    const { generator = 0, generators = 1, firstClient = 0, drawsStarts = true } = plan;
+    this.#plan = plan;
+    this.#host = host;
+    this.#generator = generator;
+    this.#generators = generators;
+    this.#firstClient = firstClient;
+    this.#stride = Math.ceil(clients / generators / sites.length) * sites.length;
+    const sessions = this.#stride * (openLoop?.outstanding ?? 1);
+    this.#readsSnapshots = groups[0]!.reads.by === "snapshot";
+    const hasTransactions = plan.transactions !== undefined || workload.model !== undefined || this.#readsSnapshots;
+    this.#transactions = hasTransactions ? this.#transactionClients(sessions) : null;
+    this.capacity = hasTransactions ? indexesWithTransactions(sessions) : sessions;
+    this.#sites = new Uint16Array(this.capacity).map((_, index) => sites[this.numberOf(index) % sites.length]!);
+    this.#nodes = groups.map(({ nodes }) => nodes);
+    this.#learners = groups.map(({ learner }) => learner);
+    this.#backoff = plan.slowestByte ? new Backoff(plan.slowestByte) : null;
+    this.#histories = plan.history === undefined ? [] : [plan.history];
+    this.#lastWrites = plan.sample === undefined ? null : new LastWrites(this.capacity, host);
+    this.#ranges = plan.layout.ranges;
+    const splits = plan.partitioning?.splits;
+    const directory = (this.#directory = splits === undefined ? null : new Directory(splits, keyPrefix));
+    this.readObservers = groups.map(({ reads }) => reads);
+    const stickyOf = (client: number): Sticky =>
+      workload.stickyClients === true ? stickyAt(Math.floor(this.numberOf(client) / sites.length)) : "none";
+    this.#routes = new Routes(plan, (client) => this.siteOf(client), stickyOf);
+    const own: number[] = [];
+    const ranges = directory && { partitions: directory.ranges };
+    for (let client = generator; client < clients; client += generators) {
+      const site = client % sites.length;
+      const random = createRandom(seed, `client ${client}`);
+      if (drawsStarts) this.starts.push(random.below(startSpread));
+      const drawn = workload.create({ client, clients, site, sites: sites.length, ...ranges, random }, workloadOptions);
+      const source = keyPrefix === undefined ? drawn : prefixed(drawn, keyPrefix);
+      if (directory !== null) this.#views.push(this.#viewOf(own.length, directory));
+      if (openLoop !== null) this.#sessionSources.push(shareable(source));
+      this.#sources.push(this.#sessionSources.at(-1)?.(0) ?? source);
+      if (openLoop === null) this.#clientAt(own.length);
+      own.push(client);
+    }
+    const preparation = workload.prepare?.(workloadOptions);
+    this.preparation = preparation === undefined ? null : new Preparing(preparation, own, clients);
+    const random = createRandom(seed, `arrivals ${generator}`);
+    const arrivals = openLoop && new Arrivals(openLoop, own.length / clients, own.length, random);
+    this.openLoop = arrivals && new OpenLoop(arrivals, own.length, this.#stride, openLoop.outstanding, this);
+  }
+
+  // --- Numbers and counts. ---
+
+  /** Returns the client's number in this run, which its history uses. */
+  numberOf(index: number): number {
+    return index * this.#generators + this.#generator;
+  }
+
+  /** Returns the index of the client that a reply names. */
+  indexOf(client: number): number {
+    const numbers = this.#generators * this.#ranges;
+    return numbers === 1 ? client - this.#firstClient : Math.floor((client - this.#firstClient) / numbers);
+  }
+
+  siteOf(index: number): number {
+    return this.#sites[index]!;
+  }
+
+  get now(): Micros {
+    return this.#host.now;
+  }
+
+  get open(): number {
+    return this.clients.reduce((sum, { busy }) => sum + Number(busy), 0);
+  }
+
+  /** Returns how many requests of each client the range has acknowledged. No ledger sees requests on registers. */
+  acknowledgedBy(range: RangeId): Map<number, number> {
+    const acknowledged = new Map<number, number>();
+    if (this.#plan.groups[range]!.registers) return acknowledged;
+    this.clients.forEach((client, index) => {
+      const requests = client.acknowledgedBy(range);
+      if (requests > 0) acknowledged.set(this.numberOf(index), requests);
+    });
+    return acknowledged;
+  }
+
+  // --- Phases. ---
+
+  /** Starts the operations that fill the store. */
+  prepare(): void {
+    this.preparation?.begin(this.#submitPreparation);
+  }
+
+  get isPreparing(): boolean {
+    return this.preparation !== null && !this.preparation.isDone;
+  }
+
+  /** The host calls this `tailOf` the duration before the load ends. */
+  beginTail(): void {
+    this.#lastWrites?.beginTail(this.clients.map(({ operation }) => operation));
+  }
+
+  /** Begins no further request. Clients keep trying the open ones. */
+  stop(): void {
+    this.#stopped = true;
+    this.openLoop?.stop();
+    this.clients.forEach((client) => client.stop());
+  }
+
+  giveUp(): void {
+    const routed = this.#directory === null ? [] : (this.clients as (RoutedClient | TransactionClient)[]);
+    this.givenUp = routed.flatMap((client) => {
+      const waiting = (client.lanes as readonly RoutedClient[]).filter(({ busy }) => busy);
+      return (waiting.length === 0 && client.busy ? [client] : waiting).map(({ range, group }) => ({ range, group }));
+    });
+    this.clients.forEach((client) => client.giveUp());
+  }
+
+  /** Begins the final sample, once no request is open, and returns whether it has. It does so at most once. */
+  beginSample(): boolean {
+    const lastWrites = this.#lastWrites;
+    if (lastWrites === null || this.rejected > 0) return false;
+    // A request that may still take effect is known only to a whole history.
+    const history = this.abandoned > 0 || this.#hasOrphans ? null : this.#plan.sample!;
+    if (history !== null) this.#histories.push(history);
+    if (this.#histories.length === 0) return false;
+    this.#lastWrites = null;
+    for (const reads of this.readObservers) reads.sharePositions();
+    const draw = (index: number) => drawFrom(this.#sources[index]!, this.#clientAt(index).requests).operation;
+    const clients = { count: this.#sources.length, draw, submit: this.#submit };
+    this.#sample = new FinalSample(clients, lastWrites, history, this.#host);
+    this.#sample.begin();
+    return true;
+  }
+
+  // --- News from the nodes. With `site`, they reach only the clients there. ---
+
+  /** Passes a reply to its client. If that learns from votes, it gets only the reply that it accepts. */
+  reply(
+    node: NodeId,
+    group: GroupId,
+    client: number,
+    sequence: number,
+    result: OperationResult | null,
+    header: ResponseHeader | undefined,
+  ): void {
+    const { now } = this.#host;
+    const index = this.indexOf(client);
+    const range = this.#ranges === 1 ? 0 : client % this.#ranges;
+    const probes = this.#routes.probes[group]![this.siteOf(index)];
+    if (probes?.areOpen === true) {
+      const isProbe = probes.onReply(this.#nodes[group]!.indexOf(node), client, sequence, result !== null, now);
+      if (isProbe && result === null) return; // The client still waits for the replica that it has asked.
+    }
+    const learner = this.#learners[group]!;
+    if (learner === null || !learner.owns(client, sequence, header))
+      return this.clients[index]?.reply(sequence, result, now, header, group, range);
+    const accepted = learner.count(this.#nodes[group]!.indexOf(node), client, sequence, result, header, now);
+    if (accepted === null) return;
+    if (group !== this.#plan.layout.manager)
+      this.#plan.recorder?.learned(this.siteOf(index), accepted.latency, accepted.path);
+    this.clients[index]!.reply(sequence, accepted.result, now, accepted.header, group, range);
+  }
+
+  disconnected(node: NodeId, site?: number): void {
+    const { groups } = this.#plan;
+    this.#forEachAt(site, (client) => client.disconnected(replicaOn(groups[client.group]!, node)));
+  }
+
+  /** Returns false if clients have no use for the hints of the group's leaders. */
+  followsLeader(group: GroupId): boolean {
+    return this.#plan.ask === "leader" && this.#learners[group] === null;
+  }
+
+  hinted(group: GroupId, hint: Hint, site?: number): void {
+    if (hint.isLeader === true && !this.followsLeader(group)) return;
+    const replaced = this.#routes.setHint(group, hint, site);
+    this.#forEachAt(site, (client, index) => {
+      if (replaced.has(index % this.#stride) && client.group === group) client.hintChanged(this.#host.now);
+    });
+  }
+
+  /** With `index`, only that session and its route hear of the change. */
+  membersChanged(group: GroupId, members: ReplicaSet, changes: number, index?: number): void {
+    if (index === undefined) {
+      this.#routes.membersChanged(group, members, changes);
+      return this.#forEachAt(undefined, (client) => client.membersChanged());
+    }
+    this.#routes.of(group, index % this.#stride).membersChanged(members, changes);
+    for (const client of this.clients[index]!.lanes) client.membersChanged();
+  }
+
+  /** The outcome of the client's open request will never be known, unless it `hasFailed`. The client goes on with the next one. */
+  abandon(index: number, hasFailed = false): void {
+    const { now } = this.#host;
+    if (hasFailed) {
+      this.aborted++;
+      for (const history of this.#histories) history.failed(this.numberOf(index), now);
+    } else {
+      this.abandoned++;
+      for (const history of this.#histories)
+        history.abandoned(this.numberOf(index), this.capacity * this.#generators, now);
+    }
+    this.clients[index]?.abandon(now);
+    if (this.isPreparing) this.#continuePreparation(index);
+    else this.openLoop?.release(index);
+  }
+
+  // --- ClientHost. All clients share this one object, to save cache misses. ---
+
+  reachable(replica: ReplicaId, index: number, group: GroupId): boolean {
+    return this.#host.reachable(this.#nodes[group]![replica]!, index);
+  }
+
+  send(to: ReplicaId, request: Request, index: number, group: GroupId): void {
+    const learner = this.#learners[group]!;
+    const toAll = learner === null || this.#isUnicast(index) ? null : learner.multicast(request, this.#host.now);
+    if (toAll === null) return this.#host.send(this.#nodes[group]![to]!, group, request, index);
+    for (const node of this.#nodes[group]!)
+      if (this.#host.reachable(node, index)) this.#host.send(node, group, toAll, index);
+  }
+
+  setTimer(delay: Micros, index: number): void {
+    this.#host.setTimer(delay, index);
+  }
+
+  clearTimer(index: number): void {
+    this.#host.clearTimer(index);
+  }
+
+  backoff(request: Request, attempts: number): Micros {
+    if (this.#backoff === null) return 0;
+    return this.#backoff.delay(request, attempts, (this.openLoop?.open || this.#sources.length) * this.#generators);
+  }
+
+  delay(): Micros {
+    return this.#plan.budget?.delay(this.#host.now) ?? 0;
+  }
+
+  began(operation: Operation, index: number): void {
+    this.#lastWrites?.called(index, operation);
+    if (this.#histories.length > 0) this.#recordCall(operation, index);
+    if (this.#readsSnapshots) this.#transactions!.keepClosing();
+  }
+
+  completedPart(request: Request, result: OperationResult, index: number): void {
+    this.#backoff?.completed(request, result);
+    this.#lastWrites?.returned(index, result);
+    if (this.#histories.length > 0) this.#recordReply(request, result, index);
+    this.#host.returned?.(request, result, index);
+  }
+
+  completed(
+    request: Request,
+    result: OperationResult,
+    latency: Micros,
+    shared: boolean,
+    sinceSent: Micros,
+    index: number,
+  ): void {
+    const { now } = this.#host;
+    const { recorder, recovery, commands } = this.#plan;
+    const client = this.clients[index]!;
+    this.completedPart(request, result, index);
+    this.answered++;
+    if (this.#sample !== null) return this.#sample.answered(index);
+    if (this.isPreparing) return this.#continuePreparation(index);
+    if (commands !== undefined && (this.#operations[index] = (this.#operations[index] ?? 0) + 1) === commands)
+      client.stop();
+    const site = this.siteOf(index);
+    recovery?.completed(now);
+    recorder?.completed(site, latency, shared, now, client.session.isRead, client.kind);
+    if (this.#directory !== null) recorder?.completedAt(client.group, latency, now);
+    if (this.openLoop?.release(index) === true) recorder?.coordinated(site, sinceSent, now);
+  }
+
+  /** Registers have no sessions, so each attempt at a write is a write of its own. */
+  repeated(index: number, group: GroupId): void {
+    this.#plan.recorder?.counted("repeated");
+    if (!this.#plan.groups[group]!.registers) return;
+    for (const history of this.#histories) history.repeated(this.numberOf(index), this.#host.now);
+    this.#hasOrphans = true;
+  }
+
+  failed(index: number): void {
+    for (const history of this.#histories) history.failed(this.numberOf(index), this.#host.now);
+    this.rejected++;
+  }
+
+  // --- OpenLoopHost ---
+
+  arrived(index: number, due: Micros): void {
+    const { now } = this.#host;
+    if (this.delay() > 0) {
+      this.openLoop!.release(index);
+      return this.dropped();
+    }
+    this.#plan.recorder?.arrived(this.siteOf(index), now - due);
+    this.#clientAt(index).sendNext(now, due);
+  }
+
+  dropped(): void {
+    this.#plan.recorder?.dropped();
+  }
+
+  // --- Helpers. ---
+
+  #recordCall(operation: Operation, index: number): void {
+    for (const history of this.#histories)
+      history.called(this.numberOf(index), operation, this.#host.now, this.#endOf(operation));
+  }
+
+  #recordReply(request: Request, result: OperationResult, index: number): void {
+    const position = this.readObservers[0]!.positionOf(request.client);
+    const own = ownPart(result, this.#plan.keyPrefix ?? "");
+    for (const history of this.#histories) history.returned(this.numberOf(index), own, this.#host.now, position);
+    this.#sample?.observed(request.operation, own, this.#endOf(request.operation));
+  }
+
+  /** Returns the key before which a scan ends, if its range has an end. A snapshot spans all ranges. */
+  #endOf(operation: Operation): string | undefined {
+    const splits = this.#readsSnapshots ? undefined : this.#directory?.splits;
+    return operation.type === "scan" ? splits?.[rangeOf(splits, operation.key)] : undefined;
+  }
+
+  #viewOf(client: number, directory: Directory): View {
+    return { directory, routes: { at: (group) => this.#routes.of(group, client) }, known: { map: null } };
+  }
+
+  #clientAt(index: number): Client {
+    return (this.clients[index] ??= this.#createClient(index));
+  }
+
+  #createClient(index: number): Client {
+    const { sites, requestTimeout } = this.#plan;
+    const client = index % this.#stride;
+    const number = this.numberOf(index);
+    const source = this.#sessionSources[client]?.(Math.floor(index / this.#stride)) ?? this.#sources[client]!;
+    const usual = thinkOf(this.#plan, number, sites.length);
+    const think = this.#host.think === undefined ? usual : this.#host.think(usual);
+    if (this.#transactions !== null) return this.#transactions.create(index, source, think);
+    const first = this.#firstClient + number * this.#ranges;
+    return this.#directory === null
+      ? new Client(first, this.#routes.of(0, client), source, requestTimeout, this, index, think)
+      : new RoutedClient(first, this.#views[client]!, source, requestTimeout, this, index, think);
+  }
+
+  #transactionClients(sessions: number): TransactionClients {
+    const { transactions = defaultTransactions, requestTimeout: timeout, recorder, groups } = this.#plan;
+    const { watcher } = this.#host;
+    watcher?.opened(sessions);
+    return new TransactionClients(transactions, {
+      clients: this.clients,
+      sessions,
+      seatOf: (index) => ({
+        number: this.#firstClient + this.numberOf(index) * this.#ranges,
+        index,
+        route: this.#routes.of(0, index % this.#stride),
+        view: this.#views[index % this.#stride] ?? null,
+        timeout,
+        host: this,
+        watcher,
+      }),
+      clockOf: (index) => this.#host.clockOf(index),
+      isStopped: () => this.#stopped || this.#plan.drawsStarts === false,
+      abandon: (index) => this.abandon(index),
+      counted: (event) => recorder?.counted(event),
+      violated: (detail) => groups[0]!.reads.violated(detail, "serializable"),
+    });
+  }
+
+  readonly #submit: Submit = (index, operation) => this.#clientAt(index).submit(operation, this.#host.now);
+
+  readonly #submitPreparation: Submit = (index, operation) => {
+    const { keyPrefix } = this.#plan;
+    this.#submit(index, keyPrefix === undefined ? operation : renamed(operation, keyPrefix));
+  };
+
+  #continuePreparation(index: number): void {
+    if (this.#stopped) return;
+    if (this.#lastWrites !== null) this.#lastWrites.spansKeys = false; // The sample repeats only the load's operations.
+    this.preparation!.answered(index, this.#submitPreparation);
+    this.#host.prepared?.();
+  }
+
+  #isUnicast(index: number): boolean {
+    const { unicast } = this.#plan;
+    return unicast !== undefined && mixBits(index + 1) < unicast * 2 ** 32;
+  }
+
+  #isAt(site: number | undefined, index: number): boolean {
+    return site === undefined || this.siteOf(index) === site;
+  }
+
+  #forEachAt(site: number | undefined, visit: (client: Client, index: number) => void): void {
+    this.clients.forEach(({ lanes }, index) => {
+      if (this.#isAt(site, index)) for (const client of lanes) visit(client, index);
+    });
+  }
+}

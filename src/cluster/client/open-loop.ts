@@ -1,0 +1,117 @@
+/**
+ * In an open loop, requests arrive whether or not earlier ones have been answered. Each open request of a client has a
+ * session of its own, so retries, exactly-once execution and histories work as in a closed loop.
+ */
+import type { Micros } from "../../sdk/core/ids.ts";
+import type { Draw, OperationSource } from "../../sdk/core/workload.ts";
+import type { Arrivals, ArrivalSettings } from "./arrivals.ts";
+
+export interface OpenLoopSettings extends ArrivalSettings {
+  /** The most requests that a client may have open. Further arrivals are dropped. */
+  readonly outstanding: number;
+}
+
+export interface OpenLoopHost {
+  /** The idle or new session with this index is to send a request, which was due at that time. */
+  arrived(index: number, due: Micros): void;
+  /** A request was not sent, because its client has `outstanding` requests open. */
+  dropped(): void;
+}
+
+/** Session s of client c has the index s × `stride` + c. */
+export class OpenLoop {
+  /** The number of open requests. */
+  open = 0;
+  readonly #arrivals: Arrivals;
+  readonly #stride: number;
+  readonly #outstanding: number;
+  readonly #host: OpenLoopHost;
+  /** For each client, a stack of the indexes of its idle sessions. */
+  readonly #idle: readonly number[][];
+  /** The number of sessions of each client. */
+  readonly #sessions: Uint32Array;
+  /** For each client, the session whose request a closed-loop client would be waiting for, or -1. */
+  readonly #awaited: Int32Array;
+
+  /** `stride` is at least `clients`. */
+  constructor(arrivals: Arrivals, clients: number, stride: number, outstanding: number, host: OpenLoopHost) {
+    this.#arrivals = arrivals;
+    this.#stride = stride;
+    this.#outstanding = outstanding;
+    this.#host = host;
+    this.#idle = Array.from({ length: clients }, () => []);
+    this.#sessions = new Uint32Array(clients);
+    this.#awaited = new Int32Array(clients).fill(-1);
+  }
+
+  /** When the next request arrives. */
+  get next(): Micros {
+    return this.#arrivals.next;
+  }
+
+  start(now: Micros): void {
+    this.#arrivals.start(now);
+  }
+
+  stop(): void {
+    this.#arrivals.stop();
+  }
+
+  /** Sends the requests that have arrived by `now`. */
+  arrive(now: Micros): void {
+    const arrivals = this.#arrivals;
+    while (arrivals.next <= now) {
+      const due = arrivals.next;
+      const client = arrivals.take();
+      const index = this.#idle[client]!.pop() ?? this.#newSession(client);
+      if (index < 0) {
+        this.#host.dropped();
+        continue;
+      }
+      if (this.#awaited[client]! < 0) this.#awaited[client] = index;
+      this.open++;
+      this.#host.arrived(index, due);
+    }
+  }
+
+  /**
+   * Makes the session idle. Returns whether a closed-loop client would have sent its request, too: such a client sends
+   * nothing while it waits for an earlier one. Those requests show what coordinated omission hides.
+   */
+  release(index: number): boolean {
+    const client = index % this.#stride;
+    this.open--;
+    this.#idle[client]!.push(index);
+    if (this.#awaited[client] !== index) return false;
+    this.#awaited[client] = -1;
+    return true;
+  }
+
+  #newSession(client: number): number {
+    const session = this.#sessions[client]!;
+    if (session === this.#outstanding) return -1;
+    this.#sessions[client] = session + 1;
+    return session * this.#stride + client;
+  }
+}
+
+/** Lets the sessions of a client draw from its one sequence of operations. The result returns a session's source. */
+export const shareable = (source: OperationSource): ((slot: number) => OperationSource) => {
+  const shared = { source, sequence: 0 };
+  return (slot) => new SlotSource(shared, slot);
+};
+
+/** This is a class, because a closure for each session would take three objects. */
+class SlotSource implements OperationSource {
+  readonly #shared: { readonly source: OperationSource; sequence: number };
+  readonly #slot: number;
+
+  constructor(shared: { readonly source: OperationSource; sequence: number }, slot: number) {
+    this.#shared = shared;
+    this.#slot = slot;
+  }
+
+  next(): Draw {
+    return this.#shared.source.next(this.#shared.sequence++, this.#slot);
+  }
+}

@@ -1,0 +1,99 @@
+/**
+ * Decides which requests share a command. Normally all that arrive together do. If the protocol orders only conflicting
+ * commands, one request on a contended key would make its whole batch conflict, so such requests get a batch of their
+ * own. So do reads, if writes in their batch often slow them down.
+ */
+import type { Reader } from "../../sdk/core/bytes.ts";
+import type { Key } from "../../sdk/core/command.ts";
+import { showTouched } from "../../sdk/core/footprint.ts";
+import type { Micros } from "../../sdk/core/ids.ts";
+import { isPutNext, skipOperation, type Touched } from "../../sdk/core/operation.ts";
+import { Batch } from "./batch.ts";
+import type { Contention } from "./contention.ts";
+import type { RequestTable } from "../../sdk/core/request-table.ts";
+import type { Request } from "../../sdk/core/request.ts";
+
+export class Batcher implements Touched {
+  /** They are proposed in this order: ordinary requests, reads, contended requests, contended reads. */
+  readonly batches: readonly Batch[];
+  /** This is null if the protocol orders all commands, or if a batch has only one request. */
+  readonly #contention: Contention | null;
+  /** These two describe the request that is being added. */
+  #isContended = false;
+  #readOnly = true;
+
+  constructor(maxRequests: number, contention: Contention | null, ignoresKeys: boolean) {
+    this.#contention = maxRequests === 1 ? null : contention;
+    this.batches = Array.from({ length: this.#contention === null ? 1 : 4 }, () => new Batch(maxRequests, ignoresKeys));
+  }
+
+  /** The number of requests that wait to be proposed. */
+  get size(): number {
+    let size = 0;
+    for (let i = 0; i < this.batches.length; i++) size += this.batches[i]!.size;
+    return size;
+  }
+
+  /** Returns the batch that took the request. */
+  add(request: Request, now: Micros): Batch {
+    if (request.operation.type === "put" && this.#contention?.isQuiet === true) this.#readOnly = false;
+    else if (this.#contention !== null) showTouched(request.operation, this);
+    const batch = this.#choose();
+    batch.add(request, now);
+    return batch;
+  }
+
+  /** Is like `add`, for an encoded request. See `Batch.addEncoded`. */
+  addEncoded(reader: Reader, start: number, now: Micros): Batch {
+    if (this.#contention?.isQuiet === true && isPutNext(reader)) this.#readOnly = false;
+    else if (this.#contention !== null) {
+      const { position } = reader;
+      skipOperation(reader, this);
+      reader.position = position;
+    }
+    const batch = this.#choose();
+    batch.addEncoded(reader, start, now);
+    return batch;
+  }
+
+  /** Adds all rows, and calls `propose` with each batch that becomes full. */
+  addTable(table: RequestTable, now: Micros, propose: (batch: Batch) => void): void {
+    const contention = this.#contention;
+    const { count } = table;
+    const isUniform = contention === null || (contention.isQuiet && !(table.hasGets && contention.readsSuffer));
+    let next = isUniform ? this.batches[0]! : this.#batchOf(table, 0);
+    for (let first = 0; first < count;) {
+      const batch = next;
+      let end = isUniform ? count : first + 1;
+      while (end < count && (next = this.#batchOf(table, end)) === batch) end++;
+      while (first < end) {
+        first = batch.addRows(table, first, end, now);
+        if (batch.full) propose(batch);
+      }
+    }
+  }
+
+  touch(key: Key, readOnly: boolean): void {
+    this.#isContended ||= this.#contention!.isContended(key);
+    this.#readOnly &&= readOnly;
+  }
+
+  /** A scan conflicts with every concurrent write. */
+  touchEveryKey(readOnly: boolean): void {
+    this.#isContended = true;
+    this.#readOnly &&= readOnly;
+  }
+
+  #batchOf(table: RequestTable, row: number): Batch {
+    this.touch(table.keyOf(row), table.gets[row] === 1);
+    return this.#choose();
+  }
+
+  #choose(): Batch {
+    const readsApart = this.#readOnly && (this.#isContended || this.#contention?.readsSuffer === true);
+    const chosen = this.batches[(this.#isContended ? 2 : 0) + (readsApart ? 1 : 0)];
+    this.#isContended = false;
+    this.#readOnly = true;
+    return chosen!;
+  }
+}

@@ -1,0 +1,80 @@
+/** The commands that this replica has created and not yet executed, and the measurements of their latency. */
+import { isMerged, originOf, type Command, type CommandId } from "../../sdk/core/command.ts";
+import type { Env } from "../../sdk/core/protocol.ts";
+import type { Arrival } from "./batch.ts";
+import type { Contention, ProposalInfo } from "./contention.ts";
+import type { Executor } from "./executor.ts";
+import type { Observer } from "./host.ts";
+import { partsOf } from "./turn.ts";
+
+/** When this many commands are pending, those whose retries have been executed are dropped. */
+const minSwept = 4096;
+
+export interface Waiting extends ProposalInfo {
+  readonly command: Command;
+  readonly arrivals: readonly Arrival[];
+  committed: boolean;
+  fast: boolean;
+}
+
+/** Returns the number of requests in the command. */
+export const sizeOf = ({ arrivals }: Waiting): number => arrivals.reduce((sum, { requests }) => sum + requests, 0);
+
+export class OwnCommands {
+  readonly #env: Pick<Env, "self" | "now">;
+  readonly #executor: Executor;
+  readonly #contention: Contention | null;
+  readonly #observer: Observer;
+  readonly #waiting = new Map<CommandId, Waiting>();
+  #sweepAt = minSwept;
+
+  constructor(env: Pick<Env, "self" | "now">, executor: Executor, contention: Contention | null, observer: Observer) {
+    this.#env = env;
+    this.#executor = executor;
+    this.#contention = contention;
+    this.#observer = observer;
+  }
+
+  add(command: Command, arrivals: readonly Arrival[], batchSize: number): void {
+    const since = this.#contention?.now ?? 0;
+    this.#waiting.set(command.id, { command, arrivals, since, batchSize, committed: false, fast: false });
+    if (this.#waiting.size < this.#sweepAt) return;
+    // A forwarded command may be lost. Once the retries of its requests have been executed, no client waits for it.
+    this.takeExecuted();
+    this.#sweepAt = Math.max(minSwept, 2 * this.#waiting.size);
+  }
+
+  /** Returns undefined, without a lookup, if another replica created the command. */
+  get(id: CommandId): Waiting | undefined {
+    return originOf(id) === this.#env.self ? this.#waiting.get(id) : undefined;
+  }
+
+  delete(id: CommandId): boolean {
+    return this.#waiting.delete(id);
+  }
+
+  /** Removes and returns the commands whose requests have all been executed, in other commands or in a snapshot. */
+  takeExecuted(): Command[] {
+    const commands = Array.from(this.#waiting.values(), ({ command }) => command);
+    return commands.filter((command) => this.#executor.hasExecutedAllOf(command) && this.delete(command.id));
+  }
+
+  /** Measures the commit latency of whatever this replica has contributed to the command. */
+  decided(command: Command): void {
+    if (isMerged(command.id)) for (const part of partsOf(command)) this.decided(part);
+    const waiting = this.get(command.id);
+    if (waiting !== undefined && !waiting.committed) this.committed(waiting);
+  }
+
+  committed(waiting: Waiting): void {
+    waiting.committed = true;
+    for (const { at, requests } of waiting.arrivals) this.#observer.committed(this.#env.now - at, requests);
+  }
+
+  executed(waiting: Waiting): void {
+    this.#waiting.delete(waiting.command.id);
+    for (const { at, requests } of waiting.arrivals) this.#observer.executed(this.#env.now - at, requests);
+    if (this.#contention?.commandInterferes === true)
+      this.#observer.interfered(this.#contention.interfered, sizeOf(waiting));
+  }
+}

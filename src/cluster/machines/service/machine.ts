@@ -1,0 +1,116 @@
+/**
+ * The state machine of `paxbench serve`. It wraps the key-value machine and intercepts swaps of the reserved key, which
+ * carry the service's calls, and those of a second one for etcd's API. All other operations go to the key-value machine,
+ * so a run can share a cluster with the service.
+ */
+import { invariant } from "../../../sdk/core/assert.ts";
+import type { Reader, Writer } from "../../../sdk/core/bytes.ts";
+import {
+  isSwapNext,
+  readOperation,
+  type KeyResult,
+  type Operation,
+  type OperationResult,
+} from "../../../sdk/core/operation.ts";
+import type { RequestTable } from "../../../sdk/core/request-table.ts";
+import { etcdFormat, type AccessListener, type StateMachine } from "../../engine/machine.ts";
+import { encodeStatus, etcdKey } from "../etcd/calls.ts";
+import { EtcdState } from "../etcd/state.ts";
+import { KvMachine } from "../kv/machine.ts";
+import { decodeLatest, encodeLatest, serviceKey } from "./calls.ts";
+import { ServiceState } from "./state.ts";
+
+export const createServiceMachine = (): StateMachine => new ServiceMachine();
+
+/** Returns the part of a service machine that answers the queries of gateways. */
+export const serviceOf = (machine: StateMachine): Pick<ServiceState, "revision" | "phases" | "find"> => {
+  invariant(machine instanceof ServiceMachine, "gateways query only replicas that have the service machine");
+  return machine.extension;
+};
+
+/** A store that has had no call of etcd's API answers its queries as an empty one. */
+export const etcdOf = (machine: StateMachine): Pick<EtcdState, "status" | "answer"> => {
+  invariant(machine instanceof ServiceMachine, "gateways query only replicas that have the service machine");
+  return machine.etcd ?? new EtcdState();
+};
+
+export class ServiceMachine implements StateMachine {
+  readonly extension = new ServiceState();
+  /** The first call of etcd's API creates this. */
+  etcd: EtcdState | null = null;
+  protected readonly kv = new KvMachine();
+
+  apply(encoded: Reader, listener: AccessListener): OperationResult {
+    if (!isSwapNext(encoded)) return this.kv.apply(encoded, listener);
+    const operation = readOperation(encoded);
+    if (operation.type === "swap" && operation.key === etcdKey) return this.#applyEtcd(operation.value, listener);
+    if (operation.type !== "swap" || operation.key !== serviceKey) return this.kv.applyDecoded(operation, listener);
+    const result = this.extension.apply(operation.value);
+    if (this.extension.phases > 0) this.kv.joinTransactions();
+    // The reserved key holds the latest cursor, so a gateway can learn it with an ordinary `get`.
+    this.kv.applyDecoded({ type: "put", key: serviceKey, value: encodeLatest(this.extension) }, listener);
+    return result;
+  }
+
+  read(operation: Operation): OperationResult {
+    return this.kv.read(operation);
+  }
+
+  get closedTime(): number {
+    return this.kv.closedTime;
+  }
+
+  readAt(operation: Operation, time: number): OperationResult {
+    return this.kv.readAt(operation, time);
+  }
+
+  lastVersions(): readonly number[] {
+    return this.kv.lastVersions();
+  }
+
+  get acceptsTables(): boolean {
+    return this.kv.acceptsTables;
+  }
+
+  applyTable(table: RequestTable): void {
+    this.kv.applyTable(table);
+  }
+
+  keyOf(key: number): string {
+    return this.kv.keyOf(key);
+  }
+
+  writeKey(writer: Writer, key: number): void {
+    this.kv.writeKey(writer, key);
+  }
+
+  /** The digest leaves out the service, because its clients keep writing while a run on the same cluster is checked. */
+  digest(): string {
+    return this.kv.digest([serviceKey, etcdKey]);
+  }
+
+  get snapshotFormat(): number {
+    return this.etcd === null ? this.kv.snapshotFormat : etcdFormat;
+  }
+
+  snapshot(writer: Writer, canonical?: boolean): void {
+    this.kv.snapshot(writer, canonical);
+    this.etcd?.write(writer);
+  }
+
+  install(reader: Reader, format: number): void {
+    this.kv.install(reader, format);
+    this.etcd = format < etcdFormat ? null : new EtcdState(reader);
+    const { value } = this.kv.read({ type: "get", key: serviceKey }) as KeyResult;
+    this.extension.store = decodeLatest(value).store;
+    this.extension.phases = decodeLatest(value).phases ?? 0;
+  }
+
+  #applyEtcd(call: Uint8Array, listener: AccessListener): OperationResult {
+    // Each format has the sections of the one before.
+    this.kv.joinTransactions();
+    const value = (this.etcd ??= new EtcdState()).execute(call);
+    this.kv.applyDecoded({ type: "put", key: etcdKey, value: encodeStatus(this.etcd.status) }, listener);
+    return { ok: true, value };
+  }
+}

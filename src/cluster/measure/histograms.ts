@@ -1,0 +1,118 @@
+/** Latency histograms: a faster subclass of HdrHistogram, and its serialization for other threads. */
+import { createRequire } from "node:module";
+import type * as Library from "hdr-histogram-js";
+import type { Micros } from "../../sdk/core/ids.ts";
+
+/**
+ * This loads only one class, because the whole library, with WebAssembly and a compressor, takes a tenth of a run's
+ * start.
+ */
+const { default: Float64Histogram } = createRequire(import.meta.url)("hdr-histogram-js/dist/Float64Histogram.js") as {
+  readonly default: typeof Library.Float64Histogram;
+};
+
+/** The largest latency that a histogram distinguishes: an hour, which is below 2³² µs. */
+export const ceiling: Micros = 3_600_000_000;
+
+const powersOfTwo = Array.from({ length: 33 }, (_, exponent) => 2 ** exponent);
+
+/** The parts of the library's iterators that `skipEmptyBuckets` needs. */
+interface BucketIterator {
+  readonly histogram: Histogram;
+  currentIndex: number;
+  incrementSubBucket(): void;
+}
+
+/** The library's iterators stop at no empty bucket, but compute the values of thousands of them on the way. */
+function skipEmptyBuckets(this: BucketIterator): void {
+  while (this.histogram.getCountAtIndex(this.currentIndex + 1) === 0) this.currentIndex++;
+  (Object.getPrototypeOf(this) as BucketIterator).incrementSubBucket.call(this);
+}
+
+/**
+ * Uses the library's buckets, but finds them without `Math.pow` and `Math.log2`. The library calls those several times
+ * for every bucket that it passes, empty or not, which makes a summary four times slower.
+ */
+class Histogram extends Float64Histogram {
+  constructor() {
+    super(1, ceiling, 3);
+    for (const iterator of [this.percentileIterator, this.recordedValuesIterator])
+      (iterator as unknown as BucketIterator).incrementSubBucket = skipEmptyBuckets;
+  }
+
+  override getBucketIndex(value: number): number {
+    return Math.max(31 - Math.clz32(value) - this.subBucketHalfCountMagnitude, 0);
+  }
+
+  override getSubBucketIndex(value: number, bucket: number): number {
+    return value >>> bucket;
+  }
+
+  override countsArrayIndex(value: number): number {
+    const bucket = this.getBucketIndex(value);
+    return (bucket << this.subBucketHalfCountMagnitude) + (value >>> bucket);
+  }
+
+  override valueFromIndexes(bucket: number, subBucket: number): number {
+    return subBucket * powersOfTwo[bucket]!;
+  }
+
+  override sizeOfEquivalentValueRange(value: number): number {
+    return powersOfTwo[this.getBucketIndex(value)]!;
+  }
+
+  /** Visits only the buckets between the smallest and the largest value, as does `add`. */
+  override getValueAtPercentile(percentile: number): number {
+    const exact = (Math.min(percentile, 100) / 100) * this.totalCount;
+    // The library allows for a rounding error of one unit in the last place.
+    let left = Math.max(1, Math.ceil(exact - 2 ** (Math.floor(Math.log2(exact)) - 52)));
+    if (this.totalCount === 0) return 0;
+    let index = this.#firstIndex;
+    while ((left -= this.getCountAtIndex(index)) > 0) index++;
+    const value = this.valueFromIndex(index);
+    return percentile === 0 ? value : this.highestEquivalentValue(value);
+  }
+
+  override add(other: Histogram): void {
+    if (other.totalCount === 0) return;
+    const last = this.countsArrayIndex(other.maxValue);
+    for (let index = other.#firstIndex; index <= last; index++) {
+      const count = other.getCountAtIndex(index);
+      if (count > 0) this.addToCountAtIndex(index, count);
+    }
+    this.addToTotalCount(other.totalCount);
+    this.maxValue = Math.max(this.maxValue, other.maxValue);
+    this.minNonZeroValue = Math.min(this.minNonZeroValue, other.minNonZeroValue);
+  }
+
+  /** The histogram must not be empty. */
+  get #firstIndex(): number {
+    return this.getCountAtIndex(0) > 0 ? 0 : this.countsArrayIndex(this.minNonZeroValue);
+  }
+}
+
+/**
+ * Creates a histogram of whole µs with three significant digits. Buckets have 64 bits, since narrower ones overflow
+ * silently.
+ */
+export const createHistogram = (): Library.Histogram => new Histogram();
+
+/** A histogram in a form that can cross threads: the highest value and the count of each bucket that is not empty. */
+export type Buckets = readonly number[];
+
+/** The histogram must come from `createHistogram`. */
+export const bucketsOf = (made: Library.Histogram): Buckets => {
+  const histogram = made as Histogram;
+  const buckets: number[] = [];
+  for (let index = 0, left = histogram.totalCount; left > 0; index++) {
+    const count = histogram.getCountAtIndex(index);
+    if (count > 0) buckets.push(histogram.highestEquivalentValue(histogram.valueFromIndex(index)), count);
+    left -= count;
+  }
+  return buckets;
+};
+
+export const addBuckets = (histogram: Library.Histogram, buckets: Buckets): Library.Histogram => {
+  for (let i = 0; i < buckets.length; i += 2) histogram.recordValueWithCount(buckets[i]!, buckets[i + 1]!);
+  return histogram;
+};

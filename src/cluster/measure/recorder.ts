@@ -1,0 +1,330 @@
+/**
+ * `Recorder` collects the counters and latencies of a run. Replicas and load generators each have one, and they are
+ * added up at the end.
+ */
+import type { Histogram } from "hdr-histogram-js";
+import type { Micros } from "../../sdk/core/ids.ts";
+import type { RoutingHint, Note } from "../../sdk/core/protocol.ts";
+import type { ReadKind } from "../../sdk/core/read-kind.ts";
+import type { Hint } from "../../sdk/core/replies.ts";
+import { drawKinds, type DrawKind } from "../../sdk/core/workload.ts";
+import { Latencies, merged, recordedKinds, sumOf, type LatencyKind, type RecordedKind } from "./latency.ts";
+import { noTransactions, type TransactionCounts, type TransactionEvent } from "./transactions.ts";
+
+/** Reads that asked for a path outside the log, by the path that they took. Replicas count them. */
+type ReadCounts = Record<ReadKind, number>;
+
+/** The counters of one run, over its measured window. */
+export interface Counts extends ReadCounts, TransactionCounts {
+  /** The requests that were answered, and how many of them used a key that clients share. */
+  completed: number;
+  shared: number;
+  /** How many of the answered requests were reads. */
+  reads: number;
+  /** Commands that their command leader committed on the fast and on the slow path. */
+  fast: number;
+  slow: number;
+  /** The requests in those commands, if the protocol identifies the commands. */
+  fastRequests: number;
+  slowRequests: number;
+  /**
+   * The requests that conflicted with another replica's command, and those that shared a command with such a request.
+   */
+  interfered: number;
+  interferedTogether: number;
+  leaderChanges: number;
+  /** The traffic between replicas. Bytes do not include the transport's framing. */
+  messages: number;
+  bytes: number;
+  /** In an open loop, the requests that were due, and those that were dropped because too many were pending. */
+  arrived: number;
+  dropped: number;
+  /** The writes that a client sent again without having a reply. */
+  repeated: number;
+  /** The longest time without a reply to any client. */
+  longestStall: Micros;
+}
+
+/** The resolution of the timeline. */
+export const timelineWindow: Micros = 100_000;
+
+/**
+ * Measurements are kept per site, which has a replica, clients or both. Only the window between `open` and `close` is
+ * recorded, so warm-up and drain leave no trace. The exception is late replies to requests from the window: without
+ * them, an outage that outlasts the window would not show.
+ */
+export class Recorder {
+  readonly counts: Counts = {
+    completed: 0,
+    shared: 0,
+    reads: 0,
+    log: 0,
+    index: 0,
+    lease: 0,
+    quorum: 0,
+    local: 0,
+    snapshot: 0,
+    ...noTransactions,
+    fast: 0,
+    slow: 0,
+    fastRequests: 0,
+    slowRequests: 0,
+    interfered: 0,
+    interferedTogether: 0,
+    leaderChanges: 0,
+    messages: 0,
+    bytes: 0,
+    arrived: 0,
+    dropped: 0,
+    repeated: 0,
+    longestStall: 0,
+  };
+  /** The number of commands on either path, by their number of requests. */
+  readonly commandSizes = new Map<number, number>();
+  /** How long each number of copies was in force. It is empty unless the protocol reports `RoutingHint.copies`. */
+  readonly timeByCopies = new Map<number, Micros>();
+  /** The requests answered in each `timelineWindow`. The last window may be partial. */
+  readonly timeline: number[] = [];
+  /** For each of those windows, the longest time without a reply to any client that ended in it. */
+  readonly stalls: Micros[] = [];
+  /** The same as `timeline`, for each partition. */
+  readonly partitionTimelines: number[][] = [];
+  /** The histograms per site. They are created on demand, because a replica's own recorder sees only one site. */
+  readonly #latencies: Readonly<Record<RecordedKind, (Latencies | undefined)[]>> = {
+    commit: [],
+    execute: [],
+    response: [],
+    late: [],
+    coordinated: [],
+    overdue: [],
+    partition: [],
+    read: [],
+    get: [],
+    update: [],
+    insert: [],
+    scan: [],
+    readModifyWrite: [],
+  };
+  /** The same lists for `drawKinds`, by index. A lookup by a name that varies is slow. */
+  readonly #byKind = drawKinds.map((kind) => this.#latencies[kind]);
+  #open = false;
+  #opened: Micros = 0;
+  #closed: Micros = -Infinity;
+  #lastReply: Micros = 0;
+  /** The index in `timeline` of that reply, or -1 before the first. */
+  #window = -1;
+  /** The latest hint of each partition, and the fewest copies that any of them keeps. */
+  readonly #hints = new Map<number, RoutingHint>();
+  #copies = Infinity;
+  #hintedAt: Micros = 0;
+
+  open(now: Micros): void {
+    this.#open = true;
+    this.#opened = now;
+    this.#lastReply = now;
+    this.#window = -1;
+  }
+
+  close(now: Micros): void {
+    this.#answered(now, 0);
+    this.#countCopies(now);
+    this.#open = false;
+    this.#closed = now;
+  }
+
+  /** Records the commit of `requests` requests at the replica that received them. */
+  committed(site: number, latency: Micros, requests: number): void {
+    if (this.#open) (this.#latencies.commit[site] ??= new Latencies()).add(latency, requests);
+  }
+
+  /** Records the execution of `requests` requests at the replica that received them. */
+  executed(site: number, latency: Micros, requests: number): void {
+    if (this.#open) (this.#latencies.execute[site] ??= new Latencies()).add(latency, requests);
+  }
+
+  /** Records reads that bypassed the log. Nothing is decided for them, so both latencies end with the reply. */
+  read(site: number, latency: Micros, requests: number, path: ReadKind): void {
+    if (this.#open) this.counts[path] += requests;
+    this.committed(site, latency, requests);
+    this.executed(site, latency, requests);
+  }
+
+  /** Records a request whose client has learned its outcome from votes. Commit and execution then end at the client. */
+  learned(site: number, latency: Micros, path: "fast" | "slow" | undefined): void {
+    this.committed(site, latency, 1);
+    this.executed(site, latency, 1);
+    if (path !== undefined) this.noted(path, 1);
+  }
+
+  completed(site: number, latency: Micros, shared: boolean, now: Micros, isRead = false, kind?: DrawKind): void {
+    if (!this.#open && now - latency >= this.#closed) return;
+    if (isRead) (this.#latencies.read[site] ??= new Latencies()).add(latency);
+    // A workload that was written without `kind` in mind may have a field of that name.
+    const index = kind === undefined ? -1 : drawKinds.indexOf(kind);
+    if (index >= 0) (this.#byKind[index]![site] ??= new Latencies()).add(latency);
+    if (!this.#open) return (this.#latencies.overdue[site] ??= new Latencies()).add(latency);
+    (this.#latencies.response[site] ??= new Latencies()).add(latency);
+    this.counts.completed++;
+    if (isRead) this.counts.reads++;
+    if (shared) this.counts.shared++;
+    this.#answered(now, 1);
+  }
+
+  /** Records a request again, for the partition that has answered it. Late replies count for its latency only. */
+  completedAt(partition: number, latency: Micros, now: Micros): void {
+    if (!this.#open && now - latency >= this.#closed) return;
+    (this.#latencies.partition[partition] ??= new Latencies()).add(latency);
+    if (!this.#open) return;
+    const timeline = (this.partitionTimelines[partition] ??= []);
+    const window = Math.floor((now - this.#opened) / timelineWindow);
+    while (timeline.length <= window) timeline.push(0);
+    timeline[window]!++;
+  }
+
+  /** Records that an open loop sends a request `late` µs after it was due. */
+  arrived(site: number, late: Micros): void {
+    if (!this.#open) return;
+    this.counts.arrived++;
+    (this.#latencies.late[site] ??= new Latencies()).add(late);
+  }
+
+  counted(event: TransactionEvent | "repeated"): void {
+    if (this.#open) this.counts[event]++;
+  }
+
+  dropped(): void {
+    if (!this.#open) return;
+    this.counts.arrived++;
+    this.counts.dropped++;
+  }
+
+  /** Records what a closed-loop client would have measured, for a request that was pending during the window. */
+  coordinated(site: number, sinceSent: Micros, now: Micros): void {
+    if (this.#open || now - sinceSent < this.#closed)
+      (this.#latencies.coordinated[site] ??= new Latencies()).add(sinceSent);
+  }
+
+  sent(bytes: number): void {
+    if (!this.#open) return;
+    this.counts.messages++;
+    this.counts.bytes += bytes;
+  }
+
+  /** `requests` is the size of the command that was committed on this path, if it is known. */
+  noted(note: Note, requests?: number): void {
+    if (!this.#open) return;
+    if (note === "leader") return void this.counts.leaderChanges++;
+    if (note === "fast") {
+      this.counts.fast++;
+      this.counts.fastRequests += requests ?? 0;
+    } else {
+      this.counts.slow++;
+      this.counts.slowRequests += requests ?? 0;
+    }
+    if (requests !== undefined) this.#addSize(requests, 1);
+  }
+
+  /** Records a routing hint that clients received. A lagging replica may still send one from an earlier epoch. */
+  directed(hint: Hint, now: Micros, partition = 0): void {
+    if (hint.isLeader === true || hint.epoch <= (this.#hints.get(partition)?.epoch ?? -1)) return;
+    this.#countCopies(now);
+    this.#hints.set(partition, hint);
+    this.#copies = Math.min(...Array.from(this.#hints.values(), ({ copies = Infinity }) => copies));
+    this.#hintedAt = now;
+  }
+
+  interfered(requests: number, together: number): void {
+    if (!this.#open) return;
+    this.counts.interfered += requests;
+    this.counts.interferedTogether += together;
+  }
+
+  /**
+   * Returns whether a histogram exists, at one site or at any. This avoids creating an empty one, which takes much
+   * memory.
+   */
+  has(kind: RecordedKind, site?: number): boolean {
+    return site === undefined ? this.#latencies[kind].length > 0 : this.#latencies[kind][site] !== undefined;
+  }
+
+  /** Returns the sites, or for the kind `partition` the partitions, that have a histogram of this kind. */
+  recorded(kind: RecordedKind): number[] {
+    return this.#latencies[kind].flatMap((_, site) => site);
+  }
+
+  histogram(kind: RecordedKind, site: number): Histogram {
+    return (this.#latencies[kind][site] ??= new Latencies()).histogram;
+  }
+
+  /**
+   * Returns the latencies that a result reports, for one site or all: those of every request pending during the window.
+   */
+  latencies(kind: LatencyKind | "read" | DrawKind, site?: number): Histogram {
+    const kinds: readonly RecordedKind[] = kind === "response" ? ["response", "overdue"] : [kind];
+    const recorded = kinds.flatMap((each) =>
+      site === undefined ? this.#latencies[each] : [this.#latencies[each][site]],
+    );
+    return merged(recorded.flatMap((latencies) => latencies?.histogram ?? []));
+  }
+
+  /** Subtracts reads from all responses, so that a write needs to be recorded only once. */
+  writeLatencies(site?: number): Histogram {
+    const all = sumOf([this.latencies("response", site)]);
+    all.subtract(this.latencies("read", site));
+    return all;
+  }
+
+  total(kind: RecordedKind): Histogram {
+    return merged(this.#latencies[kind].flatMap((latencies) => latencies?.histogram ?? []));
+  }
+
+  /** Adds the measurements of another recorder of the same run. */
+  add(other: Recorder): void {
+    for (const kind of recordedKinds)
+      for (const site of other.recorded(kind)) this.histogram(kind, site).add(other.histogram(kind, site));
+    addTimeline(this.timeline, other.timeline);
+    other.partitionTimelines.forEach((timeline, at) => addTimeline((this.partitionTimelines[at] ??= []), timeline));
+    for (const [requests, commands] of other.commandSizes) this.#addSize(requests, commands);
+    // All load generators see the same epochs, so their times do not add up.
+    for (const [copies, time] of other.timeByCopies)
+      this.timeByCopies.set(copies, Math.max(this.timeByCopies.get(copies) ?? 0, time));
+    const { longestStall, ...sums } = other.counts;
+    for (const [name, value] of Object.entries(sums)) this.counts[name as keyof typeof sums] += value;
+    this.counts.longestStall = Math.max(this.counts.longestStall, longestStall);
+    // A replica's recorder sees no replies, so it has no stalls.
+    if (longestStall === 0) return;
+    for (const [window, stall] of other.stalls.entries())
+      this.stalls[window] = Math.max(this.stalls[window] ?? 0, stall);
+  }
+
+  #countCopies(now: Micros): void {
+    const copies = this.#copies;
+    const time = now - Math.max(this.#hintedAt, this.#opened);
+    if (this.#open && copies < Infinity && time > 0)
+      this.timeByCopies.set(copies, (this.timeByCopies.get(copies) ?? 0) + time);
+  }
+
+  #addSize(requests: number, commands: number): void {
+    this.commandSizes.set(requests, (this.commandSizes.get(requests) ?? 0) + commands);
+  }
+
+  #answered(now: Micros, requests: number): void {
+    // All replies of a turn have one time.
+    if (now === this.#lastReply && this.#window >= 0) return void (this.timeline[this.#window]! += requests);
+    const window = (this.#window = Math.floor((now - this.#opened) / timelineWindow));
+    while (this.timeline.length <= window) {
+      this.timeline.push(0);
+      this.stalls.push(0);
+    }
+    this.timeline[window]! += requests;
+    const stall = now - this.#lastReply;
+    this.#lastReply = now;
+    if (stall <= this.stalls[window]!) return;
+    this.stalls[window] = stall;
+    this.counts.longestStall = Math.max(this.counts.longestStall, stall);
+  }
+}
+
+const addTimeline = (sums: number[], timeline: readonly number[]): void => {
+  for (const [window, completed] of timeline.entries()) sums[window] = (sums[window] ?? 0) + completed;
+};

@@ -1,0 +1,63 @@
+/** The types in which nodes report their use of CPU, disks and links. */
+import type { Micros } from "../../sdk/core/ids.ts";
+
+/** Describes what a node of a live run used in the measured window. For a process, this is the thread of its event loop. */
+export interface Usage {
+  readonly window: Micros;
+  /** The time that it ran on a core, or NaN if that is unknown. */
+  readonly cpu: Micros;
+  /** The time that it had work to do, whether it was running or waiting for a core. */
+  readonly busy: Micros;
+  /** The CPU time of its whole process if it has one of its own, and otherwise 0. */
+  readonly process: Micros;
+  /** The pauses of the thread for garbage collection. */
+  readonly pauses: { readonly count: number; readonly total: Micros; readonly longest: Micros };
+  /** This is absent if the node runs an older version. */
+  readonly disk?: DiskTime;
+}
+
+/** How many groups of records a replica made durable, and how long its disk took for them. */
+export interface DiskTime {
+  readonly syncs: number;
+  readonly busy: Micros;
+}
+
+export const diskTimeSince = (earlier: DiskTime, later: DiskTime): DiskTime => ({
+  syncs: later.syncs - earlier.syncs,
+  busy: later.busy - earlier.busy,
+});
+
+/** The time that some traffic takes on the link between two nodes. */
+export interface LinkTime {
+  readonly from: number;
+  readonly to: number;
+  readonly time: Micros;
+}
+
+/** The use of disks and links in the measured window. */
+export interface IoUsage {
+  /** Each replica's disk time, or null if it is unknown. */
+  readonly disks: readonly (DiskTime | null)[];
+  /**
+   * For each sender and receiver, how long the link needs to transmit what was sent. It is 0 if bandwidth is unlimited.
+   */
+  readonly links: readonly (readonly Micros[])[];
+  /** The parts of those times that are a live load's requests, which do not queue with the rest. */
+  readonly requests?: readonly LinkTime[];
+  /** The times of the links of sites that have only clients. */
+  readonly clientLinks?: readonly Micros[];
+}
+
+/** The CPU time on the cores that the coordinator may use, in the measured window. */
+export interface MachineUsage {
+  readonly window: Micros;
+  readonly cores: number;
+  /** The time of all programs, or null if it is unknown. */
+  readonly all: Micros | null;
+  /** The time that a hypervisor gave to other machines. */
+  readonly stolen: Micros;
+  /** The time of the coordinator's process, with all its threads. */
+  readonly coordinator: Micros;
+  /** The periods of a CPU quota, and how many of them it cut short. It is absent if it cut none. */
+  readonly quota?: { readonly periods: number; readonly throttled: number };
+}

@@ -1,0 +1,103 @@
+/** Models one direction of a link, in virtual or in real time: how many copies of a message arrive, and when. */
+import { millisecond, type Micros } from "../../sdk/core/ids.ts";
+import type { Random } from "../../sdk/core/random.ts";
+import { healthy, type Condition } from "./condition.ts";
+
+export type Senders = "replicas" | "clients";
+
+/** Messages stay in order, as on a TCP connection, unless the link's condition says otherwise. */
+export class Path {
+  condition: Condition = healthy;
+  /** The one-way propagation delay. */
+  readonly trip: Micros;
+  /** How long the link needs to transmit all that was sent so far, µs. */
+  transmitting = 0;
+  readonly #jitter: Micros;
+  /** The µs that one byte takes to transmit, or 0 if bandwidth is unlimited. */
+  readonly #perByte: number;
+  readonly #random: Random;
+  /** The time at which everything sent so far has been transmitted. */
+  #free = 0;
+  /** The same for the messages of replicas alone. */
+  #freeOfReplicas = 0;
+  #lastArrival: Micros = 0;
+
+  /** `jitter` is the maximum of a uniformly distributed extra delay for each message. */
+  constructor(trip: Micros, random: Random, jitter: Micros = 0, perByte = 0) {
+    this.trip = trip;
+    this.#random = random;
+    this.#jitter = jitter;
+    this.#perByte = perByte;
+  }
+
+  /** True if bandwidth is limited, so that larger messages take longer. */
+  get isNarrow(): boolean {
+    return this.#perByte > 0;
+  }
+
+  /** Returns how many copies of a message that is sent now will arrive. */
+  copies(): 0 | 1 | 2 {
+    if (this.condition === healthy) return 1;
+    const { cut, loss, duplicate } = this.condition;
+    if (cut || this.#happens(loss)) return 0;
+    return this.#happens(duplicate) ? 2 : 1;
+  }
+
+  /** Returns when the last byte of a message arrives if it is sent at `at`. */
+  arrival(at: Micros, bytes: number): Micros {
+    const now = this.leaves(at, bytes);
+    let trip = this.trip + (this.#jitter === 0 ? 0 : this.#random.below(this.#jitter + 1));
+    if (this.condition === healthy) return (this.#lastArrival = Math.max(now + trip, this.#lastArrival));
+    const { delay, reorder } = this.condition;
+    trip += delay;
+    // Delay it by up to another trip, plus a millisecond so that others can overtake it on short links too.
+    if (this.#happens(reorder)) return now + trip + this.#random.below(trip + millisecond);
+    return (this.#lastArrival = Math.max(now + trip, this.#lastArrival));
+  }
+
+  /** Forgets the messages in flight, which are lost and delay nothing any more. */
+  clear(): void {
+    this.#free = this.#freeOfReplicas = this.#lastArrival = 0;
+  }
+
+  /**
+   * Returns when a message has been transmitted. Replicas have their own connection, so they get at least half of the
+   * bandwidth, however much clients have queued. Arrivals are final, so a message that overtakes delays only later ones. Clients
+   * never overtake, because they could then be served faster than the link replicates their requests.
+   */
+  leaves(now: Micros, bytes: number, senders: Senders = "replicas"): Micros {
+    if (this.#perByte === 0) return now;
+    const time = bytes * this.#perByte;
+    this.transmitting += time;
+    this.#free = Math.max(now, this.#free) + time;
+    if (senders === "clients") return Math.ceil(this.#free);
+    const atHalfRate = Math.max(now, this.#freeOfReplicas) + 2 * time;
+    return Math.ceil((this.#freeOfReplicas = Math.min(this.#free, atHalfRate)));
+  }
+
+  /** Draws only if the probability is positive, so that a healthy link consumes no random numbers. */
+  #happens(share: number): boolean {
+    return share > 0 && this.#random.unit() < share;
+  }
+}
+
+/**
+ * A connection of clients over a link between two sites. It shares the link's bandwidth and has its delay. It is spared
+ * the other faults, so that clients can still ask an isolated replica.
+ */
+export class ClientPath extends Path {
+  readonly #link: Path;
+
+  constructor(link: Path, random: Random, jitter: Micros = 0) {
+    super(link.trip, random, jitter);
+    this.#link = link;
+  }
+
+  override get isNarrow(): boolean {
+    return this.#link.isNarrow;
+  }
+
+  override leaves(now: Micros, bytes: number): Micros {
+    return this.#link.leaves(now, bytes, "clients") + this.#link.condition.delay;
+  }
+}

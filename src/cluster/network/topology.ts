@@ -1,0 +1,71 @@
+/** Topologies: the sites of a cluster, and the delays and bandwidths between them. */
+import { majorityOf, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
+
+/** Replica r is at site r. Any further sites have only clients. */
+export interface Topology {
+  readonly name: string;
+  readonly sites: readonly string[];
+  /** The numbers of the sites that have clients. By default, they are the sites that have a replica. */
+  readonly clients?: readonly number[];
+  /**
+   * The round trips in ms, which may be asymmetric. The one-way delay from A to B is half of row A, column B. The
+   * diagonal is unused, because clients reach their own site's replica without delay.
+   */
+  readonly rttMs: readonly (readonly number[])[];
+  /** The bandwidth from A (row) to B (column) in Mbit/s. By default it is unlimited. */
+  readonly mbps?: readonly (readonly number[])[];
+}
+
+/** Returns the placeholder names S0, S1, and so on. */
+export const unnamedSites = (count: number): string[] => numbers(count).map((site) => `S${site}`);
+
+/** Returns a topology in which every pair of sites is `rttMs` apart. */
+export const evenTopology = (sites: number, rttMs: number): Topology => ({
+  name: `even-${rttMs}ms`,
+  sites: unnamedSites(sites),
+  rttMs: Array.from({ length: sites }, (_, a) => Array.from({ length: sites }, (_, b) => (a === b ? 0 : rttMs))),
+});
+
+/** Returns the one-way delay in whole µs. */
+export const oneWay = (topology: Topology, from: number, to: number): Micros =>
+  from === to ? 0 : Math.round((topology.rttMs[from]![to]! * 1000) / 2);
+
+/** Returns the µs that one byte takes to transmit between two replicas, or 0 if bandwidth is unlimited. */
+export const microsPerByte = ({ mbps }: Topology, from: ReplicaId, to: ReplicaId): number =>
+  mbps === undefined || from === to ? 0 : 8 / mbps[from]![to]!;
+
+/** Returns the µs that one byte takes on the narrowest link, or 0 if bandwidth is unlimited. */
+export const slowestByteOf = (topology: Topology | null): number =>
+  8 / Math.min(...(topology?.mbps ?? []).map((row, from) => Math.min(...row.toSpliced(from, 1))));
+
+export const roundTrip = (topology: Topology, a: number, b: number): Micros =>
+  oneWay(topology, a, b) + oneWay(topology, b, a);
+
+/** Returns the sites that have clients. Client c is at entry c modulo the length of this list. */
+export const clientSites = (topology: Topology, replicas: number): readonly number[] =>
+  topology.clients ?? numbers(replicas);
+
+/**
+ * Returns 0 … replicas-1 by round trip from `site`, whose own replica is first. Equally near replicas follow in a circle
+ * that starts at `site`, so that they share the work of quorums and of clients that fail over.
+ */
+export const nearestFirst = (topology: Topology, replicas: number, site: number): ReplicaId[] => {
+  const around = (replica: ReplicaId): number => (replica - (site % replicas) + replicas) % replicas;
+  return numbers(replicas).sort(
+    (a, b) => roundTrip(topology, site, a) - roundTrip(topology, site, b) || around(a) - around(b),
+  );
+};
+
+/**
+ * Returns the earliest time at which a client at `site` could get a reply from any replica that has heard from a
+ * majority. No protocol that decides by majority can answer sooner.
+ */
+export const nearestMajority = (topology: Topology, replicas: number, site: number): Micros =>
+  Math.min(
+    ...numbers(replicas).map((replica) => {
+      const last = nearestFirst(topology, replicas, replica)[majorityOf(replicas) - 1]!;
+      return roundTrip(topology, site, replica) + roundTrip(topology, replica, last);
+    }),
+  );
+
+const numbers = (count: number): number[] => Array.from({ length: count }, (_, number) => number);

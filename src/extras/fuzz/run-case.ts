@@ -1,0 +1,327 @@
+/** Runs one case of the mode `time` in the simulator, and collects what the checkers find. */
+import { checkHistory, guaranteeOf } from "../../check/check-history.ts";
+import { RecordedHistory } from "../../check/recorded-history.ts";
+import type { Anomaly } from "../../check/serializability/anomaly.ts";
+import type { TransactionModel } from "../../check/serializability/models.ts";
+import { readTransactions } from "../../check/serializability/reader.ts";
+import { anomalyText } from "../../check/serializability/text.ts";
+import { statusLines } from "../../check/status-text.ts";
+import type { CheckName, Violation } from "../../check/violation.ts";
+import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
+import { firstReplicas, millisecond, second } from "../../sdk/core/ids.ts";
+import type { Protocol } from "../../sdk/core/protocol.ts";
+import type { Workload } from "../../sdk/core/workload.ts";
+import { isTreachery, type FaultCounts, type Step } from "../../cluster/faults/scenario.ts";
+import { Layout } from "../../cluster/group/layout.ts";
+import { Coverage } from "../../hosts/sim/coverage.ts";
+import { FloodError, simulate, type SimulationOutcome } from "../../hosts/sim/simulation.ts";
+import type { Trace } from "../../hosts/sim/trace.ts";
+import type { SimulationHooks } from "../../hosts/sim/world.ts";
+import { outlastsLoss, quorumOf } from "../walk/tolerance.ts";
+import { fewestOf, type FuzzCase } from "./case.ts";
+import type { Conditions } from "./conditions.ts";
+import { checkerOf } from "../../cluster/machines/user/history.ts";
+import { machineIn } from "../../cluster/machines/user/workload.ts";
+import { stateMachineOf, withMistakeFirst } from "./machine.ts";
+import { managerOf } from "./partitions.ts";
+import { ProgressChecker } from "./progress-checker.ts";
+import { ServiceHistory } from "./service-checker.ts";
+import { steadyWorkload } from "./steady.ts";
+import { transactionSettingsOf, workloadOptionsIn } from "./transactions.ts";
+import type { WalkCase } from "./walked.ts";
+import { workloadIn } from "./workload.ts";
+
+/**
+ * A checker's report. `liveness` means that requests stayed open although all faults were healed, `exception` that the
+ * run threw, and `hang` that a step did not return. `machine` is a mistake of a user's state machine. `progress` is
+ * a lack of it while the load went on.
+ */
+export interface Finding {
+  readonly kind: CheckName | "exception" | "hang" | "machine" | "progress";
+  readonly detail: string;
+}
+
+export interface CaseOutcome {
+  readonly findings: readonly Finding[];
+  /** Findings that do not fail the run; see `Subject.lenient`. */
+  readonly remarks?: readonly Finding[];
+  readonly commands: number;
+  /**
+   * These two count faults by kind: those injected, and those skipped because the protocol's fault model excludes them.
+   */
+  readonly faults: FaultCounts;
+  readonly excluded: FaultCounts;
+  /** The number of histories on which the checker gave up without a verdict. */
+  readonly undecided: number;
+  /** How often the run reached each rare state. */
+  readonly reached: ReadonlyMap<string, number>;
+  /** This is set in the mode `steps`. */
+  readonly walk?: WalkCase;
+}
+
+export interface Subject {
+  readonly protocol: Protocol;
+  readonly options: object;
+  /** The names of the options that the user has set. Values are drawn only for the others. */
+  readonly typed?: readonly string[] | undefined;
+  readonly workload: Workload;
+  readonly workloadOptions: object;
+  /** If this is true, a lack of progress with limited bandwidth or a steady load is only a remark; see remarks.ts. */
+  readonly lenient?: boolean;
+  /** Wraps a run's workload after all variations, to record or replay its operations. */
+  readonly intercept?: (workload: Workload) => Workload;
+}
+
+/** Limits each client's rate, so that a broken protocol which answers at once does not produce millions of commands. */
+const shortestTurn = 20 * millisecond;
+
+/**
+ * The checker gives up after a number of turns, not after a time, so that a seed has the same verdict on every machine.
+ */
+const maxCheckerTurns = 20_000;
+const maxSequentialTurns = 200;
+const memory = 256 * 2 ** 20;
+
+/** Returns whether the case is one of the modes `narrow` and `progress`. */
+export const isStressed = ({ mbps, steady }: FuzzCase): boolean => mbps !== undefined || steady !== undefined;
+
+/** The same arguments always give the same outcome. */
+export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHooks = {}): CaseOutcome => {
+  const { mbps, steady } = fuzzCase;
+  const subject = steady === undefined ? given : { ...given, workload: steadyWorkload(steady), workloadOptions: {} };
+  const { replicas, spares = 0, clients, commands, rttMs, jitter, sync, duration, seed, course, readBy } = fuzzCase;
+  const { batch = 1, gather, pauses, shift = 0, interruption, service, partitioning } = fuzzCase;
+  const { protocol } = subject;
+  const options = { ...subject.options, ...fuzzCase.options };
+  const coverage = new Coverage(firstReplicas(replicas - spares));
+  const drawn = toleratedIn(fuzzCase, protocol, options);
+  const steps =
+    readBy === "lease" ? drawn.map((step) => withinDrift(step, capabilitiesOf(protocol).drift(options))) : drawn;
+  const serviceHistory = service === undefined ? null : new ServiceHistory(coverage, readBy, seed);
+  const history = serviceHistory ?? new RecordedHistory();
+  const settings = {
+    protocol,
+    protocolOptions: options,
+    stateMachine: serviceHistory?.createMachine ?? stateMachineOf(subject),
+    partitioning,
+    manager: managerOf(subject, fuzzCase),
+    workload: workloadIn(subject, fuzzCase, seed, coverage, serviceHistory?.etcd.model),
+    workloadOptions: workloadOptionsIn(subject, fuzzCase),
+    ...transactionSettingsOf(fuzzCase, seed),
+    topology: {
+      name: "fuzz",
+      sites: rttMs.map((_, site) => `S${site}`),
+      rttMs,
+      ...(mbps !== undefined && { mbps: rttMs.map((row) => row.map(() => mbps)) }),
+    },
+    replicas,
+    spares,
+    initialLeader: 0,
+    clientsPerSite: clients,
+    ask: "nearest" as const,
+    readBy,
+    openLoop: null,
+    commands,
+    seed,
+    warmup: 0,
+    untilSteady: false,
+    duration,
+    // A client that waits for a fault to pass also holds up those that want its locks.
+    requestTimeout: fuzzCase.transactions === undefined ? 2 * second : second / 2,
+    think: 0,
+    shortestTurn: steady?.interval ?? shortestTurn,
+    jitter,
+    course,
+    revision: fuzzCase.revision,
+    sync,
+    compacts: true as const,
+    batch,
+    unicast: fuzzCase.unicast,
+    gather,
+    pauses,
+    shift,
+    interruption,
+    scenario: { name: "fuzz", steps },
+    measured: steady !== undefined,
+    afterCatchUp: second,
+    costs: null,
+    machine: null,
+  };
+  const checker = steady && new ProgressChecker(protocol, options, { ...fuzzCase, steady });
+  const isLenient = subject.lenient === true && isStressed(fuzzCase);
+  /** Separates the remarks. Findings of the kinds in `delays` may mean no more than that the cluster was too slow. */
+  const classified = (all: readonly Finding[], delays: readonly Finding["kind"][]) => {
+    const remarks = isLenient ? all.filter(({ kind }) => delays.includes(kind)) : [];
+    const failures = all.filter((finding) => !remarks.includes(finding));
+    return { findings: withMistakeFirst(subject, history, failures, seed), remarks };
+  };
+  try {
+    const outcome = simulate(settings, {
+      ...(isStressed(fuzzCase) ? countingBytes(hooks, fuzzCase, checker) : hooks),
+      history,
+      coverage,
+    });
+    const { violations, failed, unknown, settledAfter, faults, excluded, statuses, stalledGroup, moves } = outcome;
+    countAbsentReads(history, coverage);
+    const { findings, undecided } = historyFindings(subject, history, hooks.trace, fuzzCase);
+    const open = failed + unknown;
+    // A membership change may need a replica that stays down, so it must finish only if none does.
+    const wantsMembers = spares > 0 && steps.at(-1)?.fault.type === "heal";
+    const move = moves.find(({ to }) => to === Infinity);
+    const layout = new Layout(settings);
+    const late =
+      open > 0
+        ? layout.inGroup({ detail: `${open} requests open` }, stalledGroup).detail
+        : move !== undefined
+          ? `the move of range ${move.range} to partition ${move.target} is open`
+          : wantsMembers && settledAfter === null
+            ? "a change of members is open, or some member has not heard of it,"
+            : null;
+    const liveness: Finding[] =
+      late === null
+        ? []
+        : [
+            {
+              kind: "liveness",
+              detail: [
+                `${late} 30 s after everything was healed`,
+                ...(open === 0 && layout.manager !== null ? [] : statusLines(statuses)),
+              ].join("\n"),
+            },
+          ];
+    const violated = violations.map(findingOf);
+    const progress = (checker?.check(outcome, history.operations) ?? []).map((detail): Finding => ({
+      kind: "progress",
+      detail,
+    }));
+    const lag = hasLaggard(outcome) ? (["converged", "durable"] as const) : [];
+    return {
+      ...classified([...violated, ...findings, ...progress, ...liveness], ["progress", "liveness", ...lag]),
+      commands: history.operations.length + (serviceHistory?.requests ?? 0),
+      faults,
+      excluded,
+      undecided: isLenient ? 0 : undecided,
+      reached: coverage.counts,
+    };
+  } catch (error) {
+    const detail = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+    // A flood that is only a remark must not hide what went wrong before it.
+    const findings: Finding[] =
+      error instanceof FloodError && isStressed(fuzzCase)
+        ? [
+            ...error.violations.map(findingOf),
+            ...historyFindings(subject, history, hooks.trace, fuzzCase).findings,
+            { kind: "progress", detail: error.message },
+          ]
+        : [{ kind: "exception", detail }];
+    return {
+      ...classified(findings, ["progress"]),
+      commands: history.operations.length + (serviceHistory?.requests ?? 0),
+      faults: {},
+      excluded: {},
+      undecided: 0,
+      reached: coverage.counts,
+    };
+  }
+};
+
+/** Adds hooks that feed the checker, and end the run before a protocol that keeps repeating long values fills the memory. */
+const countingBytes = (
+  hooks: SimulationHooks,
+  { replicas, clients }: FuzzCase,
+  checker?: ProgressChecker,
+): SimulationHooks => {
+  const maxBytes = 4 * 2 ** 20 * replicas ** 2 * Math.max(4, clients);
+  let bytes = 0;
+  return {
+    ...hooks,
+    sent(now, from, to, frame) {
+      hooks.sent?.(now, from, to, frame);
+      checker?.sent(now, to, frame.length);
+      bytes += frame.length;
+    },
+    // An error in `sent` would count as one of the sending replica.
+    progress(elapsed) {
+      hooks.progress?.(elapsed);
+      if (bytes > maxBytes) throw new FloodError(`replicas sent each other ${bytes} bytes in ${elapsed / second} s`);
+    },
+  };
+};
+
+const findingOf = ({ check, detail }: Violation): Finding => ({ kind: check, detail });
+
+/** Returns whether some replica ended with fewer commands than another of its group. */
+const hasLaggard = ({ executedCommands, executedInMoreGroups }: SimulationOutcome): boolean =>
+  [executedCommands, ...executedInMoreGroups].some(
+    (counts) => new Set(counts.filter((count) => count !== null)).size > 1,
+  );
+
+/** Drops the permanent crash at the end, unless every possible configuration can do without one replica. */
+const toleratedIn = (fuzzCase: FuzzCase, protocol: Protocol, options: object): FuzzCase["steps"] => {
+  const { steps, replicas, spares = 0 } = fuzzCase;
+  let hasSpare = outlastsLoss(protocol, fuzzCase.options ?? {});
+  const partition = steps.findLast(({ fault }) => fault.partition !== undefined)?.fault.partition;
+  const own = steps.filter(({ fault }) => fault.partition === partition);
+  for (let members = Math.max(1, fewestOf(own, replicas - spares)); members <= replicas; members++)
+    hasSpare &&= quorumOf(protocol, options, members) < members;
+  const healed = steps.findLastIndex(({ fault }) => fault.type === "heal");
+  return hasSpare ? steps : steps.filter(({ fault }, index) => index <= healed || isTreachery(fault));
+};
+
+export const countAbsentReads = ({ operations }: RecordedHistory, coverage: Coverage): void => {
+  for (const { f, result, returned } of operations)
+    if (f === "read" && result === null && returned < Infinity) coverage.reached("read of an absent key");
+};
+
+/** Shows an anomaly in the trace, at the last reply up to the end of its transactions. */
+const markAnomaly = (trace: Trace, { operations }: RecordedHistory, anomaly: Anomaly): void => {
+  const end = Math.max(...anomaly.transactions.flatMap(({ lines }) => lines.split("–").map(Number)));
+  const [last] = operations.filter(({ returned }) => returned <= end).sort((a, b) => b.returned - a.returned);
+  if (last !== undefined)
+    trace.refuted(last.returnedAt! / 1000, last.client, "serializable", anomalyText(anomaly).trim());
+};
+
+/** Limits a clock fault to the drift that leases allow, without a jump. */
+const withinDrift = ({ at, fault }: Step, drift: number): Step => ({
+  at,
+  fault: fault.type === "clock" ? { ...fault, rate: fault.rate < 1 ? 1 - drift : 1 + drift, jump: 0 } : fault,
+});
+
+/** Checks the history against the guarantee of the case, and shows a violation in the trace. */
+export const historyFindings = (
+  { workload }: Subject,
+  history: RecordedHistory,
+  trace: Trace | undefined,
+  { readBy, transactions, seed }: Conditions & { readonly seed: number },
+): { findings: Finding[]; undecided: number } => {
+  const ofService = history instanceof ServiceHistory ? history.findings() : [];
+  if (ofService.length > 0 || history.invoked === 0) return { findings: ofService, undecided: 0 };
+  const machine = machineIn(workload);
+  const isLocal = readBy === "local";
+  let turns = 0;
+  const { violations, holds, limit, witness, anomalies } = checkHistory(
+    {
+      isCut: history.room < 0,
+      operations: () => history,
+      transactions: (model: TransactionModel) => readTransactions(history.toJsonLines(), model),
+    },
+    guaranteeOf(workload.model, readBy, transactions?.staleness),
+    { clock: () => turns++, deadline: isLocal ? maxSequentialTurns : maxCheckerTurns, memory },
+    { machine: machine && checkerOf(machine, seed) },
+  );
+  if (witness !== undefined)
+    trace?.refuted(
+      (witness.culprit.returnedAt ?? 0) / 1000,
+      witness.culprit.client,
+      violations[0]!.check,
+      violations[0]!.detail,
+    );
+  if (trace !== undefined && anomalies?.[0] !== undefined) markAnomaly(trace, history, anomalies[0]);
+  // A short history often shows nothing, which other seeds make up for. For local reads the search is a second opinion.
+  const isUndecided =
+    machine === undefined ? limit !== undefined && !isLocal : holds === "unknown" && history.operations.length > 0;
+  return {
+    findings: violations.map(({ check, detail }) => ({ kind: check === "invariants" ? "machine" : check, detail })),
+    undecided: Number(isUndecided),
+  };
+};

@@ -1,0 +1,142 @@
+/**
+ * The cases of the mode `progress`: a steady load of writes that do not conflict, and at most one fault. They are so
+ * simple that progress-checker.ts can tell what any protocol should achieve while the load goes on.
+ */
+import { millisecond, second, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
+import { createRandom } from "../../sdk/core/random.ts";
+import { uniqueValue, type Workload } from "../../sdk/core/workload.ts";
+import type { Step } from "../../cluster/faults/scenario.ts";
+import { sizeOf, type CaseLimits, type FuzzCase } from "./case.ts";
+import { conditionsOf } from "./conditions.ts";
+import { hasPartitions } from "./partitions.ts";
+import { catchUpLimitOf, latencyLimitOf, settlingTime, type SteadyCase } from "./progress-checker.ts";
+import type { Subject } from "./run-case.ts";
+import { hasTransactions } from "./transactions.ts";
+
+export interface SteadyLoad {
+  readonly valueBytes: number;
+  /** Each client writes at most once in this time. */
+  readonly interval: Micros;
+}
+
+/** What happens to one replica: it is down for `time`, its messages are that late, or each input takes it that long. */
+export interface Trouble {
+  readonly type: "down" | "late" | "slow";
+  readonly replica: ReplicaId;
+  readonly time: Micros;
+}
+
+export const steadyWorkload = ({ valueBytes }: SteadyLoad): Workload => ({
+  name: "steady",
+  summary: "each client writes a key of its own",
+  source: "designed for checking progress, not for measuring",
+  options: {},
+  create: ({ client }) => ({
+    next(sequence) {
+      const value = new Uint8Array(valueBytes).fill(space);
+      value.set(uniqueValue(client, sequence, 1));
+      return { operation: { type: "put", key: `client-${client}`, value }, shared: false };
+    },
+  }),
+});
+
+const space = 32;
+const troubleBegins: Micros = 2 * second;
+
+/** Adds the steps of the trouble, and makes the load last until the checker can give its verdict. */
+export const steadyCase = (cluster: Omit<SteadyCase, "steps" | "duration">, trouble?: Trouble): FuzzCase => {
+  const steps = trouble === undefined ? [] : stepsOf(trouble);
+  const watched =
+    trouble?.type === "down"
+      ? catchUpLimitOf(cluster, trouble.time)
+      : settlingTime + Math.max(3 * second, 4 * latencyLimitOf(cluster));
+  return { ...cluster, steps, faults: steps, duration: Math.ceil((steps.at(-1)?.at ?? 0) + watched) };
+};
+
+const stepsOf = ({ type, replica, time }: Trouble): Step[] => {
+  const at = troubleBegins;
+  if (type === "late") return [{ at, fault: { type: "delay", from: replica, to: "all", extra: time } }];
+  if (type === "slow") return [{ at, fault: { type: "slow", replica, each: time } }];
+  return [
+    { at, fault: { type: "crash", replica } },
+    { at: at + time, fault: { type: "restart", replica } },
+  ];
+};
+
+/** A steady load has one group, plain writes of a few clients, no traitor, and a length of its own. */
+export const allowsSteadyLoad = (limits: CaseLimits): boolean =>
+  !hasPartitions(limits) &&
+  !hasTransactions(limits) &&
+  (limits.clients ?? 1) <= 10 &&
+  (limits.traitors === "tolerated" || (limits.traitors ?? 0) === 0) &&
+  (limits.duration ?? limits.commands) === undefined;
+
+const variety = { options: 1 / 2, tries: 0.2, largerQuorums: 0, mix: 0, usualReads: 0.7 };
+
+/** Draws a seed's case. Its only fault has the index 0. */
+export const steadyCaseOf = (subject: Subject, seed: number, limits: CaseLimits): FuzzCase => {
+  const random = createRandom(seed, "fuzz progress");
+  const of = <const T>(...choices: readonly T[]): T => choices[random.below(choices.length)]!;
+  const between = (least: number, most: number): number => least + random.below(most - least);
+  const drawn = { replicas: sizeOf(random, limits.sizes), clients: of(1, 1, 1, 2, 3) };
+  const { replicas = drawn.replicas, clients = drawn.clients } = limits;
+  const kind = of("narrow link", "narrow link", "long link", "full links", "late", "slow");
+  const [rtt, spread] = [kind === "long link" ? between(140, 220) : between(20, 120), of(0, 30)];
+  const offsets = createRandom(seed, "fuzz progress distances");
+  const row = (): number[] => Array.from({ length: replicas }, () => rtt + offsets.below(1 + spread));
+  const { options, readBy } = conditionsOf(
+    // The numbers that an option tries are extreme limits, under which no speed is promised.
+    { ...subject, typed: [...(subject.typed ?? []), ...numericOptionsOf(subject.options)] },
+    { replicas },
+    limits.readBy,
+    createRandom(seed, "conditions"),
+    variety,
+  );
+  const cluster = {
+    seed,
+    replicas,
+    clients,
+    options,
+    readBy,
+    rttMs: Array.from({ length: replicas }, row),
+    jitter: of(0, between(0, 10)) * millisecond,
+    sync: of(0, between(0, 5)) * millisecond,
+    ...of({}, { batch: 16, gather: millisecond }),
+  };
+  const replica = 1 + Math.floor(random.unit() * (replicas - 1));
+  const trouble = (type: Trouble["type"], time: Micros): Trouble | undefined =>
+    replicas === 1 || limits.faults?.includes(0) === false ? undefined : { type, replica, time: Math.ceil(time) };
+  const interval = between(200, 300) * millisecond;
+  /** A round is one write of each client. */
+  const load = (roundBytes: number): SteadyLoad => ({
+    valueBytes: Math.max(shortestValue, Math.ceil(roundBytes / replicas / clients)),
+    interval,
+  });
+  const narrow = (steady: SteadyLoad, roundTime: Micros) => ({
+    ...cluster,
+    steady,
+    mbps: (8 * steady.valueBytes * replicas * clients) / roundTime,
+  });
+  switch (kind) {
+    case "long link":
+      return steadyCase({ ...cluster, steady: load(300_000) }, trouble("down", between(2, 4) * second));
+    case "narrow link":
+      return steadyCase(
+        narrow(load(of(30_000, 30_000, 60_000, 200_000)), (interval * between(30, 70)) / 100),
+        trouble("down", between(3, 10) * second),
+      );
+    case "full links":
+      return steadyCase(narrow(load(of(60_000, 240_000)), between(300, 900) * millisecond));
+    default: {
+      const healthy = { ...cluster, steady: { valueBytes: 100, interval } };
+      const time = kind === "late" ? between(2, 5) * latencyLimitOf(healthy) : between(50, 200) * millisecond;
+      return steadyCase(healthy, trouble(kind, time));
+    }
+  }
+};
+
+/** Values of this length outweigh a protocol's own bytes, which the checker cannot know. */
+const shortestValue = 4000;
+
+export const numericOptionsOf = (values: object): string[] =>
+  Object.entries(values).flatMap(([name, value]) => (typeof value === "number" ? [name] : []));

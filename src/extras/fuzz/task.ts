@@ -1,0 +1,208 @@
+/**
+ * The entry point of the fuzzer's worker threads: runs a few seeds, or traces one. Arguments and results are plain
+ * data, because they cross threads.
+ */
+import { redirectConsole } from "../../hosts/plugins/worker-console.ts";
+import { loadProtocol, loadWorkload } from "../../hosts/plugins/modules.ts";
+import { withFiles } from "../../hosts/plugins/option-files.ts";
+import { statesOf } from "../../hosts/sim/coverage.ts";
+import { latestRevision } from "../../hosts/sim/revisions.ts";
+import type { TracedRun } from "../../hosts/sim/trace.ts";
+import { modes, type CaseLimits, type FuzzCase } from "./case.ts";
+import { statesFor } from "./machine.ts";
+import { hasPartitions, partitionsOf } from "./partitions.ts";
+import { RecordingTrace } from "./recording.ts";
+import { promisesProgress } from "./remarks.ts";
+import { runSeed } from "./run-seed.ts";
+import { isStressed, runCase, type CaseOutcome, type Finding, type Subject } from "./run-case.ts";
+import type { Recording } from "./schema.ts";
+import { shrink } from "./shrink.ts";
+import { similarFailure } from "./similar.ts";
+import { allowsSteadyLoad } from "./steady.ts";
+import { remarksOf, tallyOf, type SeedRange } from "./tally.ts";
+import { timedCaseOf } from "./timed.ts";
+import { addsTransactions, hasTransactions, partitionsWithTransactions } from "./transactions.ts";
+import { shrinkWalk, walkAgain, walkSeed, type WalkCase } from "./walked.ts";
+
+redirectConsole();
+
+/** The module URLs of the protocol and the workload, and the values of their options. */
+export interface SubjectSpec {
+  readonly protocol: string;
+  readonly options: object;
+  readonly typed?: readonly string[];
+  readonly workload: string;
+  readonly workloadOptions: object;
+}
+
+export interface FuzzTask {
+  readonly subject: SubjectSpec;
+  readonly seeds: readonly number[];
+  readonly limits: CaseLimits;
+  /** If this is false, failures are reported as they were found. */
+  readonly shrink: boolean;
+  /** A counter of the runs that have begun, in shared memory, for the watchdog. */
+  readonly begun?: Int32Array;
+}
+
+/** The first finding of a seed, and the limits under which it occurs. */
+export interface Failure {
+  readonly seed: number;
+  readonly finding: Finding;
+  readonly limits: CaseLimits;
+  /** In the mode `steps`, this is the walk that reproduces it. */
+  readonly walk?: WalkCase | undefined;
+}
+
+/** The result has one range per seed. */
+export type FuzzTaskResult = readonly SeedRange<Failure>[];
+
+/** A stored case: the faults and message delays of a run, or the steps of a walk. Up to 0.4.0 it had no recording. */
+export type Kept = ({ readonly run: FuzzCase } | { readonly walk: WalkCase }) & {
+  readonly recording?: Recording | undefined;
+};
+
+export interface TraceTask {
+  readonly subject: SubjectSpec;
+  readonly seed: number;
+  readonly limits: CaseLimits;
+  /** If this is set, it is replayed and nothing is drawn from the seed. */
+  readonly kept?: Kept | undefined;
+}
+
+/** One seed's run with its trace. */
+export interface Traced extends CaseOutcome {
+  readonly seed: number;
+  readonly limits: CaseLimits;
+  readonly run: TracedRun;
+  /** The run as it went this time. */
+  readonly kept: Kept;
+}
+
+export const trace = async ({ subject: spec, seed, limits, kept }: TraceTask): Promise<Traced> => {
+  const subject = await subjectOf(spec);
+  const given: Kept =
+    kept ??
+    (limits.mode === "steps"
+      ? { walk: walkSeed(subject, seed, limits).walk! }
+      : { run: timedCaseOf(subject, seed, limits) });
+  const drawn = "walk" in given ? given.walk : given.run;
+  const { replicas, spares = 0, clients, revision = latestRevision } = drawn;
+  const taken = new RecordingTrace(subject.protocol, drawn, given.recording);
+  const { recording, intercept } = taken;
+  if ("walk" in given) {
+    const outcome = walkAgain({ ...subject, intercept }, { ...given.walk, revision }, taken);
+    return { ...outcome, seed, limits, run: taken.runOf(clients), kept: { walk: outcome.walk!, recording } };
+  }
+  const run = { ...given.run, revision };
+  const outcome = runCase({ ...subject, intercept }, given.run, {
+    trace: taken,
+    // Recorded delays would impose the queues of a faulty protocol on its fix.
+    ...(!isStressed(run) && { course: (made) => void (run.course = made) }),
+  });
+  return { ...outcome, seed, limits, run: taken.runOf(clients * (replicas - spares)), kept: { run, recording } };
+};
+
+/** Traces a run that resembles `kept` and fails the check `kind`, if it finds one. */
+export const traceSimilar = async (task: TraceTask & { readonly kind: string }): Promise<Traced | null> => {
+  const kept = similarFailure(await subjectOf(task.subject), task.kept!, task.kind);
+  return kept && trace({ ...task, kept });
+};
+
+const subjectOf = async (spec: SubjectSpec): Promise<Subject> => {
+  const { protocol, options, typed, workload: url, workloadOptions } = spec;
+  const workload = await loadWorkload(url);
+  return {
+    protocol: await loadProtocol(protocol),
+    options,
+    typed,
+    workload,
+    workloadOptions: withFiles(workload, workloadOptions),
+    lenient: !promisesProgress(spec),
+  };
+};
+
+export default async ({
+  subject: spec,
+  seeds,
+  limits: given,
+  shrink: smaller,
+  begun = new Int32Array(1),
+}: FuzzTask): Promise<FuzzTaskResult> => {
+  const subject = await subjectOf(spec);
+  const states = statesOf(
+    subject.protocol,
+    hasPartitions(given) || drawsPartitions(given),
+    given.transactions !== undefined,
+  );
+  const counted = (outcome: () => CaseOutcome): CaseOutcome => {
+    Atomics.add(begun, 0, 1);
+    return outcome();
+  };
+  /** Returns null if no checker has found anything. */
+  const failureOf = (seed: number, limits: CaseLimits, outcomes: CaseOutcome[]): Failure | null => {
+    const outcome = counted(() => runSeed(subject, seed, limits));
+    outcomes.push(outcome);
+    const [first] = outcome.findings;
+    if (first === undefined) return null;
+    const { walk } = outcome;
+    if (!smaller) return { seed, finding: first, limits, walk };
+    const sameOf = ({ findings }: CaseOutcome): Finding | undefined => findings.find(({ kind }) => kind === first.kind);
+    if (walk !== undefined)
+      return {
+        seed,
+        limits,
+        ...shrinkWalk(walk, first, (candidate) => sameOf(counted(() => walkAgain(subject, candidate)))),
+      };
+    const draw = (within: CaseLimits): FuzzCase => timedCaseOf(subject, seed, within);
+    const shrunk = shrink(draw, limits, first, (candidate) => sameOf(counted(() => runCase(subject, candidate))));
+    return { seed, finding: shrunk.finding, limits: shrunk.limits };
+  };
+  return seeds.map((seed) => {
+    const outcomes: CaseOutcome[] = [];
+    let failure: Failure | null = null;
+    const runs = limitsOf(given, seed);
+    for (const limits of runs) {
+      if (failure === null) failure = failureOf(seed, limits, outcomes);
+      else Atomics.add(begun, 0, 1); // The watchdog finds a run by this count.
+    }
+    const remarks = outcomes.flatMap((outcome, run) => remarksOf(outcome, seed, runs[run]!.mode));
+    return { ...tallyOf(outcomes, statesFor(subject, states)), remarks, first: seed, failure, fatal: false };
+  });
+};
+
+/**
+ * Returns the runs of a seed. Unless the limits say otherwise, it runs in both modes, some seeds again with partitions, and
+ * others again with transactions. A few seeds also run in one of the occasional modes.
+ */
+export const limitsOf = (given: CaseLimits, seed: number): CaseLimits[] => {
+  if (given.mode === "progress") return [given];
+  const runs = variantsOf(given, seed);
+  if (given.mode !== undefined) return runs;
+  if (seed % occasion === 0) runs.push({ ...runs.at(-1), mode: "narrow" });
+  if (seed % occasion === occasion - 1 && allowsSteadyLoad(given)) runs.push({ ...given, mode: "progress" });
+  return runs;
+};
+
+/** One seed in this many runs in each occasional mode. The number is odd, so that they meet partitions and transactions. */
+const occasion = 15;
+
+const variantsOf = (given: CaseLimits, seed: number): CaseLimits[] => {
+  const inModes = (changes: CaseLimits): CaseLimits[] =>
+    (given.mode === undefined ? modes : [given.mode]).map((mode) => ({ ...given, mode, ...changes }));
+  const transacting = inModes({
+    transactions: "all",
+    partitions: drawsPartitions(given) ? partitionsWithTransactions(seed) : (given.partitions ?? 1),
+  });
+  if (hasTransactions(given)) return transacting;
+  const partitions = drawsPartitions(given) ? partitionsOf(seed) : 1;
+  return [
+    ...inModes({}),
+    ...(partitions === 1 ? [] : inModes({ partitions })),
+    ...(addsTransactions(given, seed) ? transacting : []),
+  ];
+};
+
+/** Local reads do not work with partitions, and the indexes of faults belong to one run. */
+const drawsPartitions = ({ partitions, readBy, faults }: CaseLimits): boolean =>
+  partitions === undefined && readBy !== "local" && faults === undefined;

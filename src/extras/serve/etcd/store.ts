@@ -1,0 +1,165 @@
+/** The gateway's client of the replicated store behind etcd's API. It batches writes, and bounds what is in progress. */
+import { EventEmitter } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import { decode, encode } from "../../../sdk/core/codec.ts";
+import { mebibyte } from "../../../sdk/core/option.ts";
+import { call, decodeStatus, reply } from "../../../cluster/machines/etcd/calls.ts";
+import type { ErrorName, Operation, Request, Response, Status } from "../../../cluster/machines/etcd/calls.ts";
+import type { Answer, Queries, Query } from "../../../cluster/machines/etcd/state.ts";
+import { storeError, timedOut, tooManyRequests } from "./errors.ts";
+
+/** The store reaches the replicas through these methods. Both resolve to null if there is no answer. */
+export interface Replicas {
+  /** Swaps the reserved key, or with null reads it linearizably. It tries until `deadline`, in ms. */
+  submit(value: Uint8Array | null, deadline: number): Promise<{ readonly value: Uint8Array | null } | null>;
+  /** Asks one replica, which waits a moment for that state. After a failure, the next call asks another one. */
+  ask(query: Query, atLeast: AtLeast): Promise<Answer | null>;
+}
+
+export interface AtLeast {
+  readonly position?: number;
+  readonly revision?: number;
+}
+
+export interface StoreSettings {
+  readonly quota: number;
+  /** A request is retried for this many ms. */
+  readonly timeout: number;
+}
+
+export type Answered<T extends Response["type"] = Exclude<Response["type"], "error">> = Response & { readonly type: T };
+
+/** The store refuses a request while this many, or this many bytes of them, are in progress. */
+const [maxOpen, maxOpenBytes] = [10_000, 64 * mebibyte];
+/** A batch ends at this weight, which is the bytes of its requests and an allowance for those that return values. */
+const [maxWeight, readWeight] = [mebibyte, mebibyte / 16];
+/** The store waits this many ms before it asks the next replica. */
+const pause = 50;
+
+interface Queued {
+  readonly request: Request;
+  readonly settled: PromiseWithResolvers<Response>;
+}
+
+/** Emits `replaced` when the replicas turn out to have lost their store, as they do without a journal. */
+export class EtcdStore extends EventEmitter<{ replaced: [] }> {
+  readonly settings: StoreSettings;
+  readonly #replicas: Replicas;
+  /** No client of this gateway has seen a later position than this. */
+  #seen = 0;
+  #batch: Queued[] = [];
+  #weight = 0;
+  #open = 0;
+  #openBytes = 0;
+  /** One read of the status is in progress at a time, and all later callers share the next one. */
+  #reading: Promise<unknown> = Promise.resolve();
+  #nextRead: Promise<Status> | null = null;
+
+  constructor(replicas: Replicas, settings: StoreSettings) {
+    super();
+    this.#replicas = replicas;
+    this.settings = settings;
+  }
+
+  /** `bytes` is the request's size. This and the other methods reject with an `RpcError`. */
+  async execute<T extends Answered["type"]>(request: Request, bytes = 0, isSerializable = false): Promise<Answered<T>> {
+    if (this.#open >= maxOpen || this.#openBytes + bytes > maxOpenBytes) throw tooManyRequests();
+    this.#open++;
+    this.#openBytes += bytes;
+    try {
+      const response = await (onlyReads(request) ? this.#read(request, isSerializable) : this.write(request, bytes));
+      if (response.type === "error") throw storeError(response.name as ErrorName);
+      return response as Answered<T>;
+    } finally {
+      this.#open--;
+      this.#openBytes -= bytes;
+    }
+  }
+
+  /** The requests of one turn of the event loop share a command. This is not refused when many are in progress. */
+  write(request: Request, bytes = 0): Promise<Response> {
+    const weight = bytes + weightOf(request) + 64;
+    if (this.#weight + weight > maxWeight) this.#flush();
+    if (this.#batch.length === 0) setImmediate(() => this.#flush());
+    const settled = Promise.withResolvers<Response>();
+    this.#batch.push({ request, settled });
+    this.#weight += weight;
+    return settled.promise;
+  }
+
+  /** Reads the status linearizably. All callers that come while one read is under way share the next. */
+  status(): Promise<Status> {
+    const deadline = performance.now() + this.settings.timeout;
+    return (this.#nextRead ??= this.#reading.then(() => {
+      this.#nextRead = null;
+      const read = this.#readStatus(deadline);
+      this.#reading = read.catch(() => {});
+      return read;
+    }));
+  }
+
+  /** Without `atLeast`, the answer is linearizable. */
+  async query<K extends keyof Queries>(
+    name: K,
+    asked: Parameters<Queries[K]>[0],
+    atLeast?: AtLeast,
+  ): Promise<Answer<K>> {
+    const deadline = performance.now() + this.settings.timeout;
+    const { position } = atLeast === undefined ? await this.status() : { position: 0 };
+    for (;;) {
+      const answer = await this.#replicas.ask({ name, asked } as Query, atLeast ?? { position });
+      if (answer !== null) {
+        this.#seen = Math.max(this.#seen, answer.status.position);
+        return answer;
+      }
+      if (performance.now() >= deadline) throw timedOut();
+      await sleep(pause, null, { ref: false });
+    }
+  }
+
+  /** A serializable read needs no quorum, but returns nothing older than this gateway has shown. */
+  async #read(operation: Operation, isSerializable: boolean): Promise<Response> {
+    return (await this.query("read", operation, isSerializable ? { position: this.#seen } : undefined)).found;
+  }
+
+  async #readStatus(deadline: number): Promise<Status> {
+    const before = this.#seen;
+    const result = await this.#replicas.submit(null, deadline);
+    if (result === null) throw timedOut();
+    const status = decodeStatus(result.value);
+    if (status.position >= before) this.#seen = Math.max(this.#seen, status.position);
+    else {
+      this.#seen = status.position;
+      this.emit("replaced");
+    }
+    return status;
+  }
+
+  #flush(): void {
+    const batch = this.#batch;
+    if (batch.length === 0) return;
+    this.#batch = [];
+    this.#weight = 0;
+    const { quota, timeout } = this.settings;
+    const encoded = encode(call, { quota, requests: batch.map(({ request }) => request) });
+    void this.#replicas.submit(encoded, performance.now() + timeout).then((result) => {
+      if (result === null) return batch.forEach(({ settled }) => settled.reject(timedOut()));
+      const { position, responses } = decode(reply, result.value!);
+      this.#seen = Math.max(this.#seen, position);
+      return batch.forEach(({ settled }, index) => settled.resolve(responses[index]!));
+    });
+  }
+}
+
+const onlyReads = (request: Request): request is Operation =>
+  request.type === "txn"
+    ? request.success.every(onlyReads) && request.failure.every(onlyReads)
+    : request.type === "range";
+
+/** A response with many keys may be as large as any, so its request gets a command of its own. */
+const weightOf = (request: Request): number => {
+  if (request.type === "txn")
+    return [...request.success, ...request.failure].reduce((sum, each) => sum + weightOf(each), 0);
+  if (request.type !== "range" && !("previous" in request && request.previous)) return 0;
+  return "end" in request && request.end !== "" ? maxWeight : readWeight;
+};

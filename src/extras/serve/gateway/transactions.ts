@@ -1,0 +1,143 @@
+/**
+ * Runs the tasks of coordinator.ts on the gateways of the ranges. Besides calls across ranges, these are the calls and reads
+ * that have met a lock: they take locks too, because a steady stream of transactions would otherwise starve them.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { removeLocks, type CoordinatorHost, type Task } from "../../../cluster/client/transactions/coordinator.ts";
+import { millisecond, type Micros, type ReplicaId } from "../../../sdk/core/ids.ts";
+import type { RangeId } from "../../../sdk/core/ranges.ts";
+import type { CallReply } from "../../../sdk/core/transaction-calls.ts";
+import type { Found, KeyQuery } from "../../../cluster/machines/service/state.ts";
+import { randomClientOffset } from "../../../hosts/runtime/client-numbers.ts";
+import { Refusal } from "../refusal.ts";
+import { operationOf, ServiceCoordinator } from "./coordinator.ts";
+import type { At, Gateway } from "./gateway.ts";
+import { readingPart, type Outcome, type Part, type SplitCall } from "./parts.ts";
+
+/** Each range is asked for abandoned transactions at this interval, in ms. */
+const sweepInterval = 1000;
+
+/** Transactions of all gateways are compared by age, so this is the time of day. A wrong clock costs only retries. */
+const timeOfDay = (): Micros => Date.now() * millisecond;
+
+/** The calls of one request share this state. `replica` is tried first, and `answering` has replied last. */
+interface Context {
+  readonly parts: readonly Part[];
+  readonly deadline: number;
+  readonly replica?: ReplicaId | undefined;
+  answering?: ReplicaId;
+}
+
+export class Transactions {
+  readonly #ranges: readonly Gateway[];
+  readonly #timeout: number;
+  readonly #idle: ServiceCoordinator[] = [];
+  readonly #host: CoordinatorHost = {
+    get now() {
+      return Math.round(performance.now() * millisecond);
+    },
+    latest: timeOfDay,
+    // If this is not answered in time, the sweep removes the lock.
+    later: (call) => void this.#ranges[call.range]!.submit(operationOf(call), this.#deadline),
+    counted: () => {},
+  };
+
+  /** A request is retried for `timeout` ms. */
+  constructor(ranges: readonly Gateway[], timeout: number) {
+    this.#ranges = ranges;
+    this.#timeout = timeout;
+  }
+
+  /** Throws a `Refusal`. */
+  commit(split: SplitCall, deadline: number, replica?: ReplicaId): Promise<At<Outcome>> {
+    const context: Context = { parts: split.parts, deadline, replica };
+    return this.#coordinate(context, async (coordinator) => {
+      const outcome = await this.#drive(coordinator.commit(split, timeOfDay()), context);
+      return { ...outcome, replica: context.answering! };
+    });
+  }
+
+  /** Calls `read` while no transaction may write the query's keys. Throws a `Refusal`. */
+  read(range: RangeId, query: KeyQuery, deadline: number, read: () => Promise<At<Found>>): Promise<At<Found>> {
+    const context = { parts: [readingPart(range, query)], deadline };
+    return this.#coordinate(context, async (coordinator) => {
+      // An older transaction may take the locks away, and the read then meets it.
+      for (const began = timeOfDay(); ;) {
+        const { ticket } = await this.#drive(coordinator.lock(context.parts, began), context);
+        const found = await read().finally(() => coordinator.unlock(ticket, context.parts));
+        if (found.attempts === undefined) return found;
+      }
+    });
+  }
+
+  /**
+   * Keeps finishing the transactions that have outlived their timeout, until `signal` aborts. Otherwise watches would miss a part
+   * of a commit whose gateway has died, for as long as no request needs its keys.
+   */
+  async sweep(range: RangeId, signal: AbortSignal): Promise<void> {
+    const gateway = this.#ranges[range]!;
+    for (let turn = 0; !signal.aborted; turn++) {
+      const question = { query: { type: "attempts" }, atLeast: 0, counts: false } as const;
+      const { attempts = [] } = (await gateway.ask(question, turn % gateway.replicas, 0)) ?? {};
+      const overdue = attempts.filter(({ began }) => timeOfDay() - began > this.#timeout * millisecond);
+      // Each has a task of its own, so one whose coordinating range is down does not hold up the others.
+      const finishing = overdue.map((ticket) =>
+        this.#drive(removeLocks([{ ticket, range, keys: [] }]), { parts: [], deadline: this.#deadline }).catch(
+          (error: unknown) => {
+            if (!(error instanceof Refusal)) throw error;
+          },
+        ),
+      );
+      await Promise.all([...finishing, sleep(sweepInterval, null, { ref: false })]);
+    }
+  }
+
+  get #deadline(): number {
+    return performance.now() + this.#timeout;
+  }
+
+  /** The request counts towards the limit of its first range. */
+  #coordinate<T>({ parts, replica }: Context, work: (coordinator: ServiceCoordinator) => Promise<T>): Promise<T> {
+    const first = this.#ranges[parts[0]!.range]!;
+    first.requireReplica(replica);
+    return first.admitted(async () => {
+      // A request that waits for a dead gateway's lock must have time left once it has removed it.
+      const lockTimeout = (this.#timeout * millisecond) / 4;
+      const coordinator = this.#idle.pop() ?? new ServiceCoordinator(randomClientOffset(), lockTimeout, this.#host);
+      try {
+        return await work(coordinator);
+      } finally {
+        this.#idle.push(coordinator);
+      }
+    });
+  }
+
+  async #drive<T>(task: Task<T>, context: Context): Promise<T> {
+    const { parts, deadline, replica } = context;
+    for (let step = task.next(); ;) {
+      if (step.done === true) return step.value;
+      const calls = typeof step.value === "number" ? [] : step.value;
+      if (typeof step.value === "number") await sleep(step.value / millisecond, null, { ref: false });
+      const sentAt = performance.now();
+      const answers = await Promise.all(
+        calls.map((call) => {
+          const part = parts.find(({ range }) => range === call.range)?.call;
+          return this.#ranges[call.range]!.submit(operationOf(call), deadline, part, replica);
+        }),
+      );
+      const silent = calls.find((_, index) => answers[index] === null);
+      context.answering = answers[0]?.replica ?? context.answering ?? 0;
+      step =
+        silent === undefined
+          ? task.next(answers as CallReply[])
+          : task.throw(new Refusal("unavailable", this.#whyLate(silent.range, deadline - sentAt)));
+    }
+  }
+
+  /** A range that had only the end of the timeout, `left` ms, is not to blame. */
+  #whyLate(range: RangeId, left: number): string {
+    return left > this.#timeout / 2
+      ? this.#ranges[range]!.noQuorum(Math.round(left / 100) * 100)
+      : `locks or slow replicas have used up the timeout of ${this.#timeout / 1000} s`;
+  }
+}

@@ -1,0 +1,58 @@
+/** Validates the flags that say where a service offers etcd's API, and to whom. */
+import { X509Certificate } from "node:crypto";
+import { UsageError } from "../../../sdk/core/errors.ts";
+import { mebibyte } from "../../../sdk/core/option.ts";
+import { readText } from "../../../sdk/text/file.ts";
+import type { Address } from "../../../hosts/transport/tcp/endpoint.ts";
+import { isLoopback } from "../../../bench/plan/address.ts";
+import { listenAddressOf, type Listening } from "./listening.ts";
+import { wholeNumber } from "../../../bench/plan/plan.ts";
+
+export interface EtcdListening extends Address {
+  /** These are in PEM. Without `clientCa`, clients need no certificate. It is null without TLS. */
+  readonly secure: (NonNullable<Listening["secure"]> & { readonly clientCa: string | null }) | null;
+  /** The most bytes that the store may take. */
+  readonly quota: number;
+}
+
+export interface EtcdFlags {
+  readonly "etcd-listen"?: string | undefined;
+  readonly "etcd-client-ca"?: string | undefined;
+  readonly "etcd-quota"?: string | undefined;
+}
+
+/** In MiB. Each replica has the whole store in memory, and a snapshot of it must fit into one buffer. */
+const [defaultQuota, maxQuota] = [256, 1024];
+
+/** Returns null without `--etcd-listen`. The certificate is that of the REST API. May throw a `UsageError`. */
+export const etcdListeningOf = (flags: EtcdFlags, { secure }: Listening): EtcdListening | null => {
+  const { "etcd-listen": listen, "etcd-client-ca": caFile, "etcd-quota": quota } = flags;
+  if (listen === undefined) {
+    if ((caFile ?? quota) === undefined) return null;
+    throw new UsageError(`--etcd-${caFile === undefined ? "quota" : "client-ca"}: allowed with --etcd-listen`);
+  }
+  const address = listenAddressOf("--etcd-listen", listen);
+  if (caFile !== undefined && secure === null)
+    throw new UsageError("--etcd-client-ca: allowed with --tls-cert and --tls-key");
+  if (!isLoopback(address.host) && caFile === undefined)
+    throw new UsageError(
+      `--etcd-listen ${listen}: other machines could reach that; allowed with --tls-cert, --tls-key and --etcd-client-ca, or on 127.0.0.1`,
+    );
+  return {
+    ...address,
+    secure: secure && { ...secure, clientCa: caFile === undefined ? null : certificatesIn(caFile) },
+    quota: (quota === undefined ? defaultQuota : wholeNumber("--etcd-quota", quota, 1, maxQuota)) * mebibyte,
+  };
+};
+
+const certificatesIn = (file: string): string => {
+  const text = readText(file);
+  try {
+    void new X509Certificate(text);
+  } catch {
+    throw new UsageError(
+      `--etcd-client-ca ${file}: has no certificate; allowed: the certificates of authorities, in PEM`,
+    );
+  }
+  return text;
+};

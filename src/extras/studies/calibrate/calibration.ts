@@ -1,0 +1,179 @@
+/**
+ * Measures what work costs on this machine. It plans live runs under different loads, and fits costs that explain their
+ * CPU time.
+ */
+import { UsageError } from "../../../sdk/core/errors.ts";
+import { evenTopology } from "../../../cluster/network/topology.ts";
+import { costOf, cryptoCostOf, type CryptoCosts } from "../../../hosts/sim/costs.ts";
+import { costsOf, type CostFile } from "../../../bench/plan/cost-file.ts";
+import { jobsOf, runExperiment, RunFailure, type ExperimentHooks, type Job } from "../../../bench/run/experiment.ts";
+import { planOf, type Plan } from "../../../bench/plan/plan.ts";
+import type { RunFlags } from "../../../bench/plan/flags.ts";
+import { hadAccident } from "../../../bench/result/accidents.ts";
+import type { RunResult } from "../../../bench/result/result.ts";
+import { fitCosts, significant, type Fit, type Fitted, type Sample } from "./fit.ts";
+
+/** One load of the calibration. */
+export interface CalibrationPoint {
+  readonly clients: number;
+  /** The setting that differs from the user's, such as "batch=1", or "" for none. */
+  readonly other: string;
+  readonly plan: Plan;
+}
+
+/** A live run of a point, or its simulated twin. */
+export interface CalibrationRun {
+  readonly point: CalibrationPoint;
+  readonly result: RunResult;
+}
+
+/** These settings, and more replicas, vary the mix of work, so that each kind of work matters in some run. */
+const variants: readonly string[] = ["batch=1", "valueBytes=1024", "conflict=0.3"];
+
+/** Plans the points. `clients` has the client counts in ascending order. Throws a `UsageError` for unsuitable flags. */
+export const planCalibration = async (
+  flags: RunFlags,
+  clients: readonly number[],
+  cwd: string,
+): Promise<CalibrationPoint[]> => {
+  if (flags.transport === "sim")
+    throw new UsageError("--transport sim: a simulation has no CPU time to measure; allowed: inproc, tcp");
+  const point = async (count: number, other: string, more: Partial<RunFlags>): Promise<CalibrationPoint> => ({
+    clients: count,
+    other,
+    plan: { ...(await planOf({ ...flags, clients: String(count), ...more }, cwd)), apart: true },
+  });
+  const plain = await Promise.all(clients.map((count) => point(count, "", {})));
+  const { workload, protocols, harness } = plain[0]!.plan;
+  if (process.threadCpuUsage === undefined)
+    throw new UsageError(
+      `calibrate needs the CPU time of threads, which Node ${process.version} does not report; allowed: 22.19 or newer`,
+    );
+  if (protocols.some(({ external }) => external !== null))
+    throw new UsageError(
+      "--protocol: the work of an external system cannot be counted; allowed: protocols of paxbench",
+    );
+  const optional = variants.filter((setting) => {
+    const [name] = setting.split("=") as [string];
+    return (
+      (name in workload.options || name in harness) &&
+      !flags.set.some((given) => given.startsWith(`${name}=`)) &&
+      !(name === "conflict" && flags.conflict !== undefined)
+    );
+  });
+  const loads = clients.slice(-2);
+  const varied = optional.flatMap((setting) =>
+    loads.map((count) => point(count, setting, { set: [...flags.set, setting] })),
+  );
+  const volatile =
+    flags.durability === "none" ? [] : loads.map((count) => point(count, "durability=none", { durability: "none" }));
+  const wider = flags.replicas === undefined ? loads.map((count) => point(count, "replicas=5", { replicas: "5" })) : [];
+  return [...plain, ...(await Promise.all([...varied, ...wider, ...volatile]))];
+};
+
+/** Runs all points, and repeats a run that had an accident once. Returns null if `signal` interrupted them. */
+export const runPoints = async (
+  points: readonly CalibrationPoint[],
+  scratch: string,
+  progress: NonNullable<ExperimentHooks["progress"]>,
+  signal: AbortSignal,
+  runJobs = runExperiment,
+): Promise<CalibrationRun[] | null> => {
+  const pointOf = new Map<Job, CalibrationPoint>();
+  for (const point of points) for (const job of jobsOf(point.plan)) pointOf.set({ ...job, index: pointOf.size }, point);
+  const runs: CalibrationRun[] = [];
+  const finished: ExperimentHooks["finished"] = (job, result) => {
+    if (result.violations.length > 0)
+      throw new UsageError(`a run that is not sound calibrates nothing: ${result.replay}`);
+    if (hadAccident(result) && job.index in runs) throw new RunFailure(job.plan, job.run, result.warnings[0]!.detail);
+    runs[job.index] = { point: pointOf.get(job)!, result };
+  };
+  const jobs = [...pointOf.keys()];
+  const execute = (some: readonly Job[]) => runJobs(some, scratch, { progress, finished }, signal);
+  const completed =
+    (await execute(jobs)) && (await execute(jobs.filter(({ index }) => hadAccident(runs[index]!.result))));
+  return completed ? runs : null;
+};
+
+/** Returns the same points as simulations in which all nodes share a machine with `cores` cores. */
+export const twinsOf = (points: readonly CalibrationPoint[], costs: CostFile, cores: number): CalibrationPoint[] =>
+  points.map((point) => {
+    const { replicas, sites } = point.plan;
+    const topology = { ...evenTopology(sites.length, 0), name: "one machine", replicas };
+    const harness = { ...point.plan.harness, cores };
+    return {
+      ...point,
+      plan: { ...point.plan, transport: "sim", topology, costs, harness, warmup: twinWarmup, duration: twinDuration },
+    };
+  });
+
+/** In µs. A simulation reaches a stable result sooner than a live run. */
+const twinWarmup = 100_000;
+const twinDuration = 400_000;
+
+export interface Calibrated {
+  readonly file: CostFile;
+  /** The relative error of the fit, over the CPU times of all replicas in all runs. */
+  readonly errors: {
+    readonly samples: number;
+    readonly unknowns: number;
+    readonly median: number;
+    readonly most: number;
+  };
+}
+
+/** `crypto` is measured apart, so its time is left out of the fit. Otherwise the costs of messages would include it again. */
+export const calibrate = (
+  runs: readonly CalibrationRun[],
+  crypto: CryptoCosts,
+  name: string,
+  source: string,
+): Calibrated => {
+  const samples = runs.flatMap(({ result }) => samplesOf(result));
+  const { shared, own } = fitCosts(samples.map((sample) => ({ ...sample, known: cryptoCostOf(crypto, sample.done) })));
+  const file: CostFile = {
+    name,
+    source,
+    costs: { ...shared, ...meanOf(own), ...crypto },
+    protocols: own,
+    load: loadCosts(runs),
+    judge: checkerCosts(runs),
+  };
+  const off = samples
+    .map(({ protocol, cpu, done }) => Math.abs(costOf(costsOf(file, { name: protocol }, "fsync"), done) / cpu - 1))
+    .sort((a, b) => a - b);
+  const unknowns =
+    Object.keys(shared).length + Object.values(own).reduce((sum, costs) => sum + Object.keys(costs).length, 0);
+  return {
+    file,
+    errors: { samples: off.length, unknowns, median: off[Math.floor(off.length / 2)] ?? 0, most: off.at(-1) ?? 0 },
+  };
+};
+
+const samplesOf = ({ protocol, work }: RunResult): Sample[] =>
+  (work?.replicas ?? []).map(({ cpuMs, done }) => ({ protocol, cpu: cpuMs * 1000, done })).filter(({ cpu }) => cpu > 0);
+
+/** Fits the costs of the node that hosts all clients. It reads replies and writes requests. */
+const loadCosts = (runs: readonly CalibrationRun[]): Fitted => {
+  const samples = runs.flatMap(({ result }) =>
+    (result.work?.loads ?? []).map(({ cpuMs, done }): Sample => ({ protocol: "load", cpu: cpuMs * 1000, done })),
+  );
+  const { shared, own } = fitCosts(samples.filter(({ cpu }) => cpu > 0));
+  return { ...shared, ...own["load"] };
+};
+
+/** Returns the coordinator's cost of checking one execution. */
+const checkerCosts = (runs: readonly CalibrationRun[]): Fitted => {
+  const sum = (of: (result: RunResult) => number): number => runs.reduce((total, { result }) => total + of(result), 0);
+  const executed = sum(({ work }) => (work?.replicas ?? []).reduce((all, { done }) => all + done.execute, 0));
+  return executed === 0 ? {} : { execute: significant((sum(({ work }) => work?.judge?.cpuMs ?? 0) * 1000) / executed) };
+};
+
+/** Returns the mean costs of the measured protocols, as the default for all others. */
+const meanOf = (own: Fit["own"]): Fitted => {
+  const all = Object.values(own);
+  const kinds = Object.keys(all[0] ?? {}) as (keyof Fitted)[];
+  return Object.fromEntries(
+    kinds.map((kind) => [kind, significant(all.reduce((sum, costs) => sum + costs[kind]!, 0) / all.length)]),
+  );
+};

@@ -1,0 +1,43 @@
+/** Writes the cost file that `paxbench calibrate` produces. */
+import { writeFileSync } from "node:fs";
+import { Document, isMap, visit } from "yaml";
+import { UsageError } from "../../../sdk/core/errors.ts";
+import type { CostFile } from "../../../bench/plan/cost-file.ts";
+import type { Environment } from "../../../bench/result/result.ts";
+import type { Calibrated } from "./calibration.ts";
+
+/** How the costs were measured. */
+export interface Provenance {
+  readonly command: string;
+  readonly environment: Environment;
+}
+
+/** Throws a `UsageError` if the file exists or cannot be written. */
+export const writeCosts = (path: string, { file, errors }: Calibrated, { command, environment }: Provenance): void => {
+  const content: CostFile & { readonly calibration: unknown } = {
+    ...file,
+    calibration: {
+      command,
+      environment,
+      samples: errors.samples,
+      cpuOffBy: { median: rounded(errors.median), most: rounded(errors.most) },
+    },
+  };
+  const document = new Document(content);
+  document.commentBefore = " µs of CPU; docs/costs.md explains each";
+  // Put each set of costs on one line.
+  visit(document, {
+    Map(_, map) {
+      if (map.items.every(({ value }) => !isMap(value))) map.flow = map !== document.contents;
+    },
+  });
+  try {
+    writeFileSync(path, document.toString({ lineWidth: 0 }), { flag: "wx" });
+  } catch (error) {
+    throw new UsageError(
+      `--out ${path}: cannot be written (${(error as NodeJS.ErrnoException).code ?? String(error)}); allowed: a new file`,
+    );
+  }
+};
+
+const rounded = (share: number): number => Math.round(share * 1000) / 1000;

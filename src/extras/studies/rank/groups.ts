@@ -1,0 +1,91 @@
+/** Folds the rows of a ranking that have equal figures into groups, each of which is one line of the table. */
+import { hasNoReply, scoreOf, type Row } from "./rank.ts";
+import { distinct } from "../../../report/list.ts";
+
+/** Latencies in ms, from the simulation if there is one and otherwise from the closed form. */
+export interface Figures {
+  readonly mean: number;
+  readonly p99: number | null;
+  readonly read: number | null;
+  readonly write: number | null;
+  /** The mean of the slowest site. */
+  readonly slowest: number;
+}
+
+/** A group has a row for every combination of its protocols, leaders and kinds of read. */
+export interface Group {
+  /** Its place in the ranking, from 1. Groups with the same mean share one. */
+  readonly place: number;
+  readonly protocols: readonly string[];
+  /** This is empty if the choice of leader makes no difference. */
+  readonly leaders: readonly string[];
+  readonly kinds: readonly string[];
+  /** The group's best row, whose figures stand for all. */
+  readonly row: Row;
+  readonly figures: Figures;
+}
+
+const figuresOf = ({ simulated, theory }: Row): Figures => {
+  const { mean, read, write, bySite } = simulated ?? theory;
+  return { mean, p99: simulated?.p99 ?? null, read, write, slowest: Math.max(...Object.values(bySite)) };
+};
+
+/** Returns whether `a` is more than 10 % below `b`. A simulated reply takes 0.1 ms even where theory says 0. */
+export const isClearlyBelow = (a: number | null, b: number | null): boolean =>
+  a !== null && b !== null && a < 0.9 * b && b - a > 0.15;
+
+export const differClearly = (a: number | null, b: number | null): boolean =>
+  isClearlyBelow(a, b) || isClearlyBelow(b, a);
+
+export const disagrees = ({ simulated, theory }: Row): boolean => differClearly(simulated?.mean ?? null, theory.mean);
+
+const areWithinOnePercent = (a: number | null, b: number | null): boolean =>
+  a === null || b === null ? a === b : Math.abs(a - b) <= 0.01 * Math.min(a, b);
+
+const areAlike = (a: Row, b: Row): boolean => {
+  const [ofA, ofB] = [figuresOf(a), figuresOf(b)];
+  return (
+    a.toleratedFailures === b.toleratedFailures &&
+    (a.leader === null) === (b.leader === null) &&
+    (a.readBy === "local") === (b.readBy === "local") &&
+    hasNoReply(a) === hasNoReply(b) &&
+    disagrees(a) === disagrees(b) &&
+    (Object.keys(ofA) as (keyof Figures)[]).every((name) => areWithinOnePercent(ofA[name], ofB[name]))
+  );
+};
+
+const dimensions = ["protocol", "readBy", "leader"] as const;
+type Dimension = (typeof dimensions)[number];
+
+const valuesOf = (rows: readonly Row[], dimension: Dimension): string[] =>
+  distinct(rows.flatMap((row) => row[dimension] ?? []));
+
+/** Merges only groups that agree in the other two dimensions, so that no group suggests a combination that it lacks. */
+const mergedAlong = (groups: readonly Row[][], dimension: Dimension): Row[][] => {
+  const keyOf = (rows: readonly Row[]): string =>
+    JSON.stringify(dimensions.filter((other) => other !== dimension).map((other) => valuesOf(rows, other).sort()));
+  const merged: Row[][] = [];
+  for (const rows of groups) {
+    const earlier = merged.find(
+      (other) => rows.every((row) => areAlike(other[0]!, row)) && keyOf(other) === keyOf(rows),
+    );
+    if (earlier === undefined) merged.push([...rows]);
+    else earlier.push(...rows);
+  }
+  return merged;
+};
+
+/** Keeps the order of the rows. */
+export const groupsOf = (rows: readonly Row[]): Group[] => {
+  const singles = rows.map((row) => [row]);
+  const groups = dimensions.reduce(mergedAlong, singles);
+  const scores = groups.map(([row]) => scoreOf(row!));
+  return groups.map((members, index) => ({
+    place: 1 + scores.indexOf(scores[index]!),
+    protocols: valuesOf(members, "protocol").sort(),
+    leaders: valuesOf(members, "leader"),
+    kinds: valuesOf(members, "readBy"),
+    row: members[0]!,
+    figures: figuresOf(members[0]!),
+  }));
+};

@@ -1,0 +1,102 @@
+/** Executes the work of a reproduction: first the ordinary runs, then the election experiments in their own pool. */
+import { availableParallelism } from "node:os";
+import { fileURLToPath } from "node:url";
+import { Piscina } from "piscina";
+import { runExperiment } from "../../../bench/run/experiment.ts";
+import type { Outcome } from "../../../bench/run/outcome.ts";
+import type { RunResult } from "../../../bench/result/result.ts";
+import type { ElectionTask } from "./election-task.ts";
+import type { ElectionWork, RunWork, Work } from "./plan.ts";
+import { servedAfter } from "./service.ts";
+
+/** The outcome of one piece of work. */
+export interface Found {
+  /** The result, if the work was a run. */
+  readonly result?: RunResult;
+  /** For a run that measures recovery, the ms until a client was served again, or Infinity if none was. */
+  readonly servedAfterMs?: number;
+  /** For elections, the ms that each one took, or Infinity if it was given up. */
+  readonly electedAfterMs?: readonly number[];
+}
+
+export interface ExecuteHooks {
+  /** `done` is the finished fraction, 0 … 1. */
+  progress(doing: string, done: number): void;
+  /** `outcome` is given for runs. */
+  found(work: Work, found: Found, outcome?: Outcome): void;
+}
+
+/** The number of elections per task of the pool. It is small enough for progress reports and Ctrl-C to be prompt. */
+const electionsPerTask = 25;
+
+/** Returns false if `signal` interrupted the work. May throw a `RunFailure`. */
+export const executeWork = async (
+  works: readonly Work[],
+  scratch: string,
+  hooks: ExecuteHooks,
+  signal: AbortSignal,
+): Promise<boolean> => {
+  const runs = works.filter((work) => work.kind === "run");
+  const elections = works.filter((work) => work.kind === "election");
+  const byIndex = new Map(runs.map((work) => [work.job.index, work]));
+  // Runs and election experiments count the same, for lack of a better estimate of their durations.
+  const share = runs.length / (runs.length + elections.length);
+  const completed = await runExperiment(
+    runs.map(({ job }) => job),
+    scratch,
+    {
+      progress: (doing, done) => hooks.progress(doing, done * share),
+      finished: ({ index }, result, outcome) => {
+        const work: RunWork = byIndex.get(index)!;
+        hooks.found(
+          work,
+          work.service ? { result, servedAfterMs: servedAfter(result, outcome.history!) } : { result },
+          outcome,
+        );
+      },
+    },
+    signal,
+  );
+  return (
+    completed &&
+    holdElections(elections, (done) => hooks.progress("elections", share + done * (1 - share)), hooks, signal)
+  );
+};
+
+const holdElections = async (
+  works: readonly ElectionWork[],
+  progress: (done: number) => void,
+  hooks: ExecuteHooks,
+  signal: AbortSignal,
+): Promise<boolean> => {
+  if (works.length === 0) return true;
+  const pool = new Piscina({
+    filename: fileURLToPath(new URL("./election-task.ts", import.meta.url)),
+    maxThreads: availableParallelism(),
+  });
+  const total = works.reduce((sum, { task }) => sum + task.seeds.length, 0);
+  let finished = 0;
+  const part = async (task: ElectionTask): Promise<number[]> => {
+    const times = (await pool.run(task, { signal })) as number[];
+    finished += times.length;
+    progress(finished / total);
+    return times;
+  };
+  const held = async (work: ElectionWork): Promise<void> => {
+    const { seeds } = work.task;
+    const starts = Array.from({ length: Math.ceil(seeds.length / electionsPerTask) }, (_, i) => i * electionsPerTask);
+    const times = await Promise.all(
+      starts.map((start) => part({ ...work.task, seeds: seeds.slice(start, start + electionsPerTask) })),
+    );
+    hooks.found(work, { electedAfterMs: times.flat() });
+  };
+  try {
+    const ends = await Promise.allSettled(works.map(held));
+    if (signal.aborted) return false;
+    const failed = ends.find((end) => end.status === "rejected");
+    if (failed !== undefined) throw failed.reason;
+    return true;
+  } finally {
+    await pool.destroy();
+  }
+};

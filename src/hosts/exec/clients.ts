@@ -1,0 +1,160 @@
+/**
+ * Speaks `lin-kv` for the clients of a load. Nodes need not have sessions, so a write that may have taken effect is never sent again.
+ */
+import { UsageError } from "../../sdk/core/errors.ts";
+import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
+import { done, type KeyResult, type Operation } from "../../sdk/core/operation.ts";
+import type { Request } from "../../sdk/core/request.ts";
+import type { ClientsHost } from "../runtime/node/clients-host.ts";
+import { definiteErrors, errorCodes, messageOf, Misbehaviour, quote, type Body } from "./message.ts";
+import type { Endpoint } from "./network.ts";
+import { nodeName } from "./node.ts";
+import type { Numbering } from "./numbering.ts";
+
+/** A node that has replied with an error is avoided for this long. */
+const backoff: Micros = 500_000;
+/** Sticky clients return sooner after a write, because a node that refuses writes may still serve stale reads. */
+const stickyBackoff: Micros = 50_000;
+
+const mismatch: KeyResult = { ok: false, value: null };
+const callNames: Partial<Record<Operation["type"], string>> = { get: "read", put: "write", cas: "cas" };
+
+interface Caller extends Endpoint {
+  /** The `msg_id` of its latest call. */
+  calls: number;
+  open: { readonly request: Request; readonly to: ReplicaId; readonly at: Micros } | null;
+}
+
+export interface CallHost {
+  readonly now: Micros;
+  readonly load: Pick<ClientsHost, "answered" | "abandoned">;
+  send(from: Endpoint, to: ReplicaId, line: string): void;
+  refused(reason: UsageError): void;
+}
+
+export class LinKvClients {
+  /** The number of errors that are no result of an operation, and the first of them. */
+  errors = 0;
+  firstError = "";
+  /** See `Workload.stickyClients`. */
+  areSticky = false;
+  readonly #byName = new Map<string, Caller>();
+  readonly #byNumber = new Map<number, Caller>();
+  readonly #backoffUntil: Micros[] = [];
+  /** When the latest write was sent, and the latest one that has succeeded. */
+  readonly #wroteAt = { sent: -1, done: -1 };
+  readonly #numbering: Numbering;
+  readonly #host: CallHost;
+
+  constructor(numbering: Numbering, host: CallHost) {
+    this.#numbering = numbering;
+    this.#host = host;
+  }
+
+  isAvoided(replica: ReplicaId): boolean {
+    return this.#host.now < (this.#backoffUntil[replica] ?? 0);
+  }
+
+  /** Returns false if writes were sent after `time`, and none of them has succeeded. */
+  writeSince(time: Micros): boolean {
+    return this.#wroteAt.sent < time || this.#wroteAt.done >= time;
+  }
+
+  /** If the client has a call open, that has timed out, or its node has crashed. */
+  send(to: ReplicaId, request: Request, site: number): void {
+    const caller = this.#byNumber.get(request.client) ?? this.#create(request.client, site);
+    const isRetry = caller.open !== null;
+    caller.open = null;
+    if (isRetry && request.operation.type !== "get") return this.#host.load.abandoned(request.client);
+    const fields = this.#fieldsOf(request.operation);
+    if (fields === null) return this.#host.refused(unsupported(request.operation));
+    caller.open = { request, to, at: this.#host.now };
+    if (request.operation.type === "put") this.#wroteAt.sent = this.#host.now;
+    this.#host.send(
+      caller,
+      to,
+      `{"src":"${caller.name}","dest":"${nodeName(to)}","body":{${fields},"msg_id":${++caller.calls}}}`,
+    );
+  }
+
+  named(name: string): Endpoint | undefined {
+    return this.#byName.get(name);
+  }
+
+  /** Returns the client of that name, if there is one. Throws a `Misbehaviour` unless `body` could be a reply to it. */
+  addressed(name: string, body: Body): Endpoint | undefined {
+    const caller = this.#byName.get(name);
+    if (caller === undefined) return undefined;
+    const { in_reply_to: call, type, code } = body;
+    if (typeof call !== "number" || !(call >= 1 && call <= caller.calls))
+      throw new Misbehaviour(`it replies to no request of ${name}; expected: "in_reply_to" with the request's msg_id`);
+    if (call !== caller.calls || caller.open === null) return caller;
+    const asked = callNames[caller.open.request.operation.type]!;
+    if (
+      type === "error"
+        ? !Number.isInteger(code)
+        : type !== `${asked}_ok` || (asked === "read" && body["value"] === undefined)
+    )
+      throw new Misbehaviour(
+        `it is no reply to a ${asked}; expected: ${asked}_ok${asked === "read" ? " with a value" : ""}, or error with an integer code`,
+      );
+    return caller;
+  }
+
+  #create(number: number, site: number): Caller {
+    const take = (line: string): boolean => (this.#onReply(caller, line), true);
+    const caller: Caller = { name: `c${number + 1}`, site, isClient: true, calls: 0, open: null, take };
+    this.#byName.set(caller.name, caller);
+    this.#byNumber.set(number, caller);
+    return caller;
+  }
+
+  #fieldsOf(operation: Operation): string | null {
+    const json = (value: Uint8Array): string => this.#numbering.toJson(value);
+    if (operation.type === "get") return `"type":"read","key":${operation.key}`;
+    if (operation.type === "put") return `"type":"write","key":${operation.key},"value":${json(operation.value)}`;
+    if (operation.type !== "cas" || operation.expected === null) return null;
+    return `"type":"cas","key":${operation.key},"from":${json(operation.expected)},"to":${json(operation.value)}`;
+  }
+
+  #onReply(caller: Caller, line: string): void {
+    const { body } = messageOf(line);
+    if (caller.open === null || body["in_reply_to"] !== caller.calls) return;
+    const {
+      request: { client, sequence, operation },
+      to,
+      at,
+    } = caller.open;
+    const { load, now } = this.#host;
+    caller.open = null;
+    const result = this.#resultOf(operation, body);
+    if (result !== null && operation.type === "put") this.#wroteAt.done = Math.max(this.#wroteAt.done, at);
+    if (result !== null) return load.answered({ client, sequence, result });
+    if (this.errors++ === 0) this.firstError = quote(line);
+    this.#backoffUntil[to] = now + (this.areSticky && operation.type !== "get" ? stickyBackoff : backoff);
+    const { code } = body;
+    if (code === errorCodes.unavailable || operation.type === "get") load.answered({ client, sequence, result: null });
+    else load.abandoned(client, definiteErrors.has(code));
+  }
+
+  /** Returns null for an error that says nothing about the key. */
+  #resultOf({ type }: Operation, body: Body): KeyResult | null {
+    if (body["type"] !== "error")
+      return type === "get" ? { ok: true, value: this.#numbering.fromJson(body["value"]) } : done;
+    const { code } = body;
+    if (type === "get") return code === errorCodes.absent ? done : null;
+    return type === "cas" && (code === errorCodes.absent || code === errorCodes.mismatch) ? mismatch : null;
+  }
+}
+
+const allowedOperations = "allowed: get, put, and cas of an existing value, as in --workload conflict or lin-kv";
+
+/** Throws a `UsageError` unless nodes support all these operations. */
+export const refuseUnsupported = (name: string, types: ReadonlySet<Operation["type"]>): void => {
+  const lacking = [...types].filter((type) => callNames[type] === undefined);
+  if (lacking.length > 0)
+    throw new UsageError(`the workload asks ${name} for ${lacking.join(", ")}; ${allowedOperations}`);
+};
+
+const unsupported = ({ type }: Operation): UsageError =>
+  new UsageError(`the workload asks for ${type === "cas" ? "a cas of an absent key" : type}; ${allowedOperations}`);

@@ -1,0 +1,329 @@
+/**
+ * Finds, loads and validates protocols and workloads, by built-in name, by path or as a package. Built-in ones are
+ * loaded in the same way as a user's.
+ */
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { findPackageJSON, registerHooks } from "node:module";
+import { isAbsolute, join, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+// oxlint-disable-next-line import/no-unassigned-import -- it lets plug-ins lie anywhere, in each thread that loads them
+import "paxbench/register";
+import { didYouMean } from "../../sdk/text/did-you-mean.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import type { Protocol } from "../../sdk/core/protocol.ts";
+import { type ReadKind } from "../../sdk/core/read-kind.ts";
+import { spelled } from "../../sdk/core/spelling.ts";
+import type { Workload } from "../../sdk/core/workload.ts";
+import { readText } from "../../sdk/text/file.ts";
+import { refuseExec } from "./alias.ts";
+import { firstRelease } from "./first-release.ts";
+import { protocolSets } from "./protocol-sets.ts";
+import {
+  codec,
+  faultKind,
+  fileName,
+  isObject,
+  kindsOfRead,
+  listOf,
+  method,
+  optional,
+  options,
+  readPath,
+  text,
+  transactionModel,
+  truth,
+  truthOrReason,
+  wholeFromOne,
+  type Rule,
+} from "./rules.ts";
+
+/** `-p` accepts the name of a baseline protocol, but sets such as `all` do not include it. */
+export type PluginKind = "protocol" | "workload" | "yardstick" | "external system";
+
+/** No state machine is built in. */
+type ModuleKind = PluginKind | "machine";
+
+const folders = {
+  protocol: "protocols",
+  workload: "workloads",
+  yardstick: "protocols/yardsticks",
+  "external system": "protocols/external",
+} as const satisfies Record<PluginKind, string>;
+const folderOf = (kind: PluginKind): string => fileURLToPath(new URL(`../../../${folders[kind]}/`, import.meta.url));
+
+/** A cache, because a sweep asks for the folders many times per point. */
+const foundFolders = new Map<PluginKind, ReadonlyMap<string, string>>();
+
+/**
+ * Returns the folder of each built-in plug-in. A variant that shares another's code has its folder inside that one's.
+ */
+const foldersOf = (kind: PluginKind): ReadonlyMap<string, string> => {
+  const within = (folder: string): [string, string][] =>
+    readdirSync(folder, { withFileTypes: true })
+      .filter((entry) => !entry.isFile() && existsSync(join(folder, entry.name, "index.ts")))
+      .flatMap(({ name }) => [[name, join(folder, name)], ...within(join(folder, name))]);
+  if (!foundFolders.has(kind)) foundFolders.set(kind, new Map(within(folderOf(kind))));
+  return foundFolders.get(kind)!;
+};
+
+/** Returns the sorted names of the built-in plug-ins. */
+export const listPlugins = (kind: PluginKind): string[] => [...foldersOf(kind).keys()].sort();
+
+/** Returns the URL of the module of one of `listPlugins(kind)`. */
+export const builtInPlugin = (kind: PluginKind, name: string): string =>
+  pathToFileURL(join(foldersOf(kind).get(name)!, "index.ts")).href;
+
+/** Returns whether the module comes with this installation of paxbench. */
+export const isBuiltIn = (url: string): boolean =>
+  (["protocol", "workload"] as const).some((kind) => url.startsWith(pathToFileURL(folderOf(kind)).href));
+
+/** Returns the URL of the module that `spec` means in the folder `cwd`. May throw a `UsageError`. */
+export const resolvePlugin = (kind: PluginKind, spec: string, cwd: string): string => {
+  if (kind === "protocol" && listPlugins("yardstick").includes(spec)) return resolvePlugin("yardstick", spec, cwd);
+  if (kind === "workload" && spec.startsWith("file:") && spec.endsWith(ofMachine)) return spec;
+  const builtIn = listPlugins(kind);
+  if (builtIn.includes(spec)) return packageInPlaceOf(kind, spec, cwd) ?? builtInPlugin(kind, spec);
+  if (isAbsolute(spec) || /^(\.\.?(\/|$)|file:)/.test(spec)) return pathToFileURL(fileAt(kind, spec, cwd)).href;
+  try {
+    return resolveFrom(spec, cwd);
+  } catch {
+    const sets = kind === "protocol" ? [...protocolSets.keys()] : [];
+    const meant = spelled(spec, kind === "protocol" ? [...builtIn, ...listPlugins("yardstick")] : builtIn);
+    if (meant !== undefined) return resolvePlugin(kind, meant, cwd);
+    if (sets.includes(spec))
+      throw new UsageError(`"${spec}" is a set of protocols; allowed here: one, such as ${protocolSets.get(spec)![0]}`);
+    if (kind === "protocol") refuseExec(spec);
+    const isPath = spec !== "" && existsSync(resolve(cwd, spec));
+    const hint = isPath ? ` (did you mean ./${spec}?)` : didYouMean(spec, [...builtIn, ...sets]);
+    throw new UsageError(`unknown ${kind} "${spec}"${hint}: allowed: ${builtIn.join(", ")}, a path or a package`);
+  }
+};
+
+/** Imports a protocol and validates its fields. May throw a `UsageError`. */
+export const loadProtocol = async (url: string): Promise<Protocol> =>
+  (await loadDefault("protocol", url, {
+    name: fileName,
+    title: text,
+    summary: text,
+    papers: listOf(text),
+    messages: codec,
+    records: codec,
+    timers: listOf(text),
+    options,
+    create: method,
+    excludes: optional(listOf(faultKind)),
+    orders: optional(truth),
+    registers: optional(truth),
+    witnesses: optional(method),
+    changesMembers: optional(truthOrReason),
+    readsBy: optional(readPath),
+    commutative: optional(truth),
+    ignoresKeys: optional(truth),
+    reads: optional(kindsOfRead),
+    drift: optional(method),
+    needsAll: optional(method),
+    probes: optional(listOf(text)),
+    quorumSize: optional(method),
+    learn: optional(method),
+    failureDetection: optional(method),
+    alwaysFast: optional(method),
+    closedForm: optional(method),
+    recordsVersion: optional(wholeFromOne),
+    snapshots: optional(truth),
+    transfersLeadership: optional(truth),
+    validate: optional(method),
+  })) as Protocol;
+
+/** Calls the protocol's `validate`. Throws a `UsageError` if that refuses the settings, or fails for another reason. */
+export const validateOptions = (protocol: Protocol, replicas: number, options: object, readBy?: ReadKind): void => {
+  try {
+    protocol.validate?.(replicas, options, readBy);
+  } catch (error) {
+    throw error instanceof UsageError
+      ? error
+      : new UsageError(`${protocol.name}: its validate failed: ${reasonOf(error)}`);
+  }
+};
+
+/** Returns whether the protocol's `validate` accepts these settings. */
+export const accepts = (protocol: Protocol, options: object, replicas: number, readBy?: ReadKind): boolean => {
+  try {
+    validateOptions(protocol, replicas, options, readBy);
+    return true;
+  } catch {
+    return false;
+  }
+};
+
+/** The URL of a machine's workload is that of its module with this ending. */
+export const ofMachine = "#machine";
+
+/** Imports a workload and validates its fields. May throw a `UsageError`. */
+export const loadWorkload = async (url: string): Promise<Workload> =>
+  url.endsWith(ofMachine)
+    ? (await import("./machine.ts")).loadWorkloadOfMachine(url)
+    : ((await loadDefault("workload", url, {
+        name: text,
+        summary: text,
+        source: text,
+        options,
+        model: optional(transactionModel),
+        splits: optional(method),
+        prepare: optional(method),
+        create: method,
+      })) as Workload);
+
+// --- Finding. ---
+
+/**
+ * A plug-in's package keeps its name when a later release builds one of that name in. An unrelated package must not be
+ * run to find out what it is, so one counts as a plug-in if its module or its package.json mentions paxbench.
+ */
+export const packageInPlaceOf = (kind: PluginKind, name: string, cwd: string): string | undefined => {
+  if ((kind !== "protocol" && kind !== "workload") || Object.hasOwn(firstRelease()[kind], name)) return undefined;
+  try {
+    const url = resolveFrom(name, cwd);
+    const files = [fileURLToPath(url), findPackageJSON(url)!];
+    return files.some((file) => readFileSync(file, "utf8").includes("paxbench")) ? url : undefined;
+  } catch {
+    return undefined;
+  }
+};
+
+export const fileAt = (kind: ModuleKind, spec: string, cwd: string): string => {
+  const path = spec.startsWith("file:") ? pathOf(kind, spec) : resolve(cwd, spec);
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) throw new UsageError(`no ${kind} at ${spec}: there is no such file or folder`);
+  if (!stats.isDirectory()) return path;
+  const entries = [declaredEntry(path), "index.ts", "index.js"].filter((entry) => entry !== undefined);
+  const entry = entries.map((name) => join(path, name)).find((file) => existsSync(file));
+  if (entry === undefined) throw new UsageError(`no ${kind} at ${spec}: the folder has no ${entries.join(", ")}`);
+  return entry;
+};
+
+const pathOf = (kind: ModuleKind, url: string): string => {
+  try {
+    return fileURLToPath(url);
+  } catch (error) {
+    throw new UsageError(`no ${kind} at ${url}: ${reasonOf(error)}`);
+  }
+};
+
+/** Returns the entry point that a folder's package.json declares. */
+const declaredEntry = (folder: string): string | undefined => {
+  const file = join(folder, "package.json");
+  if (!existsSync(file)) return undefined;
+  try {
+    const { exports, main } = JSON.parse(readText(file)) as { exports?: unknown; main?: string };
+    return exports === undefined ? main : targetOf(exports);
+  } catch (error) {
+    throw new UsageError(`${file}: ${reasonOf(error)}`);
+  }
+};
+
+const conditions = new Set([".", "import", "node", "default"]);
+
+/** Takes the first matching condition in the order of the file, as Node does. */
+const targetOf = (exports: unknown): string | undefined => {
+  if (typeof exports === "string") return exports;
+  if (!isObject(exports)) return undefined;
+  for (const [condition, target] of Object.entries(exports)) {
+    const found = conditions.has(condition) ? targetOf(target) : undefined;
+    if (found !== undefined) return found;
+  }
+  return undefined;
+};
+
+/** Resolves `specifier` as a module in `folder` would. Node needs a parent module, so a temporary hook supplies one. */
+const resolveFrom = (specifier: string, folder: string): string => {
+  const parentURL = pathToFileURL(join(folder, "/")).href;
+  const hook = registerHooks({ resolve: (asked, context, next) => next(asked, { ...context, parentURL }) });
+  try {
+    return import.meta.resolve(specifier);
+  } finally {
+    hook.deregister();
+  }
+};
+
+// --- Loading. ---
+
+/** Imports a module and validates its default export against `shape`. May throw a `UsageError`. */
+export const loadDefault = async (
+  kind: ModuleKind,
+  url: string,
+  shape: Readonly<Record<string, Rule>>,
+): Promise<unknown> => {
+  const where = url.startsWith("file:") ? fileURLToPath(url) : url;
+  let module: { readonly default?: unknown };
+  try {
+    module = (await imported(url)) as typeof module;
+  } catch (error) {
+    throw new UsageError(`cannot load ${kind} ${where}: ${reasonOf(error, where)}`);
+  }
+  const found = module.default;
+  if (found === undefined) throw new UsageError(`${where} has no default export: a ${kind} is one`);
+  for (const [name, { allowed, holds }] of Object.entries(shape)) {
+    if (isObject(found) && holds(found[name])) continue;
+    throw new UsageError(`the default export of ${where} is not a valid ${kind}: "${name}" has to be ${allowed}`);
+  }
+  // Plain objects and the readers of results drop this key, so such an option would never get its value.
+  if (isObject(found) && isObject(found["options"]) && Object.hasOwn(found["options"], "__proto__"))
+    throw new UsageError(`${where}: has an option named __proto__; allowed: any other name`);
+  return found;
+};
+
+const exit = process.exit.bind(process);
+
+/** A callback for each pending import. They share one listener, because Node warns about more than ten. */
+const givingUp = new Set<() => void>();
+/**
+ * This takes another turn of the event loop. Without one, Node would not emit `beforeExit` for the next stuck import.
+ */
+const giveAllUp = (): void => givingUp.forEach((giveUp) => setImmediate(giveUp));
+
+/**
+ * Imports a module. If it calls `process.exit` or waits forever, this throws instead of letting the process end
+ * silently.
+ */
+const imported = async (url: string): Promise<unknown> => {
+  const idle = Promise.withResolvers<never>();
+  const giveUp = (): void => idle.reject(new Error("it waits for what never comes"));
+  if (givingUp.size === 0) process.on("beforeExit", giveAllUp);
+  givingUp.add(giveUp);
+  process.exit = (code) => {
+    throw new Error(`it calls process.exit(${code ?? ""})`);
+  };
+  try {
+    return await Promise.race([import(url), idle.promise]);
+  } finally {
+    givingUp.delete(giveUp);
+    if (givingUp.size === 0) process.off("beforeExit", giveAllUp);
+    process.exit = exit;
+  }
+};
+
+/**
+ * Formats an error on one line. Node puts the location of a TypeScript syntax error on the first line of the stack, and
+ * gives none for JavaScript.
+ */
+const reasonOf = (error: unknown, file?: string): string => {
+  if (!(error instanceof Error)) return String(error);
+  const reason = `${error.name}: ${error.message.split("\n")[0]}`;
+  const firstLine = error.stack?.split("\n")[0] ?? "";
+  const location = /:\d+$/.test(firstLine)
+    ? firstLine
+    : error instanceof SyntaxError && file !== undefined
+      ? syntaxErrorLocation(file)
+      : undefined;
+  return location === undefined ? reason : `${reason} (${location})`;
+};
+
+/** Returns the `file:line` of a syntax error, or undefined if it is in an imported file. */
+const syntaxErrorLocation = (file: string): string | undefined => {
+  const { spawnSync } = process.getBuiltinModule("node:child_process"); // lazy, or each thread would load it
+  // Pass the text instead of the name, or Node would use the module type of the surrounding project.
+  const options = { input: readFileSync(file), encoding: "utf8" } as const;
+  const { stderr } = spawnSync(process.execPath, ["--check", "--input-type=module", "-"], options);
+  const [, line] = /^\[stdin\]:(\d+)$/m.exec(stderr) ?? [];
+  return line === undefined ? undefined : `${file}:${line}`;
+};

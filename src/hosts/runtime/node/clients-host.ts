@@ -1,0 +1,353 @@
+/** Hosts a load generator in real time: takes it through the phases of a run, and reports to the coordinator. */
+import { ReadChecker } from "../../../check/reads.ts";
+import { RecordedHistory, sampleLine } from "../../../check/recorded-history.ts";
+import { HistoryBudget, type BudgetedPhase } from "../../../cluster/client/history-budget.ts";
+import { tailOf } from "../../../cluster/client/last-writes.ts";
+import type { Learner } from "../../../cluster/client/learner.ts";
+import type { LoadHost } from "../../../cluster/client/load-host.ts";
+import { Load } from "../../../cluster/client/load.ts";
+import { Reader } from "../../../sdk/core/bytes.ts";
+import type { Micros } from "../../../sdk/core/ids.ts";
+import type { Request } from "../../../sdk/core/request.ts";
+import type { Workload } from "../../../sdk/core/workload.ts";
+import { Recovery } from "../../../cluster/faults/recovery.ts";
+import { Layout } from "../../../cluster/group/layout.ts";
+import type { GroupId, NodeId } from "../../../cluster/group/spec.ts";
+import { Recorder } from "../../../cluster/measure/recorder.ts";
+import { recordingOf } from "../../../cluster/measure/recording.ts";
+import { SteadyWatch } from "../../../cluster/measure/steady.ts";
+import { slowestByteOf } from "../../../cluster/network/topology.ts";
+import { withFiles } from "../../plugins/option-files.ts";
+import { groupOfFrame, prefixOf } from "../../transport/group-prefix.ts";
+import {
+  readNotice,
+  readReply,
+  validRepliesIn,
+  type Hint,
+  type Members,
+  type Reply,
+} from "../../../sdk/core/replies.ts";
+import type { RequestSender } from "./request-sender.ts";
+import { membersAtFirst } from "./members.ts";
+import { Meter } from "./meter.ts";
+import { phase, type Phase } from "./phase.ts";
+import type { NodeRole, NodeRuntime } from "./runtime.ts";
+import { preparationReporter } from "./prepared.ts";
+import { groupsOf, nearestTo, sitesOf, type RunSettings } from "./settings.ts";
+import { arrival, Timers, withArrivals, type Due } from "./timers.ts";
+
+/** A history is reported in parts of this many characters, because messages have a size limit. */
+const historyPart = 2 ** 22;
+
+export class ClientsHost implements NodeRole, LoadHost {
+  readonly timers: Due;
+  readonly precise: boolean;
+  /** The latest members that a replica of the first group has reported. */
+  members: Members;
+  readonly #runtime: Omit<NodeRuntime, "frames">;
+  readonly #send: RequestSender;
+  readonly #settings: RunSettings;
+  readonly #load: Load;
+  readonly #history: RecordedHistory | undefined;
+  readonly #sample: RecordedHistory | undefined;
+  readonly #budget: HistoryBudget | undefined;
+  readonly #groups: number;
+  readonly #ranges: number;
+  /** The groups of each node that runs a Byzantine protocol. */
+  readonly #untrusted: ReadonlyMap<NodeId, readonly GroupId[]>;
+  readonly #reportPreparation: () => void;
+  /** The timer of each client. */
+  readonly #timeouts: Timers;
+  /** The clients of a closed loop that have not started yet. */
+  readonly #waiting = new Set<number>();
+  readonly #recorder: Recorder;
+  readonly #work: Meter;
+  readonly #recovery = new Recovery();
+  readonly #reader = new Reader(new Uint8Array(0));
+  #opened: Micros = 0;
+  #measured: Micros = 0;
+  /** The present phase, until the budget has ended it. */
+  #budgeted: BudgetedPhase | null = null;
+  /** If the budget has ended the measurement, the load still goes on until this time. */
+  #stopsAt: Micros = Infinity;
+  #tailAt: Micros = Infinity;
+  #draining = false;
+  #toTimeOfDay: Micros | null = null;
+  /** This is set during a warm-up that lasts until throughput is steady. */
+  #warming: SteadyWatch | null = null;
+
+  /** An external system has no `learners`, not even null ones. `members` are those that an earlier run on the same cluster has learned. */
+  constructor(
+    runtime: Omit<NodeRuntime, "frames">,
+    generator: number,
+    settings: RunSettings,
+    workload: Workload,
+    send: RequestSender,
+    learners: readonly (Learner | null)[] = [],
+    members = membersAtFirst(settings),
+  ) {
+    const { loads, clientsPerSite, shared } = settings;
+    const layout = new Layout(settings);
+    const sites = Array.from({ length: sitesOf(settings) }, (_, site) => site);
+    const groups = groupsOf(settings).map((group, id) => ({
+      ...group,
+      members: id === 0 ? members.members : group.members,
+      reads: new ReadChecker(settings.readBy),
+      learner: learners[id] ?? null,
+    }));
+    this.#groups = groups.length;
+    this.#ranges = layout.ranges;
+    const untrusted = groups.flatMap(({ learner, nodes }) => (learner?.trustsReplicas === false ? nodes : []));
+    this.#untrusted = new Map(untrusted.map((node) => [node, layout.groupsOn(node)]));
+    this.#runtime = runtime;
+    this.#send = send;
+    this.#settings = settings;
+    this.members = members;
+    this.#recorder = new Recorder();
+    this.#work = new Meter(layout.nodes, runtime);
+    const { history, endsWithSample = false, budgetsHistory = false } = settings;
+    if (history === true) this.#history = new RecordedHistory();
+    if (history === "sample" || (history && endsWithSample)) this.#sample = new RecordedHistory();
+    if (budgetsHistory) this.#budget = new HistoryBudget(this.#history!, settings, settings.faults !== null);
+    this.#load = new Load(
+      {
+        ...settings,
+        ...shared,
+        workload,
+        workloadOptions: withFiles(workload, settings.workloadOptions),
+        layout,
+        groups,
+        clients: sites.length * clientsPerSite,
+        sites,
+        nearest: (site) => nearestTo(site, settings),
+        generator,
+        generators: loads,
+        probes: learners.length > 0,
+        slowestByte: slowestByteOf(settings.topology),
+        history: this.#history,
+        sample: this.#sample,
+        budget: this.#budget,
+        recorder: this.#recorder,
+        recovery: this.#recovery,
+      },
+      this,
+    );
+    const { capacity, preparation, openLoop } = this.#load;
+    this.#timeouts = new Timers(capacity);
+    this.#reportPreparation = preparationReporter(preparation, runtime);
+    this.precise = openLoop !== null || settings.think > 0 || settings.transactions !== undefined;
+    this.timers = openLoop === null ? this.#timeouts : withArrivals(this.#timeouts, openLoop);
+  }
+
+  // --- NodeRole ---
+
+  onHealth(healthy: boolean): void {
+    this.#recovery.changed(healthy ? this.now : Infinity);
+  }
+
+  enter(entered: Phase): void {
+    const { now } = this;
+    switch (entered) {
+      case phase.prepare:
+        this.#load.prepare();
+        return this.#reportPreparation();
+      case phase.warmUp:
+        if (this.#settings.untilSteady) this.#warming = new SteadyWatch(now, this.#load.answered);
+        this.#budget?.begin(now);
+        this.#budgeted = "warm-up";
+        return this.#start(now);
+      case phase.measure:
+        this.#warming = null;
+        this.#budgeted = "measure";
+        this.#tailAt = now + this.#settings.duration - tailOf(this.#settings.duration);
+        this.#opened = now;
+        this.#work.open();
+        return this.#recorder.open(now);
+      case phase.drain:
+        this.#measured = now - this.#opened;
+        this.#recorder.close(now);
+        this.#work.close();
+        if (this.#budgeted !== null) return this.#drain();
+        this.#stopsAt = this.#opened + this.#settings.duration;
+        return;
+      case phase.settle:
+        if (this.#stopsAt < Infinity) this.#drain();
+        return this.#load.giveUp();
+      case phase.stop:
+        return this.#finish();
+    }
+  }
+
+  receive(from: number, bytes: Uint8Array, start: number, end: number): void {
+    if (this.#untrusted.has(from)) return this.#receiveUntrusted(from, bytes, start, end);
+    const reader = this.#reader;
+    reader.bytes = bytes;
+    const hasPrefix = this.#groups > 1;
+    const group = hasPrefix ? groupOfFrame(bytes, start, end, this.#groups) : 0;
+    reader.position = hasPrefix ? start + 1 : start;
+    reader.end = end;
+    while (!reader.done) {
+      this.#work.received(from, 0); // The cost model gives replies no length, because most are short.
+      const reply = readReply(reader);
+      if (reply === null) this.#onNotice(readNotice(reader), group);
+      else this.answered(reply, group, from);
+    }
+  }
+
+  timer(number: number): void {
+    if (number === arrival) return this.#load.openLoop!.arrive(this.now);
+    const client = this.#load.clients[number]!;
+    if (this.#waiting.delete(number)) client.start(this.now);
+    else client.timer(this.now);
+  }
+
+  linked(node: number, up: boolean): void {
+    if (!up) this.#load.disconnected(node);
+  }
+
+  endTurn(): void {
+    const load = this.#load;
+    this.#work.endTurn();
+    this.#runtime.progressed(load.answered);
+    if (this.#warming?.update(this.now, load.answered) === true) this.#reportSteady(this.#warming);
+    if (this.now >= this.#tailAt) {
+      this.#tailAt = Infinity;
+      load.beginTail();
+    }
+    if (this.#budget !== undefined) this.#followBudget(this.#budget);
+    if (!this.#draining || load.open > 0 || load.beginSample()) return;
+    this.#draining = false;
+    const answered = Array.from({ length: this.#ranges }, (_, range) => load.acknowledgedBy(range));
+    this.#runtime.report({ type: "drained", answered });
+  }
+
+  // --- For hosts of external systems, whose replies are not frames. ---
+
+  answered({ client, sequence, result, header }: Reply, group: GroupId = 0, node: NodeId = 0): void {
+    this.#load.reply(node, group, client, sequence, result, header);
+  }
+
+  /** See `Load.abandon`. */
+  abandoned(client: number, hasFailed = false): void {
+    this.#load.abandon(this.#load.indexOf(client), hasFailed);
+  }
+
+  /** Begins no further request, because the load is over or the coordinator has gone. */
+  abandon(): void {
+    this.#load.stop();
+  }
+
+  // --- LoadHost ---
+
+  get now(): Micros {
+    return this.#runtime.now;
+  }
+
+  /** This is the time of day, because a cluster outlives its runs. Within a run it follows the monotonic clock. */
+  clockOf(): Micros {
+    return (
+      this.now + (this.#toTimeOfDay ??= Math.round((performance.timeOrigin + performance.now()) * 1000) - this.now)
+    );
+  }
+
+  reachable(node: NodeId): boolean {
+    return this.#runtime.reaches(node);
+  }
+
+  send(node: NodeId, group: GroupId, request: Request, index: number): void {
+    this.#work.sent(node, this.#send(node, request, this.#load.siteOf(index), prefixOf(group, this.#groups)));
+  }
+
+  setTimer(delay: Micros, index: number): void {
+    this.#timeouts.set(index, this.now + delay);
+  }
+
+  clearTimer(index: number): void {
+    this.#timeouts.clear(index);
+  }
+
+  prepared(): void {
+    this.#reportPreparation();
+  }
+
+  // --- Helpers. ---
+
+  #start(now: Micros): void {
+    const { isPreparing, openLoop } = this.#load;
+    if (isPreparing) return; // The run was interrupted while the store was being filled.
+    if (openLoop !== null) return openLoop.start(now);
+    // Clients that start in the order in which they lie in memory are answered in that order, which lets the CPU prefetch.
+    const starts = this.#load.starts.toSorted((a, b) => a - b);
+    for (const [index, start] of starts.entries()) {
+      this.#waiting.add(index);
+      this.#timeouts.set(index, now + start - starts[0]!);
+    }
+  }
+
+  /** A node of a Byzantine group speaks only for its own groups, and its notices do not count. What does not decode is dropped. */
+  #receiveUntrusted(from: NodeId, bytes: Uint8Array, start: number, end: number): void {
+    const hasPrefix = this.#groups > 1;
+    const group = hasPrefix ? bytes[start]! : 0;
+    if (start === end || !this.#untrusted.get(from)!.includes(group)) return;
+    for (const reply of validRepliesIn(new Reader(bytes, hasPrefix ? start + 1 : start, end))) {
+      this.#work.received(from, 0);
+      this.answered(reply, group, from);
+    }
+  }
+
+  #followBudget(budget: HistoryBudget): void {
+    if (this.now >= this.#stopsAt) this.#drain();
+    if (this.#budgeted === null || !budget.ends(this.#budgeted)) return;
+    this.#runtime.report({ type: "budget", ends: this.#budgeted });
+    this.#budgeted = null;
+  }
+
+  #drain(): void {
+    this.abandon();
+    this.#budgeted = null;
+    this.#stopsAt = Infinity;
+    this.#draining = true;
+  }
+
+  #reportLines(type: "history" | "sample", jsonLines: string): void {
+    for (let at = 0; at < jsonLines.length; at += historyPart)
+      this.#runtime.report({ type, jsonLines: jsonLines.slice(at, at + historyPart) });
+  }
+
+  #reportSteady({ state }: SteadyWatch): void {
+    this.#warming = null;
+    this.#runtime.report({ type: "steady", transient: state.transient });
+  }
+
+  #onNotice(notice: Members | Hint, group: GroupId): void {
+    if ("epoch" in notice) {
+      if (group < this.#ranges) this.#recorder.directed(notice, this.now, group);
+      return this.#load.hinted(group, notice);
+    }
+    if (group === 0) {
+      if (notice.changes <= this.members.changes) return;
+      this.members = notice;
+    }
+    this.#load.membersChanged(group, notice.members, notice.changes);
+  }
+
+  #finish(): void {
+    const load = this.#load;
+    const sample = this.#sample === undefined ? "" : this.#sample.toJsonLines() + sampleLine(load.answered);
+    this.#reportLines("history", this.#history?.toJsonLines() ?? sample);
+    if (this.#history !== undefined) this.#reportLines("sample", sample);
+    this.#runtime.report({
+      type: "clients",
+      recording: recordingOf(this.#recorder),
+      violations: load.readObservers.map(({ violations }) => violations),
+      examinedReads: load.readObservers.map(({ examined }) => examined),
+      measured: this.#measured,
+      failed: load.rejected + load.aborted,
+      open: load.open + load.abandoned,
+      givenUp: load.givenUp,
+      wasSlowed: this.#budget?.hasDelayed ?? false,
+      work: this.#work.window,
+      recoveredAfter: this.#recovery.after,
+    });
+  }
+}

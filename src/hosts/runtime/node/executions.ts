@@ -1,0 +1,199 @@
+/**
+ * Carries what a replica executed to the coordinator's ledger. Each access to a key is one record of three words, so
+ * checking costs the same at any conflict rate. Keys are named by their numbers in the replica's store.
+ */
+import type { Ledger } from "../../../check/ledger.ts";
+import { Reader, Writer } from "../../../sdk/core/bytes.ts";
+import type { ReplicaId } from "../../../sdk/core/ids.ts";
+import type { RequestTable } from "../../../sdk/core/request-table.ts";
+import type { Executed } from "../../../sdk/core/sequence-sets.ts";
+import { maxClients } from "../client-numbers.ts";
+
+export interface ExecutionChunk {
+  /** Each record is: key number × 4, plus 1 for a read, plus 2 for a further key of one request; client; sequence. */
+  readonly words: Uint32Array<ArrayBuffer>;
+  /** The numbers and the encodings of the keys that no earlier chunk has named. */
+  readonly newNumbers: Uint32Array;
+  readonly newKeys: Uint8Array;
+}
+
+const wordsEach = 3;
+/** This first word marks a scan. */
+const scan = 0xffff_ffff;
+/** A replica that is killed loses the records of its open chunk, so chunks are small. */
+const chunkWords = wordsEach * 4096;
+
+const noKeys = { newNumbers: new Uint32Array(0), newKeys: new Uint8Array(0) };
+
+const isFurther = (head: number): boolean => head !== scan && (head & 2) === 2;
+
+/**
+ * Cuts a chunk into chunks of about this many records. The records of a request stay together, here and in the log, because the
+ * ledger counts it as executed from its first one on, and may then check a snapshot that covers it.
+ */
+export const partsOf = (chunk: ExecutionChunk, records: number): ExecutionChunk[] => {
+  const { words } = chunk;
+  const parts: ExecutionChunk[] = [];
+  for (let start = 0, end = 0; start < words.length; start = end) {
+    end = start + records * wordsEach;
+    while (end < words.length && isFurther(words[end]!)) end += wordsEach;
+    const { newNumbers, newKeys } = start === 0 ? chunk : noKeys;
+    parts.push({ words: words.subarray(start, end), newNumbers, newKeys });
+  }
+  return parts;
+};
+
+export class ExecutionLog {
+  readonly #deliver: (chunk: ExecutionChunk) => void;
+  readonly #writeKey: (writer: Writer, key: number) => void;
+  /** The entry of a key number is 1 if a chunk has named the key. */
+  #named = new Uint8Array(0);
+  #newNumbers: number[] = [];
+  readonly #newKeys = new Writer();
+  #words = new Uint32Array(chunkWords);
+  #length = 0;
+  #delivered = 0;
+
+  constructor(deliver: (chunk: ExecutionChunk) => void, writeKey: (writer: Writer, key: number) => void) {
+    this.#deliver = deliver;
+    this.#writeKey = writeKey;
+  }
+
+  add(key: number, readOnly: boolean, client: number, sequence: number, further = false): void {
+    if (this.#length >= chunkWords) this.#makeRoom(further);
+    if (key >= this.#named.length || this.#named[key] === 0) this.#name(key);
+    this.#push(key * 4 + (further ? 2 : 0) + (readOnly ? 1 : 0), client, sequence);
+  }
+
+  /** Adds the rows of this run's clients, whose numbers begin at `firstClient`. */
+  addTable({ clients, sequences, gets, cells, count }: RequestTable, firstClient: number): void {
+    for (let row = 0; row < count; row++) {
+      const client = clients[row]! - firstClient;
+      if (client >= 0 && client < maxClients) this.add(cells[row]!, gets[row] === 1, client, sequences[row]!);
+    }
+  }
+
+  addScan(client: number, sequence: number): void {
+    if (this.#length >= chunkWords) this.flush();
+    this.#push(scan, client, sequence);
+  }
+
+  /** The number of records so far. */
+  get size(): number {
+    return this.#delivered + this.#length / wordsEach;
+  }
+
+  /** Delivers the open chunk. */
+  flush(): void {
+    if (this.#length === 0) return;
+    this.#deliver({
+      words: this.#words.slice(0, this.#length),
+      newNumbers: new Uint32Array(this.#newNumbers),
+      newKeys: this.#newKeys.copy(),
+    });
+    this.#delivered = this.size;
+    this.#length = 0;
+    this.#newNumbers = [];
+    this.#newKeys.reset();
+  }
+
+  /** A full chunk still takes the further keys of its last request. */
+  #makeRoom(further: boolean): void {
+    if (!further) return this.flush();
+    if (this.#length < this.#words.length) return;
+    const larger = new Uint32Array(2 * this.#length);
+    larger.set(this.#words);
+    this.#words = larger;
+  }
+
+  #name(key: number): void {
+    if (key >= this.#named.length) {
+      const named = new Uint8Array(2 * (key + 1));
+      named.set(this.#named);
+      this.#named = named;
+    }
+    this.#named[key] = 1;
+    this.#newNumbers.push(key);
+    this.#writeKey(this.#newKeys, key);
+  }
+
+  #push(head: number, client: number, sequence: number): void {
+    const words = this.#words;
+    const at = this.#length;
+    words[at] = head;
+    words[at + 1] = client;
+    words[at + 2] = sequence;
+    this.#length = at + wordsEach;
+  }
+}
+
+/** A reader enters this many records at a time. All readers share this list of their keys. */
+const blockKeys = new Int32Array(128);
+
+/** Enters one replica's executions into the ledger. */
+export class ExecutionReader {
+  readonly #ledger: Ledger;
+  readonly #replica: ReplicaId;
+  /** Maps the replica's key numbers to the ledger's. */
+  #ledgerKeys = new Int32Array(1);
+  /** An installed snapshot that cannot be entered yet, and all that the replica has executed since. */
+  #held: (Executed | ExecutionChunk)[] = [];
+
+  constructor(ledger: Ledger, replica: ReplicaId) {
+    this.#ledger = ledger;
+    this.#replica = replica;
+  }
+
+  take(chunk: ExecutionChunk | Executed): void {
+    this.#held.push(chunk);
+    this.release();
+  }
+
+  /**
+   * Enters all that can be entered. A snapshot may cover executions whose reports from other replicas are still in
+   * flight. It waits for those, unless there is `nothingMore` to come.
+   */
+  release(nothingMore = false): void {
+    let entered = 0;
+    for (const held of this.#held) {
+      if (!("words" in held)) {
+        if (!nothingMore && !this.#ledger.knows(held)) break;
+        this.#ledger.installed(this.#replica, held);
+      } else this.#enter(held);
+      entered++;
+    }
+    this.#held.splice(0, entered);
+  }
+
+  #enter({ words, newNumbers, newKeys }: ExecutionChunk): void {
+    const numbers = this.#ledger.readKeys(new Reader(newKeys));
+    for (let i = 0; i < numbers.length; i++) this.#name(newNumbers[i]!, numbers[i]!);
+    for (let at = 0; at < words.length; at += wordsEach * blockKeys.length)
+      this.#enterBlock(words, at, Math.min(blockKeys.length, (words.length - at) / wordsEach));
+  }
+
+  #name(key: number, ledgerKey: number): void {
+    if (key >= this.#ledgerKeys.length) {
+      const larger = new Int32Array(2 * key);
+      larger.set(this.#ledgerKeys);
+      this.#ledgerKeys = larger;
+    }
+    this.#ledgerKeys[key] = ledgerKey;
+  }
+
+  /** Looks up all keys first, so that their cache misses overlap. */
+  #enterBlock(words: Uint32Array, start: number, count: number): void {
+    const ledger = this.#ledger;
+    const ledgerKeys = this.#ledgerKeys;
+    for (let i = 0, at = start; i < count; i++, at += wordsEach)
+      blockKeys[i] = words[at] === scan ? 0 : ledgerKeys[words[at]! >>> 2]!;
+    ledger.prefetch(blockKeys, count);
+    for (let i = 0, at = start; i < count; i++, at += wordsEach) {
+      const head = words[at]!;
+      const client = words[at + 1]!;
+      const sequence = words[at + 2]!;
+      if (head === scan) ledger.scanned(this.#replica, client, sequence);
+      else ledger.executedOn(blockKeys[i]!, this.#replica, (head & 1) === 1, client, sequence, (head & 2) === 2);
+    }
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * Encodes what the coordinator and the processes of a run send each other: control messages as JSON, reports with V8's
+ * serializer.
+ */
+import { deserialize, serialize } from "node:v8";
+import { DecodeError } from "../../../sdk/core/bytes.ts";
+import type { ControlMessage } from "../node/control.ts";
+import type { Phase } from "../node/phase.ts";
+import type { Report } from "../node/reports.ts";
+import type { RunSettings } from "../node/settings.ts";
+
+export type ProcessControl =
+  | ControlMessage
+  /** Begins a run. A node takes part in one run at a time. */
+  | { readonly type: "attach"; readonly settings: RunSettings }
+  | { readonly type: "enter"; readonly phase: Phase }
+  /** This is a keep-alive, which the node answers. */
+  | { readonly type: "alive" };
+
+export const encodeControl = (message: ProcessControl): Uint8Array => Buffer.from(JSON.stringify(message));
+
+/** Throws a `DecodeError`. */
+export const decodeControl = (bytes: Uint8Array): ProcessControl => {
+  try {
+    return JSON.parse(Buffer.from(bytes).toString()) as ProcessControl;
+  } catch {
+    throw new DecodeError("an order that is not JSON");
+  }
+};
+
+export type NodeReport =
+  | Report
+  | { readonly type: "progressed"; readonly completed: number }
+  | { readonly type: "alive" }
+  /** The node is about to exit, because it cannot write its journal. */
+  | { readonly type: "stopped"; readonly reason: string }
+  /** The node cannot take part in the run. */
+  | { readonly type: "declined"; readonly reason: string };
+
+export const encodeReport = (report: NodeReport): Uint8Array => serialize(report);
+
+/** Throws a `DecodeError`. */
+export const decodeReport = (bytes: Uint8Array): NodeReport => {
+  try {
+    return deserialize(bytes) as NodeReport;
+  } catch {
+    throw new DecodeError("a report that cannot be read");
+  }
+};

@@ -1,0 +1,102 @@
+/**
+ * Starts and ends nodes as child processes. A node also ends when its parent dies, because their IPC channel closes.
+ */
+import { fork, type ChildProcess } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { serialize } from "node:v8";
+import { Layout } from "../../../cluster/group/layout.ts";
+import { inheritedScratch } from "../../plugins/scratch-files.ts";
+import { nodeName } from "../nodes.ts";
+import { collectorOptions } from "../tuning/v8.ts";
+import { commandOf, directNode, shapeOf, startedByRun, withTraitors, type ClusterConfig } from "./config.ts";
+
+/** The arguments of the launcher that start a node. */
+export interface Launch {
+  readonly name: string;
+  readonly file: string;
+  readonly args: readonly string[];
+  readonly mayBetray?: boolean;
+  /** The node gets this as its first message. */
+  readonly direct?: DirectStart;
+}
+
+export interface DirectStart {
+  readonly config: ClusterConfig;
+  readonly node: number;
+}
+
+const launcher = fileURLToPath(new URL("../../../../bin/run.js", import.meta.url));
+
+/**
+ * Returns a launch that hands the node its configuration. Parsing a command line and a cluster file would take longer than
+ * the rest of its start. The further arguments only show in a list of processes what this one is.
+ */
+export const directLaunchOf = (config: ClusterConfig, node: number): Launch => {
+  const name = nodeName(node, new Layout(shapeOf(config)));
+  return { name, file: launcher, args: [directNode, name, config.data], direct: { config, node } };
+};
+
+/** Returns the launch of one node of the cluster that the file describes, with any further `flags`. */
+export const launchOf = (file: string, config: ClusterConfig, node: number, flags: readonly string[] = []): Launch => {
+  const { command, partition, id } = commandOf(shapeOf(config), node);
+  return {
+    name: nodeName(node, new Layout(shapeOf(config))),
+    file: launcher,
+    args: [
+      command,
+      "--cluster",
+      file,
+      ...(partition === null ? [] : ["--partition", String(partition)]),
+      "--id",
+      String(id),
+      ...flags,
+    ],
+  };
+};
+
+/** This many lines from the end of a node's stderr are shown when it fails. */
+const tailLines = 20;
+/** A node that has not ended this many ms after it was asked to is killed. */
+const exitTimeout = 2000;
+
+type Ended = (code: number | null, signal: string | null, tail: readonly string[]) => void;
+
+/** Calls `ended` once the node has exited and all its output has arrived. */
+export const startNode = ({ file, args, mayBetray, direct }: Launch, ended: Ended, tuning = true): ChildProcess => {
+  const child = fork(file, args, {
+    stdio: ["ignore", "ignore", "pipe", "ipc", ...inheritedScratch(4)],
+    execArgv: [...(tuning ? collectorOptions() : []), ...process.execArgv],
+    env: { ...process.env, [startedByRun]: mayBetray === true ? withTraitors : "1" },
+  });
+  // A node that ends before it has read this is reported below.
+  if (direct !== undefined) child.send(serialize(direct).toString("base64"), () => {});
+  let tail: string[] = [];
+  child.stderr!.setEncoding("utf8").on("data", (text: string) => {
+    tail = [...tail, ...text.trimEnd().split("\n")].slice(-tailLines);
+  });
+  child.on("exit", (code, signal) => {
+    if (child.stderr!.closed) ended(code, signal, tail);
+    else child.stderr!.once("close", () => ended(code, signal, tail));
+  });
+  return child;
+};
+
+export const hasEnded = (child: ChildProcess): boolean => child.exitCode !== null || child.signalCode !== null;
+
+export const onceEnded = (child: ChildProcess, then: () => void): void => {
+  if (hasEnded(child)) then();
+  else child.once("exit", then);
+};
+
+export const endNodes = async (children: readonly ChildProcess[]): Promise<void> => {
+  const ended = children.map((child) => new Promise<void>((resolve) => onceEnded(child, resolve)));
+  for (const child of children) {
+    child.kill("SIGCONT"); // A stopped node would not notice the disconnect.
+    if (child.connected) child.disconnect();
+  }
+  const timer = setTimeout(() => {
+    for (const child of children) if (!hasEnded(child)) child.kill("SIGKILL");
+  }, exitTimeout);
+  await Promise.all(ended);
+  clearTimeout(timer);
+};

@@ -1,0 +1,173 @@
+/**
+ * A cluster whose nodes the run starts as processes on this machine, so that it can also kill, pause and restart them.
+ */
+import type { ChildProcess } from "node:child_process";
+import { hasTraitors, type Unsynced } from "../../../cluster/faults/scenario.ts";
+import type { ReplicaId } from "../../../sdk/core/ids.ts";
+import type { GroupId } from "../../../cluster/group/spec.ts";
+import type { ClusterListener, Machines } from "../coordinator/cluster.ts";
+import { phase, type Phase } from "../node/phase.ts";
+import type { RunSettings } from "../node/settings.ts";
+import { limitBuffersLikeNodes } from "../tuning/v8.ts";
+import { disksOf, type Disks } from "./disks.ts";
+import { failedIo, refusedToStart, type ClusterConfig } from "./config.ts";
+import { endNodes, hasEnded, onceEnded, startNode, type Launch } from "./node-process.ts";
+import { RemoteCluster } from "./remote-cluster.ts";
+
+/** A node gets this many ms to connect, plus some for each node, because they all share the machine. */
+const startLimit = 30_000;
+const startLimitEach = 3000;
+
+export class ProcessCluster extends RemoteCluster implements Machines {
+  readonly #launches: readonly Launch[];
+  readonly #replicas: number;
+  readonly #tuning: boolean;
+  readonly #children: ChildProcess[];
+  /** The nodes that were killed or have stopped by themselves, and have not connected again. */
+  readonly #killed = new Set<number>();
+  /** The nodes that will be started as soon as their killed process has ended. */
+  readonly #restarting = new Set<number>();
+  readonly #linked = new Set<number>();
+  /** The nodes that were restarted and not killed since. If one of them ends, it could not start or go on. */
+  readonly #restarted = new Set<number>();
+  /** This is null if the scenario has no disk faults, or there are no journals. */
+  readonly #disks: Disks | null;
+  /** The groups that lost durable records in a power cut. Any of their replicas may then find an invariant broken. */
+  readonly #lostRecords = new Set<GroupId>();
+  #ending = false;
+
+  constructor(settings: RunSettings, config: ClusterConfig, launches: readonly Launch[], listener: ClusterListener) {
+    super(settings, config, listener, startLimit + launches.length * startLimitEach);
+    this.#launches = launches.map((launch) => ({ ...launch, mayBetray: hasTraitors(settings.faults?.steps) }));
+    this.#replicas = config.replicas.length;
+    this.#tuning = settings.tuning !== false;
+    this.#disks = disksOf(settings, config);
+    this.#children = this.#launches.map((launch, node) => this.#start(node, launch));
+  }
+
+  override get running(): number {
+    return this.#children.filter((child) => !hasEnded(child)).length;
+  }
+
+  override enter(entered: Phase): void {
+    if (this.#tuning && entered === phase.start) limitBuffersLikeNodes(true);
+    super.enter(entered);
+  }
+
+  override async terminate(): Promise<void> {
+    if (this.#tuning) limitBuffersLikeNodes(false);
+    this.#ending = true;
+    await super.terminate();
+    await endNodes(this.#children);
+  }
+
+  // --- Machines ---
+
+  override get machines(): Machines {
+    return this;
+  }
+
+  /** This also works on a node that is still restarting. */
+  kill(replica: ReplicaId, unsynced?: Unsynced): void {
+    this.#killed.add(replica);
+    this.#restarting.delete(replica);
+    this.#restarted.delete(replica);
+    this.#children[replica]!.kill("SIGKILL");
+    const disks = this.#disks;
+    if (disks === null || unsynced === undefined || unsynced === "kept") return;
+    this.#onceKilled(replica, () => {
+      const groups = disks.cutPower(replica, unsynced === "torn");
+      if (this.#ending) return;
+      for (const group of groups) {
+        this.#lostRecords.add(group);
+        this.listener.recordsLost(group);
+      }
+    });
+  }
+
+  damage(replica: ReplicaId): void {
+    this.#onceKilled(replica, () => this.#disks?.damage(replica));
+  }
+
+  restart(replica: ReplicaId): void {
+    this.#restarting.add(replica);
+    this.#onceKilled(replica, () => {
+      if (this.#ending || !this.#restarting.delete(replica)) return;
+      this.#restarted.add(replica);
+      this.#children[replica] = this.#start(replica, this.#launches[replica]!);
+    });
+  }
+
+  pause(replica: ReplicaId): void {
+    this.#children[replica]!.kill("SIGSTOP");
+  }
+
+  resume(replica: ReplicaId): void {
+    this.#children[replica]!.kill("SIGCONT");
+  }
+
+  // --- EndpointListener ---
+
+  override linked(node: number, up: boolean): void {
+    if (up) this.#linked.add(node);
+    else this.#linked.delete(node);
+    if (up && this.#killed.delete(node)) this.listener.restarted(node);
+    super.linked(node, up);
+  }
+
+  // --- Helpers. ---
+
+  #onceKilled(replica: ReplicaId, then: () => void): void {
+    onceEnded(this.#children[replica]!, then);
+  }
+
+  protected override finished(node: number): void {
+    this.#children[node]!.disconnect();
+  }
+
+  protected override unlinked(node: number): void {
+    if (this.#killed.has(node)) this.listener.killed(node);
+  }
+
+  /** Treats a node that cannot go on as killed. All its reports have arrived once its connection is closed. */
+  #lose(replica: ReplicaId, lastOutput: string, brokenGroups: readonly GroupId[] = []): void {
+    const reason = lastOutput.replace("paxbench: ", "");
+    this.logged(`replica ${replica}: ${reason}: the run goes on, and does not check it`);
+    this.#killed.add(replica);
+    this.listener.lost(replica, reason, brokenGroups);
+    if (!this.#linked.has(replica)) this.listener.killed(replica);
+  }
+
+  #start(node: number, launch: Launch): ChildProcess {
+    const { name } = launch;
+    const end = (code: number | null, signal: string | null, tail: readonly string[]): void => {
+      const restarted = this.#restarted.has(node) && !this.#ending;
+      const wanted = this.#ending || this.#killed.has(node) || (this.phase === phase.stop && code === 0);
+      // A node ignores the terminal's hangup once it has loaded, so this one had not yet done anything.
+      if (signal === "SIGHUP" && (restarted || !wanted)) this.#children[node] = this.#start(node, launch);
+      // It may have connected already, because a node listens before it opens its journal.
+      else if (restarted && (code === refusedToStart || this.#killed.has(node)))
+        this.#lose(node, `does not start: ${tail[0] ?? name}`);
+      else if (this.#lostRecords.size > 0 && code !== null && !wanted && node < this.#replicas)
+        this.#lose(node, `stopped: ${tail[0] ?? name}`, [...this.#lostRecords]);
+      else if (code === failedIo && !wanted && node < this.#replicas && this.phase > phase.start)
+        this.#lose(node, tail[0] ?? name);
+      else if (signal === "SIGINT" && !wanted)
+        setTimeout(() => this.#ending || this.listener.failed(name, ended(code, signal, tail)), interruptedWithin);
+      else if (!wanted) this.listener.failed(name, ended(code, signal, tail));
+      this.listener.changed();
+    };
+    return startNode(launch, end, this.#tuning).on("error", (error) => this.listener.failed(name, error));
+  }
+}
+
+/** An interrupt from the terminal also reaches the nodes, and may end them this many ms before the run notices it. */
+const interruptedWithin = 500;
+
+const ended = (code: number | null, signal: string | null, tail: readonly string[]): Error => {
+  const how =
+    signal === null ? `its process ended early, with exit code ${code}` : `its process was ended by ${signal}`;
+  const error = new Error(`${how}${tail.length > 0 ? `: ${tail[0]}` : ""}`);
+  if (tail.length > 0) error.stack = tail.join("\n");
+  return error;
+};

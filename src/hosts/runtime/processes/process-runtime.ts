@@ -1,0 +1,390 @@
+/**
+ * The runtime of a node that is a process. Like a thread, it runs in turns: it reads all that the event loop found
+ * readable, fires due timers, and then writes once to each connection. It also handles the coordinator's control
+ * messages.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { DecodeError } from "../../../sdk/core/bytes.ts";
+import { UsageError } from "../../../sdk/core/errors.ts";
+import type { Micros } from "../../../sdk/core/ids.ts";
+import { Layout } from "../../../cluster/group/layout.ts";
+import type { FrameQueue } from "../../transport/frames.ts";
+import { Endpoint, isAbsence, type Address, type EndpointListener } from "../../transport/tcp/endpoint.ts";
+import { decodeMessage } from "../node/gateway-codec.ts";
+import type { FromGateway } from "../node/gateway-handler.ts";
+import { liveCrypto, type NodeKeys } from "../node/keys.ts";
+import { threadCpu } from "../node/meter.ts";
+import { UsageMeter } from "../node/usage-meter.ts";
+import { phase, type Phase } from "../node/phase.ts";
+import type { NodeRuntime, NodeRole } from "../node/runtime.ts";
+import { NodeProfile } from "../node/profile.ts";
+import { isShardReport, type Report } from "../node/reports.ts";
+import type { ReplicaSettings, RunSettings } from "../node/settings.ts";
+import { Shaping } from "../node/shaping.ts";
+import type { LinkCondition } from "../../../cluster/network/condition.ts";
+import { Alarm } from "../node/alarm.ts";
+import { nodeName } from "../nodes.ts";
+import { inlineMore } from "../tuning/v8.ts";
+import { addressesOf, coordinatorNode, operatorNode, shapeOf, type ClusterConfig } from "./config.ts";
+import { decodeControl, encodeReport, type NodeReport, type ProcessControl } from "./control.ts";
+import { KeepAlive, silenceLimit } from "./keep-alive.ts";
+
+/** A node waits this many ms for its peers before it starts without them. */
+const peerTimeout = 1000;
+/** The least time between two progress reports, in ms. */
+const progressInterval = 200;
+
+export class ProcessRuntime implements NodeRuntime, EndpointListener {
+  now: Micros = 0;
+  readonly endpoint: Endpoint;
+  readonly #began = performance.now();
+  readonly #config: ClusterConfig;
+  readonly #self: number;
+  readonly #coordinator: number;
+  readonly #operator: number;
+  readonly #onControl: (message: ProcessControl | null) => void;
+  #role: NodeRole | null = null;
+  /** The inputs that arrived before the node had a role. */
+  readonly #inputs: (() => void)[] = [];
+  #inTurn = false;
+  /** The buffer of the latest read. All frames in it arrived at the same time. */
+  #lastRead: Uint8Array | null = null;
+  #alarm: NodeJS.Timeout | null = null;
+  #alarmAt: Micros = Infinity;
+  #entered: Phase = phase.boot;
+  /** The latest phase that the attached run has requested. The node enters it once it has a role for that run. */
+  #requested: Phase = phase.boot;
+  #hasRoleForRun = false;
+  /** The executions from before the coordinator attached, because its ledger must see a replica's whole incarnation. */
+  #early: Uint8Array[] = [];
+  #attached = false;
+  /** Detects the loss of a coordinator that may be on another machine. */
+  #keepAlive: KeepAlive | null = null;
+  #progressSentAt = 0;
+  /** The latest reason why each node could not be reached, so that it is logged only once. */
+  readonly #missed = new Map<number, string>();
+  #settings: RunSettings | null = null;
+  /** This is null while no link is delayed or impaired. */
+  #shaping: Shaping | null = null;
+  /** This is true once a gateway has impaired links. They stay impaired when a run attaches. */
+  #keepsShaping = false;
+  /** This is null if no profile was requested. */
+  #profile: NodeProfile | null = null;
+  readonly #meter = new UsageMeter(threadCpu, () => performance.eventLoopUtilization().idle * 1000, true);
+  /** This serves deadlines that need more precision than Node's timers have. */
+  #preciseAlarm: Alarm | null = null;
+
+  /** `onControl` gets the messages that the runtime does not handle itself, and null when the coordinator has gone. */
+  constructor(
+    config: ClusterConfig,
+    self: number,
+    onControl: (message: ProcessControl | null) => void,
+    keys?: NodeKeys,
+  ) {
+    this.#config = config;
+    this.#self = self;
+    this.#coordinator = coordinatorNode(config);
+    this.#operator = operatorNode(config);
+    this.#onControl = onControl;
+    const { fingerprint, replicas, secure } = config;
+    const crypto = keys && liveCrypto(keys, "handshake", [...replicas.keys()]);
+    this.endpoint = new Endpoint(
+      { self, addresses: addressesOf(config), replicas: replicas.length, fingerprint, secure, crypto },
+      this,
+    );
+  }
+
+  /** The settings of the attached run, or null before the first. */
+  get settings(): RunSettings | null {
+    return this.#settings;
+  }
+
+  /**
+   * Resolves when these nodes are connected and a run is attached, or after `peerTimeout`. Later nodes are announced to
+   * the role like any link that comes up.
+   */
+  async waitForPeers(nodes: readonly number[]): Promise<void> {
+    const complete = (): boolean => this.#settings !== null && nodes.every((node) => this.reaches(node));
+    for (let waited = 0; waited < peerTimeout && !complete(); waited += 5) await sleep(5);
+  }
+
+  // --- NodeRuntime ---
+
+  get cpu(): Micros {
+    return threadCpu();
+  }
+
+  get scenario(): boolean {
+    return this.#settings !== null && this.#settings.faults !== null;
+  }
+
+  reaches(node: number): boolean {
+    return this.endpoint.linked(node);
+  }
+
+  isCut(node: number): boolean {
+    return this.#shaping?.isCut(node) ?? false;
+  }
+
+  frames(to: number, site = 0): FrameQueue {
+    return this.#shaping?.frames(to, site) ?? this.#direct(to);
+  }
+
+  report(report: Report): void {
+    this.#send(report);
+  }
+
+  /** Tells the coordinator that the node cannot take part in its run. */
+  decline(reason: string): void {
+    this.#send({ type: "declined", reason });
+  }
+
+  /** Tells the coordinator why the process is about to exit. */
+  stopped(reason: string): void {
+    this.#send({ type: "stopped", reason });
+    this.endpoint.flush();
+  }
+
+  progressed(completed: number): void {
+    const now = this.now / 1000;
+    if (now - this.#progressSentAt < progressInterval) return;
+    this.#progressSentAt = now;
+    this.#send({ type: "progressed", completed });
+  }
+
+  /** A run that cannot go on as it was asked for must not end the process, which serves later runs too. */
+  #deliver(role: NodeRole, node: number, bytes: Uint8Array, start: number, end: number): void {
+    try {
+      role.receive(node, bytes, start, end);
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      this.decline(error.message);
+    }
+  }
+
+  /** Installs the role, and gives it the inputs that arrived earlier. */
+  open(role: NodeRole, start: () => void = () => {}): void {
+    this.#beginTurn();
+    this.#role = role;
+    start();
+    for (const input of this.#inputs.splice(0)) input();
+    this.#hasRoleForRun = true;
+    this.#advance();
+  }
+
+  /** The role belongs to an earlier run, so the phases of the attached run wait for the next `open`. */
+  awaitRole(): void {
+    this.#hasRoleForRun = false;
+  }
+
+  /** Runs `step` as soon as the node has a role. */
+  withRole(step: (role: NodeRole) => void): void {
+    if (this.#role !== null) step(this.#role);
+    else this.#inputs.push(() => step(this.#role!));
+  }
+
+  /** Runs `step` in the current turn, or in a new one. */
+  turn(step: () => void): void {
+    this.#beginTurn();
+    step();
+  }
+
+  // --- EndpointListener ---
+
+  linked(node: number, up: boolean): void {
+    if (node === this.#coordinator) {
+      this.#attached &&= up;
+      if (up) return;
+      this.#keepAlive?.stop();
+      return this.#onControl(null);
+    }
+    if (node > this.#operator && !up) this.#role?.onGatewayMessage?.(node, null);
+    if (node >= this.#operator) return;
+    this.#beginTurn();
+    this.#missed.delete(node);
+    this.#shaping?.clear(node); // A new connection must not carry what was sent while there was none.
+    this.#role?.linked?.(node, up);
+  }
+
+  received(node: number, bytes: Uint8Array, start: number, end: number): void {
+    // The process may have been stopped since its turn began, and a lease may have expired. No input may be newer than
+    // `now`.
+    if (this.#inTurn && bytes !== this.#lastRead) this.now = this.#clock();
+    this.#lastRead = bytes;
+    this.#beginTurn();
+    if (node < this.#coordinator) {
+      if (this.#role !== null) return this.#deliver(this.#role, node, bytes, start, end);
+      return this.withRole((role) => role.receive(node, bytes, start, end));
+    }
+    if (node > this.#operator)
+      return this.#onGatewayMessage(node, decodeMessage(bytes.subarray(start, end)) as FromGateway);
+    const message = decodeControl(bytes.subarray(start, end));
+    if (message.type === "members")
+      return this.withRole((role) => role.onMembersRequest?.(message.change, message.group));
+    if (node === this.#operator) throw new DecodeError(`an operator's order to ${message.type}`);
+    this.#keepAlive?.heard(node);
+    if (message.type === "alive") return this.#send(message);
+    if (message.type === "attach") this.#attach(message.settings);
+    // Without an attach on this connection the node has no settings, or those of an earlier run.
+    if (!this.#attached) return;
+    if (message.type === "enter") this.#enter(message.phase);
+    else if (message.type === "conditions") this.#impose(message.links);
+    else if (message.type === "delays")
+      (this.#shaping ?? this.#shape(this.#settings!)).delayRequests(message.from, message.links);
+    else if (message.type === "healthy") this.#role?.onHealth?.(message.healthy);
+    else if (message.type === "move") this.#role?.move?.(message.order);
+    else if (message.type === "status") this.#role?.onStatusRequest?.();
+    else if (message.type === "transfer" || message.type === "snapshot")
+      this.withRole((role) => role.maintain?.(message));
+    else this.#onControl(message);
+  }
+
+  missed(node: number, { host, port }: Address, reason: string): void {
+    if (isAbsence(reason) || this.#missed.get(node) === reason) return;
+    this.#missed.set(node, reason);
+    this.logged(`node ${node} at ${host}:${port}: ${reason}`);
+  }
+
+  logged(line: string): void {
+    process.stderr.write(`${line}\n`);
+  }
+
+  // --- Helpers. ---
+
+  #attach(settings: RunSettings): void {
+    this.#attached = true;
+    this.#settings = settings;
+    this.#profile =
+      settings.profile === null ? null : new NodeProfile(settings.profile, nodeName(this.#self, new Layout(settings)));
+    if (!this.#keepsShaping) {
+      this.#shaping?.finish(this.#direct);
+      this.#shaping = null;
+    }
+    if (settings.topology !== null) this.#shape(settings);
+    this.#entered = this.#requested = phase.boot;
+    if (settings.shared !== null) {
+      this.#early = [];
+      this.#watchCoordinator();
+    }
+    for (const report of this.#early.splice(0)) this.frames(this.#coordinator).push(report, report.length);
+  }
+
+  /** Expects the coordinator's keep-alives. The node sends none of its own, and only answers them. */
+  #watchCoordinator(): void {
+    this.#keepAlive?.stop();
+    this.#keepAlive = new KeepAlive(
+      silenceLimit,
+      () => {},
+      (node, reason) => this.endpoint.abort(node, reason),
+    );
+    this.#keepAlive.heard(this.#coordinator);
+  }
+
+  /** A message that arrives before the replica has started is dropped, and the gateway sends it again. */
+  #onGatewayMessage(gateway: number, message: FromGateway): void {
+    if (message.type !== "conditions") return this.#role?.onGatewayMessage?.(gateway, message);
+    const { loads } = this.#config;
+    this.#keepsShaping = true;
+    if (this.#shaping === null)
+      this.#shape({ ...this.#config, ...shapeOf(this.#config), loads: loads.length, topology: null });
+    this.#impose(message.links);
+  }
+
+  #enter(entered: Phase): void {
+    if (entered > this.#requested) this.#requested = entered;
+    this.#advance();
+  }
+
+  #advance(): void {
+    if (!this.#attached || !this.#hasRoleForRun) return;
+    while (this.#entered < this.#requested) {
+      this.#entered = (this.#entered + 1) as Phase;
+      if (this.#entered === phase.start) inlineMore(this.#settings!.tuning !== false);
+      if (this.#entered === phase.stop) inlineMore(false);
+      this.#meter.enter(this.#entered);
+      this.#profile?.enter(this.#entered);
+      if (this.#entered === phase.stop) this.report(this.#meter.report());
+      this.#shaping?.enter(this.#entered);
+      if (this.#entered === phase.stop && this.#shaping !== null) this.report(this.#shaping.report());
+      this.#role!.enter(this.#entered);
+    }
+  }
+
+  #shape(settings: ReplicaSettings): Shaping {
+    return (this.#shaping = new Shaping(this.#self, settings));
+  }
+
+  #impose(links: readonly LinkCondition[]): void {
+    const shaping = this.#shaping ?? this.#shape(this.#settings!);
+    // Reconnecting notifies both ends, and separates the frames before the cut from those after it.
+    for (const link of links) if (shaping.impose(link)) this.endpoint.lose(link.to, null);
+  }
+
+  readonly #direct = (to: number): FrameQueue => this.endpoint.frames(to);
+
+  #send(report: NodeReport): void {
+    if (report.type === "members" || report.type === "answered") this.#sendToOperator(report);
+    if (!this.#attached && !isShardReport(report)) return;
+    const bytes = encodeReport(report);
+    if (this.#attached) this.frames(this.#coordinator).push(bytes, bytes.length);
+    else this.#early.push(bytes);
+    this.#beginTurn();
+  }
+
+  #sendToOperator(report: NodeReport): void {
+    if (!this.reaches(this.#operator)) return;
+    const bytes = encodeReport(report);
+    this.#direct(this.#operator).push(bytes, bytes.length);
+    this.#beginTurn();
+  }
+
+  #beginTurn(): void {
+    if (this.#inTurn) return;
+    this.#inTurn = true;
+    this.now = this.#clock();
+    setImmediate(this.#endTurn);
+  }
+
+  readonly #endTurn = (): void => {
+    const role = this.#role;
+    if (role !== null) {
+      if (role.precise === true) this.now = this.#clock();
+      role.timers.fire(this.now, (timer) => role.timer(timer));
+      role.endTurn();
+    }
+    this.#shaping?.flush(this.#clock(), this.#direct, (to, reason) => this.endpoint.lose(to, reason));
+    this.endpoint.flush();
+    this.#inTurn = false;
+    const due = role?.timers.next ?? Infinity;
+    const precise = role?.precise === true;
+    this.#setPreciseAlarm(Math.min(precise ? due : Infinity, this.#shaping?.next ?? Infinity));
+    if (!precise) this.#setAlarm(due);
+  };
+
+  #setPreciseAlarm(at: Micros): void {
+    if (at === Infinity) return;
+    this.#preciseAlarm ??= new Alarm(
+      () => this.#clock(),
+      () => this.#beginTurn(),
+    );
+    this.#preciseAlarm.set(at);
+  }
+
+  /** Keeps one Node timer, for the earliest deadline. */
+  #setAlarm(at: Micros): void {
+    if (at === Infinity || (this.#alarm !== null && this.#alarmAt <= at)) return;
+    if (this.#alarm !== null) clearTimeout(this.#alarm);
+    this.#alarmAt = at;
+    this.#alarm = setTimeout(
+      () => {
+        this.#alarm = null;
+        this.#beginTurn();
+      },
+      Math.max(0, Math.ceil((at - this.#clock()) / 1000)),
+    );
+  }
+
+  #clock(): Micros {
+    return Math.floor((performance.now() - this.#began) * 1000);
+  }
+}

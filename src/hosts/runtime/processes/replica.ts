@@ -1,0 +1,105 @@
+/** The process of `paxbench replica` or `paxbench manager`: it opens the node's journal, connects to its peers, and starts its replicas. */
+import { noTreachery } from "../../../sdk/core/treachery.ts";
+import { Layout } from "../../../cluster/group/layout.ts";
+import type { NodeId } from "../../../cluster/group/spec.ts";
+import { loadProtocol } from "../../plugins/modules.ts";
+import { requireOwnData } from "../../storage/data-folder.ts";
+import { Journal, type OpenedJournal } from "../../storage/journal.ts";
+import { lockFolder } from "../../storage/lock.ts";
+import { isInMemory } from "../coordinator/machine.ts";
+import type { Registrant } from "../discovery/registrant.ts";
+import type { NodeKeys } from "../node/keys.ts";
+import type { LiveNode } from "../node/live-node.ts";
+import { machineAt, type Shared } from "../node/settings.ts";
+import { createNode } from "../node/wary-node.ts";
+import { journalFolder, shapeOf, startedByRun, withTraitors, type ClusterConfig } from "./config.ts";
+import { journalOwner } from "./journal-owner.ts";
+import { ProcessRuntime } from "./process-runtime.ts";
+
+/** No client number is in this range, so the node reports no executions. */
+const noRun: Shared = { firstClient: Infinity, keyPrefix: "" };
+
+interface Extras {
+  readonly keys?: NodeKeys | undefined;
+  /** With a registrant, the config must be that of its directory. */
+  readonly registrant?: Registrant;
+  /** If this is true, the node gives its clients wrong results. */
+  readonly lies?: boolean | undefined;
+}
+
+/**
+ * Serves as node `self` until the process ends. Resolves when the node takes requests, and rejects if it cannot listen
+ * or cannot open its journal. Calls `fail` if it cannot write the journal later.
+ */
+export const serveReplica = async (
+  config: ClusterConfig,
+  self: NodeId,
+  fail: (error: Error) => void,
+  { keys, registrant, lies = false }: Extras = {},
+): Promise<void> => {
+  const { replicas, loads, durability } = config;
+  const shape = shapeOf(config);
+  const layout = new Layout(shape);
+  const protocols = await Promise.all([config, config.manager ?? config].map(({ protocol }) => loadProtocol(protocol)));
+  const createMachine = await machineAt(config.machine?.url);
+  const folder = journalFolder(config, self);
+  const owner = journalOwner(config, protocols[0]!, self, protocols[1]);
+  if (durability !== "none") requireOwnData(folder, owner);
+  const isBetrayable = process.env[startedByRun] === withTraitors;
+  let inMemory = false;
+  let node: LiveNode | null = null;
+  const reportLoaded = (): void => {
+    if (node !== null) runtime.report({ type: "loaded", inMemory });
+  };
+  const runtime: ProcessRuntime = new ProcessRuntime(
+    config,
+    self,
+    (message) => {
+      if (message?.type === "betray" && isBetrayable) runtime.withRole((role) => role.betray!(message.treachery));
+      if (message?.type !== "attach") return;
+      const { shared } = message.settings;
+      if (shared !== null) node?.attach(shared);
+      reportLoaded();
+    },
+    keys,
+  );
+  const port = await runtime.endpoint.listen();
+  if (durability !== "none") await lockFolder(folder);
+  await registrant?.register(runtime, port, protocols);
+  let journal: OpenedJournal | null = null;
+  if (durability !== "none") {
+    const durable = (records: number): void => runtime.turn(() => node!.durable(records));
+    const failed = (error: Error): void => {
+      runtime.stopped(error.message);
+      fail(error);
+    };
+    journal = Journal.open({ folder, sync: durability === "fsync", ...owner }, { durable, failed });
+    inMemory = isInMemory(folder);
+  }
+  runtime.endpoint.dial([...replicas.keys()].filter((other) => other < self && layout.areLinked(self, other)));
+  const peers = layout.peersOf(self).filter((peer) => peer !== self);
+  await runtime.waitForPeers(peers);
+  const topology = runtime.settings?.topology ?? null;
+  const address = `${replicas[self]!.host}:${replicas[self]!.port}`;
+  const settings = {
+    ...config,
+    ...shape,
+    loads: loads.length,
+    topology,
+    address,
+    nodeKeys: keys,
+    createMachine,
+    mayBetray: isBetrayable || lies,
+  };
+  const own = createNode(runtime, self, settings, protocols, journal);
+  // A node that no run has started serves many runs, and what it executes before one attaches belongs to none of them.
+  if (!(startedByRun in process.env)) own.attach(runtime.settings?.shared ?? noRun);
+  node = own;
+  runtime.open(own, () => {
+    own.start();
+    for (const peer of peers) if (!runtime.reaches(peer)) own.linked(peer, false);
+    reportLoaded();
+  });
+  if (lies) runtime.withRole((role) => role.betray!({ ...noTreachery, lies: 1 }));
+  registrant?.started(own);
+};

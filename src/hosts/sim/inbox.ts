@@ -1,0 +1,134 @@
+import type { Micros } from "../../sdk/core/ids.ts";
+import type { Cores, CoreUser } from "./cores.ts";
+import type { Actor, EventQueue } from "./event-queue.ts";
+
+interface Input {
+  readonly kind: number;
+  readonly a: number;
+  readonly b: number;
+  readonly payload: unknown;
+}
+
+/** How a node whose work takes time runs its turns. */
+export interface Turns {
+  /** See `Costs.wake` and `Costs.inputs`. */
+  readonly wake: Micros;
+  readonly inputs: number;
+  /** A turn holds one of these cores. This is null if the node has a core of its own. */
+  readonly cores: Cores | null;
+  /** Called when the turn has taken its inputs. Returns how long the turn takes. */
+  work(): Micros;
+  /** Called when that time has passed. */
+  end(): void;
+}
+
+/**
+ * Queues a node's inputs while it is paused, slow or in a turn. While the inbox is `open`, inputs bypass it. A turn
+ * takes its inputs at its beginning, and its outputs leave at its end.
+ */
+export class Inbox implements Actor, CoreUser {
+  readonly #queue: EventQueue;
+  readonly #take: Actor["handle"];
+  /** This is null if work takes no time unless the node is slow. */
+  readonly #turns: Turns | null;
+  #waiting: Input[] = [];
+  /** The extra time of each input on a slow node. */
+  #each: Micros = 0;
+  #pausedUntil: Micros = 0;
+  /** When the current turn ends, or null between turns. */
+  #endsAt: Micros | null = null;
+  /** Only the latest event that the inbox has scheduled counts, and this identifies it. */
+  #generation = 0;
+
+  constructor(queue: EventQueue, take: Actor["handle"], turns: Turns | null = null) {
+    this.#queue = queue;
+    this.#take = take;
+    this.#turns = turns;
+  }
+
+  get open(): boolean {
+    return (
+      this.#turns === null && this.#waiting.length === 0 && this.#each === 0 && this.#pausedUntil <= this.#queue.now
+    );
+  }
+
+  /** When the node will be neither paused nor slow, or Infinity if it has to be healed first. */
+  get healthyFrom(): Micros {
+    return this.#each === 0 ? this.#pausedUntil : Infinity;
+  }
+
+  put(kind: number, a: number, b: number, payload: unknown): void {
+    this.#waiting.push({ kind, a, b, payload });
+    if (this.#waiting.length === 1 && this.#endsAt === null) this.#begin(this.#turns?.wake ?? this.#each);
+  }
+
+  pause(until: Micros): void {
+    this.#pausedUntil = Math.max(this.#pausedUntil, until);
+  }
+
+  slow(each: Micros): void {
+    this.#each = each;
+  }
+
+  heal(): void {
+    this.#each = 0;
+    this.#pausedUntil = 0;
+    if (this.#endsAt !== null) this.#wakeAt(Math.max(this.#queue.now, this.#endsAt));
+    else if (this.#waiting.length > 0) this.#begin(0);
+  }
+
+  /** A crash loses the waiting inputs and the current turn, and ends a pause. */
+  clear(): void {
+    const cores = this.#turns?.cores;
+    if (this.#endsAt !== null) cores?.give();
+    else cores?.leave(this);
+    this.#waiting = [];
+    this.#pausedUntil = 0;
+    this.#endsAt = null;
+    this.#generation++;
+  }
+
+  handle(_kind: number, generation: number): void {
+    if (generation !== this.#generation) return;
+    if (this.#queue.now < this.#pausedUntil) return this.#wakeAt(this.#pausedUntil); // A pause has begun since.
+    if (this.#turns === null) {
+      const { kind, a, b, payload } = this.#waiting.shift()!;
+      this.#take(kind, a, b, payload);
+      if (this.#waiting.length > 0) this.#begin(this.#each);
+    } else if (this.#endsAt === null) {
+      if (this.#turns.cores?.take(this) ?? true) this.#beginTurn(this.#turns);
+    } else {
+      this.#endsAt = null;
+      this.#turns.end();
+      this.#turns.cores?.give();
+      if (this.#waiting.length > 0) this.#begin(0);
+    }
+  }
+
+  granted(): void {
+    if (this.#queue.now >= this.#pausedUntil) return this.#beginTurn(this.#turns!);
+    this.#turns!.cores!.give();
+    this.#begin(0);
+  }
+
+  #beginTurn(turns: Turns): void {
+    const generation = this.#generation;
+    const inputs = this.#waiting.splice(0, turns.inputs === 0 ? this.#waiting.length : turns.inputs);
+    for (const { kind, a, b, payload } of inputs) {
+      this.#take(kind, a, b, payload);
+      if (this.#generation !== generation) return turns.cores?.give(); // The step has crashed the node.
+    }
+    const work = turns.work() + inputs.length * this.#each;
+    if (this.#generation !== generation) return turns.cores?.give();
+    this.#endsAt = this.#queue.now + work;
+    this.#wakeAt(this.#endsAt);
+  }
+
+  #begin(after: Micros): void {
+    this.#wakeAt(Math.max(this.#queue.now, this.#pausedUntil) + after);
+  }
+
+  #wakeAt(time: Micros): void {
+    this.#queue.push(time, this, 0, ++this.#generation);
+  }
+}

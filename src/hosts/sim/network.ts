@@ -1,0 +1,167 @@
+import type { Micros } from "../../sdk/core/ids.ts";
+import type { Random } from "../../sdk/core/random.ts";
+import { replyBytes, type Reply } from "../../sdk/core/replies.ts";
+import { requestBytes, type Request } from "../../sdk/core/request.ts";
+import type { Layout } from "../../cluster/group/layout.ts";
+import type { NodeId } from "../../cluster/group/spec.ts";
+import { healthy, type Condition } from "../../cluster/network/condition.ts";
+import { ClientPath, Path } from "../../cluster/network/path.ts";
+import { microsPerByte, oneWay } from "../../cluster/network/topology.ts";
+import { behaviourOf } from "./revisions.ts";
+import { linkName, PlayedPath, RecordedPath, type RecordedSchedule } from "./schedule.ts";
+import type { SimulationSettings } from "./world.ts";
+
+/**
+ * A manager with more replicas than there are sites has several at one. Without a delay between them, time would stand still
+ * while each takes the other for the leader, and they forward a command back and forth.
+ */
+const tripWithinSite: Micros = 50;
+
+type NetworkSettings = Pick<SimulationSettings, "topology" | "jitter" | "course" | "revision">;
+
+/** The end of a connection is a node, or `nodes + site` for the clients at a site without a suitable node. */
+type End = number;
+
+/** One direction between two nodes. */
+export interface Link {
+  readonly path: Path;
+  /** This counts the link's connections, so that a message of a broken one can be dropped on arrival. */
+  session: number;
+}
+
+/** The directed links between the nodes. A cut link loses what is in flight and what is sent later. */
+export class Network {
+  /** The links of sites that have only clients, in the order of their first use. */
+  readonly clientLinks: Path[] = [];
+  readonly #settings: NetworkSettings;
+  readonly #layout: Layout;
+  readonly #random: Random;
+  readonly #isRecorded: boolean;
+  readonly #nodes: number;
+  /** The site of each end. */
+  readonly #sites: readonly number[];
+  /** The connections of clients that were used so far, indexed by `from × ends + to`. */
+  readonly #clientPaths = new Map<number, Path>();
+  /** This is indexed by `from × nodes + to`, and has only the links that exist. */
+  readonly #links = new Map<number, Link>();
+  /** One for each link, by its name, if the schedule is recorded. */
+  readonly #recorded = new Map<string, RecordedPath>();
+
+  constructor(settings: NetworkSettings, layout: Layout, random: Random, recorded: boolean) {
+    this.#settings = settings;
+    this.#layout = layout;
+    this.#random = random;
+    this.#isRecorded = recorded;
+    this.#nodes = layout.nodes;
+    this.#sites = [...layout.sites, ...settings.topology.sites.keys()];
+    for (const from of layout.sites.keys()) {
+      for (const to of layout.sites.keys()) {
+        if (to !== from && !layout.areLinked(from, to)) continue;
+        const path = this.#scheduled(linkName(from, to), this.#createPath(from, to));
+        this.#links.set(from * this.#nodes + to, { path, session: 0 });
+      }
+    }
+  }
+
+  /** The schedule of all messages so far, if it is recorded. */
+  get course(): RecordedSchedule {
+    const used = [...this.#recorded].filter(([, { times }]) => times.length > 0);
+    return Object.fromEntries(used.map(([name, { times }]) => [name, times]));
+  }
+
+  /** Returns the links from a node, by receiver. A hot path keeps this, to save the lookups of `link`. */
+  linksFrom(from: NodeId): (Link | undefined)[] {
+    return Array.from({ length: this.#nodes }, (_, to) => this.#links.get(from * this.#nodes + to));
+  }
+
+  link(from: NodeId, to: NodeId): Link {
+    return this.#links.get(from * this.#nodes + to)!;
+  }
+
+  path(from: NodeId, to: NodeId): Path {
+    return this.link(from, to).path;
+  }
+
+  isCut(from: NodeId, to: NodeId): boolean {
+    return this.path(from, to).condition.cut;
+  }
+
+  /** Returns true if no link has a fault. */
+  get isHealthy(): boolean {
+    return this.#links.values().every(({ path }) => path.condition === healthy);
+  }
+
+  /** Sets the fields of the link's condition that `change` has. */
+  impair(from: NodeId, to: NodeId, change: Partial<Condition>): void {
+    const path = this.path(from, to);
+    path.condition = { ...path.condition, ...change };
+    if (change.cut === true) this.breakSession(from, to);
+  }
+
+  heal(from: NodeId, to: NodeId): void {
+    this.path(from, to).condition = healthy;
+  }
+
+  /** Loses the messages in flight. */
+  breakSession(from: NodeId, to: NodeId): void {
+    this.link(from, to).session++;
+    this.path(from, to).clear();
+  }
+
+  // --- The traffic of clients, operators and agents. Without a `message` it is a notice, whose few bytes do not count. ---
+
+  /** Returns when a message from a site arrives at a node. */
+  fromSite(site: number, to: NodeId, now: Micros, message?: Request): Micros {
+    return site === this.#sites[to] ? now : this.carry(this.#endAt(site, to), to, now, message);
+  }
+
+  toSite(from: NodeId, site: number, now: Micros, message?: Reply): Micros {
+    return site === this.#sites[from] ? now : this.carry(from, this.#endAt(site, from), now, message);
+  }
+
+  carry(from: End, to: End, now: Micros, message?: Request | Reply): Micros {
+    const { topology } = this.#settings;
+    const sites = this.#sites;
+    if (sites[from] === sites[to] || !behaviourOf(this.#settings).shapesClients)
+      return now + oneWay(topology, sites[from]!, sites[to]!);
+    const path = this.#clientPaths.get(from * sites.length + to) ?? this.#connect(from, to);
+    path.copies(); // There is always one, but a recorded schedule counts messages by this call.
+    if (message === undefined || topology.mbps === undefined) return path.arrival(now, 0);
+    return path.arrival(now, "operation" in message ? requestBytes(message) : replyBytes(message));
+  }
+
+  // --- Helpers. ---
+
+  #endAt(site: number, other: NodeId): End {
+    return this.#layout.peerAt(other, site) ?? this.#nodes + site;
+  }
+
+  #connect(from: End, to: End): Path {
+    const isShared = Math.max(from, to) < this.#nodes;
+    const link = isShared ? this.path(from, to) : this.#createPath(from, to);
+    if (!isShared) this.clientLinks.push(link);
+    const path = this.#scheduled(
+      `${linkName(from, to)} of clients`,
+      new ClientPath(link, this.#random, this.#settings.jitter),
+    );
+    this.#clientPaths.set(from * this.#sites.length + to, path);
+    return path;
+  }
+
+  #createPath(from: End, to: End): Path {
+    const { topology, jitter } = this.#settings;
+    const sites = [this.#sites[from]!, this.#sites[to]!] as const;
+    const trip = from !== to && sites[0] === sites[1] ? tripWithinSite : oneWay(topology, ...sites);
+    return new Path(trip, this.#random, jitter, microsPerByte(topology, ...sites));
+  }
+
+  /** Makes a path replay its part of a saved schedule, and record a new one, if the run does so. */
+  #scheduled(name: string, modelled: Path): Path {
+    const times = this.#settings.course?.[name];
+    const path = times === undefined ? modelled : new PlayedPath(modelled.trip, this.#random, times);
+    if (!this.#isRecorded) return path;
+    const recorded = new RecordedPath(path, this.#random);
+    this.#recorded.set(name, recorded);
+    return recorded;
+  }
+}

@@ -1,0 +1,425 @@
+/**
+ * A whole run in virtual time, in which nodes, clients and faults are the actors of one discrete-event loop. Times are whole
+ * microseconds, events of one instant happen in the order in which they were scheduled, and every actor has its own
+ * random stream. So the same settings give the same run, byte for byte.
+ */
+import { statusText } from "../../check/status-text.ts";
+import type { CheckName, Evidence, Violation } from "../../check/violation.ts";
+import type { BudgetedPhase } from "../../cluster/client/history-budget.ts";
+import { tailOf } from "../../cluster/client/last-writes.ts";
+import { InvariantError } from "../../sdk/core/assert.ts";
+import { Writer } from "../../sdk/core/bytes.ts";
+import {
+  hasReplica,
+  membersOf,
+  millisecond,
+  second,
+  sizeOf,
+  type Micros,
+  type ReplicaId,
+  type ReplicaSet,
+} from "../../sdk/core/ids.ts";
+import type { Status } from "../../sdk/core/protocol.ts";
+import { createRandom } from "../../sdk/core/random.ts";
+import type { FaultEvent } from "../../cluster/faults/bands.ts";
+import type { GroupSteps, StepsOutcome } from "../../cluster/faults/group-steps.ts";
+import { changeLimit, type OpenChange } from "../../cluster/faults/liveness.ts";
+import type { Moves } from "../../cluster/faults/moves.ts";
+import type { RangesOutcome } from "../../cluster/faults/range-liveness.ts";
+import { Recovery } from "../../cluster/faults/recovery.ts";
+import type { FaultCounts, Scope } from "../../cluster/faults/scenario.ts";
+import { treasonOf, type Treason, clusterVerdict, undecidedIn, type GroupState } from "../../cluster/group/checks.ts";
+import { Layout } from "../../cluster/group/layout.ts";
+import { LeaderHistory, type Elected } from "../../cluster/measure/leaders.ts";
+import { Recorder } from "../../cluster/measure/recorder.ts";
+import { SteadyState, steadyWindow, type WarmedUp } from "../../cluster/measure/steady.ts";
+import { CheckedGroups, type CheckedGroup } from "./checked-group.ts";
+import { statesOf } from "./checked-replica.ts";
+import { EventQueue } from "./event-queue.ts";
+import { SimulatedFaults } from "./faults.ts";
+import { Network } from "./network.ts";
+import { SimulatedOperator } from "./operator.ts";
+import { SharedMachine } from "./shared-machine.ts";
+import { SimulatedLoad } from "./simulated-load.ts";
+import { SimulatedNode } from "./simulated-node.ts";
+import type { SimulatedReplica } from "./simulated-replica.ts";
+import { usageMeter, type SimulatedUsage } from "./usage.ts";
+import type { SimulationHooks, SimulationSettings, World } from "./world.ts";
+
+/** Usage is that of the measured window, and times count from its opening. Replicas are those of the first group. */
+export interface SimulationOutcome extends Evidence, SimulatedUsage, StepsOutcome, RangesOutcome {
+  readonly recorder: Recorder;
+  readonly warmedUp: WarmedUp;
+  /** The length of the measured window, which a `HistoryBudget` may end early. */
+  readonly measured: Micros;
+  /** The checks that this run could not decide, unless they are among the violations. */
+  readonly undecided: readonly CheckName[];
+  /** The requests whose every attempt was rejected, and those that were still open at the end. */
+  readonly failed: number;
+  readonly unknown: number;
+  /** The count of each replica. It is null for one that is down, is no member or is a traitor. */
+  readonly executedCommands: readonly (number | null)[];
+  /** The same for each further group. */
+  readonly executedInMoreGroups: readonly (readonly (number | null)[])[];
+  /** The nodes that are down although they have a member of some group. */
+  readonly gone: readonly ReplicaId[];
+  /** The messages that correct replicas of a Byzantine protocol have dropped, and the first one that no traitor has sent. */
+  readonly droppedMessages: number;
+  readonly unexplainedDrop: string | null;
+  readonly treasonByGroup: readonly Treason[];
+  readonly events: number;
+  /** The first group at which a request is open, or else the first of all. */
+  readonly stalledGroup: number;
+  /** The last status of each of that group's replicas, or null if it is down. The list is empty if the run has settled. */
+  readonly statuses: readonly (Status | null)[];
+  /** The steps of the scenario that were injected, and those that the protocol's fault model excludes. */
+  readonly faults: FaultCounts;
+  readonly excluded: FaultCounts;
+  /** The replicas that refused to restart, each with its reason. */
+  readonly lost: readonly { readonly replica: ReplicaId; readonly reason: string }[];
+  readonly faultEvents: readonly FaultEvent[];
+  /**
+   * The time from the end of the last fault to the next reply. It is null if there was no fault, no such end or no such
+   * reply. When the load ends, all faults but crashes are healed.
+   */
+  readonly recoveredAfter: Micros | null;
+  readonly elected: readonly Elected[];
+  readonly electedByGroup: readonly (readonly Elected[])[];
+  /** The group that served each range at the end. */
+  readonly owners: readonly number[];
+  /** The changes that did not complete in time, the drain included. This is null if the scenario requested none. */
+  readonly openChanges: readonly (OpenChange & Scope)[] | null;
+  /**
+   * The time from the end of the load until no request was open and all replicas had the same state, in steps of 100 ms.
+   * It is null if that did not happen within 30 s.
+   */
+  readonly settledAfter: Micros | null;
+}
+
+/** After the load, open requests have this long to be answered, and replicas to catch up. */
+const drainLimit: Micros = 30 * second;
+const drainStep: Micros = second / 10;
+/** The interval at which the progress of replicas that catch up is sampled. */
+const catchUpStep: Micros = second / 100;
+/** The number of events between two checks for a flood. */
+const floodCheckInterval = 64;
+
+/** Ends a run whose messages or timers pile up without bound. */
+export class FloodError extends InvariantError {
+  /** The first violation that each group had until then. */
+  violations: readonly Violation[] = [];
+}
+
+export const simulate = (settings: SimulationSettings, hooks: SimulationHooks = {}): SimulationOutcome => {
+  const simulation = new Simulation(settings, hooks);
+  try {
+    return simulation.run();
+  } catch (error) {
+    if (error instanceof FloodError)
+      error.violations = simulation.groups.flatMap(({ checks }) => checks.firstViolation ?? []);
+    throw error;
+  }
+};
+
+class Simulation implements World {
+  readonly settings: SimulationSettings;
+  readonly hooks: SimulationHooks;
+  readonly queue = new EventQueue();
+  readonly network: Network;
+  readonly frames = new Writer();
+  readonly recorder: Recorder;
+  readonly layout: Layout;
+  readonly groups: readonly CheckedGroup[];
+  readonly recovery = new Recovery();
+  readonly leaderHistory: LeaderHistory;
+  readonly steps: readonly GroupSteps[];
+  readonly moves: Moves;
+  readonly nodes: readonly SimulatedNode[];
+  readonly load: SimulatedLoad;
+  readonly operators: readonly SimulatedOperator[];
+  readonly machine: SharedMachine | null;
+  readonly #checked: CheckedGroups;
+  readonly #faults: SimulatedFaults;
+  /** When the load began. */
+  #begun: Micros = 0;
+  #events = 0;
+  /** The instant of the last check for a flood, and the numbers of past and pending events when it was first seen. */
+  #instant: Micros = 0;
+  #eventsBefore = 0;
+  #sizeBefore = 0;
+  /** The number of pending events when it first exceeded that of an ordinary run, or 0 while it does not. */
+  #flood = 0;
+
+  constructor(settings: SimulationSettings, hooks: SimulationHooks) {
+    const { seed, protocolOptions: options, readBy, allowsDrops } = settings;
+    const restarts = settings.scenario !== null;
+    const layout = (this.layout = new Layout(settings));
+    this.settings = settings;
+    this.hooks = hooks;
+    this.#checked = new CheckedGroups(layout, { ...settings, options }, { restarts, readBy, allowsDrops });
+    this.groups = this.#checked.all;
+    this.network = new Network(settings, layout, createRandom(seed, "network"), hooks.course !== undefined);
+    this.recorder = new Recorder();
+    this.leaderHistory = new LeaderHistory(layout.groups.length);
+    this.machine = settings.machine && new SharedMachine(settings.machine, layout.nodes, this.queue);
+    this.#faults = new SimulatedFaults(this);
+    this.steps = this.#faults.groups;
+    this.moves = this.#faults.moves;
+    this.nodes = Array.from({ length: layout.nodes }, (_, id) => new SimulatedNode(this, id));
+    this.load = new SimulatedLoad(this);
+    this.operators = this.groups.map(({ id }) => new SimulatedOperator(this, id));
+  }
+
+  run(): SimulationOutcome {
+    const begun = this.#begin();
+    const warmedUp = this.#warmUp(begun);
+    const opens = begun + warmedUp.took;
+    const ends = opens + this.settings.duration;
+    if (this.hooks.lastLook !== undefined)
+      this.queue.push(ends - tailOf(ends - opens), { handle: () => this.load.generator.beginTail() }, 0);
+    const { measured = true } = this.settings;
+    if (measured) this.recorder.open(opens);
+    const meter = usageMeter(this);
+    this.leaderHistory.open(opens);
+    const closes = this.#measure(opens, ends);
+    this.leaderHistory.close();
+    if (measured) this.recorder.close(closes);
+    const usage = meter();
+    this.#runUntil(ends);
+    const settledAfter = this.#drain(ends);
+    const { rejected: failed, open: unknown } = this.load.generator;
+    this.#noteAcknowledgements();
+    const { outcome: faults } = this.#faults;
+    const [executedCommands = [], ...executedInMoreGroups] = this.groups.map((group) => this.#executedCommands(group));
+    const stalled = this.groups[this.load.generator.givenUp[0]?.group ?? 0]!;
+    const verdicts = this.groups.map((group) => this.#verdict(group, failed + unknown));
+    const evidence = clusterVerdict(this.layout, verdicts);
+    this.hooks.course?.(this.network.course);
+    return {
+      recorder: this.recorder,
+      warmedUp,
+      measured: closes - opens,
+      ...evidence,
+      undecided: undecidedIn(evidence.examined),
+      failed,
+      unknown,
+      executedCommands,
+      executedInMoreGroups,
+      gone: this.layout
+        .nodesOf((id) => membersOf(this.#keepersOf(this.groups[id]!)))
+        .filter((node) => !this.nodes[node]!.up),
+      droppedMessages: this.groups.reduce((sum, { checks }) => sum + checks.droppedMessages, 0),
+      unexplainedDrop: this.groups.map(({ checks }) => checks.unexplainedDrop).find((drop) => drop !== null) ?? null,
+      treasonByGroup: this.groups.map(({ checks }) => treasonOf(checks)),
+      events: this.#events,
+      stalledGroup: stalled.id,
+      statuses:
+        failed + unknown === 0 && settledAfter !== null
+          ? []
+          : this.#replicasOf(stalled).map(({ engine }) => engine?.status() ?? null),
+      ...faults,
+      elected: this.leaderHistory.all,
+      electedByGroup: this.leaderHistory.byGroup,
+      owners: this.moves.map.ranges.map(({ owner }) => owner),
+      recoveredAfter: this.recovery.after,
+      settledAfter,
+      ...usage,
+    };
+  }
+
+  /** Starts the nodes, lets the workload fill the store, and starts the load. Returns when the load begins. */
+  #begin(): Micros {
+    const { load, nodes } = this;
+    const { warmup, untilSteady } = this.settings;
+    const begin = (at: Micros): void => {
+      this.#begun = at;
+      load.begin(at);
+      if (!untilSteady) this.#faults.begin(at + warmup);
+    };
+    if (!load.generator.isPreparing) begin(0);
+    for (const node of nodes) node.start();
+    if (load.generator.isPreparing) begin(this.#prepare());
+    return this.#begun;
+  }
+
+  #warmUp(begun: Micros): WarmedUp {
+    const { warmup, untilSteady } = this.settings;
+    if (!untilSteady) return { took: this.#runPhase("warm-up", begun, begun + warmup) - begun, transient: null };
+    const state = new SteadyState();
+    let took = 0;
+    let transient: Micros | null = null;
+    for (
+      let before = this.load.generator.answered;
+      transient === null && took < warmup && this.hooks.budget?.ends("warm-up") !== true;
+      before = this.load.generator.answered
+    ) {
+      took = Math.min(took + steadyWindow, warmup);
+      this.#runUntil(begun + took);
+      if (state.add(this.load.generator.answered - before)) transient = state.transient;
+    }
+    this.#faults.begin(begun + took);
+    return { took, transient };
+  }
+
+  /** Returns when the window has closed. */
+  #measure(opens: Micros, closes: Micros): Micros {
+    for (let at = opens; this.steps[0]!.catchUps !== null && at < closes; at += catchUpStep) {
+      this.#runUntil(at);
+      this.#faults.sampleProgress(at);
+      const [first] = this.steps[0]!.catchUps.all;
+      if (first?.done === true && at >= first.to + (this.settings.afterCatchUp ?? Infinity)) this.load.generator.stop();
+    }
+    return this.#runPhase("measure", opens, closes);
+  }
+
+  /** Runs until `to`, or until the history's budget ends the phase, and returns that time. */
+  #runPhase(phase: BudgetedPhase, from: Micros, to: Micros): Micros {
+    const { budget } = this.hooks;
+    let at = from;
+    do {
+      at = budget === undefined ? to : Math.min(to, at + millisecond);
+      this.#runUntil(at);
+    } while (at < to && !budget!.ends(phase));
+    return at;
+  }
+
+  /** Fills the store, and returns when that is done. */
+  #prepare(): Micros {
+    const { generator } = this.load;
+    const preparation = generator.preparation!;
+    generator.prepare();
+    let end = drainStep;
+    for (let done = 0, steps = 0; generator.isPreparing; end += drainStep, steps++) {
+      this.#runUntil(end);
+      this.hooks.prepared?.(preparation.done / preparation.count);
+      if (preparation.done > done) steps = 0;
+      done = preparation.done;
+      if (steps * drainStep > drainLimit)
+        throw new InvariantError(
+          `nothing of what the workload wants to be there was answered in ${drainLimit / second} s`,
+        );
+    }
+    return end;
+  }
+
+  /** A client may have a result that no replica has executed, if it learns from votes or if the reply was wrong. */
+  #noteAcknowledgements(): void {
+    for (let range = 0; range < this.layout.ranges; range++)
+      for (const [client, requests] of this.load.generator.acknowledgedBy(range))
+        this.#checked.acknowledged(range, client, requests);
+  }
+
+  #verdict(group: CheckedGroup, unanswered: number): Evidence {
+    const { checks, spec, witnesses } = group;
+    const replicas = this.#replicasOf(group);
+    const own =
+      this.layout.manager === null ? null : this.#faults.ranges.endingOf(group.id, this.load.generator.givenUp);
+    const ending = {
+      ...this.#stateOf(group),
+      statusOf: (replica: ReplicaId) => statusText(replicas[replica]!.engine!.status()),
+      copies: spec.nodes.length - sizeOf(witnesses),
+      unanswered: own?.unanswered ?? unanswered,
+      isFinal: own?.hasQuorum ?? true,
+    };
+    const durability = this.settings.lostWithPower === "journal" ? "none" : "wal";
+    return checks.blameLostRecords(checks.verdict(ending), ending, durability);
+  }
+
+  /** Lets every event before `end` happen. */
+  #runUntil(end: Micros): void {
+    const { queue, hooks } = this;
+    while (queue.nextTime < end) {
+      const next = queue.nextTime - (queue.nextTime % second) + second;
+      this.#events = this.#runBefore(Math.min(next, end));
+      if (next <= end) hooks.progress?.(next - this.#begun);
+    }
+  }
+
+  /**
+   * Runs at most one virtual second, because V8 optimises a loop that is entered often better than one that is entered once.
+   * It returns the count of events instead of storing it: V8 compiles the loop before it has seen it end, and would
+   * deoptimise at any code behind it.
+   */
+  #runBefore(end: Micros): number {
+    const { queue } = this;
+    let events = this.#events;
+    while (queue.run(end)) if (++events % floodCheckInterval === 0) this.#watchForFloods(events);
+    return events;
+  }
+
+  /** Stops a protocol that keeps setting a timer without delay, or answers each message with two. */
+  #watchForFloods(events: number): void {
+    const { now, size } = this.queue;
+    if (now !== this.#instant) {
+      this.#instant = now;
+      this.#eventsBefore = events;
+      this.#sizeBefore = size;
+    }
+    // Ordinary runs stay below this, and a flood reaches twice as much within a second or two of real time.
+    const maxPending = 100_000 + 50 * this.load.generator.clients.length + 1000 * this.groups.length;
+    // All events that were pending when the instant began may happen in it.
+    const inOneInstant = 2 * maxPending + this.#sizeBefore;
+    if (events - this.#eventsBefore > inOneInstant) {
+      throw new InvariantError(`at ${now} µs time stands still: more than ${inOneInstant} events in one instant`);
+    }
+    // One step may send any number of messages, as in a new leader's recovery, so only further growth counts.
+    if (size <= maxPending) this.#flood = 0;
+    else if (this.#flood === 0) this.#flood = size;
+    else if (size > 2 * this.#flood) {
+      throw new FloodError(`at ${now} µs ${size} events are to come: messages or timers multiply`);
+    }
+  }
+
+  /** Stops the load, heals all faults, and runs until the cluster has settled. Returns how long that took. */
+  #drain(from: Micros): Micros | null {
+    const { generator } = this.load;
+    generator.stop();
+    this.#faults.end(from);
+    // Each move or change of members that completes gives the next one, and the new members, their own time.
+    const limit = (): Micros =>
+      Math.max(
+        from + drainLimit,
+        ...[this.moves, ...this.operators].map(({ completedAt }) => completedAt + changeLimit),
+      );
+    for (let end = from + drainStep; end <= limit(); end += drainStep) {
+      this.#runUntil(end);
+      if (
+        generator.open > 0 ||
+        this.steps.some(({ expectsChange }) => expectsChange) ||
+        this.#faults.ranges.expectsMove
+      )
+        continue;
+      if (generator.beginSample()) continue;
+      this.#noteAcknowledgements();
+      const isSettled = (group: CheckedGroup): boolean => group.checks.isSettled(this.#stateOf(group));
+      if (this.operators.every(({ operator }) => !operator.busy) && this.groups.every(isSettled)) return end - from;
+    }
+    generator.giveUp();
+    // The last attempts may still be answered or rejected.
+    this.#runUntil(limit() + this.settings.requestTimeout);
+    return null;
+  }
+
+  #replicasOf({ id, spec }: CheckedGroup): SimulatedReplica[] {
+    return spec.nodes.map((node) => this.nodes[node]!.byGroup[id]!);
+  }
+
+  #stateOf(group: CheckedGroup): GroupState {
+    return { states: statesOf(this.#replicasOf(group), this.#keepersOf(group)) };
+  }
+
+  #executedCommands(group: CheckedGroup): (number | null)[] {
+    const keepers = this.#keepersOf(group);
+    return this.#replicasOf(group).map(({ engine, self }) =>
+      engine !== null && hasReplica(keepers, self) ? engine.executedCommands : null,
+    );
+  }
+
+  /** Returns the correct members that keep the state, according to the replica that has executed the most changes. */
+  #keepersOf(group: CheckedGroup): ReplicaSet {
+    const latest = this.#replicasOf(group).reduce((a, b) => (b.changes > a.changes ? b : a));
+    return ((latest.changes > 0 ? latest.members : group.spec.members) &
+      ~group.witnesses &
+      ~group.checks.traitors) as ReplicaSet;
+  }
+}

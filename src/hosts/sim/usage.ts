@@ -1,0 +1,40 @@
+/** Measures how much the nodes of a simulation use their CPUs, disks and links. */
+import { diskTimeSince, type IoUsage } from "../../cluster/measure/usage.ts";
+import { workSince, type WorkDone } from "../../cluster/measure/work.ts";
+import type { World } from "./world.ts";
+
+export interface SimulatedUsage {
+  /** The work of each node, or null if work takes no time. */
+  readonly work: readonly WorkDone[] | null;
+  /** This is null unless the load generator and the checker share cores with the replicas. */
+  readonly harnessWork: { readonly load: WorkDone; readonly checker: WorkDone } | null;
+  readonly io: IoUsage;
+}
+
+/** Returns a function that returns the usage from now until it is called. */
+export const usageMeter = (world: World): (() => SimulatedUsage) => {
+  const before = read(world);
+  return () => {
+    const { work, harness, disks, links, clientLinks } = read(world);
+    return {
+      work: world.settings.costs && work.map((later, replica) => workSince(before.work[replica]!, later!)),
+      harnessWork: harness && {
+        load: workSince(before.harness!.load, harness.load),
+        checker: workSince(before.harness!.checker, harness.checker),
+      },
+      io: {
+        disks: disks.map((later, replica) => diskTimeSince(before.disks[replica]!, later)),
+        clientLinks: clientLinks.map((later, link) => later - (before.clientLinks[link] ?? 0)),
+        links: links.map((row, from) => row.map((later, to) => later - before.links[from]![to]!)),
+      },
+    };
+  };
+};
+
+const read = ({ nodes, machine, network }: World) => ({
+  work: nodes.map(({ work }) => work),
+  harness: machine && machine.work,
+  disks: nodes.map(({ disk }) => ({ ...disk.time })),
+  clientLinks: network.clientLinks.map(({ transmitting }) => transmitting),
+  links: nodes.map((_, from) => network.linksFrom(from).map((link) => link?.path.transmitting ?? 0)),
+});

@@ -1,0 +1,332 @@
+/**
+ * A node's TCP endpoint. It listens, dials, and keeps one connection to each node. Of two nodes the one with the higher
+ * number dials, and dials again if the connection breaks. A peer that fails the handshake is disconnected.
+ */
+import { randomBytes } from "node:crypto";
+import * as net from "node:net";
+import * as tls from "node:tls";
+import { DecodeError, Reader } from "../../../sdk/core/bytes.ts";
+import type { Crypto } from "../../../sdk/core/crypto.ts";
+import { FrameQueue } from "../frames.ts";
+import { Connection, type ConnectionListener } from "./connection.ts";
+import { challengeBytes, probeNode, proofOf, readAnswer, readHello, writeAnswer, writeHello } from "./hello.ts";
+import { PlainSocket } from "./plain-socket.ts";
+
+export interface Address {
+  readonly host: string;
+  /** This is 0 while discovery has not found the node, and for a listener that takes any free port. */
+  readonly port: number;
+}
+
+export interface EndpointSettings {
+  readonly self: number;
+  /**
+   * The address of each node, replicas first. Peers that only dial have the numbers after these. The first is the
+   * coordinator's and the second the operator's, each for one peer at a time. Every gateway sends the third, and gets
+   * the next free number. An address may change, and is read again for each attempt to connect.
+   */
+  readonly addresses: readonly Address[];
+  readonly replicas: number;
+  readonly fingerprint: Uint8Array;
+  /** If this is null, connections are not encrypted. */
+  readonly secure: Secure | null;
+  /** With this, a node that dials in a replica's name must prove that it has that replica's key. Signers are nodes. */
+  readonly crypto?: Crypto | undefined;
+}
+
+/** The PEM texts for mutual TLS. A peer without a certificate from this CA is refused. */
+export interface Secure {
+  readonly ca: string;
+  readonly cert: string;
+  readonly key: string;
+}
+
+export interface EndpointListener {
+  /** The connection to `node` came up or went down. Frames that were in flight may be lost. */
+  linked(node: number, up: boolean): void;
+  /** If this throws a `DecodeError`, the connection is closed. */
+  received(node: number, bytes: Uint8Array, start: number, end: number): void;
+  /** Dialing `node` at this address has failed, and will be retried. */
+  missed(node: number, address: Address, reason: string): void;
+  /** Takes one line about a connection that was refused, or closed because of an error. */
+  logged(line: string): void;
+}
+
+/** These three times are in ms. */
+const helloTimeout = 5000;
+const firstRedial = 10;
+const lastRedial = 500;
+/**
+ * The backoff grows by this factor, so a node that returns is reached within a sixteenth of the time that it was away.
+ */
+const redialGrowth = 17 / 16;
+
+/**
+ * A replica closes the connection to a peer that is more than this many bytes behind. The peer then asks for what it
+ * lacks, as after any loss. A load never does so, because its clients would only send all their requests again.
+ */
+const backlogLimit = 64 * 2 ** 20;
+/** A replica stops reading a load's requests while this many bytes of replies wait for that load. */
+const replyLimit = 4 * 2 ** 20;
+
+const maxGateways = 64;
+
+export class Endpoint {
+  readonly #settings: EndpointSettings;
+  readonly #listener: EndpointListener;
+  readonly #links: (Connection | null)[];
+  /** The connections whose handshake is not complete. */
+  readonly #unidentified = new Set<Connection>();
+  readonly #lost = new FrameQueue();
+  #server: net.Server | null = null;
+  #closed = false;
+
+  constructor(settings: EndpointSettings, listener: EndpointListener) {
+    this.#settings = settings;
+    this.#links = Array.from({ length: settings.addresses.length + 2 }, () => null);
+    this.#listener = listener;
+  }
+
+  /** Resolves to the port when peers can connect. Rejects if the address is in use or is not one of this machine. */
+  listen(): Promise<number> {
+    const { self, addresses, secure } = this.#settings;
+    const server =
+      secure === null
+        ? net.createServer({ pauseOnConnect: true }, (socket) => this.#accept(PlainSocket.replacing(socket)))
+        : net.createServer(this.#withTls(secure));
+    this.#server = server;
+    const { host, port } = addresses[self]!;
+    return new Promise((resolve, reject) => {
+      server.once("error", reject);
+      server.listen(port, host, () => {
+        server.off("error", reject);
+        resolve((server.address() as net.AddressInfo).port);
+      });
+    });
+  }
+
+  /** The TLS handshake begins only with the first byte, so that a readiness probe, which sends none, is not logged. */
+  #withTls(secure: Secure): (socket: net.Socket) => void {
+    const options = { ...secure, requestCert: true, rejectUnauthorized: true, handshakeTimeout: helloTimeout };
+    const server = tls.createServer(options, (socket) => this.#accept(socket));
+    server.on("tlsClientError", ({ message }, socket) => {
+      const { remoteAddress, remotePort } = socket;
+      const who = remoteAddress === undefined ? "a peer that has left" : `${remoteAddress}:${remotePort}`;
+      this.#listener.logged(`${who}: ${message.split("\n")[0]}: closed`);
+      socket.destroy(); // Node would leave the socket open after a timeout.
+    });
+    return (socket) => {
+      socket.on("error", () => socket.destroy()).setTimeout(helloTimeout, () => socket.destroy());
+      socket.once("readable", () =>
+        socket.readableLength === 0 ? socket.destroy() : server.emit("connection", socket.setTimeout(0)),
+      );
+    };
+  }
+
+  /** Connects to each of these nodes, and reconnects whenever a connection breaks. */
+  dial(nodes: readonly number[]): void {
+    for (const node of nodes) this.#dial(node, firstRedial);
+  }
+
+  linked(node: number): boolean {
+    return (this.#links[node] ?? null) !== null;
+  }
+
+  /** Returns the queue of frames to `node`. Without a connection they are dropped. */
+  frames(node: number): FrameQueue {
+    return this.#links[node]?.frames ?? this.#lost;
+  }
+
+  flush(): void {
+    this.#lost.clear();
+    // Each write wakes a process that competes for the cores. Clients come first, because they wait for nothing else.
+    for (let node = this.#links.length - 1; node >= 0; node--) {
+      const link = this.#links[node]!;
+      if (link === null || link.frames.empty) continue;
+      link.flush();
+      const behind = link.frames.length;
+      if (behind > backlogLimit && this.#settings.self < this.#settings.replicas)
+        link.close(`${backlogLimit / 2 ** 20} MiB behind`);
+      // Replicas are never paused, because two of them could wait for each other forever.
+      else if (behind > replyLimit && node >= this.#settings.replicas) link.pauseReading();
+    }
+  }
+
+  /** Closes the connection to `node`, which will be made again. A `reason` is logged. */
+  lose(node: number, reason: string | null): void {
+    this.#links[node]?.close(reason);
+  }
+
+  /** Like `lose`, for a node that is gone. Bytes that the socket still holds are discarded. */
+  abort(node: number, reason: string): void {
+    this.#links[node]?.abort(reason);
+  }
+
+  /** Closes all connections for good. */
+  close(): void {
+    this.#closed = true;
+    this.#server?.close();
+    for (const connection of [...this.#unidentified, ...this.#links]) connection?.close(null);
+  }
+
+  // --- Helpers. ---
+
+  #accept(socket: net.Socket): void {
+    const { self, replicas, crypto } = this.#settings;
+    let challenged: { readonly from: number; readonly proof: Uint8Array } | null = null;
+    const welcome = (from: number): void => {
+      clearTimeout(timer);
+      this.#welcome(from, connection, null);
+    };
+    const connection = new Connection(socket, {
+      received: (bytes, start, end) => {
+        if (challenged !== null) {
+          const { from, proof } = challenged;
+          if (crypto!.verify(from, proof, bytes.subarray(start, end))) return welcome(from);
+          return connection.close(`claims to be node ${from}, but does not have its key`);
+        }
+        const { from, refusal } = this.#examine(new Reader(bytes, start, end));
+        connection.send((writer) => writeAnswer(writer, refusal));
+        if (from === probeNode || refusal !== null) return connection.close(refusal);
+        if (crypto === undefined || from >= replicas) return welcome(from);
+        const challenge = randomBytes(challengeBytes);
+        challenged = { from, proof: proofOf(challenge, from, self) };
+        connection.send((writer) => writer.raw(challenge));
+      },
+      closed: (reason) => {
+        clearTimeout(timer);
+        this.#unidentified.delete(connection);
+        if (reason !== null) this.#listener.logged(`${remote}: ${reason}: closed`);
+      },
+    });
+    this.#unidentified.add(connection);
+    const { remote } = connection;
+    const timer = setTimeout(() => connection.close(`no hello within ${helloTimeout / 1000} s`), helloTimeout);
+    timer.unref();
+  }
+
+  /** Reads a hello, and returns the peer's node number and any reason to refuse it. Throws a `DecodeError`. */
+  #examine(reader: Reader): { readonly from: number; readonly refusal: string | null } {
+    const { self, addresses, fingerprint } = this.#settings;
+    const { from: said, to, fingerprint: theirs } = readHello(reader);
+    if (said === probeNode && to === self && Buffer.compare(theirs, fingerprint) === 0)
+      return { from: said, refusal: null };
+    const gateway = addresses.length + 2;
+    let from = said;
+    if (said === gateway) while (this.linked(from)) from++;
+    const refusal =
+      Buffer.compare(theirs, fingerprint) !== 0
+        ? "another cluster, protocol, option, partitioning or version"
+        : to !== self
+          ? `this is node ${self}, not ${to}`
+          : said <= self || said > gateway
+            ? `node ${said} has no business here`
+            : from >= gateway + maxGateways
+              ? `${maxGateways} gateways are attached, and no more are allowed`
+              : from < addresses.length || !this.linked(from)
+                ? null
+                : from === addresses.length
+                  ? "another run is attached, and they come one at a time"
+                  : "another operator is attached, and they come one at a time";
+    return { from, refusal };
+  }
+
+  #dial(node: number, redial: number): void {
+    if (this.#closed) return;
+    const { self, addresses, replicas, fingerprint, secure, crypto } = this.#settings;
+    const { host, port } = addresses[node]!;
+    const again = (wait: number): void => {
+      if (!this.#closed) setTimeout(() => this.#dial(node, Math.min(redialGrowth * wait, lastRedial)), wait);
+    };
+    if (port === 0) {
+      queueMicrotask(() => this.#listener.missed(node, { host, port }, notFound));
+      return again(redial);
+    }
+    let awaitsChallenge = false;
+    const connection = new Connection(connect({ host, port }, secure), {
+      received: (bytes, start, end) => {
+        if (awaitsChallenge) {
+          const signature = crypto!.sign(proofOf(bytes.subarray(start, end), self, node));
+          connection.send((writer) => writer.raw(signature));
+        } else {
+          const refusal = readAnswer(new Reader(bytes, start, end));
+          if (refusal !== null) throw new DecodeError(`refused: ${refusal}`);
+          awaitsChallenge = crypto !== undefined && self < replicas;
+          if (awaitsChallenge) return;
+        }
+        clearTimeout(timer);
+        this.#welcome(node, connection, () => again(firstRedial));
+      },
+      closed: (reason) => {
+        clearTimeout(timer);
+        this.#unidentified.delete(connection);
+        if (!this.#closed) this.#listener.missed(node, { host, port }, reason ?? "closed by the other end");
+        again(redial);
+      },
+    });
+    this.#unidentified.add(connection);
+    const timer = setTimeout(() => connection.close("ETIMEDOUT"), helloTimeout);
+    timer.unref();
+    connection.send((writer) => writeHello(writer, { fingerprint, from: self, to: node }));
+  }
+
+  #welcome(node: number, connection: Connection, redial: (() => void) | null): void {
+    // A node that dials again has lost the old connection, even if that looks healthy from here.
+    this.#links[node]?.close("replaced by a new connection");
+    this.#unidentified.delete(connection);
+    this.#links[node] = connection;
+    const listener: ConnectionListener = {
+      received: (bytes, start, end) => this.#listener.received(node, bytes, start, end),
+      closed: (reason) => {
+        if (this.#links[node] === connection) {
+          this.#links[node] = null;
+          if (reason !== null && !isAbsence(reason) && !this.#closed)
+            this.#listener.logged(`node ${node}: ${reason}: connection closed`);
+          if (!this.#closed) this.#listener.linked(node, false);
+        }
+        redial?.();
+      },
+    };
+    connection.welcome(listener);
+    this.#listener.linked(node, true);
+  }
+}
+
+const connect = ({ host, port }: Address, secure: Secure | null): net.Socket => {
+  // By default Node gives each address of a name but the last 250 ms, less than a round trip between continents.
+  const peer = { host, port, autoSelectFamilyAttemptTimeout: 2000 };
+  return secure === null ? new PlainSocket().connect(peer) : tls.connect({ ...peer, ...secure });
+};
+
+/**
+ * Resolves to whether that node answers a handshake at this address within `timeout` ms. The connection alone would
+ * prove nothing, because the kernel also accepts it for a process that is stopped.
+ */
+export const probe = (
+  node: number,
+  address: Address,
+  { fingerprint, secure }: Pick<EndpointSettings, "fingerprint" | "secure">,
+  timeout: number,
+): Promise<boolean> =>
+  new Promise((resolve) => {
+    if (address.port === 0) return resolve(false);
+    const connection = new Connection(connect(address, secure), {
+      received: (bytes, start, end) => {
+        resolve(readAnswer(new Reader(bytes, start, end)) === null);
+        connection.close(null);
+      },
+      closed: () => {
+        clearTimeout(timer);
+        resolve(false);
+      },
+    });
+    // If this process was busy, the answer may be waiting, so the sockets are read once more.
+    const timer = setTimeout(() => setImmediate(() => connection.abort("ETIMEDOUT")), timeout);
+    connection.send((writer) => writeHello(writer, { fingerprint, from: probeNode, to: node }));
+  });
+
+const notFound = "not registered";
+const absences: ReadonlySet<string> = new Set([notFound, "ECONNREFUSED", "ECONNRESET", "EPIPE", "ETIMEDOUT"]);
+
+/** Returns whether the error only means that a node is not up, which is not worth logging. */
+export const isAbsence = (reason: string): boolean => absences.has(reason);

@@ -1,0 +1,71 @@
+/**
+ * The handshake, which is the first frame in each direction. The dialer sends its cluster's fingerprint, its own node
+ * number and the one that it expects. The listener accepts, or says why it refuses. If both hold replicas and have keys, the listener
+ * then sends a random challenge, which the dialer signs.
+ */
+import { DecodeError, Reader, Writer } from "../../../sdk/core/bytes.ts";
+
+/** Raise this when the handshake or the framing changes. The fingerprint already keeps versions of paxbench apart. */
+export const wireVersion = 1;
+
+const magic = new TextEncoder().encode("paxbench");
+export const fingerprintBytes = 16;
+/** The longest frame during the handshake, in bytes. */
+export const helloLimit = 1024;
+
+/** A probe gives this node number. It only waits for the answer, and never becomes a link. */
+export const probeNode = 65_535;
+
+export interface Hello {
+  /** A hash of the cluster's settings, protocol, options and version. */
+  readonly fingerprint: Uint8Array;
+  readonly from: number;
+  readonly to: number;
+}
+
+export const writeHello = (writer: Writer, { fingerprint, from, to }: Hello): void => {
+  writer.raw(magic);
+  writer.byte(wireVersion);
+  writer.raw(fingerprint);
+  writer.uint(from);
+  writer.uint(to);
+};
+
+/** Throws a `DecodeError` if the peer is not a paxbench node of this wire version. */
+export const readHello = (reader: Reader): Hello => {
+  expectMagic(reader);
+  const hello = { fingerprint: reader.raw(fingerprintBytes), from: reader.uint(), to: reader.uint() };
+  reader.expectDone();
+  return hello;
+};
+
+/** A null `refusal` accepts the peer. */
+export const writeAnswer = (writer: Writer, refusal: string | null): void => {
+  writer.raw(magic);
+  writer.byte(wireVersion);
+  writer.raw(new TextEncoder().encode(refusal ?? ""));
+};
+
+export const readAnswer = (reader: Reader): string | null => {
+  expectMagic(reader);
+  const refusal = new TextDecoder().decode(reader.raw(reader.end - reader.position));
+  return refusal === "" ? null : refusal;
+};
+
+export const challengeBytes = 32;
+
+/** Returns what the dialer signs. It names the listener, so that a traitor cannot pass on another node's challenge. */
+export const proofOf = (challenge: Uint8Array, from: number, to: number): Uint8Array => {
+  const writer = new Writer();
+  writer.uint(from);
+  writer.uint(to);
+  writer.raw(challenge);
+  return writer.copy();
+};
+
+const expectMagic = (reader: Reader): void => {
+  if (reader.end - reader.position <= magic.length) throw new DecodeError("no paxbench at the other end");
+  for (const byte of magic) if (reader.byte() !== byte) throw new DecodeError("no paxbench at the other end");
+  const version = reader.byte();
+  if (version !== wireVersion) throw new DecodeError(`wire version ${version} at the other end, ${wireVersion} here`);
+};

@@ -1,0 +1,106 @@
+/** Formats the terminal output of `compare`: what differs between the two sides, then a table for each point. */
+import { distinct } from "../list.ts";
+import { virtualTime } from "../series/simulated.ts";
+import { caveatsOf, execNotes, optionsNote, type NamedRuns } from "../../bench/result/caveats.ts";
+import {
+  byPoint,
+  siteMeans,
+  type Comparison,
+  type Difference,
+  type MetricComparison,
+  type PointComparison,
+} from "../../bench/result/comparison.ts";
+import type { RunResult } from "../../bench/result/result.ts";
+import { limitCell, limitTitle } from "./limit-column.ts";
+import { figure, table } from "./table.ts";
+import { failure, prose } from "./terminal.ts";
+import { toleranceLine } from "./tolerance.ts";
+
+type Sides = readonly [NamedRuns, NamedRuns];
+
+export const comparisonSummary = (
+  { points, differences, unmatched }: Comparison,
+  a: readonly RunResult[],
+  b: readonly RunResult[],
+): string => {
+  const [left, right] = [byPoint(a, differences), byPoint(b, differences)];
+  const names = differences.find(({ name }) => name === "protocol") ?? { a: "A", b: "B" };
+  return [
+    ...(differences.length === 0 ? [] : [prose(differences.map(differenceText).join("; "))]),
+    ...points.map((point) =>
+      pointText(point, [
+        { name: names.a, runs: left.get(point.point)! },
+        { name: names.b, runs: right.get(point.point)! },
+      ]),
+    ),
+    ...(unmatched.length === 0
+      ? []
+      : [prose(unmatched.map(({ side, point }) => `only in ${side}: ${point}`).join("\n"))]),
+  ].join("\n\n");
+};
+
+/** Returns the name of a setting as users type it. */
+export const settingOf = ({ name }: Difference): string => name.replace(/^(?:workload|options)\./, "");
+
+export const differenceText = (difference: Difference): string =>
+  `${settingOf(difference)} is ${difference.a} in A, ${difference.b} in B`;
+
+const pointText = ({ point, repeats, metrics, missing, differences }: PointComparison, sides: Sides): string => {
+  const [a, b] = [sides[0].name, sides[1].name];
+  const above = [
+    `${point} · repeats ${repeats[0]} and ${repeats[1]}`,
+    ...optionsNote(sides),
+    ...execNotes(sides),
+    ...(differences.length === 0 ? [] : [`options differ: ${differences.map(differenceText).join("; ")}`]),
+    ...toleranceLine(sides.flatMap(({ name, runs }) => runs.map((run) => ({ ...run, protocol: name })))),
+    ...virtualTime(sides.flatMap(({ runs }) => runs)),
+  ];
+  const isLimited = sides.some(({ runs }) => runs.some(({ limit }) => limit));
+  const below = [
+    ...whyUnclear(metrics),
+    ...(metrics.some(({ metric }) => siteMeans.some(({ name }) => name === metric))
+      ? ["siteMean gives each site the same weight; the other latencies pool all requests, so busy sites count more"]
+      : []),
+    ...missing.map(
+      ({ metric, runs }) => `${metric} is not compared: ${runs[0]} runs of ${a} and ${runs[1]} of ${b} have none`,
+    ),
+    ...(isLimited
+      ? [`${limitTitle}: ${sides.map(({ name, runs }) => `${limitCell(runs)} in ${name}`).join("; ")}`]
+      : []),
+    ...caveatsOf(sides).map((line) => `! ${line}`),
+  ];
+  return [
+    prose(above.join("\n")),
+    repeats.includes(0)
+      ? `not compared: every run of ${repeats[0] === 0 ? a : b} had an accident`
+      : table(
+          ["", a, b, `${b} / ${a}`, "95 %", "verdict"],
+          metrics.map((metric) => rowOf(metric, b)),
+        ),
+    ...below.map((line) => prose(line)),
+    ...sides.flatMap(failedChecks),
+  ].join("\n");
+};
+
+/** A protocol that is incorrect may well be faster. */
+const failedChecks = ({ name, runs }: NamedRuns): string[] => {
+  const checks = distinct(runs.flatMap(({ violations }) => violations.map(({ check }) => check)));
+  return checks.length === 0 ? [] : [failure(`checks failed in ${name}: ${checks.join(", ")}`)];
+};
+
+const whyUnclear = (metrics: readonly MetricComparison[]): string[] => {
+  const unclear = metrics.filter(({ verdict }) => verdict === "unclear");
+  if (unclear.length === 0) return [];
+  return unclear.some(({ interval }) => interval === null)
+    ? ["~ not decided: a single run has no confidence interval; run both sides with --repeat 5"]
+    : ["~ not decided: the interval contains 1"];
+};
+
+const rowOf = ({ metric, unit, a, b, ratio, interval, verdict }: MetricComparison, second: string): string[] => [
+  `${metric}, ${unit}`,
+  figure(a),
+  figure(b),
+  ratio.toFixed(3),
+  interval === null ? "–" : `${interval[0].toFixed(3)} … ${interval[1].toFixed(3)}`,
+  { better: `${second} is better`, worse: `${second} is worse`, same: "the same", unclear: "~" }[verdict],
+];

@@ -1,0 +1,36 @@
+/** Explains a fast path of 100 % beside conflicts, which otherwise looks like a bug. */
+import type { AlwaysFast } from "../../sdk/core/protocol.ts";
+import { quoted } from "../../sdk/text/shell.ts";
+import type { Plan } from "../../bench/plan/plan.ts";
+import type { SubjectUse } from "../../bench/plan/subject.ts";
+import { loadProtocol } from "../../hosts/plugins/modules.ts";
+import type { RunResult } from "../../bench/result/result.ts";
+import { prose, terminalWidth } from "./terminal.ts";
+
+type Explainer = (runs: readonly RunResult[]) => string[];
+
+/** Returns a function that gives one line for each protocol of the plan that could not leave its fast path. */
+export const fastPathExplainer = async ({ protocols, replicas }: Plan): Promise<Explainer> => {
+  const own = protocols.filter(({ external }) => external === null);
+  const modules = await Promise.all(own.map(({ url }) => loadProtocol(url)));
+  return (runs) =>
+    own.flatMap((use, index) => {
+      const its = runs.filter(({ protocol }) => protocol === use.name);
+      const reason =
+        its.length > 0 && its.every(isAllFast) ? modules[index]!.alwaysFast?.(replicas, use.options) : null;
+      return reason ? [lineOf(use, reason)] : [];
+    });
+};
+
+/** Faults can force the slow path on any protocol. A workload without a conflict rate may have conflicts too. */
+const isAllFast = ({ paths, conflictRate }: RunResult): boolean => paths?.slow === 0 && conflictRate?.measured !== 0;
+
+const lineOf = ({ name, spec }: SubjectUse, { because, unless: { replicas, options = {} } }: AlwaysFast): string => {
+  const settings = Object.entries(options).map(([option, value]) => ` --set ${quoted(`${option}=${value}`)}`);
+  // Distances make the simulation short. This topology has five sites.
+  const topology = replicas <= 5 ? " --topology even-20ms" : "";
+  const command = `paxbench run -p ${quoted(spec)} --conflict 0.3 --replicas ${replicas}${settings.join("")} --transport sim${topology}`;
+  const text = `${name}: the fast path is 100 % at any conflict rate, because ${because}. To see the slow path:`;
+  // The command is never folded, so that it can be copied.
+  return `${text} ${command}`.length <= terminalWidth() ? `${text} ${command}` : `${prose(text)}\n  ${command}`;
+};

@@ -1,0 +1,75 @@
+/** Formats the repeats of a run as one row: medians, their spread, and the speed relative to the fastest protocol. */
+import { fewestForInterval, spread, spreadName } from "../series/spread.ts";
+import { accidentsText, rankable, shownRepeats } from "../../bench/result/accidents.ts";
+import type { RunResult } from "../../bench/result/result.ts";
+import { figure } from "./table.ts";
+
+/** Returns a value of a run, or null if the run does not have it. */
+export type ValueOf = (run: RunResult) => number | null | undefined;
+
+/** Returns null if any run lacks the value, because the median of the others would look better than it was. */
+const spreadOf = (repeats: readonly RunResult[], of: ValueOf) => {
+  const runs = shownRepeats(repeats);
+  const values = runs.flatMap((run) => of(run) ?? []);
+  return runs.length === 0 || values.length < runs.length ? null : spread(values);
+};
+
+export const medianCell = (runs: readonly RunResult[], of: ValueOf, text = figure, unit = ""): string => {
+  const found = spreadOf(runs, of);
+  return found === null ? "–" : text(found.median) + unit;
+};
+
+/** Formats one value as "482", and several as "482 [470, 490]". */
+export const spreadCell = (runs: readonly RunResult[], of: ValueOf, text = figure, unit = ""): string => {
+  const found = spreadOf(runs, of);
+  if (found === null) return "–";
+  const [median, low, high] = [found.median, found.low, found.high].map((value) => text(value));
+  return low === high ? median! + unit : `${median} [${low}, ${high}]${unit}`;
+};
+
+export const accidentCell = (runs: readonly RunResult[]): string => accidentsText(runs) || "–";
+
+export const latencyOf =
+  (kind: "response" | "commit" | "execute", which: "p50" | "p99") =>
+  ({ latencyMs }: Pick<RunResult, "latencyMs">): number | null =>
+    latencyMs[kind].count === 0 ? null : latencyMs[kind][which];
+
+/** Returns a line that says what the rows and their brackets are, or none if nothing was repeated. */
+export const mediansLine = (rows: readonly (readonly RunResult[])[]): string[] => {
+  const counts = rows
+    .map((runs) => shownRepeats(runs).length)
+    .filter((count) => count > 0)
+    .sort((a, b) => a - b);
+  const [least, most] = [counts[0] ?? 0, counts.at(-1) ?? 0];
+  const same = least < fewestForInterval === most < fewestForInterval;
+  const bounds = same
+    ? spreadName(most)
+    : `${spreadName(most)}, with fewer than ${fewestForInterval} runs ${spreadName(least)}`;
+  return most > 1 ? [`medians of ${least === most ? most : `${least} to ${most}`} runs [${bounds}]`] : [];
+};
+
+/**
+ * Returns a cell for each row and a line that explains them, or null without repeats of several protocols. In an open
+ * loop the user sets the throughput, so latency is compared.
+ */
+export const relativeSpeeds = (rows: readonly (readonly RunResult[])[]): { cells: string[]; note: string } | null => {
+  if (rows.length < 2 || rows.some((runs) => rankable(runs).length < 2)) return null;
+  const isOpen = rows[0]![0]!.openLoop !== null;
+  const speeds = rows.map((runs) => {
+    if (!isOpen) return spreadOf(runs, (run) => run.throughputOpsPerSec);
+    const p50 = spreadOf(runs, latencyOf("response", "p50"));
+    return p50?.low ? { median: 1 / p50.median, high: 1 / p50.low, low: 1 / p50.high } : null;
+  });
+  const highest = Math.max(...speeds.map((speed) => speed?.median ?? 0));
+  if (highest === 0) return null;
+  const best = speeds.findIndex((speed) => speed?.median === highest);
+  const cells = speeds.map((speed, row) => {
+    if (speed === null) return "–";
+    const overlaps = row !== best && speed.high >= speeds[best]!.low;
+    return `${overlaps ? "~" : ""}${(speed.median / highest).toFixed(2)}`;
+  });
+  const name = rows[best]![0]!.protocol;
+  const ratio = isOpen ? `response p50 of ${name} divided by that of the row` : `throughput as a ratio to ${name}`;
+  const overlap = cells.some((cell) => cell.startsWith("~")) ? `; ~ marks a range that overlaps that of ${name}` : "";
+  return { cells, note: `relative: ${ratio}${overlap}` };
+};

@@ -1,0 +1,104 @@
+/** Formats the terminal output of `saturate`: the steps by protocol and rate, then the knees and the rule. */
+import { accidentsText, hadAccident, rankable } from "../../bench/result/accidents.ts";
+import type { Knee, ResultFile, RunResult, WarningRule } from "../../bench/result/result.ts";
+import { reasons } from "./checks.ts";
+import { header as headerOf } from "./header.ts";
+import { limitCell, limitTitle } from "./limit-column.ts";
+import { violations } from "./summary.ts";
+import { sweepWarnings } from "./sweep-summary.ts";
+import { figure, percent, table } from "./table.ts";
+import { prose } from "./terminal.ts";
+import { protocolNamer } from "./tolerance.ts";
+
+export const saturationSummary = ({ runs, knees = [] }: ResultFile): string =>
+  [
+    headerOf(runs),
+    steps(runs, knees),
+    knees.map((knee) => prose(cutShort(knee, runs) ?? kneeText(knee) + unsaturated(knee, runs))).join("\n"),
+    [...rules(knees), ...reasons(runs)].join("\n"),
+    ...sweepWarnings(runs.map(withoutOverload)),
+    ...violations(runs),
+  ].join("\n\n");
+
+/** A ramp overloads the cluster on purpose, and its table and knees say where and why. */
+const ofOverload: readonly WarningRule[] = ["behind", "dropped", "late", "generator"];
+
+const withoutOverload = (run: RunResult): RunResult => ({
+  ...run,
+  warnings: run.warnings.filter(({ rule }) => !ofOverload.includes(rule)),
+});
+
+/** Describes a ramp that ended with an accident, or returns null. */
+const cutShort = ({ protocol, rateOpsPerSec }: Knee, runs: readonly RunResult[]): string | null => {
+  const accident = accidentsText(runs.filter((run) => run.protocol === protocol).slice(-1));
+  const held = rateOpsPerSec === null ? "" : `; it sustained ${figure(rateOpsPerSec)} ops/s`;
+  return accident === "" ? null : `${protocol}: no knee, because an accident ended the ramp (${accident})${held}`;
+};
+
+/** The step that broke the rule decides what a knee means; if none did, the highest one does. */
+const unsaturated = ({ protocol, brokeAtOpsPerSec, rateOpsPerSec }: Knee, runs: readonly RunResult[]): string => {
+  const rate = brokeAtOpsPerSec ?? rateOpsPerSec;
+  const step = rankable(runs).find((run) => run.protocol === protocol && run.varied!["rate"] === rate);
+  return step?.limit?.by === "generator" ? "; the load generator was the limit, so the protocol was not saturated" : "";
+};
+
+const steps = (runs: readonly RunResult[], knees: readonly Knee[]): string => {
+  const live = runs.some(({ nodes }) => nodes !== null);
+  const limited = runs.some(({ limit }) => limit);
+  const nameOf = protocolNamer(runs);
+  const header = [
+    "protocol",
+    "offered ops/s",
+    "answered",
+    "dropped",
+    "response p50, ms",
+    "response p99, ms",
+    ...(live ? ["load busy", "replica busy"] : []),
+    ...(limited ? [limitTitle] : []),
+    "rule",
+  ];
+  const rows = knees.flatMap(({ protocol, steps: taken }) =>
+    runs
+      .filter((run) => run.protocol === protocol)
+      // A protocol's runs are in the order of its steps.
+      .map((run, index) => ({ run, broke: taken[index]!.broke }))
+      .toSorted((a, b) => Number(a.run.varied!["rate"]) - Number(b.run.varied!["rate"]))
+      .map(({ run, broke }) => [
+        nameOf(run),
+        ...measured(run),
+        ...(live ? [busiest(run, "load"), busiest(run, "replica")] : []),
+        ...(limited ? [limitCell([run])] : []),
+        broke === null ? "✓" : `${hadAccident(run) ? "?" : "✗"} ${broke}`,
+      ]),
+  );
+  return table(header, rows, 2);
+};
+
+const measured = ({ openLoop, throughputOpsPerSec, latencyMs: { response } }: RunResult): string[] => [
+  figure(openLoop!.offeredOpsPerSec),
+  figure(throughputOpsPerSec),
+  openLoop!.dropped === 0 ? "0" : percent(openLoop!.dropped / openLoop!.arrived),
+  figure(response.p50),
+  figure(response.p99),
+];
+
+const busiest = ({ nodes }: RunResult, role: string): string => {
+  const own = (nodes ?? []).filter(({ node }) => node.startsWith(role));
+  return own.length === 0 ? "–" : `${Math.round(Math.max(...own.map(({ busy }) => busy)) * 100)} %`;
+};
+
+const kneeText = ({
+  protocol,
+  rateOpsPerSec,
+  answeredOpsPerSec,
+  responseP99Ms,
+  brokeAtOpsPerSec,
+  broke,
+}: Knee): string => {
+  if (rateOpsPerSec === null) return `${protocol}: no knee: every rate that was tried failed`;
+  const knee = `${figure(rateOpsPerSec)} ops/s (answered ${figure(answeredOpsPerSec!)}, response p99 ${figure(responseP99Ms!)} ms)`;
+  if (brokeAtOpsPerSec === null) return `${protocol}: no knee up to ${knee}`;
+  return `${protocol}: knee at ${knee}; at ${figure(brokeAtOpsPerSec)} ops/s ${broke}`;
+};
+
+const rules = (knees: readonly Knee[]): string[] => [...new Set(knees.map(({ rule }) => prose(`rule: ${rule}`)))];

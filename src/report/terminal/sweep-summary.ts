@@ -1,0 +1,101 @@
+/** Formats the terminal output of `sweep`: one row per point and protocol, then warnings and violations. */
+import { hadAccident, lostQuorum } from "../../bench/result/accidents.ts";
+import { fastShare, type ResultFile, type RunResult } from "../../bench/result/result.ts";
+import { operationMeasures, type Measure } from "../series/measures.ts";
+import { comparedKeys, sweepCells, type SweepCell } from "../series/sweep.ts";
+import { checksThat, checkTitle } from "../verdict.ts";
+import { reasons } from "./checks.ts";
+import { header as headerOf } from "./header.ts";
+import { limitCell, limitTitle } from "./limit-column.ts";
+import { accidentCell, latencyOf, mediansLine, spreadCell } from "./medians.ts";
+import { readFallbacks } from "./read-paths.ts";
+import { violations } from "./summary.ts";
+import { figure, percent, table, whole } from "./table.ts";
+import { prose } from "./terminal.ts";
+import { protocolNamer } from "./tolerance.ts";
+
+const transactionColumns = [
+  ["commits/s", "commitsPerSec", figure],
+  ["aborts", "aborts", whole],
+  ["retries", "retries", whole],
+] as const;
+
+export const sweepSummary = (result: ResultFile): string => {
+  const cells = sweepCells(result);
+  const keys = comparedKeys(result);
+  // This happens if a sweep was resumed after its code had changed.
+  const severalCodes = cells.some(({ code }) => code !== "");
+  const apart = operationMeasures(result.runs).filter(({ name }) => name.endsWith("p50"));
+  const limited = result.runs.some(({ limit }) => limit);
+  const outcomes = result.runs.some(({ transactions }) => transactions) ? transactionColumns : [];
+  const hasAccidents = result.runs.some(hadAccident);
+  const nameOf = protocolNamer(result.runs);
+  const header = [
+    ...keys,
+    "protocol",
+    ...(severalCodes ? ["code"] : []),
+    ...(hasAccidents ? ["accident"] : []),
+    "ops/s",
+    "response p50, ms",
+    "response p99, ms",
+    ...apart.map(({ axis }) => axis),
+    "fast path",
+    ...outcomes.map(([title]) => title),
+    ...(limited ? [limitTitle] : []),
+    "checks",
+  ];
+  const rows = cells.map((cell) => [
+    ...keys.map((key) => String(cell.varied[key])),
+    nameOf(cell.runs[0]!),
+    ...(severalCodes ? [cell.code] : []),
+    ...(hasAccidents ? [accidentCell(cell.runs)] : []),
+    ...measured(cell, apart),
+    ...outcomes.map(([, key, text]) => spreadCell(cell.runs, (run) => run.transactions?.[key], text)),
+    ...(limited ? [limitCell(cell.runs)] : []),
+    verdict(cell.runs),
+  ]);
+  return [
+    headerOf(result.runs, mediansLine(cells.map(({ runs }) => runs))),
+    table(header, rows, header.indexOf("ops/s")),
+    ...uncheckedLines(result.runs),
+    ...sweepWarnings(result.runs),
+    ...violations(result.runs),
+  ].join("\n\n");
+};
+
+const measured = ({ runs }: SweepCell, apart: readonly Measure[]): string[] => [
+  spreadCell(runs, (run) => run.throughputOpsPerSec),
+  spreadCell(runs, latencyOf("response", "p50")),
+  spreadCell(runs, latencyOf("response", "p99")),
+  ...apart.map((measure) => spreadCell(runs, (run) => measure.of(run))),
+  spreadCell(runs, ({ paths }) => paths && fastShare(paths), percent),
+];
+
+/** Shows one line per rule, with the number of affected runs and the details of the first. */
+export const sweepWarnings = (runs: readonly RunResult[]): string[] => {
+  const all = runs.flatMap((run) => run.warnings.map((warning) => ({ run, ...warning })));
+  const lines = [...Map.groupBy(all, ({ rule }) => rule)].map(([rule, group]) => {
+    const { run, detail } = group[0]!;
+    const at = Object.entries(run.varied ?? {})
+      .map(([key, value]) => ` ${key}=${value}`)
+      .join("");
+    return prose(`! ${rule}: ${group.length} of ${runs.length} runs, first ${run.protocol}${at}: ${detail}`);
+  });
+  lines.push(...readFallbacks(runs));
+  return lines.length === 0 ? [] : [lines.join("\n")];
+};
+
+const uncheckedLines = (runs: readonly RunResult[]): string[] => {
+  const lines = reasons(runs);
+  return lines.length === 0 ? [] : [lines.join("\n")];
+};
+
+/** Returns ✓ if all decided checks and all thresholds held. */
+const verdict = (runs: readonly RunResult[]): string => {
+  const missed = runs.flatMap(({ thresholds }) =>
+    thresholds.filter(({ held }) => !held).map(({ threshold }) => threshold),
+  );
+  const broken = [...checksThat("failed", runs).map(checkTitle), ...new Set(missed)];
+  if (broken.length > 0) return `✗ ${broken.join(", ")}`;
+  return runs.some(lostQuorum) ? "?" : "✓";
+};

@@ -1,0 +1,21 @@
+/** Describes an exception from a plug-in by the plug-in's own file and line. */
+
+const sources = new URL("../..", import.meta.url).href;
+
+/** Returns the frames of a stack that belong to a plug-in, innermost first, without those of paxbench and Node. */
+export const pluginFrames = (stack: string): string[] =>
+  stack
+    .split("\n")
+    .filter(
+      (line) =>
+        /^\s+at .*:\d+:\d+\)?$/.test(line) &&
+        !line.includes(sources) &&
+        !/<anonymous>|\bnode:|\/node_modules\/(piscina|@oclif)\//.test(line),
+    );
+
+/** Formats an exception with the innermost file and line in the plug-in. It omits folders, which differ by machine. */
+export const thrown = (error: unknown): string => {
+  if (!(error instanceof Error)) return `threw ${String(error)}`;
+  const location = /([^/\\(\s?]+)(?:\?\S*)?(:\d+):\d+\)?$/.exec(pluginFrames(error.stack ?? "")[0] ?? "");
+  return `${error.name}: ${error.message}${location === null ? "" : ` (${location[1]}${location[2]})`}`;
+};

@@ -1,7 +1,0 @@
-/** The entry point `paxbench/testing`, which authors import to test their protocols. */
-export * from "./link-patterns.ts";
-export * from "./scripted-cluster.ts";
-export * from "./simulation.ts";
-export * from "./suite.ts";
-export { evenTopology } from "../network/topology.ts";
-export type { Fault, Scenario, Step } from "../faults/scenario.ts";

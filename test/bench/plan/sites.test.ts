@@ -1,0 +1,115 @@
+import { describe, expect, test } from "vitest";
+import { UsageError } from "paxbench";
+import { header } from "../../../src/report/terminal/header.ts";
+import { planSweep } from "../../../src/bench/sweep/plan.ts";
+import type { RunFlags } from "../../../src/bench/plan/flags.ts";
+import { planOf, runsOf } from "../../../src/bench/plan/plan.ts";
+import { replayOf } from "../../../src/bench/plan/replay.ts";
+import { conditions } from "../../../src/report/series/conditions.ts";
+import { compareResults } from "../../../src/bench/result/comparison.ts";
+import { run } from "../../report/fixture.ts";
+import { flagsOf } from "../../support/flags.ts";
+import { saved } from "../../support/saved.ts";
+
+const aws = "fantoch-aws-19-2020-06-05";
+const three = "us-east-1,eu-west-1,ap-northeast-1";
+const matrix = () => saved(",A,B,C+,D\nA,0,1,2,3\nB,1,0,4,5\nC+,2,4,0,6\nD,3,5,7,0\n", "mine.csv");
+const planFor = (given: Partial<RunFlags>) => planOf(flagsOf(given), ".");
+
+test("the replicas stand at the named sites of a user's matrix, in that order", async () => {
+  const plan = await planFor({ topology: matrix(), sites: "d, C+,a", leader: "A" });
+  expect(plan).toMatchObject({ replicas: 3, sites: ["D", "C+", "A"], initialLeader: 2 });
+  expect(plan.topology!.rttMs).toEqual([
+    [0, 7, 3],
+    [6, 0, 2],
+    [3, 2, 0],
+  ]);
+});
+
+test("spares take the last sites, and clients may be elsewhere", async () => {
+  const plan = await planFor({ topology: `${matrix()}@B+A`, sites: "D,C+,A", spares: "1", replicas: "2" });
+  expect(plan).toMatchObject({ replicas: 2, sites: ["D", "C+", "A", "B"], topology: { clients: [3, 2] } });
+});
+
+test.each([
+  [three, aws],
+  ["US-EAST-1+us-west-1+us-west-2", aws],
+  ["us-east1,us-west1,us-west2", "fantoch-gcp-20"],
+])("without a topology %s are found in %s, also for live runs", async (sites, name) => {
+  const plan = await planFor({ sites, transport: "inproc" });
+  expect(plan.topology).toMatchObject({ name, sites: sites.toLowerCase().split(/[,+]/) });
+  expect(replayOf(plan, runsOf(plan)[0]!).replaceAll("'", "")).toContain(` --sites ${sites} `);
+});
+
+test.each<[Partial<RunFlags>, RegExp]>([
+  [{ sites: "us-east-1,eu-wset-1" }, /has no site "eu-wset-1" \(did you mean eu-west-1\?\); allowed: af-south-1, /],
+  [{ sites: "europe-wst1,asia-est1" }, /fantoch-gcp-20 has no site "europe-wst1" \(did you mean europe-west1\?\)/],
+  [{ sites: "us-east-1,eu-west-1,asia-east1" }, /us-east-1 is a region of AWS and asia-east1 one of GCP; allowed/],
+  [{ sites: "us-east1,eu-west-1,eu-west-2" }, /us-east1 one of GCP \(did you mean us-east-1\?\)/],
+  [{ sites: "Paris,Rome" }, /not regions of AWS or GCP; allowed: .* --topology NAME\|FILE$/],
+  [{ sites: "OR,JP,VA" }, /did you mean --topology epaxos/],
+  [{ sites: "5" }, /did you mean --replicas 5\?/],
+  [{ sites: "us-east-1,,eu-west-1" }, /has no site ""/],
+  [{ sites: "us-east-1,eu-west-1,US-East-1" }, /us-east-1 is named twice/],
+  [{ sites: "us-east-1" }, /one site gets one replica; allowed: two sites or more/],
+  [{ sites: three, replicas: "5" }, /3 sites for --replicas 5; allowed: 5 sites, or no --replicas$/],
+  [{ sites: three, replicas: "3", spares: "1" }, /3 sites for --replicas 3 and --spares 1; allowed: 4 sites/],
+  [{ sites: three, spares: "3" }, /each spare takes one of the sites/],
+  [{ sites: three, leader: "us-west-1" }, /^--leader us-west-1: allowed: a site \(us-east-1, eu-west-1, ap-/],
+  [{ sites: `${three}@sa-east-1` }, /allowed: --topology fantoch-aws-19-2020-06-05@sa-east-1 for clients$/],
+  [{ sites: three, topology: "epaxos5-aws-2020" }, /has no site "us-east-1" \(did you mean --topology fantoch-aws-19/],
+  [{ sites: three, topology: "lan" }, /lan has no sites of its own/],
+  [{ sites: three, cluster: "cluster.yaml", protocol: [], transport: undefined }, /^--sites with --cluster: /],
+  [{ sites: three, protocol: ["etcd"], transport: undefined }, /etcd is external/],
+  [{ topology: three }, /did you mean --sites us-east-1,eu-west-1,ap-northeast-1\?/],
+])("%j is refused in one line", async (flags, message) => {
+  const error = await planFor(flags).catch((thrown: unknown) => thrown);
+  expect(error).toBeInstanceOf(UsageError);
+  expect((error as Error).message).toMatch(message);
+  expect((error as Error).message).not.toContain("\n");
+});
+
+const plansOf = async (plan: string | undefined, typed: Partial<RunFlags>, vary: string[] = []) => {
+  const given = { flags: flagsOf(typed), typed: new Set(["protocol", ...Object.keys(typed)]), vary, plan };
+  return (await planSweep(given, ".")).points.map((point) => point.plan);
+};
+
+describe("in a sweep", () => {
+  test("the sites can vary, and a plan file can list them", async () => {
+    const varied = await plansOf(undefined, { topology: "even-20ms" }, ["sites=A+B+C,E+D+A"]);
+    expect(varied.map(({ sites }) => sites.join(""))).toEqual(["ABC", "EDA"]);
+    const file = saved(`{ name: mine, run: { sites: [${three}] }, vary: { conflict: 0 } }`, "mine.yaml");
+    expect(await plansOf(file, {})).toMatchObject([{ sites: three.split(",") }]);
+  });
+
+  test.each([
+    ["conflict-rate", three, aws, 0],
+    ["conflict-rate", "JP,VA,CA", "epaxos5-aws-2020", 2],
+    ["conflict-rate", "JP,VA,EU", "epaxos5-aws-2020", 0],
+    ["conflict-sites", three, aws, 0],
+    ["client-saturation", three, aws, 0],
+  ])("the plan %s moves to %s", async (plan, sites, name, initialLeader) => {
+    const [first] = await plansOf(plan, { sites });
+    expect(first).toMatchObject({ replicas: 3, sites: sites.split(","), topology: { name }, initialLeader });
+  });
+});
+
+test("runs at different sites of one topology are no repeats of each other", () => {
+  const [a, b] = [run(0, { replicaSites: ["A", "B", "C"] }), run(0, { replicaSites: ["A", "B", "D"] })];
+  expect(conditions(a)).not.toEqual(conditions(b));
+  const { points } = compareResults([a, b], [a, b]);
+  expect(points.map(({ repeats }) => repeats)).toEqual([
+    [1, 1],
+    [1, 1],
+  ]);
+  expect(points[0]!.key).not.toBe(points[1]!.key);
+});
+
+const lineOf = (changes: object) => header([run(0, { siteCount: 3, ...changes })]).split("\n")[1];
+
+test("the header says where the replicas are, and the clients if they are elsewhere", () => {
+  expect(lineOf({ clientSites: ["Ireland", "Oregon", "Virginia"] })).toBe("replicas at Virginia, Oregon, Ireland");
+  expect(lineOf({ replicas: 2, clientSites: ["Tokyo"] })).toBe(
+    "replicas at Virginia, Oregon · spares at Ireland · clients at Tokyo",
+  );
+});

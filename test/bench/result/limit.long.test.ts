@@ -1,0 +1,59 @@
+/** The limit that a simulated run names must be the one whose relief raises its throughput. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import type { ResultFile, RunResult } from "../../../src/bench/result/result.ts";
+import { launcher, runNode } from "../../support/command.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "paxbench-limit-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+writeFileSync(
+  join(folder, "slow-load.json"),
+  JSON.stringify({ name: "slow-load", source: "test", costs: { request: 10 }, load: { receive: 200 } }),
+);
+writeFileSync(
+  join(folder, "long-turns.json"),
+  JSON.stringify({ name: "long-turns", source: "test", costs: { turn: 1000, request: 1 } }),
+);
+
+let runs = 0;
+const measured = async (flags: string, clients: number): Promise<RunResult> => {
+  const out = `run-${runs++}`;
+  const command = `run -p raft --transport sim --duration 300ms --warmup 200ms --no-report ${flags}`;
+  const { code, stderr } = await runNode(
+    [launcher, ...command.split(" "), `--clients=${clients}`, `--out=${out}`],
+    folder,
+  );
+  expect([code, stderr]).toEqual([0, ""]);
+  return (JSON.parse(readFileSync(join(folder, out, "result.json"), "utf8")) as ResultFile).runs[0]!;
+};
+
+const gain = (from: RunResult, to: RunResult): number => to.throughputOpsPerSec / from.throughputOpsPerSec;
+
+test.each([
+  ["replica", "--costs ppm", "--topology lan"],
+  ["generator", "--costs ./slow-load.json --set cores=8", "--costs ./slow-load.json"],
+  ["network", "--topology lan-100mbps --set valueBytes=1024", "--topology lan-10gbps --set valueBytes=1024"],
+])("a saturated %s yields to relief, but not to more clients", { timeout: 120_000 }, async (by, flags, relieved) => {
+  const run = await measured(flags, 16);
+  expect(run.limit?.by).toBe(by);
+  expect(run.warnings.some(({ rule }) => rule === "generator")).toBe(by === "generator");
+  expect(gain(run, await measured(flags, 32))).toBeLessThan(1.1);
+  expect(gain(run, await measured(relieved, 16))).toBeGreaterThan(2);
+});
+
+test("a run that waits for syncs yields to a faster disk", { timeout: 120_000 }, async () => {
+  const run = await measured("--durability fsync --set diskSync=5000", 4);
+  expect(run.limit?.by).toBe("disk");
+  expect(run.disks?.[0]).toMatchObject({ busy: 1, syncMs: 5 });
+  expect(gain(run, await measured("--durability fsync --set diskSync=2500", 4))).toBeGreaterThan(1.5);
+});
+
+test("a replica that is always busy with small batches yields to more clients", { timeout: 120_000 }, async () => {
+  const run = await measured("--costs ./long-turns.json", 4);
+  expect(run.work?.replicas[0]?.cpu).toBeGreaterThan(0.9);
+  expect(run.limit?.by).toBe("latency");
+  expect(gain(run, await measured("--costs ./long-turns.json", 8))).toBeGreaterThan(1.5);
+});

@@ -1,0 +1,115 @@
+import { describe, expect, test } from "vitest";
+import { WorkCounter } from "../../../src/cluster/measure/work.ts";
+import { limitOf, type Setup } from "../../../src/bench/result/limit.ts";
+import type { RunResult } from "../../../src/bench/result/result.ts";
+import { noLatency, run } from "../../report/fixture.ts";
+
+type Changes = Partial<RunResult>;
+
+const base = run(0, { siteCount: 3, baseMs: 0.3 });
+const responseOf = (mean: number): Changes => ({
+  latencyMs: { ...base.latencyMs, response: { ...noLatency, mean } },
+});
+
+/** Ten seconds in threads on two cores. Each node takes `turns` turns per second, with `perTurn` requests each. */
+const live = (turns: number, perTurn: number, cpu: { replica: number; load: number; judge?: number }): Changes => {
+  const node = (share: number, kind: "execute" | "receive") => ({
+    cpu: share,
+    cpuMs: share * 10_000,
+    done: { ...new WorkCounter(3).snapshot(), turn: turns * 10, [kind]: turns * 10 * perTurn },
+  });
+  return {
+    ...responseOf(3000 / turns),
+    simulated: false,
+    transport: "inproc",
+    machine: { cores: 2, usedCores: 2, ownCores: 2 },
+    nodes: ["replica 0", "replica 1", "replica 2", "load 0"].map((name) => busy(name, 0.98)),
+    work: {
+      replicas: [0.3, cpu.replica, 0.3].map((share, replica) => ({ replica, ...node(share, "execute") })),
+      loads: [node(cpu.load, "receive")],
+      judge: { cpu: cpu.judge ?? 0, cpuMs: (cpu.judge ?? 0) * 10_000 },
+    },
+  };
+};
+const busy = (node: string, share: number) => ({
+  node,
+  busy: share,
+  cpu: null,
+  pauses: { count: 0, totalMs: 0, longestMs: 0 },
+});
+const fullTurns = live(2000, 400, { replica: 0.7, load: 0.6 });
+const shortTurns = live(40_000, 1, { replica: 0.7, load: 0.6 });
+
+const link = (utilization: number): Changes => ({ ...responseOf(5), links: [{ from: 0, to: 2, utilization }] });
+const disks = (durability: string, ...syncs: number[]): Changes => ({
+  environment: { ...base.environment, durability },
+  disks: syncs.map((syncMs, replica) => ({ replica, busy: 1, syncMs })),
+});
+const offered = (rate: number): Changes => ({
+  throughputOpsPerSec: 1000,
+  openLoop: {
+    rateOpsPerSec: rate,
+    arrivals: "poisson",
+    outstanding: 64,
+    arrived: 10 * rate,
+    offeredOpsPerSec: rate,
+    dropped: 0,
+    lateMs: noLatency,
+    coordinatedMs: noLatency,
+  },
+});
+const crash: Changes = {
+  faults: {
+    injected: {},
+    excluded: {},
+    events: [{ atMs: 1, fault: { type: "crash", replica: 0 } }],
+    recoveredAfterMs: 1,
+  },
+};
+
+const limit = (changes: Changes, setup: Partial<Setup> = {}) =>
+  limitOf(
+    { ...base, ...changes },
+    { cores: changes.machine?.cores ?? Infinity, batch: 1024, loadCosts: null, thinkMs: 0, ...setup },
+  );
+
+describe("the limit of a run", () => {
+  test.each<[string, Changes, string | null]>([
+    ["a simulation without costs", {}, "latency"],
+    ["busy nodes with full turns", fullTurns, "replica"],
+    ["busy nodes with one request per turn", shortTurns, "latency"],
+    ["a protocol that is slow for each request", live(500, 2, { replica: 0.9, load: 0.1 }), "replica"],
+    ["a load generator that uses most CPU time", live(2000, 400, { replica: 0.6, load: 0.7 }), "generator"],
+    ["one that does so with the checker", live(2000, 400, { replica: 0.6, load: 0.5, judge: 0.2 }), "generator"],
+    ["one that does so with short turns", live(40_000, 1, { replica: 0.6, load: 0.7 }), "latency"],
+    ["nodes that work on the same batches in turn", { ...fullTurns, nodes: [], machine: null }, "replica"],
+    ["a full link", link(1), "network"],
+    ["a link with room", link(0.5), "latency"],
+    ["an overloaded link that no quorum waits for", link(3), "latency"],
+    ["an open loop that keeps up on a busy link", { ...link(0.8), ...offered(1000) }, "latency"],
+    ["one that falls behind there", { ...link(0.8), ...offered(2000) }, "network"],
+    ["slow syncs", { ...disks("fsync", 5, 5, 5), ...responseOf(15) }, "disk"],
+    ["slow syncs under an open loop that keeps up", { ...disks("fsync", 5, 5, 5), ...offered(1000) }, "latency"],
+    ["busy disks with short syncs", { ...disks("fsync", 0.1, 0.1, 0.1), ...responseOf(0.6) }, "latency"],
+    ["one slow disk of three", { ...disks("fsync", 0.1, 5, 0.1), ...responseOf(0.6) }, "latency"],
+    ["writes that block", { ...fullTurns, ...disks("wal", 5) }, "disk"],
+    ["faults and no saturation", crash, null],
+    ["faults and saturation", { ...fullTurns, ...crash }, "replica"],
+    ["no replies", { completed: 0 }, null],
+    ["an external system with a busy load generator", { external: true, nodes: [busy("load 0", 0.97)] }, "generator"],
+    ["one with an idle load generator", { external: true, nodes: [busy("load 0", 0.5)] }, null],
+  ])("%s", (_, changes, by) => expect(limit(changes)?.by ?? null).toBe(by));
+
+  test("is latency if clients pause for much longer than they wait for syncs", () => {
+    expect(limit({ ...disks("fsync", 5, 5, 5), ...responseOf(15) }, { thinkMs: 500 })?.by).toBe("latency");
+  });
+
+  test("names the node or link, its utilization, and shared cores", () => {
+    expect(limit(fullTurns)?.detail).toBe(
+      "replica 1 used 70 % of a core, the load generator and the checker 60 %; 4 nodes share 2 cores",
+    );
+    const machine = { cores: 2, usedCores: 2, ownCores: 0.5 };
+    expect(limit({ ...fullTurns, machine })?.detail).toMatch(/share 2 cores with other programs$/);
+    expect(limit(link(0.96))?.detail).toBe("the link from replica 0 to replica 2 was 96 % utilized");
+  });
+});

@@ -1,0 +1,163 @@
+import { describe, expect, test } from "vitest";
+import { createRandom, type Random } from "../../../src/sdk/core/random.ts";
+import { noTransactions, type TransactionCounts } from "../../../src/cluster/measure/transactions.ts";
+import type { PartitionResult } from "../../../src/bench/result/partitions.ts";
+import { warningsOf } from "../../../src/bench/result/warnings.ts";
+import type { OpenLoopResult, RunResult } from "../../../src/bench/result/result.ts";
+import { noLatency, run } from "../../report/fixture.ts";
+
+/** 10,000 operations in 10 s, all sent in time. */
+const open = (changes: Partial<OpenLoopResult> = {}): Partial<RunResult> => ({
+  throughputOpsPerSec: 1000,
+  openLoop: {
+    rateOpsPerSec: 1000,
+    arrivals: "poisson",
+    outstanding: 64,
+    arrived: 10_000,
+    offeredOpsPerSec: 1000,
+    dropped: 0,
+    lateMs: noLatency,
+    coordinatedMs: noLatency,
+    ...changes,
+  },
+});
+
+const steady = Array.from({ length: 100 }, () => 100);
+const windows = (completed: readonly number[]): Partial<RunResult> => ({ timeline: { windowMs: 100, completed } });
+
+const pathsWith = (requests: number, commands: number): RunResult["paths"] => ({
+  fast: 1,
+  slow: 1,
+  fastRate: 0.5,
+  interference: { requests, commands },
+});
+
+const counted = (counts: Partial<TransactionCounts>): Partial<RunResult> => ({
+  transactions: { ...noTransactions, commits: 100, commitsPerSec: 10, ...counts },
+});
+
+const lopsided = [100, 0].map((completed, partition) => ({ partition, completed })) as PartitionResult[];
+
+const cases: readonly (readonly [string, Partial<Parameters<typeof warningsOf>[0]>, readonly string[]])[] = [
+  ["nothing", {}, []],
+  ["a run that the load generator limited", { limit: { by: "generator", detail: "busy" } }, ["generator"]],
+  ["a run that a replica limited", { limit: { by: "replica", detail: "busy" } }, []],
+  ["an open loop that keeps up", open(), []],
+  ["one that does not", { ...open(), throughputOpsPerSec: 940 }, ["behind"]],
+  ["few arrivals: chance", { ...open({ arrived: 900 }), throughputOpsPerSec: 900 }, []],
+  ["few arrivals, of which half are missing", { ...open({ arrived: 300 }), throughputOpsPerSec: 500 }, ["behind"]],
+  ["a history that nobody decided", { undecided: "60 s did not suffice for 3 keys" }, ["history"]],
+  ["replicas that were not done", { lagging: true }, ["lagging"]],
+  ["all copies all the time", { copies: { configured: 3, fewest: 3, reducedMs: 0 } }, []],
+  ["fewer copies for a while", { copies: { configured: 3, fewest: 2, reducedMs: 40 } }, ["copies"]],
+  ["replies that take longer than the clients wait", { requestTimeoutMs: 0.001 }, ["timeouts"]],
+  ["replies within that time", { requestTimeoutMs: 2000 }, []],
+  ["an open loop whose requests wait long only before they are sent", { ...open(), requestTimeoutMs: 1 }, []],
+  ["a few aborts", counted({ aborts: 30, expiredReads: 30 }), []],
+  ["one busy partition", { completed: 100, partitions: lopsided }, ["uneven"]],
+  ["one partition that coordinates all", { completed: 100, partitions: lopsided, ...counted({ crossGroup: 100 }) }, []],
+  ["many aborts", counted({ aborts: 40 }), ["aborts"]],
+  ["many expired reads", counted({ expiredReads: 40 }), ["expired"]],
+  [
+    "transactions that take longer than each of their requests",
+    { ...counted({}), latencyMs: { ...run("a").latencyMs, execute: noLatency }, requestTimeoutMs: 0.001 },
+    [],
+  ],
+  ["a run without answers", { completed: 0 }, ["silent"]],
+  ["dropped requests", open({ dropped: 1 }), ["dropped"]],
+  ["late sends", open({ lateMs: { ...noLatency, p99: 100 } }), ["late"]],
+  ["late by less than a tenth of the latency", open({ lateMs: { ...noLatency, p99: 1.1 } }), []],
+  ["a steady throughput", windows(steady), []],
+  ["one that halves", windows(steady.map((count, i) => (i < 50 ? count : count / 2))), ["dispersion"]],
+  [
+    "one that halves for the scenario",
+    {
+      ...windows(steady.map((count, i) => (i < 50 ? count : count / 2))),
+      faults: { injected: {}, excluded: {}, events: [], recoveredAfterMs: null },
+    },
+    [],
+  ],
+  ["few answers: chance", windows(steady.map((_, i) => (i % 7 === 0 ? 1 : 0))), []],
+  ["too few windows", windows([1, 100, 1]), []],
+  ["a leader that changes three times", { durationMs: 1000, leaderChanges: 3 }, []],
+  ["one that changes again and again", { durationMs: 10_000, leaderChanges: 4 }, ["leaderChanges"]],
+  [
+    "one that does so for the scenario",
+    { leaderChanges: 40, faults: { injected: {}, excluded: {}, events: [], recoveredAfterMs: null } },
+    [],
+  ],
+  ["one that changes as often in a longer time", { durationMs: 60_000, leaderChanges: 18 }, []],
+  ["one that changes more often than that", { durationMs: 60_000, leaderChanges: 19 }, ["leaderChanges"]],
+  ["a system whose leaders nobody sees", { leaderChanges: null }, []],
+  ["commands that conflict as often as the requests in them", { completed: 10_000, paths: pathsWith(0.3, 0.3) }, []],
+  ["commands that conflict twice as often", { completed: 10_000, paths: pathsWith(0.1, 0.2) }, ["batches"]],
+  ["batches that conflict for 1 % of many requests", { completed: 1e6, paths: pathsWith(0.002, 0.01) }, []],
+  ["too few to tell", { completed: 100, paths: pathsWith(0.01, 0.08) }, []],
+  ["a profiler", { profiled: true }, ["profiler"]],
+  [
+    "a warm-up that found no end",
+    { steady: { found: false, transientMs: null, limitMs: 30_000, rule: "r" } },
+    ["unsteady"],
+  ],
+  ["a machine of our own", { machine: { cores: 2, usedCores: 2, ownCores: 1.8 } }, []],
+  ["other programs", { machine: { cores: 2, usedCores: 2, ownCores: 1 } }, ["machine"]],
+];
+
+const rising = (windowCount: number): Partial<RunResult> =>
+  windows(steady.map((count, i) => Math.round(10 * count * Math.min(1, 0.2 + (0.8 * i) / windowCount))));
+
+const cold = (windowCount: number) => ({ warmupMs: 0, ...windows([0, ...steady.slice(1, windowCount)]) });
+
+const warmUpWarning = (changes: Partial<RunResult> & { readonly loadMoves?: boolean }): string | undefined =>
+  warningsOf({ profiled: false, undecided: null, lagging: false, ...run(0), ...changes }).find(
+    ({ rule }) => rule === "warmup",
+  )?.detail;
+
+describe("the warning about the warm-up", () => {
+  test("names a warm-up that covers the rise", () => {
+    expect(warmUpWarning(rising(30))).toMatch(/in the first 2\.5 s it was 52 % of its later level; use --warmup 6s /);
+  });
+
+  test("names auto if the rise goes on, and a time if auto has ended too early", () => {
+    expect(warmUpWarning(rising(100))).toContain("--warmup auto");
+    const auto = { found: true, transientMs: 0, limitMs: 30_000, rule: "" };
+    expect(warmUpWarning({ ...rising(100), steady: auto })).toContain("--warmup 15s");
+  });
+
+  test("ignores a rise after a fault, and a load that moves", () => {
+    const events = [{ atMs: 0, fault: { type: "crash", replica: 0 } }] as const;
+    const faults = { injected: {}, excluded: {}, events, recoveredAfterMs: null };
+    expect(warmUpWarning({ ...rising(30), faults })).toBeUndefined();
+    expect(warmUpWarning({ ...rising(30), loadMoves: true })).toBeUndefined();
+  });
+
+  test("reports a window that begins before the first replies only if that biases it", () => {
+    expect(warmUpWarning(cold(10))).toContain("--warmup 1s");
+    expect(warmUpWarning(cold(100))).toBeUndefined();
+  });
+
+  test.each([
+    ["few Poisson arrivals", (random: Random) => Math.floor(-Math.log(1 - random.unit()))],
+    ["a noisy machine", (random: Random) => 5000 + random.below(10_000)],
+    ["replies in bursts", (random: Random) => 50 * random.below(3)],
+  ])("is rare with %s", (_, draw) => {
+    const random = createRandom(1, "timelines");
+    const timelines = Array.from({ length: 200 }, (__, i) => Array.from({ length: 10 + i }, () => draw(random)));
+    expect(timelines.filter((timeline) => warmUpWarning(windows(timeline)) !== undefined).length).toBeLessThan(2);
+  });
+});
+
+describe("warnings", () => {
+  test.each(cases)("%s", (_, changes, rules) => {
+    const warnings = warningsOf({
+      profiled: false,
+      undecided: null,
+      lagging: false,
+      ...run(0),
+      ...windows(steady),
+      ...changes,
+    });
+    expect(warnings.map(({ rule }) => rule)).toEqual(rules);
+    for (const { detail } of warnings) expect(detail).toMatch(/\(rule: .+\)$/);
+  });
+});

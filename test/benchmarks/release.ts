@@ -1,0 +1,89 @@
+/**
+ * Compares this checkout with another one outside the basket: `npm run bench -- release CLONE`, where CLONE has had its `npm ci`. Over TCP and
+ * with whole commands both take turns, and in the simulator they run at once. Ratios are of runs of the same round.
+ */
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { parseArgs } from "node:util";
+import { spreadName } from "../../src/report/series/spread.ts";
+import type { RunResult } from "../../src/bench/result/result.ts";
+import { execute, otherCheckout, ownCheckout, runOverTcp } from "../support/checkouts.ts";
+import { roundsOf, spreadText } from "../support/rounds.ts";
+import { ratesOf } from "../support/simulator-rates.ts";
+
+const { values: flags, positionals } = parseArgs({
+  options: { rounds: { type: "string", default: "3" } },
+  allowPositionals: true,
+});
+const [own, other] = [ownCheckout, otherCheckout("release", positionals)];
+const rounds = roundsOf(flags.rounds);
+
+const loads = [
+  "-p multipaxos --clients 680",
+  "-p epaxos --clients 680",
+  "-p multipaxos --replicas 5 --clients 408",
+  "-p epaxos --replicas 5 --clients 408",
+  "-p raft --clients 680 --set batch=1",
+  "-p raft --clients 680 --set valueBytes=1024",
+  "-p epaxos --clients 10",
+];
+
+const wan = "--transport sim --topology epaxos5-aws-2020";
+const commands = [
+  `run -p epaxos ${wan} --clients 10 --duration 60s`,
+  `run -p multipaxos ${wan} --clients 10 --duration 60s`,
+  "sweep --plan conflict-rate",
+  "run -p raft --warmup 0ms --duration 500ms",
+  "run -p raft --transport tcp --warmup 0ms --duration 500ms",
+];
+
+const overTcp = (checkout: string, load: string): RunResult => runOverTcp(checkout, `${load} --duration 2500ms`);
+
+const live = loads.map((): { own: RunResult; other: RunResult }[] => []);
+for (let round = 0; round < rounds; round++)
+  for (const [i, load] of loads.entries()) live[i]!.push({ other: overTcp(other, load), own: overTcp(own, load) });
+
+console.log(`medians; ${spreadName(rounds)}`);
+console.table(
+  Object.fromEntries(
+    loads.map((load, i) => [
+      load,
+      {
+        "operations/s": spreadText(live[i]!, 0, (pair) => pair.own.throughputOpsPerSec),
+        "p99, ms": spreadText(live[i]!, 1, (pair) => pair.own.latencyMs.response.p99),
+        "over the other": spreadText(
+          live[i]!,
+          2,
+          (pair) => pair.own.throughputOpsPerSec / pair.other.throughputOpsPerSec,
+        ),
+      },
+    ]),
+  ),
+);
+
+const simulated: Record<string, object> = {};
+for (const name of ["multipaxos", "omnipaxos", "raft", "epaxos"]) {
+  const subjects = [own, other].map((root) => ({
+    clone: root,
+    protocol: pathToFileURL(join(root, "protocols", name, "index.ts")).href,
+  }));
+  const pairs = [];
+  for (let round = 0; round < rounds; round++) pairs.push(await ratesOf(subjects));
+  simulated[name] = {
+    warm: spreadText(pairs, 2, ([ours, theirs]) => ours!.warm / theirs!.warm),
+    "first run": spreadText(pairs, 2, ([ours, theirs]) => ours!.first / theirs!.first),
+  };
+}
+console.log("simulated events a second of CPU, over the other");
+console.table(simulated);
+
+const whole = commands.map((command) => {
+  const pairs = Array.from({ length: rounds }, () => ({
+    theirs: execute(other, command).seconds,
+    ours: execute(own, command).seconds,
+  }));
+  const speed = spreadText(pairs, 2, ({ ours, theirs }) => theirs / ours);
+  return [command, { seconds: spreadText(pairs, 1, ({ ours }) => ours), "speed over the other": speed }] as const;
+});
+console.log("whole commands, with their figures and pages");
+console.table(Object.fromEntries(whole));

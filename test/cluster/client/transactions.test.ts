@@ -1,0 +1,166 @@
+/** Two-phase commit, snapshot reads and commit wait in the simulator. The checker here is that of linearizability. */
+import { millisecond, parseOptions, second } from "paxbench";
+import { settingsFor } from "paxbench/testing";
+import { describe, expect, test } from "vitest";
+import raft from "../../../protocols/raft/index.ts";
+import { checkLinearizability, kv } from "../../../src/check/index.ts";
+import { RecordedHistory } from "../../../src/check/recorded-history.ts";
+import { defaultTransactions } from "../../../src/cluster/client/transactions/settings.ts";
+import { capabilitiesOf } from "../../../src/sdk/core/capabilities.ts";
+import { decodeCall } from "../../../src/sdk/core/transaction-calls.ts";
+import { builtInPlugin, listPlugins, loadProtocol } from "../../../src/hosts/plugins/modules.ts";
+import { simulate } from "../../../src/hosts/sim/simulation.ts";
+import bank from "../../../workloads/bank/index.ts";
+import listAppend from "../../../workloads/list-append/index.ts";
+import { everyNth, seeds } from "../../support/tiers.ts";
+
+const all = await Promise.all(listPlugins("protocol").map((name) => loadProtocol(builtInPlugin("protocol", name))));
+const protocols = all.filter((protocol) => capabilitiesOf(protocol).transactions);
+
+const step = (seconds, type, fields = {}) => ({ at: Math.round(seconds * second), fault: { type, ...fields } });
+
+const run = (protocol, { steps, transactions, ...changes }) => {
+  const history = new RecordedHistory();
+  const outcome = simulate(
+    {
+      ...settingsFor(protocol, { mixed: { keys: "9", txns: "0.5", scans: "0.1" }, warmup: 0, duration: 4 * second }),
+      partitioning: { splits: ["k3", "k6"], spread: true, managers: 3, partBytes: 256 },
+      transactions: { ...defaultTransactions, ...transactions },
+      scenario: steps === undefined ? null : { name: "steps", steps },
+      ...changes,
+    },
+    { history },
+  );
+  const { linearizable } = checkLinearizability(history.operations, kv);
+  return { ...outcome, ...outcome.recorder.counts, linearizable };
+};
+
+/** Returns the settings for a workload that chooses its ranges. */
+const using = (workload, options, ranges = 3) => {
+  const workloadOptions = parseOptions(workload.name, workload.options, new Map(Object.entries(options)));
+  const partitioning = { splits: workload.splits(ranges, workloadOptions), spread: true, managers: 1 };
+  return { workload, workloadOptions, partitioning };
+};
+
+const correct = { violations: [], unknown: 0, linearizable: true };
+const epsilon = 30 * millisecond;
+
+describe.each(["log", "snapshot"])("with %s reads", (readBy) => {
+  const steps = [
+    step(0.5, "move", { range: 1, to: 0 }),
+    step(0.7, "crash", { replica: 0, partition: 0, unsynced: "lost" }),
+    step(1.5, "restart", { replica: "all" }),
+    step(2, "move", { range: 0, to: 2 }),
+  ];
+  const cases = protocols.flatMap((protocol) => seeds(1, 3).map((seed) => ({ protocol, name: protocol.name, seed })));
+
+  test.each(everyNth(4, cases))(
+    "$name stays strictly serializable through moves and a crash, seed $seed",
+    ({ protocol, seed }) => {
+      const settings = { readBy, seed, steps, transactions: { epsilon }, clockSync: second, jitter: 5000, sync: 200 };
+      const outcome = run(protocol, { ...settings, compacts: true, requestTimeout: second / 2 });
+      expect(outcome).toMatchObject(correct);
+      expect(outcome.crossGroup).toBeGreaterThan(0);
+      expect(outcome.moves.filter(({ open }) => open)).toEqual([]);
+    },
+  );
+});
+
+test("one group has snapshot reads too", () => {
+  const outcome = run(raft, { readBy: "snapshot", partitioning: undefined, transactions: { epsilon } });
+  expect(outcome).toMatchObject({ ...correct, crossGroup: 0 });
+  expect(outcome.snapshot).toBeGreaterThan(20);
+});
+
+test.each(["index", "lease", "quorum"])("%s reads do not pass the locks of a transaction", (readBy) => {
+  expect(run(raft, { readBy })).toMatchObject(correct);
+});
+
+const jumping = (jump) =>
+  run(raft, {
+    ...using(listAppend, { keys: "1", operations: "1", readOnly: "0.6", listLength: "1000" }, 2),
+    readBy: "snapshot",
+    transactions: { epsilon },
+    steps: [step(0.1, "clock", { replica: 1, rate: 1, jump })],
+  });
+
+describe("a clock that jumps ahead", () => {
+  test("by epsilon does no harm", () => expect(jumping(epsilon)).toMatchObject(correct));
+
+  test("beyond epsilon makes reads miss writes that have returned", () => {
+    expect(jumping(10 * epsilon)).toMatchObject({ violations: [], linearizable: false });
+  });
+});
+
+const latencyOf = (options, changes) => {
+  const load = using(listAppend, { keys: "1000000", readOnly: "0", ...options });
+  return (
+    run(raft, { ...load, warmup: second, duration: second, ...changes }).recorder.latencies("response", 0).mean /
+    millisecond
+  );
+};
+
+describe("without conflicts, a client beside the leaders waits for", () => {
+  test("one round of consensus within a range", () => expect(latencyOf({ crossGroup: "0" })).toBeCloseTo(20, 1));
+
+  test("two rounds across ranges", () => expect(latencyOf({ crossGroup: "1", span: "3" })).toBeCloseTo(40, 1));
+
+  test("twice epsilon, if that is longer", () => {
+    expect(latencyOf({ crossGroup: "1" }, { transactions: { epsilon } })).toBeCloseTo(60, 0);
+  });
+
+  test("nothing, if it reads far enough in the past", () => {
+    const stale = { readBy: "snapshot", transactions: { staleness: 200 * millisecond }, think: 20 * millisecond };
+    expect(latencyOf({ crossGroup: "1", readOnly: "1" }, stale)).toBeLessThan(0.5);
+  });
+});
+
+test("transactions that all want the same keys neither deadlock nor starve", () => {
+  const outcome = run(raft, {
+    ...using(bank, { accounts: "6", audits: "0.2", crossGroup: "1" }),
+    duration: 10 * second,
+  });
+  expect(outcome).toMatchObject(correct);
+  expect(Math.min(outcome.audits, outcome.retries, outcome.lockWaits)).toBeGreaterThan(0);
+  // After this long, locks are removed whatever their age.
+  expect(outcome.recorder.latencies("response").maxValue).toBeLessThan(2 * second);
+});
+
+test("a read whose versions have been dropped is refused, and begins again", () => {
+  const transactions = { staleness: 100 * millisecond, versions: 150 * millisecond };
+  const steps = [step(1, "pause", { replica: 1, for: second / 2 })];
+  const outcome = run(raft, {
+    ...using(bank, { audits: "1" }),
+    readBy: "snapshot",
+    transactions,
+    steps,
+    think: 50_000,
+    requestTimeout: 200 * millisecond,
+  });
+  expect(outcome).toMatchObject(correct);
+  expect(outcome.expiredReads).toBeGreaterThan(0);
+});
+
+test("reads are answered although versions are kept for less time than a command takes", () => {
+  const transactions = { versions: millisecond };
+  const outcome = run(raft, { ...using(bank, { audits: "1" }), readBy: "snapshot", transactions, duration: second });
+  expect(outcome).toMatchObject(correct);
+  expect(outcome.audits).toBeGreaterThan(20);
+});
+
+test("reads that expire while they wait still remove the locks of a dead client", () => {
+  let hasDied = false;
+  const death = (calls) => {
+    if (hasDied || decodeCall(calls[0].operation)?.call.type !== "decide") return null;
+    hasDied = true;
+    return [];
+  };
+  const outcome = run(raft, {
+    ...using(bank, { accounts: "6", audits: "0.8", crossGroup: "1" }),
+    readBy: "snapshot",
+    transactions: { versions: 200 * millisecond },
+    death,
+  });
+  expect(outcome).toMatchObject(correct);
+  expect(outcome.expiredReads).toBeGreaterThan(0);
+});

@@ -1,0 +1,67 @@
+/** Runs the counter of docs/state-machines.md, and a machine with a mistake, through the command line. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { codeBlocks } from "../../../support/code-blocks.ts";
+import { launcher, runNode } from "../../../support/command.ts";
+import { Service } from "../../../support/service.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "paxbench-machine-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+const timeout = 60_000;
+
+writeFileSync(
+  join(folder, "counter.ts"),
+  codeBlocks("state-machines.md").find(({ file }) => file === "counter.ts").text,
+);
+writeFileSync(
+  join(folder, "wrong.ts"),
+  `import { mistaken } from "${new URL("bank.ts", import.meta.url).href}";\nexport default mistaken.write;\n`,
+);
+
+writeFileSync(join(folder, "bank.ts"), `export { default } from "${new URL("bank.ts", import.meta.url).href}";\n`);
+
+const paxbench = (line) => runNode([launcher, ...line.split(" ")], folder);
+const briefly = "--duration 500ms --warmup 0s --no-report --json";
+
+test.each(["-p epaxos --transport tcp", "-p raft --read-by index"])(
+  "the counter passes the checks with %s",
+  { timeout },
+  async (flags) => {
+    const { code, stdout } = await paxbench(`run ${flags} --machine ./counter.ts ${briefly}`);
+    expect(code).toBe(0);
+    expect(JSON.parse(stdout).runs).toMatchObject([
+      { stateMachine: { name: "counter" }, checks: { linearizable: true, converged: true } },
+    ]);
+  },
+);
+
+test("an undeclared key is named by run, even on Raft, and by serve", { timeout }, async () => {
+  const [run, serve] = [
+    await paxbench(`run -p raft --transport sim --topology even-20ms --machine ./wrong.ts ${briefly}`),
+    await paxbench("serve -p raft --machine ./wrong.ts"),
+  ];
+  expect([run.code, serve.code]).toEqual([1, 2]);
+  for (const text of [run.stdout, serve.stderr])
+    expect(text).toContain("machine bank touches a key that it has not declared");
+});
+
+const add = async (service, amount) => service.ask("POST", "/v1/machine", { type: "add", name: "visits", amount });
+
+test("a service keeps its machine's state through restarts", { timeout }, async () => {
+  let service = await Service.start("-p raft --spares 0 --machine ./counter.ts --data data".split(" "), folder);
+  onTestFinished(() => service.stop());
+  expect((await add(service, 2)).json).toEqual({ result: 2 });
+  expect(await add(service, "x")).toMatchObject({ status: 422, json: { message: "the amount must be an integer" } });
+  expect((await service.ask("POST", "/v1/machine", { type: "add" })).status).toBe(400);
+  await service.stop();
+  // A refused start must leave the folder as it was.
+  expect((await paxbench("serve --data data --machine ./bank.ts")).stderr).toContain("by counter, not bank");
+  // A start compacts the journals, so the third one restores a snapshot.
+  for (const total of [3, 4]) {
+    await service.stop();
+    service = await Service.start(["--data", "data"], folder);
+    expect((await add(service, 1)).json).toEqual({ result: total });
+  }
+});

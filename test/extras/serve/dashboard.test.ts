@@ -1,0 +1,119 @@
+/** What the dashboard says about a cluster, and the requests that it sends. All times are given. */
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { firstReplicas } from "../../../src/sdk/core/ids.ts";
+import { majorities } from "../../../src/cluster/faults/quorums.ts";
+import { Availability } from "../../../src/extras/serve/availability.ts";
+import { Overview } from "../../../src/extras/serve/overview.ts";
+import { Refusal } from "../../../src/extras/serve/refusal.ts";
+import { Traffic } from "../../../src/extras/serve/traffic.ts";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+/** Each word has the peers that a replica reaches, or is "x" if the replica does not run. */
+const reachesOf = (words) =>
+  words.split(" ").map((word) => (word === "x" ? null : (word.match(/\d/g) ?? []).map(Number)));
+const observed = (words, leader, waited = 0) => {
+  const reaches = reachesOf(words);
+  return { members: firstReplicas(reaches.length), reaches, leader, waited };
+};
+
+describe("the state of a cluster", () => {
+  test.each([
+    ["12 02 01", 0, "serving", 3],
+    ["1 0 x", 0, "serving", 2],
+    ["- x x", 0, "no-quorum", 1],
+    ["x x x", null, "no-quorum", 0],
+    ["- - -", 0, "no-quorum", 1],
+    ["1 2 0", 0, "no-quorum", 1],
+    ["x 2 1", null, "no-leader", 2],
+    ["- 2 1", 0, "no-leader", 2],
+    ["x 2 1", undefined, "serving", 2],
+    ["1 0 3 2 x", undefined, "no-quorum", 2],
+  ])("with links %s and leader %s is %s", (links, leader, state, connected) => {
+    const verdict = new Availability(majorities).assess(0, observed(links, leader));
+    expect([verdict.state, verdict.connected.length]).toEqual([state, connected]);
+  });
+
+  test("is stalled from a write that waits in vain until a command is executed", () => {
+    const availability = new Availability(majorities);
+    const at = (now, waited) => availability.assess(now, observed("12 02 01", 0, waited)).state;
+    expect([at(0, 0), at(1000, 1000), at(3000, 3000), at(11_000, 0)]).toEqual([
+      "serving",
+      "serving",
+      "stalled",
+      "stalled",
+    ]);
+    availability.progressed(12_000);
+    expect(at(12_000, 5000)).toBe("serving");
+  });
+
+  test("is serving without a quorum only if commands are executed well after its loss", () => {
+    const availability = new Availability(majorities);
+    const at = (now) => availability.assess(now, observed("1 0 x x x", 0)).state;
+    at(0);
+    availability.progressed(200);
+    expect([at(1000), availability.needsProbe(1000, false)]).toEqual(["no-quorum", true]);
+    availability.progressed(3000);
+    expect([at(60_000), availability.needsProbe(60_000, false)]).toEqual(["serving", false]);
+  });
+});
+
+test("the overview names each replica's condition, and lists an outage with its causes", () => {
+  const overview = new Overview(majorities);
+  const see = (links, ...processes) => {
+    const { reaches, ...rest } = observed(links, undefined);
+    const seen = reaches.map((each, at) => ({ process: processes[at] ?? "running", reaches: each, isNew: false }));
+    overview.update(seen, rest);
+    vi.advanceTimersByTime(2000);
+    return `${overview.summary.state}: ${overview.conditions.join(" ")}`;
+  };
+  expect(see("x x x")).toBe("starting: starting starting starting");
+  expect(see("1 0 -")).toBe("serving: up up cut-off");
+  overview.injecting({ type: "crash", replica: 1 });
+  expect(see("2 x 0", "running", "down")).toBe("serving: up down up");
+  expect(see("2 x 0", "running", "down", "paused")).toBe("no-quorum: no-quorum down paused");
+  expect(see("2 x 0")).toBe("serving: up starting up");
+  expect(see("x 2 1", "down")).toBe("serving: down up up");
+  overview.end();
+  expect(see("x x x")).toBe("ended: ended ended ended");
+  expect(overview.events.map(({ text }) => text)).toEqual([
+    "crash replica 1",
+    "no quorum, 1 of 3 members",
+    "replica 2 is back",
+    "serving again after 2.0 s",
+    "replica 0 has ended",
+  ]);
+});
+
+describe("the light load", () => {
+  test("names no key, is announced, and stops by itself", async () => {
+    const [call, changed] = [
+      vi.fn<(call: object) => Promise<object>>(async () => ({})),
+      vi.fn<(text: string) => void>(),
+    ];
+    const traffic = new Traffic([{ call }], changed);
+    traffic.startLoad();
+    traffic.startLoad();
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(call).toHaveBeenCalledTimes(20);
+    expect(call.mock.lastCall[0]).toMatchObject({ conditions: [], steps: [] });
+    vi.advanceTimersByTime(600_000);
+    expect([traffic.load.running, changed.mock.calls.flat()]).toEqual([
+      false,
+      ["load started: 20 writes/s for 10 min", "load stopped"],
+    ]);
+  });
+
+  test("keeps a bounded number of writes waiting, and counts those that fail", async () => {
+    const { promise, reject } = Promise.withResolvers();
+    const traffic = new Traffic([{ call: () => promise }], () => {});
+    traffic.startLoad();
+    traffic.probe(0, 0);
+    vi.advanceTimersByTime(60_000);
+    expect([traffic.waiting, traffic.waited([0]), traffic.failed]).toEqual([20, 60_000, 0]);
+    reject(new Refusal("outcome-unknown", "no reply"));
+    await vi.advanceTimersByTimeAsync(0);
+    expect([traffic.waiting, traffic.waited([0]), traffic.failed]).toEqual([0, 0, 20]);
+  });
+});

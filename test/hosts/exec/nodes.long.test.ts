@@ -1,0 +1,166 @@
+/** Runs real processes as nodes, through the command line. */
+import { spawn } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { afterAll, describe, expect, test, vi } from "vitest";
+import { launcher, runNode } from "../../support/command.ts";
+
+const scratch = mkdtempSync(join(tmpdir(), "paxbench-exec-"));
+afterAll(() => rmSync(scratch, { recursive: true }));
+const timeout = 120_000;
+
+const specOf = (mode) =>
+  `mine=exec:"${process.execPath}" "${fileURLToPath(new URL("node.ts", import.meta.url))}" ${mode}`;
+const small =
+  "--replicas 2 --topology even-20ms --workload lin-kv --set keys=2 --set think=20 --clients 2 --warmup 0s --no-report --out out".split(
+    " ",
+  );
+
+const run = async (protocol, duration = "1s", steps = null) => {
+  const folder = mkdtempSync(join(scratch, "run-"));
+  if (steps !== null) writeFileSync(join(folder, "steps.json"), JSON.stringify({ name: "steps", steps }));
+  const scenario = steps === null ? [] : ["--scenario", "steps.json"];
+  const ended = await runNode([launcher, "run", "-p", protocol, ...small, "--duration", duration, ...scenario], folder);
+  const read = (file) => readFileSync(join(folder, "out", file), "utf8");
+  return { ...ended, read, runs: JSON.parse(read("result.json")).runs };
+};
+
+const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
+
+describe.concurrent("run", { timeout }, () => {
+  test("a correct node stands beside a protocol, with delays and counts", async () => {
+    const { code, stdout, runs } = await run(`raft,${specOf("correct")}`);
+    expect(code).toBe(0);
+    expect(runs.map(({ checks }) => checks.linearizable)).toEqual([true, true]);
+    const mine = runs.find(({ exec }) => exec);
+    expect(mine.sites[1].latencyMs.response.p50).toBeGreaterThanOrEqual(20);
+    expect(mine.messages.count).toBeGreaterThan(0);
+    expect(stdout).toContain("nodes of mine pay for JSON and pipes");
+  });
+
+  test.each([
+    ["without faults", null],
+    ["with a pause", [{ at: "500ms", pause: { replica: 0, for: "700ms" } }]],
+  ])("the figures of a run %s agree with its timeline", async (_, steps) => {
+    const [result] = (await run(specOf("correct"), "2s", steps)).runs;
+    const { timeline, completed, measuredMs, longestStallMs, latencyMs, sites } = result;
+    const { windowMs } = timeline;
+    const silences = timeline.completed
+      .map((count) => (count === 0 ? "0" : " "))
+      .join("")
+      .split(" ");
+    const silentMs = Math.max(...silences.map(({ length }) => length)) * windowMs;
+    // The timeline omits the last, partial window. Each of the four clients may get one more reply after the end.
+    const omittedMs = measuredMs - timeline.completed.length * windowMs;
+    expect(omittedMs).toBeLessThan(windowMs);
+    expect(longestStallMs).toBeGreaterThanOrEqual(silentMs);
+    expect(longestStallMs).toBeLessThanOrEqual(silentMs + 2 * windowMs);
+    expect(completed).toBeGreaterThanOrEqual(sum(timeline.completed));
+    expect(completed).toBeLessThanOrEqual(sum(timeline.completed) + 2 * Math.max(...timeline.completed));
+    expect(latencyMs.response.count - completed).toBeOneOf([0, 1, 2, 3, 4]);
+    const perSecond = (1000 * completed) / measuredMs;
+    expect(result.throughputOpsPerSec).toBeCloseTo(perSecond, 1);
+    expect(sum(sites.map((site) => site.throughputOpsPerSec))).toBeCloseTo(perSecond, 1);
+    expect(sum(Object.values(result.throughputByOperation))).toBeCloseTo(perSecond, 1);
+    expect(result.messages.perCommand).toBeCloseTo(result.messages.count / completed);
+  });
+
+  test("stale reads leave a timeline, a diagram and each node's standard error", async () => {
+    const { code, read, runs } = await run(specOf("stale"));
+    const [{ checks, files }] = runs;
+    expect([code, checks.linearizable]).toEqual([1, false]);
+    expect(read(files.timeline)).toContain("<svg");
+    expect(read(files.diagram)).toContain('class="violation"');
+    expect(files.stderr.map(read)).toEqual(["n0 has started\n", "n1 has started\n"]);
+  });
+
+  test.each([
+    ["proxy lin-kv", true],
+    ["errs 13", true],
+    ["errs 14", false],
+    ["refuses", "unknown"],
+    ["cas-twice", false],
+    ["cas-always", false],
+    ["cas-never", false],
+    ["cas-spurious", false],
+  ])("%s is linearizable: %s", async (mode, verdict) => {
+    expect((await run(specOf(mode), "2s")).runs[0].checks.linearizable).toBe(verdict);
+  });
+
+  test.each([
+    [
+      "restart",
+      [
+        { at: "1s", crash: 0 },
+        { at: "1100ms", restart: 0 },
+      ],
+      " with data",
+    ],
+    ["wipe", [{ at: "1s", wipe: 0 }], ""],
+  ])("a node's files after a %s", async (_, steps, found) => {
+    const { read } = await run(specOf("durable"), "2s", steps);
+    expect(read("n0.stderr.log")).toBe(`n0 has started\nn0 has started${found}\n`);
+  });
+
+  test.each([
+    ["strays", /line 6 of its output: its destination is unknown; expected: n0 to n1/],
+    ["confuses", /line 6 of its output: it is no reply to a \w+; expected: \w+_ok/],
+    ["exits", /it exited with code 7 after line 5 .*\nits standard error ends with:\n {2}n1 has started/],
+    ["poses", /line 6 of its output: its "src" is unknown; expected: n1/],
+    ["closes", /it has closed its standard output after line 5/],
+    ["rambles", /has more than 16 MiB/],
+  ])("a misbehaving node is named: %s", async (mode, message) => {
+    const { code, stderr } = await run(specOf(mode), "30s");
+    expect(code).toBe(1);
+    expect(stderr).toContain("mine: node n1 failed: ");
+    expect(stderr).toMatch(message);
+  });
+});
+
+const isRunning = (pid) => {
+  try {
+    return !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, "utf8"));
+  } catch {
+    return false;
+  }
+};
+
+test.runIf(process.platform === "linux")("no node and no child of one outlives kill -9", { timeout }, async () => {
+  const pids = join(scratch, "pids");
+  mkdirSync(pids);
+  const words = [launcher, "run", "-p", specOf(`lingers ${pids}`), ...small, "--duration", "60s"];
+  const child = spawn(process.execPath, words, { cwd: scratch, stdio: "ignore" });
+  await vi.waitFor(() => expect(readdirSync(pids).filter(isRunning)).toHaveLength(4), timeout);
+  child.kill("SIGKILL");
+  await vi.waitFor(() => expect(readdirSync(pids).filter(isRunning)).toEqual([]), timeout);
+});
+
+describe.concurrent("fuzz and test", { timeout }, () => {
+  test("a campaign passes a correct node, and says that timing is not repeated", async () => {
+    const { code, stdout } = await runNode(
+      [launcher, "fuzz", "-p", specOf("durable"), "--seeds", "1", "--duration", "2s"],
+      scratch,
+    );
+    expect(stdout).toContain("a seed repeats the faults, but not the timing");
+    expect(stdout).not.toContain("no node is restarted");
+    expect(code).toBe(0);
+  });
+
+  test.each([
+    ["fuzz", "--seeds", "1"],
+    ["test", "--only", "three nodes"],
+  ])("%s fails and names an operation that never succeeds", async (...words) => {
+    const folder = mkdtempSync(join(scratch, "run-"));
+    const { code, stdout } = await runNode([launcher, ...words, "-p", specOf("cas-unsupported")], folder);
+    expect(stdout).toMatch(/liveness[^]*no cas succeeded/);
+    expect(code).toBe(1);
+  });
+
+  test("a case fails for a node with stale reads", async () => {
+    const { code, stdout } = await runNode([launcher, "test", "-p", specOf("stale"), "--only", "three nodes"], scratch);
+    expect(stdout).toContain("messages.html");
+    expect(code).toBe(1);
+  });
+});

@@ -1,0 +1,155 @@
+/** Processes that are killed under load and restarted on their journals. */
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { readCluster } from "../../../src/bench/plan/cluster-file.ts";
+import type { Step } from "../../../src/cluster/faults/scenario.ts";
+import { coordinate } from "../../../src/hosts/runtime/coordinator/coordinate.ts";
+import type { RunOutcome } from "../../../src/hosts/runtime/coordinator/outcome.ts";
+import { freePorts } from "../../../src/hosts/runtime/processes/ports.ts";
+import { processes } from "../../../src/hosts/runtime/processes/run.ts";
+import type { Durability } from "../../../src/hosts/runtime/node/settings.ts";
+import { settingsWith } from "./fixtures/settings.ts";
+
+const protocolFile = (name: string): string =>
+  fileURLToPath(new URL(`../../../protocols/${name}/index.ts`, import.meta.url));
+const second = 1_000_000;
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "paxbench-"));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const writeCluster = async (protocol: string, durability: Durability): Promise<string> => {
+  const ports = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
+  const file = join(folder, "cluster.yaml");
+  writeFileSync(
+    file,
+    JSON.stringify({ name: folder, protocol, replicas: ports.slice(0, 3), loads: ports.slice(3), durability }),
+  );
+  return file;
+};
+
+const runWith = async (name: string, durability: Durability, steps: readonly Step[]): Promise<RunOutcome> => {
+  const protocol = protocolFile(name);
+  const file = await writeCluster(protocol, durability);
+  const settings = settingsWith({
+    protocol,
+    protocolOptions: {},
+    faults: { steps },
+    warmup: 0,
+    duration: 8 * second,
+    requestTimeout: second / 2,
+  });
+  return coordinate(processes(await readCluster(file)), settings);
+};
+
+/** Restarted after half a second: in time, on a slow machine too. */
+const killed = (at: number, ...replicas: readonly number[]): Step[] =>
+  replicas.flatMap((replica): Step[] => [
+    { at, fault: { type: "crash", replica } },
+    { at: at + second / 2, fault: { type: "restart", replica } },
+  ]);
+
+describe("killed under load and restarted: everything acknowledged is there, everybody catches up", () => {
+  test.each<readonly [string, string, Durability, readonly Step[]]>([
+    ["a follower, and again before it is back", "raft", "wal", [...killed(second / 2, 1), ...killed(second * 1.05, 1)]],
+    ...["atlas", "epaxos", "mencius", "multipaxos", "omnipaxos", "raft"].map(
+      (name) =>
+        [
+          "the leader, then all at once",
+          name,
+          "fsync",
+          [...killed(second / 2, 0), ...killed(3 * second, 0, 1, 2)],
+        ] as const,
+    ),
+  ])("%s, %s, %s", async (_, name, durability, steps) => {
+    const { violations, examined, unknown, gone, messagesCounted, recorder, executedCommands } = await runWith(
+      name,
+      durability,
+      steps,
+    );
+    expect({ violations, unknown, gone, messagesCounted }).toEqual({
+      violations: [],
+      unknown: 0,
+      gone: [],
+      messagesCounted: false,
+    });
+    expect(examined.durable).toBeGreaterThan(0);
+    expect(examined.converged).toBeGreaterThan(0);
+    expect(recorder.counts.completed).toBeGreaterThan(0);
+    expect(new Set(executedCommands).size).toBe(1);
+    expect(readFileSync(join(folder, "data", "replica-1", "journal")).length).toBeGreaterThan(48);
+  });
+});
+
+const withoutPower = (...replicas: readonly number[]): Step[] =>
+  killed(second, ...replicas).map(({ at, fault }) => ({
+    at,
+    fault: fault.type === "crash" ? { ...fault, unsynced: "lost" } : fault,
+  }));
+
+describe("a machine that loses its power", () => {
+  test("has all that was acknowledged, with fsync", async () => {
+    const { violations, examined, unknown, gone } = await runWith("raft", "fsync", withoutPower(0, 1, 2));
+    expect({ violations, unknown, gone }).toEqual({ violations: [], unknown: 0, gone: [] });
+    expect(examined.durable).toBeGreaterThan(0);
+  });
+
+  test("has lost it with wal, and the verdict says so", async () => {
+    const { violations } = await runWith("raft", "wal", withoutPower(0, 1, 2));
+    expect(violations).toEqual([
+      {
+        check: "durable",
+        detail: expect.stringMatching(
+          /^acknowledged (?:writes|requests) were lost: with --durability wal they survive the end of a process, not a power cut \(/,
+        ),
+      },
+    ]);
+  });
+});
+
+test("a replica whose journal is damaged names file and byte and does not start; the others go on", async () => {
+  const { violations, unknown, gone, lost, recorder } = await runWith("raft", "fsync", [
+    { at: second, fault: { type: "damage", replica: 1 } },
+    { at: 1.5 * second, fault: { type: "restart", replica: 1 } },
+  ]);
+  expect({ violations, unknown, gone, lost }).toEqual({
+    violations: [],
+    unknown: 0,
+    gone: [1],
+    lost: [
+      {
+        replica: 1,
+        reason: expect.stringMatching(/^does not start: \S+\/replica-1\/journal: damaged at byte \d+: /),
+      },
+    ],
+  });
+  expect(recorder.counts.completed).toBeGreaterThan(0);
+});
+
+const small = ["--mount", "--map-root-user", "sh", "-c", 'mount -t tmpfs -o size=128k none "$0" && exec "$@"'];
+const canMount = spawnSync("unshare", [...small, tmpdir(), "true"]).status === 0;
+
+test.skipIf(!canMount)(
+  "a replica whose disk is full stops and says so; the others go on, nothing acknowledged is lost",
+  async () => {
+    const file = await writeCluster(protocolFile("raft"), "fsync");
+    const disk = join(folder, "data", "replica-1");
+    mkdirSync(disk, { recursive: true });
+    const script = fileURLToPath(new URL("./fixtures/full-disk.ts", import.meta.url));
+    const { stdout, stderr } = spawnSync("unshare", [...small, disk, process.execPath, script, file], {
+      encoding: "utf8",
+    });
+    const reason = `stopped: cannot write ${join(disk, "journal")}: ENOSPC: no space left on device, write`;
+    expect(stderr).toBe(`replica 1: ${reason}: the run goes on, and does not check it\n`);
+    const { completed, examined, ...outcome } = JSON.parse(stdout);
+    expect(outcome).toEqual({ violations: [], unknown: 0, gone: [1], lost: [{ replica: 1, reason }] });
+    expect(examined.durable).toBeGreaterThan(0);
+    expect(completed).toBeGreaterThan(0);
+  },
+);

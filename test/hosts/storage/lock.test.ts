@@ -1,0 +1,82 @@
+import { spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { Worker } from "node:worker_threads";
+import { afterAll, beforeEach, describe, expect, test } from "vitest";
+import { lockFolder } from "../../../src/hosts/storage/lock.ts";
+
+const root = mkdtempSync(join(tmpdir(), "lock-"));
+afterAll(() => rmSync(root, { recursive: true }));
+
+let data: string;
+let folder: string;
+beforeEach(() => {
+  data = mkdtempSync(join(root, "data-"));
+  folder = join(data, "replica-0");
+});
+
+const lock = fileURLToPath(new URL("../../../src/hosts/storage/lock.ts", import.meta.url));
+const refused = /^\S+\/replica-0: another replica that runs has its journal there; allowed: a folder for each$/;
+
+/** Another process that wants the folder, gets it or not, and is killed. */
+const other = (path: string): string =>
+  spawnSync(
+    process.execPath,
+    [
+      "-e",
+      `import(${JSON.stringify(lock)}).then(({ lockFolder }) => lockFolder(${JSON.stringify(path)})).then(() => "locked", ({ message }) => message).then((said) => { console.log(said); process.kill(process.pid, "SIGKILL"); })`,
+    ],
+    { encoding: "utf8" },
+  ).stdout.trim();
+
+describe.skipIf(process.platform !== "linux")("a journal's folder", () => {
+  test("is one process's until that one is gone, by whatever path", async () => {
+    expect(other(folder)).toBe("locked");
+    await lockFolder(folder);
+    symlinkSync(data, join(data, "link"));
+    expect(other(join(data, "link/replica-0"))).toMatch(refused);
+    expect(other(join(data, "replica-1"))).toBe("locked");
+  });
+
+  test("goes to one of several that come at once, also where there is no folder yet", async () => {
+    const arrived = new Int32Array(new SharedArrayBuffer(4 * 50));
+    const workerData = { root: data, rivals: 4, arrived };
+    const rivals = Array.from(
+      { length: 4 },
+      () => new Worker(new URL("./fixtures/rival.ts", import.meta.url), { workerData }),
+    );
+    const won = await Promise.all(rivals.map(async (rival) => ((await once(rival, "message")) as [number[]])[0]));
+    await Promise.all(rivals.map((rival) => rival.terminate()));
+    expect(won.flat().toSorted((a, b) => a - b)).toEqual([...arrived.keys()]);
+  });
+
+  test("is free when it is new, though the process of a deleted one with the same inode lives", async () => {
+    await lockFolder(folder);
+    rmSync(join(folder, "identity")); // a new folder may be given the inode, and has none of its files
+    expect(other(folder)).toBe("locked");
+  });
+
+  test("is free when it is a copy", async () => {
+    await lockFolder(folder);
+    cpSync(folder, join(data, "copy"), { recursive: true });
+    expect(other(join(data, "copy"))).toBe("locked");
+  });
+
+  test("is one process's among earlier versions, too, which know device and inode alone", async () => {
+    mkdirSync(folder);
+    const { dev, ino } = statSync(folder);
+    const earlier = createServer().listen(`\0paxbench journal ${dev}:${ino}`);
+    await once(earlier, "listening");
+    expect(other(folder)).toMatch(refused);
+    await new Promise((resolve) => earlier.close(resolve));
+    await lockFolder(folder);
+    const [error] = (await once(createServer().listen(`\0paxbench journal ${dev}:${ino}`), "error")) as [
+      NodeJS.ErrnoException,
+    ];
+    expect(error.code).toBe("EADDRINUSE");
+  });
+});
