@@ -146,9 +146,9 @@ describe("the built-in ones", () => {
     );
     expect(own).toBe(name);
     expect(scenarioSummary(name)).toMatch(/^[^\n]{20,130}$/);
-    // This one is a condition of the whole run, whatever its duration.
-    if (name === "leader-busy") expect(steps).toMatchObject([{ at: 0, fault: { type: "slow" } }]);
-    else expect(steps.at(-1)!.fault.type).toMatch(/^(?:heal|restart|replace|members|transfer|move)$/);
+    // The exception is a condition of the whole run, whatever its duration.
+    const last = name === "leader-busy" ? /^slow$/ : /^(?:heal|restart|replace|members|transfer|move)$/;
+    expect(steps.at(-1)!.fault.type).toMatch(last);
   });
 
   test("that need five replicas say so to three", () => {

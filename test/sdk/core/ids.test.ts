@@ -24,6 +24,7 @@ import {
 } from "paxbench";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { mergedCounters } from "../../../src/sdk/core/command.ts";
 
 const replicas = fc.integer({ min: 0, max: maxReplicas - 1 });
 const rounds = fc.integer({ min: 1, max: 2 ** 47 });
@@ -88,7 +89,9 @@ describe("command", () => {
         const id = commandIdOf(counter, origin);
         expect([counterOf(id), originOf(id), Number.isSafeInteger(id)]).toEqual([counter, origin, true]);
         expect(id).not.toBe(noop.id);
-        expect(commandName(id)).toBe(`${origin}.${counter}`);
+        expect(commandName(id)).toBe(
+          counter < mergedCounters ? `${origin}.${counter}` : `${origin}.m${counter - mergedCounters}`,
+        );
       }),
     );
   });
