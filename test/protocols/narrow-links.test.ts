@@ -42,6 +42,15 @@ describe.each([multipaxos, omnipaxos, raft])("$name", (protocol) => {
     expect(sent[0]).toBeLessThan(1.2 * needed);
   });
 
+  test("a follower that needs more than 30 s after the load to catch up fails no check", () => {
+    const { settledAfter } = run({
+      clientsPerSite: 4,
+      duration: 50 * second,
+      scenario: scenario([1, { type: "crash", replica: 2 }], [49, { type: "restart", replica: 2 }]),
+    });
+    expect(settledAfter).toBeGreaterThan(30 * second);
+  });
+
   test("queues of several seconds in both directions cost neither the leader nor the bandwidth", () => {
     const { recorder } = run({ clientsPerSite: 80, requestTimeout: 60 * second });
     expect(recorder.counts.completed * value.length).toBeGreaterThan(0.7 * 15 * 250_000);

@@ -91,6 +91,11 @@ export class Network {
     return this.#links.values().every(({ path }) => path.condition === healthy);
   }
 
+  /** The time that all links between nodes together have spent transmitting. It stays 0 if bandwidth is unlimited. */
+  get transmitting(): Micros {
+    return this.#links.values().reduce((sum, { path }) => sum + path.transmitting, 0);
+  }
+
   /** Sets the fields of the link's condition that `change` has. */
   impair(from: NodeId, to: NodeId, change: Partial<Condition>): void {
     const path = this.path(from, to);

@@ -98,6 +98,8 @@ export interface SimulationOutcome extends Evidence, SimulatedUsage, StepsOutcom
 
 /** After the load, open requests have this long to be answered, and replicas to catch up. */
 const drainLimit: Micros = 30 * second;
+/** Time that narrow links spend transmitting is added to that, up to this much, because no protocol can save it. */
+const maxTransferTime: Micros = 600 * second;
 const drainStep: Micros = second / 10;
 /** The interval at which the progress of replicas that catch up is sampled. */
 const catchUpStep: Micros = second / 100;
@@ -375,10 +377,12 @@ class Simulation implements World {
     const { generator } = this.load;
     generator.stop();
     this.#faults.end(from);
+    const { transmitting } = this.network;
+    const transferTime = (): Micros => Math.min(Math.round(this.network.transmitting - transmitting), maxTransferTime);
     // Each move or change of members that completes gives the next one, and the new members, their own time.
     const limit = (): Micros =>
       Math.max(
-        from + drainLimit,
+        from + drainLimit + transferTime(),
         ...[this.moves, ...this.operators].map(({ completedAt }) => completedAt + changeLimit),
       );
     for (let end = from + drainStep; end <= limit(); end += drainStep) {
