@@ -2,9 +2,9 @@
  * Compares two results: where B differs from A, by how much, and whether the difference is statistically significant.
  */
 import { rankable } from "./accidents.ts";
+import { pointKey, pointName } from "./conditions.ts";
 import { metrics, negligible, type Metric } from "./metric.ts";
-import { partitionCount, partitionSettings } from "./partitions.ts";
-import { parametersOf, type RunResult } from "./result.ts";
+import type { RunResult } from "./result.ts";
 
 /** The metrics that `compare` uses. Each is positive in a run with any load. */
 export const compared = ["throughput", "response.p50", "response.p99", "commit.p50", "execute.p50"] as const;
@@ -77,7 +77,7 @@ export const compareResults = (a: readonly RunResult[], b: readonly RunResult[])
   if (equal.points.length > 0) return equal;
   // A setting with several values on one side tells its points apart, so it cannot be ignored.
   const isFixed = (name: string): boolean =>
-    [a, b].every((runs) => new Set(runs.map((run) => new Map(conditionsOf(run)).get(name))).size === 1);
+    [a, b].every((runs) => new Set(runs.map((run) => pointKey(run).get(name))).size === 1);
   const fixed = allDifferences(a, b).filter(({ name }) => isFixed(name));
   for (const setting of fixed) {
     const comparison = compareDespite([setting, ...fixed.filter((other) => follows(other, setting))], a, b);
@@ -111,7 +111,7 @@ const compareDespite = (
   b: readonly RunResult[],
 ): Comparison => {
   const [left, right] = [byPoint(a, differences), byPoint(b, differences)];
-  const keyOfPoint = ([run]: readonly RunResult[]): string => keyOf(run!, differences);
+  const keyOfPoint = ([run]: readonly RunResult[]): string => pointKey(run!, differences).toString();
   const points = [...left].flatMap(([point, runs]): PointComparison[] => {
     const others = right.get(point);
     if (others === undefined) return [];
@@ -142,7 +142,7 @@ const optionsOf = ({ options, environment: { v8Options } }: RunResult): Settings
   ...(v8Options === undefined ? [] : [["V8 options", v8Options || "none"] as const]),
 ];
 
-const conditionsOf = (run: RunResult): Settings => [...new URLSearchParams(keyOf(run, []))];
+const conditionsOf = (run: RunResult): Settings => [...pointKey(run)];
 
 const optionDifferences = (a: readonly RunResult[], b: readonly RunResult[]): Difference[] => {
   // An option that only one version has is no difference as long as it is at its default.
@@ -183,93 +183,7 @@ const differencesOf = (a: Settings, b: Settings): Difference[] => {
 
 /** Groups runs that are repeats of one point, whatever their seeds and their values of the `ignored` settings. */
 export const byPoint = (runs: readonly RunResult[], ignored: readonly Difference[]): Map<string, RunResult[]> =>
-  Map.groupBy(runs, (run) => nameOf(run, ignored));
-
-/**
- * Names all conditions of a point except its options, because users compare results to see what an option does. Options
- * that a sweep varies are included.
- */
-const nameOf = (run: RunResult, ignored: readonly Difference[]): string => {
-  const conditions = new URLSearchParams(keyOf(run, ignored));
-  const part = (name: string, before = "", after = ""): string =>
-    conditions.has(name) ? before + conditions.get(name)! + after : "";
-  const options = (owner: string, entries: readonly [string, unknown][]): string[] =>
-    entries.map(([name]) => part(`${owner}.${name}`, `${name}=`));
-  const counted = (name: string, rest = ""): string =>
-    part(name, "", ` ${conditions.get(name) === "1" ? name.slice(0, -1) : name}${rest}`);
-  const parameters = options("workload", Object.entries(parametersOf(run.workload)));
-  // A parameter such as conflict=0.3 already names its workload.
-  const workload = conditions.has(`workload.${run.workload.name}`) ? "" : part("workload");
-  return [
-    part("protocol"),
-    part("transport") + part("topology", " on ") + part("distances", " (", ")"),
-    counted("replicas") + part("sites", " at "),
-    counted("partitions"),
-    conditions.get("spread") === "true" ? "spread" : "",
-    part("manager-replicas", "manager of "),
-    part("leader", "leader "),
-    counted("clients", " per site"),
-    part("rate", "", " ops/s"),
-    part("arrivals"),
-    part("outstanding", "", " outstanding"),
-    [workload, ...parameters].filter(Boolean).join(" "),
-    ...options("options", sweptOptions(run)),
-    part("costs", "costs "),
-    part("scenario", "scenario ") + part("steps", " (", ")"),
-    conditions.has("durationMs") ? `${run.durationMs / 1000} s` : "",
-    part("readBy", "read by "),
-    part("durability"),
-  ]
-    .map((text) => text.trim())
-    .filter(Boolean)
-    .join(", ");
-};
-
-/** A new condition needs a part in `nameOf`, and must be omitted at its default, so that keys stay stable. */
-const keyOf = (run: RunResult, ignored: readonly Difference[]): string => {
-  const { topology, openLoop, environment } = run;
-  const conditions = {
-    protocol: run.protocol,
-    transport: run.transport,
-    ...(topology !== null && { topology, distances: run.distances, leader: run.leader }),
-    sites: run.replicaSites?.join("+"),
-    replicas: run.replicas,
-    ...(partitionCount(run) > 1 && partitionSettings(run)),
-    clients: run.clientsPerSite,
-    rate: openLoop?.rateOpsPerSec,
-    arrivals: openLoop?.arrivals,
-    outstanding: openLoop?.outstanding,
-    workload: run.workload.name,
-    ...within("workload", Object.entries(parametersOf(run.workload))),
-    ...within("options", sweptOptions(run)),
-    costs: run.costs?.name,
-    scenario: run.scenario,
-    steps: run.steps,
-    durationMs: run.durationMs,
-    readBy: unusualReads(run),
-    durability: environment.durability === "none" ? null : environment.durability,
-  };
-  const given = Object.entries(conditions).filter(
-    ([name, value]) => value !== undefined && value !== null && !ignored.some((each) => each.name === name),
-  );
-  return new URLSearchParams(given.map(([name, value]): [string, string] => [name, String(value)])).toString();
-};
-
-const within = (owner: string, entries: readonly [string, unknown][]) =>
-  Object.fromEntries(
-    entries.map(([name, value]) => [`${owner}.${name}`, value] as const).sort(([a], [b]) => (a < b ? -1 : 1)),
-  );
-
-/** A sweep may name an option by the protocol's or the harness' qualified name. */
-const sweptOptions = ({ protocol, varied = {}, options }: RunResult) =>
-  Object.entries(varied).filter(([key]) =>
-    ["", `${protocol}.`, "run."].some(
-      (owner) => key.startsWith(owner) && Object.hasOwn(options, key.slice(owner.length)),
-    ),
-  );
-
-const unusualReads = ({ readBy = "log", external }: RunResult): string | null =>
-  readBy === "log" || (external && readBy !== "local") ? null : readBy;
+  Map.groupBy(runs, (run) => pointName(run, ignored));
 
 /** Skips a metric that some runs lack, since leaving out a run without replies would make its side look better. */
 const compareMetrics = (

@@ -1,5 +1,6 @@
 /** Groups the runs of all results into settings, separately for sweeps and for plain runs. */
-import { comparedUnder, type Conditions, conditions, varying } from "./conditions.ts";
+import { type Conditions, conditions } from "../../bench/result/conditions.ts";
+import { comparedUnder, varying } from "./comparable.ts";
 import type { StyleAssignment } from "./style.ts";
 import { type PlacedRun, type Setting, settings } from "./setting.ts";
 import { allRuns, type MeasuredRun, measuredRuns, type Source } from "./source.ts";

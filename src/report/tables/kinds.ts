@@ -1,7 +1,8 @@
 /** The table of latency by kind of operation, as YCSB prints it. */
 import { kindColumns, kindRows } from "../../bench/result/kinds.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { conditions, varying } from "../series/conditions.ts";
+import { conditions } from "../../bench/result/conditions.ts";
+import { varying } from "../series/comparable.ts";
 import { namer } from "../series/setting.ts";
 import { nameCell, numberCell, plainCell, plainColumn, type Table } from "./table.ts";
 

@@ -2,7 +2,8 @@
 import { leaderName } from "../../bench/result/leaders.ts";
 import { partitionCount, type PartitionResult } from "../../bench/result/partitions.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { conditions, varying } from "../series/conditions.ts";
+import { conditions } from "../../bench/result/conditions.ts";
+import { varying } from "../series/comparable.ts";
 import { namer } from "../series/setting.ts";
 import { percent } from "../text.ts";
 import {

@@ -1,7 +1,8 @@
 /** The table of commits, aborts and retries. The terminal's summary shares its columns. */
 import type { RunResult } from "../../bench/result/result.ts";
 import type { TransactionResult } from "../../bench/result/transactions.ts";
-import { conditions, varying } from "../series/conditions.ts";
+import { conditions } from "../../bench/result/conditions.ts";
+import { varying } from "../series/comparable.ts";
 import { namer } from "../series/setting.ts";
 import { nameCell, numberCell, plainCell, plainColumn, type Table } from "./table.ts";
 

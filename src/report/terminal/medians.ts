@@ -1,7 +1,10 @@
 /** Formats the repeats of a run as one row: medians, their spread, and the speed relative to the fastest protocol. */
+import { alike, bestFirst, contenders, notable } from "../findings/rank.ts";
+import { p50Measure, throughputMeasure } from "../series/measures.ts";
 import { fewestForInterval, spread, spreadName } from "../series/spread.ts";
 import { accidentsText, rankable, shownRepeats } from "../../bench/result/accidents.ts";
 import type { RunResult } from "../../bench/result/result.ts";
+import { percent } from "../text.ts";
 import { figure } from "./table.ts";
 
 /** Returns a value of a run, or null if the run does not have it. */
@@ -55,21 +58,25 @@ export const mediansLine = (rows: readonly (readonly RunResult[])[]): string[] =
 export const relativeSpeeds = (rows: readonly (readonly RunResult[])[]): { cells: string[]; note: string } | null => {
   if (rows.length < 2 || rows.some((runs) => rankable(runs).length < 2)) return null;
   const isOpen = rows[0]![0]!.openLoop !== null;
-  const speeds = rows.map((runs) => {
-    if (!isOpen) return spreadOf(runs, (run) => run.throughputOpsPerSec);
-    const p50 = spreadOf(runs, latencyOf("response", "p50"));
-    return p50?.low ? { median: 1 / p50.median, high: 1 / p50.low, low: 1 / p50.high } : null;
+  const measure = isOpen ? p50Measure : throughputMeasure;
+  const all = rows.map((runs) => {
+    const found = spreadOf(runs, (run) => measure.of(run));
+    return found === null || (isOpen && found.low === 0)
+      ? null
+      : contenders(measure, [{ name: runs[0]!.protocol, runs }])[0]!;
   });
-  const highest = Math.max(...speeds.map((speed) => speed?.median ?? 0));
-  if (highest === 0) return null;
-  const best = speeds.findIndex((speed) => speed?.median === highest);
-  const cells = speeds.map((speed, row) => {
-    if (speed === null) return "–";
-    const overlaps = row !== best && speed.high >= speeds[best]!.low;
-    return `${overlaps ? "~" : ""}${(speed.median / highest).toFixed(2)}`;
+  const [best] = bestFirst(
+    measure,
+    all.filter((one) => one !== null),
+  );
+  if (best === undefined || best.spread.median === 0) return null;
+  const cells = all.map((one) => {
+    if (one === null) return "–";
+    const speed = isOpen ? best.spread.median / one.spread.median : one.spread.median / best.spread.median;
+    return `${one !== best && alike(one, best) ? "~" : ""}${speed.toFixed(2)}`;
   });
-  const name = rows[best]![0]!.protocol;
+  const { name } = best;
   const ratio = isOpen ? `response p50 of ${name} divided by that of the row` : `throughput as a ratio to ${name}`;
-  const overlap = cells.some((cell) => cell.startsWith("~")) ? `; ~ marks a range that overlaps that of ${name}` : "";
-  return { cells, note: `relative: ${ratio}${overlap}` };
+  const tie = `; ~ marks a tie with ${name}: the ranges overlap, or the medians differ by less than ${percent(notable)}`;
+  return { cells, note: `relative: ${ratio}${cells.some((cell) => cell.startsWith("~")) ? tie : ""}` };
 };

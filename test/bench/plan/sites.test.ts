@@ -5,7 +5,7 @@ import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import type { RunFlags } from "../../../src/bench/plan/flags.ts";
 import { planOf, runsOf } from "../../../src/bench/plan/plan.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
-import { conditions } from "../../../src/report/series/conditions.ts";
+import { conditions } from "../../../src/bench/result/conditions.ts";
 import { compareResults } from "../../../src/bench/result/comparison.ts";
 import { run } from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";

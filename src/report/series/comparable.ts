@@ -1,37 +1,7 @@
-/** The conditions of a run, which decide which other runs it may be compared with. */
-import { partitionSettings } from "../../bench/result/partitions.ts";
-import { parametersOf, readByIn, type RunResult } from "../../bench/result/result.ts";
+/** Decides which runs a report may compare, by their conditions. */
+import { type Conditions, conditions } from "../../bench/result/conditions.ts";
+import { readByIn, type RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
-
-/** A run's conditions exclude what is compared (protocol and options) and what is repeated (seed and repeat). */
-export type Conditions = Readonly<Record<string, string | number | boolean>>;
-
-export function conditions(run: RunResult): Conditions {
-  return {
-    transport: run.transport,
-    topology: run.topology ?? "none",
-    ...(run.distances ? { distances: run.distances } : {}),
-    ...(run.replicaSites ? { sites: run.replicaSites.join("+") } : {}),
-    ...(run.costs ? { costs: run.costs.name } : {}),
-    ...(run.scenario ? { scenario: run.scenario } : {}),
-    ...(run.steps ? { steps: run.steps } : {}),
-    replicas: run.replicas,
-    ...partitionSettings(run),
-    leader: run.leader,
-    clients: run.clientsPerSite,
-    ...(run.openLoop
-      ? { rate: run.openLoop.rateOpsPerSec, arrivals: run.openLoop.arrivals, outstanding: run.openLoop.outstanding }
-      : {}),
-    workload: run.workload.name,
-    ...parametersOf(run.workload),
-    durationMs: run.durationMs,
-    warmupMs: run.steady ? "auto" : run.warmupMs,
-    durability: run.environment.durability,
-    "read-by": readByIn(run),
-    // Virtual time is the same on any machine.
-    ...(run.simulated ? {} : { cpu: run.environment.cpu, cores: run.environment.cores }),
-  };
-}
 
 /**
  * Returns the conditions under which a run appears in figures. An external system has its own durability, which its

@@ -1,0 +1,169 @@
+/**
+ * The conditions of a run: everything but what is compared (protocol and options) and what is repeated (the seed).
+ * Reports group runs by this list, `compare` matches points by it, and captions and the terminal state it.
+ */
+import { partitionCount, partitionSettings } from "./partitions.ts";
+import { parametersOf, readByIn, type RunResult } from "./result.ts";
+
+export type Conditions = Readonly<Record<string, string | number | boolean>>;
+
+/** A value that is null or undefined is left out. */
+type Values = Readonly<Record<string, Conditions[string] | null | undefined>>;
+
+/** Returns a value of a point's key between two texts, or "" if the key lacks it. */
+type Part = (name: string, before?: string, after?: string) => string;
+
+interface Condition {
+  /** A new condition must be left out at its default, so that earlier results still match and keys stay stable. */
+  readonly values: (run: RunResult) => Values;
+  /** Replaces `values` in the key of a point, whose released form differs from the columns of a report. */
+  readonly key?: (run: RunResult) => Values;
+  /** Puts that part of the key into words. */
+  readonly point: (part: Part, run: RunResult) => string[];
+}
+
+const list = {
+  network: {
+    values: ({ transport, topology, distances }) => ({ transport, topology: topology ?? "none", distances }),
+    key: ({ transport, topology, distances }) => ({ transport, ...(topology !== null && { topology, distances }) }),
+    point: (part) => [part("transport") + part("topology", " on ") + part("distances", " (", ")")],
+  },
+  sites: {
+    values: ({ replicaSites }) => ({ sites: replicaSites?.join("+") }),
+    point: () => [], // They are named with the replicas.
+  },
+  replicas: {
+    values: ({ replicas }) => ({ replicas }),
+    point: (part) => [counted(part, "replica") + part("sites", " at ")],
+  },
+  partitions: {
+    values: partitionSettings,
+    key: (run) => (partitionCount(run) > 1 ? partitionSettings(run) : {}),
+    point: (part) => [
+      counted(part, "partition"),
+      part("spread") === "true" ? "spread" : "",
+      part("manager-replicas", "manager of "),
+    ],
+  },
+  // A protocol without a leader has this value too, so that it stays with the others that ran under the same flags.
+  leader: {
+    values: ({ leader }) => ({ leader }),
+    key: ({ topology, leader }) => ({ leader: topology === null ? null : leader }),
+    point: (part) => [part("leader", "leader ")],
+  },
+  load: {
+    values: ({ clientsPerSite, openLoop }) => ({
+      clients: clientsPerSite,
+      rate: openLoop?.rateOpsPerSec,
+      arrivals: openLoop?.arrivals,
+      outstanding: openLoop?.outstanding,
+    }),
+    point: (part) => [
+      counted(part, "client", " per site"),
+      part("rate", "", " ops/s"),
+      part("arrivals"),
+      part("outstanding", "", " outstanding"),
+    ],
+  },
+  workload: {
+    values: ({ workload }) => ({ workload: workload.name, ...parametersOf(workload) }),
+    key: ({ workload }) => ({ workload: workload.name, ...within("workload", parametersOf(workload)) }),
+    point: (part, { workload }) => {
+      // A parameter such as conflict=0.3 already names its workload.
+      const name = part(`workload.${workload.name}`) ? "" : part("workload");
+      return [[name, ...assigned(part, "workload", parametersOf(workload))].filter(Boolean).join(" ")];
+    },
+  },
+  // Users compare results to see what an option does, so only the options that a sweep varies tell points apart.
+  options: {
+    values: () => ({}),
+    key: (run) => within("options", sweptOptions(run)),
+    point: (part, run) => assigned(part, "options", sweptOptions(run)),
+  },
+  costs: {
+    values: ({ costs }) => ({ costs: costs?.name }),
+    point: (part) => [part("costs", "costs ")],
+  },
+  scenario: {
+    values: ({ scenario, steps }) => ({ scenario, steps }),
+    point: (part) => [part("scenario", "scenario ") + part("steps", " (", ")")],
+  },
+  duration: {
+    values: ({ durationMs, steady, warmupMs }) => ({ durationMs, warmupMs: steady ? "auto" : warmupMs }),
+    key: ({ durationMs }) => ({ durationMs }),
+    point: (part, { durationMs }) => [part("durationMs") && `${durationMs / 1000} s`],
+  },
+  terms: {
+    values: (run) => ({ durability: run.environment.durability, "read-by": readByIn(run) }),
+    key: ({ readBy = "log", external, environment: { durability } }) => ({
+      readBy: readBy === "log" || (external && readBy !== "local") ? null : readBy,
+      durability: durability === "none" ? null : durability,
+    }),
+    point: (part) => [part("readBy", "read by "), part("durability")],
+  },
+  // Virtual time is the same on any computer, and `compare` also serves to compare two computers.
+  computer: {
+    values: ({ simulated, environment: { cpu, cores } }) => (simulated ? {} : { cpu, cores }),
+    key: () => ({}),
+    point: () => [],
+  },
+} satisfies Record<string, Condition>;
+
+export type ConditionName = keyof typeof list;
+
+/** Returns the names of all conditions, with those in `first` moved to the front. */
+export const conditionNames = (...first: ConditionName[]): ConditionName[] => [
+  ...new Set([...first, ...(Object.keys(list) as ConditionName[])]),
+];
+
+export const reportOrder = conditionNames("network", "sites", "costs", "scenario");
+const keyOrder = conditionNames("network", "leader");
+
+export const conditions = (run: RunResult): Conditions =>
+  Object.fromEntries(reportOrder.flatMap((name) => given(list[name].values(run))));
+
+/** Returns what identifies a run's point in `compare`, without the `ignored` settings. */
+export const pointKey = (run: RunResult, ignored: readonly { name: string }[] = []): URLSearchParams => {
+  const key = new URLSearchParams({ protocol: run.protocol });
+  for (const condition of keyOrder.map((name): Condition => list[name]))
+    for (const [name, value] of given((condition.key ?? condition.values)(run))) key.set(name, String(value));
+  for (const { name } of ignored) key.delete(name);
+  return key;
+};
+
+export const pointName = (run: RunResult, ignored: readonly { name: string }[]): string => {
+  const key = pointKey(run, ignored);
+  const part: Part = (name, before = "", after = "") => (key.has(name) ? before + key.get(name)! + after : "");
+  return [part("protocol"), ...Object.values(list).flatMap(({ point }) => point(part, run))]
+    .map((text) => text.trim())
+    .filter(Boolean)
+    .join(", ");
+};
+
+const given = (values: Values) =>
+  Object.entries(values).flatMap(([name, value]) =>
+    value === undefined || value === null ? [] : [[name, value] as const],
+  );
+
+const counted = (part: Part, noun: string, rest = ""): string =>
+  part(`${noun}s`, "", ` ${noun}${part(`${noun}s`) === "1" ? "" : "s"}${rest}`);
+
+const assigned = (part: Part, owner: string, values: Values): string[] =>
+  Object.keys(values).map((name) => part(`${owner}.${name}`, `${name}=`));
+
+const within = (owner: string, values: Values): Values =>
+  Object.fromEntries(
+    Object.keys(values)
+      .sort()
+      .map((name) => [`${owner}.${name}`, values[name]]),
+  );
+
+/** A sweep may name an option by the protocol's or the harness' qualified name. */
+const sweptOptions = ({ protocol, varied = {}, options }: RunResult): Values =>
+  Object.fromEntries(
+    Object.entries(varied).filter(([key]) =>
+      ["", `${protocol}.`, "run."].some(
+        (owner) => key.startsWith(owner) && Object.hasOwn(options, key.slice(owner.length)),
+      ),
+    ),
+  );

@@ -1,0 +1,169 @@
+/** Puts the conditions of runs into words. If runs differ in one, as in a sweep, it gives the range or all values. */
+import { type ConditionName, conditionNames, reportOrder } from "../../bench/result/conditions.ts";
+import { leaderTitle } from "../../bench/result/leaders.ts";
+import { partitionTerms } from "../../bench/result/partitions.ts";
+import type { RunResult } from "../../bench/result/result.ts";
+import { distinct } from "../list.ts";
+import { figure } from "../terminal/table.ts";
+import { duration, percent, plural } from "../text.ts";
+import { costs } from "./simulated.ts";
+import { terms } from "./terms.ts";
+import { unlikeOptions } from "./unlike-options.ts";
+
+type Runs = readonly RunResult[];
+
+interface Wording {
+  /** The short form for the terminal's first line. Sites, costs and terms have lines of their own below it. */
+  readonly header?: (runs: Runs) => string[];
+  /** The full form, because a figure is read without the command that made it. */
+  readonly caption?: (runs: Runs) => string[];
+}
+
+const wordings: Readonly<Record<ConditionName, Wording>> = {
+  network: {
+    header: (runs) => [
+      either(runs, ({ transport, topology }) => (topology === null ? transport : `${transport} on ${topology}`)),
+    ],
+    caption: (runs) => [
+      `${either(runs, (run) => run.transport)} transport`,
+      either(runs, ({ topology }) => (topology === null ? "no topology" : `topology ${topology}`)),
+    ],
+  },
+  sites: {
+    caption: (runs) =>
+      distinct(runs.flatMap(({ replicaSites }) => (replicaSites ? [`sites ${replicaSites.join(", ")}`] : []))),
+  },
+  replicas: {
+    header: (runs) => [counted(runs, "replicas", "replica")],
+    caption: (runs) => [[countSpan(runs, "replicas", "replica"), ...leader(runs)].join(", ")],
+  },
+  partitions: { header: partitionTerms, caption: partitionTerms },
+  leader: { header: leader },
+  load: {
+    header: (runs) => {
+      const { rates, arrivals } = openLoops(runs);
+      const offered = rates.length === 0 ? "" : `${range(rates, figure)} ops/s, ${arrivals} arrivals, `;
+      return [`${offered}${counted(runs, "clientsPerSite", "client")} per site`];
+    },
+    caption: (runs) => {
+      const { rates, arrivals } = openLoops(runs);
+      const closed = rates.length < runs.length ? "closed loop or " : "";
+      const offered = rates.length === 0 ? [] : [`${closed}${span(rates)} ops/s (${arrivals} arrivals)`];
+      return [`${countSpan(runs, "clientsPerSite", "client")} per site`, ...offered];
+    },
+  },
+  workload: {
+    header: (runs) => [either([...Map.groupBy(runs, (run) => run.workload.name).values()], shortWorkload)],
+    caption: (runs) => [workload(runs), ...measuredConflict(runs)],
+  },
+  options: {
+    // The defaults in which protocols differ concern elections. Older results have no list of non-default options.
+    caption: (runs) =>
+      runs.some(({ faults, nonDefault }) => faults || nonDefault === undefined) ? unlikeOptions(runs) : [],
+  },
+  costs: { caption: costs },
+  scenario: {
+    header: (runs) =>
+      runs.some(({ scenario }) => scenario) ? [`scenario ${either(runs, ({ scenario }) => scenario ?? "none")}`] : [],
+    caption: (runs) => distinct(runs.flatMap(({ scenario }) => (scenario ? [`scenario ${scenario}`] : []))),
+  },
+  duration: {
+    header: (runs) => [`${range(runs.map(({ durationMs }) => Number((durationMs / 1000).toPrecision(4))))} s`],
+    caption: (runs) => [either(runs, (run) => `${duration(run.durationMs)} after ${warmup(run)}`)],
+  },
+  terms: { caption: terms },
+  computer: {}, // The report's table of conditions names it.
+};
+
+export function headerPhrases(runs: Runs): string[] {
+  const phrases = conditionNames("workload").flatMap((name) => wordings[name].header?.(runs) ?? []);
+  return [...phrases, `seed ${range(runs.map(({ seed }) => seed))}`];
+}
+
+export function captionPhrases(runs: Runs): string[] {
+  return reportOrder.flatMap((name) => wordings[name].caption?.(runs) ?? []);
+}
+
+/** Protocols without a leader ignore --leader, unless their clients are sent there. External systems elect their own. */
+function leader(runs: Runs): string[] {
+  const led = runs.filter(
+    ({ checks, external, options }) => !external && (checks.leaders !== "unknown" || options["ask"] === "leader"),
+  );
+  return led.length === 0 ? [] : [`${leaderTitle(led)} ${either(led, (run) => run.leader)}`];
+}
+
+function openLoops(runs: Runs): { rates: number[]; arrivals: string } {
+  const loops = runs.flatMap(({ openLoop }) => openLoop ?? []);
+  return { rates: loops.map((loop) => loop.rateOpsPerSec), arrivals: either(loops, (loop) => loop.arrivals) };
+}
+
+function warmup({ steady, warmupMs }: RunResult): string {
+  return steady ? "a warm-up until throughput was steady" : `${duration(warmupMs)} of warm-up`;
+}
+
+function shortWorkload(runs: Runs): string {
+  const { name } = runs[0]!.workload;
+  if (runs[0]!.stateMachine !== undefined) return `machine ${name}`;
+  const rates = runs.flatMap(({ conflictRate }) => conflictRate?.nominal ?? []);
+  return rates.length === 0 ? name : `${name} ${range(rates)}`;
+}
+
+/** Parameters are listed only for a single workload, because those of another would mean something else. */
+function workload(runs: Runs): string {
+  const names = distinct(runs.map((run) => run.workload.name));
+  if (names.length > 1) return `${names.join(" or ")} workload`;
+  const { name, ...parameters } = runs[0]!.workload;
+  const list = Object.keys(parameters)
+    .filter((key) => !isRedundant(key, runs))
+    .map((key) => `${key} ${span(runs.map((run) => run.workload[key]!))}`);
+  return `${name} workload${list.length > 0 ? ` (${list.join(", ")})` : ""}`;
+}
+
+/**
+ * A parameter with one value is left out if the list of non-default options has it, or if its default switches it off,
+ * as 0 reads or 1 key per command does. Older results have no such list.
+ */
+function isRedundant(key: string, runs: Runs): boolean {
+  const value = runs[0]!.workload[key];
+  return runs.every(
+    ({ workload: { [key]: own }, nonDefault }) =>
+      own === value &&
+      nonDefault !== undefined &&
+      (nonDefault[key] === value || value === 0 || value === 1 || value === false),
+  );
+}
+
+function span(values: readonly (string | number | boolean)[]): string {
+  const all = distinct(values);
+  const numbers = all.filter((value) => typeof value === "number");
+  return numbers.length < 2 ? all.join(" or ") : `${Math.min(...numbers)} to ${Math.max(...numbers)}`;
+}
+
+function measuredConflict(runs: Runs): string[] {
+  const measured = runs.flatMap((run) => (run.conflictRate === null ? [] : [run.conflictRate.measured]));
+  if (measured.length === 0) return [];
+  const [low, high] = [percent(Math.min(...measured)), percent(Math.max(...measured))];
+  return [`measured conflict ${low === high ? low : `${low} to ${high}`}`];
+}
+
+function either<T>(all: readonly T[], of: (one: T) => string): string {
+  return distinct(all.map(of)).join(" or ");
+}
+
+function range(values: readonly number[], text: (value: number) => string = String): string {
+  const rising = distinct(values).sort((a, b) => a - b);
+  return rising.length <= 2 ? rising.map(text).join(" or ") : `${text(rising[0]!)} to ${text(rising.at(-1)!)}`;
+}
+
+/** Returns "5 replicas", "3 or 5 replicas" or "3 to 7 replicas". */
+function counted(runs: Runs, key: "replicas" | "clientsPerSite", noun: string): string {
+  const counts = runs.map((run) => run[key]);
+  return `${range(counts)} ${noun}${counts.every((count) => count === 1) ? "" : "s"}`;
+}
+
+/** Returns "5 replicas", or the ends of a figure's axis, as in "3 to 5 replicas". */
+function countSpan(runs: Runs, key: "replicas" | "clientsPerSite", noun: string): string {
+  const counts = runs.map((run) => run[key]);
+  const [least, most] = [Math.min(...counts), Math.max(...counts)];
+  return least === most ? plural(most, noun) : `${least} to ${plural(most, noun)}`;
+}
