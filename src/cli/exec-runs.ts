@@ -104,12 +104,12 @@ export class NodeRuns {
       return { ended: null, finding: { kind: "node", detail: (error.cause as Error).message } };
     }
     const { result, outcome } = ended!;
-    this.#restarts ??= outcome.exec!.haveFiles;
+    this.#restarts ??= outcome.programs!.haveFiles;
     if (result.violations.length > 0)
       return { ended, finding: { kind: "linearizable", detail: result.violations[0]!.detail } };
     const unserved = steps.length === 0 ? unservedIn(result) : null;
     if (unserved !== null) return { ended, finding: { kind: "liveness", detail: unserved } };
-    if (outcome.exec!.haveRecovered || losesNodes) return { ended, finding: null };
+    if (outcome.programs!.haveRecovered || losesNodes) return { ended, finding: null };
     const detail = `the nodes did not serve reads and writes within ${recoveryLimit / second} s after all faults were healed`;
     return { ended, finding: { kind: "liveness", detail } };
   }

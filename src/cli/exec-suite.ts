@@ -28,7 +28,7 @@ export const nodeSuite = async (
     if (finding === null) {
       if (ended!.result.checks.linearizable === "unknown")
         throw new Error(`${name}: linearizability was not decided: ${ended!.outcome.history?.undecided}`);
-      if (!ended!.outcome.exec!.haveRecovered) onRemark("the others did not serve after a node had crashed");
+      if (!ended!.outcome.programs!.haveRecovered) onRemark("the others did not serve after a node had crashed");
       return;
     }
     if (ended === null && run.steps.length === 0) misbehaviour = "a node has misbehaved without any fault";

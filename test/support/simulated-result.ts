@@ -1,4 +1,4 @@
-import { resultOf } from "../../src/bench/run/outcome.ts";
+import { resultOf } from "../../src/bench/run/result-of.ts";
 import simulateTask from "../../src/bench/run/simulate-task.ts";
 import { recorderOf } from "../../src/cluster/measure/recording.ts";
 import { runsOf, type Plan } from "../../src/bench/plan/plan.ts";
@@ -11,7 +11,6 @@ const environment = environmentNow("none");
 export const simulatedResult = async (plan: Plan, onProgress = () => {}): Promise<RunResult> => {
   const run = runsOf(plan)[0]!;
   const { recording, ...rest } = await simulateTask({ plan, run, progress: { postMessage: onProgress } });
-  const live = { lateness: null, usage: null, machine: null, interrupted: false, lagging: false };
-  const outcome = { ...rest, ...live, recorder: recorderOf(recording), measured: plan.duration, messagesCounted: true };
+  const outcome = { ...rest, recorder: recorderOf(recording), measured: plan.duration };
   return resultOf(plan, run, outcome, environment);
 };

@@ -2,10 +2,10 @@
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { isReadOnly } from "../../sdk/core/operation.ts";
-import { firstOperationsOf } from "../../hosts/external/demand.ts";
+import { firstOperationsOf } from "../../hosts/plugins/demand.ts";
 import { loadProtocol, loadWorkload, ofMachine } from "../../hosts/plugins/modules.ts";
 import { withFiles } from "../../hosts/plugins/option-files.ts";
-import type { PluginUse, SubjectUse } from "./subject.ts";
+import { isProtocol, type PluginUse, type SubjectUse } from "./subject.ts";
 
 const ofRegisters: readonly string[] = ["get", "put", "delete"];
 
@@ -16,7 +16,7 @@ const ofRegisters: readonly string[] = ["get", "put", "delete"];
 export const fitted = (uses: readonly SubjectUse[], load: PluginUse, typed: boolean): Promise<SubjectUse[]> =>
   Promise.all(
     uses.map(async (use) => {
-      if (use.external !== null) return use;
+      if (!isProtocol(use)) return use;
       const { registers, defaultRead } = capabilitiesOf(await loadProtocol(use.url));
       if (!registers && (typed || defaultRead === "log")) return use;
       const workload = await loadWorkload(load.url);

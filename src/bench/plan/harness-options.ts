@@ -16,25 +16,24 @@ import {
 export interface HarnessOptions {
   readonly batch: number;
   readonly requestTimeout: number;
-  /** This is absent in the sweeps of earlier versions. The plan's timeouts are already scaled. */
-  readonly timeoutScale?: number;
+  /** The plan's timeouts are already scaled. */
+  readonly timeoutScale: number;
   /** In ms. */
   readonly think: number;
-  /** In ms. It is absent in the sweeps of earlier versions, and then 0. */
-  readonly shift?: number;
+  /** In ms. */
+  readonly shift: number;
   readonly ask: "nearest" | "leader";
   readonly arrivals: ArrivalKind;
   readonly outstanding: number;
   readonly jitter: number;
   readonly diskSync: number;
   readonly cores: number;
-  /** This is absent in the sweeps of earlier versions, which were tuned. */
-  readonly tuning?: boolean;
-  /** These four are absent in the sweeps of earlier versions. The times are in ms; see `TransactionSettings`. */
-  readonly transactions?: boolean;
-  readonly epsilon?: number;
-  readonly staleness?: number;
-  readonly versions?: number;
+  readonly tuning: boolean;
+  readonly transactions: boolean;
+  /** These three are in ms; see `TransactionSettings`. */
+  readonly epsilon: number;
+  readonly staleness: number;
+  readonly versions: number;
 }
 
 /** Declares a time in ms that may have a fraction. Users type it with a unit, or as a number of ms. */
@@ -48,7 +47,7 @@ const time = (value: number, max: number, doc: string): Option<number> => ({
   },
 });
 
-export const harnessOptions: Options<Required<HarnessOptions>> = {
+export const harnessOptions: Options<HarnessOptions> = {
   batch: wholeNumber(1024, 1, 65_536, "maximum requests per command; those that arrive together share one"),
   requestTimeout: milliseconds(2000, 1, 600_000, "a client tries the next replica after this time without a reply"),
   timeoutScale: number(1, 0.01, 100, "multiplies the timeouts and heartbeats of all protocols, and requestTimeout"),

@@ -3,15 +3,15 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { parseSettings } from "../../sdk/core/option.ts";
 import { loadWorkloadOfMachine, resolveMachine } from "../../hosts/plugins/machine.ts";
 import { runDefaults, type RunFlags } from "./flags.ts";
-import type { SubjectUse } from "./subject.ts";
+import type { Refusal } from "./hosts.ts";
 import type { LoadedWorkload } from "./workload.ts";
 
 const ofTransactions = ["transactions", "epsilon", "staleness", "versions"];
 
-/** Throws a `UsageError`. */
+/** `refusal` is that of a host which takes no state machine. Throws a `UsageError`. */
 export const findMachine = async (
   flags: RunFlags,
-  externals: readonly SubjectUse[],
+  refusal: Refusal | undefined,
   cwd: string,
 ): Promise<LoadedWorkload> => {
   const spec = flags.machine!;
@@ -26,7 +26,7 @@ export const findMachine = async (
     flags.partitions !== undefined && "--partitions: its state cannot be split",
     flags["read-by"]?.toLowerCase() === "snapshot" && "--read-by snapshot: it keeps no old versions",
     setting !== undefined && `--set ${setting}: that is for the key-value store`,
-    externals.length > 0 && `--protocol ${externals[0]?.name}: an external system has its own state`,
+    refusal !== undefined && `--protocol ${refusal.name}: ${refusal.reason}`,
   ];
   const conflict = conflicts.find((each) => each !== false);
   if (conflict !== undefined) throw new UsageError(`--machine with ${conflict}; allowed: one of the two`);

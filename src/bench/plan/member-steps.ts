@@ -5,7 +5,7 @@ import { millisecond } from "../../sdk/core/ids.ts";
 import { fewestMembers } from "../../cluster/faults/fewest-members.ts";
 import { changesMembers, type Scenario } from "../../cluster/faults/scenario.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
-import type { SubjectUse } from "./subject.ts";
+import { isProtocol, type SubjectUse } from "./subject.ts";
 
 /**
  * Throws a `UsageError` if the run has spares or membership changes, and one of the protocols does not support them.
@@ -16,13 +16,13 @@ export const refuseFixedMembers = async (
   spares: number,
 ): Promise<void> => {
   if (spares === 0 && scenario?.steps.some(({ fault }) => changesMembers(fault)) !== true) return;
-  for (const { name, url, external } of protocols) {
-    const capabilities = external === null ? capabilitiesOf(await loadProtocol(url)) : null;
+  for (const subject of protocols) {
+    const capabilities = isProtocol(subject) ? capabilitiesOf(await loadProtocol(subject.url)) : null;
     if (capabilities?.changesMembers === true) continue;
     const reason = capabilities?.fixedMembersReason ?? null;
     const why = reason === null ? "" : `, because ${reason}`;
     throw new UsageError(
-      `--protocol ${name}: its members do not change${why}; allowed without --spares, and without such steps`,
+      `--protocol ${subject.name}: its members do not change${why}; allowed without --spares, and without such steps`,
     );
   }
 };
@@ -39,7 +39,7 @@ export const refuseNoMembers = ({ name, steps }: Scenario, replicas: number): vo
 
 /** Throws a `UsageError` if a range is to move, and a protocol cannot order that move with the requests. */
 export const refuseUnorderedMoves = (protocols: readonly SubjectUse[], { name, steps }: Scenario): void => {
-  const unordered = protocols.find(({ orders, external }) => external === null && !orders);
+  const unordered = protocols.find(({ orders }) => !orders);
   if (unordered === undefined || !steps.some(({ fault }) => fault.type === "move")) return;
   throw new UsageError(
     `--scenario ${name}: no range can move, because ${unordered.name} does not order commands; allowed with a protocol that does`,

@@ -6,7 +6,9 @@ import { loadProtocol, loadWorkload, validateOptions } from "../../hosts/plugins
 import { withFiles } from "../../hosts/plugins/option-files.ts";
 import { maxClients } from "../../hosts/runtime/client-numbers.ts";
 import type { RunFlags } from "./flags.ts";
-import { wholeNumber, type Plan } from "./plan.ts";
+import { wholeNumber } from "./flag-values.ts";
+import { refusalOf } from "./hosts.ts";
+import type { Plan } from "./planned.ts";
 import { rangesOf } from "./splits.ts";
 
 export type PartitionFlags = Pick<RunFlags, "partitions" | "spread" | "manager-replicas">;
@@ -38,10 +40,10 @@ export const partitioningOf = async (
     throw new UsageError(
       `${flag}: local reads of several partitions are not sequentially consistent together; allowed with another --read-by`,
     );
-  for (const { name, url, external, options } of plan.protocols) {
-    if (external !== null) throw new UsageError(`${flag}: ${name} is an external system; allowed with protocols`);
-    if (running === undefined) await requireManager(url, options, managers);
-  }
+  const refusal = refusalOf(plan, "partitions");
+  if (refusal !== undefined) throw new UsageError(`${flag}: ${refusal.name} ${refusal.reason}; allowed with protocols`);
+  if (running === undefined)
+    for (const { url, options } of plan.protocols) await requireManager(url, options, managers);
   const sites = topology?.clients?.length ?? replicas;
   const clients = sites * plan.clientsPerSite;
   if (clients * (openLoop?.outstanding ?? 1) * count > 8 * maxClients)

@@ -4,162 +4,53 @@
  * The file parsers are imported only if a file is given, which lets a run in threads get its first reply a tenth
  * sooner.
  */
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import type { OpenLoopSettings } from "../../cluster/client/open-loop.ts";
 import { didYouMean } from "../../sdk/text/did-you-mean.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { maxReplicas, millisecond, second, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
 import { inputLimits } from "../../sdk/core/limits.ts";
-import { parseDuration, parseOptions, parseSettings, share, type OptionValue } from "../../sdk/core/option.ts";
-import type { ReadKind } from "../../sdk/core/read-kind.ts";
-import { parseNumber, parseWhole, punctuationHint, spelled } from "../../sdk/core/spelling.ts";
+import { parseDuration, parseOptions, parseSettings, share } from "../../sdk/core/option.ts";
+import { parseNumber, punctuationHint } from "../../sdk/core/spelling.ts";
 import { settingsFor } from "../../hosts/plugins/alias.ts";
-import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import { durabilities, type Durability } from "../../hosts/runtime/node/settings.ts";
 import type { Scenario } from "../../cluster/faults/scenario.ts";
-import { Layout, type Partitioning } from "../../cluster/group/layout.ts";
-import { type Spread } from "../../cluster/network/closed-forms.ts";
-import { unnamedSites, type Topology } from "../../cluster/network/topology.ts";
-import { shapeOf, type ClusterConfig } from "../../hosts/runtime/processes/config.ts";
-import type { CostFile } from "./cost-file.ts";
-import { isOwnOption, type PluginUse, type SubjectUse } from "./subject.ts";
+import type { Partitioning } from "../../cluster/group/layout.ts";
+import { unnamedSites } from "../../cluster/network/topology.ts";
+import { shapeOf } from "../../hosts/runtime/processes/config.ts";
+import { endpointsOf, isOwnOption, isProtocol, type SubjectUse } from "./subject.ts";
 import { harnessOptions, type HarnessOptions } from "./harness-options.ts";
 import { fitted } from "./fit.ts";
-import { refuseUnlessLive } from "./live-scenario.ts";
+import { duration, longestTime, oneOf, wholeNumber } from "./flag-values.ts";
+import { refusalOf, refuseFaults } from "./hosts.ts";
+import { transports, type Plan, type RunningCluster, type Transport } from "./planned.ts";
 import { refuseFixedMembers, refuseNoMembers, refuseUnorderedMoves } from "./member-steps.ts";
 import { readByOf } from "./read-by.ts";
 import { lan, topologyHints, type RunFlags } from "./flags.ts";
-import { parseThreshold, type Threshold } from "../result/threshold.ts";
-import { externalsOf, refuseUnfit } from "./externals.ts";
+import { parseThreshold } from "../result/threshold.ts";
+import { refuseUnfit, systemsOf } from "./systems.ts";
 import { replicaNamed } from "./replica-name.ts";
 import { harnessName, harnessSettings } from "./precedence.ts";
 import { withTimeoutScale } from "./timers.ts";
-import { declared, loadProtocols, namedProtocols, withOptions } from "./protocols.ts";
-import { transactionsOf, type PlannedTransactions } from "./transactions.ts";
+import { declared, loadProtocols, namedProtocols, protocolOf, withOptions } from "./protocols.ts";
+import { transactionsOf } from "./transactions.ts";
 import { findWorkload, workloadOf } from "./workload.ts";
+
+export { duration, oneOf, wholeNumber } from "./flag-values.ts";
+export * from "./planned.ts";
 
 /** In ops/s. */
 export const maxRate = 10_000_000;
-
-export const transports = ["inproc", "tcp", "sim"] as const;
-export type Transport = (typeof transports)[number];
-
-type Values = Readonly<Record<string, OptionValue>>;
-
-/** An experiment, as plain data: each protocol runs `repeats` times under the same load. */
-export interface Plan {
-  readonly typed: RunFlags;
-  readonly protocols: readonly SubjectUse[];
-  readonly workload: PluginUse;
-  readonly transport: Transport;
-  /** This is null if links have no added delay. */
-  readonly topology: Topology | null;
-  /** The site of each replica, followed by the sites that have only clients. */
-  readonly sites: readonly string[];
-  readonly replicas: number;
-  /** The number of additional replicas that stand by. It is absent in the sweeps of earlier versions, and then 0. */
-  readonly spares?: number;
-  readonly initialLeader: ReplicaId;
-  /** This is absent without partitions. With them, `replicas` and `spares` are those of each partition. */
-  readonly partitioning?: Partitioning;
-  /** This is absent in a run without transactions. */
-  readonly transactions?: PlannedTransactions;
-  readonly clientsPerSite: number;
-  /** This is null for a closed loop. */
-  readonly openLoop: OpenLoopSettings | null;
-  /** With `untilSteady`, this is the longest that the warm-up may take. */
-  readonly warmup: Micros;
-  readonly untilSteady: boolean;
-  readonly duration: Micros;
-  /** The seed of the first repeat. Each further repeat adds 1. */
-  readonly seed: number;
-  readonly repeats: number;
-  readonly scenario: Scenario | null;
-  /** `fuzz` sets this for the nodes of `exec:`; see `ExecSetup.healedAfter`. */
-  readonly healedAfter?: Micros;
-  /** The CPU costs in a simulation, or null if work takes no time. */
-  readonly costs: CostFile | null;
-  readonly durability: Durability;
-  /** This is absent in the sweeps of earlier versions, and then `log`. */
-  readonly readBy?: ReadKind;
-  /** True to record and check everything that clients see. */
-  readonly history: boolean;
-  /** The folder for CPU profiles, or null for none. */
-  readonly profiles: string | null;
-  /**
-   * True to give each node of a run in threads its own thread, however few the cores, so that its CPU time can be
-   * measured.
-   */
-  readonly apart: boolean;
-  readonly harness: HarnessOptions;
-  readonly thresholds: readonly Threshold[];
-  /** A cluster that is already running, or null if each run starts its own. */
-  readonly cluster: RunningCluster | null;
-}
-
-export interface RunningCluster {
-  readonly file: string;
-  readonly discovery?: string;
-  readonly config: ClusterConfig;
-}
-
-/** One run of a plan. */
-export interface PlannedRun {
-  readonly protocol: SubjectUse;
-  readonly repeat: number;
-  readonly seed: number;
-}
-
-/** Returns the runs in order. The protocols alternate, so that drift in the machine's speed affects all alike. */
-export const runsOf = ({ protocols, repeats, seed }: Plan): PlannedRun[] =>
-  Array.from({ length: repeats }, (_, repeat) =>
-    protocols.map((protocol) => ({ protocol, repeat, seed: seed + repeat })),
-  ).flat();
-
-export const readByOfRun = ({ readBy = "log" }: Plan, { protocol }: PlannedRun): ReadKind => protocol.readBy ?? readBy;
-
-/** Says how much of its clients' history a run records and checks. */
-export const historyOf = ({ history, transactions, cluster, typed }: Plan): boolean | "sample" => {
-  if ((cluster?.config.loads.length ?? 1) > 1) return false;
-  return history || transactions?.model !== undefined || typed.machine !== undefined || "sample";
-};
-
-/**
- * A wrong write shows only in a later read, so every history of a key-value store ends with the final sample. Workloads
- * with a model and state machines read what they write, and their checkers know no other operations.
- */
-export const endsWithSample = (plan: Plan): boolean =>
-  historyOf(plan) !== false && plan.transactions?.model === undefined && plan.typed.machine === undefined;
-
-/** Returns the URL of the plan's state machine, unless that is the key-value store. */
-export const machineOf = ({ typed, workload }: Plan): string | undefined =>
-  typed.machine === undefined ? undefined : workload.url;
-
-export const layoutOf = (plan: Plan): Layout => new Layout({ ...plan, replicas: plan.replicas + (plan.spares ?? 0) });
-
-/** The plan must have a topology. */
-export const spreadOf = ({ topology, replicas, initialLeader: leader, harness }: Plan): Spread => ({
-  topology: topology!,
-  replicas,
-  leader,
-  ask: harness.ask,
-});
-
-/** Returns the path prefix of a run's CPU profiles, or null if none are taken. */
-export const profilePrefix = ({ profiles, repeats }: Plan, { protocol, repeat }: PlannedRun): string | null =>
-  profiles === null
-    ? null
-    : join(profiles, `${protocol.name}${repeats === 1 ? "" : `-${repeat}`}`.replaceAll(/[^\w.-]/g, "_"));
 
 /** Paths are relative to `cwd`. Throws a `UsageError` for invalid flags. */
 export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   if (flags.discovery !== undefined && flags.cluster === undefined)
     throw new UsageError("--discovery: allowed with --cluster");
   const cluster = flags.cluster === undefined ? null : await runningCluster(flags, resolve(cwd, flags.cluster));
-  const { externals, ours } = await externalsOf(flags, namedProtocols(flags.protocol, cwd), cwd);
+  const { systems, ours } = await systemsOf(flags, namedProtocols(flags.protocol, cwd), cwd);
   const transport = oneOf(
     "--transport",
-    cluster !== null ? "tcp" : (flags.transport ?? (externals.length === 0 ? "inproc" : "tcp")),
+    cluster !== null ? "tcp" : (flags.transport ?? (systems.length === 0 ? "inproc" : "tcp")),
     transports,
   );
   const asked = flags.replicas === undefined ? null : wholeNumber("--replicas", flags.replicas, 1, maxReplicas);
@@ -167,27 +58,31 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     cluster?.config.spares ??
     (flags.spares === undefined ? 0 : wholeNumber("--spares", flags.spares, 0, maxReplicas - (asked ?? 3)));
   const given =
-    (cluster && shapeOf(cluster.config).replicas - spares) ?? externals[0]?.external!.endpoints?.length ?? asked;
+    (cluster && shapeOf(cluster.config).replicas - spares) ?? systems.map(endpointsOf).find(Boolean)?.length ?? asked;
   const durability = cluster?.config.durability ?? oneOf("--durability", flags.durability, durabilities);
   refuseWhatIsMissing(transport, durability, flags.costs);
   const { topology, replicas } = await placementOf(flags, transport, given, spares);
   const sites = topology?.sites ?? unnamedSites(replicas + spares);
   const replicaSites = sites.slice(0, replicas + spares);
   const settings = settingsOf(flags);
-  const loaded = cluster === null ? await loadProtocols(ours, externals, cwd) : [];
+  const loaded = cluster === null ? await loadProtocols(ours, systems, cwd) : [];
   const load = await (flags.machine === undefined
     ? findWorkload(flags.workload, cwd)
-    : (await import("./machine.ts")).findMachine(flags, externals, cwd));
+    : (await import("./machine.ts")).findMachine(
+        flags,
+        refusalOf({ transport, cluster, protocols: systems }, "machine"),
+        cwd,
+      ));
   const modules = [...loaded, load];
   const workload = await workloadOf(load, modules, settings, cwd);
-  const owners = [...loaded.map(({ name, url, module }) => ({ name, url, options: module.options })), ...externals];
+  const owners = [...loaded.map(({ name, url, module }) => ({ name, url, options: module.options })), ...systems];
   const ofHarness = harnessSettings(settings, owners, workload);
   const { timeoutScale } = parseOptions(harnessName, harnessOptions, ofHarness);
-  if (timeoutScale !== 1 && (cluster !== null || externals.length > 0))
+  if (timeoutScale !== 1 && (cluster !== null || systems.length > 0))
     throw new UsageError(
-      `--set timeoutScale=${timeoutScale}: ${cluster?.file ?? externals[0]!.name} has timeouts of its own; allowed for protocols that the run starts`,
+      `--set timeoutScale=${timeoutScale}: ${cluster?.file ?? systems[0]!.name} has timeouts of its own; allowed for protocols that the run starts`,
     );
-  const own = [...loaded.map((each) => withOptions(each, modules, settings, replicas, timeoutScale)), ...externals];
+  const own = [...loaded.map((each) => withOptions(each, modules, settings, replicas, timeoutScale)), ...systems];
   const protocols = cluster === null ? own : [await declared(await protocolOf(cluster.config), replicas)];
   const harness = {
     ...parseOptions(harnessName, harnessOptions, withTimeoutScale("clients", harnessOptions, ofHarness, timeoutScale)),
@@ -205,12 +100,8 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   if (scenario !== null) refuseUnorderedMoves(protocols, scenario);
   const length = duration("--duration", flags.duration, millisecond);
   if (scenario !== null) refuseTooLate(scenario, length);
-  for (const { external } of externals)
-    if (scenario !== null)
-      refuseUnlessLive(scenario, external!.command ? "a node of exec:" : "an external system", true);
-  if (scenario !== null && transport !== "sim" && protocols.some((each) => each.external === null))
-    refuseUnlessLive(scenario, transport, durability !== "none");
-  await refuseUnfit(externals, workload);
+  if (scenario !== null) refuseFaults({ transport, cluster, protocols, durability }, scenario);
+  await refuseUnfit(systems, workload);
   const plan = {
     typed: flags,
     protocols: await fitted(protocols, workload, flags["read-by"] !== undefined),
@@ -314,39 +205,6 @@ const runningCluster = async (flags: RunFlags, file: string): Promise<RunningClu
   return { file, config, ...(discovery !== undefined && { discovery }) };
 };
 
-/** Describes the protocol of a running cluster. */
-export const protocolOf = async ({
-  protocol: url,
-  protocolOptions,
-}: Pick<ClusterConfig, "protocol" | "protocolOptions">): Promise<SubjectUse> => {
-  const { name, title, orders = true } = await loadProtocol(url);
-  return { spec: url, name, title, url, source: null, options: protocolOptions as Values, external: null, orders };
-};
-
-/** Parses a choice, or throws a `UsageError`. */
-export const oneOf = <const T extends string>(flag: string, text: string, allowed: readonly T[]): T => {
-  const found = spelled(text, allowed);
-  if (found === undefined) throw new UsageError(`${flag} ${text}: allowed: ${allowed.join(", ")}`);
-  return found;
-};
-
-export const wholeNumber = (flag: string, text: string, min: number, max: number): number => {
-  const number = parseWhole(text, min, max);
-  if (number !== undefined) return number;
-  throw new UsageError(`${flag} ${text}: allowed: a whole number in ${min}..${max}${punctuationHint(text)}`);
-};
-
-const longestTime = 86_400 * second;
-const longestWarmup = 30 * second;
-
-export const duration = (flag: string, text: string, min: Micros): Micros => {
-  const micros = parseDuration(text);
-  if (micros !== undefined && micros >= min && micros <= longestTime) return micros;
-  throw new UsageError(
-    `${flag} ${text}: allowed: a time such as 500ms, 10s or 1m30s${min > 0 ? ", above 0" : ""}, at most a day`,
-  );
-};
-
 /**
  * Throws a `UsageError` if the scenario starts after the run ends, since the run would then say nothing about faults.
  */
@@ -357,6 +215,8 @@ const refuseTooLate = ({ name, steps }: Scenario, length: Micros): void => {
     `--scenario ${name}: its first step comes at ${first / millisecond}ms, after the end of the load; allowed with a longer --duration`,
   );
 };
+
+const longestWarmup = 30 * second;
 
 /** Parses a time, `auto`, or `auto:` followed by a limit. */
 const warmupOf = (text: string): Pick<Plan, "warmup" | "untilSteady"> => {
@@ -373,7 +233,7 @@ const warmupOf = (text: string): Pick<Plan, "warmup" | "untilSteady"> => {
 /** Returns the folder in which the nodes write their profiles. May throw a `UsageError`. */
 const profilesOf = ({ cpuProf }: RunFlags, protocols: readonly SubjectUse[], cwd: string): string | null => {
   if (cpuProf === undefined) return null;
-  if (protocols.every(({ external }) => external !== null))
+  if (!protocols.some(isProtocol))
     throw new UsageError(
       `--cpu-prof ${cpuProf}: no protocol here is one that can be profiled; allowed with one of paxbench's`,
     );

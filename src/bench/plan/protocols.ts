@@ -18,6 +18,7 @@ import { notice } from "../../sdk/text/notices.ts";
 import { overriddenOptions, without, type Loaded, type Settings } from "./precedence.ts";
 import { declaredBy, useOf, type SubjectUse } from "./subject.ts";
 import { scaledTimers, withTimeoutScale } from "./timers.ts";
+import type { ClusterConfig } from "../../hosts/runtime/processes/config.ts";
 
 export interface Named extends Aliased {
   /** The set through which alone it is named, such as `all`. */
@@ -112,6 +113,24 @@ export const withOptions = (
     external: null,
     orders: capabilitiesOf(module).orders,
     ...(alias !== null && { aliasOf: module.name }),
+  };
+};
+
+/** Describes the protocol of a running cluster. */
+export const protocolOf = async ({
+  protocol: url,
+  protocolOptions,
+}: Pick<ClusterConfig, "protocol" | "protocolOptions">): Promise<SubjectUse> => {
+  const { name, title, orders = true } = await loadProtocol(url);
+  return {
+    spec: url,
+    name,
+    title,
+    url,
+    source: null,
+    options: protocolOptions as SubjectUse["options"],
+    external: null,
+    orders,
   };
 };
 

@@ -1,8 +1,8 @@
 /** Builds the command that repeats one run of a plan. Every result stores it. */
 import { quoted } from "../../sdk/text/shell.ts";
-import type { Plan, PlannedRun } from "./plan.ts";
+import type { Plan, PlannedRun } from "./planned.ts";
 import { reachesHarness } from "./precedence.ts";
-import { isOwnOption, type PluginUse } from "./subject.ts";
+import { endpointsOf, isOwnOption, type PluginUse } from "./subject.ts";
 
 /** A topology or scenario file is named as it was typed. Its content is in the manifest. */
 export const replayOf = ({ typed, protocols, workload }: Plan, { protocol, seed }: PlannedRun): string => {
@@ -13,7 +13,7 @@ export const replayOf = ({ typed, protocols, workload }: Plan, { protocol, seed 
   if (typed.cluster === undefined)
     flag("protocol", protocol.aliasOf === undefined ? protocol.spec : `${protocol.name}=${protocol.spec}`);
   else flag("cluster", typed.cluster);
-  if (protocol.external !== null) flag("endpoints", typed.endpoints);
+  if (endpointsOf(protocol) !== null) flag("endpoints", typed.endpoints);
   flag("seed", String(seed));
   for (const name of [
     "transport",

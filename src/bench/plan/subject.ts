@@ -44,6 +44,12 @@ export interface SubjectUse extends PluginUse {
   readonly failureDetection?: FailureDetection | "none";
 }
 
+/** Returns whether `url` names a protocol module, which runs in paxbench's engine. */
+export const isProtocol = ({ external }: SubjectUse): boolean => external === null;
+
+/** Returns the members that `--endpoints` has named for this subject, or null. */
+export const endpointsOf = ({ external }: SubjectUse): readonly string[] | null => external?.endpoints ?? null;
+
 /** Returns whether `--set name=…` addresses this owner alone, as `owner.option`. */
 export const isOwnOption = (
   { name: owner, options }: { readonly name: string; readonly options: object },

@@ -1,13 +1,12 @@
 /** Decides whether a run's clients coordinate transactions, and validates the options of that. */
-import type { TransactionSettings } from "../../cluster/client/transactions/settings.ts";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { millisecond } from "../../sdk/core/ids.ts";
 import type { Workload } from "../../sdk/core/workload.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import { maxClients } from "../../hosts/runtime/client-numbers.ts";
-import type { HarnessOptions } from "./harness-options.ts";
-import type { Plan } from "./plan.ts";
+import { limitsOf } from "./hosts.ts";
+import type { Plan, PlannedTransactions } from "./planned.ts";
 import type { Settings } from "./precedence.ts";
 
 /** Each session takes two client numbers, and their count is rounded up. */
@@ -16,17 +15,12 @@ const maxSessions = maxClients / 4;
 /** These options of the harness are allowed only with `--read-by snapshot`. */
 export const snapshotOptions: readonly string[] = ["staleness", "versions"];
 
-export interface PlannedTransactions extends TransactionSettings {
-  /** See `Workload.model`. The run then records and checks its whole history. */
-  readonly model?: Workload["model"];
-}
-
 /**
  * Returns undefined for a run without transactions. `typed` has the harness's options as the user gave them, and `spansRanges`
  * is true if the workload was seen to have a transaction across ranges. May throw a `UsageError`.
  */
 export const transactionsOf = async (
-  plan: Plan & { readonly harness: Required<HarnessOptions> },
+  plan: Plan,
   typed: Settings,
   { name, model }: Workload,
   spansRanges: boolean,
@@ -60,11 +54,13 @@ export const transactionsOf = async (
     throw new UsageError(
       `--clients ${plan.clientsPerSite}: that makes ${sessions} sessions in all; allowed with transactions: ${maxSessions}`,
     );
-  for (const protocol of reason === undefined ? [] : plan.protocols)
-    if (protocol.external !== null || !capabilitiesOf(await loadProtocol(protocol.url)).transactions)
+  for (const protocol of reason === undefined ? [] : plan.protocols) {
+    const refusal = limitsOf(plan, protocol).refuses.transactions;
+    if (refusal !== undefined || !capabilitiesOf(await loadProtocol(protocol.url)).transactions)
       throw new UsageError(
-        `${reason}: transactions are commands in a log, and ${protocol.name} ${protocol.external === null ? "orders none" : "is an external system"}; allowed with protocols that order commands`,
+        `${reason}: transactions are commands in a log, and ${protocol.name} ${refusal ?? "orders none"}; allowed with protocols that order commands`,
       );
+  }
   const [bound, age, kept] = [epsilon, staleness, versions].map((ms) => Math.round(ms * millisecond));
   return { epsilon: bound!, staleness: age!, versions: kept!, ...(model && { model }) };
 };

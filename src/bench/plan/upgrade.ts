@@ -13,9 +13,12 @@ import {
 import { sourceDigest } from "../../hosts/plugins/source-digest.ts";
 import { runDefaults, type RunFlags } from "./flags.ts";
 import { harnessOptions } from "./harness-options.ts";
-import type { Plan } from "./plan.ts";
+import type { Plan } from "./planned.ts";
 import { declared } from "./protocols.ts";
-import { declaredBy, defaultsOf, type PluginUse, type SubjectUse } from "./subject.ts";
+import { declaredBy, defaultsOf, isProtocol, type PluginUse, type SubjectUse } from "./subject.ts";
+
+/** These fields are absent in the sweeps of earlier versions, as are newer options of the harness. */
+const laterFields = { spares: 0, readBy: "log" } as const satisfies Partial<Plan>;
 
 /**
  * Returns the plan with the current code, and with defaults for options that were added since. May throw a
@@ -30,6 +33,7 @@ export const upgraded = async (plan: Plan): Promise<Plan> => {
           config: await (await import("./discovery.ts")).locatedCluster(plan.cluster.file, plan.cluster.discovery),
         };
   return {
+    ...laterFields,
     ...plan,
     protocols: await Promise.all(plan.protocols.map((use) => upgradedProtocol(use, plan.replicas))),
     workload: await upgradedWorkload(plan.workload),
@@ -39,7 +43,7 @@ export const upgraded = async (plan: Plan): Promise<Plan> => {
 };
 
 const upgradedProtocol = async (use: SubjectUse, replicas: number): Promise<SubjectUse> => {
-  if (use.external !== null) return use;
+  if (!isProtocol(use)) return use;
   if (use.source === null) return declared(use, replicas); // It runs in a cluster.
   const url = builtInUrlOf("protocol", use) ?? use.url;
   const protocol = await loadProtocol(url);

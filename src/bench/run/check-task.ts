@@ -9,7 +9,7 @@ import { readTransactions } from "../../check/serializability/reader.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";
 import { linesIn } from "../../sdk/history/records.ts";
-import type { PlannedTransactions } from "../plan/transactions.ts";
+import type { PlannedTransactions } from "../plan/planned.ts";
 import type { CheckedHistory } from "./outcome.ts";
 
 type Operations = Pick<RecordedHistory, "operations" | "failures" | "invoked">;

@@ -1,21 +1,16 @@
 /** Executes the runs of a plan: live runs one after another, and simulated runs in parallel in a pool of threads. */
 import { availableParallelism } from "node:os";
-import { fileURLToPath } from "node:url";
-import { MessageChannel } from "node:worker_threads";
-import type { Piscina } from "piscina";
 import { pluginFrames } from "../../sdk/core/thrown.ts";
 import type { Quorums } from "../../cluster/faults/quorums.ts";
-import { recorderOf } from "../../cluster/measure/recording.ts";
 import { environmentNow } from "../result/environment.ts";
-import { runLive } from "./live.ts";
-import { resultOf, type Outcome } from "./outcome.ts";
-import { runsOf, type Plan, type PlannedRun } from "../plan/plan.ts";
+import { hostOf, hosts } from "./host.ts";
+import type { Host, Outcome, RunContext } from "./outcome.ts";
+import { resultOf } from "./result-of.ts";
+import { runsOf, type Plan, type PlannedRun } from "../plan/planned.ts";
 import { replayOf } from "../plan/replay.ts";
 import type { RunResult } from "../result/result.ts";
 import { Interrupted } from "../../hosts/runtime/coordinator/coordinate.ts";
 import type { RunHooks } from "../../hosts/runtime/coordinator/outcome.ts";
-import { v8OptionsOf } from "../../hosts/runtime/tuning/v8.ts";
-import type { SimulatedRun, SimulateTask, SimulationProgress } from "./simulate-task.ts";
 import { withApplicableChecks } from "./verdicts.ts";
 
 /** One run to execute. */
@@ -83,11 +78,22 @@ export const runExperiment = async (
   const { simulated = [], live = [] } = Object.groupBy(jobs, ({ plan }) =>
     plan.transport === "sim" ? "simulated" : "live",
   );
-  return (await simulateAll(simulated, hooks, progress, signal)) && runAllLive(live, scratch, hooks, progress, signal);
+  return (
+    (await simulateAll(simulated, scratch, hooks, progress, signal)) &&
+    runAllLive(live, scratch, hooks, progress, signal)
+  );
 };
 
 /** `share` is the finished fraction of this job, 0 … 1. */
 type Progress = (job: Job, doing: string, share: number) => void;
+
+const runOn = async (host: Host, { plan, run }: Job, context: RunContext): Promise<Outcome> => {
+  try {
+    return withApplicableChecks(run, await host.run(plan, run, context));
+  } catch (error) {
+    throw error instanceof Interrupted ? error : new RunFailure(plan, run, error);
+  }
+};
 
 const runAllLive = async (
   jobs: readonly Job[],
@@ -99,19 +105,17 @@ const runAllLive = async (
   for (const [i, job] of jobs.entries()) {
     if (signal.aborted) return false;
     const { plan, run } = job;
-    const isTuned = plan.harness.tuning !== false && run.protocol.external === null;
-    const v8Options = v8OptionsOf(isTuned, plan.transport === "tcp" && plan.cluster === null);
-    const environment = { ...environmentNow(plan.durability), v8Options };
+    const environment = environmentNow(plan.durability);
     const onProgress = (phase: string, share: number): void =>
       progress(job, `${run.protocol.name}: ${phase}${of(i, jobs.length)}`, share);
-    let ended: Outcome;
+    const context = { scratch, signal, progress: onProgress, watch: hooks.watch?.bind(hooks, job) };
+    let outcome: Outcome;
     try {
-      ended = await runLive(plan, run, scratch, onProgress, signal, hooks.watch?.bind(hooks, job));
+      outcome = await runOn(await hostOf(plan, run), job, context);
     } catch (error) {
       if (error instanceof Interrupted) return false;
-      throw new RunFailure(plan, run, error);
+      throw error;
     }
-    const outcome = withApplicableChecks(run, ended);
     await hooks.finished(job, resultOf(plan, run, outcome, environment), outcome);
     if (outcome.interrupted) return false;
   }
@@ -120,13 +124,6 @@ const runAllLive = async (
 
 /** Returns " (2 of 4)", or "" if there is only one run. */
 const of = (i: number, count: number): string => (count === 1 ? "" : ` (${i + 1} of ${count})`);
-
-/** Each pool has one thread, so that a job can go to the thread that has run its protocol before. */
-const startPools = async (count: number): Promise<Piscina[]> => {
-  const { Piscina } = await import("piscina");
-  const filename = fileURLToPath(new URL("./simulate-task.ts", import.meta.url));
-  return Array.from({ length: count }, () => new Piscina({ filename, minThreads: 1, maxThreads: 1 }));
-};
 
 /**
  * Removes and returns the next job of a thread. `protocols` has the latest protocol of each thread. Compiling a protocol's code takes
@@ -142,34 +139,28 @@ export const takeJob = (waiting: Job[], protocols: (string | undefined)[], threa
 
 const simulateAll = async (
   jobs: readonly Job[],
+  scratch: string,
   hooks: ExperimentHooks,
   progress: Progress,
   signal: AbortSignal,
 ): Promise<boolean> => {
   if (jobs.length === 0) return true;
-  const pools = await startPools(Math.min(jobs.length, availableParallelism()));
+  const simulators = await Promise.all(
+    Array.from({ length: Math.min(jobs.length, availableParallelism()) }, hosts.sim),
+  );
   // The machine's load does not affect a simulation, and recording it would make the output differ between runs.
   const environment = { ...environmentNow("none"), load: 0 };
   let waiting = [...jobs];
-  const protocols = pools.map((): string | undefined => undefined);
+  const protocols = simulators.map((): string | undefined => undefined);
   const failures: { readonly job: Job; readonly error: unknown }[] = [];
   /** Runs jobs in this thread for as long as more than `reserve` are waiting. */
   const work = async (thread: number, reserve: number): Promise<void> => {
-    while (waiting.length > reserve) await simulate(pools[thread]!, takeJob(waiting, protocols, thread)!);
+    while (waiting.length > reserve) await simulate(simulators[thread]!, takeJob(waiting, protocols, thread)!);
   };
-  const simulate = async (pool: Piscina, job: Job): Promise<void> => {
+  const simulate = async (host: Host, job: Job): Promise<void> => {
     const { plan, run } = job;
     try {
-      const outcome = withApplicableChecks(
-        run,
-        await simulateOne(
-          pool,
-          plan,
-          run,
-          (update) => progress(job, progressText(update), update.doing === "loading" ? 0 : update.share),
-          signal,
-        ),
-      );
+      const outcome = await runOn(host, job, { scratch, signal, progress: progress.bind(null, job) });
       await hooks.finished(job, resultOf(plan, run, outcome, { ...environment, durability: plan.durability }), outcome);
       progress(job, "simulating", 1);
     } catch (error) {
@@ -180,44 +171,14 @@ const simulateAll = async (
   };
   try {
     // A thread's next job is queued while the main thread processes its last. The last jobs go to whichever thread is free.
-    await Promise.all([0, pools.length].flatMap((reserve) => pools.map((_, thread) => work(thread, reserve))));
+    await Promise.all(
+      [0, simulators.length].flatMap((reserve) => simulators.map((_, thread) => work(thread, reserve))),
+    );
   } finally {
-    await Promise.all(pools.map((pool) => pool.destroy()));
+    await Promise.all(simulators.map((host) => host.close()));
   }
   const first = failures.toSorted((a, b) => a.job.index - b.job.index)[0];
   if (first === undefined) return true;
   if (signal.aborted) return false;
   throw first.error;
-};
-
-const progressText = ({ doing, share }: SimulationProgress): string =>
-  doing === "loading" ? `loading, ${Math.floor(share * 100)} %` : doing;
-
-const simulateOne = async (
-  pool: Piscina,
-  plan: Plan,
-  run: PlannedRun,
-  progress: (update: SimulationProgress) => void,
-  signal: AbortSignal,
-): Promise<Outcome> => {
-  const { port1, port2 } = new MessageChannel();
-  port1.on("message", progress);
-  const task: SimulateTask = { plan, run, progress: port2 };
-  try {
-    const { recording, ...rest } = (await pool.run(task, { transferList: [port2], signal })) as SimulatedRun;
-    return {
-      recorder: recorderOf(recording),
-      lateness: null,
-      usage: null,
-      machine: null,
-      ...rest,
-      messagesCounted: true,
-      interrupted: false,
-      lagging: false,
-    };
-  } catch (error) {
-    throw new RunFailure(plan, run, error);
-  } finally {
-    port1.close();
-  }
 };

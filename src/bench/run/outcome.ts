@@ -1,50 +1,54 @@
-/** Turns the raw outcome of a run, from any host, into the `RunResult` that is stored and shown. */
+/** The interface of a host, and what it returns. */
 import type { Guarantee } from "../../check/check-history.ts";
 import type { WitnessView } from "../../check/linearizability/witness-view.ts";
 import type { OperationCounts } from "../../check/operation-counts.ts";
 import type { Evidence } from "../../check/violation.ts";
-import type { OpenLoopSettings } from "../../cluster/client/open-loop.ts";
-import { noReplicas, sizeOf, type ReplicaSet } from "../../sdk/core/ids.ts";
-import { hashText } from "../../sdk/core/random.ts";
-import { drawKinds } from "../../sdk/core/workload.ts";
-import type { NodesOutcome } from "../../hosts/exec/run.ts";
-import { summarize } from "../../cluster/measure/latency.ts";
-import { steadyRule } from "../../cluster/measure/steady.ts";
-import { timelineWindow, type Recorder } from "../../cluster/measure/recorder.ts";
-import { clientSites, nearestMajority } from "../../cluster/network/topology.ts";
-import { costsOf, sharedMachineOf } from "../plan/cost-file.ts";
-import { externalTitle } from "../plan/externals.ts";
-import { layoutOf, readByOfRun, type PlannedRun, type Plan } from "../plan/plan.ts";
-import type { Environment, Latencies, OpenLoopResult, RunResult, SiteResult } from "../result/result.ts";
-import { accidentWarnings } from "../result/accidents.ts";
-import { faultsOf, type FaultsOutcome } from "../result/faults.ts";
-import { limitOf } from "../result/limit.ts";
-import { livenessOf } from "../result/liveness.ts";
-import { cpuOf, ioOf, machineUsageOf, nodesOf } from "../result/nodes.ts";
-import { shadowingOptions } from "../plan/precedence.ts";
-import { replayOf } from "../plan/replay.ts";
-import { checkThresholds } from "../result/threshold.ts";
-import { transactionResultOf } from "../result/transactions.ts";
-import type { RunOutcome } from "../../hosts/runtime/coordinator/outcome.ts";
-import { warningsOf } from "../result/warnings.ts";
-import { leadersOf, partitionsOf } from "./partitions.ts";
-import { termsOf } from "./terms.ts";
-import { verdictsOf } from "./verdicts.ts";
+import type { ReplicaSet } from "../../sdk/core/ids.ts";
+import type { PlannedRun, Plan } from "../plan/planned.ts";
+import type { Environment, RunResult } from "../result/result.ts";
+import type { FaultsOutcome } from "../result/faults.ts";
+import type { NodesOutcome, RunHooks, RunOutcome } from "../../hosts/runtime/coordinator/outcome.ts";
+import type { Quorums } from "../../cluster/faults/quorums.ts";
+import type { ReadKind } from "../../sdk/core/read-kind.ts";
+
+/** A place where a cluster runs. `bench/plan/hosts.ts` has its limits, which the plan has been checked against. */
+export interface Host {
+  run(plan: Plan, run: PlannedRun, context: RunContext): Promise<Outcome>;
+}
+
+export interface RunContext {
+  /** The host may create this folder for temporary files, and then removes it. */
+  readonly scratch: string;
+  readonly signal: AbortSignal;
+  /** `done` is the finished fraction of the run, 0 … 1. */
+  readonly progress: (doing: string, done: number) => void;
+  /** This is called when a live run of a protocol begins, and returns the hooks that follow that run. */
+  readonly watch?: ((quorums: Quorums) => RunHooks) | undefined;
+}
 
 type Measured = "lateness" | "work" | "usage" | "machine";
 
-/** What every host returns for one run. Values that only live runs measure are null in a simulation. */
+/** What every host returns for one run. What it has not measured is null or absent. */
 export interface Outcome extends Omit<RunOutcome, Measured | "executedCommands" | "history" | "sample" | "faults"> {
   readonly lateness: RunOutcome["lateness"] | null;
   /** This is null if work took no time. In a simulation, `judge` (the checker) is null unless nodes share cores. */
   readonly work: (Omit<RunOutcome["work"], "judge"> & { readonly judge: RunOutcome["work"]["judge"] | null }) | null;
   readonly usage: RunOutcome["usage"] | null;
+  /** This is null unless all nodes ran on this machine and have reported their usage. */
   readonly machine: RunOutcome["machine"] | null;
+  readonly quota?: RunOutcome["machine"]["quota"];
+  /** If this is false, only clients have reported, so leader changes, catch-ups and the paths of reads are unknown. */
+  readonly replicasReported: boolean;
+  /** A system that does not follow the plan in these two says what it did. */
+  readonly durability?: Environment["durability"];
+  readonly readBy?: ReadKind;
+  /** See `Environment.v8Options`. */
+  readonly v8Options?: string;
   readonly faults: FaultsOutcome | null;
   /** See `Protocol.witnesses`. */
   readonly witnesses?: ReplicaSet | undefined;
   readonly traitors?: RunResult["traitors"];
-  readonly exec?: NodesOutcome;
+  readonly programs?: NodesOutcome;
   /** This is null if no history was recorded. */
   readonly history: RunHistory | null;
 }
@@ -71,277 +75,3 @@ export interface CheckedHistory extends Evidence {
   /** See `MachineVerdict.exceptions`. */
   readonly exceptions?: string | null;
 }
-
-export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environment: Environment): RunResult => {
-  const { external } = run.protocol;
-  const isExec = external?.command !== undefined;
-  const readBy = readByOfRun(plan, run);
-  const { arrivals: _, outstanding: __, ...harness } = plan.harness; // reported in `openLoop`
-  const { recorder, measured, failed, unknown, budgetEffect } = outcome;
-  const { completed, reads, shared, messages, bytes, leaderChanges, longestStall } = recorder.counts;
-  const perSecond = (count: number): number => (measured === 0 ? 0 : rounded((count * 1_000_000) / measured));
-  const durationMs = (outcome.interrupted || budgetEffect === "shortened" ? measured : plan.duration) / 1000;
-  const timeline = timelineOf(recorder.timeline, durationMs);
-  const nominal = plan.workload.options["conflict"];
-  const { scheduling, inMemory, outside } = outcome;
-  const claimed = external?.durability ?? environment.durability;
-  const isUnsynced = claimed === "fsync" && inMemory === true;
-  const durability = isUnsynced ? "wal" : claimed;
-  const faults =
-    plan.scenario &&
-    outcome.faults &&
-    faultsOf(outcome.faults, timeline, recorder.stalls, external !== null, plan.replicas, outcome.witnesses);
-  const latencyMs = latencies(recorder);
-  const layout = layoutOf(plan);
-  const elections = outcome.electedByGroup
-    .slice(0, layout.ranges)
-    .flat()
-    .filter(({ at }) => at > 0);
-  const result = {
-    protocol: run.protocol.name,
-    title:
-      external === null || isExec ? run.protocol.title : externalTitle(run.protocol.name, external.version, durability),
-    source: run.protocol.source,
-    external: external !== null,
-    ...(isExec && { exec: true as const }),
-    transport: plan.transport,
-    simulated: plan.transport === "sim",
-    costs: plan.costs && {
-      name: plan.costs.name,
-      source: plan.costs.source,
-      micros: costsOf(plan.costs, run.protocol, plan.durability),
-    },
-    topology: plan.topology?.name ?? null,
-    ...distancesOf(plan),
-    ...namedSitesOf(plan),
-    scenario: plan.scenario?.name ?? null,
-    ...stepsOf(plan),
-    replicas: plan.replicas,
-    leader: plan.sites[outcome.ownLeader ?? plan.initialLeader]!,
-    ...(layout.ranges === 1 && { leaders: leadersOf(outcome.electedByGroup[0]!, plan.sites) }),
-    workload: { name: plan.workload.name, ...plan.workload.options },
-    options:
-      external === null
-        ? { ...run.protocol.options, ...harness, ...shadowingOptions(run.protocol, plan.harness) }
-        : {
-            requestTimeout: plan.harness.requestTimeout,
-            think: plan.harness.think,
-            ...(plan.harness.shift && { shift: plan.harness.shift }),
-          },
-    ...(plan.typed.machine !== undefined && {
-      stateMachine: { name: plan.workload.name, source: plan.workload.source },
-    }),
-    ...termsOf(plan, run, outcome),
-    readBy: external !== null && readBy === "log" ? "index" : readBy,
-    ...(readBy !== (plan.readBy ?? "log") && { ownReads: true as const }),
-    clientsPerSite: plan.clientsPerSite,
-    openLoop: plan.openLoop && openLoopResult(plan.openLoop, recorder, perSecond),
-    seed: run.seed,
-    repeat: run.repeat,
-    durationMs,
-    measuredMs: measured / 1000,
-    warmupMs: outcome.warmedUp.took / 1000,
-    steady: plan.untilSteady ? steadyOf(plan, outcome) : null,
-    completed,
-    failed,
-    unknown,
-    throughputOpsPerSec: perSecond(completed),
-    timeline,
-    latencyMs,
-    throughputByOperation: { read: perSecond(reads), write: perSecond(completed - reads) },
-    ...(plan.transactions && { transactions: transactionResultOf(recorder.counts, perSecond) }),
-    sites: plan.sites.map((name, site) => siteResult(plan, recorder, name, site, perSecond)),
-    ...partitionsOf(plan, outcome, { completed, timeline, latencyMs }, perSecond),
-    paths: pathsOf(recorder),
-    conflictRate:
-      typeof nominal === "number" && plan.typed.machine === undefined
-        ? { nominal, measured: completed === 0 ? 0 : rounded(shared / completed) }
-        : null,
-    messages:
-      (external === null || isExec) && outcome.messagesCounted
-        ? { count: messages, bytes, perCommand: completed === 0 ? 0 : rounded(messages / completed) }
-        : null,
-    // A killed replica's own count is lost.
-    leaderChanges: external === null ? Math.max(leaderChanges, elections.length) : null,
-    ...copiesOf(plan, outcome),
-    longestStallMs: longestStall / 1000,
-    linkLatenessMs: outcome.lateness === null || outcome.lateness.totalCount === 0 ? null : summarize(outcome.lateness),
-    faults,
-    work: external === null ? workOf(outcome) : null,
-    nodes: outcome.usage && nodesOf(outcome.usage, layout, measured),
-    machine:
-      outcome.usage === null || outcome.machine === null || external !== null || plan.cluster !== null
-        ? null
-        : machineUsageOf(outcome.machine, outcome.usage),
-    ...ioOf(outcome.io, measured),
-    warnings: [],
-    gone: outcome.gone,
-    lost: outcome.lost,
-    ...(outcome.traitors && { traitors: outcome.traitors }),
-    ...verdictsOf(plan, outcome, livenessOf(faults, completed)),
-    replay: replayOf(plan, run),
-    thresholds: [],
-    environment: { ...environment, durability, ...(scheduling && { scheduling }) },
-  };
-  const simulatedMachine = plan.costs && sharedMachineOf(plan.costs, harness.cores);
-  const limit = limitOf(result, {
-    cores: (result.machine ?? simulatedMachine)?.cores ?? Infinity,
-    loadCosts: simulatedMachine && simulatedMachine.load,
-    // The engine batches no multicasts, but the primary of a Byzantine protocol does.
-    batch: run.protocol.multicast && run.protocol.byzantine === undefined ? 1 : harness.batch,
-    thinkMs: harness.think,
-    clientLink: Math.max(0, ...(outcome.io?.clientLinks ?? [])) / measured,
-  });
-  const accidents = accidentWarnings(result, outcome.suspended ?? 0, outcome.machine?.quota);
-  return {
-    ...result,
-    cpuMicrosPerOperation: cpuOf(result),
-    limit: accidents.length > 0 || budgetEffect === "slowed" ? null : limit,
-    warnings: warningsOf({
-      ...result,
-      limit,
-      accidents,
-      isUnsynced,
-      // On narrow links clients wait longer, so a slow reply does not prove a timeout.
-      requestTimeoutMs: plan.topology?.mbps && recorder.counts.repeated === 0 ? Infinity : harness.requestTimeout,
-      requestShare: (outcome.io?.requests ?? []).reduce((most, { time }) => Math.max(most, time / measured), 0),
-      loadMoves: (plan.harness.shift ?? 0) > 0,
-      outside,
-      profiled: plan.profiles !== null,
-      undecided: outcome.history?.undecided ?? null,
-      exceptions: outcome.history?.exceptions ?? null,
-      budgetEffect,
-      lagging: outcome.lagging,
-      changedTo: outcome.changedTo,
-    }),
-    thresholds: checkThresholds(plan.thresholds, result),
-  };
-};
-
-const copiesOf = ({ replicas }: Plan, { recorder, witnesses = noReplicas }: Outcome): Pick<RunResult, "copies"> => {
-  const { timeByCopies } = recorder;
-  if (timeByCopies.size === 0) return {};
-  const configured = replicas - sizeOf(witnesses);
-  const reduced = [...timeByCopies].reduce((sum, [copies, time]) => (copies < configured ? sum + time : sum), 0);
-  return { copies: { configured, fewest: Math.min(...timeByCopies.keys()), reducedMs: rounded(reduced / 1000) } };
-};
-
-const pathsOf = ({ counts, commandSizes }: Recorder): RunResult["paths"] => {
-  const { fast, slow, fastRequests, slowRequests, interfered, interferedTogether } = counts;
-  if (fast + slow === 0) return null;
-  const requests = fastRequests + slowRequests;
-  const share = (part: number): number => rounded(part / requests);
-  return {
-    fast,
-    slow,
-    fastRate: rounded(fast / (fast + slow)),
-    fastRateOfRequests: requests === 0 ? null : share(fastRequests),
-    requestsP50: requests === 0 ? null : medianOf(commandSizes),
-    interference: requests === 0 ? null : { requests: share(interfered), commands: share(interferedTogether) },
-  };
-};
-
-/** Returns the median of values that are given with their frequencies. */
-const medianOf = (counts: ReadonlyMap<number, number>): number => {
-  const rising = [...counts].sort(([a], [b]) => a - b);
-  let left = rising.reduce((sum, [, count]) => sum + count, 0) / 2;
-  return rising.find(([, count]) => (left -= count) <= 0)![0];
-};
-
-/** A name identifies a built-in topology or scenario. A file can change under its name, so results store its digest. */
-const isFile = (typed: string | undefined): boolean => /[./\\]/.test(typed ?? "");
-const digestOf = (content: unknown): string => hashText(JSON.stringify(content)).toString(16);
-
-const distancesOf = ({ topology, typed }: Plan): Pick<RunResult, "distances"> =>
-  topology === null || !isFile(typed.topology)
-    ? {}
-    : { distances: digestOf([topology.rttMs, topology.sites, topology.clients, ...(topology.mbps ?? [])]) };
-
-const namedSitesOf = (plan: Plan): Pick<RunResult, "replicaSites" | "clientSites"> => {
-  const { typed, topology, sites, replicas, spares = 0 } = plan;
-  return {
-    ...(typed.sites !== undefined && { replicaSites: sites.slice(0, replicas + spares) }),
-    ...(topology?.clients && { clientSites: topology.clients.map((site) => sites[site]!) }),
-  };
-};
-
-const stepsOf = ({ scenario, typed }: Plan): Pick<RunResult, "steps"> =>
-  scenario === null || !isFile(typed.scenario) ? {} : { steps: digestOf(scenario.steps) };
-
-const workOf = ({ work, measured }: Outcome): RunResult["work"] => {
-  if (work === null || [...work.replicas, ...work.loads, work.judge].some((each) => each && !Number.isFinite(each.cpu)))
-    return null;
-  const timed = (cpu: number) => ({ cpuMs: cpu / 1000, cpu: measured === 0 ? 0 : rounded(cpu / measured) });
-  return {
-    replicas: work.replicas.flatMap((each, replica) =>
-      each === null ? [] : [{ replica, ...timed(each.cpu), done: each.done }],
-    ),
-    loads: work.loads.map(({ cpu, done }) => ({ ...timed(cpu), done })),
-    judge: work.judge && timed(work.judge.cpu),
-  };
-};
-
-/** A live load ends slightly late. This drops what came after the end, and an incomplete last window. */
-const timelineOf = (completed: readonly number[], durationMs: number): RunResult["timeline"] => {
-  const windowMs = timelineWindow / 1000;
-  return { windowMs, completed: completed.slice(0, Math.floor(durationMs / windowMs)) };
-};
-
-const steadyOf = ({ warmup }: Plan, { warmedUp: { transient } }: Outcome): RunResult["steady"] => ({
-  found: transient !== null,
-  transientMs: transient === null ? null : transient / 1000,
-  limitMs: warmup / 1000,
-  rule: steadyRule,
-});
-
-const openLoopResult = (
-  { rate, arrivals, outstanding }: OpenLoopSettings,
-  recorder: Recorder,
-  perSecond: (count: number) => number,
-): OpenLoopResult => ({
-  rateOpsPerSec: rate,
-  arrivals,
-  outstanding,
-  arrived: recorder.counts.arrived,
-  offeredOpsPerSec: perSecond(recorder.counts.arrived),
-  dropped: recorder.counts.dropped,
-  lateMs: summarize(recorder.total("late")),
-  coordinatedMs: summarize(recorder.total("coordinated")),
-});
-
-const siteResult = (
-  { topology, replicas, spares = 0 }: Plan,
-  recorder: Recorder,
-  name: string,
-  site: number,
-  perSecond: (count: number) => number,
-): SiteResult => ({
-  site: name,
-  replica: site < replicas + spares ? site : null,
-  throughputOpsPerSec: perSecond(recorder.histogram("response", site).totalCount),
-  latencyMs: latencies(recorder, site),
-  floorMs:
-    topology === null || (site >= replicas && !clientSites(topology, replicas).includes(site))
-      ? null
-      : nearestMajority(topology, replicas, site) / 1000,
-});
-
-/** Summarizes the latencies of one site, or of all. */
-const latencies = (recorder: Recorder, site?: number): Latencies => {
-  const response = summarize(recorder.latencies("response", site));
-  const named = drawKinds.filter((kind) => recorder.has(kind, site));
-  const read = summarize(recorder.latencies("read", site));
-  return {
-    commit: summarize(recorder.latencies("commit", site)),
-    execute: summarize(recorder.latencies("execute", site)),
-    response,
-    byOperation: {
-      read,
-      write: read.count === 0 ? response : summarize(recorder.writeLatencies(site)),
-      ...Object.fromEntries(named.map((kind) => [kind, summarize(recorder.latencies(kind, site))])),
-    },
-  };
-};
-
-/** Rounds to six significant digits, which removes floating-point noise. */
-const rounded = (value: number): number => Number(value.toPrecision(6));

@@ -2,7 +2,7 @@
 import { parseWhole } from "../../sdk/core/spelling.ts";
 import { summarize } from "../../cluster/measure/latency.ts";
 import type { Elected } from "../../cluster/measure/leaders.ts";
-import { layoutOf, type Plan } from "../plan/plan.ts";
+import { layoutOf, type Plan } from "../plan/planned.ts";
 import type { LeaderResult } from "../result/leaders.ts";
 import type { PartitionResult } from "../result/partitions.ts";
 import type { RunResult } from "../result/result.ts";

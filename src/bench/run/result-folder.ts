@@ -22,7 +22,7 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { curveOf, distributionOf } from "../../cluster/measure/distribution.ts";
 import { latencyKinds, type LatencyKind } from "../../cluster/measure/latency.ts";
 import type { Outcome, RunHistory } from "./outcome.ts";
-import { runsOf, type Plan } from "../plan/plan.ts";
+import { runsOf, type Plan } from "../plan/planned.ts";
 import type { Environment, LatencyCurve, Refutation, ResultFile, RunResult } from "../result/result.ts";
 import { csvOf } from "../result/result-csv.ts";
 
@@ -105,15 +105,15 @@ export class ResultFolder {
   }
 
   /** Writes the histograms and the history of run number `index`, and keeps the rest for `writeResults`. */
-  keep(index: number, result: RunResult, { recorder, history, exec }: Outcome): KeptRun {
+  keep(index: number, result: RunResult, { recorder, history, programs }: Outcome): KeptRun {
     const histogramOf = (kind: LatencyKind): string => join("histograms", nameOf(index, result, `${kind}.hgrm`));
     const histograms = latencyKinds.map((kind) => ({ kind, text: distributionOf(recorder.latencies(kind)) }));
     // Derive the curves from the text, so that a later report shows the same.
     const curves = histograms.map(({ kind, text }) => ({ kind, ...curveOf(text)! }));
     const own = (name: string): string => (this.#severalRuns ? nameOf(index, result, name) : name);
     const refuted = refutationOf(own("history.jsonl"), history);
-    const refutation = refuted && exec?.diagram ? { ...refuted, diagram: exec.diagram } : refuted;
-    const logs = (exec?.stderr ?? []).flatMap((text, node) =>
+    const refutation = refuted && programs?.diagram ? { ...refuted, diagram: programs.diagram } : refuted;
+    const logs = (programs?.stderr ?? []).flatMap((text, node) =>
       text === "" && refuted === null ? [] : { file: own(`n${node}.stderr.log`), text },
     );
     const jsonLines = history?.isKept === true ? history.jsonLines : null;
@@ -121,7 +121,7 @@ export class ResultFolder {
       histograms: { commit: histogramOf("commit"), execute: histogramOf("execute"), response: histogramOf("response") },
       history: jsonLines === null ? null : own("history.jsonl"),
       timeline: refutation === null ? null : own("linearizability.html"),
-      ...(exec?.diagram && { diagram: own("messages.html") }),
+      ...(programs?.diagram && { diagram: own("messages.html") }),
       ...(logs.length > 0 && { stderr: logs.map(({ file }) => file) }),
     };
     const kept = this.take(index, { result: { ...result, files }, curves, refutation }); // shown even if the disk is full

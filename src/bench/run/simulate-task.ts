@@ -3,12 +3,8 @@
  */
 import type { MessagePort } from "node:worker_threads";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
-import { millisecond, type ReplicaId, type ReplicaSet } from "../../sdk/core/ids.ts";
 import { RecordedHistory, sampleLine } from "../../check/recorded-history.ts";
-import type { Evidence } from "../../check/violation.ts";
 import { budgetEffectOf, HistoryBudget } from "../../cluster/client/history-budget.ts";
-import type { WarmedUp } from "../../cluster/measure/steady.ts";
-import type { IoUsage } from "../../cluster/measure/usage.ts";
 import { recordingOf, type Recording } from "../../cluster/measure/recording.ts";
 import { redirectConsole } from "../../hosts/plugins/worker-console.ts";
 import { loadProtocol, loadWorkload } from "../../hosts/plugins/modules.ts";
@@ -19,18 +15,18 @@ import type { LostWithPower } from "../../hosts/sim/journal.ts";
 import { simulate } from "../../hosts/sim/simulation.ts";
 import { costsOf, sharedMachineOf } from "../plan/cost-file.ts";
 import check from "./check-task.ts";
-import type { Outcome, RunHistory } from "./outcome.ts";
+import type { Outcome } from "./outcome.ts";
 import { traitorsOf } from "./traitors.ts";
 import { checkRecorded } from "./verdicts.ts";
 import {
   endsWithSample,
   historyOf,
+  loadSettingsOf,
   machineOf,
   profilePrefix,
-  readByOfRun,
   type Plan,
   type PlannedRun,
-} from "../plan/plan.ts";
+} from "../plan/planned.ts";
 
 redirectConsole();
 
@@ -47,23 +43,8 @@ export interface SimulationProgress {
   readonly share: number;
 }
 
-export interface SimulatedRun extends Evidence {
+export interface SimulatedRun extends Omit<Outcome, "recorder"> {
   readonly recording: Recording;
-  readonly warmedUp: WarmedUp;
-  readonly measured: Outcome["measured"];
-  readonly budgetEffect: Outcome["budgetEffect"];
-  readonly electedByGroup: Outcome["electedByGroup"];
-  readonly owners: Outcome["owners"];
-  readonly failed: number;
-  readonly unknown: number;
-  readonly gone: readonly ReplicaId[];
-  readonly lost: Outcome["lost"];
-  readonly work: Outcome["work"];
-  readonly io: IoUsage;
-  readonly faults: Outcome["faults"];
-  readonly witnesses: ReplicaSet;
-  readonly traitors: Outcome["traitors"];
-  readonly history: RunHistory | null;
 }
 
 /**
@@ -78,7 +59,7 @@ const lostWithPower = { none: "journal", wal: "life", fsync: "unsynced" } as con
 >;
 
 export default async ({ plan, run, progress }: SimulateTask): Promise<SimulatedRun> => {
-  const { harness, durability, spares = 0 } = plan;
+  const { harness, durability, spares } = plan;
   const history = historyOf(plan) === true ? new RecordedHistory() : null;
   const lastLook = endsWithSample(plan) ? new RecordedHistory() : null;
   const budget = plan.history ? new HistoryBudget(history!, plan, plan.scenario !== null) : undefined;
@@ -94,33 +75,16 @@ export default async ({ plan, run, progress }: SimulateTask): Promise<SimulatedR
     () =>
       simulate(
         {
+          ...loadSettingsOf(plan, run),
           protocol,
-          protocolOptions: run.protocol.options,
           stateMachine,
           workload,
           workloadOptions: withFiles(workload, plan.workload.options),
           topology: plan.topology!,
-          replicas: plan.replicas + spares,
-          spares,
-          initialLeader: plan.initialLeader,
-          partitioning: plan.partitioning,
-          transactions: plan.transactions,
-          clientsPerSite: plan.clientsPerSite,
-          ask: harness.ask,
-          readBy: readByOfRun(plan, run),
-          openLoop: plan.openLoop,
-          seed: run.seed,
-          warmup: plan.warmup,
-          untilSteady: plan.untilSteady,
-          duration: plan.duration,
-          requestTimeout: harness.requestTimeout * millisecond,
-          think: harness.think * millisecond,
-          shift: (harness.shift ?? 0) * millisecond,
           shortestTurn: plan.costs === null ? shortestTurn : shortestTurnAtCosts,
           jitter: harness.jitter,
           sync: durability === "fsync" ? harness.diskSync : 0,
           lostWithPower: lostWithPower[durability],
-          batch: harness.batch,
           scenario: plan.scenario,
           allowsDrops: true,
           costs: plan.costs && costsOf(plan.costs, run.protocol, durability),
@@ -146,6 +110,13 @@ export default async ({ plan, run, progress }: SimulateTask): Promise<SimulatedR
   const isShortened = measured < plan.duration || (!plan.untilSteady && warmedUp.took < plan.warmup);
   return {
     recording,
+    lateness: null,
+    usage: null,
+    machine: null,
+    replicasReported: true,
+    messagesCounted: true,
+    interrupted: false,
+    lagging: false,
     warmedUp,
     measured,
     budgetEffect: budgetEffectOf(isShortened, budget?.hasDelayed ?? false),

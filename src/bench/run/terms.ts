@@ -6,20 +6,21 @@ import { readKinds, type ReadKind } from "../../sdk/core/read-kind.ts";
 import { isFailure } from "../../cluster/faults/scenario.ts";
 import type { Counts } from "../../cluster/measure/recorder.ts";
 import { harnessOptions } from "../plan/harness-options.ts";
-import { readByOfRun, type Plan, type PlannedRun } from "../plan/plan.ts";
-import { harnessName } from "../plan/precedence.ts";
-import { defaultsOf, type SubjectUse } from "../plan/subject.ts";
+import { limitsOf } from "../plan/hosts.ts";
+import { readByOfRun, type Plan, type PlannedRun } from "../plan/planned.ts";
+import { harnessName, shadowingOptions } from "../plan/precedence.ts";
+import { defaultsOf, isProtocol, type SubjectUse } from "../plan/subject.ts";
 import type { RunResult } from "../result/result.ts";
 import type { Outcome } from "./outcome.ts";
 
 type Terms = Pick<RunResult, "nonDefault" | "toleratedFailures" | "multicast" | "readPaths" | "failureDetection">;
 type Values = Readonly<Record<string, OptionValue>>;
 
-export const termsOf = (plan: Plan, run: PlannedRun, { recorder }: Outcome): Terms => ({
+export const termsOf = (plan: Plan, run: PlannedRun, { recorder, replicasReported }: Outcome): Terms => ({
   nonDefault: nonDefaultOf(plan, run.protocol),
   toleratedFailures: run.protocol.toleratedFailures ?? null,
   ...(run.protocol.multicast && { multicast: true }),
-  ...(run.protocol.external === null && readPathsOf(readByOfRun(plan, run), recorder.counts)),
+  ...(replicasReported && readPathsOf(readByOfRun(plan, run), recorder.counts)),
   ...(plan.scenario?.steps.some(({ fault }) => isFailure(fault)) === true && {
     failureDetection: { replicas: run.protocol.failureDetection ?? null, clientTimeoutMs: plan.harness.requestTimeout },
   }),
@@ -32,15 +33,22 @@ const readPathsOf = (readBy: ReadKind, counts: Counts): Pick<Terms, "readPaths">
   return taken.length === 0 ? {} : { readPaths: Object.fromEntries(taken.map((kind) => [kind, paths[kind]])) };
 };
 
-/** Only these options of the harness affect an external system. */
-const ofClients: readonly string[] = ["requestTimeout", "think", "shift", "arrivals", "outstanding", "tuning"];
+/** Returns the options that a result lists. Those of an open loop have their own section. */
+export const optionsOf = ({ harness }: Plan, subject: SubjectUse): Values => {
+  const { arrivals: _, outstanding: __, ...listed } = harness;
+  if (isProtocol(subject)) return { ...subject.options, ...listed, ...shadowingOptions(subject, harness) };
+  const { requestTimeout, think, shift } = harness;
+  return { requestTimeout, think, ...(shift > 0 && { shift }) };
+};
 
 /**
  * Returns the options that differ from their defaults, under the names that `--set` takes. A name has its owner as a
  * prefix only if protocol, workload and harness have different values under it.
  */
-export const nonDefaultOf = ({ workload, harness }: Plan, protocol: SubjectUse): Values => {
-  const inForce = Object.entries(harness).filter(([name]) => protocol.external === null || ofClients.includes(name));
+export const nonDefaultOf = (plan: Plan, protocol: SubjectUse): Values => {
+  const { workload, harness } = plan;
+  const only: readonly string[] | undefined = limitsOf(plan, protocol).harness;
+  const inForce = Object.entries(harness).filter(([name]) => only?.includes(name) ?? true);
   const owners: readonly { prefix: string; options: Values; defaults?: Values }[] = [
     { ...protocol, prefix: `${protocol.name}.` },
     { ...workload, prefix: "" },

@@ -2,7 +2,7 @@
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { membersOf, noReplicas, sizeOf } from "../../sdk/core/ids.ts";
 import type { Treason } from "../../cluster/group/checks.ts";
-import { layoutOf, type Plan } from "../plan/plan.ts";
+import { layoutOf, type Plan } from "../plan/planned.ts";
 import type { SubjectUse } from "../plan/subject.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import type { Traitors } from "../result/traitors.ts";
@@ -10,10 +10,9 @@ import type { Traitors } from "../result/traitors.ts";
 /** Returns undefined for a run without traitors whose protocol is not Byzantine. */
 export const traitorsOf = async (
   plan: Plan,
-  { url, options, external }: SubjectUse,
+  { url, options }: SubjectUse,
   byGroup: readonly Treason[] = [],
 ): Promise<Traitors | undefined> => {
-  if (external !== null) return undefined;
   const layout = layoutOf(plan);
   const groups = await Promise.all(
     byGroup.map(async (treason, group) => {

@@ -1,6 +1,6 @@
 /** Derives the verdicts of a run from the evidence of its host and of its history. */
 import { examinedWhere, verdictOf, type CheckName, type Evidence } from "../../check/violation.ts";
-import { machineOf, type Plan, type PlannedRun } from "../plan/plan.ts";
+import { machineOf, type Plan, type PlannedRun } from "../plan/planned.ts";
 import type { Checks, Verdicts } from "../result/checks.ts";
 import type { CheckTask } from "./check-task.ts";
 import type { CheckedHistory, Outcome, RunHistory } from "./outcome.ts";

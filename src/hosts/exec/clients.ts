@@ -1,18 +1,15 @@
-/**
- * Speaks `lin-kv` for the clients of a load. Nodes need not have sessions, so a write that may have taken effect is never sent again.
- */
+/** Speaks `lin-kv` for the clients of a load. */
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
 import { done, type KeyResult, type Operation } from "../../sdk/core/operation.ts";
 import type { Request } from "../../sdk/core/request.ts";
+import { Failures, mayRepeat } from "../external/retries.ts";
 import type { ClientsHost } from "../runtime/node/clients-host.ts";
 import { definiteErrors, errorCodes, messageOf, Misbehaviour, quote, type Body } from "./message.ts";
 import type { Endpoint } from "./network.ts";
 import { nodeName } from "./node.ts";
 import type { Numbering } from "./numbering.ts";
 
-/** A node that has replied with an error is avoided for this long. */
-const backoff: Micros = 500_000;
 /** Sticky clients return sooner after a write, because a node that refuses writes may still serve stale reads. */
 const stickyBackoff: Micros = 50_000;
 
@@ -33,14 +30,12 @@ export interface CallHost {
 }
 
 export class LinKvClients {
-  /** The number of errors that are no result of an operation, and the first of them. */
-  errors = 0;
-  firstError = "";
+  /** The errors that are no result of an operation. */
+  readonly failures = new Failures();
   /** See `Workload.stickyClients`. */
   areSticky = false;
   readonly #byName = new Map<string, Caller>();
   readonly #byNumber = new Map<number, Caller>();
-  readonly #backoffUntil: Micros[] = [];
   /** When the latest write was sent, and the latest one that has succeeded. */
   readonly #wroteAt = { sent: -1, done: -1 };
   readonly #numbering: Numbering;
@@ -52,7 +47,7 @@ export class LinKvClients {
   }
 
   isAvoided(replica: ReplicaId): boolean {
-    return this.#host.now < (this.#backoffUntil[replica] ?? 0);
+    return this.failures.isAvoided(replica, this.#host.now);
   }
 
   /** Returns false if writes were sent after `time`, and none of them has succeeded. */
@@ -65,7 +60,7 @@ export class LinKvClients {
     const caller = this.#byNumber.get(request.client) ?? this.#create(request.client, site);
     const isRetry = caller.open !== null;
     caller.open = null;
-    if (isRetry && request.operation.type !== "get") return this.#host.load.abandoned(request.client);
+    if (isRetry && !mayRepeat(request.operation)) return this.#host.load.abandoned(request.client);
     const fields = this.#fieldsOf(request.operation);
     if (fields === null) return this.#host.refused(unsupported(request.operation));
     caller.open = { request, to, at: this.#host.now };
@@ -130,10 +125,9 @@ export class LinKvClients {
     const result = this.#resultOf(operation, body);
     if (result !== null && operation.type === "put") this.#wroteAt.done = Math.max(this.#wroteAt.done, at);
     if (result !== null) return load.answered({ client, sequence, result });
-    if (this.errors++ === 0) this.firstError = quote(line);
-    this.#backoffUntil[to] = now + (this.areSticky && operation.type !== "get" ? stickyBackoff : backoff);
+    this.failures.add(to, now, quote(line), this.areSticky && operation.type !== "get" ? stickyBackoff : undefined);
     const { code } = body;
-    if (code === errorCodes.unavailable || operation.type === "get") load.answered({ client, sequence, result: null });
+    if (mayRepeat(operation, code === errorCodes.unavailable)) load.answered({ client, sequence, result: null });
     else load.abandoned(client, definiteErrors.has(code));
   }
 

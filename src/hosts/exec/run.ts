@@ -2,24 +2,11 @@
 import { join } from "node:path";
 import type { WitnessView } from "../../check/linearizability/witness-view.ts";
 import { coordinate } from "../runtime/coordinator/coordinate.ts";
-import type { RunHooks, RunOutcome } from "../runtime/coordinator/outcome.ts";
+import type { NodesOutcome, RunHooks, RunOutcome } from "../runtime/coordinator/outcome.ts";
 import type { RunSettings } from "../runtime/node/settings.ts";
-import type { TracedRun } from "../sim/trace.ts";
 import { ExecCluster, type ExecSetup } from "./cluster.ts";
 import { diagramOf } from "./diagram.ts";
 import { MessageLog } from "./message-log.ts";
-
-/** What a run has seen of its nodes, besides their replies. */
-export interface NodesOutcome {
-  /** The standard error of each node. */
-  readonly stderr: readonly string[];
-  /** This is true if some node has left a file in its folder. */
-  readonly haveFiles: boolean;
-  /** See `ExecSetup.healedAfter`. This is true if replies came after that time. */
-  readonly haveRecovered: boolean;
-  /** This has the messages around a violation of linearizability, if there is one. */
-  readonly diagram: TracedRun | null;
-}
 
 /** Runs the nodes, and has `check` look at their history. When the promise settles, all nodes have ended. */
 export const runNodes = async <T extends { readonly history: { readonly witness: WitnessView | null } | null }>(
@@ -28,7 +15,7 @@ export const runNodes = async <T extends { readonly history: { readonly witness:
   hooks: RunHooks,
   signal: AbortSignal,
   check: (outcome: RunOutcome) => Promise<T>,
-): Promise<T & { readonly exec: NodesOutcome }> => {
+): Promise<T & { readonly programs: NodesOutcome }> => {
   const log = new MessageLog(join(setup.scratch, "messages"));
   try {
     let created: ExecCluster | undefined;
@@ -40,24 +27,22 @@ export const runNodes = async <T extends { readonly history: { readonly witness:
       signal,
     );
     const { nodes, clients, measuredFrom, isDone } = created!;
-    const errors =
-      clients.errors === 0 ? null : `${clients.errors} replies were errors, the first: ${clients.firstError}`;
     const checked = await check({
       ...outcome,
       examined: {}, // Nodes show nothing but their replies.
       messagesCounted: true,
       electedByGroup: [[]], // A guess is good enough to aim a fault, but is no result.
-      outside: { remains: null, errors },
+      outside: { remains: null, errors: clients.failures.summary("replies were errors") },
     });
     const witness = checked.history?.witness ?? null;
     const faults = outcome.faults?.faultEvents.map(({ at, fault }) => ({ at: measuredFrom + at, fault })) ?? [];
-    const exec = {
+    const programs = {
       stderr: nodes.map((node) => node.errors.text),
       haveFiles: nodes.some(({ hasFiles }) => hasFiles),
       haveRecovered: isDone,
       diagram: witness && diagramOf(log, witness, settings.replicas, faults),
     };
-    return { ...checked, exec };
+    return { ...checked, programs };
   } finally {
     log.close();
   }

@@ -1,12 +1,8 @@
-/**
- * Sends the clients' requests to the members of an external system. It assumes that the system has no sessions, so a
- * repeated request may take effect twice. A write that may have been accepted is therefore abandoned, never retried.
- */
+/** Sends the clients' requests to the members of an external system. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
 import {
-  isReadOnly,
   keysSeen,
   type KeyOperation,
   type KeyResult,
@@ -17,6 +13,7 @@ import type { Request } from "../../sdk/core/request.ts";
 import type { Reply } from "../../sdk/core/replies.ts";
 import { reasonOf } from "./calls.ts";
 import type { Quota } from "./quota.ts";
+import { Failures, mayRepeat } from "./retries.ts";
 import { NotTaken, type Answer, type Connection } from "./system.ts";
 
 export interface ExternalClientListener {
@@ -31,9 +28,6 @@ export interface ExternalClientListener {
   full(): void;
 }
 
-/** A member that has failed a request is avoided for this long. */
-const backoff: Micros = 500_000;
-
 /**
  * The client yields to the event loop after this many attempts. An adapter that returns without I/O would otherwise
  * starve all timers.
@@ -41,9 +35,7 @@ const backoff: Micros = 500_000;
 const yieldInterval = 64;
 
 export class ExternalClient {
-  /** The number of attempts that ended in an error, and the first error. */
-  errors = 0;
-  firstError = "";
+  readonly failures = new Failures();
   /** This is true while every answer has had a revision. */
   hasRevisions = true;
   readonly #members: readonly Connection[];
@@ -51,7 +43,6 @@ export class ExternalClient {
   readonly #listener: ExternalClientListener;
   /** The controller that aborts each client's attempt. */
   readonly #attempts = new Map<number, AbortController>();
-  readonly #backoffUntil: Micros[];
   #isStopped = false;
   #ended = 0;
 
@@ -59,7 +50,6 @@ export class ExternalClient {
     this.#members = members;
     this.#quota = quota;
     this.#listener = listener;
-    this.#backoffUntil = members.map(() => 0);
   }
 
   get inFlight(): number {
@@ -67,7 +57,7 @@ export class ExternalClient {
   }
 
   reaches(member: ReplicaId): boolean {
-    return this.#listener.now >= this.#backoffUntil[member]!;
+    return !this.failures.isAvoided(member, this.#listener.now);
   }
 
   /** If the client has an attempt in flight, that attempt has timed out. */
@@ -76,7 +66,7 @@ export class ExternalClient {
     const earlier = this.#attempts.get(request.client);
     this.#attempts.delete(request.client);
     earlier?.abort();
-    if (earlier !== undefined && !isReadOnly(request.operation)) return this.#listener.abandoned(request.client);
+    if (earlier !== undefined && !mayRepeat(request.operation)) return this.#listener.abandoned(request.client);
     const reserved = this.#quota === null ? 0 : this.#quota.reserve(request.operation);
     if (reserved !== null) return void this.#attempt(to, request, reserved);
     this.#isStopped = true;
@@ -93,15 +83,14 @@ export class ExternalClient {
     this.#attempts.set(client, attempt);
     const outcome = await this.#answerOf(to, request, attempt.signal).catch((error: unknown) => errorOf(error));
     if (++this.#ended % yieldInterval === 0) await nextTurn();
-    const isUnknown = outcome instanceof Error && !isNotTaken(outcome) && !isReadOnly(operation);
+    const isUnknown = outcome instanceof Error && !mayRepeat(operation, isNotTaken(outcome));
     // A write without a reply may still be queued in the member.
     if (!isUnknown) this.#quota?.release(reserved, this.#listener.now / 1000);
     if (attempt.signal.aborted) return;
     this.#attempts.delete(client);
     if (outcome instanceof UsageError) return this.#listener.refused(to, outcome.message);
     if (outcome instanceof Error) {
-      if (this.errors++ === 0) this.firstError = reasonOf(outcome);
-      this.#backoffUntil[to] = this.#listener.now + backoff;
+      this.failures.add(to, this.#listener.now, reasonOf(outcome));
       return isUnknown ? this.#listener.abandoned(client) : this.#listener.answered({ client, sequence, result: null });
     }
     const position = outcome.revision;

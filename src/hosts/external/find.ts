@@ -5,7 +5,7 @@ import { accessSync, constants, statSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { reasonOf, within } from "./calls.ts";
-import type { Demand } from "./demand.ts";
+import type { Demand } from "../plugins/demand.ts";
 import { isTooFull, spaceText } from "./quota.ts";
 import type { Connection, Environment, ExternalSystem, MemberProgram, MemberStatus } from "./system.ts";
 

@@ -35,9 +35,6 @@ export const runExternal = async (
     (check) =>
       (check === "converged" && system.digests !== undefined) || (check === "reads" && externalClient!.hasRevisions),
   );
-  const errors =
-    externalClient!.errors === 0
-      ? null
-      : `${externalClient!.errors} attempts ended in an error, the first: ${externalClient!.firstError}`;
-  return { ...outcome, examined, ownLeader, outside: { remains, errors } };
+  const errors = externalClient!.failures.summary("attempts ended in an error");
+  return { ...outcome, examined, messagesCounted: false, ownLeader, outside: { remains, errors } };
 };

@@ -33,7 +33,8 @@ import { etcdListeningOf, type EtcdFlags, type EtcdListening } from "./etcd-list
 import { writeFreshKeys } from "../../../bench/plan/key-files.ts";
 import { listeningOf, type ListenFlags, type Listening } from "./listening.ts";
 import { partitionFlagsOf, requireManager, type PartitionFlags } from "../../../bench/plan/partitions.ts";
-import { duration, oneOf, protocolOf, wholeNumber } from "../../../bench/plan/plan.ts";
+import { duration, oneOf, wholeNumber } from "../../../bench/plan/flag-values.ts";
+import { protocolOf } from "../../../bench/plan/protocols.ts";
 import { readByOf } from "../../../bench/plan/read-by.ts";
 import { evenSplits } from "../../../bench/plan/splits.ts";
 

@@ -59,15 +59,7 @@ export interface ReplicaSettings extends Pick<
   readonly manager?: GroupProgram | undefined;
 }
 
-export interface RunSettings extends ReplicaSettings, LoadSettings {
-  readonly protocol: string;
-  /** This is false if the protocol does not order commands, so that its replicas need not converge. */
-  readonly orders: boolean;
-  /** See `Protocol`. The defaults are false and no witnesses. */
-  readonly registers?: boolean;
-  readonly multicast?: boolean;
-  readonly byzantine?: boolean;
-  readonly witnesses?: ReplicaSet;
+export interface RunSettings extends ReplicaSettings, LoadSettings, Omit<GroupProgram, "options"> {
   /**
    * The URL of the workload's module. For a cluster on several machines it is a name, path or package that each
    * resolves.

@@ -1,25 +1,28 @@
-/** Plans the external systems that `-p` names, and refuses the flags that do not apply to them. */
+/** Plans the systems that `-p` names besides protocols: those with an adapter, and the programs of `exec:`. */
 import { UsageError } from "../../sdk/core/errors.ts";
 import { maxReplicas } from "../../sdk/core/ids.ts";
 import { parseList, parseWhole } from "../../sdk/core/spelling.ts";
-import { demandOf } from "../../hosts/external/demand.ts";
+import { demandOf } from "../../hosts/plugins/demand.ts";
 import { installed, refuseBeyond, runningAt } from "../../hosts/external/find.ts";
 import { adapterAt, loadExternal } from "../../hosts/external/load.ts";
 import { isExec } from "../../hosts/plugins/alias.ts";
 import { listPlugins, loadWorkload } from "../../hosts/plugins/modules.ts";
 import { withFiles } from "../../hosts/plugins/option-files.ts";
+import type { ReadKind } from "../../sdk/core/read-kind.ts";
+import type { RunResult } from "../result/result.ts";
 import type { RunFlags } from "./flags.ts";
+import { hostLimits } from "./hosts.ts";
 import type { Named } from "./protocols.ts";
 import type { PluginUse, SubjectUse } from "./subject.ts";
 
 /**
  * Separates the external systems from the protocols. Throws a `UsageError` if one is missing or a flag does not apply.
  */
-export const externalsOf = async (
+export const systemsOf = async (
   flags: RunFlags,
   named: readonly Named[],
   cwd: string,
-): Promise<{ readonly externals: SubjectUse[]; readonly ours: Named[] }> => {
+): Promise<{ readonly systems: SubjectUse[]; readonly ours: Named[] }> => {
   const specs = new Map<string, string>();
   const ours: Named[] = [];
   const programs: SubjectUse[] = [];
@@ -40,30 +43,44 @@ export const externalsOf = async (
     const which = specs.size === 0 ? "no external system is" : `${specs.size} external systems are`;
     refuse(`--endpoints ${flags.endpoints}: ${which} named`, "allowed with one, such as -p etcd");
   }
-  const externals: SubjectUse[] = [];
-  const systems = [];
-  for (const [url, spec] of specs) systems.push(await subjectOf(flags, url, spec));
-  for (const subject of [...programs, ...systems]) {
-    const namesake = externals.find(({ name }) => name === subject.name);
+  const systems: SubjectUse[] = [];
+  const adapted = [];
+  for (const [url, spec] of specs) adapted.push(await subjectOf(flags, url, spec));
+  for (const subject of [...programs, ...adapted]) {
+    const namesake = systems.find(({ name }) => name === subject.name);
     if (namesake !== undefined)
       refuse(
         `--protocol: ${namesake.spec} and ${subject.spec} are both named "${subject.name}"`,
         "allowed: one of them, or aliases for exec:",
       );
-    externals.push(subject);
+    systems.push(subject);
   }
-  return { externals, ours };
+  return { systems, ours };
 };
 
-export const externalTitle = (name: string, version: string, durability: string): string =>
+const externalTitle = (name: string, version: string, durability: string): string =>
   `${name} ${version} (external${durability === "unknown" ? "" : `, ${durability}`})`;
 
+/** Returns how a result labels its subject. `durability` is what the run has found. */
+export const labelsOf = (
+  { name, title, source, external }: SubjectUse,
+  durability: string,
+): Pick<RunResult, "title" | "source" | "external" | "exec"> => {
+  if (external === null) return { title, source, external: false };
+  if (external.command !== undefined) return { title, source, external: true, exec: true };
+  return { title: externalTitle(name, external.version, durability), source, external: true };
+};
+
+/** Returns the kinds of read that `--read-by` may choose, in the form of `Protocol.reads`. */
+export const readsOfSystem = async ({ url, external }: SubjectUse): Promise<Partial<Record<ReadKind, unknown>>> =>
+  external!.command === undefined ? { index: true, local: (await loadExternal(url)).localReads } : {};
+
 /** Throws a `UsageError` for a workload that one of the systems would refuse in the middle of the run. */
-export const refuseUnfit = async (externals: readonly SubjectUse[], { url, options }: PluginUse): Promise<void> => {
-  if (externals.length === 0) return;
+export const refuseUnfit = async (systems: readonly SubjectUse[], { url, options }: PluginUse): Promise<void> => {
+  if (systems.length === 0) return;
   const workload = await loadWorkload(url);
   const demand = demandOf(workload, withFiles(workload, options));
-  for (const subject of externals) {
+  for (const subject of systems) {
     if (subject.external!.command === undefined)
       await refuseBeyond(await loadExternal(subject.url), subject.external!, demand);
     else (await import("../../hosts/exec/clients.ts")).refuseUnsupported(subject.name, demand.types);
@@ -98,25 +115,21 @@ const programOf = async ({ transport }: RunFlags, { alias, spec }: Named, cwd: s
   };
 };
 
-const subjectOf = async (
-  { endpoints, transport, topology, sites, scenario, replicas }: RunFlags,
-  url: string,
-  spec: string,
-): Promise<SubjectUse> => {
+const subjectOf = async (flags: RunFlags, url: string, spec: string): Promise<SubjectUse> => {
+  const { endpoints, transport, scenario, replicas } = flags;
   const system = await loadExternal(url);
   const { name } = system;
   if (transport !== undefined && transport.toLowerCase() !== "tcp")
     refuse(`--transport ${transport}: ${name} is external and has its own processes and sockets`, "allowed: tcp");
-  if (topology !== undefined)
-    refuse(`--topology ${topology}: ${name} is external, so paxbench cannot delay its messages`, "allowed without it");
-  if (sites !== undefined)
-    refuse(`--sites ${sites}: ${name} is external, so paxbench cannot delay its messages`, "allowed without it");
+  for (const flag of ["topology", "sites"] as const)
+    if (flags[flag] !== undefined)
+      refuse(`--${flag} ${flags[flag]}: ${name} ${hostLimits.external.refuses[flag]}`, "allowed without it");
   if (scenario !== undefined && endpoints !== undefined)
     refuse(
       `--scenario ${scenario}: paxbench injects no faults into the members at --endpoints`,
       "allowed without --endpoints",
     );
-  const members = endpoints === undefined ? null : endpointsOf(endpoints);
+  const members = endpoints === undefined ? null : parseEndpoints(endpoints);
   if (members !== null && replicas !== undefined && parseWhole(replicas) !== members.length)
     refuse(`--replicas ${replicas}: --endpoints names ${members.length}`, `allowed: ${members.length}`);
   const external = members === null ? installed(system) : await runningAt(system, members);
@@ -128,7 +141,7 @@ const refuse = (what: string, allowed: string): never => {
   throw new UsageError(`${what}; ${allowed}`);
 };
 
-const endpointsOf = (typed: string): readonly string[] => {
+const parseEndpoints = (typed: string): readonly string[] => {
   const endpoints = parseList(typed).map((endpoint) => endpoint.replace(/\/$/, ""));
   const twice = endpoints.find((endpoint, i) => endpoints.indexOf(endpoint) < i);
   if (twice !== undefined) throw new UsageError(`--endpoints ${twice}: it is named twice`);

@@ -2,9 +2,11 @@
 import { isOperation, type Operation } from "../../sdk/core/operation.ts";
 import { createRandom } from "../../sdk/core/random.ts";
 import type { Workload } from "../../sdk/core/workload.ts";
-import type { OperationSize } from "./system.ts";
 
-export interface Demand extends OperationSize {
+export interface Demand {
+  /** The most bytes, and the most keys, in one operation. */
+  readonly bytes: number;
+  readonly keys: number;
   readonly types: ReadonlySet<Operation["type"]>;
 }
 

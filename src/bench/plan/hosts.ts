@@ -1,0 +1,129 @@
+/** Says which host a run gets, and what each host cannot do. `bench/run/host.ts` starts them. */
+import { UsageError } from "../../sdk/core/errors.ts";
+import { millisecond } from "../../sdk/core/ids.ts";
+import { traitorSteps, type Fault, type Scenario } from "../../cluster/faults/scenario.ts";
+import type { HarnessOptions } from "./harness-options.ts";
+import type { Plan } from "./planned.ts";
+import { isProtocol, type SubjectUse } from "./subject.ts";
+
+export type HostKind = "sim" | "threads" | "processes" | "cluster" | "external" | "exec";
+
+type Feature = "topology" | "sites" | "machine" | "partitions" | "transactions";
+
+export interface HostLimits {
+  /** What an error message calls the host. */
+  readonly name: string;
+  /** The faults that it can inject. */
+  readonly faults: readonly Fault["type"][] | "all";
+  /** The features that do not apply, each with the reason that an error message gives after the subject's name. */
+  readonly refuses: Readonly<Partial<Record<Feature, string>>>;
+  /** If this is set, only these options of the harness have an effect. */
+  readonly harness?: readonly (keyof HarnessOptions)[];
+}
+
+const links: readonly Fault["type"][] = [
+  "cut",
+  "loss",
+  "duplicate",
+  "reorder",
+  "delay",
+  "isolate",
+  "only",
+  "partition",
+];
+const members: readonly Fault["type"][] = ["members", "add", "remove", "replace"];
+const ofEngine: readonly Fault["type"][] = [
+  "pause",
+  ...links,
+  ...traitorSteps,
+  ...members,
+  "transfer",
+  "snapshot",
+  "move",
+  "heal",
+];
+
+const needEngine = {
+  machine: "an external system has its own state",
+  partitions: "is an external system",
+  transactions: "is an external system",
+};
+const noDelays = "is external, so paxbench cannot delay its messages";
+const ofClients = ["requestTimeout", "think", "shift", "arrivals", "outstanding", "tuning"] as const;
+
+export const hostLimits: Readonly<Record<HostKind, HostLimits>> = {
+  sim: { name: "sim", faults: "all", refuses: {} },
+  threads: { name: "inproc", faults: ofEngine, refuses: {} },
+  processes: { name: "tcp", faults: ["crash", "damage", "restart", ...ofEngine], refuses: {} },
+  cluster: { name: "a running cluster", faults: [], refuses: {} },
+  external: {
+    name: "an external system",
+    faults: ["crash", "restart", "pause", "transfer", "heal"],
+    refuses: { ...needEngine, topology: noDelays, sites: noDelays },
+    harness: ofClients,
+  },
+  exec: {
+    name: "a node of exec:",
+    faults: ["crash", "restart", "wipe", "pause", ...links, "heal"],
+    refuses: needEngine,
+    harness: ofClients,
+  },
+};
+
+type Where = Pick<Plan, "transport" | "cluster">;
+
+const byTransport = { sim: "sim", inproc: "threads", tcp: "processes" } as const;
+
+export const hostKindOf = ({ transport, cluster }: Where, { external }: SubjectUse): HostKind => {
+  if (external !== null) return external.command === undefined ? "external" : "exec";
+  return cluster === null ? byTransport[transport] : "cluster";
+};
+
+export const limitsOf = (where: Where, subject: SubjectUse): HostLimits => hostLimits[hostKindOf(where, subject)];
+
+export interface Refusal {
+  /** The subject's name. */
+  readonly name: string;
+  readonly reason: string;
+}
+
+/** Returns the first subject whose host refuses the feature. */
+export const refusalOf = (plan: Where & Pick<Plan, "protocols">, feature: Feature): Refusal | undefined =>
+  plan.protocols.flatMap((subject) => {
+    const reason = limitsOf(plan, subject).refuses[feature];
+    return reason === undefined ? [] : { name: subject.name, reason };
+  })[0];
+
+/** Throws a `UsageError` that names the first step that some host cannot perform, and says what is allowed. */
+export const refuseFaults = (plan: Where & Pick<Plan, "protocols" | "durability">, scenario: Scenario): void => {
+  // Systems come first, because no other flag lifts their limits. They keep their data whatever `--durability` says.
+  for (const subject of plan.protocols.filter((each) => !isProtocol(each)))
+    refuseSteps(scenario, limitsOf(plan, subject), true);
+  for (const subject of plan.protocols.filter(isProtocol))
+    refuseSteps(scenario, limitsOf(plan, subject), plan.durability !== "none");
+};
+
+const refuseSteps = (
+  { name, steps }: Scenario,
+  { name: where, faults: allowed }: HostLimits,
+  journal: boolean,
+): void => {
+  if (allowed === "all") return;
+  for (const [index, { at, fault }] of steps.entries()) {
+    const reason = !allowed.includes(fault.type)
+      ? `${where} cannot do that; it can ${allowed.join(", ")}`
+      : fault.type === "restart" && !journal
+        ? "a replica comes back on its journal; allowed with --durability wal or fsync"
+        : fault.type === "damage" && !journal
+          ? "no replica keeps a journal; allowed with --durability wal or fsync"
+          : fault.type === "crash" && fault.unsynced !== undefined && !allowed.includes("damage")
+            ? "what a kill leaves is not ours to choose; allowed without unsynced"
+            : namesAsked(fault)
+              ? "who was asked last, only the simulator knows; allowed: leader, follower, a number"
+              : null;
+    if (reason !== null)
+      throw new UsageError(`--scenario ${name}: step ${index + 1}, ${fault.type} at ${at / millisecond}ms: ${reason}`);
+  }
+};
+
+const namesAsked = (fault: Fault): boolean => Object.values(fault).flat(2).includes("asked");

@@ -1,0 +1,154 @@
+/** A plan and its runs as plain data, and the settings that follow from them. */
+import { join } from "node:path";
+import type { OpenLoopSettings } from "../../cluster/client/open-loop.ts";
+import { millisecond, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
+import type { ReadKind } from "../../sdk/core/read-kind.ts";
+import type { Durability } from "../../hosts/runtime/node/settings.ts";
+import type { Scenario } from "../../cluster/faults/scenario.ts";
+import { Layout, type Partitioning } from "../../cluster/group/layout.ts";
+import type { Spread } from "../../cluster/network/closed-forms.ts";
+import type { Topology } from "../../cluster/network/topology.ts";
+import type { ClusterConfig } from "../../hosts/runtime/processes/config.ts";
+import type { CostFile } from "./cost-file.ts";
+import type { PluginUse, SubjectUse } from "./subject.ts";
+import type { HarnessOptions } from "./harness-options.ts";
+import type { RunFlags } from "./flags.ts";
+import type { Threshold } from "../result/threshold.ts";
+import type { LoadSettings } from "../../cluster/client/load-settings.ts";
+import type { TransactionSettings } from "../../cluster/client/transactions/settings.ts";
+import type { Workload } from "../../sdk/core/workload.ts";
+
+export const transports = ["inproc", "tcp", "sim"] as const;
+export type Transport = (typeof transports)[number];
+
+/** An experiment, as plain data: each protocol runs `repeats` times under the same load. */
+export interface Plan {
+  readonly typed: RunFlags;
+  readonly protocols: readonly SubjectUse[];
+  readonly workload: PluginUse;
+  readonly transport: Transport;
+  /** This is null if links have no added delay. */
+  readonly topology: Topology | null;
+  /** The site of each replica, followed by the sites that have only clients. */
+  readonly sites: readonly string[];
+  readonly replicas: number;
+  /** The number of additional replicas that stand by. */
+  readonly spares: number;
+  readonly initialLeader: ReplicaId;
+  /** This is absent without partitions. With them, `replicas` and `spares` are those of each partition. */
+  readonly partitioning?: Partitioning;
+  /** This is absent in a run without transactions. */
+  readonly transactions?: PlannedTransactions;
+  readonly clientsPerSite: number;
+  /** This is null for a closed loop. */
+  readonly openLoop: OpenLoopSettings | null;
+  /** With `untilSteady`, this is the longest that the warm-up may take. */
+  readonly warmup: Micros;
+  readonly untilSteady: boolean;
+  readonly duration: Micros;
+  /** The seed of the first repeat. Each further repeat adds 1. */
+  readonly seed: number;
+  readonly repeats: number;
+  readonly scenario: Scenario | null;
+  /** `fuzz` sets this for the nodes of `exec:`; see `ExecSetup.healedAfter`. */
+  readonly healedAfter?: Micros;
+  /** The CPU costs in a simulation, or null if work takes no time. */
+  readonly costs: CostFile | null;
+  readonly durability: Durability;
+  readonly readBy: ReadKind;
+  /** True to record and check everything that clients see. */
+  readonly history: boolean;
+  /** The folder for CPU profiles, or null for none. */
+  readonly profiles: string | null;
+  /**
+   * True to give each node of a run in threads its own thread, however few the cores, so that its CPU time can be
+   * measured.
+   */
+  readonly apart: boolean;
+  readonly harness: HarnessOptions;
+  readonly thresholds: readonly Threshold[];
+  /** A cluster that is already running, or null if each run starts its own. */
+  readonly cluster: RunningCluster | null;
+}
+
+export interface PlannedTransactions extends TransactionSettings {
+  /** See `Workload.model`. The run then records and checks its whole history. */
+  readonly model?: Workload["model"];
+}
+
+export interface RunningCluster {
+  readonly file: string;
+  readonly discovery?: string;
+  readonly config: ClusterConfig;
+}
+
+/** One run of a plan. */
+export interface PlannedRun {
+  readonly protocol: SubjectUse;
+  readonly repeat: number;
+  readonly seed: number;
+}
+
+/** Returns the runs in order. The protocols alternate, so that drift in the machine's speed affects all alike. */
+export const runsOf = ({ protocols, repeats, seed }: Plan): PlannedRun[] =>
+  Array.from({ length: repeats }, (_, repeat) =>
+    protocols.map((protocol) => ({ protocol, repeat, seed: seed + repeat })),
+  ).flat();
+
+export const readByOfRun = ({ readBy }: Plan, { protocol }: PlannedRun): ReadKind => protocol.readBy ?? readBy;
+
+/** Says how much of its clients' history a run records and checks. */
+export const historyOf = ({ history, transactions, cluster, typed }: Plan): boolean | "sample" => {
+  if ((cluster?.config.loads.length ?? 1) > 1) return false;
+  return history || transactions?.model !== undefined || typed.machine !== undefined || "sample";
+};
+
+/**
+ * A wrong write shows only in a later read, so every history of a key-value store ends with the final sample. Workloads
+ * with a model and state machines read what they write, and their checkers know no other operations.
+ */
+export const endsWithSample = (plan: Plan): boolean =>
+  historyOf(plan) !== false && plan.transactions?.model === undefined && plan.typed.machine === undefined;
+
+/** Returns the URL of the plan's state machine, unless that is the key-value store. */
+export const machineOf = ({ typed, workload }: Plan): string | undefined =>
+  typed.machine === undefined ? undefined : workload.url;
+
+export const layoutOf = (plan: Plan): Layout => new Layout({ ...plan, replicas: plan.replicas + plan.spares });
+
+/** The plan must have a topology. */
+export const spreadOf = ({ topology, replicas, initialLeader: leader, harness }: Plan): Spread => ({
+  topology: topology!,
+  replicas,
+  leader,
+  ask: harness.ask,
+});
+
+/** Returns the path prefix of a run's CPU profiles, or null if none are taken. */
+export const profilePrefix = ({ profiles, repeats }: Plan, { protocol, repeat }: PlannedRun): string | null =>
+  profiles === null
+    ? null
+    : join(profiles, `${protocol.name}${repeats === 1 ? "" : `-${repeat}`}`.replaceAll(/[^\w.-]/g, "_"));
+
+/** Returns the settings that every host takes. */
+export const loadSettingsOf = (plan: Plan, run: PlannedRun): LoadSettings => ({
+  protocolOptions: run.protocol.options,
+  workloadOptions: plan.workload.options,
+  replicas: plan.replicas + plan.spares,
+  spares: plan.spares,
+  initialLeader: plan.initialLeader,
+  partitioning: plan.partitioning,
+  transactions: plan.transactions,
+  clientsPerSite: plan.clientsPerSite,
+  ask: plan.harness.ask,
+  readBy: readByOfRun(plan, run),
+  openLoop: plan.openLoop,
+  seed: run.seed,
+  warmup: plan.warmup,
+  untilSteady: plan.untilSteady,
+  duration: plan.duration,
+  requestTimeout: plan.harness.requestTimeout * millisecond,
+  think: plan.harness.think * millisecond,
+  shift: plan.harness.shift * millisecond,
+  batch: plan.harness.batch,
+});

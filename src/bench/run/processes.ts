@@ -1,0 +1,43 @@
+/** Writes the configuration of a cluster on this machine, and runs it with a process for each node. */
+import { join } from "node:path";
+import type { RunOutcome } from "../../hosts/runtime/coordinator/outcome.ts";
+import { freePorts } from "../../hosts/runtime/processes/ports.ts";
+import type { Given } from "../plan/cluster-file.ts";
+import { layoutOf } from "../plan/planned.ts";
+import { choosesBatch, schedulingNow, workAsBatch } from "../../hosts/runtime/tuning/scheduling.ts";
+import { configOf, nodesInFile } from "../plan/cluster-config.ts";
+import { inScratch, type LiveRun } from "./live.ts";
+
+export const inProcesses = async ({ plan, run, settings, scratch, hooks, signal }: LiveRun): Promise<RunOutcome> => {
+  const layout = layoutOf(plan);
+  const addresses = (await freePorts(layout.nodes + settings.loads)).map((port) => ({ host: "127.0.0.1", port }));
+  const { manager, ...nodes } = nodesInFile(layout, plan.partitioning, addresses);
+  const cluster: Given = {
+    // The name is unique, so leftover processes of a crashed run cannot join.
+    name: `run-${process.pid}-${addresses[0]!.port}`,
+    protocol: run.protocol.url,
+    options: run.protocol.options,
+    ...(settings.machineUrl !== undefined && { machine: settings.machineUrl }),
+    ...nodes,
+    ...(manager !== undefined && { manager: { ...manager, spares: 0 } }),
+    spares: plan.spares,
+    loads: addresses.slice(layout.nodes),
+    leader: plan.initialLeader,
+    seed: run.seed,
+    batch: plan.harness.batch,
+    durability: plan.durability,
+    data: "data",
+    insecure: false,
+    ...(settings.byzantine === true && { keys: "keys" }),
+  };
+  const gaining = plan.harness.tuning && choosesBatch(); // It watches the machine while the modules load.
+  const { runInProcesses } = await import("../../hosts/runtime/processes/run.ts");
+  return inScratch(scratch, async () => {
+    if (cluster.keys !== undefined)
+      (await import("../plan/key-files.ts")).writeFreshKeys(join(scratch, cluster.keys), settings);
+    const [config, gains] = await Promise.all([configOf(cluster, join(scratch, "cluster")), gaining]);
+    const endBatchWork = gains ? workAsBatch() : null;
+    const outcome = await runInProcesses(config, settings, hooks, signal).finally(endBatchWork);
+    return { ...outcome, scheduling: endBatchWork ? "batch" : schedulingNow() };
+  });
+};

@@ -1,0 +1,32 @@
+/** The host of simulated runs. It has one thread, which keeps the compiled code of the protocols that it has run. */
+import { fileURLToPath } from "node:url";
+import { MessageChannel } from "node:worker_threads";
+import { Piscina } from "piscina";
+import { recorderOf } from "../../cluster/measure/recording.ts";
+import type { Plan, PlannedRun } from "../plan/planned.ts";
+import type { Host, Outcome, RunContext } from "./outcome.ts";
+import type { SimulatedRun, SimulateTask, SimulationProgress } from "./simulate-task.ts";
+
+const filename = fileURLToPath(new URL("./simulate-task.ts", import.meta.url));
+
+export class Simulator implements Host {
+  readonly #pool = new Piscina<SimulateTask, SimulatedRun>({ filename, minThreads: 1, maxThreads: 1 });
+
+  async run(plan: Plan, run: PlannedRun, { progress, signal }: RunContext): Promise<Outcome> {
+    const { port1, port2 } = new MessageChannel();
+    port1.on("message", ({ doing, share }: SimulationProgress) =>
+      doing === "loading" ? progress(`loading, ${Math.floor(share * 100)} %`, 0) : progress(doing, share),
+    );
+    try {
+      const task = { plan, run, progress: port2 };
+      const { recording, ...rest } = await this.#pool.run(task, { transferList: [port2], signal });
+      return { ...rest, recorder: recorderOf(recording) };
+    } finally {
+      port1.close();
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#pool.destroy();
+  }
+}
