@@ -28,7 +28,7 @@ if (recent && options.every((option) => process.execArgv.includes(option))) {
   process.env.OCLIF_DISABLE_ENGINE_WARNING ??= "1"; // that check takes as long as loading our commands
   void import("../src/cli/main.ts").then(({ main }) => main(process.argv.slice(2)));
 } else if (recent) {
-  runUnder(process.execPath);
+  void runUnder(process.execPath);
 } else {
   import("./node/find.js").then(({ cachedNode, nodeOfClone }) => runUnder(nodeOfClone() ?? cachedNode())).catch(refuse);
 }
@@ -39,12 +39,15 @@ function refuse(error) {
 }
 
 /** Runs the same command line under a suitable Node, forwards signals to it, and exits as it does. */
-function runUnder(node) {
+async function runUnder(node) {
+  const { guard } = await import("../src/hosts/supervisor/guardian.js");
   const child = spawn(node, [...options, ...process.argv.slice(1)], { stdio: "inherit" });
   child.on("error", () => refuse(new Error(`${node} does not start here: it needs Linux with glibc`)));
   const signals = ["SIGINT", "SIGTERM", "SIGHUP"];
   const passOn = (signal) => child.kill(signal);
   for (const signal of signals) process.on(signal, passOn);
+  // SIGKILL cannot be forwarded.
+  if (child.pid !== undefined) child.on("exit", guard(child.pid, "now"));
   child.on("exit", (code, signal) => {
     for (const signal of signals) process.off(signal, passOn);
     if (signal) process.kill(process.pid, signal);

@@ -1,5 +1,6 @@
-/** Tests the packed npm package in a user's project: its types, and the examples of the docs. */
-import { execFileSync } from "node:child_process";
+/** Tests the packed npm package in a user's project: its entry points, their types, its processes, and the examples. */
+import { execFileSync, execSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import {
   existsSync,
   globSync,
@@ -15,13 +16,19 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { codeBlocks } from "../support/code-blocks.ts";
 import { runNode } from "../support/command.ts";
+import { descendantsOf, isPaused, watchDescendants } from "../support/processes.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-package-")));
 const project = join(folder, "project");
+const own = join(project, "node_modules/paxbench");
+const launcher = join(own, "bin/run.js");
+const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+const entryPoints = Object.keys(exports).map((path) => join("paxbench", path));
+const timeout = 60_000;
 const succeeded = { code: 0, stdout: "", stderr: "" };
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -56,6 +63,8 @@ beforeAll(() => {
   for (const [file, blocks] of files) writeFileSync(join(project, file), blocks.map(({ text }) => text).join("\n"));
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
   writeFileSync(join(project, "typed-run.ts"), typedRun);
+  const imports = entryPoints.map((name, index) => `export * as entry${index} from "${name}";\n`);
+  writeFileSync(join(project, "entry-points.ts"), imports.join(""));
 }, 120_000);
 
 /** As `tsc --init` writes them. */
@@ -75,7 +84,6 @@ const usual = {
 const bundled = { module: "esnext", moduleResolution: "bundler", target: "es2022", skipLibCheck: false };
 
 it("has every file that its pages link to", () => {
-  const own = join(project, "node_modules/paxbench");
   const pages = globSync("**/*.md", { cwd: own, exclude: ["node_modules/**"] });
   expect(pages).toContain("docs/guides/write-a-protocol.md");
   const dead = pages.flatMap((page) =>
@@ -91,8 +99,21 @@ it.each([
   ["the usual options", usual, "synod.ts"],
   ["a bundler's, declarations checked too", { ...usual, ...bundled, allowImportingTsExtensions: true }, "*.ts"],
 ])("has types for a strict compiler: %s", async (_, compilerOptions, files) => {
-  writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions, include: [files, "typed-run.ts"] }));
+  writeFileSync(
+    join(project, "tsconfig.json"),
+    JSON.stringify({ compilerOptions, include: [files, "typed-run.ts", "entry-points.ts"] }),
+  );
   expect(await runNode([join(root, "node_modules/typescript/bin/tsc"), "-p", project], project)).toEqual(succeeded);
+});
+
+it("loads every entry point", async () => {
+  expect(await runNode(["--import", "paxbench/register", "entry-points.ts"], project)).toEqual(succeeded);
+});
+
+// Without its declarations, a compiler would fall back on an entry point's source.
+it("has every file that its entry points name", () => {
+  const files = Object.values(exports).flatMap((entry) => (typeof entry === "string" ? entry : Object.values(entry)));
+  expect(files.filter((file) => !existsSync(join(own, file)))).toEqual([]);
 });
 
 it("runs the example of a model", async () => {
@@ -104,4 +125,55 @@ it("runs the example of docs/api.md without any option of Node", async () => {
   const { code, stdout, stderr } = await runNode(["experiment.mjs"], project);
   expect([code, stderr]).toEqual([0, ""]);
   expect(stdout).toMatch(/^true\nomnipaxos 0 [\d.]+\nepaxos 0 [\d.]+\nomnipaxos 1 [\d.]+\nepaxos 1 [\d.]+\n$/);
+});
+
+const started = (words: readonly string[]) => {
+  const command = spawn(process.execPath, [launcher, ...words], { cwd: project, stdio: ["ignore", "pipe", "inherit"] });
+  onTestFinished(() => void command.kill("SIGKILL"));
+  return command;
+};
+
+const lingering = `exec:"${process.execPath}" "${root}test/hosts/exec/node.ts" lingers "${folder}"`;
+
+it.runIf(process.platform === "linux").each([
+  ["exec:", "SIGKILL", ["-p", lingering]],
+  ["exec:", "SIGINT", ["-p", lingering]],
+  ["TCP", "SIGKILL", ["-p", "raft", "--transport", "tcp"]],
+])("leaves no process of a run with a paused node: %s, %s", async (_, signal, subject) => {
+  const steps = [{ at: "100ms", pause: { replica: 0, for: "5m" } }];
+  writeFileSync(join(project, "pause.json"), JSON.stringify({ name: "pause", steps }));
+  const flags =
+    "--replicas 1 --clients 1 --set think=20 --warmup 0s --duration 10m --scenario pause.json --no-report --quiet";
+  const run = started(["run", ...subject, ...flags.split(" ")]);
+  await expect.poll(() => descendantsOf(run.pid).some(isPaused), { timeout }).toBe(true);
+  const survivors = watchDescendants(run.pid);
+  run.kill(signal);
+  await expect.poll(survivors, { timeout }).toEqual([]);
+});
+
+/** Runs the command that the example's page gives for that. */
+const copyExample = (name: string): void => {
+  const page = readFileSync(join(own, "docs/examples", name, "README.md"), "utf8");
+  execSync(/`(cp .*?)`/.exec(page)[1], { cwd: project });
+};
+
+it("serves a copy of the SQL example to its shell", async () => {
+  copyExample("sql");
+  const service = started("serve -p raft --replicas 1 --spares 0 --listen 0 --machine sql/machine.ts".split(" "));
+  const [greeting] = await once(service.stdout.setEncoding("utf8"), "data");
+  const shell = ["--import", "paxbench/register", "sql/shell.ts", /open (\S+)$/m.exec(greeting)[1]];
+  const input = "SELECT 6 * 7 AS answer;";
+  expect(execFileSync(process.execPath, shell, { cwd: project, input, encoding: "utf8" })).toBe("answer\n42\n");
+  service.kill();
+  expect(await once(service, "close")).toEqual([0, null]);
+});
+
+// The editor's dependencies need a registry, so test/programs runs the editor itself.
+it("is found by a copy of the editor example", () => {
+  copyExample("editor");
+  const cwd = join(project, "editor");
+  expect(existsSync(join(cwd, "package-lock.json"))).toBe(true);
+  mkdirSync(join(project, "node_modules/.bin"));
+  symlinkSync(launcher, join(project, "node_modules/.bin/paxbench"));
+  expect(execSync("npm start --silent --ignore-scripts -- --help", { cwd, encoding: "utf8" })).toContain("--machine");
 });

@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import etcd from "../../protocols/external/etcd/index.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
 import { localMembers, untilReady } from "../../src/hosts/external/members.ts";
-import { Programs } from "../../src/hosts/external/programs.ts";
+import { startPrograms } from "../../src/hosts/external/programs.ts";
 import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
 import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
@@ -15,11 +15,7 @@ import { Requests } from "./etcd-requests.ts";
 
 const startEtcd = async (): Promise<string> => {
   const members = await localMembers(etcd.program!, { file: "etcd", version: "unknown" }, 1, folderWith());
-  const programs = new Programs(
-    members,
-    () => {},
-    () => {},
-  );
+  const programs = startPrograms(members, () => {});
   const connection = etcd.connect(members[0]!.endpoint, "");
   onTestFinished(async () => {
     connection.close();

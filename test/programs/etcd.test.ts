@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import etcd from "../../protocols/external/etcd/index.ts";
 import { localMembers, untilReady } from "../../src/hosts/external/members.ts";
-import { Programs } from "../../src/hosts/external/programs.ts";
+import { startPrograms } from "../../src/hosts/external/programs.ts";
 import { folderWith } from "../support/saved.ts";
 import { run, runsOf, withFaults } from "./support.ts";
 
@@ -34,9 +34,8 @@ describe("members of its own", () => {
 
 const shared = async (count: number, ...flags: string[]) => {
   const members = await localMembers(etcd.program!, { file: "etcd", version: "unknown" }, count, folderWith());
-  const programs = new Programs(
+  const programs = startPrograms(
     members.map((member) => ({ ...member, args: [...member.args, ...flags] })),
-    () => {},
     () => {},
   );
   const others = members.map(({ endpoint }) => etcd.connect(endpoint, "others/"));

@@ -6,7 +6,7 @@ const orders: Readonly<Record<string, readonly string[]>> = {
   src: ["cli", "extras", "report", "bench", "hosts", "cluster", "check", "index.ts", "sdk"],
   "src/extras": ["studies", "serve", "testing", "fuzz", "walk"],
   "src/bench": ["api", "read-result.ts", "saturation", "sweep", "run", "plan", "result"],
-  "src/hosts": ["exec", "external", "runtime", "sim", "transport", "storage", "plugins"],
+  "src/hosts": ["exec", "external", "runtime", "sim", "supervisor", "transport", "storage", "plugins"],
   "src/cluster": ["client", "faults", "group", "machines", "engine", "network", "measure"],
   "src/sdk": ["text", "history", "kit", "core"],
 };

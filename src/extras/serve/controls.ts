@@ -92,7 +92,7 @@ export class Controls {
     this.#conditions = replicas.map(() => new Map());
     this.#operators = layout.groups.map(({ members }, group) => this.#newOperator(group, members));
     const move = (node: NodeId, order: MoveOrder): void => links.send(node, { type: "move", order });
-    const cluster = { impose: this.#impose, setHealthy: () => {}, machines: nodes, move };
+    const cluster = { impose: this.#impose, setHealthy: () => {}, machines: nodes.supervisor, move };
     this.#faults = new SharedFaults({ steps: [], excludes }, layout, cluster, (group) => ({
       get wanted(): ReplicaSet {
         return monitor.groups[group]!.members;

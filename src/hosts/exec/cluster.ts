@@ -17,7 +17,6 @@ import type { MessageLog } from "./message-log.ts";
 import { Network, type Endpoint } from "./network.ts";
 import { ExecNode, tickInterval, type NodeHost } from "./node.ts";
 import { Numbering } from "./numbering.ts";
-import { Guardian } from "./process.ts";
 import { Readiness } from "./readiness.ts";
 import { KeyValueService, serviceLags } from "./services.ts";
 
@@ -32,7 +31,6 @@ export interface ExecSetup {
 export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
   readonly words: readonly string[];
   readonly replicas: number;
-  readonly guardian = new Guardian();
   readonly nodes: readonly ExecNode[];
   readonly clients: LinKvClients;
   readonly machines = this;
@@ -122,7 +120,6 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
     clearInterval(this.#ticker);
     this.#runtime.close();
     await Promise.all([...this.nodes.map((node) => node.kill()), ...this.#steps, this.#network.close()]);
-    await this.guardian.close();
   }
 
   // --- Machines ---

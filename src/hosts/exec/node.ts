@@ -5,7 +5,7 @@ import { mebibyte } from "../../sdk/core/option.ts";
 import { ErrorLog } from "./error-log.ts";
 import { lineOf, messageOf, Misbehaviour, quote, type Message } from "./message.ts";
 import type { Endpoint } from "./network.ts";
-import { maxLine, NodeProcess, type Guardian, type ProcessListener } from "./process.ts";
+import { maxLine, NodeProcess, type ProcessListener } from "./process.ts";
 
 /** This client sends `init`, and the reads that find out whether the cluster serves. */
 export const harnessClient = "c0";
@@ -24,7 +24,6 @@ const floodLines = 200_000;
 export interface NodeHost {
   readonly words: readonly string[];
   readonly replicas: number;
-  readonly guardian: Guardian;
   /** Runs `work` as one turn, in which time stands still. */
   turn(work: () => void): void;
   /** May throw a `Misbehaviour`. */
@@ -68,9 +67,9 @@ export class ExecNode implements Endpoint, ProcessListener {
   }
 
   start(): void {
-    const { words, replicas, guardian } = this.#host;
+    const { words, replicas } = this.#host;
     mkdirSync(this.#folder, { recursive: true });
-    const started = (this.#process = new NodeProcess(words, this.#folder, guardian, this));
+    const started = (this.#process = new NodeProcess(words, this.#folder, this));
     [this.state, this.#isPaused, this.#runningSince] = ["starting", false, performance.now()];
     this.received = this.written = this.#lineNumber = this.#prompts = 0;
     const ids = Array.from({ length: replicas }, (_, replica) => nodeName(replica));
@@ -87,7 +86,7 @@ export class ExecNode implements Endpoint, ProcessListener {
   /** Resolves when the process has ended. Output that has not been read by now is lost. */
   async kill(): Promise<void> {
     this.state = "down";
-    this.#process?.signal("SIGKILL");
+    this.#process?.child.kill();
     await this.#process?.ended;
   }
 
@@ -99,7 +98,8 @@ export class ExecNode implements Endpoint, ProcessListener {
   pause(isPaused: boolean): void {
     this.#isPaused = isPaused;
     this.#runningSince = performance.now();
-    this.#process?.signal(isPaused ? "SIGSTOP" : "SIGCONT");
+    if (isPaused) this.#process?.child.pause();
+    else this.#process?.child.resume();
   }
 
   /** Checks the time limits. During faults a node may have nothing to say to a request. */

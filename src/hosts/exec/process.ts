@@ -1,33 +1,8 @@
 /** One start of a node's program, and the pipes to it. */
-import { spawn, type ChildProcessByStdio, type ChildProcessWithoutNullStreams } from "node:child_process";
+import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
-import type { Writable } from "node:stream";
-import { fileURLToPath } from "node:url";
 import { mebibyte } from "../../sdk/core/option.ts";
-
-/** Ends all nodes if paxbench is killed; see guardian.ts. */
-export class Guardian {
-  // It gets a session of its own, so that a signal to paxbench's process group does not reach it.
-  readonly #child: ChildProcessByStdio<Writable, null, null> = spawn(
-    process.execPath,
-    [fileURLToPath(new URL("./guardian.ts", import.meta.url))],
-    { stdio: ["pipe", "ignore", "ignore"], detached: true },
-  );
-  readonly #gone = once(this.#child, "close").catch(() => {});
-
-  constructor() {
-    this.#child.stdin.on("error", () => {});
-  }
-
-  tell(id: number): void {
-    this.#child.stdin.write(`${id}\n`);
-  }
-
-  async close(): Promise<void> {
-    this.#child.stdin.end();
-    await this.#gone;
-  }
-}
+import { Child } from "../supervisor/child.ts";
 
 export interface ProcessListener {
   /** Takes complete lines of standard output. */
@@ -50,21 +25,19 @@ export class NodeProcess {
   backlog = 0;
   /** When the pipe became full, in ms. It is null while the node keeps up. */
   blockedSince: number | null = null;
-  readonly #child: ChildProcessWithoutNullStreams;
+  readonly child: Child<ChildProcessWithoutNullStreams>;
   #parts: string[] = [];
   #isHeld = false;
   #willFlush = false;
   #hasExited = false;
 
-  constructor([file, ...args]: readonly string[], folder: string, guardian: Guardian, listener: ProcessListener) {
-    // The program gets its own process group, so that signals reach all that it has started.
+  constructor([file, ...args]: readonly string[], folder: string, listener: ProcessListener) {
     const child = spawn(file!, args, {
       cwd: folder,
       env: { ...process.env, PWD: folder, PAXBENCH_NODE_DIR: folder },
       detached: true,
     });
-    this.#child = child;
-    if (child.pid !== undefined) guardian.tell(child.pid);
+    this.child = new Child(child, "foreign");
     let rest = "";
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
       const lines = text.split("\n");
@@ -81,9 +54,8 @@ export class NodeProcess {
     // A node that has closed its input counts as one that does not read it.
     child.stdin.on("error", () => {});
     child.once("exit", () => {
-      this.signal("SIGKILL");
+      this.child.kill();
       this.#hasExited = true;
-      guardian.tell(-child.pid!);
       // A process that has left the group may keep the pipes open.
       setTimeout(() => [child.stdout, child.stderr].forEach((pipe) => pipe.destroy()), 1000).unref();
     });
@@ -96,7 +68,7 @@ export class NodeProcess {
 
   /** Writes the first line, and holds all others back until `release`. */
   greet(line: string): void {
-    this.#child.stdin.write(`${line}\n`);
+    this.child.process.stdin.write(`${line}\n`);
     this.#isHeld = true;
   }
 
@@ -118,16 +90,8 @@ export class NodeProcess {
     setImmediate(this.#flush);
   }
 
-  signal(signal: NodeJS.Signals): void {
-    try {
-      if (this.#child.pid !== undefined && !this.#hasExited) process.kill(-this.#child.pid, signal);
-    } catch {
-      // It has ended meanwhile.
-    }
-  }
-
   readonly #flush = (): void => {
-    const { stdin } = this.#child;
+    const { stdin } = this.child.process;
     this.#willFlush = false;
     while (!this.#isHeld && this.#parts.length > 0 && stdin.writable && stdin.writableLength === 0) {
       const part = this.#parts.shift()!;

@@ -14,11 +14,12 @@ import type { Reply } from "../../sdk/core/replies.ts";
 import { ClientsRuntime } from "../runtime/node/clients-runtime.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { isInMemory } from "../runtime/coordinator/machine.ts";
+import type { Supervisor } from "../supervisor/supervisor.ts";
 import { within } from "./calls.ts";
 import { ExternalClient, type ExternalClientListener } from "./client.ts";
 import { newPrefix, type ExternalUse } from "./find.ts";
 import { fullestIn, interval, leaderIn, localMembers, statusesOf, untilReady } from "./members.ts";
-import { Programs } from "./programs.ts";
+import { startPrograms } from "./programs.ts";
 import { allowedShare, mebibytesText, Quota, sizeLag, spaceText } from "./quota.ts";
 import type { Connection, ExternalSystem } from "./system.ts";
 
@@ -45,7 +46,7 @@ export class ExternalCluster implements Cluster, Machines, ExternalClientListene
   /** When the clients began, in ms. */
   #began = 0;
   /** This is null if the run did not start the members. */
-  #programs: Programs | null = null;
+  #supervisor: Supervisor | null = null;
   readonly #killed = new Set<ReplicaId>();
   #settling = false;
   #ending = false;
@@ -96,7 +97,7 @@ export class ExternalCluster implements Cluster, Machines, ExternalClientListene
   }
 
   get machines(): Machines | null {
-    return this.#programs === null ? null : this;
+    return this.#supervisor === null ? null : this;
   }
 
   impose(): void {
@@ -115,10 +116,10 @@ export class ExternalCluster implements Cluster, Machines, ExternalClientListene
     this.#ending = true;
     this.#settling = false;
     this.#runtime.close();
-    if (this.#programs === null && this.externalClient !== null) await this.#clear(this.externalClient);
+    if (this.#supervisor === null && this.externalClient !== null) await this.#clear(this.externalClient);
     this.externalClient?.abortAll();
     for (const member of this.#members) member.close?.();
-    await this.#programs?.end();
+    await this.#supervisor?.end();
   }
 
   // --- Machines ---
@@ -126,19 +127,19 @@ export class ExternalCluster implements Cluster, Machines, ExternalClientListene
   kill(member: ReplicaId): void {
     if (this.#killed.has(member)) return;
     this.#killed.add(member);
-    this.#programs?.signal(member, "SIGKILL");
+    this.#supervisor?.kill(member);
   }
 
   restart(member: ReplicaId): void {
-    if (this.#killed.has(member)) void this.#restart(member);
+    if (this.#killed.has(member)) this.#supervisor?.restart(member, () => void this.#rejoin(member));
   }
 
   pause(member: ReplicaId): void {
-    this.#programs?.signal(member, "SIGSTOP");
+    this.#supervisor?.pause(member);
   }
 
   resume(member: ReplicaId): void {
-    this.#programs?.signal(member, "SIGCONT");
+    this.#supervisor?.resume(member);
   }
 
   // --- CourierListener ---
@@ -186,7 +187,7 @@ export class ExternalCluster implements Cluster, Machines, ExternalClientListene
       );
     const statuses = await Promise.all(members.map((member) => member.status()));
     const [leader = initialLeader, space] = [leaderIn(statuses), fullestIn(statuses)];
-    if (this.#programs === null || this.#system.moveLeader === undefined) this.ownLeader = leader;
+    if (this.#supervisor === null || this.#system.moveLeader === undefined) this.ownLeader = leader;
     else if (leader !== initialLeader) await this.#system.moveLeader(members[leader]!, members[initialLeader]!);
     if (this.#ending) return;
     this.#quota = space === undefined ? null : new Quota(space);
@@ -198,7 +199,7 @@ export class ExternalCluster implements Cluster, Machines, ExternalClientListene
     this.#began = performance.now();
     this.#runtime.open(new ClientsHost(this.#runtime, 0, this.#settings, module, send));
     this.#reportMembers("loaded");
-    this.#runtime.report({ type: "loaded", inMemory: this.#programs !== null && isInMemory(this.#scratch) });
+    this.#runtime.report({ type: "loaded", inMemory: this.#supervisor !== null && isInMemory(this.#scratch) });
     if (faults !== null || space !== undefined) await this.#watch();
   }
 
@@ -209,12 +210,11 @@ export class ExternalCluster implements Cluster, Machines, ExternalClientListene
       if (this.#killed.has(member)) this.#listener.killed(member);
       else if (!this.#ending) this.#listener.failed(`${name} member ${member}`, new Error(how));
     };
-    if (!this.#ending) this.#programs = new Programs(programs, ended, (reason) => this.#listener.failed(name, reason));
+    if (!this.#ending) this.#supervisor = startPrograms(programs, ended);
     return programs.map(({ endpoint }) => endpoint);
   }
 
-  async #restart(member: ReplicaId): Promise<void> {
-    await this.#programs!.start(member);
+  async #rejoin(member: ReplicaId): Promise<void> {
     this.#killed.delete(member);
     if ((await untilReady(this.#members[member]!, () => this.#ending || this.#killed.has(member))) === null)
       this.#listener.restarted(member);

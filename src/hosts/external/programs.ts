@@ -1,8 +1,7 @@
-/** Runs the programs of an external system through a supervisor process, so that they never outlive this process. */
-import { fork, type ChildProcess } from "node:child_process";
-import { EventEmitter, once } from "node:events";
-import { fileURLToPath } from "node:url";
-import type { Ended, SupervisorCommand } from "./supervisor.ts";
+/** Starts the programs of an external system. */
+import { spawn } from "node:child_process";
+import { Child } from "../supervisor/child.ts";
+import { Supervisor } from "../supervisor/supervisor.ts";
 
 export interface Program {
   readonly file: string;
@@ -10,54 +9,29 @@ export interface Program {
   readonly env: NodeJS.ProcessEnv;
 }
 
-export class Programs {
-  readonly #programs: readonly Program[];
-  readonly #supervisor: ChildProcess;
-  readonly #gone: Promise<unknown>;
-  readonly #running = new Set<number>();
-  readonly #events = new EventEmitter();
+/** Calls `ended` whenever a program ends, with the cause and its last line of output. */
+export const startPrograms = (
+  programs: readonly Program[],
+  ended: (program: number, how: string) => void,
+): Supervisor => new Supervisor(programs.keys(), (program) => start(programs[program]!, (how) => ended(program, how)));
 
-  /** Calls `ended` whenever a program ends, for any reason, and `failed` if the supervisor fails. */
-  constructor(
-    programs: readonly Program[],
-    ended: (program: number, how: string) => void,
-    failed: (reason: Error) => void,
-  ) {
-    this.#programs = programs;
-    this.#supervisor = fork(fileURLToPath(new URL("./supervisor.ts", import.meta.url)), {
-      stdio: ["ignore", "ignore", "inherit", "ipc"],
-    });
-    this.#gone = new Promise((resolve) => this.#supervisor.once("exit", resolve));
-    this.#supervisor.on("message", ({ program, how }: Ended) => {
-      this.#running.delete(program);
-      ended(program, how);
-      this.#events.emit("ended");
-    });
-    this.#supervisor.once("error", failed);
-    this.#supervisor.once("exit", (code) => {
-      if (code !== 0) failed(new Error(`the process that started it ended early, with exit code ${code}`));
-    });
-    for (const program of programs.keys()) void this.start(program);
-  }
+/** A server never notices that its parent has died, so this script holds it back until it is guarded. */
+const onceGuarded = 'read -r _ && exec "$0" "$@" </dev/null';
 
-  /** Starts a program. If it is still running, this first waits until it has ended. */
-  async start(program: number): Promise<void> {
-    while (this.#running.has(program)) await once(this.#events, "ended");
-    this.#running.add(program);
-    this.#send({ program, start: this.#programs[program]! });
-  }
-
-  signal(program: number, signal: NonNullable<SupervisorCommand["signal"]>): void {
-    this.#send({ program, signal });
-  }
-
-  /** Ends all programs, and resolves when they have ended. */
-  async end(): Promise<void> {
-    if (this.#supervisor.connected) this.#supervisor.disconnect();
-    await this.#gone;
-  }
-
-  #send(command: SupervisorCommand): void {
-    if (this.#supervisor.connected) this.#supervisor.send(command);
-  }
-}
+const start = ({ file, args, env }: Program, ended: (how: string) => void): Child => {
+  // A shell may drop variables with names such as `node.name`.
+  const dropped = Object.entries(env).filter(([name, value]) => value !== undefined && /^\d|\W/.test(name));
+  const restore = dropped.length === 0 ? [] : ["/usr/bin/env", ...dropped.map((variable) => variable.join("="))];
+  const spawned = spawn("/bin/sh", ["-c", onceGuarded, ...restore, file, ...args], { env, detached: true });
+  const child = new Child(spawned, "foreign");
+  spawned.stdin.on("error", () => {}).end("\n");
+  let last = "";
+  for (const output of [spawned.stdout, spawned.stderr])
+    output.setEncoding("utf8").on("data", (text: string) => (last = text.trimEnd().split("\n").at(-1) || last));
+  spawned.once("error", ({ message }) => (last = message));
+  spawned.once("close", (code, signal) => {
+    const how = signal === null ? `exit code ${code}` : `ended by ${signal}`;
+    ended(last === "" ? how : `${how}: ${last}`);
+  });
+  return child;
+};

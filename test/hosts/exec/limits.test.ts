@@ -15,7 +15,6 @@ const started = (...lines) => {
   const node = new ExecNode(0, folder, {
     words: ["sleep", "60"],
     replicas: 1,
-    guardian: { tell: () => {} },
     turn: (work) => work(),
     route: () => {},
     initialized: () => {},

@@ -1,11 +1,10 @@
-/**
- * Starts and ends nodes as child processes. A node also ends when its parent dies, because their IPC channel closes.
- */
-import { fork, type ChildProcess } from "node:child_process";
+/** Starts our own nodes as child processes. */
+import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { serialize } from "node:v8";
 import { Layout } from "../../../cluster/group/layout.ts";
 import { inheritedScratch } from "../../plugins/scratch-files.ts";
+import { Child } from "../../supervisor/child.ts";
 import { nodeName } from "../nodes.ts";
 import { collectorOptions } from "../tuning/v8.ts";
 import { commandOf, directNode, shapeOf, startedByRun, withTraitors, type ClusterConfig } from "./config.ts";
@@ -56,18 +55,17 @@ export const launchOf = (file: string, config: ClusterConfig, node: number, flag
 
 /** This many lines from the end of a node's stderr are shown when it fails. */
 const tailLines = 20;
-/** A node that has not ended this many ms after it was asked to is killed. */
-const exitTimeout = 2000;
 
 type Ended = (code: number | null, signal: string | null, tail: readonly string[]) => void;
 
 /** Calls `ended` once the node has exited and all its output has arrived. */
-export const startNode = ({ file, args, mayBetray, direct }: Launch, ended: Ended, tuning = true): ChildProcess => {
+export const startNode = ({ file, args, mayBetray, direct }: Launch, ended: Ended, tuning = true): Child => {
   const child = fork(file, args, {
     stdio: ["ignore", "ignore", "pipe", "ipc", ...inheritedScratch(4)],
     execArgv: [...(tuning ? collectorOptions() : []), ...process.execArgv],
     env: { ...process.env, [startedByRun]: mayBetray === true ? withTraitors : "1" },
   });
+  const node = new Child(child, "own");
   // A node that ends before it has read this is reported below.
   if (direct !== undefined) child.send(serialize(direct).toString("base64"), () => {});
   let tail: string[] = [];
@@ -78,25 +76,5 @@ export const startNode = ({ file, args, mayBetray, direct }: Launch, ended: Ende
     if (child.stderr!.closed) ended(code, signal, tail);
     else child.stderr!.once("close", () => ended(code, signal, tail));
   });
-  return child;
-};
-
-export const hasEnded = (child: ChildProcess): boolean => child.exitCode !== null || child.signalCode !== null;
-
-export const onceEnded = (child: ChildProcess, then: () => void): void => {
-  if (hasEnded(child)) then();
-  else child.once("exit", then);
-};
-
-export const endNodes = async (children: readonly ChildProcess[]): Promise<void> => {
-  const ended = children.map((child) => new Promise<void>((resolve) => onceEnded(child, resolve)));
-  for (const child of children) {
-    child.kill("SIGCONT"); // A stopped node would not notice the disconnect.
-    if (child.connected) child.disconnect();
-  }
-  const timer = setTimeout(() => {
-    for (const child of children) if (!hasEnded(child)) child.kill("SIGKILL");
-  }, exitTimeout);
-  await Promise.all(ended);
-  clearTimeout(timer);
+  return node;
 };

@@ -1,17 +1,18 @@
 /**
  * A cluster whose nodes the run starts as processes on this machine, so that it can also kill, pause and restart them.
  */
-import type { ChildProcess } from "node:child_process";
 import { hasTraitors, type Unsynced } from "../../../cluster/faults/scenario.ts";
 import type { ReplicaId } from "../../../sdk/core/ids.ts";
 import type { GroupId } from "../../../cluster/group/spec.ts";
+import type { Child } from "../../supervisor/child.ts";
+import { Supervisor } from "../../supervisor/supervisor.ts";
 import type { ClusterListener, Machines } from "../coordinator/cluster.ts";
 import { phase, type Phase } from "../node/phase.ts";
 import type { RunSettings } from "../node/settings.ts";
 import { limitBuffersLikeNodes } from "../tuning/v8.ts";
 import { disksOf, type Disks } from "./disks.ts";
 import { failedIo, refusedToStart, type ClusterConfig } from "./config.ts";
-import { endNodes, hasEnded, onceEnded, startNode, type Launch } from "./node-process.ts";
+import { startNode, type Launch } from "./node-process.ts";
 import { RemoteCluster } from "./remote-cluster.ts";
 
 /** A node gets this many ms to connect, plus some for each node, because they all share the machine. */
@@ -19,14 +20,11 @@ const startLimit = 30_000;
 const startLimitEach = 3000;
 
 export class ProcessCluster extends RemoteCluster implements Machines {
-  readonly #launches: readonly Launch[];
   readonly #replicas: number;
   readonly #tuning: boolean;
-  readonly #children: ChildProcess[];
+  readonly #supervisor: Supervisor;
   /** The nodes that were killed or have stopped by themselves, and have not connected again. */
   readonly #killed = new Set<number>();
-  /** The nodes that will be started as soon as their killed process has ended. */
-  readonly #restarting = new Set<number>();
   readonly #linked = new Set<number>();
   /** The nodes that were restarted and not killed since. If one of them ends, it could not start or go on. */
   readonly #restarted = new Set<number>();
@@ -38,15 +36,15 @@ export class ProcessCluster extends RemoteCluster implements Machines {
 
   constructor(settings: RunSettings, config: ClusterConfig, launches: readonly Launch[], listener: ClusterListener) {
     super(settings, config, listener, startLimit + launches.length * startLimitEach);
-    this.#launches = launches.map((launch) => ({ ...launch, mayBetray: hasTraitors(settings.faults?.steps) }));
     this.#replicas = config.replicas.length;
     this.#tuning = settings.tuning !== false;
     this.#disks = disksOf(settings, config);
-    this.#children = this.#launches.map((launch, node) => this.#start(node, launch));
+    const mayBetray = hasTraitors(settings.faults?.steps);
+    this.#supervisor = new Supervisor(launches.keys(), (node) => this.#start(node, { ...launches[node]!, mayBetray }));
   }
 
   override get running(): number {
-    return this.#children.filter((child) => !hasEnded(child)).length;
+    return [...this.#supervisor.children.values()].filter((child) => !child.hasEnded).length;
   }
 
   override enter(entered: Phase): void {
@@ -58,7 +56,7 @@ export class ProcessCluster extends RemoteCluster implements Machines {
     if (this.#tuning) limitBuffersLikeNodes(false);
     this.#ending = true;
     await super.terminate();
-    await endNodes(this.#children);
+    await this.#supervisor.end();
   }
 
   // --- Machines ---
@@ -70,9 +68,8 @@ export class ProcessCluster extends RemoteCluster implements Machines {
   /** This also works on a node that is still restarting. */
   kill(replica: ReplicaId, unsynced?: Unsynced): void {
     this.#killed.add(replica);
-    this.#restarting.delete(replica);
     this.#restarted.delete(replica);
-    this.#children[replica]!.kill("SIGKILL");
+    this.#supervisor.kill(replica);
     const disks = this.#disks;
     if (disks === null || unsynced === undefined || unsynced === "kept") return;
     this.#onceKilled(replica, () => {
@@ -90,20 +87,15 @@ export class ProcessCluster extends RemoteCluster implements Machines {
   }
 
   restart(replica: ReplicaId): void {
-    this.#restarting.add(replica);
-    this.#onceKilled(replica, () => {
-      if (this.#ending || !this.#restarting.delete(replica)) return;
-      this.#restarted.add(replica);
-      this.#children[replica] = this.#start(replica, this.#launches[replica]!);
-    });
+    this.#supervisor.restart(replica, () => this.#restarted.add(replica));
   }
 
   pause(replica: ReplicaId): void {
-    this.#children[replica]!.kill("SIGSTOP");
+    this.#supervisor.pause(replica);
   }
 
   resume(replica: ReplicaId): void {
-    this.#children[replica]!.kill("SIGCONT");
+    this.#supervisor.resume(replica);
   }
 
   // --- EndpointListener ---
@@ -118,11 +110,11 @@ export class ProcessCluster extends RemoteCluster implements Machines {
   // --- Helpers. ---
 
   #onceKilled(replica: ReplicaId, then: () => void): void {
-    onceEnded(this.#children[replica]!, then);
+    this.#supervisor.children.get(replica)!.onceEnded(then);
   }
 
   protected override finished(node: number): void {
-    this.#children[node]!.disconnect();
+    this.#supervisor.children.get(node)!.process.disconnect();
   }
 
   protected override unlinked(node: number): void {
@@ -138,13 +130,13 @@ export class ProcessCluster extends RemoteCluster implements Machines {
     if (!this.#linked.has(replica)) this.listener.killed(replica);
   }
 
-  #start(node: number, launch: Launch): ChildProcess {
+  #start(node: number, launch: Launch): Child {
     const { name } = launch;
     const end = (code: number | null, signal: string | null, tail: readonly string[]): void => {
       const restarted = this.#restarted.has(node) && !this.#ending;
       const wanted = this.#ending || this.#killed.has(node) || (this.phase === phase.stop && code === 0);
       // A node ignores the terminal's hangup once it has loaded, so this one had not yet done anything.
-      if (signal === "SIGHUP" && (restarted || !wanted)) this.#children[node] = this.#start(node, launch);
+      if (signal === "SIGHUP" && (restarted || !wanted)) this.#supervisor.restart(node);
       // It may have connected already, because a node listens before it opens its journal.
       else if (restarted && (code === refusedToStart || this.#killed.has(node)))
         this.#lose(node, `does not start: ${tail[0] ?? name}`);
@@ -157,7 +149,9 @@ export class ProcessCluster extends RemoteCluster implements Machines {
       else if (!wanted) this.listener.failed(name, ended(code, signal, tail));
       this.listener.changed();
     };
-    return startNode(launch, end, this.#tuning).on("error", (error) => this.listener.failed(name, error));
+    const child = startNode(launch, end, this.#tuning);
+    child.process.on("error", (error) => this.listener.failed(name, error));
+    return child;
   }
 }
 
