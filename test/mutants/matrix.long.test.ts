@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { FuzzResult } from "../../src/cli/fuzz-result.ts";
+import type { FuzzResult } from "../../src/cli/fuzz/result.ts";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { until } from "../support/cluster.ts";
 import { Service } from "../support/service.ts";

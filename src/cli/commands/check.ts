@@ -1,31 +1,13 @@
 /** `paxbench check`: checks a recorded history for linearizability, sequential consistency or isolation. */
-import { accessSync, constants, existsSync, statSync } from "node:fs";
-import { dirname } from "node:path";
 import * as Args from "@oclif/core/args";
 import * as Flags from "@oclif/core/flags";
-import type { Guarantee } from "../../check/check-history.ts";
 import { isolationLevels, transactionModels } from "../../check/serializability/models.ts";
-import { UsageError } from "../../sdk/core/errors.ts";
-import { millisecond } from "../../sdk/core/ids.ts";
-import { parseDuration } from "../../sdk/core/option.ts";
-import { parseWhole } from "../../sdk/core/spelling.ts";
-import type { CheckResult, SequentialResult } from "../check-operations.ts";
-import type { TransactionsResult } from "../check-transactions.ts";
-import { checkFailed, writeLines, type CheckRequest } from "../check-verdict.ts";
+import type { CheckResult } from "../check/operations.ts";
+import type { Result, Results } from "../check/paths.ts";
+import { writeLines, keyValueLevels } from "../check/verdict.ts";
 import { Command } from "../command.ts";
-import { ProgressLine } from "../progress.ts";
 import { byDefault, inGroup, quietFlags } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
-
-const mebibyte = 2 ** 20;
-const keyValueLevels = ["linearizable", "sequential"] as const;
-
-type Result = CheckResult | SequentialResult | TransactionsResult;
-
-/** The result for a folder with the histories of several runs. */
-interface Results {
-  readonly histories: readonly (Result & { readonly file: string })[];
-}
 
 export default class Check extends Command {
   static override summary = summaries.check;
@@ -98,57 +80,8 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
 
   async run(): Promise<Result | Results> {
     const { argv, flags, metadata } = await this.parse(Check);
-    const timeout = parseDuration(flags.timeout);
-    if (timeout === undefined)
-      throw new UsageError(`--timeout ${flags.timeout}: allowed: a number with us, ms, s or m, like 60s`);
-    const memory = parseWhole(flags.memory, 1, 9_999_999);
-    if (memory === undefined)
-      throw new UsageError(`--memory ${flags.memory}: allowed: a whole number of MiB in 1..9999999`);
-
-    const { model, consistency } = flags;
-    const asked: Guarantee =
-      model === "kv"
-        ? { model, consistency: levelOf(consistency, model, keyValueLevels), staleness: 0 }
-        : { model, consistency: levelOf(consistency, model, isolationLevels), staleness: 0 };
-    const check = async (request: CheckRequest): Promise<Result> => {
-      const limits = { clock, deadline: clock() + timeout / millisecond, memory: memory * mebibyte };
-      const line = new ProgressLine(flags);
-      const { guarantee } = request;
-      return guarantee.model === "kv"
-        ? (await import("../check-operations.ts")).checkOperationFiles(this, request, limits, line)
-        : (await import("../check-transactions.ts")).checkTransactionFiles(
-            this,
-            { ...request, guarantee },
-            limits,
-            line,
-          );
-    };
-
-    const { historiesAt, isOfRun, runsAt } = await import("../history-files.ts");
-    const paths = argv as string[];
-    const isDefault = metadata.flags["model"]?.setFromDefault === true && consistency === undefined;
-    const runs = isDefault && paths.length === 1 ? runsAt(paths[0]!) : [];
-    if (runs.length === 0 || runs.some(({ guarantee }) => whyUnfit(flags, guarantee) !== null)) {
-      const unfit = whyUnfit(flags, asked);
-      if (unfit !== null) throw new UsageError(unfit);
-      if (flags.html !== undefined) mustBeWritable(flags.html);
-      const files = [...new Set(paths.flatMap(historiesAt))];
-      return check({ ...flags, files, guarantee: asked, origin: files.every(isOfRun) ? "file" : "foreign" });
-    }
-    if (flags.html !== undefined) mustBeWritable(flags.html);
-    const histories = [];
-    for (const { file, guarantee, failed } of runs) {
-      if (runs.length > 1) this.log(`${histories.length === 0 ? "" : "\n"}${file}`);
-      const result = { ...(await check({ ...flags, files: [file], guarantee, origin: "run" })), failedInRun: failed };
-      // Some checks look inside the replicas, so a history cannot acquit its run.
-      if (failed.length > 0) {
-        this.log(`\nthe run failed these checks: ${failed.join(", ")}`);
-        process.exitCode = checkFailed;
-      }
-      if (runs.length === 1) return result;
-      histories.push({ file, ...result });
-    }
-    return { histories };
+    const isDefault = metadata.flags["model"]?.setFromDefault === true && flags.consistency === undefined;
+    return (await import("../check/paths.ts")).checkPaths(this, argv as string[], flags, isDefault);
   }
 
   /** Writes an order with one operation per line, because its JSON may exceed the longest string. */
@@ -160,41 +93,3 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
     process.stdout.write("  ]\n}\n");
   }
 }
-
-/** Returns the message that refuses a flag which does not fit the guarantee, or null. */
-const whyUnfit = (flags: Partial<CheckRequest>, { model, consistency }: Guarantee): string | null => {
-  if (flags.html !== undefined && consistency === "sequential")
-    return `--html ${flags.html}: a timeline shows real time; allowed with --consistency linearizable`;
-  if (model === "kv") return null;
-  const unfit = (["nil", "print-order"] as const).find((name) => flags[name] !== undefined);
-  if (unfit !== undefined) return `--${unfit} with --model ${model}; allowed with --model kv`;
-  return flags.initial !== undefined && model === "list-append"
-    ? `--initial ${flags.initial}: lists start empty; allowed with --model kv or rw-register`
-    : null;
-};
-
-/** Returns the consistency model to check, whose default depends on the data type. May throw a `UsageError`. */
-const levelOf = <T extends string>(given: string | undefined, model: string, levels: readonly T[]): T => {
-  const level = given === undefined ? levels[0] : levels.find((each) => each === given);
-  if (level !== undefined) return level;
-  const others = model === "kv" ? transactionModels.join(" or ") : "kv";
-  throw new UsageError(
-    `--consistency ${given} needs --model ${others}; allowed with --model ${model}: ${levels.join(", ")}`,
-  );
-};
-
-const clock = (): number => performance.now();
-
-/** Fails before the work instead of after it. An existing file will be overwritten. */
-const mustBeWritable = (file: string): void => {
-  const target = existsSync(file) ? file : dirname(file);
-  try {
-    accessSync(target, constants.W_OK);
-  } catch (error) {
-    throw new UsageError(
-      `--html ${file}: cannot write there (${(error as NodeJS.ErrnoException).code ?? String(error)}); allowed: a file in a folder that can be written`,
-    );
-  }
-  if (target === file && statSync(file).isDirectory())
-    throw new UsageError(`--html ${file}: a folder; allowed: a file`);
-};

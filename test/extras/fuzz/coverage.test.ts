@@ -1,6 +1,6 @@
 /** A campaign says which rare states it reached. */
 import { describe, expect, test } from "vitest";
-import { fuzzResult } from "../../../src/cli/fuzz-result.ts";
+import { fuzzResult } from "../../../src/cli/fuzz/result.ts";
 import { parseOptions } from "../../../src/sdk/core/option.ts";
 import type { Protocol } from "../../../src/sdk/core/protocol.ts";
 import { modes, type Mode } from "../../../src/extras/fuzz/case.ts";

@@ -1,18 +1,18 @@
 /** The part of `paxbench check` for the models of transactions. */
 import { basename } from "node:path";
 import { getHeapStatistics } from "node:v8";
-import { checkHistory } from "../check/check-history.ts";
-import { initialOf } from "../check/foreign/initial.ts";
-import { fieldMapOf, Names } from "../check/foreign/names.ts";
-import type { Limits } from "../check/linearizability/limits.ts";
-import type { TransactionVerdict } from "../check/serializability/check.ts";
-import type { IsolationLevel, TransactionModel } from "../check/serializability/models.ts";
-import { TransactionReader } from "../check/serializability/reader.ts";
-import { levelWords } from "../check/serializability/text.ts";
-import { linesOf } from "../sdk/text/file.ts";
-import { counted, plainest, showVerdict, unread, type CheckRequest } from "./check-verdict.ts";
-import type { Command } from "./command.ts";
-import type { ProgressLine } from "./progress.ts";
+import { checkHistory } from "../../check/check-history.ts";
+import { initialOf } from "../../check/foreign/initial.ts";
+import { fieldMapOf, Names } from "../../check/foreign/names.ts";
+import type { Limits } from "../../check/linearizability/limits.ts";
+import type { TransactionVerdict } from "../../check/serializability/check.ts";
+import type { IsolationLevel, TransactionModel } from "../../check/serializability/models.ts";
+import { TransactionReader } from "../../check/serializability/reader.ts";
+import { levelWords } from "../../check/serializability/text.ts";
+import { linesOf } from "../../sdk/text/file.ts";
+import { counted, plainest, showVerdict, unread, type CheckRequest } from "./verdict.ts";
+import type { Command } from "../command.ts";
+import type { ProgressLine } from "../progress.ts";
 
 export interface TransactionsResult extends TransactionVerdict {
   readonly model: TransactionModel;
@@ -69,8 +69,8 @@ export const checkTransactionFiles = async (
   });
   if (reader.form !== plainest) command.log(`${valid === false ? "\n" : ""}read as ${reader.form}`);
   if (html !== undefined && valid === false) {
-    const { anomaliesPage } = await import("../report/anomalies/page.ts");
-    const { writePage } = await import("./write-page.ts");
+    const { anomaliesPage } = await import("../../report/anomalies/page.ts");
+    const { writePage } = await import("../write-page.ts");
     const source = files.map((file) => basename(file)).join(", ");
     writePage(command, "--html", html, anomaliesPage(anomalies, consistency, { source, operations, keys }));
   }

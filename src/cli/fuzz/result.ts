@@ -1,13 +1,20 @@
 /** Presents the outcome of a `fuzz` campaign as JSON, as terminal output and as an exit code. */
-import type { Replayed } from "../extras/fuzz/case-file.ts";
-import type { Tally } from "../extras/fuzz/tally.ts";
-import type { Command } from "./command.ts";
-import { table } from "../report/terminal/table.ts";
-import { failure, prose } from "../report/terminal/terminal.ts";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { Replayed } from "../../extras/fuzz/case-file.ts";
+import type { Tally } from "../../extras/fuzz/tally.ts";
+import type { Command } from "../command.ts";
+import { table } from "../../report/terminal/table.ts";
+import { failure, prose } from "../../report/terminal/terminal.ts";
 
 const violationFound = 1;
 const undecided = 3;
 const interrupted = 130;
+
+export const resultFile = "fuzz.json";
+
+/** `report` asks this of every folder, so it must not need the fuzzer. */
+export const isFuzzFolder = (folder: string): boolean => existsSync(join(folder, resultFile));
 
 export interface FuzzResult extends Tally {
   readonly schema: "paxbench.fuzz/1";

@@ -1,6 +1,6 @@
 /** The words and exit codes that the verdicts of `paxbench check` share. */
-import type { Guarantee, HistoryVerdict } from "../check/check-history.ts";
-import type { Command } from "./command.ts";
+import type { Guarantee, HistoryVerdict } from "../../check/check-history.ts";
+import type { Command } from "../command.ts";
 
 /** One history to check, with the flags that say how to read it and what to write. */
 export interface CheckRequest {
@@ -24,6 +24,8 @@ interface Wording {
   /** This follows the name of the limit that was reached. */
   readonly atLimit: string;
 }
+
+export const keyValueLevels = ["linearizable", "sequential"] as const;
 
 export const checkFailed = 1;
 const undecided = 3;

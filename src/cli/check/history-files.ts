@@ -2,15 +2,15 @@
 import { existsSync, globSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { getHeapStatistics } from "node:v8";
-import { guaranteeOf, type Guarantee } from "../check/check-history.ts";
-import type { HistoryReader } from "../check/history-reader.ts";
-import { transactionModels } from "../check/serializability/models.ts";
-import { UsageError } from "../sdk/core/errors.ts";
-import { millisecond } from "../sdk/core/ids.ts";
-import type { ResultFile } from "../bench/result/result.ts";
-import { stalenessOf } from "../bench/result/skipped-checks.ts";
-import { linesOf } from "../sdk/text/file.ts";
-import type { ProgressLine } from "./progress.ts";
+import { guaranteeOf, type Guarantee } from "../../check/check-history.ts";
+import type { HistoryReader } from "../../check/history-reader.ts";
+import { transactionModels } from "../../check/serializability/models.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { millisecond } from "../../sdk/core/ids.ts";
+import type { ResultFile } from "../../bench/result/result.ts";
+import { stalenessOf } from "../../bench/result/skipped-checks.ts";
+import { linesOf } from "../../sdk/text/file.ts";
+import type { ProgressLine } from "../progress.ts";
 
 /** The fraction of the heap that a history may take. The check needs the rest. */
 const historyShare = 0.4;

@@ -1,29 +1,29 @@
 /** The part of `paxbench check` for the model of a key-value store. */
 import { basename } from "node:path";
-import { checkHistory } from "../check/check-history.ts";
-import { initialHint, initialOf, withInitial } from "../check/foreign/initial.ts";
-import { fieldMapOf, Names } from "../check/foreign/names.ts";
-import { nilHint, withoutNilReads } from "../check/foreign/nil.ts";
-import { HistoryReader } from "../check/history-reader.ts";
-import type { HistoryOperation } from "../check/history.ts";
-import { kv } from "../check/linearizability/kv.ts";
-import type { Limits } from "../check/linearizability/limits.ts";
+import { checkHistory } from "../../check/check-history.ts";
+import { initialHint, initialOf, withInitial } from "../../check/foreign/initial.ts";
+import { fieldMapOf, Names } from "../../check/foreign/names.ts";
+import { nilHint, withoutNilReads } from "../../check/foreign/nil.ts";
+import { HistoryReader } from "../../check/history-reader.ts";
+import type { HistoryOperation } from "../../check/history.ts";
+import { kv } from "../../check/linearizability/kv.ts";
+import type { Limits } from "../../check/linearizability/limits.ts";
 import {
   operationJson,
   witnessJson,
   type OperationJson,
   type WitnessJson,
-} from "../check/linearizability/witness-json.ts";
-import { viewOf } from "../check/linearizability/witness-view.ts";
-import { neverSucceeded } from "../check/operation-counts.ts";
-import { orderLines } from "../check/order-text.ts";
-import { machineKey } from "../check/recorded-history.ts";
-import type { SequentialWitness } from "../check/sequential/check.ts";
-import { UsageError } from "../sdk/core/errors.ts";
-import { counted, plainest, showVerdict, unread, writeLines, type CheckRequest } from "./check-verdict.ts";
-import type { Command } from "./command.ts";
+} from "../../check/linearizability/witness-json.ts";
+import { viewOf } from "../../check/linearizability/witness-view.ts";
+import { neverSucceeded } from "../../check/operation-counts.ts";
+import { orderLines } from "../../check/order-text.ts";
+import { machineKey } from "../../check/recorded-history.ts";
+import type { SequentialWitness } from "../../check/sequential/check.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { counted, plainest, showVerdict, unread, writeLines, type CheckRequest } from "./verdict.ts";
+import type { Command } from "../command.ts";
 import { readHistories } from "./history-files.ts";
-import { bar, type ProgressLine } from "./progress.ts";
+import { bar, type ProgressLine } from "../progress.ts";
 
 export interface CheckResult {
   readonly linearizable: boolean | "unknown";
@@ -94,8 +94,8 @@ export const checkOperationFiles = async (
     atLimit: isSequential ? "" : ` with ${counted(undecidedKeys.length, "key")} undecided`,
   });
   if (html !== undefined && witness !== undefined) {
-    const { timelinePage } = await import("../report/timeline/page.ts");
-    const { writePage } = await import("./write-page.ts");
+    const { timelinePage } = await import("../../report/timeline/page.ts");
+    const { writePage } = await import("../write-page.ts");
     const source = files.map((file) => basename(file)).join(", ");
     writePage(
       command,

@@ -5,15 +5,14 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { z } from "zod";
-import { UsageError } from "../sdk/core/errors.ts";
-import { missingShards, maxShards, type ShardFolder } from "../sdk/text/shard.ts";
-import { onOneLine } from "../sdk/core/spelling.ts";
-import { writableFolder, writeWhole } from "../bench/run/result-folder.ts";
-import { failuresOf, mergeRanges, sumOf, type SeedRange } from "../extras/fuzz/tally.ts";
-import { readShaped } from "../sdk/text/shaped.ts";
-import { fuzzResult, type FuzzResult, type FuzzViolation } from "./fuzz-result.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { missingShards, maxShards, type ShardFolder } from "../../sdk/text/shard.ts";
+import { onOneLine } from "../../sdk/core/spelling.ts";
+import { writableFolder, writeWhole } from "../../bench/run/result-folder.ts";
+import { failuresOf, mergeRanges, sumOf, type SeedRange } from "../../extras/fuzz/tally.ts";
+import { readShaped } from "../../sdk/text/shaped.ts";
+import { fuzzResult, resultFile, type FuzzResult, type FuzzViolation } from "./result.ts";
 
-const resultFile = "fuzz.json";
 const shardFile = "shard.json";
 
 export interface FuzzShard extends Omit<ShardFolder, "path"> {
@@ -92,8 +91,6 @@ export const writeFuzzFolder = (folder: string, result: FuzzResult, shard?: Omit
   const content = { schema: "paxbench.fuzz-shard/1", ...shard, smallest: violations[0] ?? null };
   writeWhole("--out", join(folder, shardFile), json(content));
 };
-
-export const isFuzzFolder = (folder: string): boolean => existsSync(join(folder, resultFile));
 
 export interface MergedFuzz {
   readonly folder: string;

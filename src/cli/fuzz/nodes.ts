@@ -1,19 +1,19 @@
 /** `paxbench fuzz` for the nodes of `exec:`. Seeds run one after the other, until the first failure. */
 import { join } from "node:path";
-import { UsageError } from "../sdk/core/errors.ts";
-import { maxReplicas, second } from "../sdk/core/ids.ts";
-import { parseDuration } from "../sdk/core/option.ts";
-import { drawnRun, faultless } from "../hosts/exec/faults.ts";
-import { sumOf, type Tally } from "../extras/fuzz/tally.ts";
-import { wholeNumber } from "../bench/plan/plan.ts";
-import { quoted } from "../sdk/text/shell.ts";
-import type { Command } from "./command.ts";
-import { keepEvidence, NodeRuns, realTimeNote, type Verdict } from "./exec-runs.ts";
-import { prepareFuzzFolder, writeFuzzFolder } from "./fuzz-folder.ts";
-import { fuzzResult, showFuzz, type FuzzResult } from "./fuzz-result.ts";
-import { onInterrupt } from "./interrupt.ts";
-import { bar, ProgressLine } from "./progress.ts";
-import { prose } from "../report/terminal/terminal.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { maxReplicas, second } from "../../sdk/core/ids.ts";
+import { parseDuration } from "../../sdk/core/option.ts";
+import { drawnRun, faultless } from "../../hosts/exec/faults.ts";
+import { sumOf, type Tally } from "../../extras/fuzz/tally.ts";
+import { wholeNumber } from "../../bench/plan/plan.ts";
+import { quoted } from "../../sdk/text/shell.ts";
+import type { Command } from "../command.ts";
+import { keepEvidence, NodeRuns, realTimeNote, type Verdict } from "../exec-runs.ts";
+import { prepareFuzzFolder, writeFuzzFolder } from "./folder.ts";
+import { fuzzResult, showFuzz, type FuzzResult } from "./result.ts";
+import { onInterrupt } from "../interrupt.ts";
+import { bar, ProgressLine } from "../progress.ts";
+import { prose } from "../../report/terminal/terminal.ts";
 
 /** These flags shape a run, so a replay repeats them. */
 const ofRun = ["replicas", "clients", "workload", "duration"] as const;

@@ -1,0 +1,106 @@
+/** Runs the loads of `paxbench calibrate`, writes the fitted costs, and simulates the same loads with them. */
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, dirname, extname, join, resolve } from "node:path";
+import type { CostFile } from "../../bench/plan/cost-file.ts";
+import type { RunFlags } from "../../bench/plan/flags.ts";
+import { blamesDisk } from "../../bench/result/accidents.ts";
+import { environmentNow } from "../../bench/result/environment.ts";
+import { RunFailure } from "../../bench/run/experiment.ts";
+import { writableFolder } from "../../bench/run/result-folder.ts";
+import {
+  type Calibrated,
+  planCalibration,
+  runPoints,
+  twinsOf,
+  calibrate,
+} from "../../extras/studies/calibrate/calibration.ts";
+import { measureCrypto } from "../../extras/studies/calibrate/crypto-costs.ts";
+import { writeCosts } from "../../extras/studies/calibrate/write-costs.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { parseWhole, parseList } from "../../sdk/core/spelling.ts";
+import { quoted } from "../../sdk/text/shell.ts";
+import type { Command } from "../command.ts";
+import { notWritten } from "../errors.ts";
+import { onInterrupt } from "../interrupt.ts";
+import { bar, ProgressLine } from "../progress.ts";
+import { checkFailed, interrupted } from "../show-results.ts";
+import { comparisonOf, costTable, showFit, type PointComparison } from "./summary.ts";
+
+export interface CalibrateResult {
+  readonly schema: "paxbench.calibration/1";
+  readonly file: string;
+  readonly costs: CostFile;
+  readonly errors: Calibrated["errors"];
+  readonly points: readonly PointComparison[];
+}
+
+interface CalibrateFlags extends RunFlags {
+  readonly transport: string;
+  readonly out: string | undefined;
+  readonly quiet: boolean;
+}
+
+/** Returns null if a run failed or was interrupted. */
+export const measureCosts = async (command: Command, flags: CalibrateFlags): Promise<CalibrateResult | null> => {
+  const { out = `costs-${flags.transport}.yaml`, clients, quiet, ...given } = flags;
+  if (existsSync(out)) throw new UsageError(`--out ${out}: the file exists; allowed: a new file`);
+  const points = await planCalibration({ ...given, clients: "1" }, loadsOf(clients), process.cwd());
+  writableFolder("--out", dirname(resolve(out))); // fail now, not after minutes of measuring
+  const { protocols, transport, replicas, durability } = points[0]!.plan;
+  const environment = environmentNow(durability);
+  const scratch = mkdtempSync(join(tmpdir(), "paxbench-calibrate-"));
+  const line = new ProgressLine({ quiet });
+  const show = (doing: string, done: number): void => line.show(`${bar(done)}  ${doing}`);
+  try {
+    const signal = onInterrupt();
+    const runs = await runPoints(points, join(scratch, "cluster"), show, signal);
+    line.clear();
+    if (runs === null) {
+      process.exitCode = interrupted;
+      command.logToStderr("paxbench: interrupted: nothing is written, because the costs need all loads");
+      return null;
+    }
+    const source = `measured by paxbench calibrate on ${new Date().toISOString().slice(0, 10)}: ${transport}, ${replicas} replicas, durability ${durability}, ${environment.cpu} with ${environment.cores} cores, Node ${environment.node}`;
+    const calibrated = calibrate(runs, measureCrypto(), basename(out, extname(out)), source);
+    writeCosts(out, calibrated, {
+      command: ["paxbench", "calibrate", ...command.argv].map(quoted).join(" "),
+      environment,
+    });
+    const twins = await runPoints(
+      twinsOf(points, calibrated.file, Math.ceil(environment.cores)),
+      scratch,
+      show,
+      signal,
+    );
+    line.clear();
+    const compared = twins === null ? [] : comparisonOf(runs, twins);
+    const names = protocols.map(({ name }) => name);
+    command.log(costTable(calibrated.file, names));
+    showFit(command, calibrated.errors, compared, environment);
+    command.log(`\nwritten: ${out}; paxbench run --transport sim --costs ${quoted(out)} …`);
+    return {
+      schema: "paxbench.calibration/1",
+      file: out,
+      costs: calibrated.file,
+      errors: calibrated.errors,
+      points: compared,
+    };
+  } catch (error) {
+    if (!(error instanceof RunFailure)) throw error;
+    process.exitCode = blamesDisk(error.message) ? notWritten : checkFailed;
+    line.clear();
+    command.logToStderr(`paxbench: ${error.message}: nothing is written\nreplay: ${error.replay}`);
+    return null;
+  } finally {
+    line.clear();
+    rmSync(scratch, { recursive: true, force: true });
+  }
+};
+
+/** Parses `--clients`, or throws a `UsageError`. */
+const loadsOf = (list: string): number[] => {
+  const loads = parseList(list).map((clients) => parseWhole(clients) ?? 0);
+  if (loads.every((clients, i) => clients > (loads[i - 1] ?? 0))) return loads;
+  throw new UsageError(`--clients ${list}: allowed: whole numbers from 1 on between commas, rising, such as 1,4,16,64`);
+};

@@ -1,0 +1,272 @@
+/** Turns the flags of `fuzz` into a campaign. Everything here may throw a `UsageError`. */
+import { runDefaults, type RunFlags } from "../../bench/plan/flags.ts";
+import { partitionFlagsOf, requireManager } from "../../bench/plan/partitions.ts";
+import { type Plan, planOf } from "../../bench/plan/plan.ts";
+import type { KeptCase } from "../../extras/fuzz/case-file.ts";
+import { drawnSizes, modes, occasionalModes, type CaseLimits, type Mode } from "../../extras/fuzz/case.ts";
+import type { FuzzSettings } from "../../extras/fuzz/fuzz.ts";
+import { maxFuzzedPartitions } from "../../extras/fuzz/partitions.ts";
+import { limitsFor } from "../../extras/fuzz/sizes.ts";
+import { allowsSteadyLoad } from "../../extras/fuzz/steady.ts";
+import { faultCountOf } from "../../extras/fuzz/timed.ts";
+import { transactionLimitsOf } from "../../extras/fuzz/transaction-flags.ts";
+import { aliased, settingsFor } from "../../hosts/plugins/alias.ts";
+import { loadProtocol, resolvePlugin } from "../../hosts/plugins/modules.ts";
+import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { millisecond, second } from "../../sdk/core/ids.ts";
+import { parseDuration, parseSettings } from "../../sdk/core/option.ts";
+import { parseWhole, parseList } from "../../sdk/core/spelling.ts";
+import { parseShard, type Shard } from "../../sdk/text/shard.ts";
+
+export interface FuzzFlags extends Pick<
+  RunFlags,
+  "workload" | "machine" | "set" | "seed" | "replicas" | "partitions" | "spread" | "manager-replicas" | "read-by"
+> {
+  readonly seeds: string;
+  readonly mode: string;
+  readonly timeout: string;
+  readonly quiet: boolean;
+  readonly protocol: string | undefined;
+  readonly clients: string | undefined;
+  readonly duration: string | undefined;
+  readonly commands: string | undefined;
+  readonly traitors: string | undefined;
+  readonly faults: string | undefined;
+  readonly shard: string | undefined;
+  readonly case: string | undefined;
+  readonly diagram: string | undefined;
+  readonly out: string | undefined;
+}
+
+/** The flags after a saved case has filled in its own. */
+type Completed = FuzzFlags & { readonly protocol: string };
+
+export interface Campaign {
+  readonly flags: Completed;
+  /** The protocol's name in results and file names. */
+  readonly name: string;
+  /** With `--case`, this is replayed instead of the seeds. */
+  readonly kept: KeptCase | null;
+  readonly settings: FuzzSettings;
+  readonly shard: Shard | undefined;
+  /** The number of seeds in all shards together. */
+  readonly asked: number;
+  /** Shards can be merged if they agree in this. */
+  readonly identity: string;
+}
+
+/** These flags apply only to `--mode time`. */
+const timesOnly = ["duration", "faults", "commands"] as const;
+
+export const campaignOf = async (given: FuzzFlags): Promise<Campaign> => {
+  const kept = given.case === undefined ? null : (await import("../../extras/fuzz/case-file.ts")).readCase(given.case);
+  const protocolName = given.protocol ?? kept?.protocol;
+  if (protocolName === undefined)
+    throw new UsageError("--protocol is missing: allowed: a built-in name, a path or a package");
+  const flags = {
+    ...given,
+    ...(kept === null
+      ? {}
+      : { ...flagsOf(kept), machine: given.machine ?? kept.machine, set: [...kept.set, ...given.set] }),
+    protocol: protocolName,
+  };
+  const plan = await groupPlanOf(flags, kept);
+  const protocol = plan.protocols[0]!;
+  const limits = await limitsOf(flags, plan);
+  const asked = countOf("--seeds", flags.seeds);
+  const shard = flags.shard === undefined ? undefined : parseShard(flags.shard);
+  const { skipped, seeds } = shareOf(asked, shard);
+  if (asked === 1 && flags.faults !== undefined) {
+    const drawn = faultCountOf(plan.seed, limits);
+    if (limits.faults!.some((index) => index >= drawn))
+      throw new UsageError(
+        `--faults ${flags.faults}: seed ${plan.seed} has ${drawn} faults; allowed: indexes below that, or none`,
+      );
+  }
+  const typed = [...settingsFor(protocol.name, parseSettings(flags.set)).keys()];
+  const subject = {
+    protocol: protocol.url,
+    options: protocol.options,
+    typed,
+    workload: plan.workload.url,
+    workloadOptions: plan.workload.options,
+  };
+  const timeout = timeoutOf(flags.timeout);
+  const settings = {
+    subject,
+    firstSeed: plan.seed + skipped,
+    seeds,
+    limits,
+    timeout,
+    trace: flags.diagram !== undefined,
+  };
+  // This determines what a seed does. Code is identified by its digest, because its path may differ between machines.
+  const code = [protocol.name, protocol.source, protocol.options, plan.workload.source, plan.workload.options];
+  const identity = JSON.stringify([...code, plan.seed, asked, limits]);
+  return { flags, name: protocol.name, kept, settings, shard, asked, identity };
+};
+
+/** Plans a simulated run of one group, which validates the flags that `fuzz` shares with `run`. */
+const groupPlanOf = async (flags: Completed, kept: KeptCase | null): Promise<Plan> => {
+  const fitting =
+    flags.workload === "mixed" &&
+    flags.machine === undefined &&
+    !parseSettings(flags.set).has("registers") &&
+    (await hasRegisters(flags.protocol));
+  const planFor = (replicas?: string) =>
+    planOf(
+      {
+        protocol: [flags.protocol],
+        workload: flags.machine !== undefined && flags.workload === "mixed" ? runDefaults.workload : flags.workload,
+        machine: flags.machine,
+        partitions: flags.machine === undefined ? undefined : flags.partitions,
+        replicas,
+        clients: flags.clients ?? "1",
+        transport: "sim",
+        leader: "0",
+        duration: flags.duration ?? "10s",
+        warmup: "0s",
+        seed: flags.seed,
+        repeat: "1",
+        durability: "none",
+        "read-by": flags["read-by"],
+        set: fitting ? [...flags.set, "registers=true"] : flags.set,
+      },
+      process.cwd(),
+    );
+  // Cluster sizes are drawn later, and the options may need more replicas than the default.
+  const plan = await planFor(flags.replicas).catch((error: unknown) =>
+    planFor(flags.replicas ?? (kept === null ? "7" : membersIn(kept))).catch(() => Promise.reject(error)),
+  );
+  const [protocol, ...others] = plan.protocols;
+  if (protocol === undefined || others.length > 0)
+    throw new UsageError(`--protocol ${flags.protocol}: fuzz takes one protocol`);
+  if (!protocol.orders && protocol.registers !== true)
+    throw new UsageError(`--protocol ${flags.protocol}: a baseline that orders nothing; allowed: a protocol`);
+  if (flags.duration !== undefined && plan.duration < 2_000_000)
+    throw new UsageError(`--duration ${flags.duration}: allowed: a time from 2s on`);
+  return plan;
+};
+
+const limitsOf = async (flags: Completed, plan: Plan): Promise<CaseLimits> => {
+  const protocol = plan.protocols[0]!;
+  const module = await loadProtocol(protocol.url);
+  const largest = flags.replicas === undefined ? Math.max(...drawnSizes) : plan.replicas;
+  const limits: CaseLimits = {
+    mode: modeOf(
+      flags.mode,
+      timesOnly.find((name) => flags[name] !== undefined),
+    ),
+    readBy: flags["read-by"] === undefined ? undefined : plan.readBy,
+    ...limitsFor(module, protocol.options),
+    replicas: flags.replicas === undefined ? undefined : plan.replicas,
+    clients: flags.clients === undefined ? undefined : plan.clientsPerSite,
+    duration: flags.duration === undefined ? undefined : plan.duration,
+    commands: flags.commands === undefined ? undefined : countOf("--commands", flags.commands),
+    faults: indexesOf(flags.faults),
+    ...(flags.traitors !== undefined && { traitors: traitorsOf(flags.traitors, largest) }),
+    ...(await partitionLimitsOf(flags, protocol)),
+    ...(flags.machine === undefined
+      ? await transactionLimitsOf(flags, plan, module)
+      : { partitions: 1, service: false }),
+  };
+  if (limits.mode === "progress" && !allowsSteadyLoad(limits))
+    throw new UsageError(
+      "--mode progress: has a load of its own; allowed with up to 10 clients, and without partitions, transactions, --traitors, --duration and --commands",
+    );
+  return limits;
+};
+
+const partitionLimitsOf = async (
+  flags: Pick<RunFlags, "partitions" | "spread" | "manager-replicas" | "read-by">,
+  { url, options }: { readonly url: string; readonly options: object },
+): Promise<CaseLimits> => {
+  const { partitions: typed, spread } = flags;
+  if (typed === undefined && spread === false) throw new UsageError("--no-spread: allowed with --partitions");
+  const partitions = typed === undefined ? undefined : parseWhole(typed, 1, maxFuzzedPartitions);
+  if (typed !== undefined && partitions === undefined)
+    throw new UsageError(`--partitions ${typed}: allowed: a whole number in 1..${maxFuzzedPartitions}`);
+  const wanted = partitionFlagsOf(flags, 1);
+  if (wanted === undefined) return { partitions };
+  if (flags["read-by"] === "local")
+    throw new UsageError(
+      `--partitions ${typed}: local reads of several partitions are not sequentially consistent together; allowed with another --read-by`,
+    );
+  if (flags["manager-replicas"] === undefined) return { partitions, spread };
+  await requireManager(url, options, wanted.managers);
+  return { partitions, spread, managers: wanted.managers };
+};
+
+/** Returns undefined for both modes. `flag` is a given flag that applies only to `--mode time`. */
+const modeOf = (text: string, flag: string | undefined): Mode | undefined => {
+  if (text === "both") return flag === undefined ? undefined : "time";
+  const all = [...modes, ...occasionalModes];
+  const mode = all.find((each) => each === text);
+  if (mode === undefined) throw new UsageError(`--mode ${text}: allowed: ${all.join(", ")}, both`);
+  if (flag !== undefined && mode === "steps")
+    throw new UsageError(
+      `--${flag}: allowed with --mode time, because single steps take no time and no faults are drawn beforehand`,
+    );
+  return mode;
+};
+
+/** The saved `--set` may be valid only with the flags of its campaign, so these are taken from the run. */
+const flagsOf = ({ workload, machine, kept }: KeptCase) => {
+  const { readBy, partitioning } = "run" in kept ? kept.run : kept.walk;
+  const partitions = String(1 + (partitioning?.splits.length ?? 0));
+  return {
+    workload,
+    ...(machine === undefined && { partitions }),
+    ...(readBy === "snapshot" && { "read-by": readBy }),
+  };
+};
+
+const membersIn = ({ kept }: KeptCase): string => {
+  const { replicas, spares = 0 } = "run" in kept ? kept.run : kept.walk;
+  return String(replicas - spares);
+};
+
+/** A shard gets a consecutive range of seeds. */
+const shareOf = (asked: number, { part, of }: Shard = { part: 1, of: 1 }): { skipped: number; seeds: number } => {
+  const skipped = Math.ceil((asked * (part - 1)) / of);
+  return { skipped, seeds: Math.ceil((asked * part) / of) - skipped };
+};
+
+const countOf = (flag: string, text: string): number => {
+  const count = parseWhole(text, 1, 999_999_999);
+  if (count !== undefined) return count;
+  throw new UsageError(`${flag} ${text}: allowed: a whole number in 1..999999999`);
+};
+
+/** At least one replica must be correct, or the checkers would have nothing to look at. */
+const traitorsOf = (text: string, replicas: number): number => {
+  const most = replicas - 1;
+  const traitors = parseWhole(text, 0, most);
+  if (traitors === undefined) throw new UsageError(`--traitors ${text}: allowed: a whole number in 0..${most}`);
+  return traitors;
+};
+
+/** Parses `--timeout` into ms. */
+const timeoutOf = (text: string): number => {
+  const micros = parseDuration(text);
+  if (micros !== undefined && micros >= second && micros <= 86_400 * second) return micros / millisecond;
+  throw new UsageError(`--timeout ${text}: allowed: a time such as 60s or 5m, at least 1s, at most a day`);
+};
+
+const indexesOf = (text: string | undefined): number[] | undefined => {
+  if (text === undefined) return undefined;
+  if (text === "none") return [];
+  const indexes = parseList(text).map((index) => parseWhole(index));
+  if (indexes.every((index) => index !== undefined)) return indexes;
+  throw new UsageError(`--faults ${text}: allowed: indexes such as 0,3, or none`);
+};
+
+/** For a register protocol, the default workload must use only register operations. The plan reports a wrong name. */
+const hasRegisters = async (typed: string): Promise<boolean> => {
+  try {
+    return capabilitiesOf(await loadProtocol(resolvePlugin("protocol", aliased(typed).spec, process.cwd()))).registers;
+  } catch {
+    return false;
+  }
+};

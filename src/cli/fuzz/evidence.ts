@@ -1,0 +1,93 @@
+/** Writes the files that show a failure of `fuzz`: its space-time diagram, and its case. */
+import { join } from "node:path";
+import { type KeptCase, caseText } from "../../extras/fuzz/case-file.ts";
+import type { FuzzOutcome } from "../../extras/fuzz/fuzz.ts";
+import { maxFuzzedPartitions as most } from "../../extras/fuzz/partitions.ts";
+import type { Failure, Traced } from "../../extras/fuzz/task.ts";
+import { spacetimePage } from "../../report/spacetime/page.ts";
+import { quoted } from "../../sdk/text/shell.ts";
+import type { Command } from "../command.ts";
+import { writePage } from "../write-page.ts";
+
+/** Saves the first failure so that later versions can replay it. Returns the file, if there is one. */
+export const saveCase = (
+  command: Command,
+  protocol: string,
+  { traced, failures }: FuzzOutcome,
+  folder: string,
+  typed: Pick<KeptCase, "protocol" | "workload" | "machine" | "set">,
+): string | undefined => {
+  const [first] = failures;
+  if (traced === null || first === undefined) return undefined;
+  const file = join(folder, `${protocol}-${first.seed}.json`);
+  if (!writePage(command, "results", file, caseText(typed, { ...traced, findings: [first.finding] }))) return undefined;
+  command.log(`the run itself, for later versions: paxbench fuzz --case ${quoted(file)}`);
+  return file;
+};
+
+/** Draws the traced run. Returns the file, if there is one. */
+export const saveDiagram = (
+  command: Command,
+  protocol: string,
+  { traced, failures }: FuzzOutcome,
+  replay: (run: Pick<Failure, "seed" | "limits">) => string,
+  folder: string,
+  given: string | undefined,
+): string | undefined => {
+  if (traced === null || (failures.length === 0 && given === undefined)) return undefined;
+  const { seed, limits, run, kept } = traced;
+  const page = spacetimePage(run, {
+    title: protocol,
+    seed,
+    conditions: `${clusterOf(kept)}, ${run.clients} clients, ${conditionsOf(kept)}`,
+    finding: failures[0]?.finding ?? null,
+    replay: replay({ seed, limits }),
+  });
+  const file = given ?? join(folder, `${protocol}-${seed}.html`);
+  if (!writePage(command, "--diagram", file, page)) return undefined;
+  command.log(`\ndiagram of seed ${seed}: ${file}`);
+  return file;
+};
+
+const clusterOf = (kept: Traced["kept"]): string => {
+  const { replicas, partitioning } = "run" in kept ? kept.run : kept.walk;
+  if (partitioning === undefined) return `${replicas} replicas`;
+  const { splits, spread, managers } = partitioning;
+  const partitions = `${splits.length + 1} partitions of ${replicas} replicas on ${spread ? "their own" : "shared"} nodes`;
+  return `${partitions}, split at ${splits.join(" and ")}, a manager of ${managers}`;
+};
+
+const conditionsOf = (kept: Traced["kept"]): string => {
+  const {
+    options = {},
+    readBy = "log",
+    batch = 1,
+    unicast,
+    service,
+    transactions,
+  } = "run" in kept ? kept.run : kept.walk;
+  const drawn = [
+    ...Object.entries(options).map(([name, value]) => `, ${name}=${value}`),
+    readBy === "log" ? "" : `, ${readBy} reads`,
+    batch === 1 ? "" : `, up to ${batch} requests per command`,
+    unicast === undefined ? "" : `, about ${Math.round(100 * unicast)} % of the clients send to one replica`,
+    service === undefined ? "" : ", with calls of the service",
+    transactions === undefined ? "" : `, transactions with epsilon ${transactions.epsilon / 1000} ms`,
+    readBy === "snapshot"
+      ? `, staleness ${transactions!.staleness / 1000} ms, versions for ${transactions!.versions / 1000} ms`
+      : "",
+  ].join("");
+  if ("run" in kept) {
+    const { rttMs, jitter, sync, mbps } = kept.run;
+    const bandwidth = mbps === undefined ? "" : `, ${mbps.toFixed(1)} Mbit/s`;
+    return `round trips of ${spanOf(rttMs)} ms${bandwidth}, jitter up to ${jitter / 1000} ms, disk sync ${sync / 1000} ms${drawn}`;
+  }
+  return `${kept.walk.steps.length} random steps, then all faults are healed${drawn}`;
+};
+
+/** Formats the round trips between sites as `53` or `40–120`. */
+const spanOf = (rttMs: readonly (readonly number[])[]): string => {
+  const links = rttMs.flatMap((row, a) => row.filter((_, b) => a !== b));
+  const [least, most] = [Math.min(...links), Math.max(...links)];
+  return least === most ? String(least) : `${least}–${most}`;
+};

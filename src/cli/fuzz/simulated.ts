@@ -1,0 +1,62 @@
+/** `paxbench fuzz` for a protocol: runs a campaign or replays a case, and shows and saves what it found. */
+import { join } from "node:path";
+import { type FuzzOutcome, fuzz } from "../../extras/fuzz/fuzz.ts";
+import { replayOf } from "../../extras/fuzz/replay.ts";
+import type { Failure } from "../../extras/fuzz/task.ts";
+import { shardSuffix } from "../../sdk/text/shard.ts";
+import { quoted } from "../../sdk/text/shell.ts";
+import type { Command } from "../command.ts";
+import { onInterrupt } from "../interrupt.ts";
+import { bar, ProgressLine } from "../progress.ts";
+import { campaignOf, type Campaign, type FuzzFlags } from "./campaign.ts";
+import { fuzzResult, showFuzz, type FuzzResult, type FuzzViolation } from "./result.ts";
+
+export const fuzzProtocol = async (command: Command, given: FuzzFlags): Promise<FuzzResult> => {
+  const campaign = await campaignOf(given);
+  const { flags, name, kept, settings, shard, asked } = campaign;
+  const folder = flags.out ?? (shard && join("results", "fuzz", name + shardSuffix(shard)));
+  if (folder !== undefined) (await import("./folder.ts")).prepareFuzzFolder(folder);
+  const outcome = await outcomeOf(campaign);
+  const replay = (failure: Pick<Failure, "seed" | "limits">): string =>
+    given.case === undefined ? replayOf(flags, failure) : `paxbench fuzz --case ${quoted(given.case)}`;
+  const violationOf = (failure: Failure): FuzzViolation => ({
+    seed: failure.seed,
+    ...failure.finding,
+    replay: replay(failure),
+  });
+  const violations = outcome.failures.map(violationOf);
+  const { replayed } = outcome;
+  showFuzz(command, fuzzResult(name, outcome, violations, replayed), {
+    asked: kept === null ? settings.seeds : 1,
+    unrepeatable: outcome.traced?.findings.length === 0,
+    underWay: outcome.interrupted,
+  });
+  if (outcome.traced !== null) {
+    const { saveCase, saveDiagram } = await import("./evidence.ts");
+    const files = folder ?? join("results", "fuzz");
+    const diagram = saveDiagram(command, name, outcome, replay, files, flags.diagram);
+    const file = kept === null ? saveCase(command, name, outcome, files, flags) : undefined;
+    if (violations[0] !== undefined) violations[0] = { ...violations[0], diagram, case: file };
+  }
+  const result = fuzzResult(name, outcome, violations, replayed);
+  if (folder === undefined) return result;
+  const { writeFuzzFolder } = await import("./folder.ts");
+  const stretches = outcome.ranges.map((each) => ({ ...each, failure: each.failure && violationOf(each.failure) }));
+  writeFuzzFolder(folder, result, shard && { shard, campaign: campaign.identity, protocol: name, asked, stretches });
+  command.log(`\nresults in ${folder}`);
+  return result;
+};
+
+const outcomeOf = async ({ flags, kept, settings }: Campaign): Promise<FuzzOutcome & Pick<FuzzResult, "replayed">> => {
+  if (kept !== null) return (await import("../../extras/fuzz/case-file.ts")).replayCase(settings.subject, kept);
+  const line = new ProgressLine(flags);
+  const started = performance.now();
+  const show = (done: number, failures: number): void => {
+    const share = done / settings.seeds;
+    const rate = Math.round((done * 1000) / (performance.now() - started));
+    line.show(`${bar(share)}${line.left(share)}  ${rate} seeds/s  ${failures} failures`);
+  };
+  const outcome = await fuzz(settings, show, onInterrupt());
+  line.clear();
+  return outcome;
+};
