@@ -38,10 +38,6 @@ export function spoken(value: number): string {
   return rough(value);
 }
 
-export function percent(share: number): string {
-  return `${number(share * 100)} %`;
-}
-
 export function plural(count: number, noun: string): string {
   return `${number(count)} ${noun}${count === 1 ? "" : "s"}`;
 }

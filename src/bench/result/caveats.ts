@@ -1,5 +1,6 @@
 /** Short notes that stay with every exported figure and table, because a file is read without the report around it. */
 import { accidentKinds, accidentName, accidentOf } from "./accidents.ts";
+import { percent } from "./percent.ts";
 import { readByIn, type RunResult } from "./result.ts";
 
 /** The runs that a figure or table shows under one name. */
@@ -264,7 +265,5 @@ const sweptKeys = (runs: readonly RunResult[]): string[] =>
 
 const valuesOf = (runs: readonly RunResult[], key: string) =>
   distinct(runs.map(({ varied }) => varied![key]!)).sort((a, b) => Number(a) - Number(b) || 0);
-
-const percent = (share: number): string => `${Number((share * 100).toPrecision(3))} %`;
 
 const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];

@@ -1,6 +1,7 @@
 /** Determines what limited the throughput of a run. docs/load.md explains the verdicts. */
 import { cpuPressureOf, type CpuSetup } from "./cpu-pressure.ts";
 import { nodeNameIn } from "./partitions.ts";
+import { wholePercent } from "./percent.ts";
 import type { Limit, LinkResult, RunResult } from "./result.ts";
 import { dominates } from "./transactions.ts";
 
@@ -82,7 +83,7 @@ const keptUp = (run: Observed): boolean => run.openLoop !== null && !isBehind(ru
 const outsideLimit = ({ nodes }: Observed): Limit | null => {
   const load = highest(nodes ?? [], ({ busy }) => busy);
   if (load === undefined || load.busy <= full) return null;
-  return { by: "generator", detail: `${load.node} was busy ${percent(load.busy)} of the time` };
+  return { by: "generator", detail: `${load.node} was busy ${wholePercent(load.busy)} of the time` };
 };
 
 /** The link's queue grew far longer than requests took, so most of them did not wait for it. */
@@ -94,14 +95,17 @@ const linkName = ({ from, to }: LinkResult, run: Observed): string =>
 
 const clientLinkLimit = (run: Observed, { clientLink = 0 }: Setup): Limit | null =>
   clientLink >= (keptUp(run) ? full : nearlyFull)
-    ? { by: "network", detail: `a link of a site with only clients was ${percent(Math.min(1, clientLink))} utilized` }
+    ? {
+        by: "network",
+        detail: `a link of a site with only clients was ${wholePercent(Math.min(1, clientLink))} utilized`,
+      }
     : null;
 
 const networkLimit = (run: Observed): Limit | null => {
   const awaited = (run.links ?? []).filter((link) => !isBypassed(link, run));
   const link = highest(awaited, ({ utilization }) => utilization);
   if (link === undefined || link.utilization < (keptUp(run) ? full : nearlyFull)) return null;
-  const used = percent(Math.min(1, link.utilization));
+  const used = wholePercent(Math.min(1, link.utilization));
   return { by: "network", detail: `${linkName(link, run)} was ${used} utilized` };
 };
 
@@ -114,7 +118,7 @@ const blockedWrites = (run: Observed): Limit | null => {
     return null;
   return {
     by: "disk",
-    detail: `${nodeNameIn(run, disk.replica)} waited for its disk to take writes ${percent(disk.busy)} of the time`,
+    detail: `${nodeNameIn(run, disk.replica)} waited for its disk to take writes ${wholePercent(disk.busy)} of the time`,
   };
 };
 
@@ -132,14 +136,14 @@ const cpuLimit = (run: Observed, setup: Setup, cycleMs: number): Limit | null =>
   const generator = isShared ? "the load generator and the checker" : "the load generator";
   const shared = sharingOf(run, nodes, setup.cores);
   if (load > replica.cpu) {
-    const detail = `${generator} used ${percent(load)} of a core, the busiest replica ${percent(replica.cpu)}${shared}`;
+    const detail = `${generator} used ${wholePercent(load)} of a core, the busiest replica ${wholePercent(replica.cpu)}${shared}`;
     return { by: "generator", detail };
   }
-  const others = work.loads.length === 0 ? "" : `, ${generator} ${percent(load)}`;
+  const others = work.loads.length === 0 ? "" : `, ${generator} ${wholePercent(load)}`;
   const inTurn = shared === "" && replica.cpu < nearlyFull ? "; the nodes work on the same batches in turn" : "";
   return {
     by: "replica",
-    detail: `${nodeNameIn(run, replica.replica)} used ${percent(replica.cpu)} of a core${others}${shared}${inTurn}`,
+    detail: `${nodeNameIn(run, replica.replica)} used ${wholePercent(replica.cpu)} of a core${others}${shared}${inTurn}`,
   };
 };
 
@@ -165,7 +169,7 @@ const syncLimit = (run: Observed, cycleMs: number): Limit | null => {
   const sync = `${Number(disk.syncMs.toPrecision(3))} ms`;
   return {
     by: "disk",
-    detail: `the disk of ${nodeNameIn(run, disk.replica)} was busy ${percent(disk.busy)} of the time, with ${sync} per sync; more clients would share each sync`,
+    detail: `the disk of ${nodeNameIn(run, disk.replica)} was busy ${wholePercent(disk.busy)} of the time, with ${sync} per sync; more clients would share each sync`,
   };
 };
 
@@ -178,8 +182,9 @@ const headroomOf = (run: Observed): string => {
   const cpu =
     replica === undefined
       ? "work takes no CPU time without --costs"
-      : `${nodeNameIn(run, replica.replica)} used ${percent(replica.cpu)} of a core${batches}`;
-  const network = link === undefined ? "" : `, the busiest link used ${percent(link.utilization)} of its bandwidth`;
+      : `${nodeNameIn(run, replica.replica)} used ${wholePercent(replica.cpu)} of a core${batches}`;
+  const network =
+    link === undefined ? "" : `, the busiest link used ${wholePercent(link.utilization)} of its bandwidth`;
   return `nothing was saturated (${cpu}${network})`;
 };
 
@@ -195,5 +200,3 @@ const adviceFor = ({ openLoop, transactions, ...run }: Observed, { thinkMs }: Se
 
 const highest = <T>(items: readonly T[], valueOf: (item: T) => number): T | undefined =>
   items.toSorted((a, b) => valueOf(b) - valueOf(a))[0];
-
-export const percent = (share: number): string => `${Math.round(share * 100)} %`;

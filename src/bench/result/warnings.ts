@@ -5,8 +5,9 @@
 import { neverSucceeded } from "../../check/operation-counts.ts";
 import { cryptoKinds } from "../../cluster/measure/work.ts";
 import type { RunOutcome } from "../../hosts/runtime/coordinator/outcome.ts";
-import { answeredOfOffered, isBehind, percent } from "./limit.ts";
+import { answeredOfOffered, isBehind } from "./limit.ts";
 import { maintenanceText } from "./maintenance.ts";
+import { wholePercent } from "./percent.ts";
 import type { RunResult, Warning } from "./result.ts";
 import { traitorsText } from "./traitors.ts";
 import { attemptsOf, dominantShare, dominates } from "./transactions.ts";
@@ -41,7 +42,7 @@ const rules = {
   },
   behind: (run: Observed): string | null =>
     isBehind(run)
-      ? `${percent(run.throughputOpsPerSec / run.openLoop!.offeredOpsPerSec)} of the offered load got a reply in time: the cluster or the load generator was overloaded (rule: less than ${percent(answeredOfOffered)}, beyond random variation)`
+      ? `${wholePercent(run.throughputOpsPerSec / run.openLoop!.offeredOpsPerSec)} of the offered load got a reply in time: the cluster or the load generator was overloaded (rule: less than ${wholePercent(answeredOfOffered)}, beyond random variation)`
       : null,
   dropped: ({ openLoop }: Observed): string | null =>
     openLoop === null || openLoop.dropped === 0
@@ -65,7 +66,7 @@ const rules = {
   bandwidth: ({ requestShare = 0 }: Observed): string | null =>
     requestShare < 0.01
       ? null
-      : `clients' requests needed ${percent(requestShare)} of a link between two sites, but in a live run they do not queue with the replicas' messages, so the link may have carried more than its bandwidth; --transport sim has one queue (rule: 1 % or more)`,
+      : `clients' requests needed ${wholePercent(requestShare)} of a link between two sites, but in a live run they do not queue with the replicas' messages, so the link may have carried more than its bandwidth; --transport sim has one queue (rule: 1 % or more)`,
   unsteady: ({ steady }: Observed): string | null =>
     steady === null || steady.found
       ? null
@@ -77,7 +78,7 @@ const rules = {
     const seconds = Math.ceil((1.25 * (run.warmupMs + (steadyAfterMs ?? run.durationMs))) / 1000);
     const warmup = steadyAfterMs === null && run.steady === null ? "auto" : `${seconds}s`;
     const end = steadyAfterMs === null ? ", and it rose until the second half or later" : "";
-    return `throughput was still rising when the measurement began: in the first ${lowMs / 1000} s it was ${percent(level)} of its later level${end}; use --warmup ${warmup} (rule: a low start that costs more than ${percent(minBias)} of the operations, and more than random variation)`;
+    return `throughput was still rising when the measurement began: in the first ${lowMs / 1000} s it was ${wholePercent(level)} of its later level${end}; use --warmup ${warmup} (rule: a low start that costs more than ${wholePercent(minBias)} of the operations, and more than random variation)`;
   },
   dispersion: ({ timeline, faults, loadMoves }: Observed): string | null => {
     const counts = faults === null && loadMoves !== true ? parts(timeline.completed) : null;
@@ -86,7 +87,7 @@ const rules = {
     const deviation = Math.sqrt(counts.reduce((sum, count) => sum + (count - mean) ** 2, 0) / (counts.length - 1));
     // With few replies, chance alone causes a deviation of √mean, if they are a Poisson process.
     if (mean === 0 || deviation <= dispersed * mean || deviation <= 3 * Math.sqrt(mean)) return null;
-    return `noisy: throughput varied by ${percent(deviation / mean)} during the run (rule: its standard deviation over ${counts.length} intervals is above ${percent(dispersed)} of the mean, and 3 times that of random arrivals)`;
+    return `noisy: throughput varied by ${wholePercent(deviation / mean)} during the run (rule: its standard deviation over ${counts.length} intervals is above ${wholePercent(dispersed)} of the mean, and 3 times that of random arrivals)`;
   },
   machine: ({ machine }: Observed): string | null => {
     if (machine === null || machine.usedCores === null) return null;
@@ -98,7 +99,7 @@ const rules = {
   stolen: ({ machine }: Observed): string | null =>
     machine?.stolenCores === undefined || machine.stolenCores <= stolenShare * machine.cores
       ? null
-      : `noisy: the hypervisor gave ${percent(machine.stolenCores / machine.cores)} of the CPU time to other machines (rule: more than ${percent(stolenShare)})`,
+      : `noisy: the hypervisor gave ${wholePercent(machine.stolenCores / machine.cores)} of the CPU time to other machines (rule: more than ${wholePercent(stolenShare)})`,
   disk: ({ isUnsynced }: Observed): string | null =>
     isUnsynced === true
       ? "the journals were in memory (tmpfs), where a sync does nothing, so this run's durability is wal; put --out, or the cluster's data folder, on a disk (rule: always reported)"
@@ -160,7 +161,7 @@ const rules = {
     // With few conflicts, chance alone causes a difference of about the square root of their number.
     if (commands <= batched * requests || (commands - requests) * completed <= 3 * Math.sqrt(commands * completed))
       return null;
-    return `conflicts come from batches: ${percent(commands)} of requests were in a command that conflicted with another replica's, but only ${percent(requests)} conflicted themselves; --set batch=1 turns batching off (rule: more than ${batched} times as many, and ${percent(minBatched)} of all requests more)`;
+    return `conflicts come from batches: ${wholePercent(commands)} of requests were in a command that conflicted with another replica's, but only ${wholePercent(requests)} conflicted themselves; --set batch=1 turns batching off (rule: more than ${batched} times as many, and ${wholePercent(minBatched)} of all requests more)`;
   },
   uneven: ({ partitions = [], completed, faults, transactions }: Observed): string | null => {
     // Faults and moves change the shares on purpose.
@@ -170,16 +171,16 @@ const rules = {
     const busiest = partitions.reduce((a, b) => (b.completed > a.completed ? b : a));
     const even = completed / partitions.length;
     if (busiest.completed <= Math.max(maxShare * even, even + 4 * Math.sqrt(even))) return null;
-    return `the load was uneven: partition ${busiest.partition} served ${percent(busiest.completed / completed)} of the operations, ${(busiest.completed / even).toFixed(1)} times an even share; a hot key cannot be split, new keys may all fall into one range, and a closed loop favours near leaders (rule: more than ${maxShare} times, beyond random variation)`;
+    return `the load was uneven: partition ${busiest.partition} served ${wholePercent(busiest.completed / completed)} of the operations, ${(busiest.completed / even).toFixed(1)} times an even share; a hot key cannot be split, new keys may all fall into one range, and a closed loop favours near leaders (rule: more than ${maxShare} times, beyond random variation)`;
   },
   aborts: ({ transactions: counts }: Observed): string | null =>
     counts === undefined || !dominates("aborts", counts)
       ? null
-      : `${percent(counts.aborts / attemptsOf(counts))} of the attempts at transactions were aborted; throughput includes those whose condition failed, so compare commits/s, or use more keys or fewer clients (rule: more than ${percent(dominantShare)})`,
+      : `${wholePercent(counts.aborts / attemptsOf(counts))} of the attempts at transactions were aborted; throughput includes those whose condition failed, so compare commits/s, or use more keys or fewer clients (rule: more than ${wholePercent(dominantShare)})`,
   expired: ({ transactions: counts, faults }: Observed): string | null =>
     counts === undefined || faults !== null || !dominates("expiredReads", counts)
       ? null
-      : `${percent(counts.expiredReads / attemptsOf(counts))} of the attempts at transactions were snapshot reads whose versions had been dropped, and latency includes their retries; raise --set versions (rule: more than ${percent(dominantShare)})`,
+      : `${wholePercent(counts.expiredReads / attemptsOf(counts))} of the attempts at transactions were snapshot reads whose versions had been dropped, and latency includes their retries; raise --set versions (rule: more than ${wholePercent(dominantShare)})`,
   crypto: ({ costs, work }: Observed): string | null => {
     if (!costs || work?.replicas[0]?.done.sign === undefined) return null;
     const free = cryptoKinds.filter((kind) => costs.micros[kind] === undefined);

@@ -1,4 +1,5 @@
 /** The rule that decides whether a protocol sustained a rate, and the explanation if it did not. */
+import { percent } from "../result/percent.ts";
 import type { RunResult } from "../result/result.ts";
 import { checkThresholds, type Threshold } from "../result/threshold.ts";
 
@@ -40,5 +41,4 @@ export const brokenBy = (run: RunResult, unloaded: RunResult | null, { factor, t
     : null;
 };
 
-const percent = (share: number): string => `${figure(share * 100)} %`;
 const figure = (value: number): string => Number(value.toPrecision(3)).toLocaleString("en-US");

@@ -1,8 +1,9 @@
 /** Shows the fitted costs, and the live runs beside their simulations. */
 import { type CostFile, usualCostKinds } from "../../bench/plan/cost-file.ts";
+import { alignedPercent } from "../../bench/result/percent.ts";
 import type { Environment, RunResult } from "../../bench/result/result.ts";
 import type { Calibrated, CalibrationRun } from "../../extras/studies/calibrate/calibration.ts";
-import { figure, percent, table } from "../../report/terminal/table.ts";
+import { figure, table } from "../../report/terminal/table.ts";
 import type { Command } from "../command.ts";
 
 /** A point as it was measured live, and as it is simulated with the fitted costs. */
@@ -26,7 +27,7 @@ export const showFit = (
   { load, cores }: Environment,
 ): void => {
   command.log(
-    `\nfitted to ${errors.samples} CPU times, with a median error of ${percent(errors.median)} and a maximum of ${percent(errors.most)}\n`,
+    `\nfitted to ${errors.samples} CPU times, with a median error of ${alignedPercent(errors.median)} and a maximum of ${alignedPercent(errors.most)}\n`,
   );
   if (errors.samples < fewest * errors.unknowns) {
     command.log(
@@ -58,7 +59,7 @@ export const showFit = (
         String(clientsPerSite),
         other,
         ...sideBySide(throughputOpsPerSec),
-        ...(helpers === null ? ["–", "–"] : [`+${percent(helpers)}`, ratio(throughputOpsPerSec, 1 + helpers)]),
+        ...(helpers === null ? ["–", "–"] : [`+${alignedPercent(helpers)}`, ratio(throughputOpsPerSec, 1 + helpers)]),
         ...sideBySide(responseP50Ms),
       ]),
     ),

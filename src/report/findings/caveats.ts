@@ -2,13 +2,13 @@
 import { readKinds } from "../../sdk/core/read-kind.ts";
 import { cannotSaturate, execNotes, multicastNote, optionsNote } from "../../bench/result/caveats.ts";
 import { detectionNote } from "../../bench/result/failure-detection.ts";
+import { percent } from "../../bench/result/percent.ts";
 import { readByIn, type RunResult } from "../../bench/result/result.ts";
 import { traitorNotes } from "../../bench/result/traitors.ts";
 import { distinct } from "../list.ts";
 import { sitesDiffer } from "../series/measures.ts";
 import { namedSeries } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
-import { percent } from "../text.ts";
 import { isBaseline } from "../verdict.ts";
 import { type Finding, type FindingGroup, groupsOf } from "./finding.ts";
 import { limitFindings } from "./limits.ts";

@@ -1,8 +1,8 @@
 /** The note below a section's title that explains which statistics its findings use, and what counts as a tie. */
+import { percent } from "../../bench/result/percent.ts";
 import { sitesDiffer } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
 import { spreadName } from "../series/spread.ts";
-import { percent } from "../text.ts";
 import { pointsOf, withoutAccidents } from "./points.ts";
 import { notable, shownByOne } from "./rank.ts";
 import { phrase } from "./words.ts";

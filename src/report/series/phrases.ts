@@ -2,10 +2,11 @@
 import { type ConditionName, conditionNames, reportOrder } from "../../bench/result/conditions.ts";
 import { leaderTitle } from "../../bench/result/leaders.ts";
 import { partitionTerms } from "../../bench/result/partitions.ts";
+import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { figure } from "../terminal/table.ts";
-import { duration, percent, plural } from "../text.ts";
+import { duration, plural } from "../text.ts";
 import { costs } from "./simulated.ts";
 import { terms } from "./terms.ts";
 import { unlikeOptions } from "./unlike-options.ts";

@@ -1,6 +1,7 @@
 /** The table of what membership changes cost. The terminal's summary shares its columns. */
+import { percent } from "../../bench/result/percent.ts";
 import type { ChangeResult } from "../../bench/result/result.ts";
-import { duration, percent } from "../text.ts";
+import { duration } from "../text.ts";
 import { sizeCell } from "./catch-ups.ts";
 import type { StepKind } from "./steps.ts";
 import { type Cell, type Column, durationCell, noCell, numberCell } from "./table.ts";

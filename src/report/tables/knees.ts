@@ -1,13 +1,14 @@
 /** The small table that opens the report of a ramp: the highest rate that each protocol sustained. */
 import { accidentsText } from "../../bench/result/accidents.ts";
 import { isGeneratorLimited } from "../../bench/result/caveats.ts";
+import { percent } from "../../bench/result/percent.ts";
 import { shownByOne } from "../findings/rank.ts";
 import { distinct } from "../list.ts";
 import { namedRuns } from "../series/notes.ts";
 import { namer } from "../series/setting.ts";
 import { allRuns, type Source, sourceName } from "../series/source.ts";
 import { toleranceKey } from "../series/tolerance.ts";
-import { duration, measured, percent } from "../text.ts";
+import { duration, measured } from "../text.ts";
 import { checksThat, isBaseline } from "../verdict.ts";
 import { type Answer, answerOf } from "./answer.ts";
 

@@ -1,11 +1,11 @@
 /** The table of the partitions of each run. The terminal's summary shares its columns. */
 import { leaderName } from "../../bench/result/leaders.ts";
 import { partitionCount, type PartitionResult } from "../../bench/result/partitions.ts";
+import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { conditions } from "../../bench/result/conditions.ts";
 import { varying } from "../series/comparable.ts";
 import { namer } from "../series/setting.ts";
-import { percent } from "../text.ts";
 import {
   type Cell,
   type Column,

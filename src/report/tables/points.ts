@@ -1,5 +1,6 @@
 /** Tables with a row for each series at each point of a sweep, or for each series alone if nothing varies. */
 import { shownRepeats } from "../../bench/result/accidents.ts";
+import { percent } from "../../bench/result/percent.ts";
 import type { RunResult, SiteResult } from "../../bench/result/result.ts";
 import { bounded } from "../findings/words.ts";
 import { distinct, median } from "../list.ts";
@@ -18,7 +19,7 @@ import {
 import type { Setting } from "../series/setting.ts";
 import { spread } from "../series/spread.ts";
 import { titleOf, valuesIn, valueText } from "../series/sweep-points.ts";
-import { measured, percent } from "../text.ts";
+import { measured } from "../text.ts";
 import { withLimits } from "./limits.ts";
 import { type Cell, type Column, nameCell, noCell, numberCell, plainCell, plainColumn, type Table } from "./table.ts";
 

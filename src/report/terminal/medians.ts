@@ -3,8 +3,8 @@ import { alike, bestFirst, contenders, notable } from "../findings/rank.ts";
 import { p50Measure, throughputMeasure } from "../series/measures.ts";
 import { fewestForInterval, spread, spreadName } from "../series/spread.ts";
 import { accidentsText, rankable, shownRepeats } from "../../bench/result/accidents.ts";
+import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { percent } from "../text.ts";
 import { figure } from "./table.ts";
 
 /** Returns a value of a run, or null if the run does not have it. */

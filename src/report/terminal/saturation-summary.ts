@@ -1,12 +1,13 @@
 /** Formats the terminal output of `saturate`: the steps by protocol and rate, then the knees and the rule. */
 import { accidentsText, hadAccident, rankable } from "../../bench/result/accidents.ts";
+import { alignedPercent, wholePercent } from "../../bench/result/percent.ts";
 import type { Knee, ResultFile, RunResult, WarningRule } from "../../bench/result/result.ts";
 import { reasons } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
 import { limitCell, limitTitle } from "./limit-column.ts";
 import { violations } from "./summary.ts";
 import { sweepWarnings } from "./sweep-summary.ts";
-import { figure, percent, table } from "./table.ts";
+import { figure, table } from "./table.ts";
 import { prose } from "./terminal.ts";
 import { protocolNamer } from "./tolerance.ts";
 
@@ -77,14 +78,14 @@ const steps = (runs: readonly RunResult[], knees: readonly Knee[]): string => {
 const measured = ({ openLoop, throughputOpsPerSec, latencyMs: { response } }: RunResult): string[] => [
   figure(openLoop!.offeredOpsPerSec),
   figure(throughputOpsPerSec),
-  openLoop!.dropped === 0 ? "0" : percent(openLoop!.dropped / openLoop!.arrived),
+  openLoop!.dropped === 0 ? "0" : alignedPercent(openLoop!.dropped / openLoop!.arrived),
   figure(response.p50),
   figure(response.p99),
 ];
 
 const busiest = ({ nodes }: RunResult, role: string): string => {
   const own = (nodes ?? []).filter(({ node }) => node.startsWith(role));
-  return own.length === 0 ? "–" : `${Math.round(Math.max(...own.map(({ busy }) => busy)) * 100)} %`;
+  return own.length === 0 ? "–" : wholePercent(Math.max(...own.map(({ busy }) => busy)));
 };
 
 const kneeText = ({

@@ -1,5 +1,6 @@
 /** Formats the terminal output of `run`: tables by protocol and by site, then checks and warnings. */
 import { hadAccident } from "../../bench/result/accidents.ts";
+import { alignedPercent, wholePercent } from "../../bench/result/percent.ts";
 import { fastShare, type RunResult } from "../../bench/result/result.ts";
 import { faultList, throughputAround } from "../faults.ts";
 import { catchUpSteps } from "../tables/catch-ups.ts";
@@ -29,7 +30,7 @@ import {
 } from "./medians.ts";
 import { readFallbacks, readPathTable } from "./read-paths.ts";
 import { sampleText } from "./sample-text.ts";
-import { figure, percent, table, whole } from "./table.ts";
+import { figure, table, whole } from "./table.ts";
 import { failure, prose } from "./terminal.ts";
 import { protocolNamer } from "./tolerance.ts";
 
@@ -115,9 +116,9 @@ const overview = (runs: readonly RunResult[]): string => {
     msColumn("response p99", latencyOf("response", "p99"), spreadCell),
     msColumn("commit p50", latencyOf("commit", "p50")),
     msColumn("execute p50", latencyOf("execute", "p50")),
-    column("fast path", ({ paths }) => paths && fastShare(paths), percent),
+    column("fast path", ({ paths }) => paths && fastShare(paths), alignedPercent),
     ...(sized ? [column("reqs/cmd", ({ paths }) => paths?.requestsP50, String)] : []),
-    column("conflict", ({ conflictRate }) => conflictRate?.measured, percent),
+    column("conflict", ({ conflictRate }) => conflictRate?.measured, alignedPercent),
     column("msgs/op", ({ messages }) => messages?.perCommand),
     column("bytes/op", ({ messages, completed }) => (completed === 0 ? null : messages && messages.bytes / completed)),
     ...(timed
@@ -178,7 +179,7 @@ const loopLatency =
 /** This is a sum, because a median would hide drops in a minority of the runs. */
 const dropped = (repeats: readonly RunResult[]): string => {
   const sum = (key: "dropped" | "arrived"): number => repeats.reduce((all, run) => all + run.openLoop![key], 0);
-  return sum("dropped") === 0 ? "0" : `${sum("dropped")} (${percent(sum("dropped") / sum("arrived"))})`;
+  return sum("dropped") === 0 ? "0" : `${sum("dropped")} (${alignedPercent(sum("dropped") / sum("arrived"))})`;
 };
 
 /** Shows the offered and the answered load, and the latency that a closed-loop client would have reported instead. */
@@ -230,13 +231,7 @@ const nodes = (runs: readonly RunResult[]): string[] => {
   const names = [...new Set(shown.flatMap((run) => run.nodes!.map(({ node }) => node)))];
   return [
     medianTable("time busy", shown, [
-      ...names.map((name) =>
-        column(
-          name,
-          (run) => run.nodes!.find(({ node }) => node === name)?.busy,
-          (share) => `${Math.round(share * 100)} %`,
-        ),
-      ),
+      ...names.map((name) => column(name, (run) => run.nodes!.find(({ node }) => node === name)?.busy, wholePercent)),
       msColumn("longest pause", (run) => Math.max(...run.nodes!.map(({ pauses }) => pauses.longestMs))),
     ]),
   ];

@@ -1,5 +1,6 @@
 /** Formats the terminal output of `sweep`: one row per point and protocol, then warnings and violations. */
 import { hadAccident, lostQuorum } from "../../bench/result/accidents.ts";
+import { alignedPercent } from "../../bench/result/percent.ts";
 import { fastShare, type ResultFile, type RunResult } from "../../bench/result/result.ts";
 import { operationMeasures, type Measure } from "../series/measures.ts";
 import { comparedKeys, sweepCells, type SweepCell } from "../series/sweep.ts";
@@ -10,7 +11,7 @@ import { limitCell, limitTitle } from "./limit-column.ts";
 import { accidentCell, latencyOf, mediansLine, spreadCell } from "./medians.ts";
 import { readFallbacks } from "./read-paths.ts";
 import { violations } from "./summary.ts";
-import { figure, percent, table, whole } from "./table.ts";
+import { figure, table, whole } from "./table.ts";
 import { prose } from "./terminal.ts";
 import { protocolNamer } from "./tolerance.ts";
 
@@ -68,7 +69,7 @@ const measured = ({ runs }: SweepCell, apart: readonly Measure[]): string[] => [
   spreadCell(runs, latencyOf("response", "p50")),
   spreadCell(runs, latencyOf("response", "p99")),
   ...apart.map((measure) => spreadCell(runs, (run) => measure.of(run))),
-  spreadCell(runs, ({ paths }) => paths && fastShare(paths), percent),
+  spreadCell(runs, ({ paths }) => paths && fastShare(paths), alignedPercent),
 ];
 
 /** Shows one line per rule, with the number of affected runs and the details of the first. */

@@ -95,7 +95,5 @@ export const figure = (value: number): string => {
   return value.toPrecision(3).replace(/^(\d+)\.$/, "$1");
 };
 
-export const percent = (share: number): string => `${(share * 100).toFixed(1)} %`;
-
 /** Formats a count with all its digits. */
 export const whole = (value: number): string => Math.round(value).toLocaleString("en-US");

@@ -1,8 +1,9 @@
 /** The figures of `paxbench reproduce`, which show published values beside ours. */
 import type { TopLevelSpec } from "vega-lite";
+import { percent } from "../../../bench/result/percent.ts";
 import type { ReproducedFigure, ReproducedPoint } from "./reproduction.ts";
 import type { Figure } from "../../../report/figures/figures.ts";
-import { lines, percent } from "../../../report/text.ts";
+import { lines } from "../../../report/text.ts";
 import { ink, muted, titled } from "../../../report/figures/theme.ts";
 import { valueAxis } from "../../../report/figures/value-axis.ts";
 
