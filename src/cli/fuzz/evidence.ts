@@ -2,7 +2,6 @@
 import { join } from "node:path";
 import { type KeptCase, caseText } from "../../extras/fuzz/case-file.ts";
 import type { FuzzOutcome } from "../../extras/fuzz/fuzz.ts";
-import { maxFuzzedPartitions as most } from "../../extras/fuzz/partitions.ts";
 import type { Failure, Traced } from "../../extras/fuzz/task.ts";
 import { spacetimePage } from "../../report/spacetime/page.ts";
 import { quoted } from "../../sdk/text/shell.ts";
