@@ -60,6 +60,7 @@ export class BallotLeaderElection {
   #silentLeader: Ballot | null = null;
   /** The members that have replicated the log with this server in this round. */
   #replicating: ReplicaSet = noReplicas;
+  #roundBegan: Micros = 0;
   /** The members that were not quorum-connected when they sent their last request. */
   #disconnected: ReplicaSet = noReplicas;
 
@@ -171,6 +172,7 @@ export class BallotLeaderElection {
 
   #beginRound(): void {
     this.#round++;
+    this.#roundBegan = this.#env.now;
     this.#replied = this.#replicating = noReplicas;
     this.#highestCandidate = this.#lowestBallot;
     this.#effects.ahead.broadcast(this.#others, this.#heartbeat());
@@ -182,9 +184,13 @@ export class BallotLeaderElection {
     return { type: "heartbeat", round: this.#round, configuration, quorumConnected: this.#quorumConnected };
   }
 
-  /** A message of the current leader's round stands in for its sender's HBReply, which may be queued behind many of them. */
+  /**
+   * A message of the current leader's round stands in for its sender's HBReply, which may be queued behind many of them. Early
+   * ones do not count: they may have been in flight when a link failed, and would delay the election by a round.
+   */
   onReplication(from: ReplicaId, ballot: Ballot): void {
-    if (ballot === this.#leader) this.#replicating = withReplica(this.#replicating, from);
+    if (ballot === this.#leader && this.#env.now - this.#roundBegan > this.#delay / 4)
+      this.#replicating = withReplica(this.#replicating, from);
   }
 
   /** ⟨HBRequest⟩. */

@@ -73,3 +73,20 @@ test.each([
   });
   expect({ catchUps, elected }).toMatchObject({ catchUps: [{ done: true }], elected: [{ replica: 0 }] });
 });
+
+test.each(["crash", "isolate"])("messages in flight at a leader's %s do not cost Omni-Paxos another round", (type) => {
+  const elected: number[] = [];
+  simulateProtocol(
+    omnipaxos,
+    {
+      topology: evenTopology(3, 20),
+      clientsPerSite: 1,
+      warmup: 0,
+      duration: 6 * second,
+      scenario: { name: "test", steps: [{ at: 2_025_000, fault: { type, replica: 0 } }] },
+    },
+    { led: (now) => void elected.push(now) },
+  );
+  // The fault comes before the leader replies in the round from 2.02 s, and the election takes that round and the next.
+  expect(elected[1]).toBe(4_040_000);
+});
