@@ -13,7 +13,6 @@ differs:
   - "throughput in windows of 0.1 s: reduced as long as it is below nine tenths of what it was"
   - "with a snapshot Raft stays far below the paper's bounds, so they say little about it. Over fast links the snapshot arrives sooner, but meanwhile the leader has less CPU time for clients"
   - "Omni-Paxos' new members get the state from followers, which have CPU time to spare. A snapshot comes over one link, so a change is not up to 8 times faster than in Raft, as it is in the paper"
-  - "over 100 Mbit/s Omni-Paxos changes its leader before the measured time, so the majority that is replaced includes the leader"
 tolerance: { share: 0, why: "the paper has bounds" }
 unit: s
 x: replaced
