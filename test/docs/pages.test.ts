@@ -62,38 +62,40 @@ const problemOf = (words: readonly string[]): string | null => {
   return file === undefined || existsSync(root + file) ? null : `no file ${file}`;
 };
 
-describe.each(pages.map((page) => [page.path, page] as const))("%s", (path, page) => {
-  it("has links that lead somewhere", () => {
-    const broken = [...proseOf(page).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].filter(([, link]) => {
-      const [file = "", anchor] = link!.split("#");
-      const target = file === "" ? path : posix.join(dirname(path), file);
-      return !existsSync(root + target) || (anchor !== undefined && !anchorsOf(pageAt(target)).includes(anchor));
-    });
-    expect(broken.map(([, link]) => link)).toEqual([]);
-  });
+const linksOf = (page: Page): string[] =>
+  [...proseOf(page).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, link]) => link!);
 
-  it("names files that exist", () => {
-    const named = inlineCode(page).filter(
-      (code) => /^(?:src|test|docs|deploy|protocols|workloads|bin)\/[\w./-]+$/.test(code) && !/\bNAME\b/.test(code),
-    );
-    // Tables of tests leave out the folder that all have in common.
-    expect(named.filter((file) => !existsSync(root + file) && !existsSync(`${root}test/${file}`))).toEqual([]);
-  });
+const leadsSomewhere = (link: string, path: string): boolean => {
+  const [file = "", anchor] = link.split("#");
+  const target = file === "" ? path : posix.join(dirname(path), file);
+  return existsSync(root + target) && (anchor === undefined || anchorsOf(pageAt(target)).includes(anchor));
+};
 
-  it("names scripts and benchmarks that exist", () => {
-    const inSentences = inlineCode(page)
-      .filter((code) => /^(?:npx |npm run )/.test(code))
-      .map(wordsOf);
-    const problems = [...commandsOf(page), ...inSentences].map(problemOf);
-    expect(problems.filter((problem) => problem !== null)).toEqual([]);
-  });
+const filesOf = (page: Page): string[] =>
+  inlineCode(page).filter(
+    (code) => /^(?:src|test|docs|deploy|protocols|workloads|bin)\/[\w./-]+$/.test(code) && !/\bNAME\b/.test(code),
+  );
 
-  it("names options that exist", () => {
-    const keys = inlineCode(page).flatMap((code) =>
-      [...code.matchAll(/--set (?:\w+\.)?(\w+)/g)].map(([, key]) => key!),
-    );
-    expect(keys.filter((key) => !keyIsKnown(key))).toEqual([]);
-  });
+const scriptsOf = (page: Page) => [
+  ...commandsOf(page),
+  ...inlineCode(page)
+    .filter((code) => /^(?:npx |npm run )/.test(code))
+    .map(wordsOf),
+];
+
+const keysOf = (page: Page): string[] =>
+  inlineCode(page).flatMap((code) => [...code.matchAll(/--set (?:\w+\.)?(\w+)/g)].map(([, key]) => key!));
+
+it.each([
+  ["link", linksOf, leadsSomewhere],
+  // Tables of tests leave out the folder that all have in common.
+  ["file", filesOf, (file) => existsSync(root + file) || existsSync(`${root}test/${file}`)],
+  ["script and benchmark", scriptsOf, (words) => problemOf(words) === null],
+  ["option", keysOf, keyIsKnown],
+])("every %s that a page names exists", (_, namedIn, exists) => {
+  const all = pages.flatMap((page) => namedIn(page).map((named) => ({ page: page.path, named })));
+  expect(all.length).toBeGreaterThan(10);
+  expect(all.filter(({ page, named }) => !exists(named, page))).toEqual([]);
 });
 
 describe("the checks notice", () => {

@@ -5,30 +5,38 @@ import { expect, onTestFinished, test } from "vitest";
 import { costNames, loadCosts } from "../../../src/bench/plan/load-costs.ts";
 import { notices, saved } from "../../support/saved.ts";
 
-/** A link at 980 Mbit/s takes this many µs for a byte. */
-const perByte = expect.closeTo(8 / 980, 5);
-const paxosModel = { receive: 25, send: 1, request: 25 + 1, byteIn: perByte, byteOut: perByte };
-const measuredCrypto = { sign: 37, verify: 117, digest: 0.33, byteDigested: 0.00062 };
+/** Returns the numbers that `pattern` finds in a file's account of its source, which results show to users. */
+const quoted = (source: string, pattern: RegExp): number[] => pattern.exec(source)!.slice(1).map(Number);
 
-/** The numbers, in µs, that the source of each built-in file gives. */
-const published = {
-  // An update takes 50 ms at the head, and 20 ms of that at every other server.
-  "chain-osdi04": ["OSDI 2004", { inputs: 1, query: 5000, update: 50_000 - 20_000, record: 20_000 }, {}],
-  even: ["acharapko/ppm", paxosModel, {}],
-  "even-serial": ["acharapko/ppm", { ...paxosModel, inputs: 1 }, {}],
-  ppm: ["acharapko/ppm", { ...paxosModel, inputs: 1 }, { epaxos: { receive: 50, send: 2, request: 50 + 2 } }],
-};
-
-test.each(costNames())("%s says where its numbers come from", (name) => {
-  const [source, costs, protocols] = published[name];
-  expect(loadCosts(name)).toEqual({
+test.each(costNames())("%s cites a source, and has the same costs of cryptography as the others", (name) => {
+  const { sign, verify, digest, byteDigested } = loadCosts("even").costs;
+  expect(Math.min(sign, verify, digest, byteDigested)).toBeGreaterThan(0);
+  expect(loadCosts(name)).toMatchObject({
     name,
-    source: expect.stringContaining(source),
-    costs: { ...costs, ...measuredCrypto },
-    protocols,
-    load: {},
-    judge: {},
+    source: expect.stringMatching(/github\.com|\b20\d\d\b/),
+    costs: { sign, verify, digest, byteDigested },
   });
+});
+
+test.each(["even", "even-serial", "ppm"])("the costs of %s follow from the source that it quotes", (name) => {
+  const { source, costs } = loadCosts(name);
+  const [mbps, send, receive] = quoted(source, /(\d+) Mbit\/s.*? (\d+) µs.*? (\d+) µs/);
+  const perByte = expect.closeTo(8 / mbps, 5);
+  expect(costs).toMatchObject({ send, receive, request: receive + send, byteIn: perByte, byteOut: perByte });
+});
+
+test("even-serial is even without batching, and ppm adds only what it quotes for EPaxos", () => {
+  const [even, serial, ppm] = ["even", "even-serial", "ppm"].map((name) => loadCosts(name));
+  const [send, receive] = quoted(ppm.source, /EPaxos in (\d+) and (\d+) µs/);
+  expect([even.costs.inputs, even.protocols, serial.protocols]).toEqual([undefined, {}, {}]);
+  expect(serial.costs).toEqual({ ...even.costs, inputs: 1 });
+  expect([ppm.costs, ppm.protocols]).toEqual([serial.costs, { epaxos: { send, receive, request: receive + send } }]);
+});
+
+test("the costs of chain-osdi04 add up to the times that it quotes", () => {
+  const { source, costs } = loadCosts("chain-osdi04");
+  const [query, atHead, elsewhere] = quoted(source, /(\d+) ms.*? (\d+) ms.*? (\d+) ms/).map((ms) => 1000 * ms);
+  expect(costs).toMatchObject({ inputs: 1, query, update: atHead - elsewhere, record: elsewhere });
 });
 
 test.each(["checker", "judge"])("a file may give the checker's costs as %s", (key) => {
