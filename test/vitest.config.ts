@@ -3,16 +3,21 @@ import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { slowestFiles } from "./support/slowest-files.ts";
+import { quickOptions } from "./support/v8-options.ts";
+
+const longFiles = (): string[] =>
+  globSync("test/**/*.test.ts").filter(
+    (file) => file.endsWith(".long.test.ts") || readFileSync(file, "utf8").includes('/support/tiers.ts"'),
+  );
 
 /** Returns the test files of a mode; support/tiers.ts explains the tiers. Without a mode, both run in full. */
 const filesOf = (mode: string): string[] => {
   if (mode === "programs") return ["test/programs/*.test.ts"];
   const all = ["test/**/*.test.ts", "!test/programs/**"];
-  if (mode === "quick") return [...all, "!**/*.long.test.ts"];
-  if (mode !== "long") return all;
-  return globSync("test/**/*.test.ts").filter(
-    (file) => file.endsWith(".long.test.ts") || readFileSync(file, "utf8").includes('/support/tiers.ts"'),
-  );
+  if (mode === "long") return longFiles();
+  if (mode !== "quick") return all;
+  const left = process.env["PAXBENCH_TEST_LONG_FOLLOWS"] === undefined ? ["**/*.long.test.ts"] : longFiles();
+  return [...all, ...left.map((file) => `!${file}`)];
 };
 
 export default defineConfig(({ mode }) => ({
@@ -23,6 +28,7 @@ export default defineConfig(({ mode }) => ({
       // Tests start hundreds of threads and processes. Without the cache each strips and compiles the sources again.
       NODE_COMPILE_CACHE: fileURLToPath(new URL("../node_modules/.cache/paxbench-tests", import.meta.url)),
     },
+    execArgv: mode === "quick" ? quickOptions : [],
     reporters: ["default", slowestFiles],
     setupFiles: ["test/equality.ts"],
     // Only against what hangs: a busy machine may take its time.

@@ -1,5 +1,4 @@
 /** `paxbench check`: files in, exit code and JSON out. */
-import { spawnSync } from "node:child_process";
 import {
   closeSync,
   existsSync,
@@ -12,14 +11,12 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
+import { runCommand } from "../support/terminal.ts";
 import { everyNth, isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-check-"));
 afterAll(() => rmSync(folder, { recursive: true }));
-
-const start = fileURLToPath(new URL("../../bin/run.js", import.meta.url));
 
 const file = (name: string, content: string | Uint8Array): string => {
   const path = join(folder, name);
@@ -27,9 +24,9 @@ const file = (name: string, content: string | Uint8Array): string => {
   return path;
 };
 
-const check = (...args: readonly string[]): { code: number | null; out: string; err: string } => {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [start, "check", ...args], { encoding: "utf8" });
-  return { code: status, out: stdout, err: stderr };
+const check = async (...args: readonly string[]) => {
+  const { code, stdout, stderr } = await runCommand(["check", ...args], ".");
+  return { code, out: stdout, err: stderr };
 };
 
 const event = (process: number, type: string, f: string, value: unknown): string =>
@@ -49,13 +46,13 @@ const answer = (value: unknown): string[] => [
 const good = file("good.jsonl", answer(2).join("\n"));
 const stale = file("stale.jsonl", `${answer(1).join("\n")}\n`);
 
-test("a history that holds", () => {
-  expect(check(good)).toEqual({
+test("a history that holds", async () => {
+  expect(await check(good)).toEqual({
     code: 0,
     out: expect.stringMatching(/^linearizable: 3 operations on 1 key, \d+\.\d s\n$/) as string,
     err: "",
   });
-  const { code, out } = check(good, "--json");
+  const { code, out } = await check(good, "--json");
   expect([code, JSON.parse(out)]).toEqual([
     0,
     {
@@ -69,8 +66,8 @@ test("a history that holds", () => {
   ]);
 });
 
-test("a history that does not: prefix, state, and what cannot follow", () => {
-  const { code, out, err } = check(stale);
+test("a history that does not: prefix, state, and what cannot follow", async () => {
+  const { code, out, err } = await check(stale);
   expect([code, err]).toEqual([1, ""]);
   expect(out.replace(/\d+\.\d s/, "0.0 s")).toMatchInlineSnapshot(`
     "not linearizable: 3 operations on 1 key, 0.0 s
@@ -89,7 +86,7 @@ test("a history that does not: prefix, state, and what cannot follow", () => {
   `);
 });
 
-test("what began without anything that joins its keys is explained all the same", () => {
+test("what began without anything that joins its keys is explained all the same", async () => {
   const history = file(
     "joined.jsonl",
     `${[
@@ -123,32 +120,32 @@ test("what began without anything that joins its keys is explained all the same"
       .map((line) => JSON.stringify(line))
       .join("\n")}\n`,
   );
-  const { code, out } = check(history);
+  const { code, out } = await check(history);
   expect([code, out]).toEqual([
     1,
     expect.stringContaining("up to line 5 there is an order; none has what returned on line 6"),
   ]);
 });
 
-test("the same as a timeline, which replaces an older one", () => {
+test("the same as a timeline, which replaces an older one", async () => {
   const page = file("why.html", "old");
-  expect(check(stale, "--html", page).code).toBe(1);
+  expect((await check(stale, "--html", page)).code).toBe(1);
   expect(readFileSync(page, "utf8")).toMatch(/^<!doctype html>[^]*stale\.jsonl: 3 operations on 1 key[^]*<\/html>\n$/);
 });
 
-test("a verdict is told, though the timeline cannot be written", () => {
-  const { code, out, err } = check(stale, "--html", join(folder, "n".repeat(300)));
+test("a verdict is told, though the timeline cannot be written", async () => {
+  const { code, out, err } = await check(stale, "--html", join(folder, "n".repeat(300)));
   expect([code, out]).toEqual([1, expect.stringMatching(/^not linearizable: /)]);
   expect(err).toMatch(/^paxbench: --html \S+: cannot write there \(ENAMETOOLONG\); .*\n$/);
 });
 
-test("a history that holds leaves no timeline", () => {
-  expect(check(good, "--html", join(folder, "nothing.html")).code).toBe(0);
+test("a history that holds leaves no timeline", async () => {
+  expect((await check(good, "--html", join(folder, "nothing.html"))).code).toBe(0);
   expect(existsSync(join(folder, "nothing.html"))).toBe(false);
 });
 
-test("the same as JSON", () => {
-  const { code, out } = check(stale, "--json");
+test("the same as JSON", async () => {
+  const { code, out } = await check(stale, "--json");
   expect(code).toBe(1);
   const read = {
     process: 2,
@@ -181,27 +178,27 @@ test("the same as JSON", () => {
   });
 });
 
-test("no verdict within the limits", () => {
-  const { code, out } = check(stale, "--timeout", "0s", "--json");
+test("no verdict within the limits", async () => {
+  const { code, out } = await check(stale, "--timeout", "0s", "--json");
   expect([code, JSON.parse(out)]).toMatchObject([
     3,
     { linearizable: "unknown", operations: 3, keys: 1, witness: null, reason: "time", undecided: ["x"] },
   ]);
-  expect(check(stale, "--timeout", "0s").out).toMatch(
+  expect((await check(stale, "--timeout", "0s")).out).toMatch(
     /^unknown: .*the time is up \(--timeout\) with 1 key undecided\n$/,
   );
 });
 
-test("no time to read it all: so many were read", () => {
+test("no time to read it all: so many were read", async () => {
   const long = file("long.jsonl", Array.from({ length: 2000 }, () => written.join("\n")).join("\n"));
-  const { code, out } = check(long, "--timeout", "0s");
+  const { code, out } = await check(long, "--timeout", "0s");
   expect([code, out]).toEqual([3, expect.stringMatching(/^unknown: the first 2,048 operations on 1 key, /)]);
 });
 
 const txn = (process: number, type: string, value: unknown): string =>
   JSON.stringify({ process, type, f: "txn", key: null, value });
 
-test("a transaction that saw half of another: both keys, as text and as JSON", () => {
+test("a transaction that saw half of another: both keys, as text and as JSON", async () => {
   const writes = [
     ["w", "x", 1],
     ["w", "y", "b"],
@@ -221,11 +218,11 @@ test("a transaction that saw half of another: both keys, as text and as JSON", (
       txn(0, "ok", writes),
     ].join("\n"),
   );
-  const { code, out } = check(torn);
+  const { code, out } = await check(torn);
   expect(code).toBe(1);
   expect(out).toContain('key "x", "y": up to line 2 there is an order; none has what returned on line 3');
   expect(out).toContain('line 2–3  process 1  txn: "x" read → 1, "y" read → absent');
-  expect(JSON.parse(check(torn, "--json").out)).toMatchObject({
+  expect(JSON.parse((await check(torn, "--json")).out)).toMatchObject({
     keys: 2,
     witness: {
       keys: ["x", "y"],
@@ -285,13 +282,13 @@ test.each(
     ["a page that is a folder", [stale, "--html", folder], /^paxbench: --html \S+: a folder; allowed: a file\n$/],
     ["no memory", [good, "--memory", "0"], /^paxbench: --memory 0: allowed: a whole number of MiB in 1\.\.9999999\n$/],
   ]),
-)("%s is refused in one line", (_, args, message) => {
-  const { code, out, err } = check(...args);
+)("%s is refused in one line", async (_, args, message) => {
+  const { code, out, err } = await check(...args);
   expect([code, out]).toEqual([2, ""]);
   expect(err).toMatch(message);
 });
 
-test("lines that cross the reader's chunks are whole", () => {
+test("lines that cross the reader's chunks are whole", async () => {
   const long = "é".repeat(400_000);
   const lines = Array.from({ length: 6 }, (_, i) => [
     event(0, "invoke", "write", `${i}${long}`),
@@ -299,35 +296,35 @@ test("lines that cross the reader's chunks are whole", () => {
     event(0, "invoke", "read", null),
     event(0, "ok", "read", `${i}${long}`),
   ]);
-  expect(check(file("long.jsonl", lines.flat().join("\n"))).code).toBe(0);
+  expect((await check(file("long.jsonl", lines.flat().join("\n")))).code).toBe(0);
 });
 
 test.runIf(isLong).each([
   ["linearizable", "linearizable"],
   ["sequential", "sequentially consistent"],
-])("a verdict on writes alone says that it proves nothing: %s", (consistency, verdict) => {
+])("a verdict on writes alone says that it proves nothing: %s", async (consistency, verdict) => {
   const args = [file("writes.jsonl", written.join("\n")), "--consistency", consistency];
-  expect(check(...args)).toMatchObject({
+  expect(await check(...args)).toMatchObject({
     code: 0,
     out: expect.stringMatching(`^${verdict}: .*; this proves nothing, because no read saw a value\n$`) as string,
   });
-  expect(JSON.parse(check(...args, "--json").out)).toMatchObject({
+  expect(JSON.parse((await check(...args, "--json")).out)).toMatchObject({
     [consistency]: true,
     provesNothing: "no read saw a value",
   });
 });
 
-test.runIf(isLong)("--print-order prints the order, and --fields maps a name", () => {
+test.runIf(isLong)("--print-order prints the order, and --fields maps a name", async () => {
   const renamed = file("renamed.jsonl", answer(2).join("\n").replaceAll('"value"', '"val"'));
-  expect(check(renamed)).toMatchObject({ code: 2, err: expect.stringContaining("--fields value=val") as string });
-  expect(check("--fields", "value=val", renamed, "--print-order").out.split("\n").slice(2)).toEqual([
+  expect(await check(renamed)).toMatchObject({ code: 2, err: expect.stringContaining("--fields value=val") as string });
+  expect((await check("--fields", "value=val", renamed, "--print-order")).out.split("\n").slice(2)).toEqual([
     "order:",
     '  1  line 1–2  process 0  "x" write 1',
     '  2  line 3–4  process 1  "x" write 2',
     '  3  line 5–6  process 2  "x" read → 2',
     "",
   ]);
-  expect(JSON.parse(check(good, "--print-order", "--json").out)).toMatchObject({
+  expect(JSON.parse((await check(good, "--print-order", "--json")).out)).toMatchObject({
     linearizable: true,
     order: [{ called: 1 }, { called: 3 }, { process: 2, f: "read", key: "x", result: 2, called: 5, returned: 6 }],
   });

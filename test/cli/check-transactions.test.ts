@@ -3,13 +3,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { everyNth, isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-transactions-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const paxbench = (...words: string[]) => runNode([launcher, ...words], folder);
+const paxbench = (...words: string[]) => runCommand(words, folder);
 
 const file = (name: string, ...lines: readonly string[]): string => {
   writeFileSync(join(folder, name), lines.join("\n"));

@@ -7,7 +7,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
 import { written } from "../support/cluster.ts";
-import { launcher, runNode } from "../support/command.ts";
+import { launcher } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { isLong } from "../support/tiers.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-client-")));
@@ -21,7 +22,7 @@ const kill = async (name: string) => {
   await once(node, "exit");
 };
 
-const partitions = (...words: string[]) => runNode([launcher, "partitions", "--cluster", file, ...words], folder);
+const partitions = (...words: string[]) => runCommand(["partitions", "--cluster", file, ...words], folder);
 
 const client = async (input: string, ...flags: string[]) => {
   const child = spawn(process.execPath, [launcher, "client", "--cluster", file, ...flags]);

@@ -4,13 +4,13 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { resultOf, run } from "../report/fixture.ts";
-import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { everyNth, isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-compare-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const paxbench = (words: string) => runNode([launcher, ...words.split(" ")], folder);
+const paxbench = (words: string) => runCommand(words.split(" "), folder);
 
 const leave = (name: string, text: string): void => {
   mkdirSync(join(folder, name));

@@ -1,32 +1,23 @@
-import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { withoutProgress } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { hearsay } from "../support/hearsay.ts";
 import { everyNth, isLong } from "../support/tiers.ts";
 
-const bin = fileURLToPath(new URL("../../bin/run.js", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "paxbench-fuzz-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const paxbench = (line: string) => {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [bin, ...line.split(" ")], {
-    cwd: folder,
-    encoding: "utf8",
-  });
-  return { code: status, stdout, stderr: withoutProgress(stderr) };
-};
+const paxbench = (line: string) => runCommand(line.split(" "), folder);
 
 beforeAll(() => {
   writeFileSync(join(folder, "hearsay.mjs"), hearsay);
 });
 
 describe("paxbench fuzz", () => {
-  it.runIf(isLong)("draws its first failure, and its replay the same, byte for byte", () => {
-    const { code, stdout } = paxbench("fuzz -p ./hearsay.mjs --seeds 3 --json");
+  it.runIf(isLong)("draws its first failure, and its replay the same, byte for byte", async () => {
+    const { code, stdout } = await paxbench("fuzz -p ./hearsay.mjs --seeds 3 --json");
     expect(code).toBe(1);
     const [first, second] = JSON.parse(stdout).violations;
     expect(first.diagram).toBe(join("results", "fuzz", `hearsay-${first.seed}.html`));
@@ -34,61 +25,61 @@ describe("paxbench fuzz", () => {
     const drawn = readFileSync(join(folder, first.diagram), "utf8");
     expect(drawn).toContain(first.replay);
 
-    const again = paxbench(`${first.replay.replace("paxbench ", "")} --diagram again.html`);
+    const again = await paxbench(`${first.replay.replace("paxbench ", "")} --diagram again.html`);
     expect(again.code).toBe(1);
     expect(again.stdout).toContain(`diagram of seed ${first.seed}: again.html`);
     expect(readFileSync(join(folder, "again.html"), "utf8")).toBe(drawn);
   });
 
-  it.runIf(isLong)("keeps its first failure as a file, which shows the same again", () => {
-    const { stdout } = paxbench("fuzz -p ./hearsay.mjs --seeds 3 --json");
+  it.runIf(isLong)("keeps its first failure as a file, which shows the same again", async () => {
+    const { stdout } = await paxbench("fuzz -p ./hearsay.mjs --seeds 3 --json");
     const [first] = JSON.parse(stdout).violations;
-    const again = paxbench(`fuzz --case ${first.case} --json`);
+    const again = await paxbench(`fuzz --case ${first.case} --json`);
     expect(again.code).toBe(1);
     expect(JSON.parse(again.stdout).violations).toMatchObject([
       { seed: first.seed, kind: first.kind, detail: first.detail, replay: `paxbench fuzz --case ${first.case}` },
     ]);
   });
 
-  it.each(["time", "steps"])("shows the same of a file that an earlier version kept in the mode %s", (mode) => {
+  it.each(["time", "steps"])("shows the same of a file that an earlier version kept in the mode %s", async (mode) => {
     const text = readFileSync(new URL(`../fixtures/cases/hearsay-${mode}.json`, import.meta.url), "utf8");
     writeFileSync(join(folder, "kept.json"), text);
-    const { stdout } = paxbench("fuzz --case kept.json --json");
+    const { stdout } = await paxbench("fuzz --case kept.json --json");
     expect(JSON.parse(stdout).violations).toMatchObject([JSON.parse(text).finding]);
   });
 
-  it("says what is wrong with such a file, and where", () => {
+  it("says what is wrong with such a file, and where", async () => {
     writeFileSync(join(folder, "other.json"), '{"schema": "x"}');
-    expect(paxbench("fuzz --case other.json")).toMatchObject({
+    expect(await paxbench("fuzz --case other.json")).toMatchObject({
       code: 2,
       stderr: "paxbench: other.json:1:12: schema: allowed: paxbench.fuzz-case/1\n",
     });
-    expect(paxbench("fuzz")).toMatchObject({ code: 2, stderr: expect.stringContaining("--protocol is missing") });
+    expect(await paxbench("fuzz")).toMatchObject({ code: 2, stderr: expect.stringContaining("--protocol is missing") });
   });
 
-  it.runIf(isLong)("says how many seeds it leaves alone once enough fail", () => {
-    const { code, stdout } = paxbench("fuzz -p ./hearsay.mjs --seeds 1000 --replicas 3");
+  it.runIf(isLong)("says how many seeds it leaves alone once enough fail", async () => {
+    const { code, stdout } = await paxbench("fuzz -p ./hearsay.mjs --seeds 1000 --replicas 3");
     expect(code).toBe(1);
     const run = Number(/^hearsay: (\d+) seeds/.exec(stdout)?.[1]);
     expect(stdout).toContain(`- stopped: ${1000 - run} of 1000 seeds were not run\n`);
   });
 
-  it.runIf(isLong)("draws a run in which nothing was found, if asked to", () => {
-    const { code } = paxbench(
+  it.runIf(isLong)("draws a run in which nothing was found, if asked to", async () => {
+    const { code } = await paxbench(
       "fuzz -p multipaxos --seed 4 --seeds 1 --commands 2 --faults none --diagram sound/run.html",
     );
     expect(code).toBe(0);
     expect(readFileSync(join(folder, "sound/run.html"), "utf8")).toContain("No check failed");
   });
 
-  it.runIf(isLong)("tells what it found, though the diagram cannot be written", () => {
-    const { code, stdout, stderr } = paxbench("fuzz -p ./hearsay.mjs --seeds 3 --diagram hearsay.mjs/x.html");
+  it.runIf(isLong)("tells what it found, though the diagram cannot be written", async () => {
+    const { code, stdout, stderr } = await paxbench("fuzz -p ./hearsay.mjs --seeds 3 --diagram hearsay.mjs/x.html");
     expect(code).toBe(1);
     expect(stdout).toMatch(/^✗ seed \d+, .*\n.*\n  replay: paxbench fuzz /m);
     expect(stderr).toMatch(/^paxbench: --diagram hearsay\.mjs\/x\.html: cannot write there \(ENOTDIR\); .*\n$/);
   });
 
-  it.runIf(isLong)("says so when its replay finds nothing", () => {
+  it.runIf(isLong)("says so when its replay finds nothing", async () => {
     writeFileSync(
       join(folder, "moody.mjs"),
       `
@@ -100,7 +91,7 @@ const create = (...given) => {
 };
 export default { ...sound, name: "moody", create };`,
     );
-    const { code, stdout } = paxbench("fuzz -p ./moody.mjs --seeds 100 --replicas 3");
+    const { code, stdout } = await paxbench("fuzz -p ./moody.mjs --seeds 100 --replicas 3");
     expect(code).toBe(1);
     expect(stdout).toMatch(/^! the replay of seed \d+ finds nothing: /m);
   });
@@ -116,8 +107,8 @@ export default { ...sound, name: "moody", create };`,
       ["--commands 0", /^paxbench: --commands 0: allowed: a whole number/],
       ["--diagram hearsay.mjs/x.html", /^paxbench: --diagram hearsay\.mjs\/x\.html: cannot write there/],
     ]),
-  )("says in a line what is wrong with %s", (flags, line) => {
-    const { code, stderr } = paxbench(`fuzz -p multipaxos --seeds 1 ${flags}`);
+  )("says in a line what is wrong with %s", async (flags, line) => {
+    const { code, stderr } = await paxbench(`fuzz -p multipaxos --seeds 1 ${flags}`);
     expect([code, stderr.trim().split("\n").length]).toEqual([2, 1]);
     expect(stderr).toMatch(line);
   });

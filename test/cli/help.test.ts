@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { loadWorkload, builtInPlugin } from "../../src/hosts/plugins/modules.ts";
 import { summaries } from "../../src/cli/summaries.ts";
-import { launcher, runNode } from "../support/command.ts";
+import { runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { everyNth } from "../support/tiers.ts";
 
-const paxbench = (...words: string[]) => runNode([launcher, ...words], import.meta.dirname);
+const paxbench = (...words: string[]) => runCommand(words, import.meta.dirname);
 
 describe("the help of all commands", () => {
   it("names each with all that it does, in 80 columns", async () => {

@@ -8,6 +8,7 @@ import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 import { RunningMembers } from "../../src/hosts/runtime/processes/running-members.ts";
 import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";
 import { launcher, runNode, type Ended } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { everyNth, isLong } from "../support/tiers.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-members-")));
@@ -25,7 +26,7 @@ const start = (command: "replica" | "load", id: number, file: string): NodeProce
 
 const resultOf = (out: string): RunResult =>
   (JSON.parse(readFileSync(join(folder, out, "result.json"), "utf8")) as ResultFile).runs[0]!;
-const paxbench = (...words: readonly string[]): Promise<Ended> => runNode([launcher, ...words], folder);
+const paxbench = (...words: readonly string[]): Promise<Ended> => runCommand(words, folder);
 
 describe("a cluster of two, and two that stand by", () => {
   let cluster: ClusterFile;

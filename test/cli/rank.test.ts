@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { folderWith } from "../support/saved.ts";
 import { everyNth, isLong } from "../support/tiers.ts";
 
@@ -9,7 +9,7 @@ const folder = () =>
     "five.csv":
       ",Alder,Birch,Cedar,Dune,Elm\nAlder,0\nBirch,80,0\nCedar,140,95,0\nDune,200,150,60,0\nElm,33,70,120,45,0\n",
   });
-const paxbench = (words: string) => runNode([launcher, ...words.split(" ")], folder());
+const paxbench = (words: string) => runCommand(words.split(" "), folder());
 const ranking = async (words: string) => JSON.parse((await paxbench(`rank --json ${words}`)).stdout).ranking;
 
 test.runIf(isLong)("the site in the middle should lead, and the best row of each protocol is simulated", async () => {

@@ -12,14 +12,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { resultOf, run } from "../report/fixture.ts";
-import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { leaveResult } from "../support/result-folder.ts";
 import { isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-report-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const paxbench = (words: string) => runNode([launcher, ...words.split(" ")], folder);
+const paxbench = (words: string) => runCommand(words.split(" "), folder);
 const read = (file: string): string => readFileSync(join(folder, file), "utf8");
 
 beforeAll(() => {
@@ -74,7 +74,7 @@ it.runIf(isLong)(
 it.runIf(isLong)("-p and --label write a report of their own, and leave the result's report alone", async () => {
   const label = `Ω (f=2), "50 %" & <b>`;
   const words = ["report", "-p", "protocol-1,protocol-2", "--label", `protocol-1=${label}`, "three", "--json"];
-  const { code, stdout } = await runNode([launcher, ...words], folder);
+  const { code, stdout } = await runCommand(words, folder);
   const report = JSON.parse(stdout);
   expect([code, report.folder]).toEqual([0, expect.stringMatching(/^results\/report\//)]);
   expect(read("three/report.html")).toBe("all three");

@@ -3,14 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { ReproductionFile } from "../../src/extras/studies/reproduce/reproduction.ts";
-import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { everyNth, isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-reproduce-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const paxbench = (words: string) =>
-  runNode([launcher, "reproduce", ...words.split(" ").filter((word) => word !== "")], folder);
+  runCommand(["reproduce", ...words.split(" ").filter((word) => word !== "")], folder);
 
 describe("paxbench reproduce", () => {
   it("lists what there is", async () => {

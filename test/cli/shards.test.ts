@@ -6,14 +6,14 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseShard } from "../../src/sdk/text/shard.ts";
 import { planSweep, sweepJobs } from "../../src/bench/sweep/plan.ts";
 import { runDefaults } from "../../src/bench/plan/flags.ts";
-import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { hearsay } from "../support/hearsay.ts";
 import { isLong } from "../support/tiers.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-shards-")));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const paxbench = (words: string) => runNode([launcher, ...words.split(" ")], folder);
+const paxbench = (words: string) => runCommand(words.split(" "), folder);
 
 /** The manifest says when a folder was made, and by which command. */
 const filesIn = (path: string) =>

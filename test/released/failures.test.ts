@@ -6,7 +6,7 @@ import { readCase } from "../../src/extras/fuzz/case-file.ts";
 import { divergenceOf } from "../../src/extras/fuzz/divergence.ts";
 import { trace } from "../../src/extras/fuzz/task.ts";
 import { failures, specOf } from "../support/cases.ts";
-import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { folderWith, saved } from "../support/saved.ts";
 import { isLong } from "../support/tiers.ts";
 
@@ -26,7 +26,7 @@ describe.each(globSync("*/*.json", { cwd: failures }).sort())("%s", (file) => {
   });
 });
 
-const fuzz = (...words: string[]) => runNode([launcher, "fuzz", "--out", folderWith(), ...words], failures);
+const fuzz = (...words: string[]) => runCommand(["fuzz", "--out", folderWith(), ...words], failures);
 
 describe.runIf(isLong)("fuzz --case", () => {
   const file = "0.3.0/hasty-time-23.json";

@@ -4,13 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
-import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { isLong } from "../support/tiers.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-released-")));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const paxbench = (words: string) => runNode([launcher, ...words.split(" ")], folder);
+const paxbench = (words: string) => runCommand(words.split(" "), folder);
 const copied = (name: string, stored = "sweep"): void =>
   cpSync(new URL(`0.2.0/${stored}`, import.meta.url), join(folder, name), { recursive: true });
 const resultOf = (name: string): ResultFile =>

@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { readCase } from "../../src/extras/fuzz/case-file.ts";
 import { readFolder } from "../../src/bench/read-result.ts";
 import { mergeSweep } from "../../src/bench/sweep/merge.ts";
-import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { hearsay } from "../support/hearsay.ts";
 import { folderWith } from "../support/saved.ts";
 import { isLong } from "../support/tiers.ts";
@@ -18,7 +18,7 @@ const json = (...path: string[]) => JSON.parse(readFileSync(join(...path), "utf8
 const copied = (name: string) => {
   const folder = folderWith({ "hearsay.mjs": hearsay });
   cpSync(join(stored, name), join(folder, name), { recursive: true });
-  return { folder, paxbench: (words: string) => runNode([launcher, ...words.split(" ")], folder) };
+  return { folder, paxbench: (words: string) => runCommand(words.split(" "), folder) };
 };
 
 it("a run with faults and a history is read whole, and reported", async () => {

@@ -5,11 +5,11 @@ import { parse } from "csv-parse/sync";
 import { expect, test } from "vitest";
 import { readFolder } from "../../src/bench/read-result.ts";
 import { renderReport } from "../../src/report/index.ts";
-import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { folderWith } from "../support/saved.ts";
 import { isLong } from "../support/tiers.ts";
 
-const paxbench = (words: string[]) => runNode([launcher, ...words], ".");
+const paxbench = (words: string[]) => runCommand(words, ".");
 const harm = `=SUM(1);@X\n| row |\u001b[2J<img src=x onerror=go()>[link](//x)"'</script>/../`;
 
 test.runIf(isLong)(

@@ -160,7 +160,7 @@ describe("Chain Replication needs a row of three, in the order that they had", (
   });
 });
 
-test("ring: each replica reaches three, enough for Atlas' recovery with f=2 and not with f=1", () => {
+test.runIf(isLong)("ring: each replica reaches three, enough for Atlas' recovery with f=2 and not with f=1", () => {
   expect(measure(subjects.atlas, "ring", 5, 1)).toMatchObject({ everyClient: Infinity, complaints: [] });
   expect(measure(subjects.atlasTwo, "ring", 5, 1).everyClient).toBeLessThan(15);
 });

@@ -78,7 +78,7 @@ test("a run in time is kept in a file with all that was drawn for it", async () 
 });
 
 describe("chance decides", () => {
-  test("walks in episodes are kept in a file, and go the same way again", async () => {
+  test.runIf(isLong)("walks in episodes are kept in a file, and go the same way again", async () => {
     const subject = await subjectOf("raft");
     const folder = mkdtempSync(join(tmpdir(), "paxbench-"));
     try {

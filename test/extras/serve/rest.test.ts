@@ -345,7 +345,7 @@ test.runIf(isLong)("a gateway heals what another has cut, which was killed since
   await expect.poll(() => hasLinks(2), { timeout: 30_000 }).toBe(true);
 });
 
-test("a second gateway on the cluster's file has the same store, with TLS and tokens", async () => {
+test.runIf(isLong)("a second gateway on the cluster's file has the same store, with TLS and tokens", async () => {
   const subject = ["-subj", "/CN=localhost", "-addext", "subjectAltName=IP:127.0.0.1"];
   const key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", "key.pem"];
   execFileSync("openssl", ["req", "-x509", ...key, "-out", "cert.pem", ...subject], { cwd: folder, stdio: "ignore" });

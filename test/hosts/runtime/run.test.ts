@@ -125,7 +125,7 @@ describe("a run in worker threads", () => {
     expect(unknown).toBe(0);
   });
 
-  test("checks: two that lead in one ballot are seen", async () => {
+  test.runIf(isLong)("checks: two that lead in one ballot are seen", async () => {
     const { violations } = await runInThreads(settingsWith(prepared, "usurp"));
     expect(violations).toEqual([{ check: "leaders", detail: "ballot 1: replica 1 leads, but replica 0 did before" }]);
   });

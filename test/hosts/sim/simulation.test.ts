@@ -90,7 +90,7 @@ describe("a run", () => {
     const seconds: number[] = [];
     outcomeOf(
       "none",
-      { warmup: second, duration: 2.5 * second },
+      { warmup: second, duration: 2.5 * second, clientsPerSite: 1 },
       { progress: (now) => void seconds.push(Math.floor(now / second)) },
     );
     expect(seconds).toEqual([1, 2, 3]);
@@ -99,10 +99,11 @@ describe("a run", () => {
   test("is the same with the same seed, and another with another", () => {
     const jitter = 5 * millisecond;
     const trace = (seed: number) => traceOf(createSequencer("none"), { ...run, duration: second / 5, seed, jitter });
-    expect(trace(3)).toEqual(trace(3));
-    expect(trace(3)).not.toEqual(trace(4));
-    expect(whole({ seed: 3, jitter })).toEqual(whole({ seed: 3, jitter }));
-    expect(whole({ seed: 3, jitter })).not.toEqual(whole({ seed: 4, jitter }));
+    const [firstTrace, first] = [trace(3), whole({ seed: 3, jitter })];
+    expect(firstTrace).toEqual(trace(3));
+    expect(firstTrace).not.toEqual(trace(4));
+    expect(first).toEqual(whole({ seed: 3, jitter }));
+    expect(first).not.toEqual(whole({ seed: 4, jitter }));
   });
 
   test("is the same with and without observers", () => {

@@ -8,7 +8,7 @@ import { describe, expect, test } from "vitest";
 import multipaxos from "../../../protocols/multipaxos/index.ts";
 import type { Fault } from "../../../src/cluster/faults/scenario.ts";
 import { encoded } from "../../../src/extras/testing/codecs.ts";
-import { byTier } from "../../support/tiers.ts";
+import { byTier, isLong } from "../../support/tiers.ts";
 
 /** What the frames of promises begin with. */
 const [promise] = encoded(multipaxos.messages, {
@@ -75,7 +75,7 @@ describe.each(byTier([1], [1, 7.5, 60]))("cut off for %d s", (seconds) => {
     expect(outcome.leaders).toHaveLength(2);
   });
 
-  test("and back as the only one that reaches a majority: it leads", () => {
+  test.runIf(isLong)("and back as the only one that reaches a majority: it leads", () => {
     const others = [0, 1, 3, 4];
     const pairs = others.flatMap((from) => others.filter((to) => to !== from).map((to) => ({ from, to })));
     const cuts = pairs.map((pair): Fault => ({ type: "cut", ...pair }));
@@ -85,7 +85,7 @@ describe.each(byTier([1], [1, 7.5, 60]))("cut off for %d s", (seconds) => {
     expect(outcome.leaders.at(-1)).toBe(2);
   });
 
-  test("and back with a ballot that it raised meanwhile, under any leader", () => {
+  test.runIf(isLong)("and back with a ballot that it raised meanwhile, under any leader", () => {
     const outcome = cutOff(seconds, 3, [], { preVote: "false", checkQuorum: "false" });
     expect(summaryOf(outcome)).toEqual(correct);
     expect(outcome.recorder.counts.completed).toBeGreaterThan(5000 * seconds);

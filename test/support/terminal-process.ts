@@ -1,0 +1,37 @@
+/** The process of terminal.ts. It runs each command that it receives, and replies with the exit code. */
+import { once, setMaxListeners } from "node:events";
+import { flushCompileCache, registerHooks } from "node:module";
+import { main } from "../../src/cli/main.ts";
+import { launcher } from "./command.ts";
+
+const home = new URL("../../", import.meta.url).href;
+let isClean = true;
+
+registerHooks({
+  load(url, context, next) {
+    if (url.startsWith("file:") && !url.startsWith(home)) isClean = false;
+    return next(url, context);
+  },
+});
+
+// Each command adds its listeners, because it expects to be the only one.
+setMaxListeners(0, process, process.stdout, process.stderr);
+
+const run = async ({ words, cwd }: { words: string[]; cwd: string }): Promise<void> => {
+  process.chdir(cwd);
+  process.argv = [process.execPath, launcher, ...words];
+  process.exitCode = undefined;
+  // A command is over when a process of its own would exit, so one that leaves a timer or a thread behind hangs here too.
+  process.channel!.unref();
+  await main(words);
+  setImmediate(() => {}); // `main` may itself have returned during a beforeExit
+  await once(process, "beforeExit");
+  process.channel!.ref();
+  flushCompileCache();
+  process.stdout.write("\0");
+  process.stderr.write("\0");
+  process.send!({ code: process.exitCode ?? 0, isClean });
+};
+
+process.on("message", (command) => void run(command));
+process.on("disconnect", () => process.exit());

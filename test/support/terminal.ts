@@ -1,0 +1,63 @@
+/** Runs many commands in one process, because starting paxbench costs more than most commands of a test. */
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { resolve } from "node:path";
+import { withoutProgress, type Ended } from "./command.ts";
+import { byTier } from "./tiers.ts";
+import { quickOptions } from "./v8-options.ts";
+
+/** A process that runs one command at a time, and ends with its parent. */
+export class Terminal {
+  /** False once the process has ended, or has loaded a user's module, which it would never read again. */
+  isClean = true;
+  readonly #child;
+  readonly #closed;
+  #output = { stdout: "", stderr: "" };
+
+  constructor(execArgv: string[], env: NodeJS.ProcessEnv = {}) {
+    this.#child = fork(new URL("terminal-process.ts", import.meta.url), {
+      execArgv,
+      env: { ...process.env, NO_COLOR: "1", OCLIF_DISABLE_ENGINE_WARNING: "1", ...env },
+      silent: true,
+    });
+    for (const name of ["stdout", "stderr"] as const)
+      this.#child[name]!.setEncoding("utf8").on("data", (text: string) => (this.#output[name] += text));
+    this.#closed = once(this.#child, "close").then(([code, signal]) => ({ code: signal ?? code, isClean: false }));
+  }
+
+  /** `words` is what a user would type after `paxbench`. */
+  async run(words: readonly string[], cwd: string): Promise<Ended> {
+    this.#child.send({ words, cwd: resolve(cwd) });
+    const { code, isClean } = await Promise.race([this.#reply(), this.#closed]);
+    const { stdout, stderr } = this.#output;
+    this.#output = { stdout: "", stderr: "" };
+    this.isClean = isClean;
+    return { code, stdout, stderr: withoutProgress(stderr) };
+  }
+
+  async close(): Promise<void> {
+    this.#child.kill("SIGKILL");
+    await this.#closed;
+  }
+
+  /** The reply may overtake the output, so each stream ends with a NUL. */
+  async #reply() {
+    const [reply] = await once(this.#child, "message");
+    for (const name of ["stdout", "stderr"] as const) {
+      while (!this.#output[name].endsWith("\0")) await once(this.#child[name]!, "data");
+      this.#output[name] = this.#output[name].slice(0, -1);
+    }
+    return reply;
+  }
+}
+
+const idle: Terminal[] = [];
+
+/** Runs a command in a terminal that the tests of this worker share. ../README.md says which commands cannot. */
+export const runCommand = async (words: readonly string[], cwd: string): Promise<Ended> => {
+  const terminal = idle.pop() ?? new Terminal(byTier(quickOptions, []));
+  const ended = await terminal.run(words, cwd);
+  if (terminal.isClean) idle.push(terminal);
+  else await terminal.close();
+  return ended;
+};
