@@ -1,81 +1,44 @@
-/** Looks for a mutant's mistake, by fuzzing a mutated copy or by running its hand-written schedule. */
-import { spawnSync } from "node:child_process";
-import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { Worker } from "node:worker_threads";
-import { resolvePlugin } from "../../src/hosts/plugins/modules.ts";
-import type { Assignment, Catch, Report } from "./hunter.ts";
-import { withCopy, withProject, type Check, type Mutant } from "./mutant.ts";
+/** Looks for a mutant's mistake, by fuzzing it or by running its hand-written schedule. */
+import { Recorded } from "../support/recorded.ts";
+import type { Catch } from "./hunter.ts";
+import { callMutated, type Check, type Mutant, type Schedule } from "./mutant.ts";
 
-const urlOf = (workload = "mixed"): string => resolvePlugin("workload", workload, ".");
-const source = new URL("../../src/", import.meta.url).href;
+/** The seed that last found each mutant. */
+export const mutantSeeds = new Recorded<number>(new URL("seeds.json", import.meta.url));
 
-/** Runs up to `seeds` seeds from each of the first seeds, until a check fails. */
-export const hunt = (mutant: Mutant, firstSeeds: readonly number[], seeds: number): Promise<Report> =>
-  withCopy(mutant, (copy) =>
-    assign({
-      ...copy,
-      workload: urlOf(mutant.workload),
-      limits: mutant.limits ?? {},
-      set: mutant.set ?? {},
-      firstSeeds,
-      seeds,
-    }),
-  );
-
-/** Does the same for a correct protocol, which compacts its log as early as it can, so that it does so in every run. */
-export const huntUnchanged = (protocol: string, firstSeed: number, seeds: number): Promise<Report> => {
-  const url = resolvePlugin("protocol", protocol, ".");
-  return assign({
-    source,
-    protocol: url,
-    workload: urlOf(),
-    limits: {},
-    set: { trim: "1" },
-    firstSeeds: [firstSeed],
-    seeds,
-  });
-};
-
-const assign = async (assignment: Assignment): Promise<Report> => {
-  const worker = new Worker(new URL("./hunter.ts", import.meta.url), { workerData: assignment });
-  const [report] = (await once(worker, "message")) as [Report];
-  await worker.terminate();
-  return report;
-};
+/** Runs up to `count` seeds from `first` on, until a check fails. */
+export const search = (mutant: Mutant, first: number, count: number): Promise<Catch | null> =>
+  callMutated(mutant, import.meta.resolve("./hunter.ts"), "firstFailure", mutant, first, count);
 
 /** Returns the distinct checks that failed. */
 export const checksOf = ({ findings }: Catch): Check[] => [...new Set(findings.map(({ kind }) => kind))];
 
-/** Returns whether the mutant's schedule, a test of this project, fails in a mutated copy. */
-export const scheduleFails = (mutant: Mutant): boolean => {
-  const { file, test } = mutant.schedule!;
-  const vitest = fileURLToPath(new URL("../../node_modules/vitest/vitest.mjs", import.meta.url));
-  return withProject(mutant, (folder) => {
-    const report = join(folder, "report.json");
-    const command = [
-      vitest,
-      "run",
-      "--config",
-      "test/vitest.config.ts",
-      "--reporter",
-      "json",
-      "--outputFile",
-      report,
-      file,
-    ];
-    // Use an empty environment, without the variables of the surrounding test runner.
-    const { stderr } = spawnSync(process.execPath, command, { cwd: folder, encoding: "utf8", env: {} });
-    if (!existsSync(report)) throw new Error(`${mutant.id}: ${file} did not run: ${stderr}`);
-    const { testResults } = JSON.parse(readFileSync(report, "utf8")) as {
-      testResults: { assertionResults: { fullName: string; status: string }[] }[];
-    };
-    const named = testResults
-      .flatMap(({ assertionResults }) => assertionResults)
-      .filter(({ fullName }) => fullName.endsWith(test));
-    if (named.length === 0) throw new Error(`${mutant.id}: ${file} has no test whose name ends in "${test}"`);
-    return named.some(({ status }) => status === "failed"); // there may be one for each protocol
-  });
+/** An edit that uses a name which has since changed fails everything, and shows nothing about the mistake. */
+const refuseOutdated = (id: string, failures: readonly string[]): void => {
+  const failure = failures.find((text) => /is not (defined|a function|a constructor)/.test(text));
+  if (failure !== undefined) throw new Error(`${id}: an edit is out of date: ${failure}`);
+};
+
+/** Tries the recorded seed, and then all up to the bound. Throws unless one of the expected checks fails. */
+export const hunt = async (mutant: Mutant, recorded = mutantSeeds.get(mutant.id)): Promise<Catch> => {
+  const { id, bound, caughtBy } = mutant;
+  const isExpected = (found: Catch): boolean => checksOf(found).some((check) => caughtBy.includes(check));
+  let found = recorded === undefined ? null : await search(mutant, recorded, 1);
+  if (found === null || !isExpected(found)) found = await search(mutant, 1, bound!);
+  if (found === null) throw new Error(`${id}: no check failed in ${bound} seeds`);
+  const failures = found.findings.map(({ kind, detail }) => `${kind}: ${detail}`);
+  refuseOutdated(id, failures);
+  if (!isExpected(found)) throw new Error(`${id}: seed ${found.seed} fails only other checks: ${failures.join("; ")}`);
+  return found;
+};
+
+/** Returns the failures of these schedules with a mutant's edits. Throws if one does not load or does not exist. */
+export const scheduleFailures = async (
+  mutant: Pick<Mutant, "id" | "edits">,
+  schedules: readonly Schedule[],
+): Promise<string[]> => {
+  const runner = import.meta.resolve("./schedule-runner.ts");
+  const failures = await callMutated<string[]>(mutant, runner, "failuresOf", schedules);
+  refuseOutdated(mutant.id, failures);
+  return failures;
 };

@@ -63,7 +63,8 @@ export const multipaxos: readonly Mutant[] = [
     ],
     set: manyElections,
     caughtBy: order,
-    bound: null,
+    bound: 1000,
+    limits: { mode: "steps" },
     why: rare,
   },
   {
@@ -86,7 +87,8 @@ export const multipaxos: readonly Mutant[] = [
       },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 300,
+    limits: { mode: "steps" },
   },
   {
     id: "MP-5",
@@ -100,7 +102,8 @@ export const multipaxos: readonly Mutant[] = [
       },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 300,
+    limits: { mode: "steps" },
   },
   {
     id: "MP-6",
@@ -145,7 +148,8 @@ export const multipaxos: readonly Mutant[] = [
     ],
     set: manyElections,
     caughtBy: order,
-    bound: null,
+    bound: 300,
+    limits: { mode: "steps" },
     why: rare,
   },
   {
@@ -160,7 +164,8 @@ export const multipaxos: readonly Mutant[] = [
       },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 300,
+    limits: { mode: "steps" },
   },
   {
     id: "MP-10",

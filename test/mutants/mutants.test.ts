@@ -1,29 +1,27 @@
-/** Tests that the checkers catch known mistakes. README.md has what the campaign found. */
-import { existsSync, readFileSync } from "node:fs";
-import { stripTypeScriptTypes } from "node:module";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+/** Tests that the checkers catch known mistakes. DESIGN.md explains how. */
+import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import type { CheckName } from "../../src/check/violation.ts";
 import { mutants } from "./catalog.ts";
-import { hunt, huntUnchanged, checksOf, scheduleFails } from "./hunt.ts";
-import { mutated, withCopy, type Mutant } from "./mutant.ts";
+import { hunt, mutantSeeds, scheduleFailures, search } from "./hunt.ts";
+import { firstFailure } from "./hunter.ts";
+import { mutated, type Mutant } from "./mutant.ts";
 import * as epaxos from "./epaxos.ts";
 import * as multipaxos from "./multipaxos.ts";
 import { small, smallSync, smallWindow } from "./omnipaxos.ts";
 import * as raft from "./raft.ts";
+import { page, withTable } from "./table.ts";
 import { byTier, isLong } from "../support/tiers.ts";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
 const byId = (id: string): Mutant => mutants.find((mutant) => mutant.id === id)!;
-/** This only guards against hanging. A whole hunt takes a second or two. */
-const timeout = 120_000;
+const hunted = mutants.filter(({ bound }) => bound !== null);
+const scripted = mutants.filter(({ schedule }) => schedule !== undefined);
+/** This only guards against hanging. A recorded seed takes about a second, but a search may take minutes. */
+const timeout = 900_000;
 
 describe("the catalog", () => {
-  test.each(mutants)("$id: $what: its texts are where it wants to change them, and the result parses", (mutant) => {
-    const files = mutated(mutant);
-    expect(files.size).toBeGreaterThan(0);
-    for (const text of files.values()) expect(() => stripTypeScriptTypes(text)).not.toThrow();
+  test.each(mutants)("$id: $what: its texts are where it wants to change them", (mutant) => {
+    expect(mutated(mutant).size).toBeGreaterThan(0);
   });
 
   test("each mutant has a name of its own", () => {
@@ -41,24 +39,19 @@ describe("the catalog", () => {
     expect(() => mutated(twice)).toThrow(/MP-0.* has \d+ /);
   });
 
-  test("a copy has the mistake, and is gone afterwards", async () => {
-    const { edits } = byId("MP-2");
-    const folder = await withCopy(byId("MP-2"), async (copy) => {
-      const text = readFileSync(join(copy.folder, edits[0]!.file), "utf8");
-      expect(text).toContain(edits[0]!.replace);
-      expect(text).not.toContain(edits[0]!.find);
-      return copy.folder;
-    });
-    expect(existsSync(folder)).toBe(false);
+  test("each mutant is fuzzed or has a schedule", () => {
+    expect(mutants.filter((mutant) => !hunted.includes(mutant) && !scripted.includes(mutant))).toEqual([]);
   });
 
-  test.each(mutants.filter(({ schedule }) => schedule !== undefined))(
-    "$id: its schedule is there",
-    ({ protocol, schedule }) => {
-      const test = schedule!.test.replace(/: (slow|refuted)$/, "").replace(`${protocol} `, "");
-      expect(readFileSync(`${root}${schedule!.file}`, "utf8")).toContain(test);
-    },
-  );
+  test("README.md has the table that record.ts writes", () => {
+    const text = readFileSync(page, "utf8");
+    expect(text).toBe(withTable(text));
+  });
+
+  test.each(scripted)("$id: its schedule is there", ({ protocol, schedule }) => {
+    const test = schedule!.test.replace(/: (slow|refuted)$/, "").replace(`${protocol} `, "");
+    expect(readFileSync(new URL(`../../${schedule!.file}`, import.meta.url), "utf8")).toContain(test);
+  });
 });
 
 /** The quick tier hunts one mutant for each checker. */
@@ -76,27 +69,30 @@ const quickMutants: Readonly<Record<CheckName | "liveness", string>> = {
   liveness: "O-3",
 };
 
-/** A hunt for one of these takes up to two minutes, so it is left to campaign.ts, and only their schedules run here. */
-const rare = mutants.filter(({ bound, schedule }) => bound !== null && bound > 300 && schedule !== undefined);
-
 describe("the expected check fails", () => {
-  const hunted = byTier(
-    Object.values(quickMutants).map(byId),
-    mutants.filter((mutant) => mutant.bound !== null && !rare.includes(mutant)),
-  );
-  test.concurrent.each(hunted)(
+  test.concurrent.each(byTier(Object.values(quickMutants).map(byId), hunted))(
     "$id: $what",
     async (mutant) => {
-      const [found] = await hunt(mutant, [1], mutant.bound!);
-      expect(found, `no check failed in ${mutant.bound} seeds`).not.toBeNull();
-      const checks = checksOf(found!);
-      expect(
-        checks.some((check) => mutant.caughtBy.includes(check)),
-        `seed ${found!.seed}: only ${checks.join(", ")}`,
-      ).toBe(true);
+      const { seed, findings } = await hunt(mutant);
+      expect(findings).toContainEqual(expect.objectContaining({ kind: expect.toBeOneOf([...mutant.caughtBy]) }));
+      if (seed !== mutantSeeds.get(mutant.id))
+        console.warn(`${mutant.id} needed a search. To save that time, run: npx node test/mutants/record.ts`);
     },
     timeout,
   );
+});
+
+describe.runIf(isLong)("a hunt", () => {
+  test("searches if the recorded seed finds nothing", async () => {
+    const mutant = byId("R-4");
+    expect(await search(mutant, 1, 1)).toBeNull();
+    expect((await hunt(mutant, 1)).seed).toBeGreaterThan(1);
+  });
+
+  test("fails without a mistake, or if only other checks find it", async () => {
+    await expect(hunt({ ...byId("E-7"), edits: [], bound: 1 })).rejects.toThrow("no check failed");
+    await expect(hunt({ ...byId("E-7"), caughtBy: ["leaders"] })).rejects.toThrow("only other checks");
+  });
 });
 
 // In the quick tier, conformance.test.ts fuzzes the correct protocols.
@@ -104,7 +100,8 @@ describe.runIf(isLong)("no check fails without a mistake", () => {
   test.concurrent.each(["multipaxos", "raft", "omnipaxos", "epaxos", "atlas", "mencius"])(
     "%s",
     async (protocol) => {
-      expect(await huntUnchanged(protocol, 1, 40)).toEqual([null]);
+      // With this option the protocol compacts its log in every run.
+      expect(await firstFailure({ protocol, set: { trim: "1" } }, 1, 40)).toBeNull();
     },
     timeout,
   );
@@ -112,7 +109,7 @@ describe.runIf(isLong)("no check fails without a mistake", () => {
   test(
     "omnipaxos, where what a replica lacks is fetched in small parts, and followers are left out soon",
     async () => {
-      expect(await hunt({ ...byId("O-16"), edits: [smallSync, ...smallWindow], set: small }, [1], 300)).toEqual([null]);
+      expect(await search({ ...byId("O-16"), edits: [smallSync, ...smallWindow], set: small }, 1, 300)).toBeNull();
     },
     timeout,
   );
@@ -130,18 +127,47 @@ describe.runIf(isLong)("no check fails without a mistake", () => {
         find: "const maxBytes = 32 * mebibyte;",
         replace: "const maxBytes = mebibyte / 512;",
       };
-      expect(await hunt({ ...byId(of), edits: [...window, small] }, [1], 150)).toEqual([null]);
+      expect(await search({ ...byId(of), edits: [...window, small] }, 1, 150)).toBeNull();
     },
     timeout,
   );
 });
 
-describe.runIf(isLong)("what chance does not find, a schedule does", () => {
-  test.each([byId("R-1"), byId("E-9c"), ...rare])(
-    "$id: $what: $schedule.test",
-    (mutant) => {
-      expect(scheduleFails(mutant)).toBe(true);
+describe("the schedule fails", () => {
+  const chosen = byTier([byId("R-1")], scripted);
+
+  test.concurrent.each(chosen)(
+    "$id: $what",
+    async (mutant) => {
+      expect(await scheduleFailures(mutant, [mutant.schedule!])).not.toEqual([]);
     },
     timeout,
   );
+
+  test("but none does without a mistake", async () => {
+    const schedules = chosen.map(({ schedule }) => schedule!);
+    expect(await scheduleFailures({ id: "unchanged", edits: [] }, schedules)).toEqual([]);
+  });
+});
+
+describe.runIf(isLong)("a schedule has not caught a mutant", () => {
+  const { id, schedule } = byId("R-1");
+  const inserting = (added: string, find: string) => ({
+    id,
+    edits: [{ file: "protocols/raft/replica.ts", find, replace: `${added}\n${find}` }],
+  });
+
+  test("if the code does not load", async () => {
+    const mutant = inserting('throw new Error("while loading");', "export class ");
+    await expect(scheduleFailures(mutant, [schedule!])).rejects.toThrow("while loading");
+  });
+
+  test("if an edit uses a name that is gone", async () => {
+    const mutant = inserting("this.renamed();", "    this.leader = leader;");
+    await expect(scheduleFailures(mutant, [schedule!])).rejects.toThrow("out of date");
+  });
+
+  test("if no test has its name", async () => {
+    await expect(scheduleFailures(byId(id), [{ ...schedule!, test: "renamed" }])).rejects.toThrow("has no test");
+  });
 });

@@ -80,6 +80,11 @@ export const omnipaxosMembers: readonly Mutant[] = [
         find: `if (state.phase !== "accept" || !this.hasRoom) return false;`,
         replace: `if (state.phase !== "accept" || (!this.hasRoom && command.keys.length !== 2)) return false;`,
       },
+      {
+        file: "protocols/omnipaxos/membership-change.ts",
+        find: "return services.onRequest(command);",
+        replace: "return paxos.propose(command) || services.onRequest(command);",
+      },
     ],
     caughtBy: order,
     bound: null,

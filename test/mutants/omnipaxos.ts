@@ -111,7 +111,7 @@ export const omnipaxos: readonly Mutant[] = [
       },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 1000,
   },
   {
     id: "O-7",
@@ -137,7 +137,8 @@ export const omnipaxos: readonly Mutant[] = [
       },
     ],
     caughtBy: [...order, "liveness"],
-    bound: null,
+    bound: 300,
+    limits: { mode: "steps" },
   },
   {
     id: "O-9",
@@ -151,7 +152,8 @@ export const omnipaxos: readonly Mutant[] = [
       },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 300,
+    limits: { mode: "steps" },
   },
   {
     id: "O-10",

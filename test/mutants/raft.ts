@@ -82,7 +82,8 @@ export const raft: readonly Mutant[] = [
       },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 300,
+    limits: { mode: "steps" },
   },
   {
     id: "R-5",
@@ -135,7 +136,7 @@ export const raft: readonly Mutant[] = [
       },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 1000,
   },
   {
     id: "R-17a",
@@ -193,7 +194,8 @@ export const raft: readonly Mutant[] = [
       },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 300,
+    limits: { mode: "steps" },
   },
   {
     id: "R-23",

@@ -6,6 +6,6 @@ const texts = new Map(JSON.parse(process.env["PAXBENCH_TEST_MUTATED"]!) as [url:
 registerHooks({
   load(url, context, next) {
     const source = texts.get(url);
-    return source === undefined ? next(url, context) : { format: "module-typescript", source, shortCircuit: true };
+    return source === undefined ? next(url, context) : { format: "module", source, shortCircuit: true };
   },
 });

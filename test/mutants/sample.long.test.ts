@@ -1,33 +1,24 @@
 /** Who runs a protocol without asking for a history is told all the same when its reads are stale. */
-import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { mutants } from "./catalog.ts";
-import { withProject } from "./mutant.ts";
+import { withTerminal } from "./terminal.ts";
 
 /** A bound on hanging, not a measure. */
 const timeout = 120_000;
 
-const paxbench = (folder: string, words: string) =>
-  spawnSync(
-    process.execPath,
-    ["-e", `import("./src/cli/main.ts").then(({ main }) => main(${JSON.stringify(words.split(" "))}))`],
-    { cwd: folder, encoding: "utf8" },
-  );
-
 test(
   "a run finds stale reads after its load, and keeps what it saw as the evidence",
   () =>
-    withProject(
+    withTerminal(
       mutants.find(({ id }) => id === "R-13")!, // a read is answered from the state of the replica that it reaches
-      (folder) => {
-        const { status, stdout } = paxbench(
-          folder,
+      async (paxbench, folder) => {
+        const { code, stdout } = await paxbench(
           "run -p multipaxos --transport sim --conflict 0.5 --duration 400ms --warmup 0s --out stale",
         );
-        expect(status).toBe(1);
+        expect(code).toBe(1);
         expect(stdout).toMatch(/^ {2}linearizable: key "shared-key"/m);
         const { runs } = JSON.parse(readFileSync(join(folder, "stale/result.json"), "utf8")) as ResultFile;
         const { checks, sample, files } = runs[0]!;

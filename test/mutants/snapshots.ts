@@ -39,7 +39,8 @@ export const snapshots: readonly Mutant[] = [
     ],
     set,
     caughtBy: order,
-    bound: null,
+    bound: 300,
+    limits: { mode: "steps" },
   },
   {
     id: "SN-3",

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Ended } from "../support/command.ts";
 import { Terminal as Process } from "../support/terminal.ts";
-import { mutated, type Mutant } from "./mutant.ts";
+import { environmentOf, type Mutant } from "./mutant.ts";
 
 /** Runs what a user would type after `paxbench`. */
 export type Terminal = (line: string) => Promise<Ended>;
@@ -14,11 +14,8 @@ export const withTerminal = async <T>(
   mutant: Pick<Mutant, "id" | "edits">,
   use: (paxbench: Terminal, folder: string) => Promise<T>,
 ): Promise<T> => {
-  const texts = Array.from(mutated(mutant), ([file, text]) => [new URL(`../../${file}`, import.meta.url), text]);
   const folder = mkdtempSync(join(tmpdir(), "paxbench-mutant-"));
-  const terminal = new Process(["--import", import.meta.resolve("./register.ts")], {
-    PAXBENCH_TEST_MUTATED: JSON.stringify(texts),
-  });
+  const terminal = new Process(["--import", import.meta.resolve("./register.ts")], environmentOf(mutant));
   try {
     return await use((line) => terminal.run(line.trim().split(/ +/), folder), folder);
   } finally {

@@ -3,15 +3,14 @@ import { describe, expect, test } from "vitest";
 import { fuzzResult } from "../../../src/cli/fuzz/result.ts";
 import { parseOptions } from "../../../src/sdk/core/option.ts";
 import type { Protocol } from "../../../src/sdk/core/protocol.ts";
-import { modes, type Mode } from "../../../src/extras/fuzz/case.ts";
 import type { Subject } from "../../../src/extras/fuzz/run-case.ts";
 import { runSeed } from "../../../src/extras/fuzz/run-seed.ts";
-import { limitsFor } from "../../../src/extras/fuzz/sizes.ts";
 import { sumOf, tallyOf } from "../../../src/extras/fuzz/tally.ts";
-import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
+import { loadProtocol, loadWorkload, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
 import { statesOf } from "../../../src/hosts/sim/coverage.ts";
 import { simulateProtocol } from "../../../src/extras/testing/simulation.ts";
 import { isLong } from "../../support/tiers.ts";
+import { goals, reach } from "./coverage.ts";
 
 const workload = await loadWorkload(resolvePlugin("workload", "mixed", "."));
 const load = (name: string): Promise<Protocol> => loadProtocol(resolvePlugin("protocol", name, "."));
@@ -71,31 +70,11 @@ test("the harness expects only those of its states that a protocol can reach", a
   expect(statesOf(abd).filter((state) => ofLogs.includes(state))).toEqual([]);
 });
 
-/** Runs seeds until each of these states is reached. Returns those that are not. */
-const missedBy = (protocol: Protocol, states: readonly string[], chosen: readonly Mode[], seeds: number): string[] => {
-  const subject = subjectOf(protocol);
-  const limits = limitsFor(protocol, subject.options);
-  const missing = new Set(states);
-  for (let seed = 1; seed <= seeds && missing.size > 0; seed++) {
-    for (const mode of chosen) {
-      const { reached, findings } = runSeed(subject, seed, { ...limits, mode });
-      expect(findings, `seed ${seed}, mode ${mode}`).toEqual([]);
-      for (const state of reached.keys()) missing.delete(state);
-    }
-  }
-  return [...missing];
-};
-
-test.runIf(isLong).each(modes)("the mode %s reaches all states of the harness by itself", async (mode) => {
-  const raft = await load("raft");
-  expect(missedBy(raft, statesOf({ ...raft, probes: [] }), [mode], 200)).toEqual([]);
-});
-
-test.runIf(isLong).each(listPlugins("protocol"))(
-  "%s reaches each of its rare states",
-  async (name) => {
-    const protocol = await load(name);
-    expect(missedBy(protocol, statesOf(protocol), modes, 6000)).toEqual([]);
+// If this is slow, the recorded seeds are out of date: run test/mutants/record.ts.
+test.runIf(isLong).each(goals)(
+  "$id reaches each of its rare states",
+  async (goal) => {
+    expect((await reach(goal)).missed).toEqual([]);
   },
   1_800_000,
 );

@@ -15,7 +15,7 @@ import { shrink } from "../../../src/extras/fuzz/shrink.ts";
 import runSeeds, { limitsOf, trace, type SubjectSpec } from "../../../src/extras/fuzz/task.ts";
 import { timedCaseOf } from "../../../src/extras/fuzz/timed.ts";
 import { loadProtocol, loadWorkload, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
-import { withCopy } from "../../mutants/mutant.ts";
+import { callMutated } from "../../mutants/mutant.ts";
 import { progress } from "../../mutants/progress.ts";
 import { isLong } from "../../support/tiers.ts";
 
@@ -119,10 +119,8 @@ test.runIf(isLong)("a failure shrinks, and its saved case replays it, but not fo
 });
 
 test.runIf(isLong).each(progress)("the suite finds $id: $what", async (mutant) => {
-  const remarks: string[] = [];
-  await withCopy(mutant, async ({ protocol }) => {
-    const cases = await protocolSuite(protocol, { onRemark: (remark) => remarks.push(remark) });
-    await cases.find(({ name }) => name.endsWith(mutant.suiteCase))!.run();
-  });
-  expect(remarks).toContainEqual(expect.stringMatching(/^progress: /));
+  const suite = import.meta.resolve("../../mutants/suite-case.ts");
+  await expect(callMutated(mutant, suite, "runSuiteCase", mutant.protocol, mutant.suiteCase)).rejects.toThrow(
+    /^\s*progress: /m,
+  );
 });

@@ -1,0 +1,76 @@
+/**
+ * Runs single tests without starting vitest, which costs many times as much as a schedule. The test files get this module
+ * in place of "vitest". It has the real `expect`, and only as much of the rest as the files with schedules use.
+ */
+import { registerHooks } from "node:module";
+import { format } from "node:util";
+import type { Schedule } from "./mutant.ts";
+
+export * from "vitest";
+
+type Body = (...args: unknown[]) => unknown;
+
+const newSuite = (title: string) => ({ title, before: [] as Body[], after: [] as Body[] });
+let file = "";
+/** The suites that are being declared, from the file inwards. */
+let suites = [newSuite("")];
+/** The body of a suite may be asynchronous, so these run one at a time once the file has loaded. */
+const undeclared: { suites: typeof suites; body: Body }[] = [];
+const tests: { file: string; name: string; suites: typeof suites; body: Body }[] = [];
+
+const titleOf = (template: string, args: unknown[]): string =>
+  format(template, ...args.slice(0, template.match(/%[sdifjo]/g)?.length ?? 0)).replace(/\$(\w+)/g, (_, key: string) =>
+    String((args[0] as Record<string, unknown>)[key]),
+  );
+
+const withEach = (declare: (title: string, body: Body) => void) =>
+  Object.assign(declare, {
+    each: (rows: readonly unknown[]) => (template: string, body: Body) => {
+      for (const args of rows.every(Array.isArray) ? rows : rows.map((row) => [row]))
+        declare(titleOf(template, args), () => body(...args));
+    },
+  });
+
+export const describe = withEach((title, body) => {
+  undeclared.push({ suites: [...suites, newSuite(title)], body });
+});
+
+export const test = withEach((title, body) => {
+  tests.push({ file, name: [...suites.map((suite) => suite.title), title].join(" "), suites, body });
+});
+
+export const beforeEach = (hook: Body): number => suites.at(-1)!.before.push(hook);
+export const afterEach = (hook: Body): number => suites.at(-1)!.after.push(hook);
+// Each test runs as if it were the only one of its file.
+export { afterEach as afterAll, beforeEach as beforeAll };
+
+/** Returns a line for each named test that fails. An error outside a test's body is thrown, so it never counts as one. */
+export const failuresOf = async (schedules: readonly Schedule[]): Promise<string[]> => {
+  await import("../equality.ts");
+  registerHooks({
+    resolve: (specifier, context, next) => next(specifier === "vitest" ? import.meta.url : specifier, context),
+  });
+  const failures: string[] = [];
+  for (const schedule of schedules) {
+    file = schedule.file;
+    suites = [newSuite(file)];
+    await import(`../../${file}`);
+    for (let next = undeclared.shift(); next !== undefined; next = undeclared.shift()) {
+      suites = next.suites;
+      await next.body();
+    }
+    // There may be one for each protocol.
+    const named = tests.filter((each) => each.file === schedule.file && each.name.endsWith(schedule.test));
+    if (named.length === 0) throw new Error(`${file} has no test whose name ends in "${schedule.test}"`);
+    for (const each of named) {
+      for (const hook of each.suites.flatMap(({ before }) => before)) await hook();
+      try {
+        await each.body();
+      } catch (error) {
+        failures.push(`${each.name}: ${String(error)}`);
+      }
+      for (const hook of each.suites.flatMap(({ after }) => after).toReversed()) await hook();
+    }
+  }
+  return failures;
+};
