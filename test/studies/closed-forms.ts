@@ -19,7 +19,7 @@ export const predictionOf = async (plan: Plan, { url, options }: SubjectUse): Pr
   const protocol = await loadProtocol(url);
   const { groups, ranges } = layoutOf(plan);
   const share = Number(plan.workload.options["crossGroup"] ?? 0);
-  const withWait = (ms: number): number => Math.max(ms, 2 * plan.harness.epsilon!);
+  const withWait = (ms: number): number => Math.max(ms, 2 * plan.harness.epsilon);
   const bySite = clientSites(plan.topology!, plan.replicas).map((site) => {
     const commands = groups.slice(0, ranges).map(({ initialLeader: leader }) => {
       const spread = { ...spreadOf(plan), leader };

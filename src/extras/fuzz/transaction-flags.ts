@@ -22,7 +22,7 @@ export const transactionLimitsOf = async (flags: Flags, plan: Plan, protocol: Pr
   // This throws if the workload has too few keys for the most partitions that a run may have.
   workload.splits?.(Number(flags.partitions ?? maxDrawnPartitions), plan.workload.options);
   const isPossible = capabilitiesOf(protocol).transactions;
-  const isUnwanted = typed.has("transactions") && harness.transactions !== true;
+  const isUnwanted = typed.has("transactions") && !harness.transactions;
   const fixed = (["epsilon", "staleness", "versions"] as const).filter((name) => typed.has(name));
   if (transactions === undefined) {
     // The indexes of faults belong to one run.

@@ -75,7 +75,7 @@ class WatchedRun {
   };
 
   constructor(
-    { replicas: members, spares = 0, harness, openLoop, cluster, partitioning }: Plan,
+    { replicas: members, spares, harness, openLoop, cluster, partitioning }: Plan,
     title: string,
     quorums: Quorums,
   ) {

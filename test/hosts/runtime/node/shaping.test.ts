@@ -97,18 +97,18 @@ describe("a node's shaping", () => {
   });
 });
 
+/** Sends 1,000 bytes at time 0, and returns when they are passed on. */
+const send = (shaping: Shaping, to: number, site: number): number => {
+  shaping.frames(to, site)!.push(new Uint8Array(1000), 1000 - headerBytes);
+  shaping.flush(0, () => new FrameQueue(), neverLost);
+  const { next } = shaping;
+  shaping.finish(() => new FrameQueue());
+  return next;
+};
+
 describe("the traffic of clients", () => {
   const narrow = settingsWith({ topology: { ...topology, mbps: topology.rttMs.map((row) => row.map(() => 8)) } });
   const late = { to: 1, condition: { ...healthy, delay: 700, loss: 1 } };
-
-  /** Sends 1,000 bytes at time 0, and returns when they are passed on. */
-  const send = (shaping: Shaping, to: number, site: number): number => {
-    shaping.frames(to, site)!.push(new Uint8Array(1000), 1000 - headerBytes);
-    shaping.flush(0, () => new FrameQueue(), neverLost);
-    const { next } = shaping;
-    shaping.finish(() => new FrameQueue());
-    return next;
-  };
 
   test("queues behind a node's frames to the same site", () => {
     const shaping = new Shaping(0, narrow);
