@@ -21,13 +21,13 @@ export const mutants: readonly Mutant[] = [
     id: "RD-1",
     what: "a new leader answers by ReadIndex before an entry of its term is committed",
     edits: [edit("protocols/raft/services.ts", "log.termAt(committed.index) === server.currentTerm", "true")],
-    ...of("index", tooEarly, 1000),
+    ...of("index", tooEarly, null),
   },
   {
     id: "RD-1a",
     what: "the same in MultiPaxos: before all that phase 1 found is decided",
     edits: [edit("protocols/multipaxos/leader.ts", "Math.max(this.#chosen, this.#foundEnd)", "this.#chosen")],
-    ...of("index", tooEarly, 1000, "multipaxos"),
+    ...of("index", tooEarly, null, "multipaxos"),
   },
   {
     id: "RD-1b",
