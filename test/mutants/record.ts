@@ -37,7 +37,9 @@ writeFileSync(page, withTable(readFileSync(page, "utf8")));
 for (const mutant of hunted.filter(isChosen)) {
   try {
     const { seed } = await hunt(mutant);
-    if ((await firstFailure(mutant, seed, 1)) !== null)
+    // Other checks may fail, because RD-10 asks for a kind of read that the correct protocol does not answer.
+    const control = await firstFailure(mutant, seed, 1);
+    if (control?.findings.some(({ kind }) => mutant.caughtBy.includes(kind)) === true)
       throw new Error(`${mutant.id}: seed ${seed} also fails without the mistake`);
     mutantSeeds.set(mutant.id, seed).save(hunted.map(({ id }) => id));
     console.log(`${mutant.id}: seed ${seed}`);
