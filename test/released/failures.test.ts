@@ -54,7 +54,7 @@ describe.runIf(isLong)("fuzz --case", () => {
 
   it.each([
     "--read-by snapshot --set staleness=5ms --mode time --commands 20 --seeds 16",
-    "--machine ../../user-machine/bank.ts --mode steps --seeds 4",
+    "--machine ../../cluster/machines/user/bank.ts --mode steps --seeds 4",
   ])("needs none of the flags %s again", async (typed) => {
     const flags = `-p ./hasty.mjs ${typed} --json`;
     const [first] = JSON.parse((await fuzz(...flags.split(" "))).stdout).violations;

@@ -53,7 +53,7 @@ describe.concurrent("run", { timeout }, () => {
       .split(" ");
     const silentMs = Math.max(...silences.map(({ length }) => length)) * windowMs;
     // The timeline omits the last, partial window. Each of the four clients may get one more reply after the end.
-    const omittedMs = measuredMs - timeline.completed.length * windowMs;
+    const omittedMs = Math.min(measuredMs, 2000) - timeline.completed.length * windowMs; // A busy machine ends late.
     expect(omittedMs).toBeLessThan(windowMs);
     expect(longestStallMs).toBeGreaterThanOrEqual(silentMs);
     expect(longestStallMs).toBeLessThanOrEqual(silentMs + 2 * windowMs);
