@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { afterEach, expect, test, vi } from "vitest";
 import commands from "../../src/cli/commands/index.ts";
 import { ProgressLine } from "../../src/cli/progress.ts";
@@ -24,8 +24,11 @@ test("a pipe gets its first line after a second, and then one every ten", () =>
 test("--quiet prints nothing", () => expect(printedAt(true)).toEqual([]));
 
 test("every command that shows progress has --quiet", () => {
+  const cwd = `${import.meta.dirname}/../../src/cli`;
   const showing = Object.entries(commands).filter(([name]) =>
-    readFileSync(new URL(`../../src/cli/commands/${name}.ts`, import.meta.url), "utf8").includes("ProgressLine"),
+    globSync(`{commands/${name},${name}/*}.ts`, { cwd }).some((file) =>
+      readFileSync(`${cwd}/${file}`, "utf8").includes("ProgressLine"),
+    ),
   );
   expect(showing.length).toBeGreaterThan(8);
   expect(showing.filter(([, { flags }]) => !("quiet" in flags)).map(([name]) => name)).toEqual([]);
