@@ -1,4 +1,4 @@
-/** What the peers have said in their status messages, and which of this replica's messages can still be on their way to them. */
+/** Tracks the peers' status messages, and which of this replica's messages can still be on their way to them. */
 import type { Micros, ReplicaId } from "paxbench";
 import type { MessageOf } from "./messages.ts";
 

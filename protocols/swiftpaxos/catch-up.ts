@@ -106,7 +106,7 @@ export class CatchUp {
     }
   }
 
-  /** Of an earlier ballot, only committed entries are of use. */
+  /** Entries of an earlier ballot are useful only if they are committed. */
   onFetched(from: ReplicaId, { ballot, committed, first, entries }: MessageOf<"fetched">): void {
     this.#observe(ballot);
     const isCurrent = ballot === this.#state.ballot;

@@ -11,7 +11,7 @@ export type HostKind = "sim" | "threads" | "processes" | "cluster" | "external" 
 type Feature = "topology" | "sites" | "machine" | "partitions" | "transactions";
 
 export interface HostLimits {
-  /** What an error message calls the host. */
+  /** Error messages use this name for the host. */
   readonly name: string;
   /** The faults that it can inject. */
   readonly faults: readonly Fault["type"][] | "all";

@@ -56,7 +56,7 @@ export interface Plan {
   readonly costs: CostFile | null;
   readonly durability: Durability;
   readonly readBy: ReadKind;
-  /** True to record and check everything that clients see. */
+  /** If this is true, everything that clients see is recorded and checked. */
   readonly history: boolean;
   /** The folder for CPU profiles, or null for none. */
   readonly profiles: string | null;

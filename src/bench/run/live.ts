@@ -1,4 +1,4 @@
-/** What the hosts that run in real time have in common: their settings, their progress, and the check of the history. */
+/** The hosts that run in real time share their settings, their progress, and the check of the history. */
 import { mkdirSync, rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { keyPrefixAt } from "../../cluster/client/prefixed.ts";

@@ -28,7 +28,7 @@ export interface RunContext {
 
 type Measured = "lateness" | "work" | "usage" | "machine";
 
-/** What every host returns for one run. What it has not measured is null or absent. */
+/** Every host returns this for one run. A value that it has not measured is null or absent. */
 export interface Outcome extends Omit<RunOutcome, Measured | "executedCommands" | "history" | "sample" | "faults"> {
   readonly lateness: RunOutcome["lateness"] | null;
   /** This is null if work took no time. In a simulation, `judge` (the checker) is null unless nodes share cores. */
