@@ -175,11 +175,22 @@ export abstract class CheckedReplica implements Observer {
   }
 }
 
+/** The digest reads the whole store, and is not needed while a replica lags. Read it before the engine's next step. */
+const stateOf = (engine: Engine): ReplicaState => {
+  let digest: string | undefined;
+  return {
+    get digest() {
+      return (digest ??= engine.digest());
+    },
+    executedCommands: engine.executedCommands,
+  };
+};
+
 /** Returns the states of those `members` that are up, and are neither witnesses nor traitors. */
 export const statesOf = (replicas: readonly CheckedReplica[], members: ReplicaSet): Map<ReplicaId, ReplicaState> => {
   const states = new Map<ReplicaId, ReplicaState>();
   for (const { self, engine, group, isTraitor } of replicas)
     if (engine !== null && !isTraitor && hasReplica(members, self) && !hasReplica(group.witnesses, self))
-      states.set(self, { digest: engine.digest(), executedCommands: engine.executedCommands });
+      states.set(self, stateOf(engine));
   return states;
 };
