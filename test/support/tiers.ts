@@ -14,6 +14,9 @@ export const seeds = (quick: number, long: number, regressions: readonly number[
   ...new Set([...Array.from({ length: byTier(quick, long) }, (_, index) => index + 1), ...regressions]),
 ];
 
-/** Returns every nth case in the quick tier. For a grid, choose an `n` that shares no factor with its dimensions. */
-export const everyNth = <T>(n: number, cases: readonly T[]): T[] =>
-  cases.filter((_, index) => isLong || index % n === 0);
+/**
+ * Returns every nth case in the quick tier. For a grid, choose an `n` that shares no factor with its dimensions.
+ * Subjects that share their cases get different ones if each passes its index as `offset`.
+ */
+export const everyNth = <T>(n: number, cases: readonly T[], offset = 0): T[] =>
+  cases.filter((_, index) => isLong || index % n === offset % n);
