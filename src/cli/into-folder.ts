@@ -1,6 +1,6 @@
 /** Handles the ways in which a command that fills a result folder can end: complete, interrupted or failed. */
 import { UsageError } from "../sdk/core/errors.ts";
-import { RunFailure } from "../bench/run/experiment.ts";
+import { RunFailure } from "../bench/run/job.ts";
 import type { ResultFolder } from "../bench/run/result-folder.ts";
 import { blamesDisk } from "../bench/result/accidents.ts";
 import type { Command } from "./command.ts";

@@ -28,6 +28,7 @@ export interface RunFlags {
   readonly warmup: string;
   readonly seed: string;
   readonly repeat: string;
+  readonly paired?: boolean | undefined;
   readonly scenario?: string | undefined;
   /** A built-in name or a file. */
   readonly costs?: string | undefined;
@@ -54,6 +55,15 @@ export const runDefaults = {
   repeat: "1",
   durability: "none",
 } as const satisfies Partial<RunFlags>;
+
+/** Starts differ more than the seconds of one start do, so a paired comparison has more and shorter runs. */
+export const pairedDefaults = { duration: "2s", repeat: "6" } as const satisfies Partial<RunFlags>;
+
+/** Adapts the defaults of the flags that are not `given` to those that are. */
+export const withFittingDefaults = (flags: RunFlags, given: ReadonlySet<string>): RunFlags => {
+  const fitting = flags.paired === true ? pairedDefaults : {};
+  return { ...flags, ...Object.fromEntries(Object.entries(fitting).filter(([name]) => !given.has(name))) };
+};
 
 /** The flags that describe the file of `--topology`. */
 export const topologyHints = ["one-way", "topology-fields"] as const satisfies readonly (keyof RunFlags)[];

@@ -25,6 +25,7 @@ import { duration, longestTime, oneOf, wholeNumber } from "./flag-values.ts";
 import { refusalOf, refuseFaults } from "./hosts.ts";
 import { transports, type Plan, type RunningCluster, type Transport } from "./planned.ts";
 import { refuseFixedMembers, refuseNoMembers, refuseUnorderedMoves } from "./member-steps.ts";
+import { refuseUnpairable } from "./paired.ts";
 import { readByOf } from "./read-by.ts";
 import { lan, topologyHints, type RunFlags } from "./flags.ts";
 import { parseThreshold } from "../result/threshold.ts";
@@ -129,6 +130,7 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     thresholds: (flags.threshold ?? []).map(parseThreshold),
     cluster,
   };
+  if (flags.paired === true) refuseUnpairable(plan);
   const mayHavePartitions =
     flags.partitions ?? flags["manager-replicas"] ?? cluster?.config.partitioning ?? flags.spread;
   const ranges = mayHavePartitions ? await (await import("./partitions.ts")).partitioningOf(plan) : undefined;

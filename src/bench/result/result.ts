@@ -15,6 +15,7 @@ import type { Fault, FaultCounts, Scope } from "../../cluster/faults/scenario.ts
 import type { Work } from "../../cluster/measure/work.ts";
 import type { Costs } from "../../hosts/sim/costs.ts";
 import type { Verdicts } from "./checks.ts";
+import type { Ratio } from "./interval.ts";
 import type { LeaderResult } from "./leaders.ts";
 import type { MaintenanceResult } from "./maintenance.ts";
 import type { MoveResult } from "./moves.ts";
@@ -232,6 +233,25 @@ export interface ThresholdVerdict {
   readonly held: boolean;
 }
 
+/** Describes how a run of `--paired` compared with the first protocol's run beside it. */
+export interface Pairing {
+  readonly baseline: string;
+  /** The number of clusters that took turns. */
+  readonly clusters: number;
+  /** This is null if either run failed a check, had an accident or answered nothing. */
+  readonly ratios: Readonly<Record<PairedMetric, number>> | null;
+}
+
+export type PairedMetric = "throughput" | "medianLatency";
+
+/** A protocol relative to the first one, over all starts. In a sweep, `varied` names the point. */
+export interface PairedResult extends Readonly<Record<PairedMetric, Ratio>> {
+  readonly protocol: string;
+  readonly baseline: string;
+  readonly varied?: Varied;
+  readonly starts: number;
+}
+
 /** The result of one run: one protocol under one load with one seed. */
 export interface RunResult extends Verdicts {
   readonly protocol: string;
@@ -291,6 +311,7 @@ export interface RunResult extends Verdicts {
   readonly repeat: number;
   /** In a sweep, this run's values of the varied keys. */
   readonly varied?: Varied;
+  readonly pairing?: Pairing;
   readonly durationMs: number;
   /**
    * The actual length of the measured window, on which throughput is based. In a live run it is slightly longer than
@@ -425,6 +446,8 @@ export interface ResultFile {
   };
   /** For a ramp, the knee of each protocol. */
   readonly knees?: readonly Knee[];
+  /** This is set if the runs took turns. */
+  readonly paired?: readonly PairedResult[];
   readonly runs: readonly RunResult[];
 }
 

@@ -1,63 +1,15 @@
 /** Executes the runs of a plan: live runs one after another, and simulated runs in parallel in a pool of threads. */
 import { availableParallelism } from "node:os";
-import { pluginFrames } from "../../sdk/core/thrown.ts";
-import type { Quorums } from "../../cluster/faults/quorums.ts";
 import { environmentNow } from "../result/environment.ts";
 import { hostOf, hosts } from "./host.ts";
-import type { Host, Outcome, RunContext } from "./outcome.ts";
+import type { Host, Outcome } from "./outcome.ts";
+import { runOn, type ExperimentHooks, type Job, type JobProgress } from "./job.ts";
+import { runAllPaired } from "./paired.ts";
 import { resultOf } from "./result-of.ts";
-import { runsOf, type Plan, type PlannedRun } from "../plan/planned.ts";
-import { replayOf } from "../plan/replay.ts";
-import type { RunResult } from "../result/result.ts";
+import { runsOf, type Plan } from "../plan/planned.ts";
 import { Interrupted } from "../../hosts/runtime/coordinator/coordinate.ts";
-import type { RunHooks } from "../../hosts/runtime/coordinator/outcome.ts";
-import { withApplicableChecks } from "./verdicts.ts";
-
-/** One run to execute. */
-export interface Job {
-  /** Its index among the runs of the result. */
-  readonly index: number;
-  readonly plan: Plan;
-  readonly run: PlannedRun;
-}
 
 export const jobsOf = (plan: Plan): Job[] => runsOf(plan).map((run, index) => ({ index, plan, run }));
-
-export interface ExperimentHooks {
-  /** `done` is the fraction of the whole experiment that is finished, 0 … 1. */
-  progress?(doing: string, done: number): void;
-  /** This is called when a live run of a protocol begins, and returns the hooks that follow that run. */
-  watch?(job: Job, quorums: Quorums): RunHooks;
-  /** This is called when a run ends. Simulated runs may end in any order. */
-  finished(job: Job, result: RunResult, outcome: Outcome): Promise<void> | void;
-}
-
-/** A run ended with an exception from the protocol, the workload or the harness. */
-export class RunFailure extends Error {
-  override readonly name = "RunFailure";
-  /** The command that reproduces the failure. */
-  readonly replay: string;
-
-  constructor(plan: Plan, run: PlannedRun, cause: unknown) {
-    super(`${run.protocol.name}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
-    this.replay = replayOf(plan, run);
-  }
-
-  /** The message for the user: what happened, where a plug-in threw it, and how to reproduce it. */
-  get report(): string {
-    return [`paxbench: ${this.message}`, ...this.#frames(), `replay: ${this.replay}`].join("\n");
-  }
-
-  /** Returns the stack frames from the thread that failed, not from the one that passed the error on. */
-  #frames(): string[] {
-    let origin = this.cause;
-    while (origin instanceof Error && origin.cause !== undefined) origin = origin.cause;
-    const stack = origin instanceof Error ? (origin.stack ?? "") : "";
-    const frames = pluginFrames(stack);
-    if (frames.length > 0 || stack === "" || stack.startsWith("Error:")) return frames; // from a plug-in, or thrown on purpose
-    return [stack];
-  }
-}
 
 /**
  * Executes the simulated jobs in a pool, and then the live ones in the given order. Returns false if `signal`
@@ -71,35 +23,29 @@ export const runExperiment = async (
   signal: AbortSignal,
 ): Promise<boolean> => {
   const done = new Map<Job, number>();
-  const progress: Progress = (job, doing, share) => {
+  const progress: JobProgress = (job, doing, share) => {
     done.set(job, share);
     hooks.progress?.(doing, [...done.values()].reduce((sum, other) => sum + other, 0) / jobs.length);
   };
-  const { simulated = [], live = [] } = Object.groupBy(jobs, ({ plan }) =>
-    plan.transport === "sim" ? "simulated" : "live",
+  const {
+    simulated = [],
+    paired = [],
+    live = [],
+  } = Object.groupBy(jobs, ({ plan }) =>
+    plan.transport === "sim" ? "simulated" : plan.typed.paired === true ? "paired" : "live",
   );
   return (
     (await simulateAll(simulated, scratch, hooks, progress, signal)) &&
+    (await runAllPaired(paired, scratch, hooks, progress, signal)) &&
     runAllLive(live, scratch, hooks, progress, signal)
   );
-};
-
-/** `share` is the finished fraction of this job, 0 … 1. */
-type Progress = (job: Job, doing: string, share: number) => void;
-
-const runOn = async (host: Host, { plan, run }: Job, context: RunContext): Promise<Outcome> => {
-  try {
-    return withApplicableChecks(run, await host.run(plan, run, context));
-  } catch (error) {
-    throw error instanceof Interrupted ? error : new RunFailure(plan, run, error);
-  }
 };
 
 const runAllLive = async (
   jobs: readonly Job[],
   scratch: string,
   hooks: ExperimentHooks,
-  progress: Progress,
+  progress: JobProgress,
   signal: AbortSignal,
 ): Promise<boolean> => {
   for (const [i, job] of jobs.entries()) {
@@ -141,7 +87,7 @@ const simulateAll = async (
   jobs: readonly Job[],
   scratch: string,
   hooks: ExperimentHooks,
-  progress: Progress,
+  progress: JobProgress,
   signal: AbortSignal,
 ): Promise<boolean> => {
   if (jobs.length === 0) return true;

@@ -91,7 +91,7 @@ export const systemHost = (
 const liveRunOf = (
   plan: Plan,
   run: PlannedRun,
-  { scratch, progress, signal, watch }: RunContext,
+  { scratch, progress, signal, watch, slices }: RunContext,
   settings: RunSettings,
   quorums?: Quorums,
 ): LiveRun => {
@@ -103,11 +103,12 @@ const liveRunOf = (
   const watcher = quorums && watch?.(quorums);
   const hooks: RunHooks = {
     ...watcher,
+    slices,
     progress: (now) => {
       const { phase, elapsed, completed, prepared } = now;
       watcher?.progress?.(now);
       hasMeasured ||= !signal.aborted && (phase === "measure" || phase === "drain");
-      const perSecond = speed(completed);
+      const perSecond = slices === undefined ? speed(completed) : "";
       progress(
         phase === "prepare" ? `loading, ${Math.floor(prepared * 100)} %` : phase + perSecond,
         Math.max(0, Math.min(1, (over[phase] + elapsed) / total)),

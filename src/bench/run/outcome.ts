@@ -24,6 +24,7 @@ export interface RunContext {
   readonly progress: (doing: string, done: number) => void;
   /** This is called when a live run of a protocol begins, and returns the hooks that follow that run. */
   readonly watch?: ((quorums: Quorums) => RunHooks) | undefined;
+  readonly slices?: RunHooks["slices"];
 }
 
 type Measured = "lateness" | "work" | "usage" | "machine";

@@ -37,7 +37,8 @@ export const inProcesses = async ({ plan, run, settings, scratch, hooks, signal 
       (await import("../plan/key-files.ts")).writeFreshKeys(join(scratch, cluster.keys), settings);
     const [config, gains] = await Promise.all([configOf(cluster, join(scratch, "cluster")), gaining]);
     const endBatchWork = gains ? workAsBatch() : null;
+    const scheduling = endBatchWork ? "batch" : schedulingNow();
     const outcome = await runInProcesses(config, settings, hooks, signal).finally(endBatchWork);
-    return { ...outcome, scheduling: endBatchWork ? "batch" : schedulingNow() };
+    return { ...outcome, scheduling };
   });
 };

@@ -24,6 +24,7 @@ import { latencyKinds, type LatencyKind } from "../../cluster/measure/latency.ts
 import type { Outcome, RunHistory } from "./outcome.ts";
 import { runsOf, type Plan } from "../plan/planned.ts";
 import type { Environment, LatencyCurve, Refutation, ResultFile, RunResult } from "../result/result.ts";
+import { pairedOf } from "../result/paired.ts";
 import { csvOf } from "../result/result-csv.ts";
 
 export interface Manifest {
@@ -159,7 +160,8 @@ export class ResultFolder {
 
   get result(): ResultFile {
     const runs = this.#runs.map(({ result }) => result);
-    return { schema: "paxbench.result/1", incomplete: this.#incomplete, ...this.about, runs };
+    const paired = runs.some(({ pairing }) => pairing) && { paired: pairedOf(runs) };
+    return { schema: "paxbench.result/1", incomplete: this.#incomplete, ...this.about, ...paired, runs };
   }
 
   get curves(): readonly LatencyCurve[] {

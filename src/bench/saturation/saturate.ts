@@ -2,7 +2,7 @@
  * Raises the load on each protocol until it saturates. The protocols take turns, so that drift in the machine's speed
  * affects all alike.
  */
-import type { Job } from "../run/experiment.ts";
+import type { Job } from "../run/job.ts";
 import type { Outcome } from "../run/outcome.ts";
 import { planOf, type Plan } from "../plan/plan.ts";
 import type { RunFlags } from "../plan/flags.ts";

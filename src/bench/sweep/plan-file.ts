@@ -69,6 +69,7 @@ export const runFields = fields({
   spread: z.boolean({ error: "allowed: true or false" }).optional(),
   spares: scalar.optional(),
   repeat: scalar.optional(),
+  paired: z.boolean({ error: "allowed: true or false" }).optional(),
   history: z.boolean({ error: "allowed: true or false" }).optional(),
   set: z
     .record(z.string(), scalar, mapping)

@@ -3,9 +3,9 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { inputLimits } from "../../sdk/core/limits.ts";
 import { parseWhole, spelled } from "../../sdk/core/spelling.ts";
 import { shardText, type Shard } from "../../sdk/text/shard.ts";
-import type { Job } from "../run/experiment.ts";
+import type { Job } from "../run/job.ts";
 import { planOf, runsOf, type Plan } from "../plan/plan.ts";
-import type { RunFlags } from "../plan/flags.ts";
+import { withFittingDefaults, type RunFlags } from "../plan/flags.ts";
 import { harnessName, hasOption, type Loaded } from "../plan/precedence.ts";
 import { loadProtocols, namedProtocols } from "../plan/protocols.ts";
 import { siteList } from "../plan/sites.ts";
@@ -57,7 +57,7 @@ export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPl
   if (file === null && typedAxes.length === 0)
     throw new UsageError("--vary is missing: allowed: KEY=LIST, such as conflict=0,0.1,1, or --plan NAME|FILE");
   const all = merged(given, file, typedAxes);
-  const flags = withProtocols(all);
+  const flags = withFittingDefaults(withProtocols(all), given.typed.union(new Set(Object.keys(file?.run ?? {}))));
   const axes = all.axes.filter(({ key }) => key !== "protocol");
   if (flags.repeat !== "1" && axes.some(({ key }) => key === "seed")) {
     throw new UsageError(
@@ -83,12 +83,14 @@ export const sweepJobs = ({ points, shard }: SweepPlan): SweepJob[] => {
 
 /**
  * Assigns jobs round-robin. Live runs of one point and repeat stay together, because they are compared with each other.
+ * So do all paired runs of a repeat.
  */
 const shareOf = (jobs: readonly SweepJob[], { part, of }: Shard): SweepJob[] => {
   let turn = -1;
   return jobs.filter(({ plan, run }, index) => {
     const last = jobs[index - 1];
-    if (plan.transport === "sim" || last?.plan !== plan || last.run.repeat !== run.repeat) turn++;
+    const isApart = plan.transport === "sim" || (last?.plan !== plan && plan.typed.paired !== true);
+    if (isApart || last?.run.repeat !== run.repeat) turn++;
     return turn % of === part - 1;
   });
 };

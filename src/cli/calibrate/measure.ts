@@ -6,7 +6,7 @@ import type { CostFile } from "../../bench/plan/cost-file.ts";
 import type { RunFlags } from "../../bench/plan/flags.ts";
 import { blamesDisk } from "../../bench/result/accidents.ts";
 import { environmentNow } from "../../bench/result/environment.ts";
-import { RunFailure } from "../../bench/run/experiment.ts";
+import { RunFailure } from "../../bench/run/job.ts";
 import { writableFolder } from "../../bench/run/result-folder.ts";
 import {
   type Calibrated,

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseList } from "../../sdk/core/spelling.ts";
-import type { Job } from "../../bench/run/experiment.ts";
+import type { Job } from "../../bench/run/job.ts";
 import type { Row } from "../../extras/studies/rank/rank.ts";
 import { runDefaults } from "../../bench/plan/flags.ts";
 import type { RunResult } from "../../bench/result/result.ts";
@@ -101,7 +101,8 @@ export default class Rank extends Command {
     signal: AbortSignal,
     line: ProgressLine,
   ): Promise<boolean> {
-    const { runExperiment, RunFailure } = await import("../../bench/run/experiment.ts");
+    const { RunFailure } = await import("../../bench/run/job.ts");
+    const { runExperiment } = await import("../../bench/run/experiment.ts");
     const hooks = {
       progress: (doing: string, done: number) => line.show(`${bar(done)}${line.left(done)}  ${doing}`),
       finished: ({ index }: Job, result: RunResult) => void results.set(index, result),

@@ -58,6 +58,6 @@ export interface MachineUsage {
   readonly stolen: Micros;
   /** The time of the coordinator's process, with all its threads. */
   readonly coordinator: Micros;
-  /** The periods of a CPU quota, and how many of them it cut short. It is absent if it cut none. */
+  /** The periods of a CPU quota, and how many of them it cut short. It is absent without a quota. */
   readonly quota?: { readonly periods: number; readonly throttled: number };
 }

@@ -1,6 +1,6 @@
 /** The draws of a run with partitions that both modes share: the ranges, their nodes, and the manager. */
 import { isOperation, keysOf, type Operation } from "../../sdk/core/operation.ts";
-import { createRandom, type Random } from "../../sdk/core/random.ts";
+import { shuffled, createRandom, type Random } from "../../sdk/core/random.ts";
 import { rangeOf } from "../../sdk/core/ranges.ts";
 import type { Workload } from "../../sdk/core/workload.ts";
 import type { Partitioning } from "../../cluster/group/layout.ts";
@@ -8,7 +8,6 @@ import { accepts } from "../../hosts/plugins/modules.ts";
 import type { Programs } from "../../hosts/sim/checked-group.ts";
 import { Coverage } from "../../hosts/sim/coverage.ts";
 import { firstReplicas } from "../../sdk/core/ids.ts";
-import { shuffled } from "../walk/rounds.ts";
 import { sizeOf, type CaseLimits } from "./case.ts";
 import type { Conditions } from "./conditions.ts";
 import { mixed, plainMix } from "./mix.ts";

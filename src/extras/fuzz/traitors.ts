@@ -5,10 +5,9 @@
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { second, type ReplicaId } from "../../sdk/core/ids.ts";
 import type { Protocol } from "../../sdk/core/protocol.ts";
-import { createRandom, type Random } from "../../sdk/core/random.ts";
+import { shuffled, createRandom, type Random } from "../../sdk/core/random.ts";
 import { scopeOf, type Step } from "../../cluster/faults/scenario.ts";
 import { Layout } from "../../cluster/group/layout.ts";
-import { shuffled } from "../walk/rounds.ts";
 import type { Step as WalkStep } from "../walk/step.ts";
 import { misdeedOf } from "../walk/twins.ts";
 import type { Walk } from "../walk/walk.ts";

@@ -4,9 +4,9 @@
  */
 import { firstReplicas, membersOf, type ReplicaId, type ReplicaSet } from "../../sdk/core/ids.ts";
 import type { FaultKind } from "../../sdk/core/protocol.ts";
-import type { Random } from "../../sdk/core/random.ts";
+import { shuffled, type Random } from "../../sdk/core/random.ts";
 import { nextMembers } from "./other-members.ts";
-import { deliver, requestOf, shuffled, timeout, typeOf } from "./rounds.ts";
+import { deliver, requestOf, timeout, typeOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
 import type { Flight, Walk } from "./walk.ts";
 

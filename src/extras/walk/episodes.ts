@@ -6,10 +6,10 @@
  */
 import { hasReplica, majorityOf, membersOf, second, sizeOf, type ReplicaId } from "../../sdk/core/ids.ts";
 import type { FaultKind } from "../../sdk/core/protocol.ts";
-import type { Random } from "../../sdk/core/random.ts";
+import { shuffled, type Random } from "../../sdk/core/random.ts";
 import { Mail } from "./mail.ts";
 import { nextMembers } from "./other-members.ts";
-import { indexOnLink, requestOf, shuffled } from "./rounds.ts";
+import { indexOnLink, requestOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
 import { quorumOf } from "./tolerance.ts";
 import type { Flight, Walk } from "./walk.ts";

@@ -4,8 +4,7 @@
  * kept the results.
  */
 import type { ReplicaId } from "../../sdk/core/ids.ts";
-import type { Random } from "../../sdk/core/random.ts";
-import { shuffled } from "./rounds.ts";
+import { shuffled, type Random } from "../../sdk/core/random.ts";
 import type { Step } from "./step.ts";
 import { quorumOf } from "./tolerance.ts";
 import type { Walk } from "./walk.ts";

@@ -7,8 +7,8 @@ import { conflicts, noop, type Command } from "../../sdk/core/command.ts";
 import { Footprint } from "../../sdk/core/footprint.ts";
 import { majorityOf, membersOf, type ReplicaId } from "../../sdk/core/ids.ts";
 import type { FaultKind } from "../../sdk/core/protocol.ts";
-import type { Random } from "../../sdk/core/random.ts";
-import { deliver, shuffled, timeout, typeOf } from "./rounds.ts";
+import { shuffled, type Random } from "../../sdk/core/random.ts";
+import { deliver, timeout, typeOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
 import type { Flight, Walk } from "./walk.ts";
 

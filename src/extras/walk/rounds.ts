@@ -4,15 +4,6 @@ import type { Random } from "../../sdk/core/random.ts";
 import type { Step } from "./step.ts";
 import type { Flight, Walk } from "./walk.ts";
 
-export const shuffled = <T>(items: readonly T[], random: Random): T[] => {
-  const order = [...items];
-  for (let i = order.length - 1; i > 0; i--) {
-    const j = random.below(i + 1);
-    [order[i], order[j]] = [order[j]!, order[i]!];
-  }
-  return order;
-};
-
 /** Draws a request of `client`. Where requests share commands, other clients often send theirs in the same frame. */
 export const requestOf = ({ settings, clients }: Walk, random: Random, client: number, replica: ReplicaId): Step => {
   if (settings.batch === undefined) return { type: "request", client, replica };

@@ -3,9 +3,9 @@
  * each side meets its own copy of every traitor. A round ends in the middle of an exchange, and then the leader is usually replaced.
  */
 import { millisecond, type ReplicaId } from "../../sdk/core/ids.ts";
-import type { Random } from "../../sdk/core/random.ts";
+import { shuffled, type Random } from "../../sdk/core/random.ts";
 import type { TraitorFault } from "../../cluster/faults/scenario.ts";
-import { indexOnLink, requestOf, shuffled, typeOf } from "./rounds.ts";
+import { indexOnLink, requestOf, typeOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
 import type { Walk } from "./walk.ts";
 

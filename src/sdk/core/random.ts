@@ -81,3 +81,12 @@ class Xoshiro implements Random {
 /** Creates the named stream of a seed. Each actor in a run has its own, so its draws never shift another's. */
 export const createRandom = (seed: number, stream: string): Random =>
   new Xoshiro((hashText(stream, Math.floor(seed / 2 ** 32) | 0) ^ mixBits(seed | 0)) | 0);
+
+export const shuffled = <T>(items: readonly T[], random: Random): T[] => {
+  const order = [...items];
+  for (let i = order.length - 1; i > 0; i--) {
+    const j = random.below(i + 1);
+    [order[i], order[j]] = [order[j]!, order[i]!];
+  }
+  return order;
+};

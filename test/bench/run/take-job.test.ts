@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { takeJob, type Job } from "../../../src/bench/run/experiment.ts";
+import { takeJob } from "../../../src/bench/run/experiment.ts";
+import type { Job } from "../../../src/bench/run/job.ts";
 
 test("a thread keeps to its protocol, then takes one that no other runs, and then any", () => {
   const waiting = ["a", "b", "c", "a", "b", "c", "b", "b"].map(

@@ -49,7 +49,7 @@ test.each([
   const files: Record<string, string> = { "/proc/self/cgroup": groups, [path]: periods(500, 400) };
   const meter = machineMeter((file) => files[file] ?? "");
   files[path] = periods(550, 400);
-  expect(meter().quota).toBeUndefined();
+  expect(meter().quota).toEqual({ periods: 50, throttled: 0 });
   files[path] = periods(600, 430);
   expect(meter().quota).toEqual({ periods: 100, throttled: 30 });
 });

@@ -10,7 +10,7 @@ import { runsOf, spreadOf, type Plan } from "../../../bench/plan/plan.ts";
 import type { SubjectUse } from "../../../bench/plan/subject.ts";
 import { accepts, loadProtocol } from "../../../hosts/plugins/modules.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
-import type { Job } from "../../../bench/run/experiment.ts";
+import type { Job } from "../../../bench/run/job.ts";
 
 /** A snapshot read waits for commands that other clients send, so its latency has no closed form. */
 export const rankedKinds = ["log", "index", "lease", "quorum", "local"] as const satisfies readonly ReadKind[];

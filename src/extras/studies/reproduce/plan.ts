@@ -2,7 +2,7 @@
 import { millisecond } from "../../../sdk/core/ids.ts";
 import { type Protocol } from "../../../sdk/core/protocol.ts";
 import { createRandom } from "../../../sdk/core/random.ts";
-import type { Job } from "../../../bench/run/experiment.ts";
+import type { Job } from "../../../bench/run/job.ts";
 import { planOf, runsOf, type Plan } from "../../../bench/plan/plan.ts";
 import type { RunFlags } from "../../../bench/plan/flags.ts";
 import { runDefaults } from "../../../bench/plan/flags.ts";

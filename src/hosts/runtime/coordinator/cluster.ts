@@ -7,6 +7,7 @@ import type { MaintenanceRequest } from "../../../cluster/faults/maintenance.ts"
 import type { Unsynced } from "../../../cluster/faults/scenario.ts";
 import type { MoveOrder } from "../../../cluster/group/range-map.ts";
 import type { GroupId } from "../../../cluster/group/spec.ts";
+import type { SliceMessage } from "../node/control.ts";
 import type { ConfChangeRequest } from "../node/members.ts";
 import type { Phase } from "../node/phase.ts";
 import type { Report } from "../node/reports.ts";
@@ -40,6 +41,8 @@ export interface Cluster {
   betray?(node: number, treachery: Treachery): void;
   /** Asks each replica for a `state` report, if the cluster supports that. */
   requestStatus?(): void;
+  /** Freezes or thaws all nodes, if the cluster supports that. */
+  tellAll?(message: SliceMessage): void;
   /** This is null if the run did not start the nodes. */
   readonly machines: Machines | null;
   /** Ends all nodes, whatever they are doing. */

@@ -14,7 +14,6 @@ import { decodeMap, type RangeMap } from "../../../cluster/group/range-map.ts";
 import { replicaOn, type GroupId, type NodeId } from "../../../cluster/group/spec.ts";
 import { LeaderHistory } from "../../../cluster/measure/leaders.ts";
 import type { WarmedUp } from "../../../cluster/measure/steady.ts";
-import { threadCpu } from "../node/meter.ts";
 import { phase } from "../node/phase.ts";
 import type { GroupReport, Report } from "../node/reports.ts";
 import { groupsOf, type RunSettings } from "../node/settings.ts";
@@ -23,12 +22,11 @@ import type { Cluster, ClusterListener } from "./cluster.ts";
 import { GroupMonitor } from "./group-monitor.ts";
 import { drainLimit, interruptedDrainLimit, progressLimit, startLimit, stopLimit } from "./limits.ts";
 import { LiveFaults } from "./live-faults.ts";
-import { machineMeter } from "./machine.ts";
 import { Measurements } from "./measurements.ts";
 import { LiveOperator } from "./operator.ts";
 import type { LostReplica, Progress, RunHooks, RunOutcome } from "./outcome.ts";
 import { Preparation } from "./preparation.ts";
-import { SuspensionMeter } from "./suspension.ts";
+import { RunClock, type WindowUsage } from "./run-clock.ts";
 import { Waiter } from "./waiter.ts";
 
 /** The hooks are called at this interval, in ms. */
@@ -55,7 +53,7 @@ class Coordinator implements ClusterListener {
   readonly #hooks: RunHooks;
   readonly #signal: AbortSignal | undefined;
   readonly #waiter = new Waiter();
-  readonly #suspension = new SuspensionMeter();
+  readonly #clock: RunClock;
   readonly #cluster: Cluster;
   readonly #layout: Layout;
   readonly #tenures = new Tenures();
@@ -85,7 +83,7 @@ class Coordinator implements ClusterListener {
   #countsLost = false;
   #inMemory = false;
   #stage: Progress["phase"] = "start";
-  #stageBegan = performance.now();
+  #stageBegan: Micros;
 
   constructor(create: ClusterFactory, settings: RunSettings, hooks: RunHooks, signal: AbortSignal | undefined) {
     const { faults, requestTimeout } = settings;
@@ -107,6 +105,9 @@ class Coordinator implements ClusterListener {
     );
     this.#measurements = new Measurements(settings);
     this.#cluster = create(settings, this);
+    const hasAllNodes = (nodes: ReadonlySet<NodeId>): boolean => this.#missing(nodesIn(settings), nodes).length === 0;
+    this.#clock = new RunClock(this.#cluster, this.#waiter, hooks.slices, hasAllNodes);
+    this.#stageBegan = this.#clock.now;
     this.#operators = this.#layout.groups.map(
       ({ nodes }, group) =>
         new LiveOperator([...nodes.keys()], this.#groups[group]!.members.latest, requestTimeout, {
@@ -128,7 +129,7 @@ class Coordinator implements ClusterListener {
   async run(): Promise<RunOutcome> {
     const notify = (): void => this.#waiter.notify();
     const ticker = setInterval(() => {
-      this.#hooks.progress?.(this.#progress());
+      if (!this.#clock.isFrozen) this.#hooks.progress?.(this.#progress());
       if (this.#hooks.state !== undefined && this.#stage !== "start") this.#cluster.requestStatus?.();
     }, progressInterval);
     this.#signal?.addEventListener("abort", notify);
@@ -136,7 +137,7 @@ class Coordinator implements ClusterListener {
       await this.#start();
       const window = await this.#applyLoad();
       await this.#drain();
-      this.#suspension.stop();
+      this.#clock.suspension.stop();
       await this.#settle();
       const interrupted = this.#isAborted();
       // The counts are copied now, because a late retry may still be executed before a replica ends.
@@ -146,7 +147,7 @@ class Coordinator implements ClusterListener {
     } finally {
       this.#signal?.removeEventListener("abort", notify);
       clearInterval(ticker);
-      this.#suspension.stop();
+      this.#clock.suspension.stop();
       this.#faults?.stop();
       for (const operator of this.#operators) operator.stop();
       await this.#cluster.terminate();
@@ -157,6 +158,8 @@ class Coordinator implements ClusterListener {
 
   async #start(): Promise<void> {
     await this.#untilAll(nodesIn(this.#settings), this.#loaded, "load its modules");
+    // Starting changes V8's options, after which the other clusters could not load from the compile cache.
+    await this.#hooks.slices?.next(phase.start);
     this.#cluster.enter(phase.start);
     await this.#untilAll(this.#layout.nodes, this.#started, "start");
     for (const { members } of this.#groups) members.begin();
@@ -165,34 +168,35 @@ class Coordinator implements ClusterListener {
   async #applyLoad(): Promise<MeasuredWindow> {
     this.#enter("prepare", phase.prepare);
     await this.#preparation.untilDone(this.#settings.loads, this.#waiter, this.#isAborted);
+    await this.#clock.nextSlice(phase.warmUp);
     this.#enter("warm-up", phase.warmUp);
     // Requests that are open during the measurement begin in the warm-up and end in the drain.
-    this.#suspension.start();
+    this.#clock.suspension.start();
     const warmedUp = await this.#warmUp();
 
+    await this.#clock.nextSlice(phase.measure);
     this.#enter("measure", phase.measure);
-    const cpuBefore = threadCpu();
-    const readMachine = machineMeter();
-    this.#leaderHistory.open(performance.now() * 1000);
+    this.#clock.openWindow();
+    this.#leaderHistory.open(this.#clock.now);
     this.#faults?.begin();
     const isOver = () => this.#isAborted() || this.#cluster.isDone === true || this.#endedByBudget.has("measure");
-    await this.#waiter.until(isOver, this.#settings.duration);
+    await this.#clock.run(phase.measure, isOver, this.#settings.duration);
     this.#leaderHistory.close();
-    const cpu = threadCpu() - cpuBefore;
 
     this.#enter("drain", phase.drain);
-    const machine = readMachine();
+    const usage = this.#clock.closeWindow();
     this.#faults?.end();
-    return { warmedUp, cpu, machine };
+    await this.#clock.nextSlice(phase.drain);
+    return { warmedUp, ...usage };
   }
 
   async #warmUp(): Promise<WarmedUp> {
     const { loads, warmup, untilSteady } = this.#settings;
-    const began = performance.now();
+    const began = this.#clock.now;
     const steady = (): boolean => untilSteady && this.#transients.length === loads;
     const isCutShort = (): boolean => this.#endedByBudget.has("warm-up");
-    await this.#waiter.until(() => steady() || isCutShort() || this.#isAborted(), warmup);
-    const took = untilSteady || isCutShort() ? Math.round((performance.now() - began) * 1000) : warmup;
+    await this.#clock.run(phase.warmUp, () => steady() || isCutShort() || this.#isAborted(), warmup);
+    const took = untilSteady || isCutShort() ? this.#clock.now - began : warmup;
     return { took, transient: steady() ? Math.max(...this.#transients) : null };
   }
 
@@ -262,7 +266,7 @@ class Coordinator implements ClusterListener {
       work: { replicas: replicaWork, loads: loadWork, judge: { cpu } },
       usage,
       machine,
-      suspended: this.#suspension.total,
+      suspended: this.#clock.suspension.total,
       io,
       inMemory: this.#inMemory,
       treasonByGroup: this.#groups.map(({ treason }) => treason),
@@ -339,6 +343,8 @@ class Coordinator implements ClusterListener {
         return;
       case "started":
         return void this.#started.add(node);
+      case "frozen":
+        return this.#clock.onFrozen(node, report.at);
       case "traitor":
         return this.#betrayed(node);
       case "prepared":
@@ -397,7 +403,7 @@ class Coordinator implements ClusterListener {
     if (report.type === "members") this.#operators[group]!.membersChanged(report.members, report.changes);
     if (report.type === "released") this.#faults?.moves.frozen(report.tenure);
     if (report.type === "snapshot") this.#faults?.groups[group]!.maintenance.snapshotTaken(replica, report);
-    if (report.type === "led" && this.#leaderHistory.led(group, replica, performance.now() * 1000, report.ballot))
+    if (report.type === "led" && this.#leaderHistory.led(group, replica, this.#clock.now, report.ballot))
       this.#faults?.led(replica, group);
   }
 
@@ -435,7 +441,7 @@ class Coordinator implements ClusterListener {
 
   #enter(stage: Progress["phase"], entered: (typeof phase)["prepare" | "warmUp" | "measure" | "drain"]): void {
     this.#stage = stage;
-    this.#stageBegan = performance.now();
+    this.#stageBegan = this.#clock.now;
     this.#cluster.enter(entered);
   }
 
@@ -444,12 +450,10 @@ class Coordinator implements ClusterListener {
   }
 
   #progress(): Progress {
-    const elapsed = Math.round((performance.now() - this.#stageBegan) * 1000);
+    const elapsed = this.#clock.now - this.#stageBegan;
     return { phase: this.#stage, elapsed, completed: this.#cluster.completed, prepared: this.#preparation.share };
   }
 }
 
-/** Describes what the coordinator itself measures. `cpu` is the CPU time of its thread, which mostly runs the checkers. */
-interface MeasuredWindow extends Pick<RunOutcome, "warmedUp" | "machine"> {
-  readonly cpu: Micros;
-}
+/** Describes what the coordinator itself measures. */
+type MeasuredWindow = WindowUsage & Pick<RunOutcome, "warmedUp">;

@@ -98,7 +98,7 @@ export const machineMeter = (kernel = linux): (() => MachineUsage) => {
         periods: periods - opened.quotas[group]!.periods,
         throttled: throttled - opened.quotas[group]!.throttled,
       }))
-      .filter(({ throttled }) => throttled > 0)
+      .filter(({ periods }) => periods > 0)
       .sort((a, b) => b.throttled / b.periods - a.throttled / a.periods);
     return {
       window: closed.at - opened.at,
@@ -109,6 +109,19 @@ export const machineMeter = (kernel = linux): (() => MachineUsage) => {
       coordinator: closed.own - opened.own,
       ...(quota && { quota }),
     };
+  };
+};
+
+/** Returns the usage of two periods together. */
+export const addUsage = (a: MachineUsage, b: MachineUsage): MachineUsage => {
+  const ofQuota = (what: "periods" | "throttled"): number => (a.quota?.[what] ?? 0) + (b.quota?.[what] ?? 0);
+  return {
+    window: a.window + b.window,
+    cores: b.cores,
+    all: a.all === null || b.all === null ? null : a.all + b.all,
+    stolen: a.stolen + b.stolen,
+    coordinator: a.coordinator + b.coordinator,
+    ...((a.quota ?? b.quota) && { quota: { periods: ofQuota("periods"), throttled: ofQuota("throttled") } }),
   };
 };
 

@@ -14,6 +14,7 @@ import type { IoUsage, MachineUsage, Usage } from "../../../cluster/measure/usag
 import type { WorkDone } from "../../../cluster/measure/work.ts";
 import type { ReplicaState } from "../node/request-stats.ts";
 import type { LiveFaultsOutcome } from "./live-faults.ts";
+import type { Slices } from "./time-slices.ts";
 import type { TracedRun } from "../../sim/trace.ts";
 
 export interface Progress {
@@ -33,6 +34,8 @@ export interface RunHooks {
   state?(replica: ReplicaId, state: ReplicaState): void;
   /** This is called with each step of the scenario that is about to be injected. */
   readonly fault?: (fault: Fault) => void;
+  /** This is set if the cluster takes turns with others. */
+  readonly slices?: Slices | undefined;
 }
 
 /** A replica that stopped by itself while the others went on, with its error message. */

@@ -27,6 +27,7 @@ export class SuspensionMeter {
   }
 
   start(): void {
+    if (this.#timer !== null) return;
     this.#asleep = this.#timeAsleep();
     this.#timer = setInterval(() => this.#sample(), interval / millisecond);
     process.on("SIGCONT", this.#onContinued);

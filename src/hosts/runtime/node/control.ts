@@ -1,10 +1,18 @@
 /** The messages that control a node. The coordinator, an operator and a gateway use the same ones, in every transport. */
+import type { Micros } from "../../../sdk/core/ids.ts";
 import type { Treachery } from "../../../sdk/core/treachery.ts";
 import type { MaintenanceRequest } from "../../../cluster/faults/maintenance.ts";
 import type { MoveOrder } from "../../../cluster/group/range-map.ts";
 import type { GroupId } from "../../../cluster/group/spec.ts";
 import type { LinkCondition } from "../../../cluster/network/condition.ts";
 import type { ConfChangeRequest } from "./members.ts";
+
+/** These end and begin the time slices of a paired run. */
+export type SliceMessage =
+  /** The node reports `frozen`, and then handles no input and no timer. */
+  | { readonly type: "freeze" }
+  /** The node goes on. See `NodeClock.skipped`. */
+  | { readonly type: "thaw"; readonly skipped: Micros };
 
 export type ControlMessage =
   /** Sets the conditions of these outgoing links. All others stay as they are. */

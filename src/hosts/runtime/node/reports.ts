@@ -30,6 +30,8 @@ type ProgressReport =
   /** The node has loaded its modules. `inMemory` is true if its journal is on a file system where a sync does nothing. */
   | { readonly type: "loaded"; readonly inMemory?: boolean }
   | { readonly type: "started" }
+  /** The node has ended its time slice at this `machineTime`. */
+  | { readonly type: "frozen"; readonly at: Micros }
   /** The node misbehaves, so no checker may look at it. */
   | { readonly type: "traitor" }
   /** The load has `count` of the operations that prepare the store, and has completed `done` of them. */

@@ -4,6 +4,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import type { Micros } from "../../../sdk/core/ids.ts";
 import { diskTimeSince, type DiskTime, type Usage } from "../../../cluster/measure/usage.ts";
 import { diskTime } from "../../storage/disk-time.ts";
+import type { NodeClock } from "./clock.ts";
 import { phase, type Phase } from "./phase.ts";
 import type { Report } from "./reports.ts";
 
@@ -18,13 +19,15 @@ export class UsageMeter {
   readonly #cpu: () => Micros;
   readonly #idle: () => Micros;
   readonly #ownProcess: boolean;
+  readonly #clock: Pick<NodeClock, "skipped">;
   readonly #observer = new PerformanceObserver((list) => this.#collected(list.getEntries()));
   readonly #pauses: Pause[] = [];
   #opened: Reading;
   #closed: Reading;
 
   /** `cpu` and `idle` return totals: the node's CPU time, and the time for which its thread had nothing to do. */
-  constructor(cpu: () => Micros, idle: () => Micros, ownProcess: boolean) {
+  constructor(cpu: () => Micros, idle: () => Micros, ownProcess: boolean, clock = { skipped: 0 }) {
+    this.#clock = clock;
     this.#cpu = cpu;
     this.#idle = idle;
     this.#ownProcess = ownProcess;
@@ -48,7 +51,8 @@ export class UsageMeter {
 
   report(): Report {
     const [opened, closed] = [this.#opened, this.#closed];
-    const window = closed.at - opened.at;
+    const elapsed = closed.at - opened.at;
+    const window = elapsed - (closed.skipped - opened.skipped);
     const pauses = this.#pauses
       .filter(({ startTime }) => startTime * 1000 >= opened.at && startTime * 1000 < closed.at)
       .map(({ duration }) => duration * 1000);
@@ -57,7 +61,7 @@ export class UsageMeter {
     const usage: Usage = {
       window,
       cpu: closed.cpu - opened.cpu,
-      busy: Math.max(0, window - (closed.idle - opened.idle)),
+      busy: Math.min(window, Math.max(0, elapsed - (closed.idle - opened.idle))),
       process: closed.process - opened.process,
       pauses: {
         count: pauses.length,
@@ -77,6 +81,7 @@ export class UsageMeter {
     const whole = this.#ownProcess ? process.cpuUsage() : { user: 0, system: 0 };
     return {
       at: performance.now() * 1000,
+      skipped: this.#clock.skipped,
       idle: this.#idle(),
       cpu: this.#cpu(),
       process: whole.user + whole.system,
@@ -87,6 +92,7 @@ export class UsageMeter {
 
 interface Reading {
   readonly at: Micros;
+  readonly skipped: Micros;
   readonly idle: Micros;
   readonly cpu: Micros;
   readonly process: Micros;

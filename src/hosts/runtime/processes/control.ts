@@ -4,13 +4,14 @@
  */
 import { deserialize, serialize } from "node:v8";
 import { DecodeError } from "../../../sdk/core/bytes.ts";
-import type { ControlMessage } from "../node/control.ts";
+import type { ControlMessage, SliceMessage } from "../node/control.ts";
 import type { Phase } from "../node/phase.ts";
 import type { Report } from "../node/reports.ts";
 import type { RunSettings } from "../node/settings.ts";
 
 export type ProcessControl =
   | ControlMessage
+  | SliceMessage
   /** Begins a run. A node takes part in one run at a time. */
   | { readonly type: "attach"; readonly settings: RunSettings }
   | { readonly type: "enter"; readonly phase: Phase }

@@ -10,6 +10,7 @@ import type { Micros } from "../../../sdk/core/ids.ts";
 import { Layout } from "../../../cluster/group/layout.ts";
 import type { FrameQueue } from "../../transport/frames.ts";
 import { Endpoint, isAbsence, type Address, type EndpointListener } from "../../transport/tcp/endpoint.ts";
+import { machineTime, NodeClock } from "../node/clock.ts";
 import { decodeMessage } from "../node/gateway-codec.ts";
 import type { FromGateway } from "../node/gateway-handler.ts";
 import { liveCrypto, type NodeKeys } from "../node/keys.ts";
@@ -37,7 +38,7 @@ const progressInterval = 200;
 export class ProcessRuntime implements NodeRuntime, EndpointListener {
   now: Micros = 0;
   readonly endpoint: Endpoint;
-  readonly #began = performance.now();
+  readonly #clock = new NodeClock();
   readonly #config: ClusterConfig;
   readonly #self: number;
   readonly #coordinator: number;
@@ -46,6 +47,8 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   #role: NodeRole | null = null;
   /** The inputs that arrived before the node had a role. */
   readonly #inputs: (() => void)[] = [];
+  /** While the node is frozen, this has the inputs that wait for it. Otherwise it is null. */
+  #frozen: (() => void)[] | null = null;
   #inTurn = false;
   /** The buffer of the latest read. All frames in it arrived at the same time. */
   #lastRead: Uint8Array | null = null;
@@ -70,7 +73,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   #keepsShaping = false;
   /** This is null if no profile was requested. */
   #profile: NodeProfile | null = null;
-  readonly #meter = new UsageMeter(threadCpu, () => performance.eventLoopUtilization().idle * 1000, true);
+  readonly #meter = new UsageMeter(threadCpu, () => performance.eventLoopUtilization().idle * 1000, true, this.#clock);
   /** This serves deadlines that need more precision than Node's timers have. */
   #preciseAlarm: Alarm | null = null;
 
@@ -185,6 +188,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
 
   /** Runs `step` in the current turn, or in a new one. */
   turn(step: () => void): void {
+    if (this.#frozen !== null) return void this.#frozen.push(step);
     this.#beginTurn();
     step();
   }
@@ -200,16 +204,16 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     }
     if (node > this.#operator && !up) this.#role?.onGatewayMessage?.(node, null);
     if (node >= this.#operator) return;
-    this.#beginTurn();
     this.#missed.delete(node);
     this.#shaping?.clear(node); // A new connection must not carry what was sent while there was none.
-    this.#role?.linked?.(node, up);
+    this.turn(() => this.#role?.linked?.(node, up));
   }
 
   received(node: number, bytes: Uint8Array, start: number, end: number): void {
+    if (this.#frozen !== null && node !== this.#coordinator) return this.#keepFrame(node, bytes, start, end);
     // The process may have been stopped since its turn began, and a lease may have expired. No input may be newer than
     // `now`.
-    if (this.#inTurn && bytes !== this.#lastRead) this.now = this.#clock();
+    if (this.#inTurn && bytes !== this.#lastRead) this.now = this.#clock.now;
     this.#lastRead = bytes;
     this.#beginTurn();
     if (node < this.#coordinator) {
@@ -228,6 +232,8 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     // Without an attach on this connection the node has no settings, or those of an earlier run.
     if (!this.#attached) return;
     if (message.type === "enter") this.#enter(message.phase);
+    else if (message.type === "freeze") setImmediate(this.#freeze);
+    else if (message.type === "thaw") this.#thaw(message.skipped);
     else if (message.type === "conditions") this.#impose(message.links);
     else if (message.type === "delays")
       (this.#shaping ?? this.#shape(this.#settings!)).delayRequests(message.from, message.links);
@@ -290,6 +296,24 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     this.#impose(message.links);
   }
 
+  /** This runs after the present turn has ended. */
+  readonly #freeze = (): void => {
+    this.#frozen = [];
+    this.#send({ type: "frozen", at: machineTime() });
+  };
+
+  #keepFrame(node: number, bytes: Uint8Array, start: number, end: number): void {
+    this.turn(() => this.received(node, bytes, start, end));
+  }
+
+  #thaw(skipped: Micros): void {
+    const inputs = this.#frozen ?? [];
+    this.#frozen = null;
+    this.#clock.skipped = skipped;
+    this.now = this.#clock.now;
+    for (const input of inputs) input();
+  }
+
   #enter(entered: Phase): void {
     if (entered > this.#requested) this.#requested = entered;
     this.#advance();
@@ -341,18 +365,23 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   #beginTurn(): void {
     if (this.#inTurn) return;
     this.#inTurn = true;
-    this.now = this.#clock();
+    this.now = this.#clock.now;
     setImmediate(this.#endTurn);
   }
 
   readonly #endTurn = (): void => {
+    if (this.#frozen !== null) {
+      this.endpoint.flush();
+      this.#inTurn = false;
+      return;
+    }
     const role = this.#role;
     if (role !== null) {
-      if (role.precise === true) this.now = this.#clock();
+      if (role.precise === true) this.now = this.#clock.now;
       role.timers.fire(this.now, (timer) => role.timer(timer));
       role.endTurn();
     }
-    this.#shaping?.flush(this.#clock(), this.#direct, (to, reason) => this.endpoint.lose(to, reason));
+    this.#shaping?.flush(this.#clock.now, this.#direct, (to, reason) => this.endpoint.lose(to, reason));
     this.endpoint.flush();
     this.#inTurn = false;
     const due = role?.timers.next ?? Infinity;
@@ -364,7 +393,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   #setPreciseAlarm(at: Micros): void {
     if (at === Infinity) return;
     this.#preciseAlarm ??= new Alarm(
-      () => this.#clock(),
+      () => this.#clock.now,
       () => this.#beginTurn(),
     );
     this.#preciseAlarm.set(at);
@@ -380,11 +409,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
         this.#alarm = null;
         this.#beginTurn();
       },
-      Math.max(0, Math.ceil((at - this.#clock()) / 1000)),
+      Math.max(0, Math.ceil((at - this.#clock.now) / 1000)),
     );
-  }
-
-  #clock(): Micros {
-    return Math.floor((performance.now() - this.#began) * 1000);
   }
 }

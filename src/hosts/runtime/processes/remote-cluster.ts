@@ -12,6 +12,7 @@ import type { Members } from "../../../sdk/core/replies.ts";
 import { Endpoint, type Address, type EndpointListener } from "../../transport/tcp/endpoint.ts";
 import type { MaintenanceRequest } from "../../../cluster/faults/maintenance.ts";
 import type { Cluster, ClusterListener, Machines } from "../coordinator/cluster.ts";
+import type { SliceMessage } from "../node/control.ts";
 import type { ConfChangeRequest } from "../node/members.ts";
 import { phase, type Phase } from "../node/phase.ts";
 import type { RunSettings } from "../node/settings.ts";
@@ -124,6 +125,10 @@ export class RemoteCluster implements Cluster, EndpointListener {
 
   requestStatus(): void {
     for (let replica = 0; replica < this.#layout.nodes; replica++) this.#send(replica, { type: "status" });
+  }
+
+  tellAll(message: SliceMessage): void {
+    for (const node of this.#completed.keys()) this.#send(node, message);
   }
 
   get machines(): Machines | null {

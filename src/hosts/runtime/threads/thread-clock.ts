@@ -1,25 +1,22 @@
 /** The clock of one thread. It also divides the thread's CPU time among the nodes that share it. */
 import type { Micros } from "../../../sdk/core/ids.ts";
+import { NodeClock } from "../node/clock.ts";
 import { threadCpu } from "../node/meter.ts";
 
-export class ThreadClock {
+export class ThreadClock extends NodeClock {
   /** How long the thread has slept. */
   idle: Micros = 0;
-  readonly #began = performance.now();
   /** The duration of each node's turns since the last `apportionCpu`. */
   readonly #turns = new Map<number, Micros>();
   readonly #cpu = new Map<number, Micros>();
   #apportioned = threadCpu();
 
   constructor(nodes: readonly number[]) {
+    super();
     for (const node of nodes) {
       this.#turns.set(node, 0);
       this.#cpu.set(node, 0);
     }
-  }
-
-  get now(): Micros {
-    return Math.floor((performance.now() - this.#began) * 1000);
   }
 
   tookTurn(node: number, duration: Micros): void {

@@ -12,6 +12,7 @@ import { Layout } from "../../../cluster/group/layout.ts";
 import type { MoveOrder } from "../../../cluster/group/range-map.ts";
 import type { GroupId } from "../../../cluster/group/spec.ts";
 import type { Cluster, ClusterListener, Machines } from "../coordinator/cluster.ts";
+import type { SliceMessage } from "../node/control.ts";
 import { freshKeys } from "../node/keys.ts";
 import { phase, type Phase } from "../node/phase.ts";
 import type { ConfChangeRequest } from "../node/members.ts";
@@ -109,6 +110,11 @@ export class ThreadCluster implements Cluster {
 
   requestStatus(): void {
     for (let replica = 0; replica < this.#threads.length - 1; replica++) this.#send(replica, { type: "status" });
+  }
+
+  tellAll(message: SliceMessage): void {
+    for (const worker of this.#workers) worker.postMessage(message, []);
+    for (const thread of this.#workers.keys()) this.#signals.messageSent(thread);
   }
 
   readonly machines: Machines = {

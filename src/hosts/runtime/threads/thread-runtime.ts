@@ -82,6 +82,7 @@ export class ThreadRuntime implements NodeRuntime {
       () => this.cpu,
       () => clock.idle,
       false,
+      clock,
     );
     this.#profile =
       settings.profile === null ? null : new NodeProfile(settings.profile, nodeName(node, new Layout(settings)));

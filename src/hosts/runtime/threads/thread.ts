@@ -8,6 +8,8 @@ import { redirectConsole } from "../../plugins/worker-console.ts";
 import { loadProtocol, loadWorkload } from "../../plugins/modules.ts";
 import { inFrames } from "../node/request-sender.ts";
 import { ClientsHost } from "../node/clients-host.ts";
+import { machineTime } from "../node/clock.ts";
+import type { SliceMessage } from "../node/control.ts";
 import { phase, type Phase } from "../node/phase.ts";
 import type { NodeRole } from "../node/runtime.ts";
 import type { NodeKeys } from "../node/keys.ts";
@@ -30,6 +32,7 @@ redirectConsole();
 
 const [{ thread, wiring, settings, keys }] = (await once(parentPort!, "message")) as [ThreadData];
 const signals = new Signals(wiring.signals);
+const doorbell = signals.doorbell(thread);
 const nodes = wiring.threads.flatMap((its, node) => (its === thread ? [node] : []));
 const clock = new ThreadClock(nodes);
 const mayBetray = hasTraitors(settings.faults?.steps);
@@ -60,16 +63,34 @@ const roleOf = async (runtime: ThreadRuntime): Promise<NodeRole> =>
         await loadLearners(settings),
       );
 
+const sleep = (until: Micros): void => {
+  const asleep = clock.now;
+  doorbell.wait((until - asleep) / 1000);
+  clock.idle += clock.now - asleep;
+};
+
+/** Handles the coordinator's messages. After `freeze` it returns only when the thread is thawed. */
 const takeMessages = (): void => {
-  for (let received; (received = receiveMessageOnPort(parentPort!)) !== undefined;) {
-    const { node, message } = received.message as AddressedMessage;
-    runtimes.find((runtime) => runtime.node === node)!.onControl(message);
+  for (let isFrozen = false; ;) {
+    const received = receiveMessageOnPort(parentPort!)?.message as AddressedMessage | SliceMessage | undefined;
+    if (received === undefined) {
+      if (!isFrozen) return;
+      sleep(Infinity);
+    } else if ("node" in received) {
+      runtimes.find(({ node }) => node === received.node)!.onControl(received.message);
+    } else if (received.type === "freeze") {
+      isFrozen = true;
+      const at = machineTime();
+      for (const runtime of runtimes) runtime.report({ type: "frozen", at });
+    } else {
+      isFrozen = false;
+      clock.skipped = received.skipped;
+    }
   }
 };
 
 /** Runs until the stop phase. It never returns to the event loop, because that wakes more slowly than a doorbell. */
 const takeTurns = (): void => {
-  const doorbell = signals.doorbell(thread);
   // No ring is read before all threads have loaded their modules.
   while (signals.phase === phase.boot) doorbell.wait(Infinity);
   let messagesTaken = 0;
@@ -86,15 +107,14 @@ const takeTurns = (): void => {
     if (messagesTaken !== signals.messages) {
       messagesTaken = signals.messages;
       takeMessages();
+      continue; // A frozen thread may have slept through the start of a phase.
     }
     let next: Micros = Infinity;
     for (const runtime of runtimes) {
       signals.serve(thread, runtime.node);
       next = Math.min(next, runtime.turn());
     }
-    const asleep = clock.now;
-    doorbell.wait((next - asleep) / 1000);
-    clock.idle += clock.now - asleep;
+    sleep(next);
   }
 };
 

@@ -1,0 +1,65 @@
+/** One run of an experiment, and how its progress, its result or its failure is reported. */
+import { pluginFrames } from "../../sdk/core/thrown.ts";
+import type { Quorums } from "../../cluster/faults/quorums.ts";
+import { replayOf } from "../plan/replay.ts";
+import type { RunResult } from "../result/result.ts";
+import type { RunHooks } from "../../hosts/runtime/coordinator/outcome.ts";
+import { withApplicableChecks } from "./verdicts.ts";
+import { Interrupted } from "../../hosts/runtime/coordinator/coordinate.ts";
+import type { Plan, PlannedRun } from "../plan/planned.ts";
+import type { Host, Outcome, RunContext } from "./outcome.ts";
+
+/** One run to execute. */
+export interface Job {
+  /** Its index among the runs of the result. */
+  readonly index: number;
+  readonly plan: Plan;
+  readonly run: PlannedRun;
+}
+
+export interface ExperimentHooks {
+  /** `done` is the fraction of the whole experiment that is finished, 0 … 1. */
+  progress?(doing: string, done: number): void;
+  /** This is called when a live run of a protocol begins, and returns the hooks that follow that run. */
+  watch?(job: Job, quorums: Quorums): RunHooks;
+  /** This is called when a run ends. Simulated runs may end in any order. */
+  finished(job: Job, result: RunResult, outcome: Outcome): Promise<void> | void;
+}
+
+/** A run ended with an exception from the protocol, the workload or the harness. */
+export class RunFailure extends Error {
+  override readonly name = "RunFailure";
+  /** The command that reproduces the failure. */
+  readonly replay: string;
+
+  constructor(plan: Plan, run: PlannedRun, cause: unknown) {
+    super(`${run.protocol.name}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    this.replay = replayOf(plan, run);
+  }
+
+  /** The message for the user: what happened, where a plug-in threw it, and how to reproduce it. */
+  get report(): string {
+    return [`paxbench: ${this.message}`, ...this.#frames(), `replay: ${this.replay}`].join("\n");
+  }
+
+  /** Returns the stack frames from the thread that failed, not from the one that passed the error on. */
+  #frames(): string[] {
+    let origin = this.cause;
+    while (origin instanceof Error && origin.cause !== undefined) origin = origin.cause;
+    const stack = origin instanceof Error ? (origin.stack ?? "") : "";
+    const frames = pluginFrames(stack);
+    if (frames.length > 0 || stack === "" || stack.startsWith("Error:")) return frames; // from a plug-in, or thrown on purpose
+    return [stack];
+  }
+}
+
+/** `share` is the finished fraction of this job, 0 … 1. */
+export type JobProgress = (job: Job, doing: string, share: number) => void;
+
+export const runOn = async (host: Host, { plan, run }: Job, context: RunContext): Promise<Outcome> => {
+  try {
+    return withApplicableChecks(run, await host.run(plan, run, context));
+  } catch (error) {
+    throw error instanceof Interrupted ? error : new RunFailure(plan, run, error);
+  }
+};

@@ -1,0 +1,62 @@
+/** Divides the jobs of a paired experiment into the groups that are up at the same time. */
+import { totalmem } from "node:os";
+import { createRandom, shuffled } from "../../sdk/core/random.ts";
+import { historyOf, layoutOf, type Plan } from "../plan/planned.ts";
+import type { Job } from "./job.ts";
+
+/** Runs of one point and repeat, which are compared with the first protocol. */
+export interface Comparison {
+  readonly baseline: Job;
+  /** If this is true, another group or an earlier attempt has the baseline's result, and it runs only as a reference. */
+  readonly isReference: boolean;
+  readonly others: readonly Job[];
+}
+
+const mebibyte = 2 ** 20;
+
+/** The limit does not depend on what is free, so that a command forms the same groups each time. */
+const memoryLimit = (): number =>
+  Math.min(4096 * mebibyte, totalmem() / 2, process.constrainedMemory() / 2 || Infinity);
+
+/** Estimates the memory of one cluster under load. */
+const memoryOf = (plan: Plan): number =>
+  ((layoutOf(plan).nodes + 1) * (plan.transport === "tcp" ? 110 : 70) + (historyOf(plan) === true ? 800 : 0)) *
+  mebibyte;
+
+export const jobsIn = ({ baseline, others }: Comparison): Job[] => [baseline, ...others];
+
+/**
+ * All runs of a repeat form one group if they fit into `limit` bytes. Otherwise each repeat combines other points, so that
+ * the machine's drift widens the spread of a curve instead of bending it.
+ */
+export const pairedGroups = (jobs: readonly Job[], limit = memoryLimit()): Comparison[][] =>
+  [...Map.groupBy(jobs, ({ run }) => run.repeat).values()].flatMap((ofRepeat) => {
+    const random = createRandom(ofRepeat[0]!.run.seed, "groups");
+    const points = shuffled([...Map.groupBy(ofRepeat, ({ plan }) => plan).values()], random);
+    const groups: Comparison[][] = [];
+    let free = 0;
+    for (const comparison of points.flatMap((point) => comparisonsOf(shuffled(point, random), limit))) {
+      const needed = jobsIn(comparison).length * memoryOf(comparison.baseline.plan);
+      if (needed > free) {
+        groups.push([]);
+        free = limit;
+      }
+      groups.at(-1)!.push(comparison);
+      free -= needed;
+    }
+    return groups;
+  });
+
+/** If a point has more protocols than fit, the first one runs beside each part of them. */
+const comparisonsOf = (point: readonly Job[], limit: number): Comparison[] => {
+  const { plan, run } = point[0]!;
+  const protocol = plan.protocols[0]!;
+  const own = point.find((job) => job.run.protocol === protocol);
+  const others = point.filter((job) => job !== own);
+  const parts = Math.max(1, Math.ceil(others.length / Math.max(1, Math.floor(limit / memoryOf(plan)) - 1)));
+  return Array.from({ length: parts }, (_, part) => ({
+    baseline: own ?? { ...point[0]!, run: { ...run, protocol } },
+    isReference: own === undefined || part > 0,
+    others: others.filter((_, index) => index % parts === part),
+  }));
+};
