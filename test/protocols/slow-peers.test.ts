@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import atlas from "../../protocols/atlas/index.ts";
 import epaxos from "../../protocols/epaxos/index.ts";
 import tempo from "../../protocols/tempo/index.ts";
+import { RecordedHistory } from "../../src/check/recorded-history.ts";
 import { readFrame } from "../../src/cluster/engine/frames.ts";
 import type { Fault } from "../../src/cluster/faults/scenario.ts";
 import { isProbe } from "../../src/sdk/kit/instances/probe.ts";
@@ -67,6 +68,31 @@ test.each<[string, AnyProtocol, number, Fault, Record<string, string>?]>([
     expect(latency).toBeLessThan(1.1 * secondNearest(site, healthy));
     expect(own.at(-1)!.quorum).toBe(own[0]!.quorum);
     expect(changes[site]).toBeLessThanOrEqual(4);
+  }
+});
+
+test.each<[string, AnyProtocol]>([
+  ["EPaxos", epaxos],
+  ["Atlas", atlas],
+  ["Tempo", tempo],
+])("in %s, clients that leave a slow replica do not delay those of other sites", (_, protocol) => {
+  const [clientsPerSite, from, duration] = [3, 6 * second, 20 * second];
+  const steps = [
+    { at: second, fault: { type: "delay", from: 1, to: "all", extra: 3 * second } as const },
+    { at: duration, fault: { type: "heal" } as const },
+  ];
+  const load = { clientsPerSite, conflict: 0, gather: 5 * millisecond, warmup: 0, duration };
+  const history = new RecordedHistory();
+  const { violations } = simulateProtocol(
+    protocol,
+    { ...load, replicas: 5, topology: evenTopology(5, 100), scenario: { name: "late", steps } },
+    { history },
+  );
+  expect(violations).toEqual([]);
+  const answered = history.operations.filter(({ returnedAt: ns }) => ns! >= 1000 * from && ns! < 1000 * duration);
+  for (const site of [0, 2, 3, 4]) {
+    const { length } = answered.filter(({ client }) => client % 5 === site);
+    expect((clientsPerSite * (duration - from)) / length).toBeLessThan(110 * millisecond);
   }
 });
 

@@ -305,7 +305,7 @@ export class Client extends Session {
       if (!probes.isDue(replica, now) || !host.reachable(replica, this.index, this.group)) continue;
       this.outstanding++;
       const probe = probes.begin(replica, request, now, host.backoff?.(request, 1) ?? 0);
-      this.transmit(replica, probe);
+      this.transmit(replica, at === 0 ? probe : probes.markFailedOver(probe));
     }
   }
 
@@ -317,7 +317,7 @@ export class Client extends Session {
 
   /** Sends the request to the replica at this index of the route, or to the next one that is reachable. */
   #send(request: Request, first: number): void {
-    const { replicas } = this.route;
+    const { replicas, probes } = this.route;
     const host = this.host;
     const index = this.index;
     const { group } = this;
@@ -327,6 +327,6 @@ export class Client extends Session {
     this.#asked = replicas[at]!;
     if (this.outstanding++ > 0 && !this.session.isRead) host.repeated?.(index, group);
     host.setTimer(this.timeout + (host.backoff?.(request, this.outstanding) ?? 0), index);
-    this.transmit(replicas[at]!, request);
+    this.transmit(replicas[at]!, first === 0 || probes === null ? request : probes.markFailedOver(request));
   }
 }

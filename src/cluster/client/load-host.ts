@@ -21,6 +21,8 @@ export interface TargetGroup extends Placement {
   readonly witnesses: ReplicaSet;
   /** See `Protocol.registers`. */
   readonly registers: boolean;
+  /** See `Protocol.commutative`. */
+  readonly commutative: boolean;
   /** In a partition, this checks the reads of its first range, wherever that moves. */
   readonly reads: ReadChecker;
   /** This is null unless clients learn from votes. */

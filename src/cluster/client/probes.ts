@@ -11,6 +11,8 @@ const probeInterval: Micros = 500 * millisecond;
 /** Probes of registers add this to the sequence number, so that the client does not take the reply for its own. */
 const sequenceOffset = 2 ** 27;
 
+type Group = Pick<TargetGroup, "registers" | "commutative" | "learner">;
+
 interface Probe {
   readonly replica: ReplicaId;
   readonly request: Request;
@@ -19,7 +21,7 @@ interface Probe {
 }
 
 export class Probes {
-  readonly #group: Pick<TargetGroup, "registers" | "learner">;
+  readonly #group: Group;
   readonly #timeout: Micros;
   #open: Probe[] = [];
   /** For each replica, when it may be probed again. */
@@ -28,7 +30,7 @@ export class Probes {
   readonly #servedAt: Micros[] = [];
   readonly #loggedAt: Micros[] = [];
 
-  constructor(group: Pick<TargetGroup, "registers" | "learner">, timeout: Micros) {
+  constructor(group: Group, timeout: Micros) {
     this.#group = group;
     this.#timeout = timeout;
   }
@@ -41,6 +43,13 @@ export class Probes {
   accepts({ read }: Request): boolean {
     const { learner } = this.#group;
     return learner === null || (learner.trustsReplicas && read !== undefined);
+  }
+
+  /** Returns what to send to a replica other than the client's first. The mark matters only where batches can conflict. */
+  markFailedOver(request: Request): Request {
+    const { commutative, registers, learner } = this.#group;
+    const mayConflict = commutative && !registers && learner === null && request.read === undefined;
+    return mayConflict ? { ...request, failedOver: true } : request;
   }
 
   isDue(replica: ReplicaId, now: Micros): boolean {

@@ -40,11 +40,11 @@ export class Batch {
   }
 
   add(request: Request, now: Micros): void {
-    const { client, sequence, operation, wantsVersions = false } = request;
+    const { client, sequence, operation, wantsVersions = false, failedOver = false } = request;
     this.#wantsVersions ||= wantsVersions;
     this.#footprint.add(request.operation);
-    // `wantsVersions` concerns only this replica, and the executor expects requests without options.
-    writeRequest(this.#payload, wantsVersions ? { client, sequence, operation } : request);
+    // These two options concern only this replica, and the executor expects requests without options.
+    writeRequest(this.#payload, wantsVersions || failedOver ? { client, sequence, operation } : request);
     this.#arrived(now);
   }
 

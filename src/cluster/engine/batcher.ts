@@ -2,6 +2,9 @@
  * Decides which requests share a command. Normally all that arrive together do. If the protocol orders only conflicting
  * commands, one request on a contended key would make its whole batch conflict, so such requests get a batch of their
  * own. So do reads, if writes in their batch often slow them down.
+ *
+ * Clients that have failed over are kept apart too. Their requests conflict with their own copies at the replica that
+ * they have left, so their batches wait for that replica. `Contention` would learn this only after the wait.
  */
 import type { Reader } from "../../sdk/core/bytes.ts";
 import type { Key } from "../../sdk/core/command.ts";
@@ -13,9 +16,13 @@ import type { Contention } from "./contention.ts";
 import type { RequestTable } from "../../sdk/core/request-table.ts";
 import type { Request } from "../../sdk/core/request.ts";
 
+/** Batches are proposed in this order: ordinary requests, reads, contended requests, contended reads. */
+const kinds = 4;
+
 export class Batcher implements Touched {
-  /** They are proposed in this order: ordinary requests, reads, contended requests, contended reads. */
-  readonly batches: readonly Batch[];
+  /** One batch of each kind. A second set follows once a client has failed over to this replica. */
+  readonly batches: Batch[];
+  readonly #newBatches: () => Batch[];
   /** This is null if the protocol orders all commands, or if a batch has only one request. */
   readonly #contention: Contention | null;
   /** These two describe the request that is being added. */
@@ -24,7 +31,9 @@ export class Batcher implements Touched {
 
   constructor(maxRequests: number, contention: Contention | null, ignoresKeys: boolean) {
     this.#contention = maxRequests === 1 ? null : contention;
-    this.batches = Array.from({ length: this.#contention === null ? 1 : 4 }, () => new Batch(maxRequests, ignoresKeys));
+    const length = this.#contention === null ? 1 : kinds;
+    this.#newBatches = () => Array.from({ length }, () => new Batch(maxRequests, ignoresKeys));
+    this.batches = this.#newBatches();
   }
 
   /** The number of requests that wait to be proposed. */
@@ -38,7 +47,9 @@ export class Batcher implements Touched {
   add(request: Request, now: Micros): Batch {
     if (request.operation.type === "put" && this.#contention?.isQuiet === true) this.#readOnly = false;
     else if (this.#contention !== null) showTouched(request.operation, this);
-    const batch = this.#choose();
+    const first = request.failedOver === true && this.#contention !== null ? kinds : 0;
+    if (first === this.batches.length) this.batches.push(...this.#newBatches());
+    const batch = this.#choose(first);
     batch.add(request, now);
     return batch;
   }
@@ -89,9 +100,9 @@ export class Batcher implements Touched {
     return this.#choose();
   }
 
-  #choose(): Batch {
+  #choose(first = 0): Batch {
     const readsApart = this.#readOnly && (this.#isContended || this.#contention?.readsSuffer === true);
-    const chosen = this.batches[(this.#isContended ? 2 : 0) + (readsApart ? 1 : 0)];
+    const chosen = this.batches[first + (this.#isContended ? 2 : 0) + (readsApart ? 1 : 0)];
     this.#isContended = false;
     this.#readOnly = true;
     return chosen!;

@@ -59,6 +59,7 @@ export const targetOf = ({ spec, witnesses, registers, checks }: CheckedGroup): 
   ...spec,
   witnesses,
   registers,
+  commutative: capabilitiesOf(spec.protocol).commutative,
   reads: checks.reads,
   learner: learnerOf({ spec }),
 });

@@ -37,11 +37,13 @@ export interface Request {
   readonly exclusive?: true;
   /** The client has sent the request to all replicas; see multicast.ts. */
   readonly multicast?: true;
+  /** The client has left a replica that may still propose copies of its requests; see batcher.ts. */
+  readonly failedOver?: true;
 }
 
 /** The first byte of the options is this plus the index of a kind of read. The kind `log` stands for `wantsVersions`. */
 export const optionsTag = 128;
-const [multicastTag, exclusiveTag] = [254, 255];
+const [failedOverTag, failedOverWithVersionsTag, multicastTag, exclusiveTag] = [252, 253, 254, 255];
 
 const hasOptions = ({ bytes, position }: Reader): boolean => bytes[position]! >= optionsTag;
 
@@ -53,8 +55,9 @@ export const writeRequest = (writer: Writer, request: Request): void => {
     writer.byte(optionsTag + readKinds.indexOf(read.by));
     writer.uint(read.minPosition);
   } else if (request.multicast === true) writer.byte(multicastTag);
-  else if (request.wantsVersions === true) writer.byte(optionsTag);
+  else if (request.wantsVersions === true) writer.byte(request.failedOver ? failedOverWithVersionsTag : optionsTag);
   else if (request.exclusive === true) writer.byte(exclusiveTag);
+  else if (request.failedOver === true) writer.byte(failedOverTag);
   writeOperation(writer, operation);
 };
 
@@ -66,6 +69,9 @@ export const readRequest = (reader: Reader): Request => {
   const tag = reader.byte();
   if (tag === exclusiveTag) return { client, sequence, operation: readOperation(reader), exclusive: true };
   if (tag === multicastTag) return { client, sequence, operation: readOperation(reader), multicast: true };
+  if (tag === failedOverTag) return { client, sequence, operation: readOperation(reader), failedOver: true };
+  if (tag === failedOverWithVersionsTag)
+    return { client, sequence, operation: readOperation(reader), wantsVersions: true, failedOver: true };
   const by = readKinds[tag - optionsTag];
   if (by === undefined) throw new DecodeError("unknown kind of read");
   if (by === "log") return { client, sequence, operation: readOperation(reader), wantsVersions: true };

@@ -18,7 +18,7 @@ const [write, read] = [
 /** Returns a client whose write has timed out at replica 0. `ask` completes an operation, and returns who got it. */
 const failedOver = (prepare = (_route: Route) => {}) => {
   const asked = [];
-  const probes = new Probes({ registers: false, learner: null }, timeout);
+  const probes = new Probes({ registers: false, commutative: false, learner: null }, timeout);
   const route = new Route([0, 1, 2], undefined, probes);
   prepare(route);
   const host = {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { Reader, Writer } from "../../../src/sdk/core/bytes.ts";
 import { Batch } from "../../../src/cluster/engine/batch.ts";
 import { RequestTable } from "../../../src/sdk/core/request-table.ts";
-import { writeRequest, type Request } from "../../../src/sdk/core/request.ts";
+import { readRequest, requestsOf, writeRequest, type Request } from "../../../src/sdk/core/request.ts";
 import { get, inStep, put, started } from "./puppet.ts";
 
 const take = (batch: Batch) => batch.take(commandIdOf(1, 0)).command;
@@ -30,6 +30,22 @@ test("writes of clients that read beside the log keep their keys, in that comman
   puppet.take();
   expect(inStep(puppet, () => puppet.effects.execute(puppet.commands[0]!))).toContain("applied write a 1.0");
 });
+
+test.each([{}, { wantsVersions: true } as const])(
+  "clients that have failed over share a batch of their own, with %o",
+  (options) => {
+    const marked = (client: number, key: string): Request => {
+      const writer = new Writer();
+      writeRequest(writer, { ...put(client, 0, key, 1), ...options, failedOver: true });
+      return readRequest(new Reader(writer.copy()));
+    };
+    expect(marked(1, "a")).toMatchObject(options);
+    const puppet = started({ commutative: true });
+    puppet.requests(0, marked(1, "a"), put(2, 0, "b", 1), marked(3, "c"));
+    expect(puppet.commands.map(({ keys }) => keys)).toEqual([keysOf("b"), keysOf("a", "c")]);
+    expect([...requestsOf(puppet.commands[1]!)]).toEqual([put(1, 0, "a", 1), put(3, 0, "c", 1)]);
+  },
+);
 
 test.each([
   [true, [everyKey]],

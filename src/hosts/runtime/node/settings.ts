@@ -21,9 +21,10 @@ export interface GroupProgram {
   /** The URL of the protocol's module. */
   readonly protocol: string;
   readonly options: object;
-  /** These five repeat the protocol's capabilities, because the coordinator and the loads do not otherwise load its module. */
+  /** These six repeat the protocol's capabilities, because the coordinator and the loads do not otherwise load its module. */
   readonly orders?: boolean;
   readonly registers?: boolean;
+  readonly commutative?: boolean;
   readonly multicast?: boolean;
   readonly byzantine?: boolean;
   readonly witnesses?: ReplicaSet;
@@ -31,9 +32,9 @@ export interface GroupProgram {
 
 export const programOf = (url: string, protocol: Protocol, options: object, replicas: number): GroupProgram => {
   const capabilities = capabilitiesOf(protocol);
-  const { orders, registers, multicast, byzantine } = capabilities;
+  const { orders, registers, commutative, multicast, byzantine } = capabilities;
   const witnesses = capabilities.witnesses(replicas, options);
-  return { protocol: url, options, orders, registers, multicast, byzantine, witnesses };
+  return { protocol: url, options, orders, registers, commutative, multicast, byzantine, witnesses };
 };
 
 export type GroupSettings = Placement & Required<GroupProgram>;
@@ -102,8 +103,8 @@ export const groupsOf = (settings: RunSettings): GroupSettings[] => {
   return layout.groups.map((placement, group) => {
     const program = group === layout.manager ? settings.manager! : { ...settings, options: settings.protocolOptions };
     const { protocol, options, orders = true, registers = false, witnesses = noReplicas } = program;
-    const { multicast = false, byzantine = false } = program;
-    return { ...placement, protocol, options, orders, registers, multicast, byzantine, witnesses };
+    const { commutative = false, multicast = false, byzantine = false } = program;
+    return { ...placement, protocol, options, orders, registers, commutative, multicast, byzantine, witnesses };
   });
 };
 
