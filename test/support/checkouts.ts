@@ -1,6 +1,6 @@
 /** Runs the command line of this checkout or of another one, for benchmarks that compare the two. */
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { UsageError } from "../../src/sdk/core/errors.ts";
@@ -18,17 +18,34 @@ export const otherCheckout = (benchmark: string, positionals: readonly string[])
   );
 };
 
-/** Returns what the command printed, and the seconds that it took. Throws if a check of the run fails. */
-export const execute = (checkout: string, command: string): { readonly printed: string; readonly seconds: number } => {
+export const argumentsOf = (checkout: string, command: string): string[] => [
+  join(checkout, "bin/run.js"),
+  ...`${command} --json --out result`.split(" "),
+];
+
+/** Returns a new temporary folder with these files. */
+export const scratchWith = (files: Readonly<Record<string, string>>): string => {
   const scratch = mkdtempSync(join(tmpdir(), "paxbench-bench-"));
-  const args = [join(checkout, "bin/run.js"), ...command.split(" "), "--json", "--out", "result"];
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(scratch, name), text);
+  return scratch;
+};
+
+export const failureOf = (command: string, status: number | null, stderr: string): Error =>
+  status === 2 ? new UsageError(stderr) : new Error(`${command} ended with ${status ?? "a signal"}\n${stderr}`);
+
+/** Returns what the command printed, and the seconds that it took. Throws if a check of the run fails. */
+export const execute = (
+  checkout: string,
+  command: string,
+  files: Readonly<Record<string, string>> = {},
+): { readonly printed: string; readonly seconds: number } => {
+  const options = { cwd: scratchWith(files), encoding: "utf8", maxBuffer: Infinity } as const;
   const began = performance.now();
-  try {
-    const printed = execFileSync(process.execPath, args, { cwd: scratch, encoding: "utf8", stdio: "pipe" });
-    return { printed, seconds: (performance.now() - began) / 1000 };
-  } finally {
-    rmSync(scratch, { recursive: true });
-  }
+  const { status, stdout, stderr } = spawnSync(process.execPath, argumentsOf(checkout, command), options);
+  const seconds = (performance.now() - began) / 1000;
+  rmSync(options.cwd, { recursive: true });
+  if (status !== 0) throw failureOf(command, status, stderr);
+  return { printed: stdout, seconds };
 };
 
 export const runOverTcp = (checkout: string, flags: string): RunResult =>

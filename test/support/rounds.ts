@@ -1,13 +1,19 @@
 /** What benchmarks that go round after round have in common. */
 import { UsageError } from "../../src/sdk/core/errors.ts";
 import { spread } from "../../src/report/series/spread.ts";
+import type { Ratio } from "../../src/bench/result/interval.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 
-/** Throws a `UsageError`. */
-export const roundsOf = (flag: string): number => {
-  if (!/^[1-9]\d*$/.test(flag)) throw new UsageError(`--rounds "${flag}": allowed: a whole number from 1 on`);
-  return Number(flag);
+/** Parses the value of a flag, or throws a `UsageError`. */
+export const countOf = (flag: string, value: string, least = 1): number => {
+  if (/^\d+$/.test(value) && Number(value) >= least) return Number(value);
+  throw new UsageError(`${flag} "${value}": allowed: a whole number from ${least} on`);
 };
+
+export const roundsOf = (value: string, least = 1): number => countOf("--rounds", value, least);
+
+export const ratioText = ({ ratio, low, high }: Ratio): string =>
+  `${ratio.toFixed(3)} [${low.toFixed(3)}, ${high.toFixed(3)}]`;
 
 /** The median of a figure of each round, and its bounds. */
 export const spreadText = <T>(rounds: readonly T[], digits: number, figure: (round: T) => number): string => {
