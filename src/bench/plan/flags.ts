@@ -1,3 +1,5 @@
+import { spelled } from "../../sdk/core/spelling.ts";
+
 /** The flags of `run` as unparsed strings, with their defaults. A flag that has no default may be undefined. */
 export interface RunFlags {
   readonly protocol: readonly string[];
@@ -59,9 +61,18 @@ export const runDefaults = {
 /** Starts differ more than the seconds of one start do, so a paired comparison has more and shorter runs. */
 export const pairedDefaults = { duration: "2s", repeat: "6" } as const satisfies Partial<RunFlags>;
 
-/** Adapts the defaults of the flags that are not `given` to those that are. */
-export const withFittingDefaults = (flags: RunFlags, given: ReadonlySet<string>): RunFlags => {
-  const fitting = flags.paired === true ? pairedDefaults : {};
+/** V8 needs longer than the usual warm-up to compile a protocol, if the nodes leave it no core. */
+export const liveWarmup = "jit";
+
+/**
+ * Adapts the defaults of the flags that are not `given` to those that are. `points` are the flags of a sweep's points, which
+ * must all get the same defaults.
+ */
+export const withFittingDefaults = (flags: RunFlags, given: ReadonlySet<string>, points = [flags]): RunFlags => {
+  const mayExtend = points.every(
+    ({ transport, scenario }) => !spelled(transport ?? "", ["sim"]) && scenario === undefined,
+  );
+  const fitting = { ...(mayExtend && { warmup: liveWarmup }), ...(flags.paired === true && pairedDefaults) };
   return { ...flags, ...Object.fromEntries(Object.entries(fitting).filter(([name]) => !given.has(name))) };
 };
 

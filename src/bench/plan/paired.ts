@@ -8,22 +8,24 @@ import { isProtocol } from "./subject.ts";
 /** With longer round trips, much of the traffic would be under way whenever a turn ends. */
 const maxRoundTripMs = sliceLength / millisecond / 10;
 
+type Known = Pick<Plan, "typed" | "transport" | "cluster" | "protocols" | "topology" | "repeats">;
+
 /** Throws a `UsageError` if `--paired` makes no sense for the plan. */
-export const refuseUnpairable = (plan: Plan): void => {
+export const refuseUnpairable = (plan: Known): void => {
   const reason = reasonOf(plan);
   if (reason !== null) throw new UsageError(`--paired: ${reason}`);
 };
 
-const reasonOf = ({ transport, scenario, cluster, protocols, topology, profiles, repeats }: Plan): string | null => {
+const reasonOf = ({ typed, transport, cluster, protocols, topology, repeats }: Known): string | null => {
   const system = protocols.find((subject) => !isProtocol(subject));
   const roundTripMs = Math.max(0, ...(topology?.rttMs.flat() ?? []));
   if (transport === "sim") return "the machine's speed does not affect a simulation; allowed with inproc and tcp";
-  if (scenario !== null) return "the steps of a scenario happen in real time; allowed without --scenario";
+  if (typed.scenario !== undefined) return "the steps of a scenario happen in real time; allowed without --scenario";
   if (cluster !== null) return "a running cluster cannot be frozen between turns; allowed without --cluster";
   if (system !== undefined) return `${system.name} cannot be frozen between turns; allowed with protocols of paxbench`;
   if (roundTripMs > maxRoundTripMs)
     return `round trips of up to ${roundTripMs} ms decide this result, not the machine's speed; allowed up to ${maxRoundTripMs} ms`;
-  if (profiles !== null) return "a profile would include the wait for each turn; allowed without --cpu-prof";
+  if (typed.cpuProf !== undefined) return "a profile would include the wait for each turn; allowed without --cpu-prof";
   if (repeats === 1) return "one start does not show how much starts differ; allowed with --repeat 2 or more";
   return null;
 };

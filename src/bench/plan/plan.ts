@@ -17,6 +17,7 @@ import { durabilities, type Durability } from "../../hosts/runtime/node/settings
 import type { Scenario } from "../../cluster/faults/scenario.ts";
 import type { Partitioning } from "../../cluster/group/layout.ts";
 import { unnamedSites } from "../../cluster/network/topology.ts";
+import { compileLimit } from "../../hosts/runtime/coordinator/limits.ts";
 import { shapeOf } from "../../hosts/runtime/processes/config.ts";
 import { endpointsOf, isOwnOption, isProtocol, type SubjectUse } from "./subject.ts";
 import { harnessOptions, type HarnessOptions } from "./harness-options.ts";
@@ -27,7 +28,7 @@ import { transports, type Plan, type RunningCluster, type Transport } from "./pl
 import { refuseFixedMembers, refuseNoMembers, refuseUnorderedMoves } from "./member-steps.ts";
 import { refuseUnpairable } from "./paired.ts";
 import { readByOf } from "./read-by.ts";
-import { lan, topologyHints, type RunFlags } from "./flags.ts";
+import { lan, liveWarmup, topologyHints, type RunFlags } from "./flags.ts";
 import { parseThreshold } from "../result/threshold.ts";
 import { refuseUnfit, systemsOf } from "./systems.ts";
 import { replicaNamed } from "./replica-name.ts";
@@ -95,6 +96,8 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     throw new UsageError(`--set cores=${harness.cores}: without costs, work uses no cores; allowed with --costs`);
   const clientsPerSite = wholeNumber("--clients", flags.clients, 1, inputLimits.clients);
   const openLoop = openLoopOf(flags.rate, harness, ofHarness, (topology?.clients?.length ?? replicas) * clientsPerSite);
+  const repeats = wholeNumber("--repeat", flags.repeat, 1, inputLimits.repeats);
+  if (flags.paired === true) refuseUnpairable({ typed: flags, transport, cluster, protocols, topology, repeats });
   const scenario = flags.scenario === undefined ? null : await scenarioOf(flags, replicaSites, replicas);
   await refuseFixedMembers(protocols, scenario, spares);
   if (scenario !== null) refuseNoMembers(scenario, replicas);
@@ -118,7 +121,7 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     ...warmupOf(flags.warmup),
     duration: length,
     seed: wholeNumber("--seed", flags.seed, 0, Number.MAX_SAFE_INTEGER),
-    repeats: wholeNumber("--repeat", flags.repeat, 1, inputLimits.repeats),
+    repeats,
     scenario,
     costs: flags.costs === undefined ? null : (await import("./load-costs.ts")).loadCosts(flags.costs, protocols),
     durability,
@@ -130,7 +133,6 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     thresholds: (flags.threshold ?? []).map(parseThreshold),
     cluster,
   };
-  if (flags.paired === true) refuseUnpairable(plan);
   const mayHavePartitions =
     flags.partitions ?? flags["manager-replicas"] ?? cluster?.config.partitioning ?? flags.spread;
   const ranges = mayHavePartitions ? await (await import("./partitions.ts")).partitioningOf(plan) : undefined;
@@ -220,15 +222,16 @@ const refuseTooLate = ({ name, steps }: Scenario, length: Micros): void => {
 
 const longestWarmup = 30 * second;
 
-/** Parses a time, `auto`, or `auto:` followed by a limit. */
+/** Parses a time, `jit`, `auto`, or `auto:` followed by a limit. */
 const warmupOf = (text: string): Pick<Plan, "warmup" | "untilSteady"> => {
   if (text.toLowerCase() === "auto") return { warmup: longestWarmup, untilSteady: true };
+  if (text.toLowerCase() === liveWarmup) return { warmup: compileLimit, untilSteady: "jit" };
   const [, longest] = /^auto:(.*)$/i.exec(text) ?? [];
   if (longest !== undefined) return { warmup: duration("--warmup auto:", longest, millisecond), untilSteady: true };
   const micros = parseDuration(text);
   if (micros !== undefined && micros <= longestTime) return { warmup: micros, untilSteady: false };
   throw new UsageError(
-    `--warmup ${text}: allowed: a time such as 500ms, 10s or 1m30s, at most a day, or auto, or auto:TIME`,
+    `--warmup ${text}: allowed: a time such as 500ms, 10s or 1m30s, at most a day, or auto, or auto:TIME, or jit`,
   );
 };
 

@@ -44,7 +44,7 @@ export interface Plan {
   readonly openLoop: OpenLoopSettings | null;
   /** With `untilSteady`, this is the longest that the warm-up may take. */
   readonly warmup: Micros;
-  readonly untilSteady: boolean;
+  readonly untilSteady: LoadSettings["untilSteady"];
   readonly duration: Micros;
   /** The seed of the first repeat. Each further repeat adds 1. */
   readonly seed: number;

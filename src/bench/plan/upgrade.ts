@@ -11,7 +11,7 @@ import {
   validateOptions,
 } from "../../hosts/plugins/modules.ts";
 import { sourceDigest } from "../../hosts/plugins/source-digest.ts";
-import { runDefaults, type RunFlags } from "./flags.ts";
+import { liveWarmup, runDefaults, type RunFlags } from "./flags.ts";
 import { harnessOptions } from "./harness-options.ts";
 import type { Plan } from "./planned.ts";
 import { declared } from "./protocols.ts";
@@ -78,7 +78,8 @@ const builtInUrlOf = (kind: "protocol" | "workload", { spec, url }: PluginUse): 
 export const askedFor = ({ typed, protocols, workload, topology, scenario, costs }: Plan): string => {
   const defaults: Readonly<Record<string, unknown>> = runDefaults;
   const flags = Object.entries(typed satisfies RunFlags).filter(
-    ([name, value]) => name !== "json" && !isEmpty(value) && value !== defaults[name],
+    ([name, value]) =>
+      name !== "json" && !isEmpty(value) && value !== defaults[name] && !(name === "warmup" && value === liveWarmup),
   );
   const plugins = protocols.filter((use) => builtInUrlOf("protocol", use) === undefined);
   const modules = [...plugins, workload].map(({ spec, name, url }) =>

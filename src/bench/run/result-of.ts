@@ -228,11 +228,11 @@ const timelineOf = (completed: readonly number[], durationMs: number): RunResult
   return { windowMs, completed: completed.slice(0, Math.floor(durationMs / windowMs)) };
 };
 
-const steadyOf = ({ warmup }: Plan, { warmedUp: { transient } }: Outcome): RunResult["steady"] => ({
+const steadyOf = ({ warmup }: Plan, { warmedUp: { transient, rule = steadyRule } }: Outcome): RunResult["steady"] => ({
   found: transient !== null,
   transientMs: transient === null ? null : transient / 1000,
   limitMs: warmup / 1000,
-  rule: steadyRule,
+  rule,
 });
 
 const openLoopResult = (

@@ -57,15 +57,19 @@ export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPl
   if (file === null && typedAxes.length === 0)
     throw new UsageError("--vary is missing: allowed: KEY=LIST, such as conflict=0,0.1,1, or --plan NAME|FILE");
   const all = merged(given, file, typedAxes);
-  const flags = withFittingDefaults(withProtocols(all), given.typed.union(new Set(Object.keys(file?.run ?? {}))));
   const axes = all.axes.filter(({ key }) => key !== "protocol");
+  refuseTooMany(axes, all.flags);
+  const flags = withFittingDefaults(
+    withProtocols(all),
+    new Set([...given.typed, ...Object.keys(file?.run ?? {})]),
+    pointsOf(all.flags, axes, shadowed).map((point) => point.flags),
+  );
   if (flags.repeat !== "1" && axes.some(({ key }) => key === "seed")) {
     throw new UsageError(
       `--repeat ${flags.repeat}: each repeat takes the next seed, which --vary seed has, too, and one run would count twice; allowed: one of them`,
     );
   }
   const points: SweepPoint[] = [];
-  refuseTooMany(axes, flags);
   const expanded = pointsOf(flags, axes, shadowed);
   for (const point of expanded)
     points.push({ varied: point.varied, plan: await planOfPoint(withoutIdle(point, expanded, shadowed), file, cwd) });

@@ -74,7 +74,9 @@ export class LastWrites {
   /** The writes of followed keys in each client's open request. */
   readonly #open: (Write | null)[];
   /** The number of writes for which each bucket is still watched. */
-  readonly #watched = new Uint16Array(buckets).map((_, bucket) => (bucket % 64 === 0 ? longWatch : shortWatch));
+  readonly #watched = new Int32Array(buckets).map((_, bucket) => (bucket % 64 === 0 ? longWatch : shortWatch));
+  /** The same at `beginTail`. Writes were skipped in the buckets that had run out. */
+  #watchedBeforeTail = this.#watched;
   /** No write has been skipped since this event. It is -1 before `beginTail`. */
   #tailFrom = -1;
   #mask = 0;
@@ -103,6 +105,9 @@ export class LastWrites {
   /** Skips no further write. `open` has each client's open operation, whose call may have been skipped. */
   beginTail(open: readonly (Operation | undefined)[]): void {
     this.#tailFrom = this.#events;
+    // A flag that each write tests would make V8 discard the optimized code of the clients inside the measured window.
+    this.#watchedBeforeTail = this.#watchedBeforeTail.slice();
+    this.#watched.fill(2 ** 30 - 1);
     open.forEach((operation, client) => {
       if (operation === undefined) return;
       const { called = 0, calledAt = 0 } = this.#open[client] ?? {};
@@ -121,7 +126,8 @@ export class LastWrites {
   of(key: string): EarlierWrite[] | null {
     const { writes, first, droppedAt, overwrittenAt } = this.#keys.get(key) ?? new FollowedKey();
     if (!this.#follows(key) || overwrittenAt <= droppedAt) return null;
-    if (this.#watched[bucketOf(key)] === 0 && (this.#tailFrom < 0 || overwrittenAt <= this.#tailFrom)) return null;
+    if (this.#watchedBeforeTail[bucketOf(key)] === 0 && (this.#tailFrom < 0 || overwrittenAt <= this.#tailFrom))
+      return null;
     return writes.slice(first).map((write) => ({ ...write, operation: effectOn(key, write.operation) }));
   }
 
@@ -131,11 +137,9 @@ export class LastWrites {
 
   #note(client: number, operation: Operation, access: KeyOperation): void {
     if (access.type === "get") return;
-    if (this.#tailFrom < 0) {
-      const bucket = bucketOf(access.key);
-      if (this.#watched[bucket] === 0) return;
-      this.#watched[bucket]!--;
-    }
+    const bucket = bucketOf(access.key);
+    if (this.#watched[bucket] === 0) return;
+    this.#watched[bucket]!--;
     if (this.#follows(access.key)) this.#begin(client, operation, access);
   }
 
@@ -145,9 +149,11 @@ export class LastWrites {
     const overwrites = type !== "append";
     for (let write = next; write !== null; write = write.next)
       if (write.of === of) return void (write.overwrites ||= overwrites);
-    const called = ++this.#events;
-    const calledAt = this.#clock.now;
-    this.#open[client] = { client, operation, called, calledAt, returned: 0, returnedAt: 0, of, overwrites, next };
+    const write = { client, operation, called: 0, calledAt: 0, returned: 0, returnedAt: 0, of, overwrites, next };
+    // V8 must not take these fields for constants, because `beginTail` changes them.
+    write.called = ++this.#events;
+    write.calledAt = this.#clock.now;
+    this.#open[client] = write;
   }
 
   #follow(key: string): FollowedKey {

@@ -29,7 +29,8 @@ export interface LoadSettings {
   readonly openLoop: OpenLoopSettings | null;
   /** With `untilSteady` this is only the limit, and the warm-up ends as soon as throughput is steady. */
   readonly warmup: Micros;
-  readonly untilSteady: boolean;
+  /** With `jit` it is enough that V8 has compiled the code, where that can be observed. */
+  readonly untilSteady: boolean | "jit";
   readonly duration: Micros;
   /** A client without a reply turns to the next replica after this time. */
   readonly requestTimeout: Micros;

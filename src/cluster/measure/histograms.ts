@@ -61,6 +61,12 @@ class Histogram extends Float64Histogram {
     return powersOfTwo[this.getBucketIndex(value)]!;
   }
 
+  /** The library's branches are first taken by optimized code when the warm-up's values are reset, and V8 then discards it. */
+  override updateMinAndMax(value: number): void {
+    this.maxValue = Math.max(this.maxValue, value);
+    this.minNonZeroValue = Math.min(this.minNonZeroValue, value || Infinity);
+  }
+
   /** Visits only the buckets between the smallest and the largest value, as does `add`. */
   override getValueAtPercentile(percentile: number): number {
     const exact = (Math.min(percentile, 100) / 100) * this.totalCount;

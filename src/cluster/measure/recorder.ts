@@ -118,7 +118,12 @@ export class Recorder {
   #copies = Infinity;
   #hintedAt: Micros = 0;
 
+  /**
+   * Forgets what was recorded before. Live nodes also open their recorders for the warm-up, because V8 discards a function's
+   * optimized code when it first takes a new branch, which would halve throughput for the first measured second.
+   */
   open(now: Micros): void {
+    if (this.#open) this.#clear();
     this.#open = true;
     this.#opened = now;
     this.#lastReply = now;
@@ -295,6 +300,13 @@ export class Recorder {
     if (longestStall === 0) return;
     for (const [window, stall] of other.stalls.entries())
       this.stalls[window] = Math.max(this.stalls[window] ?? 0, stall);
+  }
+
+  #clear(): void {
+    for (const name of Object.keys(this.counts)) this.counts[name as keyof Counts] = 0;
+    for (const map of [this.commandSizes, this.timeByCopies]) map.clear();
+    for (const list of [this.timeline, this.stalls, ...this.partitionTimelines]) list?.splice(0);
+    for (const latencies of Object.values(this.#latencies).flat()) latencies?.histogram.reset();
   }
 
   #countCopies(now: Micros): void {

@@ -52,7 +52,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "a warm-up of no time",
       { warmup: "soon" },
-      /^--warmup soon: allowed: a time such as 500ms, 10s or 1m30s, at most a day, or auto, or auto:TIME$/,
+      /^--warmup soon: allowed: a time such as 500ms, 10s or 1m30s, at most a day, or auto, or auto:TIME, or jit$/,
     ],
     ["a warm-up with a limit of no time", { warmup: "auto:0s" }, /^--warmup auto: 0s: allowed: a time/],
     [

@@ -2,6 +2,7 @@ import { second } from "paxbench";
 import { describe, expect, test } from "vitest";
 import { summarize } from "../../../src/cluster/measure/latency.ts";
 import { Recorder } from "../../../src/cluster/measure/recorder.ts";
+import { recordingOf } from "../../../src/cluster/measure/recording.ts";
 import { noTransactions } from "../../../src/cluster/measure/transactions.ts";
 
 const unused = { log: 0, index: 0, lease: 0, quorum: 0, local: 0, snapshot: 0, ...noTransactions };
@@ -180,4 +181,20 @@ test("the time with each number of copies counts within the window, by the highe
   total.add(recorder);
   total.add(recorder);
   expect(Object.fromEntries(total.timeByCopies)).toEqual({ 3: 2 * second, 4: 5 * second });
+});
+
+test("a warm-up that was recorded leaves no trace", () => {
+  const [warmed, fresh] = [new Recorder(), new Recorder()];
+  warmed.open(0);
+  recordAll(warmed, second, 9000);
+  warmed.completed(2, 9000, true, second, true, "scan");
+  warmed.completedAt(1, 9000, second);
+  warmed.noted("fast", 7);
+  for (const recorder of [warmed, fresh]) {
+    recorder.open(2 * second);
+    recordAll(recorder, 2 * second + 500, 100);
+    recorder.completedAt(1, 100, 2 * second + 500);
+    recorder.close(2 * second + 1000);
+  }
+  expect(recordingOf(warmed)).toEqual(recordingOf(fresh));
 });

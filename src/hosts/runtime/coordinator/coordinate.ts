@@ -13,14 +13,15 @@ import { Layout } from "../../../cluster/group/layout.ts";
 import { decodeMap, type RangeMap } from "../../../cluster/group/range-map.ts";
 import { replicaOn, type GroupId, type NodeId } from "../../../cluster/group/spec.ts";
 import { LeaderHistory } from "../../../cluster/measure/leaders.ts";
-import type { WarmedUp } from "../../../cluster/measure/steady.ts";
+import { shortestWarmup, type WarmedUp } from "../../../cluster/measure/steady.ts";
 import { phase } from "../node/phase.ts";
 import type { GroupReport, Report } from "../node/reports.ts";
 import { groupsOf, type RunSettings } from "../node/settings.ts";
 import { nodeName, nodesIn } from "../nodes.ts";
 import type { Cluster, ClusterListener } from "./cluster.ts";
+import { compilerRule, watchCompiler } from "./compiler-watch.ts";
 import { GroupMonitor } from "./group-monitor.ts";
-import { drainLimit, interruptedDrainLimit, progressLimit, startLimit, stopLimit } from "./limits.ts";
+import { compileLimit, drainLimit, interruptedDrainLimit, progressLimit, startLimit, stopLimit } from "./limits.ts";
 import { LiveFaults } from "./live-faults.ts";
 import { Measurements } from "./measurements.ts";
 import { LiveOperator } from "./operator.ts";
@@ -129,6 +130,7 @@ class Coordinator implements ClusterListener {
   async run(): Promise<RunOutcome> {
     const notify = (): void => this.#waiter.notify();
     const ticker = setInterval(() => {
+      if (this.#stage === "warm-up") notify();
       if (!this.#clock.isFrozen) this.#hooks.progress?.(this.#progress());
       if (this.#hooks.state !== undefined && this.#stage !== "start") this.#cluster.requestStatus?.();
     }, progressInterval);
@@ -191,13 +193,22 @@ class Coordinator implements ClusterListener {
   }
 
   async #warmUp(): Promise<WarmedUp> {
-    const { loads, warmup, untilSteady } = this.#settings;
+    const { loads, warmup, untilSteady, shared } = this.#settings;
     const began = this.#clock.now;
-    const steady = (): boolean => untilSteady && this.#transients.length === loads;
+    const isCompiled = untilSteady && shared === null ? watchCompiler(began) : null;
+    const isLevel = (): boolean => this.#transients.length === loads;
+    let hasCompiled = false;
+    const steady = (): boolean => {
+      if (isCompiled === null) return isLevel();
+      const { now } = this.#clock;
+      hasCompiled ||= isCompiled(now) && now - began >= shortestWarmup;
+      return untilSteady === "jit" ? hasCompiled : isLevel() && (hasCompiled || now - began >= compileLimit);
+    };
     const isCutShort = (): boolean => this.#endedByBudget.has("warm-up");
     await this.#clock.run(phase.warmUp, () => steady() || isCutShort() || this.#isAborted(), warmup);
     const took = untilSteady || isCutShort() ? this.#clock.now - began : warmup;
-    return { took, transient: steady() ? Math.max(...this.#transients) : null };
+    if (untilSteady === "jit" && hasCompiled) return { took, transient: took, rule: compilerRule };
+    return { took, transient: isLevel() ? Math.max(...this.#transients) : null };
   }
 
   async #drain(): Promise<void> {

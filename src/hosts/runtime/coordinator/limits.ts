@@ -2,6 +2,8 @@
 import { second, type Micros } from "../../../sdk/core/ids.ts";
 
 export const startLimit: Micros = 30 * second;
+/** If V8's threads are still busy after this much warm-up, they are more likely collecting garbage than compiling. */
+export const compileLimit: Micros = 10 * second;
 /**
  * Once the load is over and all replicas are up, open requests get this long to be answered. Replicas then get the same
  * time to catch up.

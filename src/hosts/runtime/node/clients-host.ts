@@ -155,6 +155,7 @@ export class ClientsHost implements NodeRole, LoadHost {
         if (this.#settings.untilSteady) this.#warming = new SteadyWatch(now, this.#load.answered);
         this.#budget?.begin(now);
         this.#budgeted = "warm-up";
+        this.#recorder.open(now);
         return this.#start(now);
       case phase.measure:
         this.#warming = null;

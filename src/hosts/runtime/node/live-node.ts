@@ -146,8 +146,9 @@ export class LiveNode implements NodeRole, ReplicaOwner {
         // The clients of this run did not exist before.
         for (const replica of this.#replicas) replica.repeatNotices();
         return;
+      case phase.warmUp: // See `Recorder.open`.
       case phase.measure:
-        this.work.open();
+        if (entered === phase.measure) this.work.open();
         // Results show the work for clients, which the manager does not do.
         return this.layout.isManager(this.id) ? undefined : this.recorder.open(now);
       case phase.drain:

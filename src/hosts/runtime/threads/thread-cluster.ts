@@ -18,7 +18,7 @@ import { phase, type Phase } from "../node/phase.ts";
 import type { ConfChangeRequest } from "../node/members.ts";
 import type { RunSettings } from "../node/settings.ts";
 import type { LinkCondition } from "../../../cluster/network/condition.ts";
-import { inlineMore } from "../tuning/v8.ts";
+import { tuneCompiler } from "../tuning/v8.ts";
 import { createSignals, Signals } from "./signals.ts";
 import { nodeNameIn, threadsOf, workersFor } from "./workers.ts";
 import type { AddressedMessage, NodeReport, ThreadControl, Wiring } from "./thread-runtime.ts";
@@ -79,7 +79,7 @@ export class ThreadCluster implements Cluster {
   }
 
   enter(entered: Phase): void {
-    inlineMore(this.#tuning && entered > phase.boot && entered < phase.stop);
+    tuneCompiler(this.#tuning && entered > phase.boot && entered < phase.stop);
     this.#signals.enter(entered);
   }
 
@@ -125,7 +125,7 @@ export class ThreadCluster implements Cluster {
   };
 
   async terminate(): Promise<void> {
-    inlineMore(false);
+    tuneCompiler(false);
     await Promise.all(this.#workers.map((worker) => worker.terminate()));
   }
 

@@ -28,15 +28,23 @@ export const collectorOptions = (): readonly string[] => [
   ...(hasFewCores() ? ["--single-threaded-gc"] : []),
 ];
 
-const inliningOption = (bytes: number): string => `--max-inlined-bytecode-size-cumulative=${bytes}`;
-const [usualInlining, moreInlining] = [inliningOption(920), inliningOption(3000)];
+/** The options of V8's optimizing compiler, with their usual values and those of a run. */
+const compiler = [
+  // A message passes through dozens of small functions, and the usual budget ends in the middle of them.
+  { name: "max-inlined-bytecode-size-cumulative", usual: 920, running: 3000 },
+  // Functions that run once per batch would otherwise be compiled one by one over many seconds, each taking a node's core.
+  { name: "invocation-count-for-turbofan", usual: 3000, running: 700 },
+];
+
+const compilerOptions = (isRunning: boolean): string[] =>
+  compiler.map(({ name, usual, running }) => `--${name}=${isRunning ? running : usual}`);
 
 /**
- * Raises V8's inlining budget in all threads of this process, or restores it. A message passes through dozens of small
- * functions, and the usual budget ends in the middle of them. The budget is raised only while a run lasts, because
+ * Sets the compiler's options in all threads of this process, or restores them. They hold only while a run lasts, because
  * Node's compile cache is valid only for the options with which it was filled.
  */
-export const inlineMore = (isRunning: boolean): void => setFlagsFromString(isRunning ? moreInlining : usualInlining);
+export const tuneCompiler = (isRunning: boolean): void =>
+  compilerOptions(isRunning).forEach((option) => setFlagsFromString(option));
 
 /** Gives the coordinator the nodes' limit for buffers while a run lasts, because their reports arrive in buffers. */
 export const limitBuffersLikeNodes = (isRunning: boolean): void =>
@@ -44,4 +52,4 @@ export const limitBuffersLikeNodes = (isRunning: boolean): void =>
 
 /** Returns what `environment.v8Options` records. `ownProcesses` says that the run starts a process for each node. */
 export const v8OptionsOf = (tuning: boolean, ownProcesses: boolean): string =>
-  tuning ? [...(ownProcesses ? collectorOptions() : []), moreInlining].join(" ") : "";
+  tuning ? [...(ownProcesses ? collectorOptions() : []), ...compilerOptions(true)].join(" ") : "";

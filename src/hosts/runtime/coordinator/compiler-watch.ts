@@ -1,0 +1,52 @@
+/**
+ * Detects when V8 has compiled a run's code. Throughput alone does not show that, because it is low but level for as long
+ * as the compiler's threads keep the nodes from their cores.
+ */
+import { readdirSync } from "node:fs";
+import { millisecond, type Micros } from "../../../sdk/core/ids.ts";
+import { linux } from "./machine.ts";
+
+const [interval, intervals] = [200 * millisecond, 3];
+/** The same threads also collect garbage, so they are never quite idle. */
+const [maxShare, negligibleCores] = [0.15, 0.03];
+
+export const compilerRule = `after at least 2 s, V8's background threads have used at most ${maxShare * 100} % of the run's CPU time in the last ${(intervals * interval) / millisecond} ms`;
+
+/** The CPU time so far of V8's background threads, and of all threads. */
+export interface ThreadTimes {
+  readonly background: Micros;
+  readonly all: Micros;
+}
+
+const threadsOf = (pid: string): string[] => {
+  try {
+    return readdirSync(`/proc/${pid}/task`).map((thread) => `/proc/${pid}/task/${thread}`);
+  } catch {
+    return [];
+  }
+};
+
+/** Covers this process and its children. `background` is 0 except on Linux with a Node that names its threads. */
+const threadTimes = (): ThreadTimes => {
+  const children = linux("/proc/thread-self/children").match(/\d+/g) ?? [];
+  let [background, all] = [0, 0];
+  for (const thread of ["self", ...children].flatMap(threadsOf)) {
+    const ran = Number(linux(`${thread}/schedstat`).split(" ")[0]) / 1000;
+    all += ran;
+    if (linux(`${thread}/comm`).includes("V8Worker")) background += ran;
+  }
+  return { background, all };
+};
+
+/** Returns a function that says whether the compiler is idle at a given time, or null if that cannot be observed. */
+export const watchCompiler = (began: Micros, read = threadTimes): ((now: Micros) => boolean) | null => {
+  const samples = [{ at: began, ...read() }];
+  if (samples[0]!.background === 0) return null;
+  return (now) => {
+    if (now - samples.at(-1)!.at >= interval) samples.push({ at: now, ...read() });
+    const [first, last] = [samples.at(-1 - intervals), samples.at(-1)!];
+    if (first === undefined) return false;
+    const allowed = Math.max(maxShare * (last.all - first.all), negligibleCores * (last.at - first.at));
+    return last.background - first.background <= allowed;
+  };
+};

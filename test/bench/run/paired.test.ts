@@ -1,0 +1,117 @@
+import { createRandom } from "paxbench";
+import { describe, expect, it } from "vitest";
+import { withFittingDefaults } from "../../../src/bench/plan/flags.ts";
+import { planOf } from "../../../src/bench/plan/plan.ts";
+import { askedFor } from "../../../src/bench/plan/upgrade.ts";
+import { meanRatio } from "../../../src/bench/result/interval.ts";
+import { jobsIn, pairedGroups } from "../../../src/bench/run/pairing.ts";
+import { planSweep, sweepJobs } from "../../../src/bench/sweep/plan.ts";
+import { watchCompiler } from "../../../src/hosts/runtime/coordinator/compiler-watch.ts";
+import { inSlices } from "../../../src/hosts/runtime/coordinator/time-slices.ts";
+import { flagsOf } from "../../support/flags.ts";
+
+const paired = flagsOf({ transport: "inproc", paired: true, repeat: "2", protocol: ["a=raft,b=raft,c=raft,d=raft"] });
+const sweepOf = (flags, ...vary) => planSweep({ flags, typed: new Set(), vary }, ".");
+
+it.each([
+  [{ transport: "sim" }, "simulation"],
+  [{ scenario: "leader-crash" }, "scenario"],
+  [{ topology: "even-20ms" }, "up to 10 ms"],
+  [{ repeat: "1" }, "--repeat 2"],
+  [{ cpuProf: "profiles" }, "--cpu-prof"],
+])("refuses --paired with %j", async (flags, reason) => {
+  await expect(planOf({ ...paired, ...flags }, ".")).rejects.toThrow(new RegExp(`^--paired: .*${reason}.*$`));
+});
+
+describe("defaults", () => {
+  it("follow the flags that were given", () => {
+    expect(withFittingDefaults(paired, new Set(["repeat"]))).toMatchObject({
+      repeat: "2",
+      duration: "2s",
+      warmup: "jit",
+    });
+    expect(withFittingDefaults(paired, new Set(["warmup"])).warmup).toBe("2s");
+    for (const flags of [flagsOf(), flagsOf({ transport: "tcp", scenario: "leader-crash" })])
+      expect(withFittingDefaults(flags, new Set())).toEqual(flags);
+  });
+
+  it("are the same at all points of a sweep", async () => {
+    const { points } = await sweepOf(flagsOf({ transport: undefined }), "transport=inproc,sim");
+    expect(points.map(({ plan }) => plan.untilSteady)).toEqual([false, false]);
+  });
+
+  it("let a command continue the sweep that it began with a fixed warm-up", async () => {
+    const { plan } = (await sweepOf(flagsOf({ transport: "inproc" }), "clients=1")).points[0];
+    expect(plan.untilSteady).toBe("jit");
+    expect(askedFor(plan)).toBe(askedFor({ ...plan, typed: { ...plan.typed, warmup: "2s" } }));
+  });
+});
+
+describe("groups", async () => {
+  const sweep = await sweepOf(paired, "conflict=0,0.5,1");
+  const jobs = sweepJobs(sweep);
+
+  it.each([
+    [1, 2],
+    [2 ** 30, 3],
+    [2 ** 40, 12],
+  ])("within %i bytes have %i clusters, and give each job one result beside its baseline", (limit, size) => {
+    // A resumed sweep may have the result of a baseline already.
+    for (const waiting of [jobs, jobs.slice(1)]) {
+      const groups = pairedGroups(waiting, limit);
+      expect(Math.max(...groups.map((group) => group.flatMap(jobsIn).length))).toBe(size);
+      const kept = groups.flat().flatMap((each) => (each.isReference ? each.others : jobsIn(each)));
+      expect(kept.map(({ index }) => index).sort((a, b) => a - b)).toEqual(waiting.map(({ index }) => index));
+      for (const { baseline, others } of groups.flat()) {
+        expect(baseline.run.protocol.name).toBe("a");
+        expect(others.every(({ plan, run }) => plan === baseline.plan && run.seed === baseline.run.seed)).toBe(true);
+      }
+    }
+  });
+
+  it("are not split between shards", () => {
+    const share = sweepJobs({ ...sweep, shard: { part: 2, of: 100 } });
+    expect(share.map(({ run }) => run.repeat)).toEqual(Array(12).fill(1));
+  });
+});
+
+it("gives one task at a time a slice, in shuffled rounds and stage by stage, also after one has failed", async () => {
+  const log = [];
+  let running = 0;
+  const task = (name, warmups) => async (slices) => {
+    for (const stage of [...Array(warmups).fill(0), ...Array(40).fill(1)]) {
+      await slices.next(stage);
+      if (name === "x") throw new Error("failed");
+      expect(++running).toBe(1);
+      await new Promise(setImmediate);
+      running--;
+      log.push(stage === 0 ? "-" : name);
+    }
+  };
+  const tasks = [task("a", 1), task("x", 1), task("b", 5), task("c", 2)];
+  const ended = await Promise.allSettled(inSlices(tasks, createRandom(1, "turns")));
+  expect(ended.map(({ status }) => status)).toEqual(["fulfilled", "rejected", "fulfilled", "fulfilled"]);
+  expect(new Set(log.slice(8).join("").match(/.../g))).toEqual(new Set(["abc", "acb", "bac", "bca", "cab", "cba"]));
+});
+
+it.each([2, 6, 11])("the interval of %i ratios contains the true one in about 95 of 100 cases", (starts) => {
+  const random = createRandom(starts, "ratios");
+  const noise = () => Array.from({ length: 6 }, () => random.below(1001) - 500).reduce((a, b) => a + b) / 10_000;
+  const intervals = Array.from({ length: 2000 }, () =>
+    meanRatio(Array.from({ length: starts }, () => 0.9 * Math.exp(noise()))),
+  );
+  const hits = intervals.filter(({ low, high }) => low <= 0.9 && high >= 0.9).length;
+  expect(Math.abs(hits / 2000 - 0.95)).toBeLessThan(0.015);
+});
+
+it.each([2, 0.3])("the compiler is idle 600 ms after it has finished, if the run gets %d cores", (cores) => {
+  const times = { background: 1, all: 1 };
+  const isCompiled = watchCompiler(0, () => times);
+  const idle = [0.7, 0.7, 0.7, 0.05, 0.7, 0.05, 0.05, 0.05].map((share, step) => {
+    times.all += cores * 200_000;
+    times.background += share * cores * 200_000;
+    return isCompiled((step + 1) * 200_000);
+  });
+  expect(idle.indexOf(true)).toBe(7);
+  expect(watchCompiler(0, () => ({ background: 0, all: 1 }))).toBeNull();
+});
