@@ -63,6 +63,8 @@ export class BallotLeaderElection {
   #roundBegan: Micros = 0;
   /** The members that were not quorum-connected when they sent their last request. */
   #disconnected: ReplicaSet = noReplicas;
+  /** The ballot of a leader that this server would have competed with after the last round, but for its replication. */
+  #excusedLeader: Ballot | null = null;
 
   /**
    * `leader` is the value of l before a restart, or the configuration's lowest ballot. `elected` is the event ⟨Leader⟩,
@@ -129,15 +131,19 @@ export class BallotLeaderElection {
   takeOver(ballot: Ballot): void {
     // In Figure 4, qc stays false after a restart for as long as the leader stays, so the replies are counted instead.
     if (ballot !== this.#leader || sizeOf(this.heard) < this.#quorum()) return;
+    this.#competeWithinRound();
+    this.#elect(this.#ballot);
+  }
+
+  #competeWithinRound(): void {
     this.#quorumConnected = true;
     if (this.#ballot <= this.#leader) this.#ballot = nextBallot(this.#leader, this.#env.self);
     // This need not wait for the journal, like the heartbeat reply that it corrects.
     this.#effects.ahead.broadcast(this.#others, { type: "succeeding", ballot: this.#ballot });
-    this.#elect(this.#ballot);
   }
 
   /**
-   * A successor takes over within a round. Its reply had a lower ballot, so the round would otherwise end without a
+   * The sender has raised its ballot within a round. Its reply had a lower ballot, so the round would otherwise end without a
    * leader.
    */
   onSucceeding(successor: ReplicaId, { ballot }: MessageOf<"succeeding">): void {
@@ -196,6 +202,11 @@ export class BallotLeaderElection {
   /** ⟨HBRequest⟩. */
   onHeartbeat(from: ReplicaId, { round, quorumConnected }: MessageOf<"heartbeat">): void {
     this.#disconnected = (quorumConnected ? withoutReplica : withReplica)(this.#disconnected, from);
+    // The leader's reply was not merely late, so this server now does what Figure 4 does at the end of that round.
+    if (!quorumConnected && this.#excusedLeader === this.#leader && from === proposerOf(this.#leader)) {
+      this.#excusedLeader = null;
+      this.#competeWithinRound();
+    }
     const reply = {
       type: "heartbeatReply",
       round,
@@ -230,8 +241,10 @@ export class BallotLeaderElection {
   /** Handles the timeout of the figure's startTimer. */
   endRound(): void {
     this.#insert(this.#env.self, this.#ballot, this.#quorumConnected);
+    const wouldCompete = sizeOf(this.#replied) >= this.#quorum() && this.#highestCandidate < this.#leader;
     for (const late of membersOf((this.#replicating & this.#others & ~this.#replied) as ReplicaSet))
       this.#insert(late, this.#leader, late === proposerOf(this.#leader) && !hasReplica(this.#disconnected, late));
+    this.#excusedLeader = wouldCompete && this.#highestCandidate === this.#leader ? this.#leader : null;
     this.#repliedBefore = this.#replied;
     this.#silentLeader = hasReplica(this.#replied, proposerOf(this.#leader)) ? null : this.#leader;
     const hearsQuorum = sizeOf(this.#replied) >= this.#quorum();

@@ -37,6 +37,8 @@ const maxBytesToFollower = 2 * maxBytesInFlight;
  */
 const minBytesToSync = mebibyte / 4;
 const maxBytesToSync = 8 * mebibyte;
+/** An AcceptSync is sent before the link's speed is known. This much takes a quarter of a second at 0.25 Mbit/s. */
+const maxSuffixBytes = 8192;
 /** The leader checks for slow followers whenever it has proposed this many bytes. */
 const checkEveryBytes = mebibyte;
 
@@ -244,11 +246,12 @@ export class Leader {
     this.#sendLog(state, follower, from);
   }
 
-  /** The AcceptSync carries one part, and accepts carry the rest, because a follower hears nothing during a long message. */
+  /** The AcceptSync carries a short part, and accepts carry the rest, because a follower hears nothing during a long message. */
   #sendLog(state: Accepting, follower: ReplicaId, from: number): void {
     const ballot = this.#ballot;
     const { length, decided } = this.#log;
-    const partEnd = from + this.#log.part(from, length, this.#fetch.transfer.partBytes).length;
+    const bytes = Math.min(this.#fetch.transfer.partBytes, maxSuffixBytes);
+    const partEnd = from + this.#log.part(from, length, bytes).length;
     // A log of this round that lacked adopted slots could win a later prepare phase, and hide chosen commands.
     const end = Math.max(partEnd, state.enteredAt);
     state.syncEnd[follower] = end;

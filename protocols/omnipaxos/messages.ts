@@ -92,7 +92,7 @@ export const messages = union({
   ...leadershipTransferMessages,
   /** The leader of `ballot` asks the receiver to take over. */
   succeed: { ballot },
-  /** The sender takes over with this ballot, as its leader asked. */
+  /** The sender has raised its ballot within a round, for example because its leader asked it to take over. */
   succeeding: { ballot },
   /**
    * A thrifty leader's entries from slot `from` on, which are decided already. It replaces their Accept and Decide. The
