@@ -14,11 +14,12 @@ import {
 } from "paxbench";
 import type { Parts } from "./catch-up.ts";
 import { keeps } from "./configuration.ts";
-import { firstWindow } from "./flow.ts";
 import type { MessageOf, Output } from "./messages.ts";
 
 /** The timeout of a round grows to at most this many times `suspect`. */
 const maxBackoff = 8;
+/** Parts begin this small, because one that outlasts its round on a narrow link is fetched again. */
+const minPartBytes = 16_384;
 
 /**
  * Copies acknowledged updates to a server outside the chain. Each round fetches consecutive parts from all reachable
@@ -54,7 +55,7 @@ export class Copier {
     this.#parts = parts;
     this.#servers = servers;
     this.#timeout = this.#suspect = suspect;
-    this.#window = new SendWindow(firstWindow, suspect / 3);
+    this.#window = new SendWindow(minPartBytes, suspect / 3, minPartBytes);
   }
 
   reset(): void {

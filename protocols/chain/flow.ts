@@ -2,7 +2,7 @@ import { mebibyte, SendWindow, type Command, type Env, type Micros, type Replica
 import type { MessageOf, Output } from "./messages.ts";
 
 /** This many bytes may be in flight on a link whose speed is not known yet. */
-export const firstWindow = mebibyte / 4;
+const firstWindow = mebibyte / 4;
 /** Roughly what a command takes on the wire besides its requests and keys. */
 const headerBytes = 16;
 

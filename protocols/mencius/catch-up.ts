@@ -27,6 +27,8 @@ interface Parts {
 
 /** The timeout of a request grows to at most this many times the first. */
 const maxBackoff = 8;
+/** Replies begin this small, because a peer is suspected if one of them occupies a narrow link for too long. */
+const minReplyBytes = 16_384;
 
 export class CatchUp {
   readonly retention: Retention;
@@ -48,7 +50,7 @@ export class CatchUp {
     this.#effects = effects;
     this.#parts = parts;
     this.#timeout = this.#firstTimeout = timeout;
-    this.#window = new SendWindow(undefined, timeout / 2);
+    this.#window = new SendWindow(minReplyBytes, timeout / 2, minReplyBytes);
     const compactable = {
       get byteSize() {
         return log.byteSize;

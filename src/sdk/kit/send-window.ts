@@ -3,7 +3,7 @@ import { millisecond, type Micros } from "../core/ids.ts";
 import { mebibyte } from "../core/option.ts";
 
 /** These are the limits of the window. The maximum is about what a gigabit link with a round trip of 100 ms holds. */
-const minBytes = mebibyte / 16;
+const defaultMinBytes = mebibyte / 16;
 const maxBytes = 16 * mebibyte;
 
 /**
@@ -13,6 +13,7 @@ const maxBytes = 16 * mebibyte;
  */
 export class SendWindow {
   readonly #maxDelay: Micros;
+  readonly #minBytes: number;
   #bytes: number;
   #minRoundTrip: Micros = Infinity;
   /**
@@ -24,9 +25,10 @@ export class SendWindow {
 
   /**
    * `initialBytes` is the window before the first acknowledgement. `maxDelay` is how long a message may queue behind
-   * others.
+   * others. A window that travels as one message needs a lower `minBytes`, because its receiver hears nothing meanwhile.
    */
-  constructor(initialBytes = minBytes, maxDelay = 50 * millisecond) {
+  constructor(initialBytes = defaultMinBytes, maxDelay = 50 * millisecond, minBytes = defaultMinBytes) {
+    this.#minBytes = minBytes;
     this.#maxDelay = maxDelay;
     this.#bytes = initialBytes;
   }
@@ -37,7 +39,7 @@ export class SendWindow {
 
   /** Call it when the bytes in flight may have been lost. */
   lost(): void {
-    this.#bytes = minBytes;
+    this.#bytes = this.#minBytes;
     this.#older = this.#before = 0;
     this.#minRoundTrip = Infinity;
   }
@@ -57,11 +59,11 @@ export class SendWindow {
     if (delay <= maxDelay) return;
     if (this.#older <= 0) {
       // A delay that outlasts the smallest window is not its queue: the path has changed, or the minimum was wrong.
-      if (this.#before === minBytes && this.#bytes === minBytes) this.#minRoundTrip = roundTrip;
+      if (this.#before === this.#minBytes && this.#bytes === this.#minBytes) this.#minRoundTrip = roundTrip;
       this.#older = this.#before = this.#bytes;
     }
     const wanted = (this.#before * (this.#minRoundTrip + maxDelay)) / roundTrip;
-    this.#bytes = Math.max(Math.min(this.#bytes, wanted), minBytes);
+    this.#bytes = Math.max(Math.min(this.#bytes, wanted), this.#minBytes);
   }
 
   /** @deprecated Use `acknowledged`. */

@@ -62,14 +62,14 @@ describe("a server that comes back stays outside while it copies, and the chain 
 
 test("a server outside fetches consecutive parts from both others, and appends them in order", () => {
   const { cluster } = withoutTwo({ snapshotPart: "64" }); // Small parts of snapshots must not slow the copy down.
-  for (let i = 0; i < 900; i++) cluster.request(0, 1);
+  for (let i = 0; i < 80; i++) cluster.request(0, 1);
   cluster.run(100, around(2));
   const held = [];
   const hold = (flight) => flight.message.type === "copy" && (held.includes(flight) || held.push(flight) > 0);
   runUntil(cluster, () => held.length > 0, hold);
   expect(held.map(({ from, message }) => [from, message.from])).toEqual([
     [1, 0],
-    [0, 874],
+    [0, 55],
   ]);
   cluster.inFlight.push(...held.toReversed());
   cluster.settle();
