@@ -1,4 +1,7 @@
-/** The mode `narrow`: a seed's run of the mode `time`, with limited bandwidth, long values and a slow replica on top. */
+/**
+ * The mode `narrow`: a seed's run of the mode `time`, with limited bandwidth, long values and a slow replica on top. In
+ * some runs the clients ask the leader, so that their requests cross those links too.
+ */
 import { millisecond, second } from "../../sdk/core/ids.ts";
 import { createRandom } from "../../sdk/core/random.ts";
 import type { Step } from "../../cluster/faults/scenario.ts";
@@ -32,6 +35,7 @@ export const narrowed = ({ workload }: Subject, given: FuzzCase, hasSlowReplica:
   return {
     ...given,
     mbps: (8 * replicas * clients * Math.max(bytes, shortestReckoned)) / round,
+    ...(createRandom(seed, "fuzz ask").below(3) === 0 && { ask: "leader" as const }),
     mix: keepsValues ? given.mix : { ...mix, bytes },
     faults: withSlow(given.faults),
     steps: withSlow(given.steps),

@@ -118,7 +118,7 @@ export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHoo
     spares,
     initialLeader: 0,
     clientsPerSite: clients,
-    ask: "nearest" as const,
+    ask: fuzzCase.ask ?? ("nearest" as const),
     readBy,
     openLoop: null,
     commands,

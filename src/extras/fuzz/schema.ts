@@ -99,6 +99,7 @@ export const timedCase = fields({
   /** The faults, followed by the steps that heal them. */
   steps: listOf(fields({ at: count, fault: fault })),
   // `SimulationSettings` describes the rest.
+  ask: z.literal("leader").optional(),
   commands: count.optional(),
   gather: whole.optional(),
   pauses: listOf(span).optional(),

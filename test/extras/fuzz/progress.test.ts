@@ -69,6 +69,22 @@ test("a campaign has both modes, and narrow links meet partitions and transactio
   expect(runs.some(({ mode, partitions = 1 }) => mode === "narrow" && partitions > 1)).toBe(true);
 });
 
+test("on narrow links, the clients of some seeds ask the leader", async () => {
+  const subject = { ...strict, protocol: await loadProtocol(frugal.protocol) };
+  const cases = seeds.map((each) => timedCaseOf(subject, each, { mode: "narrow", faults: [], commands: 2 }));
+  const forwards = (ask: FuzzCase["ask"]): number => {
+    let count = 0;
+    runCase(
+      subject,
+      cases.find((each) => each.ask === ask)!,
+      { sent: (_now, from) => void (count += Number(from !== 0)) },
+    );
+    return count;
+  };
+  expect(forwards("leader")).toBe(0);
+  expect(forwards(undefined)).toBeGreaterThan(0);
+});
+
 test("a plug-in that collapses gets a remark, and one that keeps up gets none", async () => {
   expect(await outcomeOf(frugal)).toMatchObject({ failure: null, remarks: [] });
   expect(await outcomeOf(wasteful)).toMatchObject({ failure: null, remarks: [{ seed, mode: "progress" }] });
