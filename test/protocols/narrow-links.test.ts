@@ -1,9 +1,12 @@
-/** The protocols with a leader on links of 2 Mbit/s and 100 ms, which carry 250 kB in a second. */
+/** The protocols with a log on narrow links. Most have 2 Mbit/s and 100 ms, and carry 250 kB in a second. */
 import { defineWorkload, second } from "paxbench";
 import { evenTopology, simulateProtocol, type TestRun } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
+import chain from "../../protocols/chain/index.ts";
+import mencius from "../../protocols/mencius/index.ts";
 import multipaxos from "../../protocols/multipaxos/index.ts";
 import omnipaxos from "../../protocols/omnipaxos/index.ts";
+import pbft from "../../protocols/pbft/index.ts";
 import raft from "../../protocols/raft/index.ts";
 import { scenario } from "../support/leader-runs.ts";
 
@@ -89,4 +92,74 @@ test.each(["crash", "isolate"])("messages in flight at a leader's %s do not cost
   );
   // The fault comes before the leader replies in the round from 2.02 s, and the election takes that round and the next.
   expect(elected[1]).toBe(4_040_000);
+});
+
+test("a leader that sends accepts but hears nothing does not cost Omni-Paxos another round", () => {
+  const elected: number[] = [];
+  simulateProtocol(
+    omnipaxos,
+    {
+      clientsPerSite: 1,
+      requestTimeout: second / 10,
+      warmup: 0,
+      duration: 6 * second,
+      scenario: scenario(
+        [2, { type: "cut", from: 1, to: 0 }],
+        [2, { type: "cut", from: 2, to: 0 }],
+        [5.5, { type: "heal" }],
+      ),
+    },
+    { led: (now) => void elected.push(now) },
+  );
+  expect(elected.slice(1)).toEqual([4_040_000]);
+});
+
+const narrow = (replicas: number, mbps: number): TestRun => {
+  const even = evenTopology(replicas, 100);
+  return { workload, replicas, topology: { ...even, mbps: even.rttMs.map((row) => row.map(() => mbps)) }, warmup: 0 };
+};
+
+test("Omni-Paxos keeps its leader when a late promise meets a full link of 0.25 Mbit/s", () => {
+  const { elected } = simulateProtocol(omnipaxos, { ...narrow(3, 0.25), clientsPerSite: 10, duration: 15 * second });
+  expect(elected).toMatchObject([{ replica: 0 }]);
+});
+
+test.each([mencius, chain])("a replica of $name that returns at 0.5 Mbit/s gets few commands twice", (protocol) => {
+  const duration = 30 * second;
+  const { catchUps, recorder } = simulateProtocol(protocol, {
+    ...narrow(3, 0.5),
+    clientsPerSite: 1,
+    think: second,
+    duration,
+    scenario: scenario([1, { type: "crash", replica: 2 }], [20, { type: "restart", replica: 2 }]),
+  });
+  expect(catchUps).toMatchObject([{ done: true }]);
+  const [{ to, sent }] = catchUps;
+  const needed = (recorder.counts.completed * value.length * (to - second)) / duration;
+  expect(sent[0] + sent[1]).toBeLessThan(1.3 * needed);
+});
+
+test("PBFT's timeout grows until a queue of three seconds causes no further view change", () => {
+  const { elected, recorder } = simulateProtocol(pbft, {
+    ...narrow(4, 0.25),
+    clientsPerSite: 4,
+    duration: 40 * second,
+  });
+  expect(elected.length).toBeLessThanOrEqual(3);
+  expect(recorder.counts.completed * value.length).toBeGreaterThan(0.5 * 40 * 31_250);
+});
+
+test("repeated parts of a snapshot cause no further repeats at 0.5 Mbit/s", () => {
+  const { catchUps } = simulateProtocol(raft, {
+    ...narrow(3, 0.5),
+    clientsPerSite: 50,
+    think: 40 * second,
+    duration: 80 * second,
+    options: { keep: "1", preVote: "true" },
+    scenario: scenario([1, { type: "isolate", replica: 2 }], [40, { type: "heal" }]),
+  });
+  expect(catchUps).toMatchObject([{ done: true }]);
+  const [{ to, sent }] = catchUps;
+  // The snapshot has a value of each client, and each writes another every 40 s.
+  expect(sent[0]).toBeLessThan((1.3 * 150 * value.length * to) / (40 * second));
 });

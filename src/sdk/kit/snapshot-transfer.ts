@@ -287,6 +287,9 @@ export class SnapshotTransfer {
       outgoing.heardAt = now;
       outgoing.repeatAfter = received < repeated ? maxTimeout : Math.max(timeout, 2 * roundTrip);
       this.#send(from, outgoing);
+    } else if (length > 0 && length === outgoing.received && length <= outgoing.repeated) {
+      // Needless copies still occupy the link. Repeating the parts that queue behind them would make more of those.
+      outgoing.repeatAfter = Math.max(outgoing.repeatAfter, now - outgoing.heardAt + maxTimeout);
     } else if (length === 0 && outgoing.received > 0) {
       // Every part in flight gets this reply, and only the first reply may cause a new snapshot. Late replies to an
       // earlier attempt look the same, so without the pause each attempt could cause several more.
