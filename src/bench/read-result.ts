@@ -151,6 +151,14 @@ const partition = z.looseObject({
   latencyMs: z.looseObject({ response: summary }),
 });
 
+/** The bounds keep an interval finite. */
+const ratio = z.number().min(1e-9).max(1e9);
+const pairing = z.looseObject({
+  baseline: label,
+  clusters: count,
+  ratios: z.looseObject({ throughput: ratio, medianLatency: ratio }).nullable(),
+});
+
 const run = z.looseObject({
   protocol: label,
   title: label,
@@ -189,6 +197,7 @@ const run = z.looseObject({
   seed: z.number(),
   repeat: count,
   varied: z.record(label, z.union([label, z.number()])).exactOptional(),
+  pairing: pairing.exactOptional(),
   durationMs: count,
   warmupMs: count,
   steady: z

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { resultOf, run } from "../report/fixture.ts";
+import { around, pairedRuns } from "../report/live-runs.ts";
 import { runCommand } from "../support/terminal.ts";
 import { everyNth, isLong } from "../support/tiers.ts";
 
@@ -68,6 +69,15 @@ describe("paxbench compare", () => {
     expect(stdout).toMatch(/^throughput, ops\/s +12,345 +7,716 +0\.625 /m);
     expect(stdout).toMatch(/^siteMean\.p50, ms .* 1\.600 /m);
     expect(stdout).toMatch(/^✗ checks failed in protocol-2: ledger$/m);
+  });
+
+  it("uses the pairs of one result, but not those of two", async () => {
+    leave("paired", JSON.stringify(resultOf(...pairedRuns([around(0.97)]))));
+    leave("paired-again", JSON.stringify(resultOf(...pairedRuns([around(0.96)]))));
+    expect((await paxbench("compare paired")).stdout).toMatch(/^throughput.* 0\.959 … 0\.981 +protocol-1 is worse$/m);
+    expect((await paxbench("compare paired paired-again -p protocol-0,protocol-1")).stdout).toMatch(
+      /^throughput.* ~$/m,
+    );
   });
 
   it.runIf(isLong)("says what gives intervals where there is one run", async () => {

@@ -176,9 +176,10 @@ export function checkClaims(markdown: string, runs: readonly RunResult[], key: s
       wrong.push(`${id}: a point is missing, or is named twice`);
   };
   for (const column of names.length < 2 ? [] : ["throughput", ...(hasSites ? latencies.map(meanOf) : latencies)])
-    for (const kind of ["row", "best"]) require(`${kind}: ${column}`, complete);
+    for (const kind of complete.every(isUnrankable) ? ["best"] : ["row", "best"])
+      require(`${kind}: ${column}`, complete);
   for (const column of hasSites ? latencies : [])
-    require(`pooled: ${column}`, complete.filter((point) => isReordered(point, column, true)));
+    require(`pooled: ${column}`, complete.filter((point) => !isUnrankable(point) && isReordered(point, column, true)));
   return { checked, wrong };
 }
 
@@ -191,6 +192,11 @@ const cellsOf = (line: string): string[] =>
     .slice(1, -1)
     .map((cell) => cell.trim());
 const isLimited = (point: Point): boolean => [...point.runs.values()].flat().some((run) => run.limit);
+/** The machine's speed decides a live run that has no distances, or that a CPU limits. */
+const isNoisy = ({ simulated, sites, limit }: RunResult): boolean =>
+  !simulated && (sites[0]!.floorMs === null || Boolean(limit));
+const isUnrankable = (point: Point): boolean =>
+  [...point.runs.values()].some((runs) => runs.length === 1 && isNoisy(runs[0]!));
 const meanOf = (column: string): string => `${column} (mean of sites)`;
 
 function pointsOf(runs: readonly RunResult[], key: string | null, names: readonly string[]): Point[] {
@@ -242,23 +248,36 @@ function isAhead(point: Point, a: string, b: string, column: string, share = 0.0
   return isApart && cost(point, b, column) - cost(point, a, column) >= share * Math.max(middle(ours), middle(theirs));
 }
 
+/** A report must not call this a tie. Three noisy repeats have at least two degrees of freedom, for which t is 4.303. */
+function isSurelyAhead(point: Point, a: string, b: string, column: string): boolean {
+  if (!isAhead(point, a, b, column, 0.2)) return false;
+  if (![a, b].some((name) => point.runs.get(name)!.some(isNoisy))) return true;
+  const [ours, theirs] = [a, b].map((name) => {
+    const logs = valuesOf(point, name, column).map(Math.log);
+    const mean = logs.reduce((sum, one) => sum + one) / logs.length;
+    return { mean, error: Math.hypot(...logs.map((one) => one - mean)) / Math.sqrt(logs.length * (logs.length - 1)) };
+  });
+  return Math.abs(ours!.mean - theirs!.mean) > 4.303 * Math.hypot(ours!.error, theirs!.error);
+}
+
 function isReordered(point: Point, column: string, clearly: boolean): boolean {
   const mean = meanOf(column);
   const order = (a: string, b: string, one: string): number =>
     Math.sign(printed(valueOf(point, a, one)) - printed(valueOf(point, b, one)));
   return pairs([...point.runs.keys()]).some(([a, b]) =>
-    clearly ? isAhead(point, a, b, mean, 0.2) && order(a, b, column) >= 0 : order(a, b, mean) !== order(a, b, column),
+    clearly ? isSurelyAhead(point, a, b, mean) && order(a, b, column) >= 0 : order(a, b, mean) !== order(a, b, column),
   );
 }
 
 function isBest(point: Point, column: string, who: string, notes: string): boolean {
+  if (isUnrankable(point)) return who === "too noisy to rank from single runs" && notes.startsWith("run with --");
   const all = [...point.runs.keys()].toSorted((a, b) => cost(point, a, column) - cost(point, b, column));
   const isTie = who === "no clear winner";
   const winners = isTie ? all : tokens(who);
   const rest = all.filter((name) => !winners.includes(name));
   if (!winners.every((name) => all.includes(name)) || /baseline/.test(who + notes)) return false;
   const values = winners.map((name) => valueOf(point, name, column));
-  if (pairs(winners).some(([a, b]) => isAhead(point, a, b, column, 0.2))) return false;
+  if (pairs(winners).some(([a, b]) => isSurelyAhead(point, a, b, column))) return false;
   if (!values.includes(valueOf(point, all[0]!, column))) return false;
   if (!who.includes(" or ") && !winners.every((a) => rest.every((b) => isAhead(point, a, b, column)))) return false;
   const isExplained = winners.length === 1 || notes !== "";

@@ -51,6 +51,8 @@ interface SharedFlags {
   /** A time, "auto" or "auto:TIME". */
   warmup: string;
   repeat: number;
+  /** Lets live clusters take turns. The result then has their ratios to the first protocol in `paired`. */
+  paired: boolean;
   seed: number;
   /** The faults to inject: a built-in name or a file. */
   scenario: string;

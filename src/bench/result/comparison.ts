@@ -5,7 +5,8 @@ import { marginOf, mean } from "./interval.ts";
 import { rankable } from "./accidents.ts";
 import { pointKey, pointName } from "./conditions.ts";
 import { metrics, negligible, type Metric } from "./metric.ts";
-import type { RunResult } from "./result.ts";
+import { pairedRatio } from "./paired-ratio.ts";
+import type { PairedMetric, RunResult } from "./result.ts";
 
 /** The metrics that `compare` uses. Each is positive in a run with any load. */
 export const compared = ["throughput", "response.p50", "response.p99", "commit.p50", "execute.p50"] as const;
@@ -36,6 +37,8 @@ export interface MetricComparison {
   /** The ratio's 95 % interval, by Welch's method on logarithms. It is null if a side has fewer than two repeats. */
   readonly interval: readonly [low: number, high: number] | null;
   readonly verdict: "better" | "worse" | "same" | "unclear";
+  /** If this is set, the ratio and its interval come from this many paired starts instead. */
+  readonly starts?: number;
 }
 
 /** The values on each side; several are joined by "or". */
@@ -72,16 +75,24 @@ export interface Comparison {
   readonly unmatched: readonly { readonly side: "A" | "B"; readonly point: string; readonly key: string }[];
 }
 
-/** Compares the points with equal conditions. If there are none, it lets the two sides differ in one setting. */
-export const compareResults = (a: readonly RunResult[], b: readonly RunResult[]): Comparison => {
-  const equal = compareDespite([], a, b);
+/**
+ * Compares the points with equal conditions. If there are none, it lets the two sides differ in one setting.
+ * `ranTogether` says that they are two protocols of one result, whose runs may be paired.
+ */
+export const compareResults = (a: readonly RunResult[], b: readonly RunResult[], ranTogether = false): Comparison => {
+  const equal = compareDespite([], a, b, ranTogether);
   if (equal.points.length > 0) return equal;
   // A setting with several values on one side tells its points apart, so it cannot be ignored.
   const isFixed = (name: string): boolean =>
     [a, b].every((runs) => new Set(runs.map((run) => pointKey(run).get(name))).size === 1);
   const fixed = allDifferences(a, b).filter(({ name }) => isFixed(name));
   for (const setting of fixed) {
-    const comparison = compareDespite([setting, ...fixed.filter((other) => follows(other, setting))], a, b);
+    const comparison = compareDespite(
+      [setting, ...fixed.filter((other) => follows(other, setting))],
+      a,
+      b,
+      ranTogether,
+    );
     if (comparison.points.length > 0) return comparison;
   }
   return equal;
@@ -110,6 +121,7 @@ const compareDespite = (
   differences: readonly Difference[],
   a: readonly RunResult[],
   b: readonly RunResult[],
+  ranTogether: boolean,
 ): Comparison => {
   const [left, right] = [byPoint(a, differences), byPoint(b, differences)];
   const keyOfPoint = ([run]: readonly RunResult[]): string => pointKey(run!, differences).toString();
@@ -125,7 +137,7 @@ const compareDespite = (
         key: keyOfPoint(runs),
         repeats: [ofA.length, ofB.length],
         ...(accidents.some((count) => count > 0) && { accidents }),
-        ...compareMetrics(ofA, ofB, bySite ? siteMeans : []),
+        ...compareMetrics(ofA, ofB, bySite ? siteMeans : [], ranTogether),
         differences: optionDifferences(runs, others),
       },
     ];
@@ -191,6 +203,7 @@ const compareMetrics = (
   a: readonly RunResult[],
   b: readonly RunResult[],
   more: readonly Metric[],
+  ranTogether: boolean,
 ): Pick<PointComparison, "metrics" | "missing"> => {
   if (a.length === 0 || b.length === 0) return { metrics: [], missing: [] };
   // Throughput includes the transactions whose condition failed, so it can rise while the commits fall.
@@ -202,7 +215,10 @@ const compareMetrics = (
   const isWhole = ({ left, right }: (typeof taken)[number]): boolean =>
     left.length === a.length && right.length === b.length;
   return {
-    metrics: measured.filter(isWhole).map(({ metric, left, right }) => compareSamples(metric, left, right)),
+    metrics: measured.filter(isWhole).map(({ metric, left, right }) => ({
+      ...compareSamples(metric, left, right),
+      ...(ranTogether && comparePairs(metric, a, b)),
+    })),
     missing: measured
       .filter((each) => !isWhole(each))
       .map(({ metric, left, right }) => ({
@@ -235,7 +251,19 @@ const compareSamples = (
   };
 };
 
-const verdictOf = (
+const storedRatios: Readonly<Record<string, PairedMetric>> = {
+  throughput: "throughput",
+  "response.p50": "medianLatency",
+};
+
+const comparePairs = (metric: Metric, a: readonly RunResult[], b: readonly RunResult[]) => {
+  const paired = pairedRatio(storedRatios[metric.name] ?? ((run) => metric.of(run)), b, a);
+  if (paired === null) return null;
+  const interval = [paired.low, paired.high] as const;
+  return { ratio: paired.ratio, interval, verdict: verdictOf(interval, metric.better), starts: paired.starts };
+};
+
+export const verdictOf = (
   interval: readonly [number, number] | null,
   better: Metric["better"],
 ): MetricComparison["verdict"] => {

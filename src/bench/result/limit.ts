@@ -77,7 +77,7 @@ export const isBehind = ({
 };
 
 /** If an open loop kept up, the offered rate determined the throughput, however long requests took. */
-const keptUp = (run: Observed): boolean => run.openLoop !== null && !isBehind(run);
+export const keptUp = (run: Observed): boolean => run.openLoop !== null && !isBehind(run);
 
 /** Checks only the load generator, because paxbench cannot measure an external system's resources. */
 const outsideLimit = ({ nodes }: Observed): Limit | null => {

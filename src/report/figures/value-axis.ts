@@ -38,6 +38,14 @@ export function rangeOf(values: Iterable<number>, most = logarithmicFrom): Range
     : { logarithmic: false, ticks: even(high || 1) };
 }
 
+/** Returns a range that covers `ratios` and some room on both sides of 1. */
+export function ratioRange(ratios: readonly number[]): Range {
+  const [low, high] = [Math.min(0.95, ...ratios), Math.max(1.05, ...ratios)];
+  return high / low > 4
+    ? { logarithmic: true, ticks: decades(low, high) }
+    : { logarithmic: false, ticks: even(high, low) };
+}
+
 export function fractionOf({ logarithmic, ticks }: Range, value: number): number {
   const [low, high] = [ticks[0]!, ticks.at(-1)!];
   const share = logarithmic
@@ -125,12 +133,12 @@ function labelled(format: string): string {
   return `replace(format(datum.value, '${format}'), '%', ' %')`;
 }
 
-/** Returns ticks from zero in steps of 1, 2 or 5 times a power of ten, up to the first that is at least `high`. */
-function even(high: number): number[] {
-  const power = 10 ** Math.floor(Math.log10(high / maxSteps));
-  const step = power * [1, 2, 5, 10].find((digit) => high / (power * digit) <= maxSteps)!;
-  const count = Math.ceil(high / step - 1e-9);
-  return Array.from({ length: count + 1 }, (_, tick) => Number((tick * step).toPrecision(12)));
+/** Returns ticks in steps of 1, 2 or 5 times a power of ten that enclose `low` and `high`. */
+function even(high: number, low = 0): number[] {
+  const power = 10 ** Math.floor(Math.log10((high - low) / maxSteps));
+  const step = power * [1, 2, 5, 10].find((digit) => (high - low) / (power * digit) <= maxSteps)!;
+  const [first, last] = [Math.floor(low / step + 1e-9), Math.ceil(high / step - 1e-9)];
+  return Array.from({ length: last - first + 1 }, (_, tick) => Number(((first + tick) * step).toPrecision(12)));
 }
 
 /**

@@ -12,6 +12,7 @@ import type { Setting } from "../series/setting.ts";
 import { isBaseline } from "../verdict.ts";
 import { type Finding, type FindingGroup, groupsOf } from "./finding.ts";
 import { limitFindings } from "./limits.ts";
+import { missingRatios } from "./paired.ts";
 import { affected, type Point, pointsOf, runsAt, where, withoutBaselines } from "./points.ts";
 import { capitalized, list, phrase } from "./words.ts";
 
@@ -27,7 +28,7 @@ export function caveats(setting: Setting, key: string | null): FindingGroup[] {
     ...[traitorNotes, optionsNote, detectionNote, multicastNote, execNotes]
       .flatMap((notesOf) => notesOf(namedSeries(setting)))
       .map((note) => ({ text: `${capitalized(note)}.`, exact: "" })),
-    ...[readPaths, silentSites, limitFindings, unbounded, warnings].flatMap((caveat) => caveat(points)),
+    ...[missingRatios, readPaths, silentSites, limitFindings, unbounded, warnings].flatMap((caveat) => caveat(points)),
   ]);
 }
 

@@ -1,25 +1,43 @@
 /** The note below a section's title that explains which statistics its findings use, and what counts as a tie. */
+import { negligible } from "../../bench/result/metric.ts";
+import type { PairedRun } from "../../bench/result/paired-ratio.ts";
 import { percent } from "../../bench/result/percent.ts";
-import { sitesDiffer } from "../series/measures.ts";
+import { sitesDiffer, throughputMeasure } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
 import { spreadName } from "../series/spread.ts";
-import { pointsOf, withoutAccidents } from "./points.ts";
-import { notable, shownByOne } from "./rank.ts";
+import { pointsOf } from "./points.ts";
+import { type Contender, contenders, isUnrankable, notable, shownByOne } from "./rank.ts";
+import { remedy } from "./single-runs.ts";
 import { phrase } from "./words.ts";
 
 export function certainty(setting: Setting, key: string | null): string {
-  const counts = pointsOf(setting, key).flatMap(({ entries }) =>
-    withoutAccidents(entries).map(({ runs }) => runs.length),
-  );
+  const all = pointsOf(setting, key).flatMap(({ entries }) => contenders(throughputMeasure, entries));
+  const counts = all.map(({ runs }) => runs.length);
   if (counts.length === 0) return "Every run had an accident, so nothing is ranked.";
   const [least, most] = [Math.min(...counts), Math.max(...counts)];
-  const single = percent(setting.runs.every(({ simulated }) => simulated) ? notable : shownByOne);
   return phrase(
     most === 1
-      ? `One run each, so there are no intervals; a difference below ${single} of the larger value is a tie.`
-      : `Medians of ${least === most ? most : `${least} to ${most}`} runs [${spreadName(least)}]; overlapping intervals, or a difference below ${percent(notable)} of the larger value, are a tie.`,
+      ? `One run each, so there are no intervals; ${singleRule(setting, all)}.`
+      : `Medians of ${least === most ? most : `${least} to ${most}`} runs [${spreadName(least)}]; ${repeatedRule(setting, all)}.`,
     setting.runs.some(sitesDiffer)
       ? "The mean of sites averages each site's own percentile, so every site has the same weight. Pooled latency and total throughput favour the sites that send the most requests."
       : "Latency percentiles are over all requests.",
   );
+}
+
+function singleRule({ runs }: Setting, all: readonly Contender[]): string {
+  if (all.some(isUnrankable))
+    return `single live runs are ranked only where distances decide the result. To compare protocols, run with ${remedy(runs)}`;
+  const least = runs.every(({ simulated }) => simulated) ? notable : shownByOne;
+  return `a difference below ${percent(least)} of the larger value is a tie`;
+}
+
+function repeatedRule({ runs }: Setting, all: readonly Contender[]): string {
+  const few = all.some(({ isFew }) => isFew) ? ", and so is a difference that chance explains with so few runs" : "";
+  const unpaired = `overlapping intervals, or a difference below ${percent(notable)} of the larger value, are a tie${few}`;
+  if (runs.every(({ pairing }) => !pairing)) return unpaired;
+  const paired = `ranks and margins come from the ratios of paired starts, and two protocols tie if the 95 % interval of their ratio contains 1 or lies within ${percent(negligible)} of it`;
+  const isWhole =
+    runs.every(({ pairing }) => pairing?.ratios) && new Set(runs.map(({ folder }: PairedRun) => folder)).size === 1;
+  return isWhole ? paired : `${paired}. Without such a ratio, ${unpaired}`;
 }

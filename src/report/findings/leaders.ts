@@ -7,14 +7,13 @@ import { distinct } from "../list.ts";
 import type { Measure } from "../series/measures.ts";
 import type { Finding } from "./finding.ts";
 import { type Metric, throughput } from "./metrics.ts";
-import { affected, at, byPanel, type Point, where, withoutAccidents, withUnit } from "./points.ts";
-import { type Contender, contenders, exactly, medians, ranked, type Ranking } from "./rank.ts";
+import { affected, at, byPanel, type Point, runsAt, where, withoutAccidents, withUnit } from "./points.ts";
+import { type Contender, contenders, exactly, medians, multiple, ranked, type Ranking } from "./rank.ts";
+import { remedy, tooNoisy } from "./single-runs.ts";
 import { amount, atMost, capitalized, list, lookEqual, phrase, range } from "./words.ts";
 
 /** With more panels that differ in their leaders, a sentence covers points of any panels, and may only count them. */
 export const maxPanels = 4;
-
-export const tooNoisy = "too noisy to rank from single runs";
 
 export interface Standing {
   readonly point: Point;
@@ -108,7 +107,7 @@ function winners({ ranking }: Standing): string {
 function details(measure: Measure, own: readonly Standing[], isBrief: boolean): string[] {
   const rankings = own.flatMap(({ ranking }) => ranking ?? []);
   const [first] = rankings;
-  if (first === undefined) return [];
+  if (first === undefined) return [`run with ${remedy(runsAt(own.map(({ point }) => point)))}`];
   const isTie = first.others.length === 0;
   const notes = own.length === 1 ? [amount(measure, medians(first.leaders))] : closeness(measure, rankings, isTie);
   const ahead = isTie || !first.clear ? [] : lead(measure, rankings, !isBrief && rankings.length === 1);
@@ -120,16 +119,14 @@ function closeness(measure: Measure, rankings: readonly Ranking[], isTie: boolea
   const values = rankings.map(({ leaders }) => medians(leaders));
   if (values.every(lookEqual)) return isTie ? ["all equal"] : [];
   const widest = Math.max(
-    ...values.map((own) => (Math.max(...own) === 0 ? 0 : Math.max(...own) / Math.min(...own) - 1)),
+    ...rankings.flatMap(({ leaders }) => leaders.flatMap((a) => leaders.map((b) => multiple(a, b) - 1 || 0))),
   );
   return [widest < 1 ? `within ${atMost(widest)} of each other` : amount(measure, values.flat())];
 }
 
 /** Compares each leader with the best of the others at each point. That series can be named for a single point. */
 function lead(measure: Measure, rankings: readonly Ranking[], isNamed: boolean): string[] {
-  const ratios = rankings.flatMap(({ leaders, others }) =>
-    medians(leaders).map((value) => value / others[0]!.spread.median),
-  );
+  const ratios = rankings.flatMap(({ leaders, others }) => leaders.map((leader) => multiple(leader, others[0]!)));
   // A percentage says nothing if one side is zero or nearly so.
   if (ratios.some((ratio) => ratio < 0.01 || ratio === Infinity)) return [];
   const { others } = rankings[0]!;

@@ -112,6 +112,7 @@ function bySite({ measure, ofSite }: Metric, point: Point): { site: string; valu
   return distinct(runs.flatMap((run) => run.sites.map(({ site }) => site))).map((site) => {
     const there: Measure = {
       ...measure,
+      name: `site-${measure.name}`,
       of: (run) => run.sites.filter((one) => one.site === site).map(ofSite)[0] ?? null,
     };
     return { site, values: new Map(contenders(there, point.entries).map((one) => [one.name, one])) };

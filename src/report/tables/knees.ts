@@ -1,8 +1,7 @@
 /** The small table that opens the report of a ramp: the highest rate that each protocol sustained. */
 import { accidentsText } from "../../bench/result/accidents.ts";
 import { isGeneratorLimited } from "../../bench/result/caveats.ts";
-import { percent } from "../../bench/result/percent.ts";
-import { shownByOne } from "../findings/rank.ts";
+import { remedy } from "../findings/single-runs.ts";
 import { distinct } from "../list.ts";
 import { namedRuns } from "../series/notes.ts";
 import { namer } from "../series/setting.ts";
@@ -53,7 +52,9 @@ export function kneeAnswer(sources: readonly Source[]): Answer | null {
     rows.toSorted((a, b) => b.rank - a.rank).map(({ cells }) => cells),
     [
       ...distinct(ramps.flatMap(({ result }) => result.knees!.map(({ rule }) => `sustained: ${rule}`))),
-      ...(isNoisy ? [`each is one live ramp, so a difference below ${percent(shownByOne)} may be noise`] : []),
+      ...(isNoisy
+        ? [`each is one live ramp, so their order may be chance; to compare protocols, use run ${remedy(all)}`]
+        : []),
       ...toleranceKey(series.map(({ runs }) => runs)),
     ],
   );

@@ -2,6 +2,7 @@
 import { shownRepeats } from "../../bench/result/accidents.ts";
 import { percent } from "../../bench/result/percent.ts";
 import type { RunResult, SiteResult } from "../../bench/result/result.ts";
+import { nounOf, pairedMeasures, ratioOf, ratioText, relativesOf, verdictText } from "../findings/paired.ts";
 import { bounded } from "../findings/words.ts";
 import { distinct, median } from "../list.ts";
 import { panelOf } from "../series/families.ts";
@@ -100,6 +101,35 @@ function measureCell(measure: Measure, runs: readonly RunResult[]): Cell {
   if (values.length === 0) return { text: "–", values: [null, null, null] };
   const all = spread(values);
   return { text: bounded(all, measure.share ? percent : measured), values: [all.median, all.low, all.high] };
+}
+
+/** Returns the ratios of paired runs to their first protocol, or null if there are no such runs. */
+export function pairedTable(setting: Setting, key: string | null, ending: string): Table | null {
+  const { keyColumns, points } = pointsOf(setting, key);
+  const rows = [...Map.groupBy(points, ({ keyCells }) => JSON.stringify(keyCells)).values()].flatMap((own) =>
+    relativesOf(own.map(({ label, runs }) => ({ name: label, runs }))).map((one) => [
+      ...own[0]!.keyCells,
+      nameCell(one.name, ...one.runs),
+      one.baseline.runs.length === 0 ? plainCell(one.baseline.name) : nameCell(one.baseline.name, ...one.baseline.runs),
+      plainCell(one.samples.length),
+      ...pairedMeasures.flatMap((measure) => {
+        const found = ratioOf(measure, one);
+        const values = found === null ? [null, null, null] : [found.ratio, found.low, found.high];
+        return [{ text: ratioText(found), values }, plainCell(verdictText(measure, one))];
+      }),
+    ]),
+  );
+  if (rows.length === 0) return null;
+  const ratioColumns = pairedMeasures.flatMap((measure) => [
+    { title: nounOf(measure, setting.runs), csv: ["ratio", "low", "high"].map((part) => `${measure.key}.${part}`) },
+    { title: "verdict", csv: [`${measure.key}.verdict`] },
+  ]);
+  return {
+    name: `paired${ending}`,
+    title: "Paired ratios [95 % confidence interval]",
+    columns: [...keyColumns, ...["protocol", "baseline", "starts"].map(plainColumn), ...ratioColumns],
+    rows,
+  };
 }
 
 /** Returns latency and throughput at each site, or null if the sites do not differ. */

@@ -1,4 +1,5 @@
 /** Formats the terminal output of `compare`: what differs between the two sides, then a table for each point. */
+import { remedy, repeatFlag } from "../findings/single-runs.ts";
 import { distinct } from "../list.ts";
 import { virtualTime } from "../series/simulated.ts";
 import { caveatsOf, execNotes, optionsNote, type NamedRuns } from "../../bench/result/caveats.ts";
@@ -47,8 +48,10 @@ export const differenceText = (difference: Difference): string =>
 
 const pointText = ({ point, repeats, metrics, missing, differences }: PointComparison, sides: Sides): string => {
   const [a, b] = [sides[0].name, sides[1].name];
+  const starts = distinct(metrics.flatMap((metric) => metric.starts ?? []));
   const above = [
     `${point} · repeats ${repeats[0]} and ${repeats[1]}`,
+    ...(starts.length === 0 ? [] : [`paired: ratios and intervals are over ${starts.join(" or ")} starts`]),
     ...optionsNote(sides),
     ...execNotes(sides),
     ...(differences.length === 0 ? [] : [`options differ: ${differences.map(differenceText).join("; ")}`]),
@@ -57,7 +60,7 @@ const pointText = ({ point, repeats, metrics, missing, differences }: PointCompa
   ];
   const isLimited = sides.some(({ runs }) => runs.some(({ limit }) => limit));
   const below = [
-    ...whyUnclear(metrics),
+    ...whyUnclear(metrics, sides),
     ...(metrics.some(({ metric }) => siteMeans.some(({ name }) => name === metric))
       ? ["siteMean gives each site the same weight; the other latencies pool all requests, so busy sites count more"]
       : []),
@@ -88,11 +91,13 @@ const failedChecks = ({ name, runs }: NamedRuns): string[] => {
   return checks.length === 0 ? [] : [failure(`checks failed in ${name}: ${checks.join(", ")}`)];
 };
 
-const whyUnclear = (metrics: readonly MetricComparison[]): string[] => {
+const whyUnclear = (metrics: readonly MetricComparison[], [a, b]: Sides): string[] => {
   const unclear = metrics.filter(({ verdict }) => verdict === "unclear");
   if (unclear.length === 0) return [];
+  // Only different protocols can take turns.
+  const flag = a.runs[0]!.protocol === b.runs[0]!.protocol ? repeatFlag : remedy([...a.runs, ...b.runs]);
   return unclear.some(({ interval }) => interval === null)
-    ? ["~ not decided: a single run has no confidence interval; run both sides with --repeat 5"]
+    ? [`~ not decided: a single run has no confidence interval; run both sides with ${flag}`]
     : ["~ not decided: the interval contains 1"];
 };
 

@@ -2,6 +2,7 @@
  * Formats the lines above a table in the terminal: the conditions of its runs, and anything that makes them unequal.
  */
 import { distinct } from "../list.ts";
+import { pairingNote } from "../series/pairing.ts";
 import { headerPhrases } from "../series/phrases.ts";
 import { virtualTime } from "../series/simulated.ts";
 import { terms } from "../series/terms.ts";
@@ -33,6 +34,7 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [])
     ...routingNotes(byProtocol(runs)),
     ...execNotes(byProtocol(runs)),
     ...virtualTime(runs),
+    ...pairingNote(runs),
     ...more,
   ]
     .map((line) => prose(line))

@@ -53,10 +53,10 @@ export const mediansLine = (rows: readonly (readonly RunResult[])[]): string[] =
 
 /**
  * Returns a cell for each row and a line that explains them, or null without repeats of several protocols. In an open
- * loop the user sets the throughput, so latency is compared.
+ * loop the user sets the throughput, so latency is compared. Paired runs have their own table of ratios.
  */
 export const relativeSpeeds = (rows: readonly (readonly RunResult[])[]): { cells: string[]; note: string } | null => {
-  if (rows.length < 2 || rows.some((runs) => rankable(runs).length < 2)) return null;
+  if (rows.length < 2 || rows.some((runs) => rankable(runs).length < 2 || runs[0]!.pairing)) return null;
   const isOpen = rows[0]![0]!.openLoop !== null;
   const measure = isOpen ? p50Measure : throughputMeasure;
   const all = rows.map((runs) => {
@@ -77,6 +77,7 @@ export const relativeSpeeds = (rows: readonly (readonly RunResult[])[]): { cells
   });
   const { name } = best;
   const ratio = isOpen ? `response p50 of ${name} divided by that of the row` : `throughput as a ratio to ${name}`;
-  const tie = `; ~ marks a tie with ${name}: the ranges overlap, or the medians differ by less than ${percent(notable)}`;
+  const few = all.some((one) => one?.isFew) ? "the repeats are too few for their spread, " : "";
+  const tie = `; ~ marks a tie with ${name}: the ranges overlap, ${few}or the medians differ by less than ${percent(notable)}`;
   return { cells, note: `relative: ${ratio}${cells.some((cell) => cell.startsWith("~")) ? tie : ""}` };
 };

@@ -28,6 +28,7 @@ import {
   spreadCell,
   type ValueOf,
 } from "./medians.ts";
+import { ratios } from "./ratios.ts";
 import { readFallbacks, readPathTable } from "./read-paths.ts";
 import { sampleText } from "./sample-text.ts";
 import { figure, table, whole } from "./table.ts";
@@ -41,6 +42,10 @@ export const summary = (runs: readonly RunResult[], notes: readonly string[] = [
     ...thresholds(runs),
     overview(runs),
     ...paragraph([...notes, ...lateCommits(runs)]),
+    ...ratios(
+      [],
+      [{ values: [], entries: byProtocol(runs).map((own) => ({ name: nameOf(own[0]!, runs), runs: own })) }],
+    ),
     ...transactions(runs),
     ...byOperation(runs),
     ...readPathTable(runs, (run) => labelOf(run, runs)),
@@ -239,12 +244,17 @@ const nodes = (runs: readonly RunResult[]): string[] => {
 
 /** Shows one line per rule, with the details of its first occurrence and the other runs that it affected. */
 export const warnings = (runs: readonly RunResult[]): string[] => {
-  const shown = runs.flatMap((run) => run.warnings.map((warning) => ({ label: labelOf(run, runs), ...warning })));
+  const shown = runs.flatMap((run) => run.warnings.map((warning) => ({ run, ...warning })));
   // How many copies a protocol kept, and for how long, is a result of its own, so different figures get a line each.
   const groups = Map.groupBy(shown, ({ rule, detail }) => (rule === "copies" ? detail : rule));
   const lines = [...groups.values()].map(([first, ...others]) => {
-    const also = others.length === 0 ? "" : `; also in ${others.map(({ label }) => label).join(", ")}`;
-    return prose(`! ${first!.label}: ${first!.detail}${also}`);
+    const names = byProtocol([...new Set(others.map(({ run }) => run))]).map((own) =>
+      own.length === 1 ? labelOf(own[0]!, runs) : `${own.length} runs of ${nameOf(own[0]!, runs)}`,
+    );
+    const isEverywhere =
+      runs.some(({ repeat }) => repeat > 0) && runs.every((one) => [first!, ...others].some(({ run }) => run === one));
+    const also = others.length === 0 ? "" : `; also in ${isEverywhere ? "all other runs" : names.join(", ")}`;
+    return prose(`! ${labelOf(first!.run, runs)}: ${first!.detail}${also}`);
   });
   lines.push(...readFallbacks(runs));
   return paragraph(lines);

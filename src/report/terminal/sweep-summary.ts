@@ -9,6 +9,7 @@ import { reasons } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
 import { limitCell, limitTitle } from "./limit-column.ts";
 import { accidentCell, latencyOf, mediansLine, spreadCell } from "./medians.ts";
+import { ratios } from "./ratios.ts";
 import { readFallbacks } from "./read-paths.ts";
 import { violations } from "./summary.ts";
 import { figure, table, whole } from "./table.ts";
@@ -55,9 +56,14 @@ export const sweepSummary = (result: ResultFile): string => {
     ...(limited ? [limitCell(cell.runs)] : []),
     verdict(cell.runs),
   ]);
+  const points = [...Map.groupBy(cells, ({ varied }) => JSON.stringify(varied)).values()].map((own) => ({
+    values: keys.map((key) => String(own[0]!.varied[key])),
+    entries: own.map(({ runs, code }) => ({ name: nameOf(runs[0]!) + (code && ` at ${code}`), runs })),
+  }));
   return [
     headerOf(result.runs, mediansLine(cells.map(({ runs }) => runs))),
     table(header, rows, header.indexOf("ops/s")),
+    ...ratios(keys, points),
     ...uncheckedLines(result.runs),
     ...sweepWarnings(result.runs),
     ...violations(result.runs),

@@ -1,0 +1,153 @@
+/** The figures of paired runs: ratios to the first protocol with their intervals, around a line at 1. */
+import type { TopLevelSpec } from "vega-lite";
+import { isGeneratorLimited } from "../../bench/result/caveats.ts";
+import { isOffered, nounOf, type PairedMeasure, ratioOf, relativesOf, verdictText } from "../findings/paired.ts";
+import { pointsOf } from "../findings/points.ts";
+import { capitalized, phrase } from "../findings/words.ts";
+import { distinct } from "../list.ts";
+import type { Setting } from "../series/setting.ts";
+import type { SweepAxis } from "../series/sweep.ts";
+import { titleOf, valuesIn, valueText } from "../series/sweep-points.ts";
+import { hover, spreadText, sweptPosition, words } from "./hover.ts";
+import { lineLegend, lookUp, nameRows } from "./labels.ts";
+import { limitedLayer } from "./limited.ts";
+import { boundsLayer, lineLayer, markLayer, sideBySide } from "./lines.ts";
+import type { Medium } from "./medium.ts";
+import { panels } from "./panels.ts";
+import { frame, muted } from "./theme.ts";
+import { axisOver, numericAxis, ratioRange } from "./value-axis.ts";
+
+const notes = ["Geometric means over the starts, with 95 % confidence intervals."];
+const valueTip = `${spreadText("ratio", "low", "high", "")} + ', ' + datum.verdict`;
+
+/** Draws a row for each series. */
+export function pairedRows(measure: PairedMeasure, setting: Setting, medium: Medium): TopLevelSpec | null {
+  const chart = chartOf(measure, null, setting, medium);
+  if (chart === null) return null;
+  const { series, title, axis, against } = chart;
+  const rows = chart.rows.map((row) => ({ ...row, label: phrase(row.series, against(row.baseline)) }));
+  const { y, height } = nameRows(
+    rows.map(({ label }) => label),
+    medium,
+  );
+  const width = medium.width - 60;
+  const verdicts = {
+    mark: { type: "text" as const, align: "left" as const, dx: 12 },
+    encoding: { x: { value: width }, text: { field: "verdict" } },
+  };
+  return {
+    ...frame(title, setting, medium, { notes }),
+    width,
+    height,
+    data: { values: rows },
+    layer: [
+      lineAtOne("x"),
+      {
+        encoding: { x: axis, y: { ...y, field: "label" } },
+        layer: [
+          boundsLayer(series, null, { x: { field: "low", type: "quantitative" }, x2: { field: "high" } }),
+          markLayer(series, null, hover(words(measure.noun), valueTip)),
+          ...limitedLayer(rows, {}, medium),
+          ...(medium.paper ? [] : [verdicts]),
+        ],
+      },
+    ],
+  };
+}
+
+/** Draws the ratios along a sweep's axis, with a panel for each combination of the other varied keys. */
+export function pairedOver(
+  { key, kind }: SweepAxis,
+  measure: PairedMeasure,
+  setting: Setting,
+  medium: Medium,
+): TopLevelSpec | null {
+  const chart = chartOf(measure, key, setting, medium);
+  if (chart === null) return null;
+  const { series, title, axis, against } = chart;
+  const xs = valuesIn(setting.runs, key);
+  // Intervals can cover each other although their marks do not, so all series at a point stand side by side.
+  const rows = sideBySide(
+    chart.rows.map((row) => ({ ...row, panel: phrase(row.panel, against(row.baseline)) })),
+    (row) => ({ panel: `${row.panel} ${row.x}`, line: row.series, x: 0, y: 0 }),
+  );
+  const names = distinct(rows.map(({ panel }) => panel));
+  const [width, height] = medium.paper ? [medium.width, 140] : names.length === 1 ? [medium.width, 270] : [290, 180];
+  const legend = lineLegend(series, medium);
+  const grid = { field: "panel", names, columns: medium.paper ? 1 : 2, width, height, y: axis };
+  const { body, parts } = panels(rows, grid, medium, (y) => ({
+    layer: [
+      lineAtOne("y"),
+      {
+        encoding: { x: kind === "lines" ? numericAxis(key, xs as number[]) : wordAxis(key, xs), y },
+        layer: [
+          ...(kind === "lines" ? [lineLayer(series, legend)] : []),
+          boundsLayer(series, legend),
+          markLayer(series, legend, hover(sweptPosition(key), valueTip)),
+          ...limitedLayer(rows, {}, medium),
+        ].map((layer) => ({ ...layer, mark: { ...layer.mark, xOffset: { expr: "datum.dx || 0" } } })),
+      },
+    ],
+  }));
+  return { ...body, ...frame(`${title} by ${titleOf(key)}`, setting, medium, { notes, parts }) };
+}
+
+/** Returns what both figures need, or null if there is no ratio to show. */
+function chartOf(measure: PairedMeasure, key: string | null, setting: Setting, { paper }: Medium) {
+  if (setting.runs.every(({ pairing }) => !pairing) || isOffered(measure, setting.runs)) return null;
+  const rows = pointsOf(setting, key).flatMap(({ x, panel, entries }) =>
+    relativesOf(entries).flatMap((one) => {
+      const ratio = ratioOf(measure, one);
+      if (ratio === null) return [];
+      return {
+        series: one.name,
+        baseline: one.baseline.name,
+        x,
+        panel,
+        ...ratio,
+        runs: one.samples.length,
+        verdict: verdictText(measure, one),
+        limited: one.runs.some(isGeneratorLimited),
+      };
+    }),
+  );
+  if (rows.length === 0) return null;
+  const baselines = distinct(rows.map(({ baseline }) => baseline));
+  const range = ratioRange(rows.flatMap(({ low, high }) => [low, high]));
+  const direction = `${measure.better === "more" ? "above" : "below"} 1 is faster`;
+  const axis = axisOver(
+    "ratio",
+    paper ? `${measure.noun} ratio` : [`ratio, ${direction}`, "bars: 95 % confidence interval"],
+    range,
+  );
+  const reference = baselines.length === 1 ? baselines[0]! : "the first protocol";
+  return {
+    rows,
+    series: setting.series.filter(({ label }) => rows.some(({ series }) => series === label)),
+    title: `${capitalized(nounOf(measure, setting.runs))} relative to ${reference}`,
+    axis: {
+      ...axis,
+      axis: { ...axis.axis, grid: true },
+      scale: { ...axis.scale, ...(!range.logarithmic && { zero: false }) },
+    },
+    against: (baseline: string): string => (baselines.length === 1 ? "" : `relative to ${baseline}`),
+  };
+}
+
+function lineAtOne(channel: "x" | "y") {
+  return {
+    transform: [{ aggregate: [], groupby: ["panel"] }],
+    mark: { type: "rule" as const, color: muted, strokeWidth: 1.5 },
+    encoding: { [channel]: { datum: 1, type: "quantitative" } },
+  };
+}
+
+function wordAxis(key: string, xs: readonly (string | number)[]) {
+  const labels = xs.map((x) => valueText(key, x));
+  const axis = {
+    title: titleOf(key),
+    labelAngle: labels.join("").length > 30 ? -90 : 0,
+    labelExpr: lookUp(xs, labels),
+  };
+  return { field: "x", type: "ordinal", scale: { type: "point", domain: xs, padding: 0.5 }, axis };
+}

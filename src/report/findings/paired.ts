@@ -1,0 +1,107 @@
+/** The ratios of paired runs to their first protocol, as the terminal, tables, figures and findings show them. */
+import { type MetricComparison, verdictOf } from "../../bench/result/comparison.ts";
+import { meanRatio, type Ratio } from "../../bench/result/interval.ts";
+import { keptUp } from "../../bench/result/limit.ts";
+import { negligible } from "../../bench/result/metric.ts";
+import { isBaselineOf, type PairedRun } from "../../bench/result/paired-ratio.ts";
+import { percent } from "../../bench/result/percent.ts";
+import type { PairedMetric, RunResult } from "../../bench/result/result.ts";
+import { type Measure, p50Measure, sitesDiffer, throughputMeasure } from "../series/measures.ts";
+import { sourceName } from "../series/source.ts";
+import type { Finding } from "./finding.ts";
+import { affected, type Entry, type Point } from "./points.ts";
+import { capitalized } from "./words.ts";
+
+export interface PairedMeasure extends Measure {
+  readonly key: PairedMetric;
+  readonly noun: string;
+}
+
+export const pairedMeasures: readonly PairedMeasure[] = [
+  { ...throughputMeasure, key: "throughput", noun: "throughput" },
+  { ...p50Measure, key: "medianLatency", noun: "median latency" },
+];
+
+/** Findings rank the mean of sites where sites differ, so a pooled latency must say that it is one. */
+export function nounOf({ noun, pooled }: PairedMeasure, runs: readonly RunResult[]): string {
+  return pooled && runs.some(sitesDiffer) ? `pooled ${noun}` : noun;
+}
+
+/** The paired runs of a series at one point, and those to which their ratios refer. */
+export interface Relative extends Entry {
+  /** It has no runs if the report leaves the first protocol out. */
+  readonly baseline: Entry;
+  /** The ratios of each start that has any. */
+  readonly samples: readonly Readonly<Record<PairedMetric, number>>[];
+}
+
+/** `entries` are those of one point. A series appears once for each baseline that it had in some result. */
+export function relativesOf(entries: readonly Entry[]): Relative[] {
+  const folders = new Set(entries.flatMap(({ runs }) => runs.flatMap(({ folder }: PairedRun) => folder ?? [])));
+  const baselineOf = (run: PairedRun): Entry =>
+    entries.find(({ runs }) => runs.some((other) => isBaselineOf(run, other))) ?? {
+      // The same name can stand for other code or options in another result.
+      name: run.pairing!.baseline + (folders.size > 1 ? ` in ${sourceName({ folder: run.folder! })}` : ""),
+      runs: [],
+    };
+  return entries.flatMap(({ name, runs: all }) =>
+    [...Map.groupBy(all.filter(isCompared), (run) => baselineOf(run).name).values()].map((runs) => ({
+      name,
+      runs,
+      baseline: baselineOf(runs[0]!),
+      samples: runs.flatMap(({ pairing }) => pairing!.ratios ?? []),
+    })),
+  );
+}
+
+const isCompared = ({ protocol, pairing }: RunResult): boolean =>
+  pairing !== undefined && protocol !== pairing.baseline;
+
+export function ratioOf({ key }: PairedMeasure, { samples }: Relative): Ratio | null {
+  return samples.length < 2 ? null : meanRatio(samples.map((sample) => sample[key]));
+}
+
+/** In an open loop that kept up, throughput says nothing about the protocol. */
+export function isOffered({ unit }: Measure, runs: readonly RunResult[]): boolean {
+  return unit === throughputMeasure.unit && runs.every(keptUp);
+}
+
+const verdicts: Readonly<Record<MetricComparison["verdict"], string>> = {
+  better: "faster",
+  worse: "slower",
+  same: `the same within ${percent(negligible)}`,
+  unclear: "no difference shown",
+};
+
+export function verdictText(measure: PairedMeasure, relative: Relative): string {
+  const ratio = ratioOf(measure, relative);
+  if (ratio === null) return "no ratio";
+  if (isOffered(measure, [...relative.runs, ...relative.baseline.runs])) return "the offered rate";
+  return verdicts[verdictOf([ratio.low, ratio.high], measure.better)];
+}
+
+/** Returns, for example, "0.912 [0.884, 0.941]". */
+export function ratioText(of: Ratio | null): string {
+  return of === null ? "–" : `${of.ratio.toFixed(3)} [${of.low.toFixed(3)}, ${of.high.toFixed(3)}]`;
+}
+
+export const whyNoRatio =
+  "a ratio needs two starts, and a start does not count if either protocol failed a check, had an accident or answered nothing";
+
+export function pairedFindings(entries: readonly Entry[]): Finding[] {
+  return [...Map.groupBy(relativesOf(entries), ({ baseline }) => baseline.name)].flatMap(([baseline, own]) =>
+    pairedMeasures.map((measure) => {
+      const parts = own.map((one) => `${one.name} ${ratioText(ratioOf(measure, one))} (${verdictText(measure, one)})`);
+      const noun = capitalized(nounOf(measure, own[0]!.runs));
+      return { text: `${noun} relative to ${baseline}: ${parts.join("; ")}.`, exact: "" };
+    }),
+  );
+}
+
+export function missingRatios(points: readonly Point[]): Finding[] {
+  const unused = points
+    .flatMap(({ entries }) => relativesOf(entries))
+    .flatMap(({ runs, samples }) => runs.filter(({ pairing }) => samples.length < 2 || pairing!.ratios === null));
+  const found = affected(points, (run) => unused.includes(run));
+  return found === null ? [] : [{ text: `No ratio from ${found.count}: ${whyNoRatio}.`, exact: `${found.locations}.` }];
+}

@@ -1,0 +1,55 @@
+/** Formats how live protocols compare: the ratios of paired runs, or the advice that single runs give none. */
+import {
+  nounOf,
+  pairedMeasures,
+  ratioOf,
+  ratioText,
+  relativesOf,
+  verdictText,
+  whyNoRatio,
+} from "../findings/paired.ts";
+import type { Entry } from "../findings/points.ts";
+import { contenders, isUnrankable } from "../findings/rank.ts";
+import { remedy } from "../findings/single-runs.ts";
+import { throughputMeasure } from "../series/measures.ts";
+import { table } from "./table.ts";
+import { prose } from "./terminal.ts";
+
+interface Point {
+  /** The value of each key that a sweep varies. */
+  readonly values: readonly string[];
+  readonly entries: readonly Entry[];
+}
+
+/** Returns paragraphs. Each measure has a table of its own, because both together do not fit in 80 columns. */
+export const ratios = (keys: readonly string[], points: readonly Point[]): string[] => {
+  const rows = points.flatMap(({ values, entries }) => relativesOf(entries).map((one) => ({ ...one, values })));
+  const [first] = rows;
+  if (first === undefined) return singleRuns(points);
+  const lacksStarts = rows.some(({ samples, runs }) => samples.length < Math.max(2, runs.length));
+  const showsStarts = lacksStarts || rows.some(({ samples }) => samples.length !== first.samples.length);
+  const tables = pairedMeasures.map((measure) =>
+    table(
+      [...keys, "protocol", nounOf(measure, first.runs), "verdict", ...(showsStarts ? ["starts"] : [])],
+      rows.map((row) => [
+        ...row.values,
+        row.name,
+        ratioText(ratioOf(measure, row)),
+        verdictText(measure, row),
+        ...(showsStarts ? [`${row.samples.length} of ${row.runs.length}`] : []),
+      ]),
+      keys.length + 1,
+    ),
+  );
+  const starts = showsStarts ? "" : ` over ${first.samples.length} starts`;
+  const title = prose(`ratios to ${first.runs[0]!.pairing!.baseline}${starts} [95 % confidence interval]`);
+  return [[title, tables.join("\n\n"), ...(lacksStarts ? [prose(whyNoRatio)] : [])].join("\n")];
+};
+
+const singleRuns = (points: readonly Point[]): string[] => {
+  const isUnranked = points
+    .map(({ entries }) => contenders(throughputMeasure, entries))
+    .some((all) => all.length > 1 && all.some(isUnrankable));
+  const runs = points.flatMap(({ entries }) => entries.flatMap((entry) => entry.runs));
+  return isUnranked ? [prose(`single live runs differ by chance; to compare protocols, run with ${remedy(runs)}`)] : [];
+};

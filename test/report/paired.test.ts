@@ -1,0 +1,223 @@
+import { afterEach, describe, expect, test, vi } from "vitest";
+import { compareResults } from "../../src/bench/result/comparison.ts";
+import { pairedOf } from "../../src/bench/result/paired.ts";
+import type { RunResult } from "../../src/bench/result/result.ts";
+import { toSvg } from "../../src/report/figures/draw.ts";
+import { contenders, ranked } from "../../src/report/findings/rank.ts";
+import { throughputMeasure } from "../../src/report/series/measures.ts";
+import { withLabels, withOnly } from "../../src/report/series/selection.ts";
+import type { Source } from "../../src/report/series/source.ts";
+import { summary } from "../../src/report/terminal/summary.ts";
+import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
+import { createRandom } from "../../src/sdk/core/random.ts";
+import { figuresOf, noLatency, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
+import { around, localRun, pairedRuns, pairedSweep } from "./live-runs.ts";
+
+const folder = (runs: readonly RunResult[], name = "one"): Source =>
+  sourceOf(resultOf(...runs), [], `/results/${name}`);
+
+const findings = (...sources: Source[]): string =>
+  sectionsOf(...sources)[0]!
+    .findings.flatMap(({ items }) => items)
+    .join("\n");
+
+const ratioRows = (...sources: Source[]) =>
+  sectionsOf(...sources)[0]!.tables.find(({ name }) => name.startsWith("paired"))!.rows;
+
+/** Returns protocol, baseline and starts of each row. */
+const pairsIn = (...sources: Source[]): string[] =>
+  ratioRows(...sources).map((row) =>
+    row
+      .slice(0, 3)
+      .map(({ text }) => text)
+      .join(", "),
+  );
+
+const of = (protocol: number, runs: readonly RunResult[]): RunResult[] =>
+  runs.filter((one) => one.protocol === `protocol-${protocol}`);
+
+const withoutRatios = (runs: readonly RunResult[], fails: (one: RunResult) => boolean): RunResult[] =>
+  runs.map((one) => (fails(one) ? { ...one, pairing: { ...one.pairing!, ratios: null } } : one));
+
+const unpaired = (runs: readonly RunResult[]): RunResult[] => runs.map((one) => ({ ...one, pairing: undefined }));
+
+const three = pairedRuns([around(0.97), around(0.9)]);
+
+const withBatch = (batch: number, name: string): Source =>
+  folder([...of(0, three).map((one) => ({ ...one, options: { batch } })), ...of(1, three)], name);
+
+afterEach(() => void vi.restoreAllMocks());
+
+describe("the terminal", () => {
+  test("shows ratios and verdicts within 80 columns, and a common warning once", () => {
+    const runs = pairedRuns([around(0.97), around(1.02, 1.1), around(1.3)], {
+      warnings: [{ rule: "machine", detail: "noisy" }],
+    });
+    vi.spyOn(process, "stdout", "get").mockReturnValue({ isTTY: true, columns: 80 } as typeof process.stdout);
+    const text = summary(runs);
+    expect(text.split("\n")).toEqual(
+      expect.arrayContaining([
+        "paired: the clusters took turns",
+        "ratios to protocol-0 over 6 starts [95 % confidence interval]",
+        "protocol-1  0.970 [0.959, 0.981]  slower",
+        "protocol-1  1.031 [1.019, 1.043]  slower",
+        "protocol-2  1.020 [0.914, 1.138]  no difference shown",
+        "protocol-3  1.300 [1.285, 1.315]  faster",
+        "! protocol-0 #0: noisy; also in all other runs",
+      ]),
+    );
+    expect(text).not.toMatch(/relative|.{81}/);
+  });
+
+  test("says when a protocol has no ratio, as the findings do", () => {
+    const runs = withoutRatios(three, ({ protocol, repeat }) => protocol === "protocol-2" && repeat > 0);
+    expect(summary(runs)).toMatch(/protocol-2 +– +no ratio +1 of 6\na ratio needs two starts/);
+    expect(findings(folder(runs))).toContain("No ratio from 6 of 18 runs (Protocol C)");
+  });
+
+  test("says when a repeat had several groups, as a report of some protocols does", () => {
+    expect(sweepSummary(pairedSweep())).toMatch(/^0\.4 +protocol-1 +0\.960 .* slower$/m);
+    expect(sweepSummary(pairedSweep())).not.toContain("several groups");
+    expect(sweepSummary(pairedSweep(6))).toContain("several groups of at most 6 clusters");
+    const selected = withOnly(new Set(["protocol-1"]), sourceOf(pairedSweep(6)));
+    expect(sectionsOf(selected)[0]!.conditions).toContain("several groups");
+  });
+});
+
+describe("a report of paired runs", () => {
+  test("names a winner that drift hides from unpaired runs", () => {
+    expect(findings(folder(three))).toContain("Highest throughput: Protocol A (9,500 ops/s, 3 % above Protocol B).");
+    expect(findings(folder(unpaired(three)))).toContain("Highest throughput: no clear winner");
+    expect(findings(sourceOf(pairedSweep()))).toContain("In throughput, Protocol B falls behind Protocol A between");
+  });
+
+  test("follows the ratios where another group of clusters had a faster machine", () => {
+    const runs = [...of(0, three), ...of(1, three).map((one) => ({ ...one, throughputOpsPerSec: 50_000 }))];
+    expect(findings(folder(runs))).toContain("Highest throughput: Protocol A (9,500 ops/s, 3 % above Protocol B).");
+  });
+
+  test("has the intervals of the JSON, also if only a reference ran without an accident", () => {
+    const runs = withoutRatios(three, ({ protocol, repeat }) => protocol === "protocol-0" && repeat === 0);
+    const expected = pairedOf(runs).map(({ throughput: { ratio, low, high } }) => [ratio, low, high]);
+    expect(ratioRows(folder(runs)).map((row) => row[3]!.values)).toEqual(expected);
+    const { ratio, interval } = compareResults(of(0, runs), of(1, runs), true).points[0]!.metrics[0]!;
+    [ratio, ...interval!].forEach((value, i) => expect(value).toBeCloseTo(expected[0]![i]!, 10));
+  });
+
+  test.each([
+    [1000, "the offered rate", "no clear winner"],
+    [50_000, "slower", "Protocol A"],
+  ])("with %d ops/s offered, throughput is %s", (rate, verdict, winner) => {
+    const openLoop = {
+      rateOpsPerSec: rate,
+      offeredOpsPerSec: rate,
+      arrived: 10 * rate,
+      arrivals: "poisson",
+      outstanding: 1,
+      dropped: 0,
+      lateMs: noLatency,
+      coordinatedMs: noLatency,
+    } as const;
+    const source = folder(pairedRuns([around(0.97)], { openLoop }));
+    expect(ratioRows(source)[0]![4]!.text).toBe(verdict);
+    expect(findings(source)).toContain(`Highest throughput: ${winner}`);
+    expect(findings(source)).toContain("Lowest median latency: Protocol A");
+  });
+
+  test("keeps its ratios under selections and labels", () => {
+    const selected = withOnly(new Set(["protocol-1", "protocol-2"]), folder(three));
+    expect(pairsIn(selected)).toEqual(["Protocol B, protocol-0, 6", "Protocol C, protocol-0, 6"]);
+    expect(findings(selected)).toMatch(/Highest throughput: Protocol B .* 8 % above Protocol C/);
+    expect(pairsIn(withLabels(new Map([["protocol-0", "Ours"]]), folder(three)))[0]).toBe("Protocol B, Ours, 6");
+  });
+
+  test("pools the starts of several folders only if their baselines are the same", () => {
+    expect(pairsIn(withBatch(1, "one"), withBatch(1, "two"))).toEqual(["Protocol B, Protocol A, 12"]);
+    expect(pairsIn(withBatch(1, "one"), withBatch(2, "two"))).toEqual([
+      "Protocol B, Protocol A batch=1, 6",
+      "Protocol B, Protocol A batch=2, 6",
+    ]);
+  });
+
+  test("pairs no runs of different folders", () => {
+    expect(findings(folder(of(1, three)), folder(of(2, three), "two"))).toContain(
+      "Highest throughput: no clear winner",
+    );
+  });
+
+  test.each([
+    ["paired-throughput", resultOf(...three)],
+    ["paired-throughput-by-conflict", pairedSweep()],
+    ["paired-throughput-by-durability", pairedSweep(9, "durability", ["none", "wal", "fsync"])],
+  ])("opens with the figure %s, whose axis is around 1", async (name, result) => {
+    const [first] = figuresOf(sourceOf(result));
+    expect(first!.name).toBe(name);
+    expect(await toSvg(first!.spec)).toMatch(/axis titled 'ratio.*? values from 0\.[78]\d* to 1\.[01]/);
+  });
+});
+
+test("a wide interval gets a logarithmic axis without a warning from Vega-Lite", async () => {
+  const warn = vi.spyOn(console, "warn");
+  expect(await toSvg(figuresOf(folder(pairedRuns([around(1, 3)])))[0]!.spec)).toContain("logarithmic");
+  expect(warn).not.toHaveBeenCalled();
+});
+
+test("compare uses the pairs of any two protocols, but only within one result", () => {
+  const [together, apart] = [true, false].map(
+    (is) => compareResults(of(1, three), of(2, three), is).points[0]!.metrics,
+  );
+  expect(together!.map(({ verdict, starts }) => `${verdict} ${starts}`)).toEqual(Array(5).fill("worse 6"));
+  expect(apart!.map(({ verdict }) => verdict)).toEqual(Array(5).fill("unclear"));
+});
+
+describe("unpaired live runs", () => {
+  const { sites, latencyMs } = run(0);
+
+  test.each<[string, Partial<RunResult>, string]>([
+    ["without distances", {}, "--paired"],
+    ["of a scenario", { scenario: "leader-crash" }, "--repeat 5"],
+    ["of a running cluster", { machine: null }, "--repeat 5"],
+    ["that a CPU limits despite distances", { sites, latencyMs, limit: { by: "replica", detail: "" } }, "--repeat 5"],
+  ])("single runs %s name no winner", (_, changes, flag) => {
+    const runs = [localRun(0, 1, changes), localRun(1, 3, changes)];
+    expect(findings(folder(runs))).toContain(`throughput: too noisy to rank from single runs (run with ${flag}).`);
+    expect(findings(folder(runs))).not.toMatch(/(Highest|Lowest).*Protocol/);
+    expect(summary(runs)).toContain(`to compare protocols, run with ${flag}`);
+    expect(summary(runs.slice(1))).not.toContain("to compare");
+  });
+
+  test("single runs name a winner if distances decide", () => {
+    const runs = [run(0, { simulated: false }), run(2, { simulated: false })];
+    expect(findings(folder(runs))).toContain("Highest throughput: Protocol A");
+    expect(summary(runs)).not.toContain("to compare");
+  });
+
+  test("single runs give no crossing", () => {
+    const runs = [0, 0.4].flatMap((conflict, i) =>
+      [0, 1].map((one) => localRun(one, one === i ? 3 : 1, { varied: { conflict } })),
+    );
+    const source = sourceOf({ ...pairedSweep(), runs });
+    expect(findings(source)).not.toContain("falls behind");
+    expect(sectionsOf(source)[0]!.tables.map(({ name }) => name)).toEqual(["points-by-conflict"]);
+    expect(sweepSummary(source.result)).toContain("run with --paired");
+  });
+
+  test.each([2, 3, 4])("%d repeats seldom separate equal protocols, and mostly very different ones", (length) => {
+    const random = createRandom(1, "noise");
+    const base = localRun(0, 1);
+    const entry = (speed: number) => ({
+      name: "",
+      runs: Array.from({ length }, (_, repeat) => ({
+        ...base,
+        repeat,
+        throughputOpsPerSec: speed * (2 + random.unit() + random.unit()),
+      })),
+    });
+    const separated = (speed: number): number =>
+      Array.from({ length: 1000 }, () => contenders(throughputMeasure, [entry(1), entry(speed)])).filter(
+        (all) => ranked(throughputMeasure, all)!.others.length > 0,
+      ).length;
+    expect(separated(1)).toBeLessThan(50);
+    expect(separated(10)).toBeGreaterThan(700);
+  });
+});
