@@ -26,10 +26,12 @@ export class Ledgers {
   readonly #restarts: boolean;
   readonly #partition: PartitionOf | undefined;
   readonly #entries = new Map<string, Entry>();
+  readonly #all: Ledger[];
   readonly #down = new Set<ReplicaId>();
 
   constructor(replicas: number, restarts: boolean, partition?: PartitionOf) {
     this.own = new Ledger(replicas, { restarts });
+    this.#all = [this.own];
     this.#replicas = replicas;
     this.#restarts = restarts;
     this.#partition = partition;
@@ -37,6 +39,8 @@ export class Ledgers {
 
   get violations(): readonly Violation[] {
     if (this.#entries.size === 0) return this.own.violations;
+    // A walk asks after every step.
+    if (this.#all.every(({ violations }) => violations.length === 0)) return this.ofMoves;
     return [...this.ofMoves, ...this.#all.flatMap(({ violations }) => violations)];
   }
 
@@ -58,6 +62,7 @@ export class Ledgers {
     const ledger = new Ledger(this.#replicas, { restarts: this.#restarts, acknowledged });
     for (const replica of this.#down) ledger.markDown(replica);
     this.#entries.set(name, { tenure, ledger });
+    this.#all.push(ledger);
     this.#note(tenures.opened(tenure, group));
     return ledger;
   }
@@ -95,10 +100,6 @@ export class Ledgers {
   /** See `Ledger.lost`. */
   lost(replicas: readonly ReplicaId[]): LostRequest | null {
     return this.#current.reduce((found, { ledger }) => found ?? ledger.lost(replicas), this.own.lost(replicas));
-  }
-
-  get #all(): Ledger[] {
-    return [this.own, ...Array.from(this.#entries.values(), ({ ledger }) => ledger)];
   }
 
   get #current(): Entry[] {
