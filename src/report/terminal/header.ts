@@ -21,7 +21,7 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [])
   [
     lines(headerPhrases(runs), " · ", terminalWidth() - 2).join("\n  "),
     ...placementLines(runs.flatMap(placementOf)),
-    terms(runs).join(" · "),
+    [...terms(runs), ...chosenWarmup(runs)].join(" · "),
     ...optionsNote(byProtocol(runs.map(withoutConflict))),
     ...distinct(
       runs.filter(({ external, exec }) => external && !exec).map(({ title }) => `${title}: seen by its clients alone`),
@@ -39,6 +39,12 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [])
   ]
     .map((line) => prose(line))
     .join("\n");
+
+const chosenWarmup = (runs: readonly RunResult[]): string[] => {
+  const seconds = runs.filter(({ steady, simulated }) => steady && !simulated).map(({ warmupMs }) => warmupMs / 1000);
+  const range = distinct([Math.min(...seconds), Math.max(...seconds)].map((each) => each.toFixed(1)));
+  return seconds.length === 0 ? [] : [`warm-up ${range.join(" to ")} s`];
+};
 
 const placementOf = ({ topology, sites, replicas, clientSites }: RunResult): Placement[] => {
   const names = sites.flatMap(({ site, replica }) => (replica === null ? [] : [site]));
