@@ -1,13 +1,17 @@
 /**
  * Measures the workloads that people run, saturated and over TCP: `npm run bench -- basket [CLONE]`. CLONE is another checkout that
- * has had its `npm ci`. The two take turns, and ratios are taken within a round. `--only "zipf|YCSB A"` selects entries.
+ * has had its `npm ci`. Each round starts both anew and pairs them. `--only "zipf|YCSB A"` selects entries.
  */
 import { parseArgs } from "node:util";
 import { UsageError } from "../../src/sdk/core/errors.ts";
-import { spread, spreadName } from "../../src/report/series/spread.ts";
-import type { RunResult } from "../../src/bench/result/result.ts";
-import { otherCheckout, ownCheckout, runOverTcp } from "../support/checkouts.ts";
-import { cpuMicrosOf, roundsOf, spreadText } from "../support/rounds.ts";
+import { millisecond } from "../../src/sdk/core/ids.ts";
+import { createRandom } from "../../src/sdk/core/random.ts";
+import { duration } from "../../src/bench/plan/flag-values.ts";
+import { median } from "../../src/report/list.ts";
+import { mean } from "../../src/bench/result/interval.ts";
+import { otherCheckout, ownCheckout } from "../support/checkouts.ts";
+import { runPaired, type Speed } from "../support/paired-checkouts.ts";
+import { meanRatioText, ratioLegend, roundsOf } from "../support/rounds.ts";
 
 const { values: flags, positionals } = parseArgs({
   options: {
@@ -21,78 +25,69 @@ const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
 });
 const other = positionals.length === 0 ? null : otherCheckout("basket", positionals);
-const rounds = roundsOf(flags.rounds);
+const rounds = roundsOf(flags.rounds, other === null ? 1 : 2);
+
+const msOf = (flag: "warmup" | "duration" | "history-time"): number =>
+  duration(`--${flag}`, flags[flag], 0) / millisecond;
+const times = { warmupMs: msOf("warmup"), durationMs: msOf("duration") };
+/** The other checkout may be a release that stops recording when its history is full, and then exits with 3. */
+const historyTimes = { warmupMs: msOf("history-time"), durationMs: msOf("history-time") };
 
 /** Each load has 2,040 requests outstanding at three sites. */
 const closedLoop = "--clients 680";
 const loads = {
-  "conflict 0.3": `${closedLoop} --conflict 0.3`,
-  "half reads": `${closedLoop} --conflict 0.3 --set reads=0.5`,
-  zipf: `${closedLoop} --workload zipf`,
-  mixed: `${closedLoop} --workload mixed`,
-  "YCSB A": `${closedLoop} --workload ycsb --set mix=a`,
-  "YCSB B, leases": `${closedLoop} --workload ycsb --set mix=b --read-by lease`,
-  "open loop": "--clients 68 --set outstanding=10 --rate 1500000 --conflict 0.3",
-  history: `${closedLoop} --conflict 0.3 --history`,
-  fsync: `${closedLoop} --conflict 0.3 --durability fsync`,
+  "conflict 0.3": { flags: `${closedLoop} --conflict 0.3` },
+  "half reads": { flags: `${closedLoop} --conflict 0.3 --set reads=0.5` },
+  zipf: { flags: closedLoop, workload: "zipf" },
+  mixed: { flags: closedLoop, workload: "mixed" },
+  "YCSB A": { flags: `${closedLoop} --set mix=a`, workload: "ycsb" },
+  "YCSB B, leases": { flags: `${closedLoop} --set mix=b --read-by lease`, workload: "ycsb" },
+  "open loop": { flags: "--clients 68 --set outstanding=10 --conflict 0.3", rate: 1_500_000 },
+  history: { flags: `${closedLoop} --conflict 0.3 --history`, ...historyTimes },
+  fsync: { flags: `${closedLoop} --conflict 0.3 --durability fsync` },
 };
 
-const times = `--warmup ${flags.warmup} --duration ${flags.duration}`;
-/** The other checkout may be a release that stops recording when its history is full, and then exits with 3. */
-const historyTimes = `--warmup ${flags["history-time"]} --duration ${flags["history-time"]}`;
-
-interface Round {
-  readonly own: RunResult;
-  readonly other: RunResult | null;
-}
-
 const all = Object.entries(loads).flatMap(([name, load]) =>
-  (load.includes("lease") ? ["raft"] : ["raft", "epaxos"]).map((protocol) => ({
+  (load.flags.includes("lease") ? ["raft"] : ["raft", "epaxos"]).map((protocol) => ({
     name: `${protocol}, ${name}`,
-    run: `-p ${protocol} ${load} ${name === "history" ? historyTimes : times}`,
-    results: [] as Round[],
+    load: { ...times, ...load, flags: `-p ${protocol} ${load.flags}` },
+    results: [] as Speed[][],
   })),
 );
 const entries = all.filter(({ name }) => flags.only.split("|").some((part) => name.includes(part)));
 if (entries.length === 0)
   throw new UsageError(`--only "${flags.only}": allowed: a part of ${all.map(({ name }) => `"${name}"`).join(", ")}`);
 
-const ratioOf = (round: Round): number => round.own.throughputOpsPerSec / round.other!.throughputOpsPerSec;
+const ratioOf = ([ours, theirs]: readonly Speed[]): number => ours!.opsPerSec / theirs!.opsPerSec;
 
-const generatorShareOf = (run: RunResult): number =>
-  (run.work!.loads.reduce((sum, load) => sum + (load?.cpuMs ?? 0), 0) * 1000) / run.completed / cpuMicrosOf(run);
-
-const median = (values: readonly number[]): number => spread(values).median;
-
+const random = createRandom(1, "turns");
 for (let round = 0; round < rounds; round++) {
-  for (const { name, run, results } of entries) {
+  for (const { name, load, results } of entries) {
     console.error(`round ${round + 1} of ${rounds}: ${name}`);
-    const runOther = (): RunResult | null => (other === null ? null : runOverTcp(other, run));
-    // The order alternates, so that a drift of the machine favours neither side.
-    const before = round % 2 === 0 ? runOther() : null;
-    results.push({ own: runOverTcp(ownCheckout, run), other: before ?? runOther() });
+    results.push(await runPaired(other === null ? [ownCheckout] : [ownCheckout, other], load, random));
   }
 }
 
-console.log(`medians; ${spreadName(rounds)}`);
+console.log(`medians; ${ratioLegend}`);
 console.table(
   Object.fromEntries(
     entries.map(({ name, results }) => [
       name,
       {
-        "ops/s": Math.round(median(results.map(({ own }) => own.throughputOpsPerSec))),
+        "ops/s": Math.round(median(results.map(([ours]) => ours!.opsPerSec))),
         ...(other !== null && {
-          "the other's": Math.round(median(results.map((round) => round.other!.throughputOpsPerSec))),
-          ratio: spreadText(results, 2, ratioOf),
+          "the other's": Math.round(median(results.map(([, theirs]) => theirs!.opsPerSec))),
+          ratio: meanRatioText(results, ratioOf),
+          "ratio of CPU/op": meanRatioText(results, ([ours, theirs]) => ours!.cpuMicros / theirs!.cpuMicros),
         }),
-        "load generator's share of CPU": spreadText(results, 2, ({ own }) => generatorShareOf(own)),
+        "load generator's share of CPU": median(results.map(([ours]) => ours!.generatorShare)).toFixed(2),
       },
     ]),
   ),
 );
 if (other === null) console.log("For ratios, name another checkout: npm run bench -- basket CLONE");
 else {
-  const logarithms = entries.map(({ results }) => Math.log(median(results.map(ratioOf))));
-  const mean = Math.exp(logarithms.reduce((sum, each) => sum + each, 0) / logarithms.length);
-  console.log(`geometric mean of ${entries.length} ratios: ${mean.toFixed(2)}`);
+  const byRound = Array.from({ length: rounds }, (_, round) => entries.map(({ results }) => ratioOf(results[round]!)));
+  const overall = meanRatioText(byRound, (ratios) => Math.exp(mean(ratios.map(Math.log))));
+  console.log(`geometric mean of ${entries.length} ratios: ${overall}`);
 }

@@ -1,19 +1,24 @@
 /**
- * How far protocols are from what Node can do: `npm run bench -- limit`. Each round runs the limit, a program that only
- * moves packed frames, and each protocol with 3 and with 5 replicas, all over TCP with 2,040 requests outstanding.
- * Ratios are of runs of the same round.
+ * How far protocols are from what Node can do: `npm run bench -- limit`. Each round pairs the limit, a program that only
+ * moves packed frames, with one protocol at 3 and at 5 replicas, all over TCP with 2,040 requests outstanding.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { jobsOf, runExperiment } from "../../src/bench/run/experiment.ts";
+import { jobsOf } from "../../src/bench/run/experiment.ts";
+import { hostOf } from "../../src/bench/run/host.ts";
+import { runOn, type Job } from "../../src/bench/run/job.ts";
+import { resultOf } from "../../src/bench/run/result-of.ts";
+import { environmentNow } from "../../src/bench/result/environment.ts";
+import { inSlices, type Slices } from "../../src/hosts/runtime/coordinator/time-slices.ts";
+import { createRandom } from "../../src/sdk/core/random.ts";
 import { runDefaults } from "../../src/bench/plan/flags.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { spreadName } from "../../src/report/series/spread.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { movePackedFrames } from "../support/packed-frames.ts";
-import { roundsOf, spreadText } from "../support/rounds.ts";
+import { meanRatioText, ratioLegend, roundsOf, spreadText } from "../support/rounds.ts";
 
 const outstanding = 2040;
 /** ms. Five replicas of EPaxos on two cores take up to five seconds until V8 has compiled their code. */
@@ -26,7 +31,7 @@ const { values: flags } = parseArgs({
   },
 });
 
-const saturated = async (replicas: number): Promise<RunResult[]> => {
+const jobsWith = async (replicas: number): Promise<Job[]> => {
   const plan = await planOf(
     {
       ...runDefaults,
@@ -41,41 +46,46 @@ const saturated = async (replicas: number): Promise<RunResult[]> => {
     },
     process.cwd(),
   );
-  const scratch = mkdtempSync(join(tmpdir(), "paxbench-bench-"));
-  const results: RunResult[] = [];
-  const finished = (_: unknown, result: RunResult): void => {
-    if (result.violations.length > 0) throw new Error(`${result.protocol}: ${result.violations[0]!.detail}`);
-    results.push(result);
-  };
-  try {
-    await runExperiment(jobsOf(plan), join(scratch, "cluster"), { finished }, new AbortController().signal);
-  } finally {
-    rmSync(scratch, { recursive: true });
-  }
-  return results;
+  return jobsOf(plan);
 };
 
-const rounds: { limit: number; three: RunResult[]; five: RunResult[] }[] = [];
-while (rounds.length < roundsOf(flags.rounds)) {
-  const limit = await movePackedFrames(outstanding, warmup, duration);
-  rounds.push({ limit, three: await saturated(3), five: await saturated(5) });
+const saturate = async (job: Job, slices: Slices): Promise<RunResult> => {
+  const { plan, run } = job;
+  const scratch = mkdtempSync(join(tmpdir(), "paxbench-bench-"));
+  try {
+    const context = { scratch, slices, signal: new AbortController().signal, progress() {} };
+    const result = resultOf(plan, run, await runOn(await hostOf(plan, run), job, context), environmentNow("none"));
+    if (result.violations.length > 0) throw new Error(`${result.protocol}: ${result.violations[0]!.detail}`);
+    return result;
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+};
+
+type Round = [limit: number, three: RunResult, five: RunResult];
+
+const count = roundsOf(flags.rounds, 2);
+const random = createRandom(1, "turns");
+const [withThree, withFive] = [await jobsWith(3), await jobsWith(5)];
+const rows: Record<string, object> = {};
+for (const [place, job] of withThree.entries()) {
+  const tasks = [
+    (slices: Slices) => movePackedFrames(outstanding, warmup, duration, slices),
+    (slices: Slices) => saturate(job, slices),
+    (slices: Slices) => saturate(withFive[place]!, slices),
+  ];
+  const rounds: Round[] = [];
+  while (rounds.length < count) rounds.push((await Promise.all(inSlices<Round[number]>(tasks, random))) as Round);
+  rows[job.run.protocol.name] = {
+    "the limit, requests/s": spreadText(rounds, 0, ([limit]) => limit),
+    "over the limit": meanRatioText(rounds, ([limit, three]) => three.throughputOpsPerSec / limit),
+    "5 replicas over 3": meanRatioText(
+      rounds,
+      ([, three, five]) => five.throughputOpsPerSec / three.throughputOpsPerSec,
+    ),
+    "cores in use": spreadText(rounds, 2, ([, three]) => three.machine?.ownCores ?? NaN),
+  };
 }
 
-const over = (digits: number, of: (round: (typeof rounds)[number]) => number): string => spreadText(rounds, digits, of);
-
-console.log(`the limit: ${over(0, ({ limit }) => limit)} requests/s; ${spreadName(rounds.length)}`);
-console.table(
-  Object.fromEntries(
-    rounds[0]!.three.map(({ protocol }, place) => [
-      protocol,
-      {
-        "over the limit": over(2, ({ three, limit }) => three[place]!.throughputOpsPerSec / limit),
-        "5 replicas over 3": over(
-          2,
-          ({ three, five }) => five[place]!.throughputOpsPerSec / three[place]!.throughputOpsPerSec,
-        ),
-        "cores in use": over(2, ({ three }) => three[place]!.machine?.ownCores ?? NaN),
-      },
-    ]),
-  ),
-);
+console.log(`medians, ${spreadName(count)}; ${ratioLegend}`);
+console.table(rows);

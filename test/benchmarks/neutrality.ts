@@ -2,21 +2,18 @@
  * Whether the harness costs the same at every conflict rate: `npm run bench -- neutrality`. The protocols here ignore
  * conflicts, so their lowest throughput over all rates must be at least 0.9 of their highest. Exits with 1 if it is not.
  *
- * By default each rate has runs of its own. Where the machine's speed drifts by more than a few percent, use
- * `--paired`: one run then changes its rate every 50 ms, so all rates meet the same machine.
+ * Each protocol gets a paired sweep of its own, so that the clusters of all its rates fit into memory together.
  */
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { UsageError } from "../../src/sdk/core/errors.ts";
 import { resolvePlugin } from "../../src/hosts/plugins/modules.ts";
-import { spread } from "../../src/report/series/spread.ts";
+import { hadAccident } from "../../src/bench/result/accidents.ts";
+import { mean, meanRatio } from "../../src/bench/result/interval.ts";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
-import { rates, roundsFile } from "../support/alternating-conflicts.ts";
-import { cpuMicrosOf, roundsOf } from "../support/rounds.ts";
+import { execute, ownCheckout } from "../support/checkouts.ts";
+import { cpuMicrosOf, ratioLegend, ratioText, roundsOf } from "../support/rounds.ts";
 
+const rates = [0, 0.02, 0.1, 0.3, 0.5, 1];
 const minRatio = 0.9;
 
 const { values: flags } = parseArgs({
@@ -25,14 +22,12 @@ const { values: flags } = parseArgs({
     /** Transport and clients per site. */
     loads: { type: "string", default: "inproc:10,inproc:200,tcp:340" },
     rounds: { type: "string", default: "5" },
-    warmup: { type: "string", default: "2s" },
-    duration: { type: "string" },
+    warmup: { type: "string", default: "3s" },
+    duration: { type: "string", default: "2s" },
     set: { type: "string", multiple: true, default: [] },
-    paired: { type: "boolean", default: false },
   },
 });
-const protocols = flags.protocol.split(",");
-for (const name of protocols) resolvePlugin("protocol", name, ".");
+const protocols = flags.protocol.split(",").map((name) => ({ name, url: resolvePlugin("protocol", name, ".") }));
 const loads = flags.loads.split(",").map((load) => {
   const [, transport, clients] = /^(inproc|tcp):([1-9]\d*)$/.exec(load) ?? [];
   if (clients === undefined) throw new UsageError(`--loads "${load}": allowed: inproc:CLIENTS and tcp:CLIENTS`);
@@ -40,73 +35,43 @@ const loads = flags.loads.split(",").map((load) => {
 });
 type Load = (typeof loads)[number];
 
-/** Runs paxbench in a scratch folder, and passes its result and that folder to `read`. */
-const paxbench = <T>(words: readonly string[], load: Load, read: (result: ResultFile, folder: string) => T): T => {
-  const cwd = mkdtempSync(join(tmpdir(), "paxbench-bench-"));
-  const args = [
-    join(import.meta.dirname, "../../bin/run.js"),
-    ...words,
-    ...`--transport ${load.transport} --clients ${load.clients} --no-report --json --out result`.split(" "),
-    ...`--warmup ${flags.warmup} --duration ${flags.duration ?? (flags.paired ? "30s" : "2s")}`.split(" "),
-    ...flags.set.flatMap((setting) => ["--set", setting]),
+/** Returns the runs of each round that had no accident. */
+const sweep = (url: string, { transport, clients }: Load): RunResult[][] => {
+  const words = [
+    `sweep --paired --no-report -p ${url} --vary conflict=${rates.join()} --transport ${transport} --clients ${clients}`,
+    `--repeat ${roundsOf(flags.rounds, 2)} --warmup ${flags.warmup} --duration ${flags.duration}`,
+    ...flags.set.map((setting) => `--set ${setting}`),
   ];
-  try {
-    const printed = execFileSync(process.execPath, args, { cwd, encoding: "utf8", maxBuffer: 2 ** 28 });
-    return read(JSON.parse(printed) as ResultFile, cwd);
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+  const { runs } = JSON.parse(execute(ownCheckout, words.join(" ")).printed) as ResultFile;
+  if (runs.some(({ pairing }) => pairing!.clusters < rates.length))
+    throw new Error(`this machine has too little memory to pair ${rates.length} clusters`);
+  const rounds = [...Map.groupBy(runs, ({ repeat }) => repeat).values()].filter((round) => !round.some(hadAccident));
+  if (rounds.length < 2) throw new Error("too many runs had accidents to give a ratio");
+  return rounds;
 };
 
-/** Prints a value for each rate, and returns the lowest over the highest. */
-const printRow = (label: string, values: readonly number[], digits: number): number => {
-  const ratio = Math.min(...values) / Math.max(...values);
-  const cells = [...values.map((value) => value.toFixed(digits)), ratio.toFixed(3)];
-  console.log(label.padEnd(30) + cells.map((cell) => cell.padStart(9)).join(""));
+const throughputOf = (run: RunResult): number => run.throughputOpsPerSec;
+
+/** Prints a row for each rate, and returns the lowest throughput over the highest. */
+const compareRates = (title: string, rounds: readonly RunResult[][]): number => {
+  const rows = rates.map((rate) => {
+    const runIn = (round: RunResult[]): RunResult => round.find(({ workload }) => workload["conflict"] === rate)!;
+    const overMean = (figure: (run: RunResult) => number) =>
+      meanRatio(rounds.map((round) => figure(runIn(round)) / mean(round.map(figure))));
+    return { rate, throughput: overMean(throughputOf), cpu: overMean(cpuMicrosOf) };
+  });
+  const ratios = rows.map(({ throughput }) => throughput.ratio);
+  const ratio = Math.min(...ratios) / Math.max(...ratios);
+  const typical = Math.round(mean(rounds.flat().map(throughputOf)));
+  console.log(`\n${title}: ${typical} ops/s, lowest over highest ${ratio.toFixed(3)}`);
+  for (const { rate, throughput, cpu } of rows)
+    console.log(`${String(rate).padStart(6)}  throughput ${ratioText(throughput)}  CPU/op ${ratioText(cpu)}`);
   return ratio;
 };
 
-const printHeading = (title: string): void =>
-  console.log(`\n${title.padEnd(30)}${[...rates, "min/max"].map((cell) => String(cell).padStart(9)).join("")}`);
-
-/** A sweep runs all its points once before it repeats one, so the rounds are interleaved. */
-const separate = (load: Load): number[] => {
-  const sweep = `sweep -p ${flags.protocol} --vary conflict=${rates.join()} --repeat ${roundsOf(flags.rounds)}`;
-  const runs = paxbench(sweep.split(" "), load, (result) => result.runs);
-  const noisy = runs.filter(({ warnings }) => warnings.some(({ detail }) => detail.startsWith("noisy")));
-  printHeading(`${load.load}, ${noisy.length} of ${runs.length} noisy`);
-  return protocols.map((name) => {
-    const own = runs.filter(({ protocol }) => protocol === name);
-    const medians = (figure: (run: RunResult) => number): number[] =>
-      rates.map((rate) => spread(own.filter(({ workload }) => workload["conflict"] === rate).map(figure)).median);
-    const throughput = medians((run) => run.throughputOpsPerSec / 1000);
-    const ratio = printRow(`${name}, 1,000 ops/s`, throughput, 0);
-    printRow(`${name}, CPU µs/op`, medians(cpuMicrosOf), 2);
-    return ratio;
-  });
-};
-
-const meanOf = (round: number[]): number => round.reduce((sum, value) => sum + value) / round.length;
-
-const paired = (load: Load): number[] => {
-  printHeading(load.load);
-  const workload = join(import.meta.dirname, "../support/alternating-conflicts.ts");
-  return protocols.map((name) => {
-    const lines = paxbench(["run", "-p", name, "--workload", workload], load, (_, folder) =>
-      readFileSync(join(folder, roundsFile), "utf8").trim().split("\n"),
-    );
-    // The first tenth of the rounds includes the warm-up.
-    const rounds = lines.slice(Math.ceil(lines.length / 10)).map((line) => JSON.parse(line) as number[]);
-    const typical = spread(rounds.map(meanOf)).median / 1000;
-    const shares = rates.map((_, rate) => spread(rounds.map((round) => round[rate]! / meanOf(round))).median);
-    return printRow(
-      `${name}, 1,000 ops/s`,
-      shares.map((share) => share * typical),
-      0,
-    );
-  });
-};
-
-const lowest = Math.min(...loads.flatMap(flags.paired ? paired : separate));
+console.log(`each conflict rate over the mean of all; ${ratioLegend}`);
+const lowest = Math.min(
+  ...loads.flatMap((load) => protocols.map(({ name, url }) => compareRates(`${name}, ${load.load}`, sweep(url, load)))),
+);
 console.log(`\nlowest ratio: ${lowest.toFixed(3)}; required: ${minRatio}`);
 if (lowest < minRatio) process.exitCode = 1;

@@ -1,14 +1,15 @@
 /**
- * Compares this checkout with another one outside the basket: `npm run bench -- release CLONE`, where CLONE has had its `npm ci`. Over TCP and
- * with whole commands both take turns, and in the simulator they run at once. Ratios are of runs of the same round.
+ * Compares this checkout with another one outside the basket: `npm run bench -- release CLONE`, where CLONE has had its `npm ci`. Runs over TCP
+ * are paired, simulations run at once, and whole commands alternate. Ratios are of runs of the same round.
  */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { spreadName } from "../../src/report/series/spread.ts";
-import type { RunResult } from "../../src/bench/result/result.ts";
-import { execute, otherCheckout, ownCheckout, runOverTcp } from "../support/checkouts.ts";
-import { roundsOf, spreadText } from "../support/rounds.ts";
+import { createRandom } from "../../src/sdk/core/random.ts";
+import { execute, otherCheckout, ownCheckout } from "../support/checkouts.ts";
+import { runPaired, type Speed } from "../support/paired-checkouts.ts";
+import { meanRatioText, ratioLegend, roundsOf, spreadText } from "../support/rounds.ts";
 import { ratesOf } from "../support/simulator-rates.ts";
 
 const { values: flags, positionals } = parseArgs({
@@ -16,7 +17,7 @@ const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
 });
 const [own, other] = [ownCheckout, otherCheckout("release", positionals)];
-const rounds = roundsOf(flags.rounds);
+const rounds = roundsOf(flags.rounds, 2);
 
 const loads = [
   "-p multipaxos --clients 680",
@@ -37,25 +38,22 @@ const commands = [
   "run -p raft --transport tcp --warmup 0ms --duration 500ms",
 ];
 
-const overTcp = (checkout: string, load: string): RunResult => runOverTcp(checkout, `${load} --duration 2500ms`);
+const random = createRandom(1, "turns");
+const live = loads.map((): Speed[][] => []);
+for (let round = 0; round < rounds; round++) {
+  for (const [i, load] of loads.entries())
+    live[i]!.push(await runPaired([own, other], { flags: load, warmupMs: 2000, durationMs: 2500 }, random));
+}
 
-const live = loads.map((): { own: RunResult; other: RunResult }[] => []);
-for (let round = 0; round < rounds; round++)
-  for (const [i, load] of loads.entries()) live[i]!.push({ other: overTcp(other, load), own: overTcp(own, load) });
-
-console.log(`medians; ${spreadName(rounds)}`);
+console.log(`medians, ${spreadName(rounds)}; ${ratioLegend}`);
 console.table(
   Object.fromEntries(
     loads.map((load, i) => [
       load,
       {
-        "operations/s": spreadText(live[i]!, 0, (pair) => pair.own.throughputOpsPerSec),
-        "p99, ms": spreadText(live[i]!, 1, (pair) => pair.own.latencyMs.response.p99),
-        "over the other": spreadText(
-          live[i]!,
-          2,
-          (pair) => pair.own.throughputOpsPerSec / pair.other.throughputOpsPerSec,
-        ),
+        "operations/s": spreadText(live[i]!, 0, ([ours]) => ours!.opsPerSec),
+        "over the other": meanRatioText(live[i]!, ([ours, theirs]) => ours!.opsPerSec / theirs!.opsPerSec),
+        "CPU/op over the other": meanRatioText(live[i]!, ([ours, theirs]) => ours!.cpuMicros / theirs!.cpuMicros),
       },
     ]),
   ),
@@ -70,8 +68,8 @@ for (const name of ["multipaxos", "omnipaxos", "raft", "epaxos"]) {
   const pairs = [];
   for (let round = 0; round < rounds; round++) pairs.push(await ratesOf(subjects));
   simulated[name] = {
-    warm: spreadText(pairs, 2, ([ours, theirs]) => ours!.warm / theirs!.warm),
-    "first run": spreadText(pairs, 2, ([ours, theirs]) => ours!.first / theirs!.first),
+    warm: meanRatioText(pairs, ([ours, theirs]) => ours!.warm / theirs!.warm),
+    "first run": meanRatioText(pairs, ([ours, theirs]) => ours!.first / theirs!.first),
   };
 }
 console.log("simulated events a second of CPU, over the other");
@@ -82,7 +80,7 @@ const whole = commands.map((command) => {
     theirs: execute(other, command).seconds,
     ours: execute(own, command).seconds,
   }));
-  const speed = spreadText(pairs, 2, ({ ours, theirs }) => theirs / ours);
+  const speed = meanRatioText(pairs, ({ ours, theirs }) => theirs / ours);
   return [command, { seconds: spreadText(pairs, 1, ({ ours }) => ours), "speed over the other": speed }] as const;
 });
 console.log("whole commands, with their figures and pages");

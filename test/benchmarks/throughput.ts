@@ -1,7 +1,7 @@
 /**
  * What consensus costs: every protocol beside the yardstick that replicates and orders nothing, round after round, once
  * saturated and once with one client a site. `npm run bench -- throughput --transport tcp`; for the other flags see
- * `flags`. Ratios are of runs of the same round, so a drift of the machine hits both sides; each row is also appended
+ * `flags`. Each protocol is paired with the yardstick, so a drift of the machine hits both sides. Each row is also appended
  * to results/tracked.ndjson.
  */
 import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
@@ -13,9 +13,10 @@ import { environmentNow } from "../../src/bench/result/environment.ts";
 import { jobsOf, runExperiment } from "../../src/bench/run/experiment.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
-import { spread, spreadName, type Spread } from "../../src/report/series/spread.ts";
+import { meanRatio, type Ratio } from "../../src/bench/result/interval.ts";
+import { spread, type Spread } from "../../src/report/series/spread.ts";
 import { protocolSets } from "../../src/hosts/plugins/protocol-sets.ts";
-import { cpuMicrosOf } from "../support/rounds.ts";
+import { cpuMicrosOf, ratioLegend, ratioText, roundsOf } from "../support/rounds.ts";
 
 const yardstick = "floor";
 const tracked = fileURLToPath(new URL("../../results/tracked.ndjson", import.meta.url));
@@ -57,17 +58,18 @@ const measured = async (clients: string, set: readonly string[]): Promise<Map<st
       duration,
       warmup,
       seed: "1",
-      repeat: rounds,
+      repeat: String(roundsOf(rounds, 2)),
+      paired: true,
       durability,
       set,
     },
     process.cwd(),
   );
   const scratch = mkdtempSync(join(tmpdir(), "paxbench-bench-"));
-  const results = new Map<string, RunResult[]>();
+  const results = new Map(plan.protocols.map(({ name }): [string, RunResult[]] => [name, []]));
   const finished = (_: unknown, result: RunResult): void => {
     if (result.violations.length > 0) throw new Error(`${result.protocol}: ${result.violations[0]!.detail}`);
-    results.set(result.protocol, [...(results.get(result.protocol) ?? []), result]);
+    results.get(result.protocol)!.push(result);
   };
   try {
     await runExperiment(jobsOf(plan), join(scratch, "cluster"), { finished }, new AbortController().signal);
@@ -79,8 +81,6 @@ const measured = async (clients: string, set: readonly string[]): Promise<Map<st
 
 const significant = (value: number): string =>
   Number(value.toPrecision(3)).toLocaleString("en", { maximumSignificantDigits: 3 });
-const bounds = ({ median, low, high }: Spread): string =>
-  `${significant(median)} [${significant(low)}, ${significant(high)}]`;
 
 const table = (rows: readonly (readonly string[])[]): string => {
   const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
@@ -100,17 +100,14 @@ const compare = async (
   shown: readonly Measure[],
 ): Promise<void> => {
   const results = await measured(clients, set);
-  const floor = results.get(yardstick)!;
   const rows = [...results].map(([protocol, runs]) => {
     const values = Object.entries(measures).map(([measure, of]) => [measure, spread(runs.map(of))] as const);
-    const ratios = Object.entries(measures).map(
-      ([measure, of]) => [measure, spread(runs.map((run, round) => of(run) / of(floor[round]!)))] as const,
-    );
-    return {
-      protocol,
-      values: Object.fromEntries(values) as Record<Measure, Spread>,
-      ratios: Object.fromEntries(ratios) as Record<Measure, Spread>,
+    const samples = runs.flatMap(({ pairing }) => pairing!.ratios ?? []);
+    const ratios: Partial<Record<Measure, Ratio>> = {
+      opsPerSec: meanRatio(samples.map(({ throughput }) => throughput)),
+      p50Ms: meanRatio(samples.map(({ medianLatency }) => medianLatency)),
     };
+    return { protocol, values: Object.fromEntries(values) as Record<Measure, Spread>, ratios };
   });
   const { git, node, cpu, cores, load } = environmentNow("none");
   const { protocol: _, rounds, ...setting } = flags;
@@ -132,14 +129,17 @@ const compare = async (
     appendFileSync(tracked, `${JSON.stringify(line)}\n`);
   }
   console.log(
-    `\n${title}: ${flags.transport}, ${flags.durability}, 3 replicas, ${clients} clients per site; over ${yardstick}: ${spreadName(Number(rounds))}`,
+    `\n${title}: ${flags.transport}, ${flags.durability}, 3 replicas, ${clients} clients per site; ${ratioLegend}`,
   );
   console.log(
     table([
-      ["", ...shown.flatMap((measure) => [measure, `over ${yardstick}`])],
+      ["", ...shown.flatMap((measure) => [measure, measure in rows[0]!.ratios ? `over ${yardstick}` : ""])],
       ...rows.map(({ protocol, values, ratios }) => [
         protocol,
-        ...shown.flatMap((measure) => [significant(values[measure].median), bounds(ratios[measure])]),
+        ...shown.flatMap((measure) => [
+          significant(values[measure].median),
+          ratios[measure] ? ratioText(ratios[measure]) : "",
+        ]),
       ]),
     ]),
   );

@@ -4,7 +4,6 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { UsageError } from "../../src/sdk/core/errors.ts";
-import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 
 export const ownCheckout = resolve(import.meta.dirname, "../..");
 
@@ -47,6 +46,3 @@ export const execute = (
   if (status !== 0) throw failureOf(command, status, stderr);
   return { printed: stdout, seconds };
 };
-
-export const runOverTcp = (checkout: string, flags: string): RunResult =>
-  (JSON.parse(execute(checkout, `run --transport tcp ${flags}`).printed) as ResultFile).runs[0]!;

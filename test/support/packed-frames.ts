@@ -7,6 +7,9 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
+import { sliceLength, type Slices } from "../../src/hosts/runtime/coordinator/time-slices.ts";
+import { phase, type Phase } from "../../src/hosts/runtime/node/phase.ts";
+import { millisecond } from "../../src/sdk/core/ids.ts";
 
 const host = "127.0.0.1";
 /** A frame's words: slot or sequence number, committed slots, two spare ones, a key of 4 words, a value of 8. */
@@ -130,7 +133,12 @@ const lead = async (ports: readonly number[]): Promise<void> => {
 };
 
 /** Answered requests a second. Times in ms. */
-export const movePackedFrames = async (outstanding: number, warmup: number, duration: number): Promise<number> => {
+export const movePackedFrames = async (
+  outstanding: number,
+  warmup: number,
+  duration: number,
+  slices: Slices,
+): Promise<number> => {
   const children: ReturnType<typeof fork>[] = [];
   const start = async (...args: string[]): Promise<number> => {
     children.push(fork(import.meta.filename, args));
@@ -152,13 +160,34 @@ export const movePackedFrames = async (outstanding: number, warmup: number, dura
       }
       requests.flush();
     };
-    onFrames(leader, (frames) => issue(frames.length / words));
-    issue(outstanding);
-    await sleep(warmup);
-    const [before, began] = [issued, performance.now()];
-    await sleep(duration);
+    let answered = 0;
+    let draining: PromiseWithResolvers<void> | null = null;
+    onFrames(leader, (frames) => {
+      answered += frames.length / words;
+      if (draining === null) issue(frames.length / words);
+      else if (answered === issued) draining.resolve();
+    });
+    const rateIn = async (stage: Phase, length: number): Promise<number> => {
+      const [before, turn] = [answered, sliceLength / millisecond];
+      let used = 0;
+      for (let turns = 0; turns * turn < length; turns++) {
+        await slices.next(stage);
+        const began = performance.now();
+        draining = null;
+        issue(outstanding);
+        await sleep(turn);
+        // A turn lasts until all requests are answered, so that no work is done off the clock.
+        draining = Promise.withResolvers();
+        await draining.promise;
+        used += performance.now() - began;
+      }
+      return (1000 * (answered - before)) / used;
+    };
+    await rateIn(phase.warmUp, warmup);
+    const rate = await rateIn(phase.measure, duration);
+    await slices.next(phase.drain);
     leader.destroy();
-    return (1000 * (issued - before)) / (performance.now() - began);
+    return rate;
   } finally {
     for (const child of children) child.kill();
   }

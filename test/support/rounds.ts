@@ -1,7 +1,7 @@
 /** What benchmarks that go round after round have in common. */
 import { UsageError } from "../../src/sdk/core/errors.ts";
 import { spread } from "../../src/report/series/spread.ts";
-import type { Ratio } from "../../src/bench/result/interval.ts";
+import { meanRatio, type Ratio } from "../../src/bench/result/interval.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 
 /** Parses the value of a flag, or throws a `UsageError`. */
@@ -14,6 +14,12 @@ export const roundsOf = (value: string, least = 1): number => countOf("--rounds"
 
 export const ratioText = ({ ratio, low, high }: Ratio): string =>
   `${ratio.toFixed(3)} [${low.toFixed(3)}, ${high.toFixed(3)}]`;
+
+/** Formats the geometric mean of a ratio of each round, with its interval. */
+export const meanRatioText = <T>(rounds: readonly T[], ratio: (round: T) => number): string =>
+  ratioText(meanRatio(rounds.map(ratio)));
+
+export const ratioLegend = "ratios are geometric means with 95 % intervals";
 
 /** The median of a figure of each round, and its bounds. */
 export const spreadText = <T>(rounds: readonly T[], digits: number, figure: (round: T) => number): string => {

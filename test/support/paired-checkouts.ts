@@ -1,0 +1,158 @@
+/**
+ * Pairs runs of different checkouts over TCP. An older release cannot freeze, so all sides are stopped and continued with
+ * signals. Their clocks keep running, which spoils latencies. Only throughput and CPU time are therefore returned.
+ */
+import { spawn } from "node:child_process";
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
+import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
+import { inSlices, type Slices } from "../../src/hosts/runtime/coordinator/time-slices.ts";
+import { workAsBatch } from "../../src/hosts/runtime/tuning/scheduling.ts";
+import { hasFewCores } from "../../src/hosts/runtime/tuning/v8.ts";
+import { guard } from "../../src/hosts/supervisor/guardian.js";
+import type { Random } from "../../src/sdk/core/random.ts";
+import { argumentsOf, failureOf, scratchWith } from "./checkouts.ts";
+import { cpuMicrosOf } from "./rounds.ts";
+
+/** A side waits for at most two turns of the other. With these, that is too short for an election or the warning `suspended`. */
+const turnMs = 25;
+
+/** Times and rates count only a side's own turns. */
+export interface Load {
+  readonly flags: string;
+  readonly workload?: string;
+  readonly rate?: number;
+  readonly warmupMs: number;
+  readonly durationMs: number;
+}
+
+export interface Speed {
+  readonly opsPerSec: number;
+  /** The CPU time per operation of all nodes and the checker, and the load generator's share of it. */
+  readonly cpuMicros: number;
+  readonly generatorShare: number;
+}
+
+/** Starts each checkout once, and returns their speeds. Throws if a run fails. */
+export const runPaired = async (checkouts: readonly string[], load: Load, random: Random): Promise<Speed[]> => {
+  const sides: Side[] = [];
+  const removeAll = (): void => sides.forEach((side) => side.remove());
+  const signals = ["SIGINT", "SIGTERM", "SIGHUP"];
+  process.on("exit", removeAll);
+  for (const signal of signals) process.on(signal, exitInterrupted);
+  try {
+    for (const checkout of checkouts) sides.push(new Side(checkout, commandOf(load, checkouts.length), load.workload));
+    while (!sides.every((side) => side.isReady || side.hasEnded)) await sleep(turnMs);
+    // A side that has ended keeps its turns, so that the share of the others stays the same.
+    const isOver = (): boolean => sides.every((side) => side.hasEnded);
+    for (const side of sides) side.signal("SIGSTOP");
+    const tasks = sides.map((side) => (slices: Slices) => takeTurns(side, slices, isOver));
+    await Promise.all(inSlices(tasks, random));
+    return await Promise.all(sides.map(async (side) => speedOf(await side.result(), sides.length)));
+  } finally {
+    removeAll();
+    process.off("exit", removeAll);
+    for (const signal of signals) process.off(signal, exitInterrupted);
+  }
+};
+
+const exitInterrupted = (): never => process.exit(130);
+
+const commandOf = ({ flags, rate, warmupMs, durationMs }: Load, sides: number): string =>
+  `run --transport tcp ${flags} --warmup ${Math.round(warmupMs * sides)}ms --duration ${Math.round(durationMs * sides)}ms` +
+  (rate === undefined ? "" : ` --rate ${rate / sides}`);
+
+const takeTurns = async (side: Side, slices: Slices, isOver: () => boolean): Promise<void> => {
+  // A turn that ended late shortens the next ones, so that all sides get the same time.
+  for (let owed = turnMs; !isOver(); owed += turnMs) {
+    if (owed > 0) {
+      const began = performance.now();
+      side.signal("SIGCONT");
+      await sleep(owed);
+      side.signal("SIGSTOP");
+      owed -= performance.now() - began;
+    }
+    await slices.next(0);
+  }
+};
+
+const speedOf = (run: RunResult, sides: number): Speed => {
+  if (run.completed === 0 || run.lost.length > 0) throw new Error(`no replies, or a lost replica: ${run.replay}`);
+  const cpuMicros = cpuMicrosOf(run);
+  const generatorMicros = (run.work!.loads.reduce((sum, { cpuMs }) => sum + cpuMs, 0) * 1000) / run.completed;
+  return { opsPerSec: run.throughputOpsPerSec * sides, cpuMicros, generatorShare: generatorMicros / cpuMicros };
+};
+
+/**
+ * Returns a module with the checkout's own workload, which holds the load generator until its first turn. Importing it is the
+ * last step of a start, so the measured windows coincide even if one checkout starts faster.
+ */
+const gateFor = (checkout: string, workload: string, readyFile: string): string => `
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+export { default } from ${JSON.stringify(pathToFileURL(join(checkout, "workloads", workload, "index.ts")))};
+if (process.send !== undefined) {
+  const continued = once(process, "SIGCONT");
+  writeFileSync(new URL("${readyFile}", import.meta.url), "");
+  await continued;
+}`;
+
+/** One command, which forms a process group with its nodes. */
+class Side {
+  readonly #command: string;
+  readonly #scratch: string;
+  readonly #group: number;
+  readonly #output: Promise<[stdout: string, stderr: string]>;
+  #status: number | null | undefined;
+
+  constructor(checkout: string, command: string, workload = "conflict") {
+    this.#command = `${checkout}: ${command}`;
+    this.#scratch = scratchWith({ "gate.mjs": gateFor(checkout, workload, "ready") });
+    // Each side would choose its policy by how busy the other keeps the machine, so both inherit that of an idle one.
+    const endBatchWork = hasFewCores() ? workAsBatch() : null;
+    const child = spawn(process.execPath, argumentsOf(checkout, `${command} --workload ./gate.mjs`), {
+      cwd: this.#scratch,
+      stdio: ["ignore", "pipe", "pipe"],
+      detached: true,
+    });
+    endBatchWork?.();
+    this.#group = -child.pid!;
+    this.#output = Promise.all([text(child.stdout), text(child.stderr)]);
+    const release = guard(this.#group, "now");
+    child.on("exit", (status) => {
+      this.signal("SIGKILL"); // A command that failed may have left stopped nodes.
+      release();
+      this.#status = status;
+    });
+  }
+
+  get isReady(): boolean {
+    return existsSync(join(this.#scratch, "ready"));
+  }
+
+  get hasEnded(): boolean {
+    return this.#status !== undefined;
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    try {
+      if (!this.hasEnded) process.kill(this.#group, signal);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
+    }
+  }
+
+  async result(): Promise<RunResult> {
+    const [stdout, stderr] = await this.#output;
+    if (this.#status !== 0) throw failureOf(this.#command, this.#status ?? null, stderr);
+    return (JSON.parse(stdout) as ResultFile).runs[0]!;
+  }
+
+  remove(): void {
+    this.signal("SIGKILL");
+    rmSync(this.#scratch, { recursive: true, force: true, maxRetries: 3 });
+  }
+}
