@@ -53,7 +53,7 @@ interface Finished {
 }
 
 /** A run that was interrupted before its measurement is null. If one run fails, this ends all and throws its error. */
-const runTogether = async (
+export const runTogether = async (
   jobs: readonly Job[],
   scratch: string,
   progress: JobProgress,

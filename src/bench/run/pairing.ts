@@ -15,11 +15,11 @@ export interface Comparison {
 const mebibyte = 2 ** 20;
 
 /** The limit does not depend on what is free, so that a command forms the same groups each time. */
-const memoryLimit = (): number =>
+export const memoryLimit = (): number =>
   Math.min(4096 * mebibyte, totalmem() / 2, process.constrainedMemory() / 2 || Infinity);
 
 /** Estimates the memory of one cluster under load. */
-const memoryOf = (plan: Plan): number =>
+export const memoryOf = (plan: Plan): number =>
   ((layoutOf(plan).nodes + 1) * (plan.transport === "tcp" ? 110 : 70) + (historyOf(plan) === true ? 800 : 0)) *
   mebibyte;
 

@@ -8,14 +8,10 @@ import { blamesDisk } from "../../bench/result/accidents.ts";
 import { environmentNow } from "../../bench/result/environment.ts";
 import { RunFailure } from "../../bench/run/job.ts";
 import { writableFolder } from "../../bench/run/result-folder.ts";
-import {
-  type Calibrated,
-  planCalibration,
-  runPoints,
-  twinsOf,
-  calibrate,
-} from "../../extras/studies/calibrate/calibration.ts";
+import { type Calibrated, planCalibration, twinsOf, calibrate } from "../../extras/studies/calibrate/calibration.ts";
 import { measureCrypto } from "../../extras/studies/calibrate/crypto-costs.ts";
+import { runPoints, simulatePoints } from "../../extras/studies/calibrate/runs.ts";
+import { compareRatios, type RatioComparison } from "../../extras/studies/calibrate/validation.ts";
 import { writeCosts } from "../../extras/studies/calibrate/write-costs.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseWhole, parseList } from "../../sdk/core/spelling.ts";
@@ -25,7 +21,7 @@ import { notWritten } from "../errors.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { bar, ProgressLine } from "../progress.ts";
 import { checkFailed, interrupted } from "../show-results.ts";
-import { comparisonOf, costTable, showFit, type PointComparison } from "./summary.ts";
+import { comparisonOf, costTable, ratiosText, showFit, type PointComparison } from "./summary.ts";
 
 export interface CalibrateResult {
   readonly schema: "paxbench.calibration/1";
@@ -33,6 +29,7 @@ export interface CalibrateResult {
   readonly costs: CostFile;
   readonly errors: Calibrated["errors"];
   readonly points: readonly PointComparison[];
+  readonly ratios: readonly RatioComparison[];
 }
 
 interface CalibrateFlags extends RunFlags {
@@ -67,7 +64,7 @@ export const measureCosts = async (command: Command, flags: CalibrateFlags): Pro
       command: ["paxbench", "calibrate", ...command.argv].map(quoted).join(" "),
       environment,
     });
-    const twins = await runPoints(
+    const twins = await simulatePoints(
       twinsOf(points, calibrated.file, Math.ceil(environment.cores)),
       scratch,
       show,
@@ -75,9 +72,11 @@ export const measureCosts = async (command: Command, flags: CalibrateFlags): Pro
     );
     line.clear();
     const compared = twins === null ? [] : comparisonOf(runs, twins);
+    const ratios = twins === null ? [] : compareRatios(runs, twins);
     const names = protocols.map(({ name }) => name);
     command.log(costTable(calibrated.file, names));
     showFit(command, calibrated.errors, compared, environment);
+    if (ratios.length > 0) command.log(`\n${ratiosText(ratios)}`);
     command.log(`\nwritten: ${out}; paxbench run --transport sim --costs ${quoted(out)} …`);
     return {
       schema: "paxbench.calibration/1",
@@ -85,6 +84,7 @@ export const measureCosts = async (command: Command, flags: CalibrateFlags): Pro
       costs: calibrated.file,
       errors: calibrated.errors,
       points: compared,
+      ratios,
     };
   } catch (error) {
     if (!(error instanceof RunFailure)) throw error;

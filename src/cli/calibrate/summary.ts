@@ -1,8 +1,9 @@
 /** Shows the fitted costs, and the live runs beside their simulations. */
 import { type CostFile, usualCostKinds } from "../../bench/plan/cost-file.ts";
-import { alignedPercent } from "../../bench/result/percent.ts";
+import { alignedPercent, wholePercent } from "../../bench/result/percent.ts";
 import type { Environment, RunResult } from "../../bench/result/result.ts";
 import type { Calibrated, CalibrationRun } from "../../extras/studies/calibrate/calibration.ts";
+import type { RatioComparison } from "../../extras/studies/calibrate/validation.ts";
 import { figure, table } from "../../report/terminal/table.ts";
 import type { Command } from "../command.ts";
 
@@ -18,6 +19,8 @@ export interface PointComparison {
    * the nodes if cores are shared. It is null if the operating system does not report it.
    */
   readonly helpers: number | null;
+  /** See `CalibrationRun`. The live values above are as measured. */
+  readonly slowdown: number;
 }
 
 export const showFit = (
@@ -46,6 +49,7 @@ export const showFit = (
     "simulated",
     "ratio",
     "helpers",
+    "drift",
     "adjusted",
     "live p50, ms",
     "simulated",
@@ -54,19 +58,50 @@ export const showFit = (
   command.log(
     table(
       header,
-      points.map(({ protocol, clientsPerSite, other, throughputOpsPerSec, responseP50Ms, helpers }) => [
+      points.map(({ protocol, clientsPerSite, other, throughputOpsPerSec, responseP50Ms, helpers, slowdown }) => [
         protocol,
         String(clientsPerSite),
         other,
         ...sideBySide(throughputOpsPerSec),
-        ...(helpers === null ? ["–", "–"] : [`+${alignedPercent(helpers)}`, ratio(throughputOpsPerSec, 1 + helpers)]),
+        helpers === null ? "–" : `+${alignedPercent(helpers)}`,
+        slowdown.toFixed(2),
+        ratio(throughputOpsPerSec, (1 + (helpers ?? 0)) * slowdown),
         ...sideBySide(responseP50Ms),
       ]),
     ),
   );
   command.log(
-    "helpers: extra CPU time of garbage collection and compilation, which is not simulated; adjusted: the ratio if it were",
+    "helpers: extra CPU time of garbage collection and compilation, which is not simulated\ndrift: the CPU time of a reference run over its mean; adjusted: the ratio without both",
   );
+};
+
+/** A simulated ratio that is further than this from the live one is reported as a gap. */
+const tolerance = 0.15;
+
+const gapOf = ({ live, simulated }: RatioComparison): number => simulated / live.ratio - 1;
+
+/** Lists the ratios to the first protocol, and any other that has a gap. */
+export const ratiosText = (ratios: readonly RatioComparison[]): string => {
+  // A run without replies gives no number, which must not count as agreement.
+  const gaps = ratios.filter((each) => !(Math.abs(gapOf(each)) <= tolerance));
+  const rows = ratios
+    .filter((each) => each.baseline === ratios[0]!.baseline || gaps.includes(each))
+    .map((each) => [
+      `${each.protocol} / ${each.baseline}`,
+      String(each.clientsPerSite),
+      each.other,
+      `${each.live.ratio.toFixed(2)} [${each.live.low.toFixed(2)}, ${each.live.high.toFixed(2)}]`,
+      each.simulated.toFixed(2),
+      gaps.includes(each) ? `${gapOf(each) > 0 ? "+" : ""}${wholePercent(gapOf(each))}` : "",
+    ]);
+  const certain = gaps.filter(({ live, simulated }) => simulated < live.low || simulated > live.high);
+  return [
+    "ratios of throughput on loads outside the fit",
+    table(["", "clients", "", "live [95 % interval]", "simulated", "gap"], rows),
+    gaps.length === 0
+      ? `every simulated ratio between two protocols is within ${wholePercent(tolerance)} of the live one`
+      : `a gap of more than ${wholePercent(tolerance)} remains in ${gaps.length} of ${ratios.length} ratios, ${certain.length} of them outside the live interval; confirm such comparisons with run --paired`,
+  ].join("\n");
 };
 
 /** Has a column for the shared costs and one per protocol, which is empty where the protocol uses the shared cost. */
@@ -98,12 +133,10 @@ const helpersOf = ({ machine, work }: RunResult): number | null => {
   return machine === null || counted === 0 ? null : Math.max(0, machine.ownCores / counted - 1);
 };
 
-export const comparisonOf = (
-  live: readonly CalibrationRun[],
-  simulated: readonly CalibrationRun[],
-): PointComparison[] =>
-  live.map(({ point, result }, index) => {
-    const twin = simulated[index]!.result;
+export const comparisonOf = (live: readonly CalibrationRun[], simulated: readonly RunResult[]): PointComparison[] =>
+  live.flatMap(({ point, result, slowdown }, index) => {
+    if (point.isHeldOut) return [];
+    const twin = simulated[index]!;
     return {
       protocol: result.protocol,
       clientsPerSite: point.clients,
@@ -111,5 +144,6 @@ export const comparisonOf = (
       throughputOpsPerSec: { live: result.throughputOpsPerSec, simulated: twin.throughputOpsPerSec },
       helpers: helpersOf(result),
       responseP50Ms: { live: result.latencyMs.response.p50, simulated: twin.latencyMs.response.p50 },
+      slowdown,
     };
   });

@@ -3,7 +3,8 @@ import { describe, expect, test, vi } from "vitest";
 import { relativeSpeeds, spreadCell } from "../../../src/report/terminal/medians.ts";
 import { summary } from "../../../src/report/terminal/summary.ts";
 import { sweepSummary } from "../../../src/report/terminal/sweep-summary.ts";
-import { planCalibration, runPoints } from "../../../src/extras/studies/calibrate/calibration.ts";
+import { runPoints } from "../../../src/extras/studies/calibrate/runs.ts";
+import { planCalibration } from "../../../src/extras/studies/calibrate/calibration.ts";
 import { saturate } from "../../../src/bench/saturation/saturate.ts";
 import { markdownOf } from "../../../src/report/tables/table.ts";
 import {
@@ -128,10 +129,10 @@ test.each([
 test("calibration repeats a run once, and then gives up", async () => {
   const [point] = await planCalibration(flagsOf({ transport: "inproc" }), [1], ".");
   const attempts = ["suspended", null, "throttled", "throttled"];
-  const runJobs = async (jobs, _, hooks) => {
-    for (const job of jobs) await hooks.finished(job, live(0, had(attempts.shift())), {});
-    return true;
-  };
+  const runJobs = async ([reference, job]) => [
+    { job: reference, result: live(0) },
+    { job, result: live(0, had(attempts.shift())) },
+  ];
   const measure = () => runPoints([point], "", () => {}, new AbortController().signal, runJobs);
   expect(await measure()).toMatchObject([{ result: { warnings: [] } }]);
   await expect(measure()).rejects.toThrow("raft: throttled");

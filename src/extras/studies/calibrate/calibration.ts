@@ -6,11 +6,8 @@ import { UsageError } from "../../../sdk/core/errors.ts";
 import { evenTopology } from "../../../cluster/network/topology.ts";
 import { costOf, cryptoCostOf, type CryptoCosts } from "../../../hosts/sim/costs.ts";
 import { costsOf, type CostFile } from "../../../bench/plan/cost-file.ts";
-import { jobsOf, runExperiment } from "../../../bench/run/experiment.ts";
-import { RunFailure, type ExperimentHooks, type Job } from "../../../bench/run/job.ts";
 import { planOf, type Plan } from "../../../bench/plan/plan.ts";
 import type { RunFlags } from "../../../bench/plan/flags.ts";
-import { hadAccident } from "../../../bench/result/accidents.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 import { fitCosts, significant, type Fit, type Fitted, type Sample } from "./fit.ts";
 
@@ -20,16 +17,23 @@ export interface CalibrationPoint {
   /** The setting that differs from the user's, such as "batch=1", or "" for none. */
   readonly other: string;
   readonly plan: Plan;
+  /** Such a point is left out of the fit, and tests it. */
+  readonly isHeldOut: boolean;
 }
 
-/** A live run of a point, or its simulated twin. */
+/** A live run of a point. */
 export interface CalibrationRun {
   readonly point: CalibrationPoint;
   readonly result: RunResult;
+  /** How many times longer the machine took for the same work during this run than on average. */
+  readonly slowdown: number;
 }
 
 /** These settings, and more replicas, vary the mix of work, so that each kind of work matters in some run. */
 const variants: readonly string[] = ["batch=1", "valueBytes=1024", "conflict=0.3"];
+
+/** A held-out load is started at least this often, so that its ratios have an interval. */
+const heldOutStarts = 3;
 
 /** Plans the points. `clients` has the client counts in ascending order. Throws a `UsageError` for unsuitable flags. */
 export const planCalibration = async (
@@ -39,13 +43,19 @@ export const planCalibration = async (
 ): Promise<CalibrationPoint[]> => {
   if (flags.transport === "sim")
     throw new UsageError("--transport sim: a simulation has no CPU time to measure; allowed: inproc, tcp");
-  const point = async (count: number, other: string, more: Partial<RunFlags>): Promise<CalibrationPoint> => ({
+  const point = async (
+    count: number,
+    other: string,
+    more: Partial<RunFlags>,
+    isHeldOut = false,
+  ): Promise<CalibrationPoint> => ({
     clients: count,
     other,
-    plan: { ...(await planOf({ ...flags, clients: String(count), ...more }, cwd)), apart: true },
+    plan: await planOf({ ...flags, clients: String(count), ...more }, cwd),
+    isHeldOut,
   });
   const plain = await Promise.all(clients.map((count) => point(count, "", {})));
-  const { workload, protocols, harness } = plain[0]!.plan;
+  const { workload, protocols, harness, repeats } = plain[0]!.plan;
   if (process.threadCpuUsage === undefined)
     throw new UsageError(
       `calibrate needs the CPU time of threads, which Node ${process.version} does not report; allowed: 22.19 or newer`,
@@ -69,31 +79,20 @@ export const planCalibration = async (
   const volatile =
     flags.durability === "none" ? [] : loads.map((count) => point(count, "durability=none", { durability: "none" }));
   const wider = flags.replicas === undefined ? loads.map((count) => point(count, "replicas=5", { replicas: "5" })) : [];
-  return [...plain, ...(await Promise.all([...varied, ...wider, ...volatile]))];
-};
-
-/** Runs all points, and repeats a run that had an accident once. Returns null if `signal` interrupted them. */
-export const runPoints = async (
-  points: readonly CalibrationPoint[],
-  scratch: string,
-  progress: NonNullable<ExperimentHooks["progress"]>,
-  signal: AbortSignal,
-  runJobs = runExperiment,
-): Promise<CalibrationRun[] | null> => {
-  const pointOf = new Map<Job, CalibrationPoint>();
-  for (const point of points) for (const job of jobsOf(point.plan)) pointOf.set({ ...job, index: pointOf.size }, point);
-  const runs: CalibrationRun[] = [];
-  const finished: ExperimentHooks["finished"] = (job, result) => {
-    if (result.violations.length > 0)
-      throw new UsageError(`a run that is not sound calibrates nothing: ${result.replay}`);
-    if (hadAccident(result) && job.index in runs) throw new RunFailure(job.plan, job.run, result.warnings[0]!.detail);
-    runs[job.index] = { point: pointOf.get(job)!, result };
-  };
-  const jobs = [...pointOf.keys()];
-  const execute = (some: readonly Job[]) => runJobs(some, scratch, { progress, finished }, signal);
-  const completed =
-    (await execute(jobs)) && (await execute(jobs.filter(({ index }) => hadAccident(runs[index]!.result))));
-  return completed ? runs : null;
+  // One load lies between those of the fit, and one beyond them. A single protocol has no ratio to test.
+  const [lower, highest] = [loads[0]!, loads.at(-1)!];
+  const heldOut = (protocols.length === 1 ? [] : [Math.round(Math.sqrt(lower * highest)), 2 * highest])
+    .filter((count) => !clients.includes(count))
+    .map((count) => {
+      const set = count < highest && optional.includes("conflict=0.3") ? ["conflict=0.1"] : [];
+      return point(
+        count,
+        set.join(),
+        { set: [...flags.set, ...set], repeat: String(Math.max(repeats, heldOutStarts)) },
+        true,
+      );
+    });
+  return [...plain, ...(await Promise.all([...varied, ...wider, ...volatile, ...heldOut]))];
 };
 
 /** Returns the same points as simulations in which all nodes share a machine with `cores` cores. */
@@ -104,13 +103,12 @@ export const twinsOf = (points: readonly CalibrationPoint[], costs: CostFile, co
     const harness = { ...point.plan.harness, cores };
     return {
       ...point,
-      plan: { ...point.plan, transport: "sim", topology, costs, harness, warmup: twinWarmup, duration: twinDuration },
+      plan: { ...point.plan, transport: "sim", topology, costs, harness, ...twinTimes },
     };
   });
 
 /** In µs. A simulation reaches a stable result sooner than a live run. */
-const twinWarmup = 100_000;
-const twinDuration = 400_000;
+const twinTimes = { warmup: 100_000, untilSteady: false, duration: 400_000 };
 
 export interface Calibrated {
   readonly file: CostFile;
@@ -125,12 +123,13 @@ export interface Calibrated {
 
 /** `crypto` is measured apart, so its time is left out of the fit. Otherwise the costs of messages would include it again. */
 export const calibrate = (
-  runs: readonly CalibrationRun[],
+  allRuns: readonly CalibrationRun[],
   crypto: CryptoCosts,
   name: string,
   source: string,
 ): Calibrated => {
-  const samples = runs.flatMap(({ result }) => samplesOf(result));
+  const runs = allRuns.filter(({ point }) => !point.isHeldOut);
+  const samples = runs.flatMap(samplesOf);
   const { shared, own } = fitCosts(samples.map((sample) => ({ ...sample, known: cryptoCostOf(crypto, sample.done) })));
   const file: CostFile = {
     name,
@@ -151,13 +150,19 @@ export const calibrate = (
   };
 };
 
-const samplesOf = ({ protocol, work }: RunResult): Sample[] =>
-  (work?.replicas ?? []).map(({ cpuMs, done }) => ({ protocol, cpu: cpuMs * 1000, done })).filter(({ cpu }) => cpu > 0);
+const samplesOf = ({ result: { protocol, work }, slowdown }: CalibrationRun): Sample[] =>
+  (work?.replicas ?? [])
+    .map(({ cpuMs, done }) => ({ protocol, cpu: (cpuMs * 1000) / slowdown, done }))
+    .filter(({ cpu }) => cpu > 0);
 
 /** Fits the costs of the node that hosts all clients. It reads replies and writes requests. */
 const loadCosts = (runs: readonly CalibrationRun[]): Fitted => {
-  const samples = runs.flatMap(({ result }) =>
-    (result.work?.loads ?? []).map(({ cpuMs, done }): Sample => ({ protocol: "load", cpu: cpuMs * 1000, done })),
+  const samples = runs.flatMap(({ result, slowdown }) =>
+    (result.work?.loads ?? []).map(({ cpuMs, done }): Sample => ({
+      protocol: "load",
+      cpu: (cpuMs * 1000) / slowdown,
+      done,
+    })),
   );
   const { shared, own } = fitCosts(samples.filter(({ cpu }) => cpu > 0));
   return { ...shared, ...own["load"] };
@@ -165,9 +170,11 @@ const loadCosts = (runs: readonly CalibrationRun[]): Fitted => {
 
 /** Returns the coordinator's cost of checking one execution. */
 const checkerCosts = (runs: readonly CalibrationRun[]): Fitted => {
-  const sum = (of: (result: RunResult) => number): number => runs.reduce((total, { result }) => total + of(result), 0);
-  const executed = sum(({ work }) => (work?.replicas ?? []).reduce((all, { done }) => all + done.execute, 0));
-  return executed === 0 ? {} : { execute: significant((sum(({ work }) => work?.judge?.cpuMs ?? 0) * 1000) / executed) };
+  const executed = runs
+    .flatMap(({ result }) => result.work?.replicas ?? [])
+    .reduce((sum, { done }) => sum + done.execute, 0);
+  const cpuMs = runs.reduce((sum, { result, slowdown }) => sum + (result.work?.judge?.cpuMs ?? 0) / slowdown, 0);
+  return executed === 0 ? {} : { execute: significant((cpuMs * 1000) / executed) };
 };
 
 /** Returns the mean costs of the measured protocols, as the default for all others. */

@@ -8,6 +8,9 @@ import {
   twinsOf,
   type CalibrationRun,
 } from "../../../../src/extras/studies/calibrate/calibration.ts";
+import { runPoints } from "../../../../src/extras/studies/calibrate/runs.ts";
+import { compareRatios } from "../../../../src/extras/studies/calibrate/validation.ts";
+import { ratiosText } from "../../../../src/cli/calibrate/summary.ts";
 import { writeCosts } from "../../../../src/extras/studies/calibrate/write-costs.ts";
 import { loadCosts } from "../../../../src/bench/plan/load-costs.ts";
 import { createRandom } from "../../../../src/sdk/core/random.ts";
@@ -98,6 +101,7 @@ const measured = async (): Promise<CalibrationRun[]> =>
     const executed = replicas.reduce((sum, { done }) => sum + done.execute, 0);
     return {
       point,
+      slowdown: 1,
       result: {
         ...run(0),
         protocol: "raft",
@@ -125,6 +129,53 @@ test("costs of replicas, clients and checker come from what each did and the tim
   writeCosts(path, calibrated, { command: "paxbench calibrate", environment });
   expect(loadCosts(path)).toEqual(calibrated.file);
   expect(readFileSync(path, "utf8")).toContain("command: paxbench calibrate");
+});
+
+describe("on a machine that slows down from group to group", () => {
+  const speeds = { raft: 1000, epaxos: 500, multipaxos: 1000 };
+  const drifting = async () => {
+    const points = await pointsFor({ protocol: Object.keys(speeds) });
+    const referenceWork = someWork(workKinds);
+    let slower = 1;
+    const runGroup = async (jobs) => {
+      slower *= 1.1;
+      return jobs.map((job, place) => {
+        // The CPU times of held-out loads would spoil the fit.
+        const factor = points.find(({ plan }) => plan === job.plan)!.isHeldOut ? 50 : slower;
+        const replicas = [0, 1, 2].map(() => {
+          const { cpuMs, done } = timed(place === 0 ? referenceWork : someWork(workKinds));
+          return { cpuMs: cpuMs * factor, done };
+        });
+        const protocol = job.run.protocol.name;
+        const throughputOpsPerSec = speeds[protocol] / slower;
+        return { job, result: { ...run(0), protocol, throughputOpsPerSec, work: { replicas, loads: replicas } } };
+      });
+    };
+    return (await runPoints(points, "", () => {}, new AbortController().signal, runGroup))!;
+  };
+
+  test("neither the drift nor the held-out loads enter the fit", async () => {
+    const runs = await drifting();
+    const errorOf = (some) => calibrate(some, crypto, "lab", "measured in a test").errors.most;
+    expect(errorOf(runs)).toBeLessThan(0.01);
+    expect(errorOf(runs.map(({ point, result }) => ({ point, result, slowdown: 1 })))).toBeGreaterThan(0.1);
+  });
+
+  test("a gap between any two protocols is printed, and a common factor is none", async () => {
+    const runs = await drifting();
+    const textWith = (simulated) =>
+      ratiosText(
+        compareRatios(
+          runs,
+          runs.map(({ result }) => ({ throughputOpsPerSec: simulated[result.protocol] })),
+        ),
+      );
+    expect(textWith({ raft: 2000, epaxos: 1100, multipaxos: 2000 })).toContain("is within 15 %");
+    const text = textWith({ raft: 1000, epaxos: 450, multipaxos: 1100 });
+    expect(text).toMatch(/multipaxos \/ epaxos +3 +conflict=0.1 +2.00 \[2.00, 2.00\] +2.44 +\+22 %/);
+    expect(text).toMatch(/epaxos \/ raft +16 +0.50 \[0.50, 0.50\] +0.45 *\n/);
+    expect(text).toContain("remains in 2 of 6 ratios, 2 of them outside");
+  });
 });
 
 test("nothing that is there already is written over", async () => {

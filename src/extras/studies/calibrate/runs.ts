@@ -1,0 +1,88 @@
+/** Runs the points of a calibration, live and simulated. */
+import { hadAccident } from "../../../bench/result/accidents.ts";
+import { mean } from "../../../bench/result/interval.ts";
+import type { RunResult } from "../../../bench/result/result.ts";
+import { jobsOf, runExperiment } from "../../../bench/run/experiment.ts";
+import { RunFailure, type ExperimentHooks, type Job, type JobProgress } from "../../../bench/run/job.ts";
+import { runTogether } from "../../../bench/run/paired.ts";
+import { jobsIn, memoryLimit, memoryOf, pairedGroups } from "../../../bench/run/pairing.ts";
+import { UsageError } from "../../../sdk/core/errors.ts";
+import type { CalibrationPoint, CalibrationRun } from "./calibration.ts";
+
+type Progress = NonNullable<ExperimentHooks["progress"]>;
+
+/**
+ * Runs all points in paired groups. They do not fit into memory at once, so every group also has the same reference run, whose
+ * CPU time shows how the machine has drifted between groups. Returns null if `signal` interrupted them.
+ */
+export const runPoints = async (
+  points: readonly CalibrationPoint[],
+  scratch: string,
+  progress: Progress,
+  signal: AbortSignal,
+  runGroup = runTogether,
+): Promise<CalibrationRun[] | null> => {
+  const jobs = jobsOfAll(points);
+  const reference = jobsOf(points.findLast(({ other, isHeldOut }) => other === "" && !isHeldOut)!.plan)[0]!;
+  const groups = pairedGroups(jobs, memoryLimit() - memoryOf(reference.plan)).map((group) =>
+    group.flatMap((each) => (each.isReference ? each.others : jobsIn(each))),
+  );
+  const measured: { result: RunResult; referenceCpu: number }[] = [];
+  for (const [number, group] of groups.entries()) {
+    const members = [reference, ...group];
+    const onProgress: JobProgress = (_, doing, share) =>
+      progress(
+        `${members.length} clusters: ${doing} (${number + 1} of ${groups.length})`,
+        (number + share) / groups.length,
+      );
+    const results = await withoutAccident(() => runGroup(members, scratch, onProgress, signal), signal);
+    if (results === null) return null;
+    const referenceCpu = cpuPerOperation(results.shift()!);
+    for (const { index } of group) measured[index] = { result: results.shift()!, referenceCpu };
+  }
+  // A very short reference may have no reply or no CPU time. Its group is then taken as it is.
+  const usual = mean(measured.map(({ referenceCpu }) => referenceCpu).filter((cpu) => cpu > 0));
+  return measured.map(({ result, referenceCpu }, index) => ({
+    point: points.find(({ plan }) => plan === jobs[index]!.plan)!,
+    result,
+    slowdown: referenceCpu > 0 ? referenceCpu / usual : 1,
+  }));
+};
+
+/** Returns the results in the order of `runPoints`, or null if `signal` interrupted them. */
+export const simulatePoints = async (
+  points: readonly CalibrationPoint[],
+  scratch: string,
+  progress: Progress,
+  signal: AbortSignal,
+): Promise<RunResult[] | null> => {
+  const results: RunResult[] = [];
+  const finished = ({ index }: Job, result: RunResult): void => void (results[index] = sound(result));
+  return (await runExperiment(jobsOfAll(points), scratch, { progress, finished }, signal)) ? results : null;
+};
+
+const jobsOfAll = (points: readonly CalibrationPoint[]): Job[] =>
+  points.flatMap(({ plan }) => jobsOf(plan)).map(({ plan, run }, index) => ({ index, plan, run }));
+
+/** If a run has an accident, its whole group gets a second attempt, so that the runs stay paired. */
+const withoutAccident = async (
+  attempt: () => ReturnType<typeof runTogether>,
+  signal: AbortSignal,
+): Promise<RunResult[] | null> => {
+  for (let isLast = false; ; isLast = true) {
+    const runs = (await attempt()).filter((run) => run !== null);
+    const results = runs.map(({ result }) => sound(result));
+    if (signal.aborted) return null;
+    const spoiled = runs.find(({ result }) => hadAccident(result));
+    if (spoiled === undefined) return results;
+    if (isLast) throw new RunFailure(spoiled.job.plan, spoiled.job.run, spoiled.result.warnings[0]!.detail);
+  }
+};
+
+const sound = (result: RunResult): RunResult => {
+  if (result.violations.length === 0) return result;
+  throw new UsageError(`a run that is not sound calibrates nothing: ${result.replay}`);
+};
+
+const cpuPerOperation = ({ work, completed }: RunResult): number =>
+  completed === 0 ? 0 : (work?.replicas ?? []).reduce((sum, { cpuMs }) => sum + cpuMs, 0) / completed;
