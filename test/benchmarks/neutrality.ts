@@ -22,7 +22,7 @@ const { values: flags } = parseArgs({
     /** Transport and clients per site. */
     loads: { type: "string", default: "inproc:10,inproc:200,tcp:340" },
     rounds: { type: "string", default: "5" },
-    warmup: { type: "string", default: "3s" },
+    warmup: { type: "string", default: "jit" },
     duration: { type: "string", default: "2s" },
     set: { type: "string", multiple: true, default: [] },
   },

@@ -31,7 +31,7 @@ const { values: flags } = parseArgs({
     conflict: { type: "string", default: "0.02" },
     rounds: { type: "string", default: "5" },
     duration: { type: "string", default: "3s" },
-    warmup: { type: "string", default: "2s" },
+    warmup: { type: "string", default: "jit" },
     set: { type: "string", multiple: true, default: [] },
   },
 });
