@@ -131,6 +131,8 @@ test("costs of replicas, clients and checker come from what each did and the tim
   expect(readFileSync(path, "utf8")).toContain("command: paxbench calibrate");
 });
 
+const errorOf = (some) => calibrate(some, crypto, "lab", "measured in a test").errors.most;
+
 describe("on a machine that slows down from group to group", () => {
   const speeds = { raft: 1000, epaxos: 500, multipaxos: 1000 };
   const drifting = async () => {
@@ -156,7 +158,6 @@ describe("on a machine that slows down from group to group", () => {
 
   test("neither the drift nor the held-out loads enter the fit", async () => {
     const runs = await drifting();
-    const errorOf = (some) => calibrate(some, crypto, "lab", "measured in a test").errors.most;
     expect(errorOf(runs)).toBeLessThan(0.01);
     expect(errorOf(runs.map(({ point, result }) => ({ point, result, slowdown: 1 })))).toBeGreaterThan(0.1);
   });
