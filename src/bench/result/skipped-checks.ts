@@ -67,10 +67,10 @@ const reasonOf = (check: CheckName, run: RunResult): Reason => {
   if (lost) return missing("acknowledged writes were lost before");
   if (check === "converged" || check === "durable") return missing(unfinished(run));
   if (check !== "leaders") return cannot("no decisions reported");
-  // A cluster that serves many runs may have elected its leader before this one.
-  return run.completed === 0 || (!simulated && run.machine === null)
-    ? missing("no leader was elected")
-    : cannot("no leader");
+  // In these two cases the result does not show whether the protocol has a leader, so the reason must suit both kinds.
+  if (run.completed === 0) return missing("no request was answered");
+  if (!simulated && run.machine === null) return missing("any election was before this run");
+  return cannot("no leader");
 };
 
 const withoutQuorum = ({ faults }: RunResult): boolean => leftOpen(faults).some(({ text }) => text.includes(noQuorum));
