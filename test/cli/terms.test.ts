@@ -83,6 +83,12 @@ test("a knee that the load generator caused says that the protocol was not satur
   expect(lines.filter((line) => line.includes("not saturated"))).toEqual([expect.stringMatching(/^protocol-0: /)]);
 });
 
+test("a step of a ramp that answered nothing has no latency", () => {
+  const none = { ...response, count: 0, p50: 0, p99: 0 };
+  const runs = ramp.runs.map((each) => ({ ...each, latencyMs: { ...each.latencyMs, response: none } }));
+  expect(saturationSummary({ ...ramp, runs })).toMatch(/^protocol-1 .* – +– +latency/m);
+});
+
 test("tolerance gets no remark if it differs only with the number of replicas, or is unknown", () => {
   const runs = [3, 5].flatMap((replicas) => [
     run(0, { replicas, toleratedFailures: (replicas - 1) / 2, varied: { replicas } }),

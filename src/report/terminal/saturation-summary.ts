@@ -79,8 +79,7 @@ const measured = ({ openLoop, throughputOpsPerSec, latencyMs: { response } }: Ru
   figure(openLoop!.offeredOpsPerSec),
   figure(throughputOpsPerSec),
   openLoop!.dropped === 0 ? "0" : alignedPercent(openLoop!.dropped / openLoop!.arrived),
-  figure(response.p50),
-  figure(response.p99),
+  ...(response.count === 0 ? ["–", "–"] : [figure(response.p50), figure(response.p99)]),
 ];
 
 const busiest = ({ nodes }: RunResult, role: string): string => {
