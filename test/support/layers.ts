@@ -73,15 +73,30 @@ export const packagesWith = (files: Files, entry: string): string[] => {
   const packages = new Set<string>();
   const reached = new Set([entry]);
   for (const file of reached) {
-    for (const [, specifier] of withoutComments(files.get(file)!).matchAll(
-      /^(?:import|export) (?!type )(?:[^;]*? from )?"([^"]+)";/gm,
-    )) {
-      if (specifier!.startsWith(".")) reached.add(target(file, specifier!));
-      else if (!specifier!.startsWith("node:")) packages.add(specifier!);
+    for (const specifier of loadedBy(files.get(file)!)) {
+      if (specifier.startsWith(".")) reached.add(target(file, specifier));
+      else if (!specifier.startsWith("node:")) packages.add(specifier);
     }
   }
   return [...packages].sort();
 };
+
+/** Returns the cycles of files that load each other. Types and lazy imports do not count. */
+export const importCycles = (files: Files): string[][] => {
+  const seen = new Set<string>();
+  const visit = (file: string, path: readonly string[]): string[][] => {
+    if (path.includes(file)) return [path.slice(path.indexOf(file))];
+    if (seen.has(file)) return [];
+    seen.add(file);
+    return loadedBy(files.get(file) ?? "").flatMap((specifier) => visit(target(file, specifier), [...path, file]));
+  };
+  return [...files.keys()].filter((file) => !file.startsWith("test/")).flatMap((file) => visit(file, []));
+};
+
+const loadedBy = (text: string): string[] =>
+  [...withoutComments(text).matchAll(/^(?:import|export) (?!type )(?:[^;]*? from )?"([^"]+)";/gm)].map(
+    (match) => match[1]!,
+  );
 
 const importsOf = (code: string): string[] =>
   [...code.matchAll(/(?:\bfrom\s*|\bimport\s*\(?\s*)"([^"]+)"/g)].map((match) => match[1]!);

@@ -93,3 +93,9 @@ const optionsOf = (
   }
   return drawn;
 };
+
+/** Returns the options with which a run creates its workload. */
+export const workloadOptionsIn = ({ workloadOptions }: Subject, { transactions }: Conditions): object => ({
+  ...workloadOptions,
+  ...transactions?.workloadOptions,
+});

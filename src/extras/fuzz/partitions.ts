@@ -9,10 +9,9 @@ import type { Programs } from "../../hosts/sim/checked-group.ts";
 import { Coverage } from "../../hosts/sim/coverage.ts";
 import { firstReplicas } from "../../sdk/core/ids.ts";
 import { sizeOf, type CaseLimits } from "./case.ts";
-import type { Conditions } from "./conditions.ts";
+import { workloadOptionsIn, type Conditions } from "./conditions.ts";
 import { mixed, plainMix } from "./mix.ts";
 import type { Subject } from "./run-case.ts";
-import { workloadOptionsIn } from "./transactions.ts";
 
 /** One seed in this many also runs with partitions. */
 const rarity = 4;

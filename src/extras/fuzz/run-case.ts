@@ -19,7 +19,7 @@ import type { Trace } from "../../hosts/sim/trace.ts";
 import type { SimulationHooks } from "../../hosts/sim/world.ts";
 import { outlastsLoss, quorumOf } from "../walk/tolerance.ts";
 import { fewestOf, type FuzzCase } from "./case.ts";
-import type { Conditions } from "./conditions.ts";
+import { workloadOptionsIn, type Conditions } from "./conditions.ts";
 import { checkerOf } from "../../cluster/machines/user/history.ts";
 import { machineIn } from "../../cluster/machines/user/workload.ts";
 import { stateMachineOf, withMistakeFirst } from "./machine.ts";
@@ -27,7 +27,7 @@ import { managerOf } from "./partitions.ts";
 import { ProgressChecker } from "./progress-checker.ts";
 import { ServiceHistory } from "./service-checker.ts";
 import { steadyWorkload } from "./steady.ts";
-import { transactionSettingsOf, workloadOptionsIn } from "./transactions.ts";
+import { transactionSettingsOf } from "./transactions.ts";
 import type { WalkCase } from "./walked.ts";
 import { workloadIn } from "./workload.ts";
 

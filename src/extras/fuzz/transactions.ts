@@ -85,12 +85,6 @@ const canSplit = (workload: Workload, partitions: number, options: object): bool
   }
 };
 
-/** Returns the options with which a run creates its workload. */
-export const workloadOptionsIn = ({ workloadOptions }: Subject, { transactions }: Conditions): object => ({
-  ...workloadOptions,
-  ...transactions?.workloadOptions,
-});
-
 /** Returns what a simulation or a walk needs to know of the run's transactions. */
 export const transactionSettingsOf = (
   { transactions }: Conditions,

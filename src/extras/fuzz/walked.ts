@@ -23,7 +23,7 @@ import { twins } from "../walk/twins.ts";
 import { Walk } from "../walk/walk.ts";
 import { sizeOf, type CaseLimits } from "./case.ts";
 import { sparesOf } from "./changes.ts";
-import { conditionsOf, type Variety } from "./conditions.ts";
+import { conditionsOf, workloadOptionsIn, type Variety } from "./conditions.ts";
 import { withExtras, withHints } from "./extras.ts";
 import { stateMachineOf, withMistakeFirst } from "./machine.ts";
 import { hasPartitions, managerOf, placementOf, withPartitions } from "./partitions.ts";
@@ -32,7 +32,7 @@ import type { WalkCase } from "./schema.ts";
 import { ServiceHistory } from "./service-checker.ts";
 import { serviceConditionsOf } from "./service-load.ts";
 import { traitorsOfWalk, withTraitors } from "./traitors.ts";
-import { hasTransactions, transactionSettingsOf, withTransactions, workloadOptionsIn } from "./transactions.ts";
+import { hasTransactions, transactionSettingsOf, withTransactions } from "./transactions.ts";
 import { workloadIn } from "./workload.ts";
 
 export type { WalkCase };
