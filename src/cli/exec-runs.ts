@@ -12,7 +12,8 @@ import { RunFailure } from "../bench/run/job.ts";
 import type { Outcome } from "../bench/run/outcome.ts";
 import { ResultFolder } from "../bench/run/result-folder.ts";
 import { runDefaults } from "../bench/plan/flags.ts";
-import { planOf, type Plan } from "../bench/plan/plan.ts";
+import { planOf } from "../bench/plan/plan.ts";
+import type { Plan } from "../bench/plan/planned.ts";
 import type { RunResult } from "../bench/result/result.ts";
 import { nodeFiles } from "./show-results.ts";
 

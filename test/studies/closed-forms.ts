@@ -1,7 +1,7 @@
 /** The closed forms of docs/studies/transactions.md, for a closed loop of writes that do not conflict. */
 import { clientTrip, distancesFrom } from "../../src/cluster/network/closed-forms.ts";
 import { clientSites } from "../../src/cluster/network/topology.ts";
-import { layoutOf, spreadOf, type Plan } from "../../src/bench/plan/plan.ts";
+import { layoutOf, spreadOf, type Plan } from "../../src/bench/plan/planned.ts";
 import type { SubjectUse } from "../../src/bench/plan/subject.ts";
 import { loadProtocol } from "../../src/hosts/plugins/modules.ts";
 

@@ -1,7 +1,7 @@
 import { resultOf } from "../../src/bench/run/result-of.ts";
 import simulateTask from "../../src/bench/run/simulate-task.ts";
 import { recorderOf } from "../../src/cluster/measure/recording.ts";
-import { runsOf, type Plan } from "../../src/bench/plan/plan.ts";
+import { runsOf, type Plan } from "../../src/bench/plan/planned.ts";
 import { environmentNow } from "../../src/bench/result/environment.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 

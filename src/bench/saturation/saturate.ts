@@ -4,7 +4,8 @@
  */
 import type { Job } from "../run/job.ts";
 import type { Outcome } from "../run/outcome.ts";
-import { planOf, type Plan } from "../plan/plan.ts";
+import { planOf } from "../plan/plan.ts";
+import type { Plan } from "../plan/planned.ts";
 import type { RunFlags } from "../plan/flags.ts";
 import { accidentsText, hadAccident } from "../result/accidents.ts";
 import type { Knee, RunResult } from "../result/result.ts";

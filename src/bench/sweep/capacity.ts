@@ -1,5 +1,5 @@
 /** Warns about sweeps over load that cannot show saturation. */
-import type { Plan } from "../plan/plan.ts";
+import type { Plan } from "../plan/planned.ts";
 import { scalingKeys } from "../result/caveats.ts";
 import type { SweepJob } from "./plan.ts";
 

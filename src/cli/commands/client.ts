@@ -20,7 +20,8 @@ export default class Client extends Command {
 
   async run(): Promise<void> {
     const { flags } = await this.parse(Client);
-    const timeout = (await import("../../bench/plan/plan.ts")).duration("--timeout", flags.timeout, millisecond);
+    const { duration } = await import("../../bench/plan/flag-values.ts");
+    const timeout = duration("--timeout", flags.timeout, millisecond);
     const config = await (await import("../../bench/plan/discovery.ts")).locatedCluster(flags.cluster, flags.discovery);
     const { runLines } = await import("../../extras/serve/line-session.ts");
     const protocol = await (await import("../../hosts/plugins/modules.ts")).loadProtocol(config.protocol);

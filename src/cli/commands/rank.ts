@@ -75,7 +75,8 @@ export default class Rank extends Command {
       throw new UsageError(
         "--sites or --topology is missing: allowed: cloud regions, as in --sites us-east-1,eu-west-1,ap-northeast-1, or --topology NAME|FILE",
       );
-    const { oneOf, planOf } = await import("../../bench/plan/plan.ts");
+    const { oneOf } = await import("../../bench/plan/flag-values.ts");
+    const { planOf } = await import("../../bench/plan/plan.ts");
     const wanted = oneOf("--simulate", simulate, ["best", "all", "none"]);
     const { rank, rankedKinds } = await import("../../extras/studies/rank/rank.ts");
     const protocol = flags.protocol.length === 0 ? ["all"] : flags.protocol;

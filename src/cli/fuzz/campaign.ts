@@ -1,7 +1,8 @@
 /** Turns the flags of `fuzz` into a campaign. Everything here may throw a `UsageError`. */
 import { runDefaults, type RunFlags } from "../../bench/plan/flags.ts";
 import { partitionFlagsOf, requireManager } from "../../bench/plan/partitions.ts";
-import { type Plan, planOf } from "../../bench/plan/plan.ts";
+import { planOf } from "../../bench/plan/plan.ts";
+import type { Plan } from "../../bench/plan/planned.ts";
 import type { KeptCase } from "../../extras/fuzz/case-file.ts";
 import { drawnSizes, modes, occasionalModes, type CaseLimits, type Mode } from "../../extras/fuzz/case.ts";
 import type { FuzzSettings } from "../../extras/fuzz/fuzz.ts";

@@ -5,7 +5,7 @@ import { parseSettings } from "../../sdk/core/option.ts";
 import type { Protocol } from "../../sdk/core/protocol.ts";
 import type { CaseLimits } from "./case.ts";
 import { maxDrawnPartitions } from "./transactions.ts";
-import type { Plan } from "../../bench/plan/plan.ts";
+import type { Plan } from "../../bench/plan/planned.ts";
 import { loadWorkload } from "../../hosts/plugins/modules.ts";
 
 interface Flags {

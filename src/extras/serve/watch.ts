@@ -7,7 +7,7 @@ import { majorities, type Quorums } from "../../cluster/faults/quorums.ts";
 import type { Fault } from "../../cluster/faults/scenario.ts";
 import type { NodeId } from "../../cluster/group/spec.ts";
 import type { Listening } from "./plan/listening.ts";
-import type { Plan, PlannedRun } from "../../bench/plan/plan.ts";
+import type { Plan, PlannedRun } from "../../bench/plan/planned.ts";
 import { plural } from "../../report/text.ts";
 import { version } from "../../bench/result/environment.ts";
 import type { RunHooks } from "../../hosts/runtime/coordinator/outcome.ts";

@@ -1,7 +1,7 @@
 /** Explains a fast path of 100 % beside conflicts, which otherwise looks like a bug. */
 import type { AlwaysFast } from "../../sdk/core/protocol.ts";
 import { quoted } from "../../sdk/text/shell.ts";
-import type { Plan } from "../../bench/plan/plan.ts";
+import type { Plan } from "../../bench/plan/planned.ts";
 import type { SubjectUse } from "../../bench/plan/subject.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import type { RunResult } from "../../bench/result/result.ts";

@@ -6,7 +6,8 @@ import { UsageError } from "paxbench";
 import { protocolSuite } from "paxbench/testing";
 import { costsOf } from "../../../src/bench/plan/cost-file.ts";
 import type { RunFlags } from "../../../src/bench/plan/flags.ts";
-import { planOf, runsOf } from "../../../src/bench/plan/plan.ts";
+import { planOf } from "../../../src/bench/plan/plan.ts";
+import { runsOf } from "../../../src/bench/plan/planned.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
 import { flagsOf } from "../../support/flags.ts";
 

@@ -2,7 +2,8 @@
 import { describe, expect, test } from "vitest";
 import { planSweep, sweepOf } from "../../../src/bench/sweep/plan.ts";
 import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
-import { planOf, runsOf } from "../../../src/bench/plan/plan.ts";
+import { planOf } from "../../../src/bench/plan/plan.ts";
+import { runsOf } from "../../../src/bench/plan/planned.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
 import { notices, saved, savings } from "../../support/saved.ts";
 

@@ -6,7 +6,7 @@ import { readText } from "../../../sdk/text/file.ts";
 import type { Address } from "../../../hosts/transport/tcp/endpoint.ts";
 import { isLoopback } from "../../../bench/plan/address.ts";
 import { listenAddressOf, type Listening } from "./listening.ts";
-import { wholeNumber } from "../../../bench/plan/plan.ts";
+import { wholeNumber } from "../../../bench/plan/flag-values.ts";
 
 export interface EtcdListening extends Address {
   /** These are in PEM. Without `clientCa`, clients need no certificate. It is null without TLS. */

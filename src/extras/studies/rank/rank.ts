@@ -6,7 +6,7 @@ import type { Protocol } from "../../../sdk/core/protocol.ts";
 import type { ReadKind } from "../../../sdk/core/read-kind.ts";
 import { clientTrip, distancesFrom } from "../../../cluster/network/closed-forms.ts";
 import { clientSites } from "../../../cluster/network/topology.ts";
-import { runsOf, spreadOf, type Plan } from "../../../bench/plan/plan.ts";
+import { runsOf, spreadOf, type Plan } from "../../../bench/plan/planned.ts";
 import type { SubjectUse } from "../../../bench/plan/subject.ts";
 import { accepts, loadProtocol } from "../../../hosts/plugins/modules.ts";
 import type { RunResult } from "../../../bench/result/result.ts";

@@ -1,7 +1,7 @@
 /** Formats the terminal output of `rank`. */
 import { hasNoReply, type Ranking } from "./rank.ts";
 import { nonDefaultOf } from "../../../bench/run/terms.ts";
-import type { Plan } from "../../../bench/plan/plan.ts";
+import type { Plan } from "../../../bench/plan/planned.ts";
 import { virtualTime } from "../../../report/series/simulated.ts";
 import { plural } from "../../../report/text.ts";
 import { limitCell, limitTitle } from "../../../report/terminal/limit-column.ts";

@@ -8,7 +8,7 @@ import type { Step } from "../../../cluster/faults/scenario.ts";
 import { evenTopology } from "../../../cluster/network/topology.ts";
 import { loadProtocol, loadWorkload } from "../../../hosts/plugins/modules.ts";
 import { simulate } from "../../../hosts/sim/simulation.ts";
-import type { Plan, PlannedRun } from "../../../bench/plan/plan.ts";
+import type { Plan, PlannedRun } from "../../../bench/plan/planned.ts";
 
 export interface ElectionTask {
   readonly plan: Plan;

@@ -4,7 +4,7 @@
  */
 import { clientTrip, distancesFrom } from "../../../cluster/network/closed-forms.ts";
 import { clientSites } from "../../../cluster/network/topology.ts";
-import { spreadOf } from "../../../bench/plan/plan.ts";
+import { spreadOf } from "../../../bench/plan/planned.ts";
 import { caveatsOf, type NamedRuns, optionsNote } from "../../../bench/result/caveats.ts";
 import type { ChangeResult, RunResult } from "../../../bench/result/result.ts";
 import type { Found } from "./execute.ts";

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import electionTask, { type ElectionTask } from "../../../../src/extras/studies/reproduce/election-task.ts";
-import { planOf, runsOf } from "../../../../src/bench/plan/plan.ts";
+import { planOf } from "../../../../src/bench/plan/plan.ts";
+import { runsOf } from "../../../../src/bench/plan/planned.ts";
 import { flagsOf } from "../../../support/flags.ts";
 
 const seeds = [1, 2, 3, 4, 5];
