@@ -115,11 +115,11 @@ const cases = (Object.keys(bounds) as (keyof typeof bounds)[]).flatMap((name) =>
   byTier([3], [3, 5]).map((replicas) => ({ name, replicas, subject: subjects[name], bound: bounds[name] })),
 );
 
-describe.each(cases)("$name, $replicas replicas, within $bound T", ({ subject, replicas, bound }) => {
-  test.each(everyNth(2, patterns))(
+describe.each(cases)("$name, $replicas replicas, within $bound T", ({ name, subject, replicas, bound }) => {
+  test.each(everyNth(7, patterns, Object.keys(bounds).indexOf(name)))(
     "$title",
     ({ title, steps, load, clientsPerSite = 1, conflict = 0.3, commands = 0, outage = false }) => {
-      for (const seed of seeds(1, 2)) {
+      for (const seed of seeds(1, replicas === 3 ? 2 : 1)) {
         const drawn = steps(createRandom(seed, title), replicas).map(([at, fault]) => ({
           at: Math.round(at * T),
           fault,

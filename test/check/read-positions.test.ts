@@ -1,12 +1,13 @@
 import { createRandom } from "paxbench";
 import { expect, test } from "vitest";
 import { ReadPositions } from "../../src/check/read-positions.ts";
+import { byTier } from "../support/tiers.ts";
 
 test.each([2, 3, 12])("reads are found as in a Map while they come and go, %i of each name", (names) => {
   const random = createRandom(names, "reads");
   const reads = new ReadPositions();
   const model = new Map<string, [position: number, by: number]>();
-  for (let step = 0; step < 10_000; step++) {
+  for (let step = 0; step < byTier(2000, 10_000); step++) {
     const read = [random.below(names), random.below(names), 2 ** 32 - 1 - random.below(names)] as const;
     const row = reads.find(...read);
     expect(reads.isFree(row) ? undefined : [reads.position(row), reads.by(row)]).toEqual(model.get(read.join()));

@@ -1,10 +1,11 @@
 import { createRandom, noReplicas, replicaSetOf } from "paxbench";
 import { expect, test } from "vitest";
 import { WriteOrders } from "../../src/check/write-orders.ts";
+import { byTier } from "../support/tiers.ts";
 
 const any = (): boolean => true;
 
-test.each(Array.from({ length: 20 }, (_, seed) => seed))(
+test.each(Array.from({ length: byTier(3, 20) }, (_, seed) => seed))(
   "finds what a list of each key's writes does: seed %i",
   (seed) => {
     const random = createRandom(seed, "orders");

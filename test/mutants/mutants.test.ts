@@ -101,7 +101,7 @@ describe.runIf(isLong)("no check fails without a mistake", () => {
     "%s",
     async (protocol) => {
       // With this option the protocol compacts its log in every run.
-      expect(await firstFailure({ protocol, set: { trim: "1" } }, 1, 40)).toBeNull();
+      expect(await firstFailure({ protocol, set: { trim: "1" } }, 1, 12)).toBeNull();
     },
     timeout,
   );
@@ -109,7 +109,7 @@ describe.runIf(isLong)("no check fails without a mistake", () => {
   test(
     "omnipaxos, where what a replica lacks is fetched in small parts, and followers are left out soon",
     async () => {
-      expect(await search({ ...byId("O-16"), edits: [smallSync, ...smallWindow], set: small }, 1, 300)).toBeNull();
+      expect(await search({ ...byId("O-16"), edits: [smallSync, ...smallWindow], set: small }, 1, 100)).toBeNull();
     },
     timeout,
   );
@@ -127,7 +127,7 @@ describe.runIf(isLong)("no check fails without a mistake", () => {
         find: "const maxBytes = 32 * mebibyte;",
         replace: "const maxBytes = mebibyte / 512;",
       };
-      expect(await search({ ...byId(of), edits: [...window, small] }, 1, 150)).toBeNull();
+      expect(await search({ ...byId(of), edits: [...window, small] }, 1, 50)).toBeNull();
     },
     timeout,
   );

@@ -69,7 +69,7 @@ const subjects = [multipaxos, omnipaxos, raft, epaxos, atlas, mencius].map((prot
   leaders: ["epaxos", "atlas", "mencius"].includes(protocol.name) ? 0 : 1,
 }));
 
-describe.each(everyNth(3, subjects))("$name", ({ protocol, leaders }) => {
+describe.each(everyNth(6, subjects))("$name", ({ protocol, leaders }) => {
   test("the leader stays while it sends a snapshot", () => {
     const { led, parts, snapshots } = comeBack(protocol, "3");
     expect(led).toBe(leaders);

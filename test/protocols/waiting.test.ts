@@ -10,7 +10,7 @@ import multipaxos from "../../protocols/multipaxos/index.ts";
 import omnipaxos from "../../protocols/omnipaxos/index.ts";
 import raft from "../../protocols/raft/index.ts";
 import type { AnyProtocol } from "../../src/extras/testing/simulation.ts";
-import { everyNth } from "../support/tiers.ts";
+import { everyNth, isLong } from "../support/tiers.ts";
 
 type Cluster = ScriptedCluster<{ type: string }, { type: string }, string, unknown>;
 
@@ -59,7 +59,7 @@ describe.each(everyNth(3, all))("$name", (protocol) => {
     });
   });
 
-  test("there is room again when the peers have answered", () => {
+  test.runIf(isLong)("there is room again when the peers have answered", () => {
     const cluster = newCluster(protocol);
     cluster.deliverAll();
     for (let round = 1; round <= 3; round++) {
@@ -71,7 +71,7 @@ describe.each(everyNth(3, all))("$name", (protocol) => {
   });
 });
 
-describe.each(withLeader)("$name", (protocol) => {
+describe.each(everyNth(3, withLeader))("$name", (protocol) => {
   test.each([
     ["a candidate", 0],
     ["a follower that knows no leader", 1],

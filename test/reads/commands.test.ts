@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { afterAll, expect, test } from "vitest";
 import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-reads-"));
@@ -76,5 +77,5 @@ test.each([
     /^paxbench: --read-by leader: allowed: log, index, lease, quorum, local, snapshot\n$/,
   ],
 ])("%s is refused in one line", async (line, refusal) => {
-  expect(await paxbench(line)).toMatchObject({ code: 2, stderr: expect.stringMatching(refusal) });
+  expect(await runCommand(line.split(" "), folder)).toMatchObject({ code: 2, stderr: expect.stringMatching(refusal) });
 });

@@ -1,18 +1,7 @@
-/** conformance.test.ts has the patterns in a healthy cluster. Here every third one follows another, and clients also read. */
+/** A sample of the link patterns, each after another one, while clients also read. ../campaigns/link-patterns.ts runs all. */
 import { expect, test } from "vitest";
-import { listPlugins } from "../../src/hosts/plugins/modules.ts";
-import { underPatterns } from "./link-patterns.ts";
-
-const subjects: [string, Record<string, string>][] = [
-  ...listPlugins("protocol").map((name): [string, Record<string, string>] => [
-    name,
-    name === "raft" ? { preVote: "true", checkQuorum: "true" } : {},
-  ]),
-  ["atlas", { f: "2" }],
-  ["mencius", { outOfOrder: "true" }],
-];
+import { failingPatterns, subjects } from "./link-patterns.ts";
 
 test.each(subjects)("%s %j serves after a change from one link pattern to another", async (name, options) => {
-  const results = await underPatterns(name, options, { changing: true, step: 3 });
-  expect(results.filter(({ state, violations }) => state !== "serves" || violations.length > 0)).toEqual([]);
+  expect(await failingPatterns(name, options, { changing: true })).toEqual([]);
 });

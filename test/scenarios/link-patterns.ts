@@ -1,12 +1,35 @@
-/** Runs a protocol under every pattern of broken links, for link-patterns.long.test.ts. */
-import { linkPatterns, patternText, serviceUnder, type Service } from "paxbench/testing";
+/** Runs a protocol under patterns of broken links, for link-patterns.long.test.ts and its campaign. */
+import { linkPatterns, patternText, serviceUnder, type LinkPattern, type Service } from "paxbench/testing";
 import { majorityOf } from "../../src/sdk/core/ids.ts";
 import { parseOptions } from "../../src/sdk/core/option.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
 import { readKinds } from "../../src/sdk/core/read-kind.ts";
-import { accepts, loadProtocol, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
+import { accepts, listPlugins, loadProtocol, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 
 const replicas = 5;
+
+export const subjects: [string, Record<string, string>][] = [
+  ...listPlugins("protocol").map((name): [string, Record<string, string>] => [
+    name,
+    name === "raft" ? { preVote: "true", checkQuorum: "true" } : {},
+  ]),
+  ["atlas", { f: "2" }],
+  ["mencius", { outOfOrder: "true" }],
+];
+
+/** Every sample has these patterns, which once stalled Mencius. Add those that the campaign finds. */
+const regressions = new Set(["12 23 24 34", "01 02 12 23 24 34", "01 02 12 23 34"]);
+
+const isRegression = (pattern: LinkPattern): boolean => regressions.has(pattern.map((link) => link.join("")).join(" "));
+
+/** Returns how many links the first leader has, and how many each of the others, in rising order. */
+const shapeOf = (pattern: LinkPattern): string => {
+  const [leader, ...others] = Array.from(
+    { length: replicas },
+    (_, id) => pattern.filter((link) => link.includes(id)).length,
+  );
+  return [leader, ...others.toSorted((a, b) => a - b)].join();
+};
 
 export interface PatternResult extends Service {
   /** Says how to run it again. */
@@ -14,13 +37,13 @@ export interface PatternResult extends Service {
 }
 
 /**
- * Runs every `step`th pattern. With `changing`, each follows a random other pattern, and the runs take turns through
- * the protocol's kinds of read.
+ * Runs one pattern of each shape, or `all`, and returns those that fail. With `changing`, each follows a random other
+ * pattern, and the runs take turns through the protocol's kinds of read.
  */
-export const underPatterns = async (
+export const failingPatterns = async (
   name: string,
   options: Readonly<Record<string, string>>,
-  { changing = false, step = 1, seed = 1 } = {},
+  { changing = false, all = false, seed = 1 } = {},
 ): Promise<PatternResult[]> => {
   const protocol = await loadProtocol(resolvePlugin("protocol", name, "."));
   const values = parseOptions<object>(name, protocol.options, new Map(Object.entries(options)));
@@ -32,12 +55,16 @@ export const underPatterns = async (
       (kind !== "local" && protocol.reads?.[kind] === true && accepts(protocol, values, replicas, kind)),
   );
   const random = createRandom(seed, "patterns");
+  const sample = new Set(
+    Array.from(Map.groupBy(patterns, shapeOf).values(), (alike) => alike[random.below(alike.length)]),
+  );
   return patterns
-    .filter((_, index) => index % step === 0)
+    .filter((pattern) => all || sample.has(pattern) || isRegression(pattern))
     .map((pattern, index) => {
       const sequence = changing ? [patterns[random.below(patterns.length)]!, pattern] : [pattern];
       const run = { replicas, options, seed, readBy: changing ? kinds[index % kinds.length] : undefined };
       const replay = `${name} ${JSON.stringify(run)}: ${sequence.map(patternText).join(", then ")}`;
       return { ...serviceUnder(protocol, sequence, run), replay };
-    });
+    })
+    .filter(({ state, violations }) => state !== "serves" || violations.length > 0);
 };

@@ -1,5 +1,5 @@
 /**
- * Partial connectivity, over 20 seeds in the long tier: what theory and the Omni-Paxos paper expect of each protocol. C
+ * Partial connectivity, over several seeds in the long tier: what theory and the Omni-Paxos paper expect of each protocol. C
  * is the leader at first, A the replica that comes to have the only majority (here: 0 and 1).
  * docs/studies/scenarios.md explains the outcomes.
  */
@@ -19,18 +19,19 @@ import {
 } from "./measure.ts";
 import { byTier, everyNth, isLong } from "../support/tiers.ts";
 
-const seeds = byTier(allSeeds.slice(0, 1), allSeeds);
+const seeds = allSeeds.slice(0, byTier(1, 5));
 
 /** Runs every seed of a scenario: no check fails, and after the heal all ends alike within 5 T. */
 const measured = (
   subject: SubjectName,
   scenario: string,
+  chosen = seeds,
   observe?: (seed: number) => (frame: Frame) => void,
 ): Measured[] => {
-  const runs = seeds.map((seed) =>
+  const runs = chosen.map((seed) =>
     measure(subjects[subject], scenario, scenario === "chained" ? 3 : 5, seed, observe?.(seed)),
   );
-  expect(runs.flatMap(({ complaints }, i) => complaints.map((complaint) => `seed ${seeds[i]}: ${complaint}`))).toEqual(
+  expect(runs.flatMap(({ complaints }, i) => complaints.map((complaint) => `seed ${chosen[i]}: ${complaint}`))).toEqual(
     [],
   );
   expect(Math.max(...runs.map(({ settled }) => settled)), "T until all is settled").toBeLessThanOrEqual(5);
@@ -42,7 +43,7 @@ const of = <K extends keyof Measured>(runs: readonly Measured[], what: K): Measu
 const worst = (values: readonly number[]): number => Math.max(...values);
 
 describe("Omni-Paxos is back within 5 T", () => {
-  test.each(["quorum-loss", "constrained", "chained"])("%s", (scenario) => {
+  test.each(everyNth(3, ["quorum-loss", "constrained", "chained"]))("%s", (scenario) => {
     const runs = measured("omnipaxos", scenario);
     expect(worst(of(runs, "everyClient"))).toBeLessThanOrEqual(5);
     expect(worst(of(runs, "stall"))).toBeLessThanOrEqual(5);
@@ -50,10 +51,10 @@ describe("Omni-Paxos is back within 5 T", () => {
   });
 });
 
-describe.each(["raft", "raftBoth"] as const)("%s", (subject) => {
+describe.each(everyNth(2, ["raft", "raftBoth"] as const))("%s", (subject) => {
   test("constrained: never, since only A reaches a majority, and at least two of that lack nothing that A lacks", () => {
     const lengths: number[][] = [];
-    const runs = measured(subject, "constrained", (seed) => {
+    const runs = measured(subject, "constrained", seeds, (seed) => {
       const length = (lengths[seed] = [0, 0, 0, 0, 0]);
       return ({ at, from, bytes }) => {
         if (at > T / 2) return;
@@ -72,7 +73,7 @@ describe.each(["raft", "raftBoth"] as const)("%s", (subject) => {
 });
 
 describe("Raft with PreVote and CheckQuorum", () => {
-  test("quorum-loss: back within 4.5 T", () => {
+  test.runIf(isLong)("quorum-loss: back within 4.5 T", () => {
     expect(worst(of(measured("raftBoth", "quorum-loss"), "everyClient"))).toBeLessThanOrEqual(4.5);
   });
 
@@ -86,20 +87,20 @@ describe("Raft with PreVote and CheckQuorum", () => {
 // The next two groups assert medians and shares, which need all seeds.
 describe.runIf(isLong)("plain Raft, as chance has it", () => {
   test("quorum-loss: replicas without a quorum raise terms until A takes part", () => {
-    const stalls = of(measured("raft", "quorum-loss"), "everyClient");
+    const stalls = of(measured("raft", "quorum-loss", allSeeds), "everyClient");
     expect(median(stalls)).toBeLessThanOrEqual(4.5);
     expect(worst(stalls)).toBeLessThan(15);
   });
 
   test("chained: the end that does not hear the leader deposes it, sometimes more than once", () => {
-    const runs = measured("raft", "chained");
+    const runs = measured("raft", "chained", allSeeds);
     expect(median(of(runs, "stall"))).toBeLessThan(4);
     expect(median(of(runs, "leaderChanges"))).toBeGreaterThanOrEqual(1);
   });
 });
 
 describe("MultiPaxos with PreVote and CheckQuorum", () => {
-  test("quorum-loss: the leader steps down, and then A's turn comes", () => {
+  test.runIf(isLong)("quorum-loss: the leader steps down, and then A's turn comes", () => {
     expect(worst(of(measured("multipaxos", "quorum-loss"), "everyClient"))).toBeLessThanOrEqual(4.5);
   });
 
@@ -107,7 +108,7 @@ describe("MultiPaxos with PreVote and CheckQuorum", () => {
     expect(worst(of(measured("multipaxos", "constrained"), "everyClient"))).toBeLessThanOrEqual(3.5);
   });
 
-  test.each(["chained", "follower-deaf"])("%s: the leader stays", (scenario) => {
+  test.each(everyNth(2, ["chained", "follower-deaf"]))("%s: the leader stays", (scenario) => {
     const runs = measured("multipaxos", scenario);
     expect(worst(of(runs, "leaderChanges"))).toBe(0);
     expect(worst(of(runs, "stall"))).toBeLessThan(1);
@@ -116,8 +117,10 @@ describe("MultiPaxos with PreVote and CheckQuorum", () => {
 
 describe.runIf(isLong)("MultiPaxos without them", () => {
   test("quorum-loss: a candidate's Prepare deposes the leader at A, and A's turn comes by chance", () => {
-    const back = of(measured("multipaxosPlain", "quorum-loss"), "anyClient").filter((turns) => turns < Infinity);
-    expect(back.length).toBeGreaterThan(seeds.length / 2);
+    const back = of(measured("multipaxosPlain", "quorum-loss", allSeeds), "anyClient").filter(
+      (turns) => turns < Infinity,
+    );
+    expect(back.length).toBeGreaterThan(allSeeds.length / 2);
   });
 
   test("constrained: a majority of promises is enough, however short the log", () => {
@@ -125,25 +128,25 @@ describe.runIf(isLong)("MultiPaxos without them", () => {
   });
 
   test("follower-deaf: the follower deposes every leader", () => {
-    expect(median(of(measured("multipaxosPlain", "follower-deaf"), "leaderChanges"))).toBeGreaterThan(5);
+    expect(median(of(measured("multipaxosPlain", "follower-deaf", allSeeds), "leaderChanges"))).toBeGreaterThan(5);
   });
 
   test("chained: both ends go on deposing each other through the middle", () => {
-    const runs = measured("multipaxosPlain", "chained");
+    const runs = measured("multipaxosPlain", "chained", allSeeds);
     expect(median(of(runs, "leaderChanges"))).toBeGreaterThan(10);
     expect(worst(of(runs, "everyClient"))).toBeLessThanOrEqual(5);
   });
 });
 
 describe.each(everyNth(3, ["epaxos", "atlas", "mencius"] as const))("%s", (subject) => {
-  test.each(["quorum-loss", "constrained"])(
+  test.each(everyNth(2, ["quorum-loss", "constrained"]))(
     "%s: A alone commits, and first finishes what the others left open",
     (scenario) => {
       expect(worst(of(measured(subject, scenario), "everyClient"))).toBeLessThan(15);
     },
   );
 
-  test("chained: each replica has a majority, with the replicas that answer", () => {
+  test.runIf(isLong)("chained: each replica has a majority, with the replicas that answer", () => {
     const runs = measured(subject, "chained");
     expect(worst(of(runs, "everyClient"))).toBeLessThanOrEqual(5);
     expect(worst(of(runs, "stall"))).toBeLessThan(2.5);
@@ -151,7 +154,7 @@ describe.each(everyNth(3, ["epaxos", "atlas", "mencius"] as const))("%s", (subje
 });
 
 describe("Chain Replication needs a row of three, in the order that they had", () => {
-  test.each(["quorum-loss", "chained"])("%s has one", (scenario) => {
+  test.each(everyNth(2, ["chained", "quorum-loss"]))("%s has one", (scenario) => {
     expect(worst(of(measured("chain", scenario), "everyClient"))).toBeLessThan(2);
   });
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import type { ResultFile, RunResult } from "../../../src/bench/result/result.ts";
-import { launcher, runNode } from "../../support/command.ts";
+import { runCommand } from "../../support/terminal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-limit-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -22,10 +22,7 @@ let runs = 0;
 const measured = async (flags: string, clients: number): Promise<RunResult> => {
   const out = `run-${runs++}`;
   const command = `run -p raft --transport sim --duration 300ms --warmup 200ms --no-report ${flags}`;
-  const { code, stderr } = await runNode(
-    [launcher, ...command.split(" "), `--clients=${clients}`, `--out=${out}`],
-    folder,
-  );
+  const { code, stderr } = await runCommand([...command.split(" "), `--clients=${clients}`, `--out=${out}`], folder);
   expect([code, stderr]).toEqual([0, ""]);
   return (JSON.parse(readFileSync(join(folder, out, "result.json"), "utf8")) as ResultFile).runs[0]!;
 };

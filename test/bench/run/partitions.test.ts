@@ -16,7 +16,7 @@ import { compareResults } from "../../../src/bench/result/comparison.ts";
 import { csvOf } from "../../../src/bench/result/result-csv.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
-import { byTier, isLong } from "../../support/tiers.ts";
+import { isLong } from "../../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-partitions-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -120,7 +120,7 @@ const perGroup = async (groups) => {
 };
 
 describe("with CPU costs and nodes of their own", () => {
-  test.each(byTier(["raft"], ["raft", "epaxos", "multipaxos"]))(
+  test.runIf(isLong).each(["raft", "epaxos", "multipaxos"])(
     "four groups of %s give 3.5 times the throughput of one",
     async (name) => {
       const flags = { ...saturated, protocol: [name], clients: "32" };

@@ -33,7 +33,7 @@ const jumping = (jump) => {
 
 const lists = { workload: "list-append", set: { keys: 2, readOnly: 0.5, epsilon: "20ms" } };
 
-test("holds with a clock at epsilon, and fails with a stale read beyond it", async () => {
+test.runIf(isLong)("holds with a clock at epsilon, and fails with a stale read beyond it", async () => {
   const [at, beyond] = [
     await runWith({ ...lists, ...jumping("20ms") }),
     await runWith({ ...lists, ...jumping("300ms") }),

@@ -8,7 +8,7 @@ import { capacityWarning } from "../../../src/bench/sweep/capacity.ts";
 import { loadPlan, planNames, planSummary } from "../../../src/bench/sweep/plan-file.ts";
 import { planSweep, sweepJobs } from "../../../src/bench/sweep/plan.ts";
 import { flagsOf } from "../../support/flags.ts";
-import { isLong } from "../../support/tiers.ts";
+import { everyNth, isLong } from "../../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-sweep-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -211,14 +211,17 @@ describe("a mistake is told in one line, before anything runs", () => {
 });
 
 // The YCSB plans take seconds to load.
-it.each(planNames().filter((name) => isLong || !name.startsWith("ycsb")))(
-  "the plan %s can be run, and says what it is",
-  async (name) => {
-    const { points } = await planned([], {}, name);
-    expect(points.length).toBeGreaterThanOrEqual(5);
-    // Each has all protocols, unless it varies the kind of read, which not all have, or is about transactions and not protocols.
-    const isExempt = points.every(({ plan }) => plan.typed["read-by"] !== undefined || plan.transactions !== undefined);
-    expect(isExempt || points.every(({ plan }) => plan.protocols.length >= 4)).toBe(true);
-    expect(planSummary(name)).toMatch(/^[^\n]{20,130}$/);
-  },
-);
+it.each(
+  everyNth(
+    6,
+    planNames().filter((name) => isLong || !name.startsWith("ycsb")),
+    3,
+  ),
+)("the plan %s can be run, and says what it is", async (name) => {
+  const { points } = await planned([], {}, name);
+  expect(points.length).toBeGreaterThanOrEqual(5);
+  // Each has all protocols, unless it varies the kind of read, which not all have, or is about transactions and not protocols.
+  const isExempt = points.every(({ plan }) => plan.typed["read-by"] !== undefined || plan.transactions !== undefined);
+  expect(isExempt || points.every(({ plan }) => plan.protocols.length >= 4)).toBe(true);
+  expect(planSummary(name)).toMatch(/^[^\n]{20,130}$/);
+});

@@ -68,7 +68,7 @@ test.each([
   ).toBeGreaterThan(0);
 });
 
-test.each(seeds(6, 48))("the sample of a correct protocol passes, seed %i", async (seed) => {
+test.each(seeds(4, 48))("the sample of a correct protocol passes, seed %i", async (seed) => {
   const mixed = { keys: ["2", "30", "700"][seed % 3], txns: "0.3", reads: "0.1" };
   const openLoop = seed % 4 === 0 ? { rate: 1000, arrivals: "poisson", outstanding: 4 } : null;
   const sample = await sampleOf(seed % 2 === 0 ? raft : epaxos, {

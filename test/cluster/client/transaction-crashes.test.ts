@@ -100,7 +100,7 @@ describe.each(protocols)("with $name, a transaction takes effect once in both ra
   // Replica 0 leads its group if any does, and otherwise it is the one that the client asks. It stays down.
   test("if the replica that proposes its calls is killed at any message", () => {
     expect(crashes.length).toBeGreaterThan(80);
-    for (const step of everyNth(9, crashes)) {
+    for (const step of everyNth(31, crashes)) {
       const outcome = run(protocol, { scenario: { name: "crash", steps: [step] } });
       expect(outcome, `with ${JSON.stringify(step)}`).toMatchObject({
         violations: [],

@@ -52,9 +52,9 @@ describe.each(["log", "snapshot"])("with %s reads", (readBy) => {
     step(1.5, "restart", { replica: "all" }),
     step(2, "move", { range: 0, to: 2 }),
   ];
-  const cases = protocols.flatMap((protocol) => seeds(1, 3).map((seed) => ({ protocol, name: protocol.name, seed })));
+  const cases = protocols.flatMap((protocol) => seeds(1, 2).map((seed) => ({ protocol, name: protocol.name, seed })));
 
-  test.each(everyNth(4, cases))(
+  test.each(everyNth(11, cases, readBy === "log" ? 0 : 8))(
     "$name stays strictly serializable through moves and a crash, seed $seed",
     ({ protocol, seed }) => {
       const settings = { readBy, seed, steps, transactions: { epsilon }, clockSync: second, jitter: 5000, sync: 200 };
@@ -72,7 +72,7 @@ test("one group has snapshot reads too", () => {
   expect(outcome.snapshot).toBeGreaterThan(20);
 });
 
-test.each(["index", "lease", "quorum"])("%s reads do not pass the locks of a transaction", (readBy) => {
+test.each(everyNth(3, ["index", "lease", "quorum"]))("%s reads do not pass the locks of a transaction", (readBy) => {
   expect(run(raft, { readBy })).toMatchObject(correct);
 });
 

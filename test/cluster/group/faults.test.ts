@@ -9,7 +9,7 @@ import { RecordedHistory } from "../../../src/check/recorded-history.ts";
 import { faultsOf } from "../../../src/bench/result/faults.ts";
 import { livenessOf } from "../../../src/bench/result/liveness.ts";
 import { simulate } from "../../../src/hosts/sim/simulation.ts";
-import { isLong } from "../../support/tiers.ts";
+import { everyNth, isLong } from "../../support/tiers.ts";
 
 /** The keys k0 to k5 lie in three ranges. */
 const partitioning = { splits: ["k2", "k4"], spread: true, managers: 3 };
@@ -177,7 +177,7 @@ describe("a move under load survives a crash at any step", () => {
     ["the node that moves it", (at) => crash(at, manager, 0)],
     ["everything", (at) => [...crash(at, { unsynced: "lost" }, "all"), step(at + 0.2, "restart", { replica: "all" })]],
   ])("of %s", (_, stepsAt) => {
-    for (const at of times)
+    for (const at of everyNth(3, times, 1))
       expect(run([requested, ...stepsAt(at)], settings), `at ${at} s`).toMatchObject({ ...allHeld, owners: [0, 0, 2] });
   });
 });

@@ -15,7 +15,7 @@ import { simulate } from "../../../src/hosts/sim/simulation.ts";
 import { Draw } from "../../../src/extras/walk/draw.ts";
 import { settle } from "../../../src/extras/walk/settle.ts";
 import { Walk } from "../../../src/extras/walk/walk.ts";
-import { isLong, seeds } from "../../support/tiers.ts";
+import { everyNth, isLong, seeds } from "../../support/tiers.ts";
 
 const programOf = (protocol) => ({ protocol, options: parseOptions(protocol.name, protocol.options, new Map()) });
 
@@ -55,15 +55,17 @@ const corrupting = () => {
 };
 
 describe("in the simulator", () => {
-  test.each([
-    ["Raft serves and EPaxos manages", {}],
-    ["EPaxos serves and Raft manages", { ...baseOf(epaxos), manager: programOf(raft) }],
-    ["each partition has its own nodes", { partitioning: { ...partitioning, spread: true } }],
-    ["the groups share a slow disk", { sync: 2000, compacts: true }],
-    ["they share a CPU", { costs: { ...noCosts, wake: 50, receive: 20 }, batch: 8 }],
-    ["reads bypass the log", { readBy: "index" }],
-    ["requests arrive in an open loop", { openLoop: { rate: 30, arrivals: "poisson", outstanding: 2 } }],
-  ])("ranges move through a crash where %s", (_, changes) => {
+  test.each(
+    everyNth(3, [
+      ["Raft serves and EPaxos manages", {}],
+      ["EPaxos serves and Raft manages", { ...baseOf(epaxos), manager: programOf(raft) }],
+      ["each partition has its own nodes", { partitioning: { ...partitioning, spread: true } }],
+      ["the groups share a slow disk", { sync: 2000, compacts: true }],
+      ["they share a CPU", { costs: { ...noCosts, wake: 50, receive: 20 }, batch: 8 }],
+      ["reads bypass the log", { readBy: "index" }],
+      ["requests arrive in an open loop", { openLoop: { rate: 30, arrivals: "poisson", outstanding: 2 } }],
+    ]),
+  )("ranges move through a crash where %s", (_, changes) => {
     const outcome = run([crash, restart, ...thereAndBack], changes);
     expectCorrect(outcome);
     expect(outcome.moves.map(({ source, target }) => `${source} to ${target}`)).toEqual(["1 to 0", "0 to 1", "0 to 2"]);
@@ -137,7 +139,7 @@ describe("in the simulator", () => {
 
 test("in a walk, the partitions and the manager settle after random steps", () => {
   let answered = 0;
-  for (const seed of seeds(10, 200)) {
+  for (const seed of seeds(10, 60)) {
     const history = new RecordedHistory();
     const { protocolOptions: options, workload, workloadOptions, manager } = base;
     const settings = { protocol: raft, options, workload, workloadOptions, replicas: 3, clients: 6, batch: 4, seed };

@@ -93,7 +93,7 @@ describe("the store's identity", () => {
   });
 });
 
-test("the latest changes and idempotency keys are kept, and no more", () => {
+test.runIf(isLong)("the latest changes and idempotency keys are kept, and no more", () => {
   const state = new ServiceState();
   for (let i = 0; i <= serviceLimits.kept; i++) ask(state, [put("a")], once(`${i}`));
   expect(changesOf(state)[0].revision).toBe(2);

@@ -4,6 +4,7 @@ import { build, encodeIntoCompressedBase64 } from "hdr-histogram-js";
 import { describe, expect, test } from "vitest";
 import { ceiling, createHistogram } from "../../../src/cluster/measure/histograms.ts";
 import { merged, record, summarize } from "../../../src/cluster/measure/latency.ts";
+import { byTier } from "../../support/tiers.ts";
 
 const histogramOf = (latencies: readonly number[]) => {
   const histogram = createHistogram();
@@ -43,7 +44,7 @@ test("every percentile is within three significant digits of the nearest rank, u
       expectNear(summary.min, sorted[0]!, "min");
       expectNear(summary.mean, all.reduce((a, b) => a + b) / all.length, "mean");
     }),
-    { numRuns: 300 },
+    { numRuns: byTier(50, 300) },
   );
 });
 
@@ -60,7 +61,7 @@ test("our histograms have the buckets of the library's own, and print as those d
       expect(ours.outputPercentileDistribution()).toBe(theirs.outputPercentileDistribution());
       expect(summarize(ours)).toEqual(summarize(theirs));
     }),
-    { numRuns: 20, examples: [[edges], [[0, ceiling, 2 * ceiling]]] },
+    { numRuns: byTier(4, 20), examples: [[edges], [[0, ceiling, 2 * ceiling]]] },
   );
 });
 
@@ -83,6 +84,7 @@ test("merging is recording everything in one place", () => {
       expect(summarize(merged(parts))).toEqual(summarize(histogramOf([...a, ...b, ...c])));
       expect(summarize(parts[0]!)).toEqual(summarize(histogramOf(a)));
     }),
+    { numRuns: byTier(20, 100) },
   );
 });
 

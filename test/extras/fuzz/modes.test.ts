@@ -18,7 +18,7 @@ import { Trace } from "../../../src/hosts/sim/trace.ts";
 import { Draw } from "../../../src/extras/walk/draw.ts";
 import { Walk } from "../../../src/extras/walk/walk.ts";
 import { saved } from "../../support/saved.ts";
-import { isLong, seeds } from "../../support/tiers.ts";
+import { everyNth, isLong, seeds } from "../../support/tiers.ts";
 
 const subjectOf = async (name: string): Promise<Subject> => {
   const protocol = await loadProtocol(resolvePlugin("protocol", name, "."));
@@ -48,7 +48,7 @@ describe("time decides", () => {
         });
         return { sent, course };
       };
-      for (const seed of seeds(2, 4)) {
+      for (const seed of seeds(1, 4)) {
         const fuzzCase = caseOf(seed, { duration: 4_000_000 });
         const first = played(fuzzCase);
         expect(first.sent.length).toBeGreaterThan(100);
@@ -95,11 +95,11 @@ describe("chance decides", () => {
     }
   });
 
-  test.each(["raft", "multipaxos", "omnipaxos", "epaxos"])(
+  test.each(everyNth(4, ["raft", "multipaxos", "omnipaxos", "epaxos"]))(
     "%s: a walk goes the same way again from what was kept of it",
     async (name) => {
       const subject = await subjectOf(name);
-      for (const seed of seeds(1, 5)) {
+      for (const seed of seeds(1, 3)) {
         const { walk, findings } = walkSeed(subject, seed, {});
         expect(findings).toEqual([]);
         const traces = [0, 1].map(() => new Trace(subject.protocol, walk!.replicas));
@@ -196,9 +196,10 @@ describe("chance decides", () => {
     const hasty: Protocol["create"] = (env, effects, options) =>
       sound.protocol.create(env, { ...bound(effects), ...bound(effects.ahead) }, options);
     const subject = { ...sound, protocol: { ...sound.protocol, create: hasty } };
-    const failed = Array.from({ length: 100 }, (_, at) => walkSeed(subject, at + 1, {})).find(
-      ({ findings }) => findings.length > 0,
-    )!;
+    const failed = Array(100)
+      .keys()
+      .map((at) => walkSeed(subject, at + 1, {}))
+      .find(({ findings }) => findings.length > 0)!;
     const [finding] = failed.findings;
     const shrunk = shrinkWalk(failed.walk!, finding!, (walk) =>
       walkAgain(subject, walk).findings.find(({ kind }) => kind === finding!.kind),

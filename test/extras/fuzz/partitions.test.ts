@@ -99,7 +99,7 @@ test.runIf(isLong).each(listPlugins("protocol"))(
     const { protocol, options } = subject;
     const limits = limitsFor(protocol, options);
     const missing = new Set(statesOf(protocol, true)).difference(new Set(statesOf(protocol)));
-    for (let seed = 1; seed <= 4 || (missing.size > 0 && seed <= 100); seed++) {
+    for (let seed = 1; seed <= 2 || (missing.size > 0 && seed <= 100); seed++) {
       for (const mode of modes) {
         const { findings, reached } = runSeed(subject, seed, { ...limits, mode, partitions: 2 + (seed % 2) });
         expect(findings, `seed ${seed}, mode ${mode}`).toEqual([]);

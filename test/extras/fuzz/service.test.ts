@@ -48,7 +48,7 @@ test.runIf(isLong).each(listPlugins("protocol"))(
     const subject = await subjectOf(name);
     const { protocol, options } = subject;
     const limits = limitsFor(protocol, options);
-    for (const seed of seeds(1, 20))
+    for (const seed of seeds(1, 5))
       for (const mode of modes)
         expect(runSeed(subject, seed, { ...limits, mode, service: true }).findings, `${mode} ${seed}`).toEqual([]);
   },

@@ -118,7 +118,7 @@ describe("fuzz finds a protocol that", () => {
       /: TypeError: stranger: what create returns has no method start$/,
     ],
   ];
-  it.each(everyNth(5, cases))("%s", async (_, parts, kind, detail) => {
+  it.each(everyNth(13, cases))("%s", async (_, parts, kind, detail) => {
     const { failures, interrupted } = await fuzzed(stranger(parts));
     expect(interrupted).toBeNull();
     expect(failures[0]).toMatchObject({ seed: 5, finding: { kind } });
@@ -181,7 +181,7 @@ describe("paxbench fuzz ends with 2 and one line for a module that", () => {
       /^paxbench: stranger: its validate failed: TypeError: /,
     ],
   ];
-  it.each(everyNth(3, cases))("%s", async (_, source, message) => {
+  it.each(everyNth(12, cases))("%s", async (_, source, message) => {
     const { code, stdout, stderr } = await runNode([launcher, "fuzz", "-p", fileOf(source)], folder);
     expect([code, stdout]).toEqual([2, ""]);
     expect(stderr.trim()).toMatch(message);

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { protocolSuite, type ConformanceCase } from "paxbench/testing";
+import { byTier } from "../../support/tiers.ts";
 
 /** A folder far from this project, without paxbench among its modules. */
 const outside = mkdtempSync(join(tmpdir(), "outsider-"));
@@ -139,7 +140,8 @@ describe("a suite", () => {
       /^ {2}Error: liveness: replicas sent each other \d{7} messages in \d+ s, and still do$/m,
     ],
   ];
-  it.each(broken)("finds %s", async (_, name, source, complaint) => {
+  // The last one takes a million messages.
+  it.each(byTier(broken.slice(0, -1), broken))("finds %s", async (_, name, source, complaint) => {
     expect(await resultOf(await suiteOf(source), name)).toMatch(complaint);
   });
 

@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { EventQueue, type Actor } from "../../../src/hosts/sim/event-queue.ts";
+import { byTier } from "../../support/tiers.ts";
 
 /** An event in the order in which it was scheduled, and what it schedules when it happens. */
 interface Planned {
@@ -58,7 +59,7 @@ test("events happen by time, those of one instant in the order of scheduling, wh
       }
       expect([queue.size, queue.nextTime, queue.run()]).toEqual([0, Infinity, false]);
     }),
-    { numRuns: 500 },
+    { numRuns: byTier(100, 500) },
   );
 });
 
@@ -69,9 +70,8 @@ test("order holds beyond the first capacity, filled and emptied again and again"
   const actor: Actor = {
     handle(_kind, a) {
       const now: [number, number] = [queue.now, a];
-      expect(now[0] > last[0] || (now[0] === last[0] && now[1] > last[1]), `${now.join()} after ${last.join()}`).toBe(
-        true,
-      );
+      if (!(now[0] > last[0] || (now[0] === last[0] && now[1] > last[1])))
+        expect.fail(`${now.join()} after ${last.join()}`);
       last = now;
     },
   };

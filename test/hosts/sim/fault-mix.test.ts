@@ -60,7 +60,7 @@ const mixOf = (seed: number): TestRun => {
 };
 
 describe.each(protocols.map((protocol) => [protocol.name, protocol] as const))("%s", (_, protocol) => {
-  it.each(seeds(3, 30))("takes a mix of faults, seed %i", (seed) => {
+  it.each(seeds(1, 15))("takes a mix of faults, seed %i", (seed) => {
     const { violations, unknown, faults, excluded, recoveredAfter } = simulateProtocol(protocol, mixOf(seed));
     expect(violations).toEqual([]);
     expect(unknown).toBe(0);

@@ -7,7 +7,8 @@ import { RecordedHistory } from "../../../src/check/recorded-history.ts";
 import { createScribe } from "./scribe.ts";
 import { createSequencer, type Flaw } from "./sequencer.ts";
 
-const run: TestRun = { conflict: 0.5, duration: second };
+/** The sequencer answers its own site at once, so `shortestTurn` decides how many requests a run has. */
+const run: TestRun = { conflict: 0.5, duration: second, shortestTurn: 2 * millisecond };
 const outcomeOf = (flaw: Flaw, more: TestRun = {}, hooks: SimulationHooks = {}) =>
   simulateProtocol(createSequencer(flaw), { ...run, ...more }, hooks);
 
@@ -55,7 +56,7 @@ describe("a run", () => {
   });
 
   test("takes the time that light takes: a reply at site 0 at once, elsewhere after a round trip", () => {
-    const { recorder } = outcomeOf("none", { clientsPerSite: 1 });
+    const { recorder } = outcomeOf("none", { clientsPerSite: 1, shortestTurn: 100 });
     expect([0, 1, 2].map((site) => Math.round(summarize(recorder.histogram("response", site)).p50))).toEqual([
       0, 20, 20,
     ]);
@@ -63,7 +64,12 @@ describe("a run", () => {
   });
 
   test("goes on where nothing takes time: a replica alone answers within the same instant", () => {
-    const { recorder, unknown } = outcomeOf("none", { replicas: 1, clientsPerSite: 2, duration: second / 10 });
+    const { recorder, unknown } = outcomeOf("none", {
+      replicas: 1,
+      clientsPerSite: 2,
+      duration: second / 10,
+      shortestTurn: 100,
+    });
     const { min, max } = summarize(recorder.total("response"));
     expect([min, max]).toEqual([0.1, 0.1]);
     expect([recorder.counts.completed, unknown]).toEqual([2000, 0]);
@@ -75,6 +81,7 @@ describe("a run", () => {
       clientsPerSite: 2,
       warmup: 0,
       duration: second / 4,
+      shortestTurn: 100,
       requestTimeout: second / 20,
     });
     expect(events / recorder.counts.completed).toBeLessThan(2.1);

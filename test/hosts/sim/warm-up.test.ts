@@ -4,7 +4,13 @@ import { expect, test } from "vitest";
 import { createSequencer } from "./sequencer.ts";
 
 const run = (more: TestRun) =>
-  simulateProtocol(createSequencer("none"), { untilSteady: true, warmup: 30 * second, duration: second, ...more });
+  simulateProtocol(createSequencer("none"), {
+    untilSteady: true,
+    warmup: 30 * second,
+    duration: second,
+    shortestTurn: 2 * millisecond,
+    ...more,
+  });
 
 test("a warm-up ends when throughput is steady, and is not measured; faults count from its end", () => {
   const scenario = {

@@ -27,7 +27,7 @@ import {
   type EPaxosCluster,
   type Known,
 } from "./support.ts";
-import { byTier, everyNth } from "../../support/tiers.ts";
+import { everyNth, seeds } from "../../support/tiers.ts";
 
 interface Node {
   readonly leader: ReplicaId;
@@ -39,7 +39,7 @@ interface Node {
 
 const nameOf = ({ leader, number }: Node): string => `${leader}.${number}`;
 const interfere = (a: Node, b: Node): boolean => a !== b && conflicts(a.command, b.command);
-const dependsOn = (a: Node, b: Node): boolean => interfere(a, b) && b.number <= a.deps[b.leader]!;
+const dependsOn = (a: Node, b: Node): boolean => b.number <= a.deps[b.leader]! && interfere(a, b);
 
 /** The order within a component. */
 const before = (a: Node, b: Node): boolean => (a.seq - b.seq || a.leader - b.leader || a.number - b.number) < 0;
@@ -49,7 +49,8 @@ const before = (a: Node, b: Node): boolean => (a.seq - b.seq || a.leader - b.lea
 /** All nodes to which a path leads from `start`, itself included. */
 const reachable = (start: Node, nodes: readonly Node[]): Set<Node> => {
   const reached = new Set([start]);
-  for (const node of reached) for (const other of nodes) if (dependsOn(node, other)) reached.add(other);
+  for (const node of reached)
+    for (const other of nodes) if (!reached.has(other) && dependsOn(node, other)) reached.add(other);
   return reached;
 };
 
@@ -61,7 +62,8 @@ const executable = (known: ReadonlyMap<string, Node>, committed: ReadonlySet<str
     node.deps.every((last, leader) =>
       Array.from({ length: last }, (_, i) => `${leader}.${i + 1}`).every((name) => known.has(name)),
     );
-  return nodes.filter((node) => [...reachable(node, nodes)].every(ready)).map(nameOf);
+  const allReady = new Set(nodes.filter(ready));
+  return [...allReady].filter((node) => reachable(node, nodes).isSubsetOf(allReady)).map(nameOf);
 };
 
 const comesFirst = (a: Node, b: Node, nodes: readonly Node[]): boolean => {
@@ -186,8 +188,8 @@ const failureOf = (seed: number): string | null => {
 };
 
 describe("random graphs: reads, commands on several keys and on all, no-ops, any order of arrival", () => {
-  test.each(byTier([1], [1, 51, 101, 151, 201, 251]))("50 seeds from %i", (first) => {
-    for (let seed = first; seed < first + 50; seed++) expect(failureOf(seed)).toBeNull();
+  test.each(seeds(10, 300))("seed %i", (seed) => {
+    expect(failureOf(seed)).toBeNull();
   });
 });
 
@@ -314,7 +316,7 @@ describe("10,000 instances: no deep recursion, and work in proportion", () => {
     ),
   );
 
-  test.each(everyNth(7, cases))(
+  test.each(everyNth(17, cases, 1))(
     "$leaders leaders, cycles: $cycles, committed $order, pre-accepted before: $known",
     ({ leaders, cycles, order, known }) => {
       reads = 0;

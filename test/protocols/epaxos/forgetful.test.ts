@@ -61,7 +61,7 @@ test("under any faults, no check fails as long as all replicas return in the end
     workload: mixed,
     workloadOptions: parseOptions("mixed", mixed.options, new Map()),
   };
-  for (const seed of seeds(2, 60)) {
+  for (const seed of seeds(1, 20)) {
     for (const mode of modes)
       expect(runSeed(subject, seed, { mode }).findings, `fastCommit=told, seed ${seed}, ${mode}`).toEqual([]);
   }

@@ -5,6 +5,7 @@ import { Instance } from "../../../src/sdk/kit/instances/instance.ts";
 import { Interference } from "../../../src/sdk/kit/instances/interference.ts";
 import { InstanceLog } from "../../../src/sdk/kit/instances/log.ts";
 import { depsOf, readOf, writeOf } from "./support.ts";
+import { seeds } from "../../support/tiers.ts";
 
 const replicas = 3;
 
@@ -44,57 +45,54 @@ const randomCommand = (random: Random, id: number): Command => {
   return (random.below(2) === 0 ? readOf : writeOf)(id, ...(keys.length > 0 ? keys : [1]));
 };
 
-test.each([1, 101, 201])(
-  "100 seeds from %i: attributes, what is committed, what is open, what is executed",
-  (first) => {
-    for (let seed = first; seed < first + 100; seed++) {
-      const random = createRandom(seed, "interference");
-      const known = new Known();
-      for (let step = 0; step < 40; step++) {
-        const command = randomCommand(random, step);
-        const before = known.all.filter((other) => conflicts(command, other.command));
-        const attributes = known.interference.attributesOf(command);
-        // The last no-op of a replica, too, once it and all before it are committed.
-        const comesBefore = ({ leader, number, command: other }: Instance): boolean =>
-          conflicts(command, other) || (other.id === noop.id && number <= known.log.committed[leader]!);
-        const latest = (q: number): number =>
-          Math.max(
-            0,
-            ...known.all.filter((other) => other.leader === q && comesBefore(other)).map(({ number }) => number),
-          );
-        expect(attributes, `seed ${seed}, step ${step}`).toEqual({
-          seq: 1 + Math.max(0, ...before.map(({ seq }) => seq)),
-          deps: [0, 1, 2].map(latest),
-        });
-        const executed = before.filter(({ status }) => status === "executed");
-        const last = (q: number): number =>
-          Math.max(0, ...executed.filter(({ leader }) => leader === q).map(({ number }) => number));
-        expect(known.interference.executedFor(command), `seed ${seed}, step ${step}`).toEqual([0, 1, 2].map(last));
-        for (const q of [0, 1, 2]) {
-          const upTo = attributes.deps[q]!;
-          const above = random.below(upTo + 1);
-          const open = before.filter(
-            (other) => other.leader === q && other.number > above && other.number <= upTo && !other.isCommitted,
-          );
-          expect(known.interference.allCommitted(command, q, above, upTo), `seed ${seed}, step ${step}`).toBe(
-            open.length === 0,
-          );
-        }
-        const instance = known.add(random.below(replicas), command, attributes.seq, attributes.deps);
-        expect(closureOf(known, instance), `seed ${seed}, step ${step}`).toEqual(
-          before
-            .filter(({ status }) => status !== "executed")
-            .map(({ key }) => key)
-            .toSorted((a, b) => a - b),
+test("on random commands: attributes, what is committed, what is open, what is executed", () => {
+  for (const seed of seeds(20, 300)) {
+    const random = createRandom(seed, "interference");
+    const known = new Known();
+    for (let step = 0; step < 40; step++) {
+      const command = randomCommand(random, step);
+      const before = known.all.filter((other) => conflicts(command, other.command));
+      const attributes = known.interference.attributesOf(command);
+      // The last no-op of a replica, too, once it and all before it are committed.
+      const comesBefore = ({ leader, number, command: other }: Instance): boolean =>
+        conflicts(command, other) || (other.id === noop.id && number <= known.log.committed[leader]!);
+      const latest = (q: number): number =>
+        Math.max(
+          0,
+          ...known.all.filter((other) => other.leader === q && comesBefore(other)).map(({ number }) => number),
         );
-        const some = known.all[random.below(known.all.length)]!;
-        if (some.status === "preAccepted" && random.below(2) === 0) some.status = "committed";
-        else if (some.status === "committed") known.execute(some);
-        if (random.below(4) === 0) known.trim();
+      expect(attributes, `seed ${seed}, step ${step}`).toEqual({
+        seq: 1 + Math.max(0, ...before.map(({ seq }) => seq)),
+        deps: [0, 1, 2].map(latest),
+      });
+      const executed = before.filter(({ status }) => status === "executed");
+      const last = (q: number): number =>
+        Math.max(0, ...executed.filter(({ leader }) => leader === q).map(({ number }) => number));
+      expect(known.interference.executedFor(command), `seed ${seed}, step ${step}`).toEqual([0, 1, 2].map(last));
+      for (const q of [0, 1, 2]) {
+        const upTo = attributes.deps[q]!;
+        const above = random.below(upTo + 1);
+        const open = before.filter(
+          (other) => other.leader === q && other.number > above && other.number <= upTo && !other.isCommitted,
+        );
+        expect(known.interference.allCommitted(command, q, above, upTo), `seed ${seed}, step ${step}`).toBe(
+          open.length === 0,
+        );
       }
+      const instance = known.add(random.below(replicas), command, attributes.seq, attributes.deps);
+      expect(closureOf(known, instance), `seed ${seed}, step ${step}`).toEqual(
+        before
+          .filter(({ status }) => status !== "executed")
+          .map(({ key }) => key)
+          .toSorted((a, b) => a - b),
+      );
+      const some = known.all[random.below(known.all.length)]!;
+      if (some.status === "preAccepted" && random.below(2) === 0) some.status = "committed";
+      else if (some.status === "committed") known.execute(some);
+      if (random.below(4) === 0) known.trim();
     }
-  },
-);
+  }
+});
 
 test("none of 1000 keys is lost or confused with another", () => {
   const random = createRandom(1, "keys");

@@ -68,7 +68,8 @@ const correct: ReturnType<typeof summaryOf> = {
 };
 
 describe.each(byTier([1], [1, 7.5, 60]))("cut off for %d s", (seconds) => {
-  test("and back beside a leader that dies: whichever of the two left comes to lead", () => {
+  // A minute takes long, so only the case in which the laggard must lead has it.
+  test.runIf(seconds < 60)("and back beside a leader that dies: whichever of the two left comes to lead", () => {
     const outcome = cutOff(seconds, 3, [{ type: "crash", replica: 0 }]);
     expect(summaryOf(outcome)).toEqual(correct);
     expect(outcome.recorder.counts.completed).toBeGreaterThan(5000 * seconds);
@@ -85,7 +86,7 @@ describe.each(byTier([1], [1, 7.5, 60]))("cut off for %d s", (seconds) => {
     expect(outcome.leaders.at(-1)).toBe(2);
   });
 
-  test.runIf(isLong)("and back with a ballot that it raised meanwhile, under any leader", () => {
+  test.runIf(isLong && seconds < 60)("and back with a ballot that it raised meanwhile, under any leader", () => {
     const outcome = cutOff(seconds, 3, [], { preVote: "false", checkQuorum: "false" });
     expect(summaryOf(outcome)).toEqual(correct);
     expect(outcome.recorder.counts.completed).toBeGreaterThan(5000 * seconds);

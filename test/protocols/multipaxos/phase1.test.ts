@@ -17,6 +17,7 @@ import {
   v,
   type Disk,
 } from "./support.ts";
+import { byTier } from "../../support/tiers.ts";
 
 /** As in replica.ts. */
 const maxInFlight = 4096;
@@ -139,20 +140,21 @@ describe("a new leader proposes the command of the highest-numbered proposal tha
     expect(proposals(cluster, 0, 2).at(-1)).toBe(`6: ${nameOf(command)}`);
   });
 
-  test("of two hundred thousand slots as many as its window holds, and the rest as they are decided", () => {
+  test("of very many slots as many as its window holds, and the rest as they are decided", () => {
+    const slots = byTier(10_000, 200_000);
     const { replica, takeCaused } = replicaWithSlowDisk(0, 3);
     const ballot = b(1, 0);
-    const accepted = Array.from({ length: 200_000 }, (_, slot) => ({ slot, ballot: b(0, 1), command: noop }));
+    const accepted = Array.from({ length: slots }, (_, slot) => ({ slot, ballot: b(0, 1), command: noop }));
     replica.onMessage(0, { type: "promise", ballot, decided: 0, members: firstReplicas(3), accepted: [] });
     takeCaused();
     replica.onMessage(1, { type: "promise", ballot, decided: 0, members: firstReplicas(3), accepted });
     const proposed = (): number => takeCaused().filter((line) => line === "ahead accept 2").length;
     expect(proposed()).toBe(maxInFlight);
-    for (let slot = 0; slot < 200_000; slot++) {
+    for (let slot = 0; slot < slots; slot++) {
       replica.onMessage(0, { type: "accept", ballot, slot, command: noop });
       for (const from of [1, 2]) replica.onMessage(from, { type: "accepted", ballot, slot });
     }
-    expect(proposed()).toBe(200_000 - maxInFlight);
+    expect(proposed()).toBe(slots - maxInFlight);
   });
 });
 

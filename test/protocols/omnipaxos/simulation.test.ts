@@ -7,7 +7,7 @@ import { Reader } from "../../../src/sdk/core/bytes.ts";
 import { readFrame } from "../../../src/cluster/engine/frames.ts";
 import type { Fault, Scenario } from "../../../src/cluster/faults/scenario.ts";
 import { evenTopology, simulateProtocol, traceOf, type TestRun } from "paxbench/testing";
-import { isLong } from "../../support/tiers.ts";
+import { isLong, seeds } from "../../support/tiers.ts";
 
 const electionTimeout = 100;
 const options = { electionTimeout: String(electionTimeout) };
@@ -46,7 +46,7 @@ const faults: Readonly<Record<string, (replicas: number) => Scenario | null>> = 
 describe("agreement, progress and equal execution", () => {
   for (const [name, given] of Object.entries(faults)) {
     for (const replicas of [3, 5, 7]) {
-      test.each([1, 2, 3])(`${replicas} replicas, ${name}, seed %i`, (seed) => {
+      test.each(seeds(1, 3))(`${replicas} replicas, ${name}, seed %i`, (seed) => {
         const run: TestRun = { replicas, seed, options, jitter: 5 * millisecond, sync: 500, scenario: given(replicas) };
         const { violations, unknown, executedCommands, recorder } = simulateProtocol(omnipaxos, run);
         expect(violations).toEqual([]);

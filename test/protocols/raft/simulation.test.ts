@@ -5,6 +5,7 @@ import raft from "../../../protocols/raft/index.ts";
 import type { Scenario, Step, Target } from "../../../src/cluster/faults/scenario.ts";
 import { settingsFor, simulateProtocol, type TestRun } from "paxbench/testing";
 import { expectCorrect } from "../../support/leader-runs.ts";
+import { isLong, seeds } from "../../support/tiers.ts";
 
 const scenario = (...steps: readonly Step[]): Scenario => ({ name: "test", steps });
 const cut = (at: number, pairs: readonly (readonly [number, number])[]): Step[] =>
@@ -17,52 +18,49 @@ const heal = (at: number): Step => ({ at, fault: { type: "heal" } });
 
 const both = { preVote: "true", checkQuorum: "true" };
 
-test.each(Array.from({ length: 16 }, (_, i) => i + 1))(
-  "links, leaders and whole clusters fail at random (seed %i)",
-  (seed) => {
-    const random = createRandom(seed, "faults");
-    const replicas = 3 + 2 * random.below(2);
-    const at = (): number => random.below(10 * second);
-    const steps = Array.from({ length: 20 }, (): Step[] => {
-      const from = random.below(replicas);
-      const start = at();
-      switch (random.below(5)) {
-        case 0:
-          return [{ at: start, fault: { type: "crash", replica: "leader" } }];
-        case 1:
-          return [
-            { at: start, fault: { type: "crash", replica: from } },
-            { at: start, fault: { type: "crash", replica: (from + 1) % replicas } },
-          ];
-        case 2:
-          return [{ at: start, fault: { type: "restart", replica: "all" } }, heal(start)];
-        case 3:
-          return cut(start, [
-            [from, (from + 1) % replicas],
-            [from, (from + 2) % replicas],
-          ]);
-        default:
-          return [{ at: start, fault: { type: "cut", from, to: (from + 1 + random.below(replicas - 1)) % replicas } }];
-      }
-    });
-    const end: Step[] = [{ at: 11 * second, fault: { type: "restart", replica: "all" } }, heal(11 * second)];
-    const { violations, unknown, recorder } = simulateProtocol(raft, {
-      seed,
-      replicas,
-      options: seed % 2 === 0 ? both : {},
-      clientsPerSite: 4,
-      conflict: 0.7,
-      requestTimeout: second / 2,
-      sync: 5 * millisecond,
-      jitter: 10 * millisecond,
-      duration: 16 * second,
-      scenario: scenario(...steps.flat(), ...end),
-    });
-    expect(violations).toEqual([]);
-    expect(unknown).toBe(0);
-    expect(recorder.counts.leaderChanges).toBeGreaterThanOrEqual(1);
-  },
-);
+test.each(seeds(2, 16))("links, leaders and whole clusters fail at random (seed %i)", (seed) => {
+  const random = createRandom(seed, "faults");
+  const replicas = 3 + 2 * random.below(2);
+  const at = (): number => random.below(10 * second);
+  const steps = Array.from({ length: 20 }, (): Step[] => {
+    const from = random.below(replicas);
+    const start = at();
+    switch (random.below(5)) {
+      case 0:
+        return [{ at: start, fault: { type: "crash", replica: "leader" } }];
+      case 1:
+        return [
+          { at: start, fault: { type: "crash", replica: from } },
+          { at: start, fault: { type: "crash", replica: (from + 1) % replicas } },
+        ];
+      case 2:
+        return [{ at: start, fault: { type: "restart", replica: "all" } }, heal(start)];
+      case 3:
+        return cut(start, [
+          [from, (from + 1) % replicas],
+          [from, (from + 2) % replicas],
+        ]);
+      default:
+        return [{ at: start, fault: { type: "cut", from, to: (from + 1 + random.below(replicas - 1)) % replicas } }];
+    }
+  });
+  const end: Step[] = [{ at: 11 * second, fault: { type: "restart", replica: "all" } }, heal(11 * second)];
+  const { violations, unknown, recorder } = simulateProtocol(raft, {
+    seed,
+    replicas,
+    options: seed % 2 === 0 ? both : {},
+    clientsPerSite: 4,
+    conflict: 0.7,
+    requestTimeout: second / 2,
+    sync: 5 * millisecond,
+    jitter: 10 * millisecond,
+    duration: 16 * second,
+    scenario: scenario(...steps.flat(), ...end),
+  });
+  expect(violations).toEqual([]);
+  expect(unknown).toBe(0);
+  expect(recorder.counts.leaderChanges).toBeGreaterThanOrEqual(1);
+});
 
 test.each([{}, { checkQuorum: "true" }, both])(
   "a majority's disks take longer than an election timeout: slow, and no more (%o)",
@@ -119,7 +117,7 @@ describe("cut links", () => {
     },
   );
 
-  test("quorum loss: when all links but a hub's are cut, the hub comes to lead", () => {
+  test.runIf(isLong)("quorum loss: when all links but a hub's are cut, the hub comes to lead", () => {
     const hub = 1;
     const pairs = [
       [0, 2],
@@ -167,15 +165,18 @@ describe("cut links", () => {
     expect(outcome.recorder.counts.longestStall).toBeGreaterThan(12 * second);
   });
 
-  test("chained: when only the link from the leader to one of two followers is cut, PreVote and CheckQuorum keep the leader", () => {
-    const outcome = simulateProtocol(raft, {
-      options: both,
-      duration: 15 * second,
-      scenario: scenario(...cut(second, [[0, 2]]), heal(14 * second)),
-    });
-    expectCorrect(outcome);
-    expect(outcome.recorder.counts.leaderChanges).toBe(0);
-  });
+  test.runIf(isLong)(
+    "chained: when only the link from the leader to one of two followers is cut, PreVote and CheckQuorum keep the leader",
+    () => {
+      const outcome = simulateProtocol(raft, {
+        options: both,
+        duration: 15 * second,
+        scenario: scenario(...cut(second, [[0, 2]]), heal(14 * second)),
+      });
+      expectCorrect(outcome);
+      expect(outcome.recorder.counts.leaderChanges).toBe(0);
+    },
+  );
 });
 
 /** The index of `appendEntries` in the table of messages. */

@@ -10,7 +10,7 @@ const example = fileURLToPath(new URL("../../../../docs/examples/sql/", import.m
 const machine = ["--machine", `${example}machine.ts`];
 
 const completed = async (shared) => {
-  const words = `run -p epaxos --transport sim --topology even-20ms --clients 1 --warmup 500ms --duration 2s --set shared=${shared} --json`;
+  const words = `run -p epaxos --transport sim --topology even-20ms --clients 1 --warmup 500ms --duration 2s --set shared=${shared} --no-report --json`;
   const { code, stdout, stderr } = await runNode([launcher, ...words.split(" "), ...machine], folderWith({}));
   expect([code, stderr]).toEqual([0, ""]);
   return JSON.parse(stdout).runs[0].completed;
