@@ -46,7 +46,7 @@ const fates = (cluster: Cluster, replica: ReplicaId) => {
   };
 };
 
-describe.each(everyNth(3, all))("$name", (protocol) => {
+describe.each(everyNth(4, all))("$name", (protocol) => {
   test("a replica whose peers are silent takes 16 MiB on, lets 32 MiB wait, and rejects the rest", () => {
     const cluster = newCluster(protocol);
     cluster.deliverAll();

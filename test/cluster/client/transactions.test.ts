@@ -12,7 +12,7 @@ import { builtInPlugin, listPlugins, loadProtocol } from "../../../src/hosts/plu
 import { simulate } from "../../../src/hosts/sim/simulation.ts";
 import bank from "../../../workloads/bank/index.ts";
 import listAppend from "../../../workloads/list-append/index.ts";
-import { everyNth, seeds } from "../../support/tiers.ts";
+import { everyNth, isLong, seeds } from "../../support/tiers.ts";
 
 const all = await Promise.all(listPlugins("protocol").map((name) => loadProtocol(builtInPlugin("protocol", name))));
 const protocols = all.filter((protocol) => capabilitiesOf(protocol).transactions);
@@ -126,7 +126,7 @@ test("transactions that all want the same keys neither deadlock nor starve", () 
   expect(outcome.recorder.latencies("response").maxValue).toBeLessThan(2 * second);
 });
 
-test("a read whose versions have been dropped is refused, and begins again", () => {
+test.runIf(isLong)("a read whose versions have been dropped is refused, and begins again", () => {
   const transactions = { staleness: 100 * millisecond, versions: 150 * millisecond };
   const steps = [step(1, "pause", { replica: 1, for: second / 2 })];
   const outcome = run(raft, {
@@ -141,14 +141,14 @@ test("a read whose versions have been dropped is refused, and begins again", () 
   expect(outcome.expiredReads).toBeGreaterThan(0);
 });
 
-test("reads are answered although versions are kept for less time than a command takes", () => {
+test.runIf(isLong)("reads are answered although versions are kept for less time than a command takes", () => {
   const transactions = { versions: millisecond };
   const outcome = run(raft, { ...using(bank, { audits: "1" }), readBy: "snapshot", transactions, duration: second });
   expect(outcome).toMatchObject(correct);
   expect(outcome.audits).toBeGreaterThan(20);
 });
 
-test("reads that expire while they wait still remove the locks of a dead client", () => {
+test.runIf(isLong)("reads that expire while they wait still remove the locks of a dead client", () => {
   let hasDied = false;
   const death = (calls) => {
     if (hasDied || decodeCall(calls[0].operation)?.call.type !== "decide") return null;

@@ -16,7 +16,7 @@ import { timedCaseOf } from "../../../src/extras/fuzz/timed.ts";
 import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
 import { spacetimePage } from "../../../src/report/spacetime/page.ts";
 import { statesOf } from "../../../src/hosts/sim/coverage.ts";
-import { isLong } from "../../support/tiers.ts";
+import { everyNth, isLong } from "../../support/tiers.ts";
 
 const subjectOf = async (name: string, workloadName = "mixed") => {
   const protocol = await loadProtocol(resolvePlugin("protocol", name, "."));
@@ -70,28 +70,33 @@ test("shrinking keeps the deaths of clients only if the failure needs them", () 
   expect(replayOf({ protocol: "raft", workload: "mixed", set: [] }, { seed, limits })).toContain("transactions=on");
 });
 
-test.each(modes)("a stored case of the mode %s replays its transactions, and its diagram shows them", async (mode) => {
-  const folder = mkdtempSync(join(tmpdir(), "paxbench-transactions-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const subject = {
-    ...(await subjectOf("raft", "list-append")),
-    protocol: resolvePlugin("protocol", "raft", "."),
-    workload: resolvePlugin("workload", "list-append", "."),
-  };
-  const small = { managers: 1, replicas: 2, clients: 1, commands: 3, faults: [] };
-  const first = await trace({ subject, seed: 1, limits: { ...always, ...small, mode, readBy: "snapshot" } });
-  writeFileSync(join(folder, "case.json"), caseText({ protocol: "raft", workload: "list-append", set: [] }, first));
-  const again = await trace({ subject, seed: 1, limits: { mode }, kept: readCase(join(folder, "case.json")).kept });
-  expect(first.findings).toEqual([]);
-  expect(JSON.stringify(again.run)).toBe(JSON.stringify(first.run));
-  const { replicas, clients, events: all } = first.run;
-  expect(all.filter(({ lane }) => lane >= replicas + clients)).toEqual([]);
-  const texts = [/prepare T\d+\.\d+ @/, /decide T\d+\.\d+: commit @/, /closer\.0\/r1 close @/];
-  const firsts = texts.map((text) => all.findIndex(({ type, content }) => type === "persisted" && text.test(content)));
-  const caption = { title: "raft", seed: 1, conditions: "", finding: null, replay: "" };
-  const page = spacetimePage({ ...first.run, events: all.slice(0, 1 + Math.max(...firsts)) }, caption);
-  expect(texts.filter((text) => !text.test(page))).toEqual([]);
-});
+test.each(everyNth(2, modes))(
+  "a stored case of the mode %s replays its transactions, and its diagram shows them",
+  async (mode) => {
+    const folder = mkdtempSync(join(tmpdir(), "paxbench-transactions-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const subject = {
+      ...(await subjectOf("raft", "list-append")),
+      protocol: resolvePlugin("protocol", "raft", "."),
+      workload: resolvePlugin("workload", "list-append", "."),
+    };
+    const small = { managers: 1, replicas: 2, clients: 1, commands: 3, faults: [] };
+    const first = await trace({ subject, seed: 1, limits: { ...always, ...small, mode, readBy: "snapshot" } });
+    writeFileSync(join(folder, "case.json"), caseText({ protocol: "raft", workload: "list-append", set: [] }, first));
+    const again = await trace({ subject, seed: 1, limits: { mode }, kept: readCase(join(folder, "case.json")).kept });
+    expect(first.findings).toEqual([]);
+    expect(JSON.stringify(again.run)).toBe(JSON.stringify(first.run));
+    const { replicas, clients, events: all } = first.run;
+    expect(all.filter(({ lane }) => lane >= replicas + clients)).toEqual([]);
+    const texts = [/prepare T\d+\.\d+ @/, /decide T\d+\.\d+: commit @/, /closer\.0\/r1 close @/];
+    const firsts = texts.map((text) =>
+      all.findIndex(({ type, content }) => type === "persisted" && text.test(content)),
+    );
+    const caption = { title: "raft", seed: 1, conditions: "", finding: null, replay: "" };
+    const page = spacetimePage({ ...first.run, events: all.slice(0, 1 + Math.max(...firsts)) }, caption);
+    expect(texts.filter((text) => !text.test(page))).toEqual([]);
+  },
+);
 
 test.runIf(isLong).each(modes)(
   "the mode %s reaches all rare states of transactions by itself",

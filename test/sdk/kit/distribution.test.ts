@@ -54,7 +54,7 @@ describe("zipf", () => {
       const k = rank(random);
       if (k === 0) first++;
       highest = Math.max(highest, k);
-      if (!(Number.isInteger(k) && k >= 0 && k < 10_000_000_000)) expect.fail(`${k} is no rank`);
+      if (!(Number.isInteger(k) && k >= 0 && k < 10_000_000_000)) throw new Error(`${k} is no rank`);
     }
     const share = 1 / 26.46902820178302; // zeta(10^10, 0.99), as in YCSB's ScrambledZipfianGenerator
     expect(Math.abs(first - draws * share)).toBeLessThan(5 * Math.sqrt(draws * share));
