@@ -40,7 +40,7 @@ export class CatchUp {
   /** This limits the size of a reply, because the peer's heartbeats and suggestions queue behind it. */
   readonly #window: SendWindow;
   #timeout: Micros;
-  /** When the first and the latest copy of the open request were sent. */
+  /** This says when the first and the latest copy of the open request were sent. */
   #open: { readonly first: Micros; readonly latest: Micros } | null = null;
   #asked: ReplicaId = 0;
 

@@ -16,7 +16,7 @@ export class CatchUp {
   /** The slots below `#upTo` are chosen. Those that were accepted here in `#ballot` have the chosen command. */
   #upTo = 0;
   #ballot: Ballot = noBallot;
-  /** The other slots, which must be fetched. */
+  /** The other slots must be fetched. */
   #gaps: { readonly donor: ReplicaId; readonly from: number; end: number }[] = [];
 
   constructor(env: Env, effects: Output, log: Log, timeout: Micros, promised: () => Ballot) {

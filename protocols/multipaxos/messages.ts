@@ -65,8 +65,8 @@ export const messages = union({
   ...readMessages,
   ...leadershipTransferMessages,
   /**
-   * A thrifty leader's proposals for the slots from `from` on, which are chosen already. It replaces their `accept` and
-   * `decide`. The receiver replies with `heard` if `acknowledge` is true.
+   * This carries a thrifty leader's proposals for the slots from `from` on, which are chosen already. It replaces their
+   * `accept` and `decide`. The receiver replies with `heard` if `acknowledge` is true.
    */
   chosen: { ballot, from: slot, commands: list(command), acknowledge: bool },
 });

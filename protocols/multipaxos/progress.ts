@@ -30,9 +30,9 @@ export class ProgressTracker {
   readonly #log: Log;
   /** When each replica last replied. */
   readonly #repliedAt: Micros[];
-  /** When each replica last replied to a message from before the latest decision. */
+  /** This says when each replica last replied to a message from before the latest decision. */
   readonly #lateAt: Micros[];
-  /** When each replica last forwarded a command. */
+  /** This says when each replica last forwarded a command. */
   readonly #forwardedAt: Micros[];
   /** For each replica, a slot below which no accept is still in flight to it. */
   readonly #acknowledged: number[];

@@ -58,12 +58,12 @@ export class BallotLeaderElection {
   #lostLeader = noBallot;
   /** The ballot of a leader that did not reply in the last round and has sent nothing since. */
   #silentLeader: Ballot | null = null;
-  /** The members that have replicated the log with this server in this round. */
+  /** These members have replicated the log with this server in this round. */
   #replicating: ReplicaSet = noReplicas;
   #roundBegan: Micros = 0;
-  /** The members that were not quorum-connected when they sent their last request. */
+  /** These members were not quorum-connected when they sent their last request. */
   #disconnected: ReplicaSet = noReplicas;
-  /** The ballot of a leader that this server would have competed with after the last round, but for its replication. */
+  /** This is the ballot of a leader that this server would have competed with after the last round, but for its replication. */
   #excusedLeader: Ballot | null = null;
 
   /**

@@ -54,7 +54,7 @@ interface Accepting {
   readonly phase: "accept";
   /** maxProm is the promise whose log was adopted. */
   readonly adopted: MessageOf<"promise">;
-  /** The log's length when this leader entered the round. */
+  /** This is the log's length when this leader entered the round. */
   readonly enteredAt: number;
   /** The servers that have promised and were sent an AcceptSync, so that later accepts fit their logs. */
   followers: ReplicaSet;
@@ -64,11 +64,11 @@ interface Accepting {
   readonly arrived: number[];
   /** The log's length when each server was left out. It is prepared again once it has accepted that much. */
   readonly leftOutAt: number[];
-  /** Where each server's last AcceptSync ends. */
+  /** This says where each server's last AcceptSync ends. */
   readonly syncEnd: number[];
-  /** The decided index that each server has been told to fetch since then, or 0. */
+  /** This holds the decided index that each server has been told to fetch since then, or 0. */
   readonly offered: number[];
-  /** The followers whose last promise got no reply, because an AcceptSync was in flight. */
+  /** The last promise of these followers got no reply, because an AcceptSync was in flight. */
   unanswered: ReplicaSet;
   /** The size of the undecided slots. */
   bytesInFlight: number;

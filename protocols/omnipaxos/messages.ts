@@ -95,8 +95,8 @@ export const messages = union({
   /** The sender has raised its ballot within a round, for example because its leader asked it to take over. */
   succeeding: { ballot },
   /**
-   * A thrifty leader's entries from slot `from` on, which are decided already. It replaces their Accept and Decide. The
-   * receiver replies with Accepted if `acknowledge` is true.
+   * This carries a thrifty leader's entries from slot `from` on, which are decided already. It replaces their Accept
+   * and Decide. The receiver replies with Accepted if `acknowledge` is true.
    */
   chosen: { ballot, from: slot, commands: list(command), acknowledge: bool },
 });

@@ -132,7 +132,7 @@ export class OmniPaxosReplica implements Replica<Message, JournalRecord, Timer>,
 
   #dispatchExtension(from: ReplicaId, message: Exclude<Message, MessageOf<CoreType>>): void {
     switch (message.type) {
-      // The option `thrifty`.
+      // Only a thrifty leader sends this.
       case "chosen":
         this.election.onReplication(from, message.ballot);
         return this.paxos.onChosen(from, message);

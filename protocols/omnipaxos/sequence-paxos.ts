@@ -241,7 +241,7 @@ export class SequencePaxos {
     this.#log.decide(upTo);
   }
 
-  /** ⟨Accept⟩ and ⟨Decide⟩ in one step, at a follower outside a thrifty leader's quorum. */
+  /** Handles ⟨Accept⟩ and ⟨Decide⟩ in one step, at a follower outside a thrifty leader's quorum. */
   onChosen(from: ReplicaId, { ballot, from: first, commands, acknowledge }: MessageOf<"chosen">): void {
     const end = first + commands.length;
     if (!this.#isFollowing(ballot, end, end)) return;

@@ -17,7 +17,7 @@ const maxClaims = 2 ** 13;
 /** Claims of further slots are ignored, so that a traitor cannot fill the memory. */
 const maxSlotsAhead = 2 ** 16;
 
-/** A committed batch that this replica lacks. `askedAt` is when `asked` last grew. */
+/** Represents a committed batch that this replica lacks. `askedAt` is when `asked` last grew. */
 interface Wanted extends Claim {
   asked: ReplicaSet;
   askedAt: Micros;
@@ -26,9 +26,9 @@ interface Wanted extends Claim {
 interface Source {
   readonly window: SendWindow;
   request: { readonly round: number; readonly at: Micros } | null;
-  /** How long its latest reply took. */
+  /** This says how long its latest reply took. */
   roundTrip: Micros;
-  /** How many bytes it has been sent since the last tick. */
+  /** This says how many bytes it has been sent since the last tick. */
   served: number;
 }
 
@@ -37,7 +37,7 @@ export class BatchFetch {
   readonly #history: History;
   readonly #execution: Execution;
   readonly #statuses: Statuses;
-  /** For each slot that is not proven yet, what each peer claims to have executed. */
+  /** For each slot that is not proven yet, this says what each peer claims to have executed. */
   readonly #claims = new Map<number, Claim[]>();
   readonly #wanted = new Map<number, Wanted>();
   readonly #sources: Source[];
@@ -60,7 +60,7 @@ export class BatchFetch {
     return !this.#execution.lacks(slot) || this.#wanted.has(slot);
   }
 
-  /** The last slot up to which it knows all. */
+  /** Returns the last slot up to which it knows all batches. */
   get known(): number {
     let slot = this.#execution.executed;
     while (this.knows(slot + 1)) slot++;

@@ -26,7 +26,7 @@ const maxExecutedBytes = 2 ** 14;
 export class CatchUp {
   readonly #state: State;
   readonly #parts: Parts;
-  /** The round in which each peer was last sent anything again. */
+  /** This holds the round in which each peer was last sent anything again. */
   readonly #repeatedIn = new Map<ReplicaId, number>();
 
   constructor(state: State, parts: Parts) {

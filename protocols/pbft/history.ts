@@ -39,7 +39,7 @@ export class History {
   readonly checkpoints = new Map<number, Checkpoint>();
   readonly #state: State;
   #batches: Decided[] = [];
-  /** The latest batches up to the base. They spare a peer that has missed only a few of them the whole state. */
+  /** These are the latest batches up to the base. They spare a peer that has missed only a few of them the whole state. */
   #older: Decided[] = [];
   /** This is null until the first checkpoint, which takes a snapshot. */
   #latest: Contents | null = null;
@@ -59,7 +59,7 @@ export class History {
     return this.baseSlot + this.#batches.length;
   }
 
-  /** The last slot whose batch has been dropped. */
+  /** Returns the last slot whose batch has been dropped. */
   get trimmed(): number {
     return this.baseSlot - this.#older.length;
   }

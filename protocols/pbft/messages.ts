@@ -44,7 +44,7 @@ export type Summary = Infer<typeof summary>;
 const certifiedState = { stable, summary, state: bytes };
 export const transferredState = struct(certifiedState);
 
-/** A replica's word on a batch that it has executed. */
+/** A replica vouches for a batch that it has executed. */
 const claim = struct({ digest, size: uint });
 export type Claim = Infer<typeof claim>;
 
@@ -79,7 +79,7 @@ export const messages = union({
   // Catching up.
 
   status: {
-    /** The number of this status, and of the latest one that the sender has from the receiver. */
+    /** These fields hold the number of this status, and of the latest one that the sender has from the receiver. */
     round: uint,
     echo: uint,
     view: uint,
@@ -94,10 +94,10 @@ export const messages = union({
     executed: uint,
     /** It needs no claims up to this slot. */
     known: uint,
-    /** The last slots of this view for which it has sent a prepare and a commit. A pre-prepare counts as a prepare. */
+    /** These are the last slots of this view for which it has sent a prepare and a commit. A pre-prepare counts as a prepare. */
     highest: uint,
     prepared: uint,
-    /** The slots in which it has missed the receiver's votes. */
+    /** These are the slots in which it has missed the receiver's votes. */
     lostPrepares: list(uint),
     lostCommits: list(uint),
   },

@@ -31,7 +31,7 @@ export class StateFetch {
   #asked = noReplicas;
   #nextFetch: Micros = 0;
   #backoff = 1;
-  /** How many more bytes may put off `#nextFetch`. This ends a traitor's endless state. */
+  /** This says how many more bytes may put off `#nextFetch`. This ends a traitor's endless state. */
   #credit = 0;
   /** When each peer was last asked for a state, and when it was last sent one. */
   readonly #askedAt = new Map<ReplicaId, Micros>();

@@ -7,12 +7,12 @@ export type Status = MessageOf<"status">;
 interface Heard {
   readonly status: Status;
   readonly at: Micros;
-  /** How far this replica had got when the status arrived. */
+  /** This says how far this replica had got when the status arrived. */
   readonly executed: number;
 }
 
 export class Statuses {
-  /** The number of this replica's latest status. */
+  /** This is the number of this replica's latest status. */
   round = 0;
   readonly latest = new Map<ReplicaId, Heard>();
 

@@ -38,7 +38,7 @@ export class ViewChanges {
   #since: Micros = 0;
   /** An expired timer has no effect until this slot is executed. It is null until the timer expires. */
   #excusedUntil: number | null = null;
-  /** The factor of the timeout for requests, and since when a quarter of that timeout has been enough. */
+  /** These fields hold the factor of the timeout for requests, and since when a quarter of that timeout has been enough. */
   #timeoutFactor = 1;
   #quickSince: Micros = 0;
 

@@ -71,7 +71,7 @@ export const messages = union({
   askSnapshot: {},
   ...readMessages,
   ...leadershipTransferMessages,
-  /** An AppendEntries of a thrifty leader, whose entries are committed already. It gets a reply only if it fails. */
+  /** This is an AppendEntries of a thrifty leader, whose entries are committed already. It gets a reply only if it fails. */
   appendCommitted: appendEntries,
 });
 export type Message = Infer<typeof messages>;

@@ -49,7 +49,7 @@ export class ProgressTracker {
   readonly #timed: (Timed | null)[];
   /** The highest index that was ever sent to each follower. */
   readonly #sentIndex: number[];
-  /** The last index of each follower's latest probe. Its entries may be sent again before their reply arrives. */
+  /** This holds the last index of each follower's latest probe. Its entries may be sent again before their reply arrives. */
   readonly #probeEnd: number[];
 
   /**

@@ -12,15 +12,18 @@ const maxEarlyBytes = 256 * mebibyte;
 
 export class CatchUp {
   readonly transfer: LogTransfer<Entry>;
-  /** The most entries that a peer has reported as committed in this ballot. */
+  /** This holds the most entries that a peer has reported as committed in this ballot. */
   committed = 0;
   readonly #snapshots: SnapshotTransfer;
   readonly #effects: Output;
   readonly #state: State;
   readonly #observe: (ballot: Ballot) => void;
-  /** The replica that is asked, and the end of what it provides. */
+  /** This holds the replica that is asked, and the end of what it provides. */
   #donor: { readonly id: ReplicaId; readonly isLeader: boolean; readonly end: number } | null = null;
-  /** The leader's FastAcks that have arrived behind a gap, in runs without gaps. They are kept, so that no entry crosses the link twice. */
+  /**
+   * These are the leader's FastAcks that have arrived behind a gap, in runs without gaps. They are kept, so that no
+   * entry crosses the link twice.
+   */
   #early: MessageOf<"leaderAck">[][] = [];
   #earlyBytes = 0;
 
@@ -44,7 +47,7 @@ export class CatchUp {
     });
   }
 
-  /** The first slot whose entry is missing, or may differ from the leader's. */
+  /** Returns the first slot whose entry is missing, or may differ from the leader's. */
   get next(): number {
     return this.#state.isNormal ? this.#state.log.length : this.#state.committed;
   }

@@ -13,7 +13,7 @@ export class Election {
   readonly #env: Env;
   readonly #effects: Output;
   readonly #heartbeat: Micros;
-  /** When each replica last acknowledged anything. Its other messages do not count, because a deaf one sends those too. */
+  /** This says when each replica last acknowledged anything. Its other messages do not count, because a deaf one sends those too. */
   readonly #heardAt: Micros[];
   #linked: ReplicaSet;
   #leader: ReplicaId | null = null;
@@ -36,7 +36,7 @@ export class Election {
     this.resetTimer();
   }
 
-  /** The replicas that are linked and have acknowledged something within that time, and this one. */
+  /** Returns the replicas that are linked and have acknowledged something within that time, and this one. */
   upWithin(time: Micros): ReplicaSet {
     const { self, now, nearest } = this.#env;
     const heard = nearest.filter((replica) => replica === self || now - this.#heardAt[replica]! < time);

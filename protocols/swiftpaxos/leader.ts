@@ -11,9 +11,9 @@ export class Leader {
   readonly #env: Env;
   readonly #effects: Output;
   readonly #state: State;
-  /** The length of the log with which this ballot began. */
+  /** This is the length of the log with which this ballot began. */
   readonly #adopted: number;
-  /** The replicas that need no Sync any more. The leader is among them, because a Sync would make it its own follower. */
+  /** These replicas need no Sync any more. The leader is among them, because a Sync would make it its own follower. */
   #synced: ReplicaSet;
   /** The speculative state has executed the entries before this slot. It is -1 while there is none. */
   #speculated = -1;

@@ -37,7 +37,7 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
   #leader: Leader | null = null;
   #follower: Follower | null = null;
   #acks: Map<ReplicaId, MessageOf<"newLeaderAck">> | null = null;
-  /** The latest heartbeat of this ballot, which has what Sync needs besides the entries. */
+  /** This is the latest heartbeat of this ballot, which has what Sync needs besides the entries. */
   #heartbeat: MessageOf<"heartbeat"> | null = null;
   /** A NewLeader of this ballot gets no further reply before this time. */
   #nextAck: Micros = -Infinity;

@@ -38,7 +38,7 @@ export class Agreement {
    * which for an instance is its leader, so that no list has gaps.
    */
   readonly #decisions: (Decision | CommandId | undefined)[][] = Array.from({ length: 32 }, () => []);
-  /** The number of decisions that replicas have reported. */
+  /** This is the number of decisions that replicas have reported. */
   examined = 0;
 
   /** With `restarts`, replicas may report every decision again, so the attributes must be kept. */

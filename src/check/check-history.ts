@@ -28,7 +28,7 @@ import type { Transactions } from "./serializability/transactions.ts";
 import { whyVacuous } from "./vacuous.ts";
 import type { CheckName, Violation } from "./violation.ts";
 
-/** What a store promises its clients. A read-only operation counts as having begun `staleness` µs earlier. */
+/** Says what a store promises its clients. A read-only operation counts as having begun `staleness` µs earlier. */
 export type Guarantee = { readonly staleness: Micros } & (
   | { readonly model: "kv"; readonly consistency: "linearizable" | "sequential" }
   | { readonly model: TransactionModel; readonly consistency: IsolationLevel }
@@ -41,7 +41,7 @@ export const guaranteeOf = (model?: TransactionModel, readBy?: ReadKind, stalene
   return { model, consistency: "strict-serializable", staleness };
 };
 
-/** A history, which must be readable in the form that the guarantee's model takes. Only that form is asked for. */
+/** Represents a history, which must be readable in the form that the guarantee's model takes. Only that form is asked for. */
 export interface History {
   /** This is true if the recording ended at its size limit. */
   readonly isCut: boolean;
@@ -51,15 +51,15 @@ export interface History {
   transactions?(model: TransactionModel): Transactions;
 }
 
-/** What a checker has found. */
+/** Says what a checker has found. */
 export interface Found {
   readonly violations: readonly Violation[];
-  /** The limit that has stopped the search, and the keys that it has left undecided. */
+  /** These fields hold the limit that has stopped the search, and the keys that it has left undecided. */
   readonly limit?: "time" | "memory" | "invocations" | undefined;
   readonly undecidedKeys?: readonly string[];
-  /** The reason why it proves nothing that there is no violation. */
+  /** This says why the absence of a violation proves nothing. */
   readonly provesNothing?: string | null | undefined;
-  /** The violation in the checker's own terms. */
+  /** This is the violation in the checker's own terms. */
   readonly witness?: Witness<HistoryOperation>;
   readonly cycle?: SequentialWitness;
   readonly anomalies?: readonly Anomaly[];
@@ -68,10 +68,10 @@ export interface Found {
 }
 
 export interface HistoryVerdict extends Found {
-  /** The check of a run that the guarantee stands for. */
+  /** This is the check of a run that the guarantee stands for. */
   readonly check: CheckName;
   readonly holds: boolean | "unknown";
-  /** The number of operations that the verdict rests on. It is 0 unless the guarantee holds. */
+  /** This is the number of operations that the verdict rests on. It is 0 unless the guarantee holds. */
   readonly examined: number;
   readonly counts: OperationCounts;
   readonly provesNothing: string | null;

@@ -19,7 +19,7 @@ export type EventType = (typeof types)[number];
 
 const isFunction = (f: unknown): f is HistoryOperation["f"] => functions.includes(f as HistoryOperation["f"]);
 
-/** An event in which everything but the value has been validated. */
+/** Represents an event in which everything but the value has been validated. */
 export interface ValidEvent<Client> extends Pick<RecordedEvent, "value" | "position" | "givenKey"> {
   readonly type: EventType;
   readonly client: Client;
@@ -28,12 +28,12 @@ export interface ValidEvent<Client> extends Pick<RecordedEvent, "value" | "posit
   readonly key: string | null;
   readonly time: number | null;
   readonly line: number;
-  /** Its place in the order of events. It equals the line number until two events share a line. */
+  /** This is its place in the order of events. It equals the line number until two events share a line. */
   readonly place: number;
   readonly facts: Facts | undefined;
 }
 
-/** The approximate size of a fault in V8's heap. */
+/** This is the approximate size of a fault in V8's heap. */
 const faultBytes = 160;
 
 /**
@@ -51,7 +51,7 @@ const faultBytes = 160;
 export abstract class EventReader<Client, Operation> {
   /** The number of calls, including those that failed. */
   invoked = 0;
-  /** The approximate memory of the history. A subclass may add that of its operations. */
+  /** This is the approximate memory of the history. A subclass may add that of its operations. */
   bytes = 0;
   /** The lines of the process that injects faults. */
   faults: FaultEvent[] = [];
@@ -67,9 +67,9 @@ export abstract class EventReader<Client, Operation> {
   readonly #times = new Times();
   /** The open operations, by client or by the Id of Porcupine's events. */
   readonly #open = new Map<unknown, { readonly call: ValidEvent<Client>; readonly operation: Operation }>();
-  /** The clients of this file's processes. */
+  /** These are the clients of this file's processes. */
   readonly #clients = new Map<unknown, Client>();
-  /** Whether operations name keys, and whether they have invocations. The first operation decides. */
+  /** This says whether operations name keys, and whether they have invocations. The first operation decides. */
   #hasKeys: boolean | undefined;
   #hasCalls: boolean | undefined;
   #place = 0;

@@ -53,7 +53,7 @@ export class HistoryReader extends EventReader<number, Open> {
   readonly #versions: Versions;
   readonly #flags: Flags;
   readonly #keys = new Map<string, KeyUse>();
-  /** The client numbers that are in use in any file. */
+  /** These client numbers are in use in any file. */
   readonly #taken = new Set<number>();
   #nextFree = 0;
 

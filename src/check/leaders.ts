@@ -10,7 +10,7 @@ export class Leaders {
   readonly violations: Violation[] = [];
   readonly #leaders = new Map<number, { readonly replica: ReplicaId; readonly incarnation: number }>();
 
-  /** The number of ballots that replicas have reported. */
+  /** Returns the number of ballots that replicas have reported. */
   get examined(): number {
     return this.#leaders.size;
   }

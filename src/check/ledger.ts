@@ -59,7 +59,7 @@ interface LedgerSettings {
 
 export class Ledger {
   readonly violations: Violation[] = [];
-  /** The number of executions that each replica has reported, in all its incarnations. */
+  /** This holds the number of executions that each replica has reported, in all its incarnations. */
   readonly executions: Float64Array;
   /** The number of violations of each check. */
   readonly #reported: Partial<Record<Violation["check"], number>> = { ledger: 0 };

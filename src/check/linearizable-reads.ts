@@ -40,7 +40,7 @@ export interface StaleRead {
 }
 
 export class LinearizableReads {
-  /** The number of versions in reads that were compared with an earlier response. */
+  /** This is the number of versions in reads that were compared with an earlier response. */
   examined = 0;
   readonly #found: (read: StaleRead) => void;
   readonly #events: number[] = [];

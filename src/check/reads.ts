@@ -36,7 +36,7 @@ export class ReadChecker {
   /** The state that a local read saw at each position, indexed modulo `remembered`. */
   readonly #states = new Map<number, ResponseHeader & { readonly client: number }>();
   #localReads = 0;
-  /** The highest position that any client has seen. */
+  /** This is the highest position that any client has seen. */
   #highest = 0;
   #sharesPositions = false;
 
@@ -50,7 +50,7 @@ export class ReadChecker {
     return this.#violations;
   }
 
-  /** The number of reads that there was something to compare with. A read of several keys counts for each. */
+  /** Returns the number of reads that there was something to compare with. A read of several keys counts for each. */
   get examined(): number {
     this.#linearizable.check();
     return this.#linearizable.examined + this.#localReads;

@@ -26,7 +26,7 @@ interface Recorded {
   ended: { readonly type: "fail" | "info"; readonly at: number; readonly time: number } | null;
 }
 
-/** A write from before the recording began. Only the order of `called` and `returned` among such writes matters. */
+/** Represents a write from before the recording began. Only the order of `called` and `returned` among such writes matters. */
 export interface EarlierWrite {
   readonly client: number;
   readonly operation: Operation;
@@ -57,7 +57,7 @@ const lineLength = 90;
 
 /** The length of the punctuation around an entry of a scan. */
 const entryLength = 6;
-/** The length of the name and the punctuation around each access of a transaction. */
+/** This is the length of the name and the punctuation around each access of a transaction. */
 const accessLength = 16;
 
 const cutLine = `${JSON.stringify(cutEvent)}\n`;
@@ -83,7 +83,7 @@ export class RecordedHistory {
   readonly #log = new EventLog();
   /** For each client, the length of a line with its pending operation, or 0 if it has none. */
   readonly #pending: number[] = [];
-  /** The number and the sum of those lengths, and a moving average of the lengths of results. */
+  /** These fields hold the number and the sum of those lengths, and a moving average of the lengths of results. */
   #pendingCount = 0;
   #pendingLength = 0;
   #usualAnswer = 0;
@@ -202,7 +202,7 @@ export class RecordedHistory {
     return this.#pendingLength + this.#pendingCount * this.#usualAnswer;
   }
 
-  /** The operations that succeeded, whose condition failed, or whose outcome is unknown. */
+  /** Returns the operations that succeeded, whose condition failed, or whose outcome is unknown. */
   get operations(): readonly HistoryOperation[] {
     return this.#recorded.filter(({ ended }) => ended?.type !== "fail").map(({ recorded }) => recorded);
   }

@@ -1,4 +1,4 @@
-/** The names of the checks that a run can fail, and the form in which checkers report. */
+/** Defines the names of the checks that a run can fail, and the form in which checkers report. */
 export type CheckName =
   | "linearizable"
   | "serializable"
@@ -24,7 +24,7 @@ export interface Violation {
  */
 export type Examined = { readonly [check in CheckName]?: number };
 
-/** What checkers report. There is no field for success, which only `verdictOf` derives. */
+/** Checkers report in this form. There is no field for success, which only `verdictOf` derives. */
 export interface Evidence {
   readonly violations: readonly Violation[];
   readonly examined: Examined;

@@ -3,7 +3,7 @@ import { Recorded } from "../support/recorded.ts";
 import type { Catch } from "./hunter.ts";
 import { callMutated, type Check, type Mutant, type Schedule } from "./mutant.ts";
 
-/** The seed that last found each mutant. */
+/** This holds the seed that last found each mutant. */
 export const mutantSeeds = new Recorded<number>(new URL("seeds.json", import.meta.url));
 
 /** Runs up to `count` seeds from `first` on, until a check fails. */

@@ -1,4 +1,4 @@
-/** One mutant for each checker, and the commands that cannot find it. DESIGN.md explains the matrix. */
+/** Lists one mutant for each checker, and the commands that cannot find it. DESIGN.md explains the matrix. */
 import type { CheckName } from "../../src/check/violation.ts";
 import { mutants } from "./catalog.ts";
 import type { Mutant } from "./mutant.ts";
@@ -9,7 +9,7 @@ export type Column = "simulated" | "live" | "history" | "check";
 export interface Row<Check extends CheckName = CheckName> {
   readonly check: Check;
   readonly mutant: Pick<Mutant, "id" | "edits">;
-  /** The flags of `run`, and those of `fuzz`. */
+  /** These are the flags of `run`, and those of `fuzz`. */
   readonly run: string;
   readonly fuzz: string;
   /** The search for a failing seed begins here, which only saves time. The default is 1. */
@@ -18,7 +18,7 @@ export interface Row<Check extends CheckName = CheckName> {
   readonly fuzzReports?: CheckName;
   /** This tells the checker's violations from others that count for the same check. */
   readonly detail?: RegExp;
-  /** The reason for each column that does not apply. */
+  /** This holds the reason for each column that does not apply. */
   readonly except?: { readonly [column in Column]?: string };
 }
 
@@ -49,7 +49,7 @@ const simulatorOnly = { ...inside, live: "only the simulator sees each step of a
 const needsTables = "a simulated run passes no tables of requests to the store";
 const needsSchedule = "it needs votes of two ballots in an order that only the mode `steps` produces";
 
-/** The files that the flags below name. */
+/** The flags below name these files. */
 export const files = {
   "move.json": { name: "move", summary: "a range moves", steps: [{ at: "0s", move: { range: 1, to: 0 } }] },
 };

@@ -38,8 +38,9 @@ export interface Mutant {
   /** One of these checks must fail. If only others do, they have found a different mistake, perhaps in the edits. */
   readonly caughtBy: readonly Check[];
   /**
-   * How many seeds, from 1 on, the search may take to find it. Use ten times what was measured or more, because any
-   * change of a protocol or of the faults reshuffles the seeds. It is null if the tests rely on `schedule` alone.
+   * This says how many seeds, from 1 on, the search may take to find it. Use ten times what was measured or more,
+   * because any change of a protocol or of the faults reshuffles the seeds. It is null if the tests rely on `schedule`
+   * alone.
    */
   readonly bound: number | null;
   /** The settings that every run needs for the mistake to matter, or to be found soon. */

@@ -12,7 +12,7 @@ type Body = (...args: unknown[]) => unknown;
 
 const newSuite = (title: string) => ({ title, before: [] as Body[], after: [] as Body[] });
 let file = "";
-/** The suites that are being declared, from the file inwards. */
+/** These are the suites that are being declared, from the file inwards. */
 let suites = [newSuite("")];
 /** The body of a suite may be asynchronous, so these run one at a time once the file has loaded. */
 const undeclared: { suites: typeof suites; body: Body }[] = [];

@@ -1,4 +1,4 @@
-/** The table of README.md, which follows from the catalog. */
+/** Builds the table of README.md, which follows from the catalog. */
 import { mutants } from "./catalog.ts";
 import type { Mutant } from "./mutant.ts";
 

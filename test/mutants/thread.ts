@@ -1,4 +1,4 @@
-/** The thread of `callMutated` in mutant.ts. */
+/** This is the thread of `callMutated` in mutant.ts. */
 import { parentPort, workerData } from "node:worker_threads";
 
 await import("../../bin/register.js");

@@ -1,4 +1,4 @@
-/** Catching up over links of 1 Mbit/s and 200 ms, where the first reply takes longer than its timeout. */
+/** Tests catching up over links of 1 Mbit/s and 200 ms, where the first reply takes longer than its timeout. */
 import { defineWorkload, second } from "paxbench";
 import { evenTopology, simulateProtocol, type AnyProtocol } from "paxbench/testing";
 import { expect, test } from "vitest";

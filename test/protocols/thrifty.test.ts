@@ -1,4 +1,4 @@
-/** `--set thrifty=true`, on five replicas along a line. Replica r is r × 10 ms of round trip from the leader. */
+/** Tests `--set thrifty=true` on five replicas along a line. Replica r is r × 10 ms of round trip from the leader. */
 import { millisecond, Reader, second } from "paxbench";
 import { evenTopology, settingsFor, simulateProtocol } from "paxbench/testing";
 import { describe, expect, test } from "vitest";

@@ -19,7 +19,7 @@ const released = fileURLToPath(new URL(".", import.meta.url));
 const all = (kind: string, names: string): string[] => names.split(" ").map((name) => `${kind} ${name}`);
 const withRecords = (names: string) => ({ plain: all("record", names), compacted: ["snapshot 3"] });
 
-/** The encodings that each store stands for. */
+/** These are the encodings that each store stands for. */
 const stores = {
   "formats/snapshot-1": { plain: ["journal 2"], compacted: ["snapshot 1"] },
   "formats/snapshot-2": { plain: ["journal 2"], compacted: ["snapshot 2"] },

@@ -1,4 +1,4 @@
-/** What the recorder of stores and their tests share: a cluster on free ports, and requests as plain data. */
+/** The recorder of stores and their tests share a cluster on free ports, and requests as plain data. */
 import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";

@@ -1,4 +1,4 @@
-/** The values that commands derive from stored results, and the metrics of a service. Neither depends on a seed. */
+/** Defines the values that commands derive from stored results, and the metrics of a service. Neither depends on a seed. */
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -18,7 +18,7 @@ export function localRun(protocol: number, speed: number, changes: Partial<RunRe
   });
 }
 
-/** The machine's speed in each of six starts. */
+/** This holds the machine's speed in each of six starts. */
 const drift = [1, 0.5, 1.4, 0.7, 1.2, 0.9];
 
 /** Each protocol has its speed relative to protocol 0 in six starts. */

@@ -1,7 +1,7 @@
 /** The import rules of docs/development.md as data and code. Pure: files in, complaints out. */
 import { posix } from "node:path";
 
-/** The entries of src, and those of five of its folders. Each may import only those after it. */
+/** These are the entries of src, and those of five of its folders. Each may import only those after it. */
 const orders: Readonly<Record<string, readonly string[]>> = {
   src: ["cli", "extras", "report", "bench", "hosts", "cluster", "check", "index.ts", "sdk"],
   "src/extras": ["studies", "serve", "testing", "fuzz", "walk"],

@@ -1,4 +1,4 @@
-/** A child process that takes a core for half of the time, in seeded bursts. It ends with its parent. */
+/** This child process takes a core for half of the time, in seeded bursts. It ends with its parent. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { createRandom } from "../../src/sdk/core/random.ts";
 

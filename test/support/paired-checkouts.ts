@@ -31,7 +31,7 @@ export interface Load {
 
 export interface Speed {
   readonly opsPerSec: number;
-  /** The CPU time per operation of all nodes and the checker, and the load generator's share of it. */
+  /** This is the CPU time per operation of all nodes and the checker, and the load generator's share of it. */
   readonly cpuMicros: number;
   readonly generatorShare: number;
 }

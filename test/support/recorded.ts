@@ -1,4 +1,4 @@
-/** What a search has found, kept in a JSON file so that tests can try it first. ../mutants/record.ts writes these files. */
+/** Keeps what a search has found in a JSON file so that tests can try it first. ../mutants/record.ts writes these files. */
 import { readFileSync, writeFileSync } from "node:fs";
 
 export class Recorded<T> extends Map<string, T> {

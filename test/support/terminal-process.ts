@@ -1,4 +1,4 @@
-/** The process of terminal.ts. It runs each command that it receives, and replies with the exit code. */
+/** This is the process of terminal.ts. It runs each command that it receives, and replies with the exit code. */
 import { once, setMaxListeners } from "node:events";
 import { flushCompileCache, registerHooks } from "node:module";
 import { main } from "../../src/cli/main.ts";

@@ -6,7 +6,7 @@ import { withoutProgress, type Ended } from "./command.ts";
 import { byTier } from "./tiers.ts";
 import { quickOptions } from "./v8-options.ts";
 
-/** A process that runs one command at a time, and ends with its parent. */
+/** This process runs one command at a time, and ends with its parent. */
 export class Terminal {
   /** False once the process has ended, or has loaded a user's module, which it would never read again. */
   isClean = true;

@@ -1,6 +1,6 @@
 import { collectorOptions } from "../../src/hosts/runtime/tuning/v8.ts";
 
-/** The options of the quick tier's workers and terminals. The long tier runs with Node's defaults, as users do. */
+/** These are the options of the quick tier's workers and terminals. The long tier runs with Node's defaults, as users do. */
 export const quickOptions = [
   // Large buffers would make V8 mark the whole heap again and again.
   ...collectorOptions().filter((option) => option.startsWith("--external-memory")),

@@ -13,9 +13,9 @@ type Feature = "topology" | "sites" | "machine" | "partitions" | "transactions";
 export interface HostLimits {
   /** Error messages use this name for the host. */
   readonly name: string;
-  /** The faults that it can inject. */
+  /** The host can inject these faults. */
   readonly faults: readonly Fault["type"][] | "all";
-  /** The features that do not apply, each with the reason that an error message gives after the subject's name. */
+  /** These features do not apply. Each has the reason that an error message gives after the subject's name. */
   readonly refuses: Readonly<Partial<Record<Feature, string>>>;
   /** If this is set, only these options of the harness have an effect. */
   readonly harness?: readonly (keyof HarnessOptions)[];
@@ -82,7 +82,7 @@ export const hostKindOf = ({ transport, cluster }: Where, { external }: SubjectU
 export const limitsOf = (where: Where, subject: SubjectUse): HostLimits => hostLimits[hostKindOf(where, subject)];
 
 export interface Refusal {
-  /** The subject's name. */
+  /** This is the subject's name. */
   readonly name: string;
   readonly reason: string;
 }

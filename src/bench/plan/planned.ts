@@ -1,4 +1,4 @@
-/** A plan and its runs as plain data, and the settings that follow from them. */
+/** Defines a plan and its runs as plain data, and the settings that follow from them. */
 import { join } from "node:path";
 import type { OpenLoopSettings } from "../../cluster/client/open-loop.ts";
 import { millisecond, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";

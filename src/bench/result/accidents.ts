@@ -8,7 +8,7 @@ import type { MachineUsage } from "../../cluster/measure/usage.ts";
 import { isManagerIn, nodeNameIn } from "./partitions.ts";
 import type { RunResult, Warning } from "./result.ts";
 
-/** The name of each accident in tables and figures, by the rule of its warning. The worst comes first. */
+/** This holds the name of each accident in tables and figures, by the rule of its warning. The worst comes first. */
 const names = {
   unwritable: "quorum lost to a full or failed disk",
   quorum: "quorum lost",

@@ -1,4 +1,4 @@
-/** The verdicts in `result.json`, and what they rest on. */
+/** Defines the verdicts in `result.json`, and what they rest on. */
 import type { Guarantee } from "../../check/check-history.ts";
 import type { OperationCounts } from "../../check/operation-counts.ts";
 import type { CheckName, Examined, Violation } from "../../check/violation.ts";
@@ -51,11 +51,11 @@ export interface Verdicts {
    */
   readonly sample?: { readonly operations: number; readonly keys: number; readonly of: number } | null;
   readonly violations: readonly Violation[];
-  /** For each check that passed, how much it examined. docs/reading.md has the units. */
+  /** For each check that passed, this says how much it examined. docs/reading.md has the units. */
   readonly examined?: Examined;
   /** These checks are "unknown" because the run gave them nothing to examine. */
   readonly unexamined?: readonly CheckName[];
-  /** What the history or the sample was checked for, and how its operations ended. Both are absent if there was neither. */
+  /** This says what the history or the sample was checked for, and how its operations ended. Both are absent if there was neither. */
   readonly guarantee?: Omit<Guarantee, "staleness">;
   readonly operations?: OperationCounts;
 }

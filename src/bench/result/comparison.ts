@@ -54,7 +54,7 @@ export interface PointComparison {
   /** The same in a stable form for programs: `protocol=NAME&transport=sim&…`. */
   readonly key: string;
   readonly repeats: readonly [a: number, b: number];
-  /** The runs that had an accident, and count neither in `repeats` nor in `metrics`. It is absent if there are none. */
+  /** These are the runs that had an accident, and count neither in `repeats` nor in `metrics`. It is absent if there are none. */
   readonly accidents?: readonly [a: number, b: number];
   /** This is empty if all runs of one side had accidents. */
   readonly metrics: readonly MetricComparison[];

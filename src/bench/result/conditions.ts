@@ -1,5 +1,5 @@
 /**
- * The conditions of a run: everything but what is compared (protocol and options) and what is repeated (the seed).
+ * The conditions of a run are everything but what is compared (protocol and options) and what is repeated (the seed).
  * Reports group runs by this list, `compare` matches points by it, and captions and the terminal state it.
  */
 import { partitionCount, partitionSettings } from "./partitions.ts";

@@ -1,6 +1,6 @@
-/** Confidence intervals at 95 %. */
+/** Computes confidence intervals at 95 %. */
 
-/** A ratio and its interval. */
+/** Represents a ratio and its interval. */
 export interface Ratio {
   readonly ratio: number;
   readonly low: number;

@@ -32,7 +32,7 @@ type Observed = Pick<
 export interface Setup extends CpuSetup {
   /** Mean pause of a closed-loop client between its requests. */
   readonly thinkMs: number;
-  /** The utilization of the busiest link of a site that has only clients. */
+  /** This is the utilization of the busiest link of a site that has only clients. */
   readonly clientLink?: number;
 }
 

@@ -236,7 +236,7 @@ export interface ThresholdVerdict {
 /** Describes how a run of `--paired` compared with the first protocol's run beside it. */
 export interface Pairing {
   readonly baseline: string;
-  /** The number of clusters that took turns. */
+  /** This is the number of clusters that took turns. */
   readonly clusters: number;
   /** This is null if either run failed a check, had an accident or answered nothing. */
   readonly ratios: Readonly<Record<PairedMetric, number>> | null;
@@ -244,7 +244,7 @@ export interface Pairing {
 
 export type PairedMetric = "throughput" | "medianLatency";
 
-/** A protocol relative to the first one, over all starts. In a sweep, `varied` names the point. */
+/** Compares a protocol with the first one, over all starts. In a sweep, `varied` names the point. */
 export interface PairedResult extends Readonly<Record<PairedMetric, Ratio>> {
   readonly protocol: string;
   readonly baseline: string;

@@ -235,7 +235,7 @@ type Observed = Pick<
   readonly profiled: boolean;
   readonly isUnsynced?: boolean;
   readonly requestTimeoutMs?: number;
-  /** The largest share of a link's bandwidth that a live load's requests needed. */
+  /** This is the largest share of a link's bandwidth that a live load's requests needed. */
   readonly requestShare?: number;
   /** True if the load moves from site to site, so that throughput varies and leaders may follow it. */
   readonly loadMoves?: boolean;

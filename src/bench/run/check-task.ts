@@ -26,7 +26,7 @@ export interface CheckTask {
 /** Time limits in ms. A sample gets less, because the user did not ask for that check. */
 const timeout = 60_000;
 const sampleTimeout = 5_000;
-/** The memory limit of the search, in bytes. */
+/** This is the memory limit of the search, in bytes. */
 const memory = 2 ** 29;
 
 export default async (task: CheckTask): Promise<CheckedHistory> => {

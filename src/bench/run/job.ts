@@ -1,4 +1,4 @@
-/** One run of an experiment, and how its progress, its result or its failure is reported. */
+/** Defines one run of an experiment, and how its progress, its result or its failure is reported. */
 import { pluginFrames } from "../../sdk/core/thrown.ts";
 import type { Quorums } from "../../cluster/faults/quorums.ts";
 import { replayOf } from "../plan/replay.ts";

@@ -1,4 +1,4 @@
-/** The interface of a host, and what it returns. */
+/** Defines the interface of a host, and what it returns. */
 import type { Guarantee } from "../../check/check-history.ts";
 import type { WitnessView } from "../../check/linearizability/witness-view.ts";
 import type { OperationCounts } from "../../check/operation-counts.ts";
@@ -11,7 +11,7 @@ import type { NodesOutcome, RunHooks, RunOutcome } from "../../hosts/runtime/coo
 import type { Quorums } from "../../cluster/faults/quorums.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";
 
-/** A place where a cluster runs. `bench/plan/hosts.ts` has its limits, which the plan has been checked against. */
+/** A host is a place where a cluster runs. `bench/plan/hosts.ts` has its limits, which the plan has been checked against. */
 export interface Host {
   run(plan: Plan, run: PlannedRun, context: RunContext): Promise<Outcome>;
 }

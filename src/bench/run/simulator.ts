@@ -1,4 +1,4 @@
-/** The host of simulated runs. It has one thread, which keeps the compiled code of the protocols that it has run. */
+/** Hosts simulated runs. It has one thread, which keeps the compiled code of the protocols that it has run. */
 import { fileURLToPath } from "node:url";
 import { MessageChannel } from "node:worker_threads";
 import { Piscina } from "piscina";

@@ -26,7 +26,7 @@ interface Task<Op extends Interval> {
   /** True for a whole partition. False for a projection onto one key, which can only prove a violation. */
   readonly whole: boolean;
   search: Decision<Op> | undefined;
-  /** The number of operations by which the search is ahead of `pace`, or null if no projections are left to start. */
+  /** This is the number of operations by which the search is ahead of `pace`, or null if no projections are left to start. */
   lead: number | null;
 }
 

@@ -6,9 +6,9 @@ import { lost, type State } from "./model.ts";
 export const any = -1;
 
 export interface Appends {
-  /** The appends that certainly took effect, whether or not they returned. */
+  /** These appends certainly took effect, whether or not they returned. */
   readonly settled: ReadonlySet<number>;
-  /** The states that the remaining appends may extend on the way to an observed string, and those that they then produce. */
+  /** These are the states that the remaining appends may extend on the way to an observed string, and those that they then produce. */
   readonly extended: ReadonlySet<State>;
   readonly produced: ReadonlySet<State>;
 }

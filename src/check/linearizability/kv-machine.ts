@@ -39,7 +39,7 @@ export class KvMachine implements Machine {
   readonly #states: KvStates;
   readonly #texts: string[] = [];
   readonly #guards: Int32Array;
-  /** The state that each mismatch excludes. It is `any` for other operations. */
+  /** This holds the state that each mismatch excludes. It is `any` for other operations. */
   readonly #excluded: Int32Array;
   readonly #effects: Int32Array;
   /** This is 1 for an operation that every order must contain, and 0 for one that may be left out. */
@@ -56,7 +56,7 @@ export class KvMachine implements Machine {
   #requiredGuards = 0;
   /** The number of remaining operations that lead out of `lost`. */
   #resets = 0;
-  /** The number of remaining mismatches. */
+  /** This is the number of remaining mismatches. */
   #mismatches = 0;
 
   constructor(operations: readonly KeyOperation[]) {

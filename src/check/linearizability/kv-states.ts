@@ -16,7 +16,7 @@ export class KvStates {
   readonly #appends: boolean;
   /** The length of the prefix that each string shares with the previous one. */
   readonly #shared: Int32Array;
-  /** For each string, the nearest ones on either side that share less with their predecessors. */
+  /** For each string, this holds the nearest ones on either side that share less with their predecessors. */
   readonly #lessBefore: Int32Array;
   readonly #lessAfter: Int32Array;
   /** For each prefix state, the range [low, high) of `#sorted` that starts with it, and its length. */

@@ -76,13 +76,13 @@ export class Search<Op extends Interval> {
   readonly #stack: number[] = [];
   #deepest = 0;
 
-  /** For each operation, the one that its server seems to have answered before it, or -1. */
+  /** For each operation, this holds the one that its server seems to have answered before it, or -1. */
   readonly #ahead: Int32Array;
   /** The search guesses while the due operation is this one or a later one. */
   #guessesFrom: number;
-  /** The number of returns for which the guess was last suspended. It grows while guesses keep failing early. */
+  /** This is the number of returns for which the guess was last suspended. It grows while guesses keep failing early. */
   #pause = 1;
-  /** The number of steps since the first guess that the memo rests on or since the last progress, or -1 without a guess. */
+  /** This is the number of steps since the first guess that the memo rests on or since the last progress, or -1 without a guess. */
   #stalled = -1;
   /** The frames of the stack below this index may have skipped candidates because of a guess. */
   #doubtful = 0;

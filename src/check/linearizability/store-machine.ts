@@ -13,7 +13,7 @@ interface Steps {
   readonly repeats: boolean;
   /** True if no store could give its result. */
   readonly impossible: boolean;
-  /** True for a mismatch, which needs only one of its steps to be possible. */
+  /** This is true for a mismatch, which needs only one of its steps to be possible. */
   readonly isChoice: boolean;
 }
 

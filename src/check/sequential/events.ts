@@ -29,7 +29,7 @@ export interface Event {
   /** Its position in the chain, starting at 1. */
   readonly index: number;
   readonly needs: Fact[];
-  /** The facts that a mismatch expected, which cannot all hold. */
+  /** These are the facts that a mismatch expected, which cannot all hold. */
   readonly excludes: Fact[];
   readonly makes: Fact[];
   readonly writes: Set<string>;

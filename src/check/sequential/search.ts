@@ -28,9 +28,9 @@ export class Search {
   /** For each event, the number of predecessors that are not taken, and its successors. */
   readonly #lacking: number[];
   readonly #next: Event[][];
-  /** For each fact, how many remaining operations certainly need it, may need or exclude it, and establish it. */
+  /** For each fact, this says how many remaining operations certainly need it, may need or exclude it, and establish it. */
   readonly #left = new Map<Fact | undefined, { needs: number; uses: number; makers: number }>();
-  /** The number of remaining mismatches on each key. They may need a write whose value is never seen. */
+  /** This holds the number of remaining mismatches on each key. They may need a write whose value is never seen. */
   readonly #mismatches = new Map<string, number>();
   #open = 0;
   readonly #deadEnds = new Set<string>();

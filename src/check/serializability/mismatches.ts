@@ -10,7 +10,7 @@ import type { Observations } from "./observations.ts";
 import { countBelow, instantsOf, type RealTime } from "./real-time.ts";
 import { none } from "./transactions.ts";
 
-/** The instants between which each transaction took effect, if it did. */
+/** Represents the instants between which each transaction took effect, if it did. */
 interface Bounds {
   readonly earliest: Float64Array;
   readonly latest: Float64Array;

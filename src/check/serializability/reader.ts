@@ -15,9 +15,9 @@ type Process = Scalar | null;
 export class TransactionReader extends EventReader<Process, number> {
   readonly history: Transactions;
   readonly #accesses: Accesses;
-  /** The number of lines in earlier files. */
+  /** This is the number of lines in earlier files. */
   #offset = 0;
-  /** For each kind of write, whether its completions have a success flag. */
+  /** For each kind of write, this says whether its completions have a success flag. */
   readonly #isFlagged = new Map<string, boolean>();
 
   /** `initial` is the value that a read of an absent register returns, besides null. */

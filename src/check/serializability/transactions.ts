@@ -27,7 +27,7 @@ export class Transactions {
   /** The accesses of transaction `t` are `firstAccess[t]` … `firstAccess[t + 1] - 1`. */
   readonly firstAccess: number[] = [0];
 
-  /** The transactions that failed because a `cas` found another value. */
+  /** These transactions failed because a `cas` found another value. */
   readonly mismatches: number[] = [];
 
   // These have one entry for each access.

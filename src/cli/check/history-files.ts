@@ -33,7 +33,7 @@ export const historiesAt = (path: string): string[] => {
   throw new UsageError(`${path} has no history: paxbench run --history records one`);
 };
 
-/** The history of a run, and the checks that the run has failed. */
+/** Represents the history of a run, and the checks that the run has failed. */
 interface RunWithHistory {
   readonly file: string;
   readonly guarantee: Guarantee;

@@ -1,4 +1,4 @@
-/** The part of `paxbench check` for the model of a key-value store. */
+/** Implements `paxbench check` for the model of a key-value store. */
 import { basename } from "node:path";
 import { checkHistory } from "../../check/check-history.ts";
 import { initialHint, initialOf, withInitial } from "../../check/foreign/initial.ts";

@@ -18,7 +18,7 @@ const mebibyte = 2 ** 20;
 
 export type Result = CheckResult | SequentialResult | TransactionsResult;
 
-/** The result for a folder with the histories of several runs. */
+/** Represents the result for a folder with the histories of several runs. */
 export interface Results {
   readonly histories: readonly (Result & { readonly file: string })[];
 }

@@ -2,7 +2,7 @@
 import type { Guarantee, HistoryVerdict } from "../../check/check-history.ts";
 import type { Command } from "../command.ts";
 
-/** One history to check, with the flags that say how to read it and what to write. */
+/** Represents one history to check, with the flags that say how to read it and what to write. */
 export interface CheckRequest {
   readonly files: readonly string[];
   readonly guarantee: Guarantee;

@@ -45,7 +45,7 @@ type Completed = FuzzFlags & { readonly protocol: string };
 
 export interface Campaign {
   readonly flags: Completed;
-  /** The protocol's name in results and file names. */
+  /** This is the protocol's name in results and file names. */
   readonly name: string;
   /** With `--case`, this is replayed instead of the seeds. */
   readonly kept: KeptCase | null;

@@ -8,12 +8,12 @@ import type { OperationResult } from "../../sdk/core/operation.ts";
 import { replyBytes } from "../../sdk/core/replies.ts";
 import { requestBytes, type Request } from "../../sdk/core/request.ts";
 
-/** The weight of the latest operation in the mean size. */
+/** This is the weight of the latest operation in the mean size. */
 const gain = 1 / 16;
 
 export class Backoff {
   readonly #perByte: number;
-  /** The mean size of a request with its reply. */
+  /** This is the mean size of a request with its reply. */
   #bytes: number | null = null;
 
   /** `perByte` is the µs that one byte takes on the narrowest link. */

@@ -46,13 +46,13 @@ export class FinalSample {
   readonly #clock: { readonly now: Micros };
   readonly #began: Micros;
   readonly #scripts: Generator<Operation, void>[];
-  /** The keys that were followed, and those with known last writes that no client has set out to read. */
+  /** These are the keys that were followed, and those with known last writes that no client has set out to read. */
   readonly #followed: readonly string[];
   readonly #unread: string[];
-  /** The keys that a read has returned, and those whose last writes are in the history. */
+  /** These are the keys that a read has returned, and those whose last writes are in the history. */
   readonly #seen = new Set<string>();
   readonly #introduced = new Set<string>();
-  /** The keys of the latest write that has returned. */
+  /** These are the keys of the latest write that has returned. */
   #latest: readonly string[] | null = null;
   readonly #idleObservers: number[];
   #hasSeenValue = false;

@@ -29,7 +29,7 @@ export class HistoryBudget {
   readonly #duration: Micros;
   readonly #hasScenario: boolean;
   #began: Micros = 0;
-  /** The room when the load began. */
+  /** This is the room when the load began. */
   #room = 0;
   #delays = 0;
 

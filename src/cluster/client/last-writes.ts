@@ -26,18 +26,18 @@ interface Write extends EarlierWrite {
   overwrites: boolean;
   returned: number;
   returnedAt: Micros;
-  /** The write of another key in the same transaction. */
+  /** This is the write of another key in the same transaction. */
   readonly next: Write | null;
 }
 
 class FollowedKey {
-  /** The writes in the order of their returns. Those before `first` have certainly been overwritten. */
+  /** These are the writes in the order of their returns. Those before `first` have certainly been overwritten. */
   writes: Write[] = [];
   first = 0;
   appends = 0;
   /** Writes that had returned by this event were dropped, or -1. They matter unless a later write has overwritten the key. */
   droppedAt = -1;
-  /** The latest call among the writes that have overwritten the key. */
+  /** This is the latest call among the writes that have overwritten the key. */
   overwrittenAt = 0;
 
   add(write: Write): void {
@@ -71,11 +71,11 @@ export class LastWrites {
   spansKeys = false;
   readonly #clock: { readonly now: Micros };
   readonly #keys = new Map<string, FollowedKey>();
-  /** The writes of followed keys in each client's open request. */
+  /** These are the writes of followed keys in each client's open request. */
   readonly #open: (Write | null)[];
-  /** The number of writes for which each bucket is still watched. */
+  /** This holds the number of writes for which each bucket is still watched. */
   readonly #watched = new Int32Array(buckets).map((_, bucket) => (bucket % 64 === 0 ? longWatch : shortWatch));
-  /** The same at `beginTail`. Writes were skipped in the buckets that had run out. */
+  /** This keeps their state at `beginTail`. Writes were skipped in the buckets that had run out. */
   #watchedBeforeTail = this.#watched;
   /** No write has been skipped since this event. It is -1 before `beginTail`. */
   #tailFrom = -1;
@@ -117,7 +117,7 @@ export class LastWrites {
     });
   }
 
-  /** The followed keys that the load has tried to write, in an order that does not depend on when it did. */
+  /** Returns the followed keys that the load has tried to write, in an order that does not depend on when it did. */
   get keys(): string[] {
     return [...this.#keys.keys()].sort((a, b) => hashText(a) - hashText(b));
   }

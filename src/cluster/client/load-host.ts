@@ -61,7 +61,7 @@ export interface LoadPlan extends Pick<
   readonly drawsStarts?: boolean;
   /** This share of the clients sends each request to one replica, although the protocol lets them learn from votes. */
   readonly unicast?: number | undefined;
-  /** The µs that one byte takes on the narrowest link. By default bandwidth is unlimited. */
+  /** One byte takes this many µs on the narrowest link. By default bandwidth is unlimited. */
   readonly slowestByte?: number;
   /** Clients probe the replicas that they have left; see probes.ts. An external system would execute the copies again. */
   readonly probes?: boolean;

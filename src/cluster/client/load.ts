@@ -88,7 +88,7 @@ export class Load implements ClientHost, OpenLoopHost {
   /** This is null in a load without transactions. */
   readonly #transactions: TransactionClients | null;
   readonly #readsSnapshots: boolean;
-  /** The histories that the clients' operations go into now. */
+  /** These are the histories that the clients' operations go into now. */
   readonly #histories: RecordedHistory[];
   /** This is null if there will be no final sample, or once that has begun. */
   #lastWrites: LastWrites | null;

@@ -20,7 +20,7 @@ export interface OpenLoopHost {
 
 /** Session s of client c has the index s × `stride` + c. */
 export class OpenLoop {
-  /** The number of open requests. */
+  /** This is the number of open requests. */
   open = 0;
   readonly #arrivals: Arrivals;
   readonly #stride: number;

@@ -24,9 +24,9 @@ export class Probes {
   readonly #group: Group;
   readonly #timeout: Micros;
   #open: Probe[] = [];
-  /** For each replica, when it may be probed again. */
+  /** For each replica, this says when it may be probed again. */
   readonly #nextAt: Micros[] = [];
-  /** For each replica, when its latest successful probe was sent, and the latest one that went through the log. */
+  /** For each replica, this says when its latest successful probe was sent, and the latest one that went through the log. */
   readonly #servedAt: Micros[] = [];
   readonly #loggedAt: Micros[] = [];
 

@@ -13,14 +13,14 @@ import type { Hint } from "../../sdk/core/replies.ts";
 import type { Request } from "../../sdk/core/request.ts";
 import type { Probes } from "./probes.ts";
 
-/** The replica that a client tries first: the nearest one, or the leader. */
+/** Says which replica a client tries first: the nearest one, or the leader. */
 export type Ask = "nearest" | "leader";
 
 /** Returns the replicas that a client may ask. `nearest` has all of them, by their distance. */
 export const askOrder = (nearest: readonly ReplicaId[], witnesses = noReplicas): readonly ReplicaId[] =>
   nearest.filter((replica) => !hasReplica(witnesses, replica));
 
-/** The requests that go to a client's first replica even after that has timed out. */
+/** Says which requests go to a client's first replica even after that has timed out. */
 export type Sticky = "none" | "reads" | "all";
 
 /**
@@ -34,11 +34,11 @@ const failbackTimeouts = 10;
 
 /** The sessions of an open-loop client share its route, so only one of them has to notice a failure. */
 export class Route {
-  /** All replicas, spares included, by their distance. */
+  /** This lists all replicas, spares included, by their distance. */
   readonly #order: readonly ReplicaId[];
-  /** Those of them that are members, as far as the client knows, in the order in which they are tried. */
+  /** This lists those that are members, as far as the client knows, in the order in which they are tried. */
   replicas: readonly ReplicaId[];
-  /** The latest leader's hint, if the client asks the leader. */
+  /** This is the latest leader's hint, if the client asks the leader. */
   #leader: Hint | null = null;
   /** The number of the latest change of members that the client knows of. */
   #changes = 0;
@@ -49,14 +49,14 @@ export class Route {
   #failedOverAt: Micros | null = null;
   /** The clients of a site share these. */
   readonly probes: Probes | null;
-  /** When the latest attempt that has timed out was sent. */
+  /** This says when the latest attempt that has timed out was sent. */
   #silentSince: Micros = 0;
   /** A request through the log has timed out. Reads beside it then prove nothing, because an isolated replica may serve them. */
   #needsLog = false;
   hint: RoutingHint | null = null;
   /** The hint is ignored for a while after a replica that it names has timed out. */
   #ignoresHintUntil: Micros = 0;
-  /** When the hint last got a second chance; see `served`. */
+  /** This says when the hint last got a second chance; see `served`. */
   #hintResumedAt: Micros = -Infinity;
 
   /** Without `members`, all replicas are members. */

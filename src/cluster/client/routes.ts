@@ -14,7 +14,7 @@ export class Routes {
   readonly #unused: readonly ReadonlyMap<number, Route>[];
   /** For each group, the routes by client. */
   readonly #used: readonly Map<number, Route>[];
-  /** The probes of each group and site. */
+  /** These are the probes of each group and site. */
   readonly probes: readonly Probes[][];
   readonly #siteOf: (client: number) => number;
   readonly #stickyOf: (client: number) => Sticky;

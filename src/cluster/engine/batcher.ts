@@ -20,7 +20,7 @@ import type { Request } from "../../sdk/core/request.ts";
 const kinds = 4;
 
 export class Batcher implements Touched {
-  /** One batch of each kind. A second set follows once a client has failed over to this replica. */
+  /** There is one batch of each kind. A second set follows once a client has failed over to this replica. */
   readonly batches: Batch[];
   readonly #newBatches: () => Batch[];
   /** This is null if the protocol orders all commands, or if a batch has only one request. */

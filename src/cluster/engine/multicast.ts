@@ -1,4 +1,4 @@
-/** The engine's side of requests that clients send to all replicas; see sdk/core/multicast.ts. */
+/** Implements the engine's side of requests that clients send to all replicas; see sdk/core/multicast.ts. */
 import { InvariantError } from "../../sdk/core/assert.ts";
 import { DecodeError, Reader, Writer } from "../../sdk/core/bytes.ts";
 import { everyKey, noop, type Command } from "../../sdk/core/command.ts";

@@ -66,9 +66,9 @@ export class GroupChecks {
   readonly reads: ReadChecker;
   /** Collects the violations that replicas, or the clients of another process, have found by themselves. */
   readonly reported: Violation[] = [];
-  /** The reads that the clients of other processes have examined. */
+  /** This counts the reads that the clients of other processes have examined. */
   reportedReads = 0;
-  /** The steps after which the host has asserted a replica's invariants. */
+  /** This counts the steps after which the host has asserted a replica's invariants. */
   assertedSteps = 0;
   /** No checker looks at these replicas any more. */
   traitors = noReplicas;

@@ -39,7 +39,7 @@ export interface Counts extends ReadCounts, TransactionCounts {
   /** In an open loop, the requests that were due, and those that were dropped because too many were pending. */
   arrived: number;
   dropped: number;
-  /** The writes that a client sent again without having a reply. */
+  /** This counts the writes that a client sent again without having a reply. */
   repeated: number;
   /** The longest time without a reply to any client. */
   longestStall: Micros;

@@ -27,7 +27,7 @@ export const diskTimeSince = (earlier: DiskTime, later: DiskTime): DiskTime => (
   busy: later.busy - earlier.busy,
 });
 
-/** The time that some traffic takes on the link between two nodes. */
+/** Represents the time that some traffic takes on the link between two nodes. */
 export interface LinkTime {
   readonly from: number;
   readonly to: number;
@@ -42,9 +42,9 @@ export interface IoUsage {
    * For each sender and receiver, how long the link needs to transmit what was sent. It is 0 if bandwidth is unlimited.
    */
   readonly links: readonly (readonly Micros[])[];
-  /** The parts of those times that are a live load's requests, which do not queue with the rest. */
+  /** These are the parts of those times that are a live load's requests, which do not queue with the rest. */
   readonly requests?: readonly LinkTime[];
-  /** The times of the links of sites that have only clients. */
+  /** These are the times of the links of sites that have only clients. */
   readonly clientLinks?: readonly Micros[];
 }
 
@@ -58,6 +58,6 @@ export interface MachineUsage {
   readonly stolen: Micros;
   /** The time of the coordinator's process, with all its threads. */
   readonly coordinator: Micros;
-  /** The periods of a CPU quota, and how many of them it cut short. It is absent without a quota. */
+  /** These are the periods of a CPU quota, and how many of them it cut short. It is absent without a quota. */
   readonly quota?: { readonly periods: number; readonly throttled: number };
 }

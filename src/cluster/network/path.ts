@@ -18,7 +18,7 @@ export class Path {
   readonly #random: Random;
   /** The time at which everything sent so far has been transmitted. */
   #free = 0;
-  /** The same for the messages of replicas alone. */
+  /** This is the same for the messages of replicas alone. */
   #freeOfReplicas = 0;
   #lastArrival: Micros = 0;
 
@@ -82,8 +82,8 @@ export class Path {
 }
 
 /**
- * A connection of clients over a link between two sites. It shares the link's bandwidth and has its delay. It is spared
- * the other faults, so that clients can still ask an isolated replica.
+ * Represents a connection of clients over a link between two sites. It shares the link's bandwidth and has its delay.
+ * It is spared the other faults, so that clients can still ask an isolated replica.
  */
 export class ClientPath extends Path {
   readonly #link: Path;

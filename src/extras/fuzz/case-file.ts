@@ -16,12 +16,12 @@ import { readText } from "../../sdk/text/file.ts";
 import { nameField, shaped } from "../../sdk/text/shaped.ts";
 
 export interface Replayed {
-  /** The version that saved the case, if the file names it, and what it found. */
+  /** These fields hold the version that saved the case, if the file names it, and what it found. */
   readonly version: string | null;
   readonly finding: { readonly kind: string; readonly detail: string } | null;
   /** This is "unknown" if nothing differs, but the case is too old to record requests and messages. */
   readonly followed: boolean | "unknown";
-  /** Where the replay left its recording, if it did. */
+  /** This says where the replay left its recording, if it did. */
   readonly divergence: string | null;
   /** If this is true, the violation is that of a similar run. It is null if none was tried; see similar.ts. */
   readonly similarRunFails: boolean | null;
@@ -32,7 +32,7 @@ const schema = "paxbench.fuzz-case/1";
 const shape = z
   .object({
     schema: z.literal(schema),
-    /** The version that wrote the file. Releases up to 0.4.0 wrote neither this nor `recording`. */
+    /** This is the version that wrote the file. Releases up to 0.4.0 wrote neither this nor `recording`. */
     version: nameField.optional(),
     /** These are stored as the user typed them. */
     protocol: z.string(),

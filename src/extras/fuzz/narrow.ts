@@ -1,6 +1,6 @@
 /**
- * The mode `narrow`: a seed's run of the mode `time`, with limited bandwidth, long values and a slow replica on top. In
- * some runs the clients ask the leader, so that their requests cross those links too.
+ * The mode `narrow` is a seed's run of the mode `time`, with limited bandwidth, long values and a slow replica on top.
+ * In some runs the clients ask the leader, so that their requests cross those links too.
  */
 import { millisecond, second } from "../../sdk/core/ids.ts";
 import { createRandom } from "../../sdk/core/random.ts";

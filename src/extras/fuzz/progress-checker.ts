@@ -44,7 +44,7 @@ export class ProgressChecker {
   readonly #protocol: Protocol;
   readonly #options: object;
   readonly #case: SteadyCase;
-  /** The bytes that were sent to each replica before the fault. */
+  /** These are the bytes that were sent to each replica before the fault. */
   readonly #receivedBefore: number[];
 
   constructor(protocol: Protocol, options: object, steadyCase: SteadyCase) {

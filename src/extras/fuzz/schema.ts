@@ -24,7 +24,7 @@ const options = z.record(z.string(), z.union([z.string(), z.number(), z.boolean(
 const listOf = <T extends z.ZodType>(item: T) => z.array(item).readonly();
 const maxClients = 2 ** 16;
 
-/** The schema of a type that is declared elsewhere. It does not compile if it lacks a field, even an optional one. */
+/** Returns the schema of a type that is declared elsewhere. It does not compile if it lacks a field, even an optional one. */
 const allOf = <T>(shape: { [K in keyof Required<T>]: z.ZodType<T[K]> }) => fields(shape) as unknown as z.ZodType<T>;
 
 /** All of them are optional, because cases that earlier versions stored have none. */
@@ -92,7 +92,7 @@ export const timedCase = fields({
   clients: count,
   /** The round-trip times from the row's site to the column's. */
   rttMs: listOf(listOf(count)),
-  /** The bandwidth of every link in Mbit/s. By default it is unlimited. */
+  /** This is the bandwidth of every link in Mbit/s. By default it is unlimited. */
   mbps: count.positive().optional(),
   /** If this is set, it replaces the workload, and progress is checked while it goes on. */
   steady: allOf<SteadyLoad>({ valueBytes: whole.min(32).max(mebibyte), interval: whole.min(1) }).optional(),
@@ -142,13 +142,13 @@ const operation = z.discriminatedUnion("type", [
   fields({ type: z.literal("txn"), operations: z.array(keyOperation).min(1), call: bytes.optional() }),
 ]);
 
-/** What happened in a run. Replicas are numbered as in its diagram, through all groups. */
+/** This says what happened in a run. Replicas are numbered as in its diagram, through all groups. */
 export const recording = fields({
-  /** The operations of each client, in order. */
+  /** These are the operations of each client, in order. */
   operations: z.array(z.array(operation)),
-  /** Each attempt at a request: its time, client, sequence number and replica. */
+  /** This holds each attempt at a request: its time, client, sequence number and replica. */
   requests: z.array(z.tuple([count, whole, z.number().int(), whole])),
-  /** The messages between replicas. The checksum covers their times, ends and bytes. */
+  /** These are the messages between replicas. The checksum covers their times, ends and bytes. */
   messages: fields({ count: whole, checksum: whole }),
 });
 

@@ -1,5 +1,5 @@
 /**
- * The cases of the mode `progress`: a steady load of writes that do not conflict, and at most one fault. They are so
+ * A case of the mode `progress` has a steady load of writes that do not conflict, and at most one fault. They are so
  * simple that progress-checker.ts can tell what any protocol should achieve while the load goes on.
  */
 import { millisecond, second, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
@@ -19,7 +19,7 @@ export interface SteadyLoad {
   readonly interval: Micros;
 }
 
-/** What happens to one replica: it is down for `time`, its messages are that late, or each input takes it that long. */
+/** Says what happens to one replica: it is down for `time`, its messages are that late, or each input takes it that long. */
 export interface Trouble {
   readonly type: "down" | "late" | "slow";
   readonly replica: ReplicaId;

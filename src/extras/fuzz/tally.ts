@@ -11,7 +11,7 @@ export interface Reached {
   readonly seeds: number;
 }
 
-/** A finding that fails no seed. */
+/** A remark is a finding that fails no seed. */
 export interface Remark {
   readonly seed: number;
   readonly mode: string;
@@ -31,7 +31,7 @@ export interface Tally {
   readonly excluded: FaultCounts;
   /** This has every rare state, including those that were never reached. */
   readonly coverage: Readonly<Record<string, Reached>>;
-  /** The first few, in the order of their seeds. */
+  /** Only the first few are kept, in the order of their seeds. */
   readonly remarks: readonly Remark[];
 }
 

@@ -75,7 +75,7 @@ export interface Traced extends CaseOutcome {
   readonly seed: number;
   readonly limits: CaseLimits;
   readonly run: TracedRun;
-  /** The run as it went this time. */
+  /** This is the run as it went this time. */
   readonly kept: Kept;
 }
 

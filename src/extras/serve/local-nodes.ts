@@ -1,4 +1,4 @@
-/** The node processes that belong to this `paxbench serve`, and what they report. */
+/** Runs the node processes that belong to this `paxbench serve`, and collects what they report. */
 import { EventEmitter } from "node:events";
 import { startNode, type Launch } from "../../hosts/runtime/processes/node-process.ts";
 import type { Child } from "../../hosts/supervisor/child.ts";

@@ -1,4 +1,4 @@
-/** The fixed runs of the conformance suite in which progress is checked while the load goes on. */
+/** Defines the fixed runs of the conformance suite in which progress is checked while the load goes on. */
 import { millisecond, second } from "../../sdk/core/ids.ts";
 import type { FuzzCase } from "../fuzz/case.ts";
 import { steadyCase, type Trouble } from "../fuzz/steady.ts";
@@ -11,7 +11,7 @@ interface ProgressRun {
   readonly rttMs: number;
   readonly mbps?: number;
   readonly clients: number;
-  /** The bytes of one write of each client. A client writes at most five times a second. */
+  /** This counts the bytes of one write of each client. A client writes at most five times a second. */
   readonly roundBytes: number;
   readonly trouble?: Trouble;
 }

@@ -30,7 +30,7 @@ export interface CallHost {
 }
 
 export class LinKvClients {
-  /** The errors that are no result of an operation. */
+  /** These errors are no result of an operation. */
   readonly failures = new Failures();
   /** See `Workload.stickyClients`. */
   areSticky = false;

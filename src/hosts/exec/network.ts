@@ -28,7 +28,7 @@ export interface Endpoint {
 
 class Link {
   readonly path: Path;
-  /** The traffic of clients and services between the same two sites. */
+  /** This is the traffic of clients and services between the same two sites. */
   readonly clients: ClientPath;
   /** Each cut adds one, which loses the messages in flight. */
   cuts = 0;

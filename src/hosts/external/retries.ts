@@ -1,4 +1,4 @@
-/** How clients retry at a system that need not have sessions, where a repeated request may take effect twice. */
+/** Decides how clients retry at a system that need not have sessions, where a repeated request may take effect twice. */
 import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
 import { isReadOnly, type Operation } from "../../sdk/core/operation.ts";
 

@@ -4,7 +4,7 @@ import { createRandom } from "../../sdk/core/random.ts";
 import type { Workload } from "../../sdk/core/workload.ts";
 
 export interface Demand {
-  /** The most bytes, and the most keys, in one operation. */
+  /** These are the most bytes, and the most keys, in one operation. */
   readonly bytes: number;
   readonly keys: number;
   readonly types: ReadonlySet<Operation["type"]>;

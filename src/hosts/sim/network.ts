@@ -31,16 +31,16 @@ export interface Link {
 
 /** The directed links between the nodes. A cut link loses what is in flight and what is sent later. */
 export class Network {
-  /** The links of sites that have only clients, in the order of their first use. */
+  /** These are the links of sites that have only clients, in the order of their first use. */
   readonly clientLinks: Path[] = [];
   readonly #settings: NetworkSettings;
   readonly #layout: Layout;
   readonly #random: Random;
   readonly #isRecorded: boolean;
   readonly #nodes: number;
-  /** The site of each end. */
+  /** This holds the site of each end. */
   readonly #sites: readonly number[];
-  /** The connections of clients that were used so far, indexed by `from × ends + to`. */
+  /** These are the connections of clients that were used so far, indexed by `from × ends + to`. */
   readonly #clientPaths = new Map<number, Path>();
   /** This is indexed by `from × nodes + to`, and has only the links that exist. */
   readonly #links = new Map<number, Link>();
@@ -91,7 +91,7 @@ export class Network {
     return this.#links.values().every(({ path }) => path.condition === healthy);
   }
 
-  /** The time that all links between nodes together have spent transmitting. It stays 0 if bandwidth is unlimited. */
+  /** Returns the time that all links between nodes together have spent transmitting. It stays 0 if bandwidth is unlimited. */
   get transmitting(): Micros {
     return this.#links.values().reduce((sum, { path }) => sum + path.transmitting, 0);
   }

@@ -1,6 +1,6 @@
 /**
- * The behaviour of the simulator's earlier revisions. A saved fuzz case shows its failure only if everything around the
- * protocol acts as it did, so it is replayed under the revision that found it.
+ * Defines the behaviour of the simulator's earlier revisions. A saved fuzz case shows its failure only if everything
+ * around the protocol acts as it did, so it is replayed under the revision that found it.
  *
  * To change when or where clients, operators or the engine send, add a field here, keep its old value in the existing
  * revisions, and append a revision. test/released/failures.test.ts fails after such a change without one.

@@ -50,7 +50,7 @@ import type { SimulationHooks, SimulationSettings, World } from "./world.ts";
 export interface SimulationOutcome extends Evidence, SimulatedUsage, StepsOutcome, RangesOutcome {
   readonly recorder: Recorder;
   readonly warmedUp: WarmedUp;
-  /** The length of the measured window, which a `HistoryBudget` may end early. */
+  /** This is the length of the measured window, which a `HistoryBudget` may end early. */
   readonly measured: Micros;
   /** The checks that this run could not decide, unless they are among the violations. */
   readonly undecided: readonly CheckName[];
@@ -108,7 +108,7 @@ const floodCheckInterval = 64;
 
 /** Ends a run whose messages or timers pile up without bound. */
 export class FloodError extends InvariantError {
-  /** The first violation that each group had until then. */
+  /** This holds the first violation that each group had until then. */
   violations: readonly Violation[] = [];
 }
 

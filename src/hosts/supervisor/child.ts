@@ -1,4 +1,4 @@
-/** One child process, which does not outlive this process. All signals to nodes are sent from here. */
+/** Wraps one child process, which does not outlive this process. All signals to nodes are sent from here. */
 import type { ChildProcess } from "node:child_process";
 import { graceSeconds, guard } from "./guardian.js";
 

@@ -4,7 +4,7 @@ import type { Child } from "./child.ts";
 export class Supervisor {
   readonly #start: (node: number) => Child;
   readonly #children = new Map<number, Child>();
-  /** The nodes that will be started as soon as their process has ended. */
+  /** These nodes will be started as soon as their process has ended. */
   readonly #restarting = new Set<number>();
   #isEnding = false;
 
@@ -13,7 +13,7 @@ export class Supervisor {
     for (const node of nodes) this.#children.set(node, start(node));
   }
 
-  /** The latest process of each node. */
+  /** Returns the latest process of each node. */
   get children(): ReadonlyMap<number, Child> {
     return this.#children;
   }

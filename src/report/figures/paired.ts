@@ -1,4 +1,4 @@
-/** The figures of paired runs: ratios to the first protocol with their intervals, around a line at 1. */
+/** Draws the figures of paired runs: ratios to the first protocol with their intervals, around a line at 1. */
 import type { TopLevelSpec } from "vega-lite";
 import { isGeneratorLimited } from "../../bench/result/caveats.ts";
 import { isOffered, nounOf, type PairedMeasure, ratioOf, relativesOf, verdictText } from "../findings/paired.ts";

@@ -1,4 +1,4 @@
-/** The ratios of paired runs to their first protocol, as the terminal, tables, figures and findings show them. */
+/** Computes the ratios of paired runs to their first protocol, as the terminal, tables, figures and findings show them. */
 import { type MetricComparison, verdictOf } from "../../bench/result/comparison.ts";
 import { meanRatio, type Ratio } from "../../bench/result/interval.ts";
 import { keptUp } from "../../bench/result/limit.ts";
@@ -27,11 +27,11 @@ export function nounOf({ noun, pooled }: PairedMeasure, runs: readonly RunResult
   return pooled && runs.some(sitesDiffer) ? `pooled ${noun}` : noun;
 }
 
-/** The paired runs of a series at one point, and those to which their ratios refer. */
+/** Represents the paired runs of a series at one point, and those to which their ratios refer. */
 export interface Relative extends Entry {
   /** It has no runs if the report leaves the first protocol out. */
   readonly baseline: Entry;
-  /** The ratios of each start that has any. */
+  /** These are the ratios of each start that has any. */
   readonly samples: readonly Readonly<Record<PairedMetric, number>>[];
 }
 

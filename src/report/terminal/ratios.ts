@@ -16,7 +16,7 @@ import { table } from "./table.ts";
 import { prose } from "./terminal.ts";
 
 interface Point {
-  /** The value of each key that a sweep varies. */
+  /** This holds the value of each key that a sweep varies. */
   readonly values: readonly string[];
   readonly entries: readonly Entry[];
 }

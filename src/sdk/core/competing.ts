@@ -7,7 +7,7 @@ import { isOperation, type KeyOperation, type Operation } from "./operation.ts";
 import { mixBits } from "./random.ts";
 import type { Workload } from "./workload.ts";
 
-/** What a key probably holds, and what it held before. Null means that it is absent, or that its value is unknown. */
+/** Says what a key probably holds, and what it held before. Null means that it is absent, or that its value is unknown. */
 interface Guess {
   value: Uint8Array | null;
   replaced: Uint8Array | null;

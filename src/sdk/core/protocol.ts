@@ -108,7 +108,7 @@ export interface Env {
   /** This replica's monotonic clock. It does not advance during a step. */
   readonly now: Micros;
   readonly random: Random;
-  /** The setting `batch`. A protocol that forms batches itself puts at most this many requests into one. */
+  /** This is the setting `batch`. A protocol that forms batches itself puts at most this many requests into one. */
   readonly batch?: number;
   /** This is undefined if each input is handled alone: with `batch=1`, or in a simulation in which work takes no time. */
   readonly turn?: Turn;

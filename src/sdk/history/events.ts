@@ -12,7 +12,7 @@ export interface RecordedEvent {
   readonly f: unknown;
   /** The key as a string, or null if the event has none. */
   readonly key: string | null;
-  /** For a model of transactions, the key as the file has it. */
+  /** For a model of transactions, this is the key as the file has it. */
   readonly givenKey?: unknown;
   readonly value: unknown;
   readonly time: unknown;

@@ -4,7 +4,7 @@ import { mebibyte } from "../core/option.ts";
 import type { Env } from "../core/protocol.ts";
 import { SendWindow } from "./send-window.ts";
 
-/** The positions from `from` up to but excluding `end`, and a replica that has them. */
+/** Represents the positions from `from` up to but excluding `end`, and a replica that has them. */
 interface Range {
   readonly donor: ReplicaId;
   readonly from: number;
@@ -12,7 +12,7 @@ interface Range {
 }
 
 interface Settings<Entry> {
-  /** The first timeout of a request. Parts delay other messages on their link by about a quarter of it. */
+  /** This is the first timeout of a request. Parts delay other messages on their link by about a quarter of it. */
   readonly timeout: Micros;
   readonly partBytes?: number;
   readonly byteSizeOf: (entry: Entry) => number;
@@ -31,7 +31,7 @@ interface Request<Entry> {
   readonly part: Part<Entry>;
   readonly sentAt: Micros;
   readonly isRepeat: boolean;
-  /** When the request counts as lost, because a later one was answered. */
+  /** This says when the request counts as lost, because a later one was answered. */
   lostAt: Micros;
 }
 
@@ -43,7 +43,7 @@ interface Donor<Entry> {
   waitsSince: Micros;
   timeout: Micros;
   sendsSnapshot: boolean;
-  /** For the latest requests that left together: when the first reply arrived, and the bytes that have followed it. */
+  /** For the latest requests that left together, this holds when the first reply arrived, and the bytes that have followed it. */
   burst: { readonly sentAt: Micros; readonly firstAt: Micros; bytes: number } | null;
 }
 
@@ -55,11 +55,11 @@ const maxMeasuredBytes = 8 * mebibyte;
 const maxBackoff = 8;
 
 /**
- * The receiver's side of catching up. It requests each position once, from one donor or from several, and keeps as many
- * parts in flight as each link carries without a long queue. Donors keep no state.
+ * Implements the receiver's side of catching up. It requests each position once, from one donor or from several, and
+ * keeps as many parts in flight as each link carries without a long queue. Donors keep no state.
  */
 export class LogTransfer<Entry> {
-  /** The size limit of a reply. */
+  /** This limits the size of a reply. */
   readonly partBytes: number;
   readonly #env: Env;
   readonly #settings: Settings<Entry>;
@@ -67,7 +67,7 @@ export class LogTransfer<Entry> {
   readonly #donors = new Map<ReplicaId, Donor<Entry>>();
   /** The parts are sorted by position and do not overlap. */
   #parts: Part<Entry>[] = [];
-  /** The mean size of the entries in the last part. Until one has arrived, entries are assumed to be small. */
+  /** This is the mean size of the entries in the last part. Until one has arrived, entries are assumed to be small. */
   #entryBytes: number | null = null;
 
   constructor(env: Env, settings: Settings<Entry>) {

@@ -89,7 +89,7 @@ interface Outgoing extends Identity {
   /** When each unacknowledged part was sent, oldest first. */
   readonly sentAt: Micros[];
   heardAt: Micros;
-  /** The silence after which parts are sent again. */
+  /** Parts are sent again after this much silence. */
   repeatAfter: Micros;
   /** The bytes below this position may have been sent more than once. */
   repeated: number;

@@ -1,7 +1,7 @@
 /**
- * The option `thrifty`: a leader proposes each command only to a quorum (I. Moraru, D. Andersen, M. Kaminsky, "There Is
- * More Consensus in Egalitarian Parliaments", SOSP 2013). The other members are *passive*. They get the command together
- * with its decision, which they must wait for anyway, and they do not vote.
+ * With the option `thrifty`, a leader proposes each command only to a quorum (I. Moraru, D. Andersen, M. Kaminsky,
+ * "There Is More Consensus in Egalitarian Parliaments", SOSP 2013). The other members are *passive*. They get the
+ * command together with its decision, which they must wait for anyway, and they do not vote.
  *
  * This only delays proposals and omits votes, as a network may, so no protocol's safety depends on it. Every follower
  * still gets each command once, in log order.
@@ -34,7 +34,7 @@ interface ThriftyLeader {
 
 type Timers = Pick<Effects<never, never, "thrifty">, "setTimer" | "clearTimer">;
 
-/** The round that is being timed. */
+/** Represents the round that is being timed. */
 interface Round {
   readonly position: number;
   readonly proposedAt: Micros;
@@ -63,13 +63,13 @@ export class ThriftyQuorum {
   readonly #timers: Timers;
   readonly #leader: ThriftyLeader;
   #passive = noReplicas;
-  /** The latest proposals, which the passive followers have not been sent. They end before the position `#end`. */
+  /** These are the latest proposals, which the passive followers have not been sent. They end before the position `#end`. */
   readonly #withheld = new TrimmedArray<Command>(() => 0);
   #end = 0;
   #lastProposedAt: Micros = 0;
   #unacknowledgedBytes = 0;
   #timed: Round | null = null;
-  /** The usual time from a proposal to its decision. It rises at once, and falls slowly. */
+  /** This is the usual time from a proposal to its decision. It rises at once, and falls slowly. */
   #roundTrip: Micros = 0;
   #roundTripsUntilRace = 0;
   #earliestRace: Micros = -Infinity;

@@ -1,4 +1,4 @@
-/** Many clients on a few keys, behind servers that answer in batches. The random tests show that no verdict depends on the guess. */
+/** Tests many clients on a few keys, behind servers that answer in batches. The random tests show that no verdict depends on the guess. */
 import { createRandom } from "paxbench";
 import { checkLinearizability, kv, type HistoryOperation } from "paxbench/check";
 import { expect, test } from "vitest";

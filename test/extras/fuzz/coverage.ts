@@ -22,7 +22,7 @@ export const goals: readonly Goal[] = [
   ...listPlugins("protocol").map((protocol) => ({ id: protocol, protocol, modes, bound: 6000 })),
 ];
 
-/** For each goal, the seed that last reached each state. */
+/** For each goal, this holds the seed that last reached each state. */
 export const stateSeeds = new Recorded<Record<string, number>>(new URL("coverage-seeds.json", import.meta.url));
 
 /** Runs the recorded seeds, and then the others, until each state is reached. Throws if a check fails. */

@@ -1,4 +1,4 @@
-/** The modes `narrow` and `progress`. The mutants in ../mutants/progress.ts show what they find in real protocols. */
+/** Tests the modes `narrow` and `progress`. The mutants in ../mutants/progress.ts show what they find in real protocols. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

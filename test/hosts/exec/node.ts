@@ -11,7 +11,7 @@ let requests = 0;
 const send = (dest, body, src = me) => process.stdout.write(`${JSON.stringify({ src, dest, body })}\n`);
 const reply = ({ src, body }, answer) => send(src, { ...answer, in_reply_to: body.msg_id });
 
-/** The value that each key's latest write has replaced, if that was a cas. */
+/** This holds the value that each key's latest write has replaced, if that was a cas. */
 const swapped = {};
 
 const matches = (key, from) => {

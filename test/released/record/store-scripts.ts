@@ -1,6 +1,6 @@
 /**
- * The clusters that `stores.ts` records, and what their clients do. `keep` is like `send`, for a request that must get the
- * same response after a restart: a write with an idempotency key, or a read after the last write.
+ * Defines the clusters that `stores.ts` records, and what their clients do. `keep` is like `send`, for a request that
+ * must get the same response after a restart: a write with an idempotency key, or a read after the last write.
  */
 import { generateKeyPairSync } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";

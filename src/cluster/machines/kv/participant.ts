@@ -1,6 +1,7 @@
 /**
- * A range's part in transactions: it runs the calls of sdk/core/transaction-calls.ts on its store, and answers reads at a past
- * time. It never waits. An operation that meets a lock is refused, and its client tries again (client/transactions).
+ * Implements a range's part in transactions: it runs the calls of sdk/core/transaction-calls.ts on its store, and
+ * answers reads at a past time. It never waits. An operation that meets a lock is refused, and its client tries again
+ * (client/transactions).
  */
 import type { Reader, Writer } from "../../../sdk/core/bytes.ts";
 import { checksumOf } from "../../../sdk/core/checksum.ts";

@@ -25,7 +25,7 @@ export interface CalibrationPoint {
 export interface CalibrationRun {
   readonly point: CalibrationPoint;
   readonly result: RunResult;
-  /** How many times longer the machine took for the same work during this run than on average. */
+  /** This says how many times longer the machine took for the same work during this run than on average. */
   readonly slowdown: number;
 }
 

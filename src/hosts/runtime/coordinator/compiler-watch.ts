@@ -12,7 +12,7 @@ const [maxShare, negligibleCores] = [0.15, 0.03];
 
 export const compilerRule = `after at least 2 s, V8's background threads have used at most ${maxShare * 100} % of the run's CPU time in the last ${(intervals * interval) / millisecond} ms`;
 
-/** The CPU time so far of V8's background threads, and of all threads. */
+/** Represents the CPU time so far of V8's background threads, and of all threads. */
 export interface ThreadTimes {
   readonly background: Micros;
   readonly all: Micros;

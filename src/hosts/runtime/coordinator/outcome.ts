@@ -114,12 +114,12 @@ export interface RunOutcome extends Evidence {
   readonly inMemory?: boolean;
   /** The clients' history in JSON Lines, or null if none was requested. */
   readonly history: string | null;
-  /** The final sample of a whole history as a history of its own, or "". */
+  /** This is the final sample of a whole history as a history of its own, or "". */
   readonly sample: string;
   readonly budgetEffect: BudgetEffect | null;
 }
 
-/** What a run has seen of nodes that are programs of the user's, besides their replies. */
+/** Says what a run has seen of nodes that are programs of the user's, besides their replies. */
 export interface NodesOutcome {
   /** The standard error of each node. */
   readonly stderr: readonly string[];

@@ -5,7 +5,7 @@ import { shuffled, type Random } from "../../../sdk/core/random.ts";
 /** Shorter slices follow the machine's speed more closely, but each begins with cold caches, which shows in tail latency. */
 export const sliceLength: Micros = 100 * millisecond;
 
-/** One cluster's place in the schedule. */
+/** Represents one cluster's place in the schedule. */
 export interface Slices {
   /** Ends the present slice, and resolves when the next begins. No cluster begins a stage before all have asked for it. */
   next(stage: number): Promise<void>;

@@ -66,7 +66,7 @@ export class ClientsHost implements NodeRole, LoadHost {
   readonly #reader = new Reader(new Uint8Array(0));
   #opened: Micros = 0;
   #measured: Micros = 0;
-  /** The present phase, until the budget has ended it. */
+  /** This is the present phase, until the budget has ended it. */
   #budgeted: BudgetedPhase | null = null;
   /** If the budget has ended the measurement, the load still goes on until this time. */
   #stopsAt: Micros = Infinity;

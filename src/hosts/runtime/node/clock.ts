@@ -1,6 +1,7 @@
 /**
- * The clock of a live node. In a paired run it stands still while the cluster is frozen, so that waiting fires no timer
- * and is in no latency. All nodes of a cluster leave out the same time, so their clocks do not drift and leases stay safe.
+ * Defines the clock of a live node. In a paired run it stands still while the cluster is frozen, so that waiting fires
+ * no timer and is in no latency. All nodes of a cluster leave out the same time, so their clocks do not drift and
+ * leases stay safe.
  */
 import type { Micros } from "../../../sdk/core/ids.ts";
 
@@ -8,7 +9,7 @@ import type { Micros } from "../../../sdk/core/ids.ts";
 export const machineTime = (): Micros => Number(process.hrtime.bigint() / 1000n);
 
 export class NodeClock {
-  /** The time that this clock has left out. */
+  /** This is the time that this clock has left out. */
   skipped: Micros = 0;
   readonly #began = performance.now();
 

@@ -97,7 +97,7 @@ export type MeasurementReport =
       readonly recording: Recording;
       /** Lists the violations that the read checker of each group has found. */
       readonly violations: readonly (readonly Violation[])[];
-      /** The reads that each of them has examined. A load of an earlier release leaves this out. */
+      /** These are the reads that each of them has examined. A load of an earlier release leaves this out. */
       readonly examinedReads?: readonly number[];
       /** The length of the measured window. */
       readonly measured: Micros;

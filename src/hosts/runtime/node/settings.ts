@@ -44,7 +44,7 @@ export interface ReplicaSettings extends Pick<
   LoadSettings,
   "protocolOptions" | "replicas" | "spares" | "initialLeader" | "seed" | "batch" | "partitioning"
 > {
-  /** The number of nodes that hold clients; see hosts/runtime/nodes.ts. */
+  /** This is the number of nodes that hold clients; see hosts/runtime/nodes.ts. */
   readonly loads: number;
   /** The topology has a site for each node and its clients. If it is null, links are not delayed. */
   readonly topology: Topology | null;

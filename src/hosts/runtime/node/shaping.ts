@@ -42,7 +42,7 @@ export class Shaping {
   #measuring = false;
   /** How long the link to each replica was busy with what was sent in the measured window. */
   #transmitting: Micros[] = [];
-  /** The same for the requests of a load. */
+  /** This does the same for the requests of a load. */
   #requests: LinkTime[] = [];
 
   constructor(self: number, settings: ReplicaSettings) {

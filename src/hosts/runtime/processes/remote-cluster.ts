@@ -45,7 +45,7 @@ export class RemoteCluster implements Cluster, EndpointListener {
    * not need the other replicas.
    */
   readonly #members = new Map<GroupId, Members>();
-  /** The reason of each node that has announced its exit. */
+  /** This holds the reason of each node that has announced its exit. */
   readonly #stopped = new Map<number, string>();
   readonly #joining: NodeJS.Timeout;
   /** This is null for nodes on this machine, because their connections close when they end. */

@@ -28,7 +28,7 @@ export const collectorOptions = (): readonly string[] => [
   ...(hasFewCores() ? ["--single-threaded-gc"] : []),
 ];
 
-/** The options of V8's optimizing compiler, with their usual values and those of a run. */
+/** These are the options of V8's optimizing compiler, with their usual values and those of a run. */
 const compiler = [
   // A message passes through dozens of small functions, and the usual budget ends in the middle of them.
   { name: "max-inlined-bytecode-size-cumulative", usual: 920, running: 3000 },

@@ -46,7 +46,7 @@ export class Backoff {
     if (!this.#delays.has(key)) this.#delays.set(key, { attempts: 0, since: this.#env.now, until: 0 });
   }
 
-  /** When the oldest instance was registered, or Infinity. */
+  /** Returns when the oldest instance was registered, or Infinity. */
   get oldestSince(): Micros {
     return this.#delays.values().next().value?.since ?? Infinity;
   }

@@ -30,7 +30,7 @@ export class Peers {
   readonly #askedAt: Micros[];
   /** When the last message of each peer arrived. */
   readonly #heardAt: Micros[];
-  /** How long the sender of the latest message had been silent before it. */
+  /** This says how long the sender of the latest message had been silent before it. */
   #lastGap: Micros = 0;
   readonly #silence: SilenceTimeout;
   /** The peers whose last report did not name this replica. They may be unable to hear it. */
@@ -56,7 +56,7 @@ export class Peers {
     return (this.#linked & ~this.#silent) as ReplicaSet;
   }
 
-  /** The reachable peers that are not catching up. */
+  /** Returns the reachable peers that are not catching up. */
   get ready(): ReplicaSet {
     return (this.reachable & ~this.#lagging) as ReplicaSet;
   }

@@ -7,12 +7,12 @@ import { probeAt } from "./probe.ts";
 import { owing, type Proposal, type Proposals } from "./proposals.ts";
 import { deviationOf, maxRounds, meanOf, ReplyTimes, tolerance } from "./reply-times.ts";
 
-/** The longest time between two samples of the commit time, and between two rounds of probes. */
+/** This is the longest time between two samples of the commit time, and between two rounds of probes. */
 const maxInterval: Micros = 100 * millisecond;
 const maxSamples = 10;
 /** Peers outside the quorum may get faster unnoticed, so they are probed this often in any case. */
 const recheckAfter: Micros = 30 * second;
-/** The bounds of the time for which a slow peer stays out of quorums in any case. */
+/** These are the bounds of the time for which a slow peer stays out of quorums in any case. */
 const [minHold, maxHold] = [2 * second, 16 * second];
 
 /**
@@ -27,20 +27,20 @@ export class QuorumSelector {
   readonly #proposals: Proposals;
   readonly #interval: Micros;
   readonly #replyTimes: ReplyTimes;
-  /** The size of the largest quorum that the protocol has asked for. While it is 0, nothing is measured. */
+  /** This is the size of the largest quorum that the protocol has asked for. While it is 0, nothing is measured. */
   #size = 0;
   #slow = noReplicas;
-  /** For each peer, when it last left or rejoined the quorums, and how long it must stay out. */
+  /** For each peer, this says when it last left or rejoined the quorums, and how long it must stay out. */
   readonly #changedAt: Micros[];
   readonly #hold: Micros[];
-  /** The total time and the number of the phases that have ended in a commit since `#sampledAt`. */
+  /** These fields hold the total time and the number of the phases that have ended in a commit since `#sampledAt`. */
   #total: Micros = 0;
   #commits = 0;
   #sampledAt: Micros;
-  /** The mean commit times of the latest intervals. */
+  /** These are the mean commit times of the latest intervals. */
   readonly #samples: Micros[] = [];
   #busyAt: Micros = -Infinity;
-  /** The commit time at which probes have last found no better quorum, and when that was. */
+  /** These fields hold the commit time at which probes have last found no better quorum, and when that was. */
   #baseline: Micros = 0;
   #checkedAt: Micros = 0;
 

@@ -8,11 +8,11 @@ export const tolerance = 1.03;
 const minRounds = 4;
 export const maxRounds = 20;
 
-/** The probes that were sent at one instant. A delay in this replica affects them all alike. */
+/** Represents the probes that were sent at one instant. A delay in this replica affects them all alike. */
 interface Round {
   readonly sentAt: Micros;
   readonly asked: ReplicaSet;
-  /** Each peer's reply time, or Infinity until it has replied. */
+  /** This holds each peer's reply time, or Infinity until it has replied. */
   readonly times: Micros[];
 }
 

@@ -41,7 +41,7 @@ export class Retransmitter<P extends Proposal> {
   readonly #effects: Output;
   #decidedAt: Micros = -Infinity;
   #probedAt: Micros = -Infinity;
-  /** For each peer, the send time of the latest probe that it has answered. */
+  /** For each peer, this holds the send time of the latest probe that it has answered. */
   readonly #answeredUpTo: Micros[];
   #repeatAfter: Micros;
 

@@ -11,15 +11,15 @@ const maxGuess: Micros = 10 * second;
 const lifetime: Micros = 30 * second;
 
 /**
- * How long a peer may be silent: `retry`, unless commands are so long that one occupies a link for a good part of that.
- * Suspecting the peer would then send the same command again, and cause the next suspicion.
+ * Says how long a peer may be silent: `retry`, unless commands are so long that one occupies a link for a good part of
+ * that. Suspecting the peer would then send the same command again, and cause the next suspicion.
  */
 export class SilenceTimeout {
   readonly #env: Env;
   readonly retry: Micros;
-  /** The longest time that a recent command may have spent on a link. */
+  /** This is the longest time that a recent command may have spent on a link. */
   #measured = { time: 0, until: 0 };
-  /** The size of the longest command that has been timed, and a much longer one that is in transit. */
+  /** These fields hold the size of the longest command that has been timed, and a much longer one that is in transit. */
   #timedBytes = minBytes / 2;
   #untimed = { bytes: 0, until: 0 };
 
