@@ -24,6 +24,9 @@ export const pairingOf = (
 const isComparable = (run: RunResult): boolean =>
   run.completed > 0 && run.latencyMs.response.p50 > 0 && run.violations.length === 0 && !hadAccident(run);
 
+/** Returns whether a sound run has no ratio because of the run beside it. */
+export const lostBaseline = (run: RunResult): boolean => run.pairing?.ratios === null && isComparable(run);
+
 /** Returns an entry for each point and each protocol but the first, if at least two of its starts have ratios. */
 export const pairedOf = (runs: readonly RunResult[]): PairedResult[] => {
   const compared = runs.filter(({ protocol, pairing }) => pairing?.ratios && protocol !== pairing.baseline);

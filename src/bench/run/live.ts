@@ -195,6 +195,8 @@ const faultModelOf = (
 };
 
 export const inScratch = async <T>(scratch: string, work: () => Promise<T>): Promise<T> => {
+  // A sweep that was killed has left its journals here, and the nodes of another cluster would refuse them.
+  rmSync(scratch, { recursive: true, force: true });
   mkdirSync(scratch, { recursive: true });
   try {
     return await work();

@@ -1,4 +1,5 @@
 /** Executes the jobs of `--paired`: the clusters of a group are up together, and take turns under the load. */
+import { join } from "node:path";
 import { Interrupted } from "../../hosts/runtime/coordinator/coordinate.ts";
 import { inSlices, type Slices } from "../../hosts/runtime/coordinator/time-slices.ts";
 import { createRandom } from "../../sdk/core/random.ts";
@@ -7,6 +8,7 @@ import { pairingOf } from "../result/paired.ts";
 import type { RunResult } from "../result/result.ts";
 import { hostOf } from "./host.ts";
 import { RunFailure, runOn, type ExperimentHooks, type Job, type JobProgress } from "./job.ts";
+import { inScratch } from "./live.ts";
 import type { Outcome } from "./outcome.ts";
 import { jobsIn, pairedGroups } from "./pairing.ts";
 import { resultOf } from "./result-of.ts";
@@ -18,8 +20,10 @@ export const runAllPaired = async (
   hooks: ExperimentHooks,
   progress: JobProgress,
   signal: AbortSignal,
+  runGroup = runTogether,
 ): Promise<boolean> => {
   const groups = pairedGroups(jobs);
+  const refuted = new Set<string>();
   for (const [number, group] of groups.entries()) {
     const members = group.flatMap(jobsIn);
     const kept = group.flatMap((each) => (each.isReference ? each.others : jobsIn(each)));
@@ -27,19 +31,23 @@ export const runAllPaired = async (
       if (kept.includes(job))
         progress(job, `${members.length} clusters: ${doing} (${number + 1} of ${groups.length})`, share);
     };
-    const finished = await runTogether(members, scratch, onProgress, signal);
+    const finished = await runGroup(members, scratch, onProgress, signal);
+    const runs = [...finished];
     for (const comparison of group) {
-      const runs = finished.splice(0, jobsIn(comparison).length);
-      const baseline = runs[0];
-      for (const run of runs.slice(comparison.isReference ? 1 : 0)) {
+      const compared = runs.splice(0, jobsIn(comparison).length);
+      for (const run of compared.slice(comparison.isReference ? 1 : 0)) {
         if (run === null) continue;
-        const pairing = pairingOf(run.result, baseline?.result, comparison.baseline.run.protocol.name, members.length);
+        // An interrupted run may have had very few slices, and one more or less than its baseline.
+        const baseline = run.outcome.interrupted ? undefined : compared[0]?.result;
+        const pairing = pairingOf(run.result, baseline, comparison.baseline.run.protocol.name, members.length);
         await hooks.finished(run.job, { ...run.result, pairing }, run.outcome);
+        if (run.result.violations.length > 0) refuted.add(run.result.protocol);
       }
-      // A reference has no place among the results, but what its checks have found must not be lost.
-      const [violation] = (comparison.isReference && baseline?.result.violations) || [];
-      const { plan, run } = comparison.baseline;
-      if (violation !== undefined) throw new RunFailure(plan, run, `${violation.check}: ${violation.detail}`);
+    }
+    // A reference has no place among the results, so it ends the experiment if it alone has found a violation.
+    for (const { job, result } of finished.filter((run) => run !== null)) {
+      const [violation] = refuted.has(result.protocol) ? [] : result.violations;
+      if (violation !== undefined) throw new RunFailure(job.plan, job.run, `${violation.check}: ${violation.detail}`);
     }
     if (signal.aborted) return false;
   }
@@ -66,7 +74,7 @@ export const runTogether = async (
     if (signal.aborted) return null;
     const environment = environmentNow(plan.durability);
     try {
-      const context = { scratch: `${scratch}-${index}`, signal, progress: progress.bind(null, job), slices };
+      const context = { scratch: join(scratch, String(index)), signal, progress: progress.bind(null, job), slices };
       const outcome = await runOn(await hostOf(plan, run), job, context);
       return { job, result: resultOf(plan, run, outcome, environment), outcome };
     } catch (error) {
@@ -74,7 +82,9 @@ export const runTogether = async (
       return null;
     }
   });
-  const finished = await Promise.all(inSlices(tasks, createRandom(jobs[0]!.run.seed, "turns")));
+  const finished = await inScratch(scratch, () =>
+    Promise.all(inSlices(tasks, createRandom(jobs[0]!.run.seed, "turns"))),
+  );
   failure.signal.throwIfAborted();
   return finished;
 };

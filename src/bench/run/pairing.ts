@@ -25,12 +25,15 @@ export const memoryOf = (plan: Plan): number =>
 
 export const jobsIn = ({ baseline, others }: Comparison): Job[] => [baseline, ...others];
 
+/** Transport and tuning set V8's options and the scheduling policy for this whole process, so a group must agree on them. */
+const groupKeyOf = ({ plan, run }: Job): string => [run.repeat, plan.transport, plan.harness.tuning].join();
+
 /**
  * All runs of a repeat form one group if they fit into `limit` bytes. Otherwise each repeat combines other points, so that
  * the machine's drift widens the spread of a curve instead of bending it.
  */
 export const pairedGroups = (jobs: readonly Job[], limit = memoryLimit()): Comparison[][] =>
-  [...Map.groupBy(jobs, ({ run }) => run.repeat).values()].flatMap((ofRepeat) => {
+  [...Map.groupBy(jobs, groupKeyOf).values()].flatMap((ofRepeat) => {
     const random = createRandom(ofRepeat[0]!.run.seed, "groups");
     const points = shuffled([...Map.groupBy(ofRepeat, ({ plan }) => plan).values()], random);
     const groups: Comparison[][] = [];

@@ -11,6 +11,7 @@ import { shardSuffix } from "../../sdk/text/shard.ts";
 import { askedFor, upgraded } from "../plan/upgrade.ts";
 import { needsRepeat } from "../result/accidents.ts";
 import { environmentNow } from "../result/environment.ts";
+import { lostBaseline } from "../result/paired.ts";
 import type { Outcome } from "../run/outcome.ts";
 import { ResultFolder, type KeptRun } from "../run/result-folder.ts";
 import type { RunResult } from "../result/result.ts";
@@ -32,13 +33,12 @@ export class SweepFolder {
   private constructor(results: ResultFolder, plan: SweepPlan) {
     this.results = results;
     this.jobs = sweepJobs(plan);
-    const cores = usableCores();
-    this.waiting = this.jobs.filter(({ index }) => {
+    for (const { index } of this.jobs) {
       const file = join(results.path, fileOf(index));
-      if (!existsSync(file)) return true;
-      this.kept.set(index, results.take(index, unsealed(file) as KeptRun));
-      return needsRepeat(this.kept.get(index)!.result, cores);
-    });
+      if (existsSync(file)) this.kept.set(index, results.take(index, unsealed(file) as KeptRun));
+    }
+    const cores = usableCores();
+    this.waiting = this.jobs.filter((job) => this.#mustRun(job, cores));
   }
 
   /**
@@ -99,6 +99,18 @@ export class SweepFolder {
   adopt(index: number, run: KeptRun): void {
     this.kept.set(index, this.results.take(index, run));
     this.results.write(fileOf(index), sealed(run));
+  }
+
+  #mustRun({ index, plan, run }: SweepJob, cores: number): boolean {
+    const result = this.kept.get(index)?.result;
+    if (result === undefined || needsRepeat(result, cores)) return true;
+    if (!lostBaseline(result)) return false;
+    // A ratio needs both runs at once. Another attempt is useless only if the baseline's own run has failed for good.
+    const baseline = this.jobs.find(
+      (job) => job.plan === plan && job.run.repeat === run.repeat && job.run.protocol === plan.protocols[0],
+    )!;
+    const own = this.kept.get(baseline.index)?.result;
+    return own?.pairing?.ratios !== null || needsRepeat(own, cores);
   }
 }
 

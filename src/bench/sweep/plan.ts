@@ -4,7 +4,8 @@ import { inputLimits } from "../../sdk/core/limits.ts";
 import { parseWhole, spelled } from "../../sdk/core/spelling.ts";
 import { shardText, type Shard } from "../../sdk/text/shard.ts";
 import type { Job } from "../run/job.ts";
-import { planOf, runsOf, type Plan } from "../plan/plan.ts";
+import { planOf } from "../plan/plan.ts";
+import { runsOf, type Plan } from "../plan/planned.ts";
 import { withFittingDefaults, type RunFlags } from "../plan/flags.ts";
 import { harnessName, hasOption, type Loaded } from "../plan/precedence.ts";
 import { loadProtocols, namedProtocols } from "../plan/protocols.ts";
@@ -58,13 +59,19 @@ export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPl
     throw new UsageError("--vary is missing: allowed: KEY=LIST, such as conflict=0,0.1,1, or --plan NAME|FILE");
   const all = merged(given, file, typedAxes);
   const axes = all.axes.filter(({ key }) => key !== "protocol");
-  refuseTooMany(axes, all.flags);
+  const explicit = new Set([...given.typed, ...Object.keys(file?.run ?? {})]);
+  refuseTooMany(axes, withFittingDefaults(all.flags, explicit));
   const flags = withFittingDefaults(
     withProtocols(all),
-    new Set([...given.typed, ...Object.keys(file?.run ?? {})]),
+    explicit,
     pointsOf(all.flags, axes, shadowed).map((point) => point.flags),
   );
-  if (flags.repeat !== "1" && axes.some(({ key }) => key === "seed")) {
+  const variesSeed = axes.some(({ key }) => key === "seed");
+  if (variesSeed && flags.paired === true)
+    throw new UsageError(
+      "--paired: each of its repeats takes the next seed; allowed with --repeat instead of --vary seed",
+    );
+  if (variesSeed && flags.repeat !== "1") {
     throw new UsageError(
       `--repeat ${flags.repeat}: each repeat takes the next seed, which --vary seed has, too, and one run would count twice; allowed: one of them`,
     );

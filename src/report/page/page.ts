@@ -226,5 +226,5 @@ function again(runs: readonly RunResult[]): Html {
   const commands = distinct(runs.map((run) => run.replay));
   const more = commands.length - runsShown;
   return html`<pre>${commands.slice(0, runsShown).join("\n")}</pre>
-${more > 0 ? html`<p class="small">and ${number(more)} more: <code>replay</code> of each run in result.json</p>` : ""}`;
+${more > 0 ? html`<p class="small">and ${number(more)} more: <code>replay</code> of each run in result.json</p>` : ""}${runs.some(({ pairing }) => pairing) ? html`<p class="small">Each command repeats one run alone. To repeat the paired comparison, use <code>command</code> in manifest.json.</p>` : ""}`;
 }

@@ -99,7 +99,7 @@ function openLoops(runs: Runs): { rates: number[]; arrivals: string } {
 }
 
 function warmup({ steady, warmupMs }: RunResult): string {
-  return steady ? "a warm-up until throughput was steady" : `${duration(warmupMs)} of warm-up`;
+  return steady ? "an automatic warm-up" : `${duration(warmupMs)} of warm-up`;
 }
 
 function shortWorkload(runs: Runs): string {

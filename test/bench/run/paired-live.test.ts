@@ -37,8 +37,6 @@ it.each(byTier(["inproc"], ["inproc", "tcp"]))("the clocks of a waiting cluster 
     slices: { next },
   };
   const { measured, usage, machine, violations, unknown } = await (await hostOf(plan, run)).run(plan, run, context);
-  // A node may close its window only at the start of the last slice.
-  givenMs += performance.now() - sliceBegan;
   expect([violations, unknown]).toEqual([[], 0]);
   for (const window of [measured, machine.window, ...usage.map((each) => each.window)])
     expect(window / 1000).toBeLessThanOrEqual(givenMs);

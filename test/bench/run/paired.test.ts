@@ -1,13 +1,20 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { createRandom } from "paxbench";
-import { describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
 import { withFittingDefaults } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { askedFor } from "../../../src/bench/plan/upgrade.ts";
 import { meanRatio } from "../../../src/bench/result/interval.ts";
+import { inScratch } from "../../../src/bench/run/live.ts";
+import { runAllPaired } from "../../../src/bench/run/paired.ts";
 import { jobsIn, pairedGroups } from "../../../src/bench/run/pairing.ts";
+import { SweepFolder } from "../../../src/bench/sweep/folder.ts";
 import { planSweep, sweepJobs } from "../../../src/bench/sweep/plan.ts";
 import { watchCompiler } from "../../../src/hosts/runtime/coordinator/compiler-watch.ts";
 import { inSlices } from "../../../src/hosts/runtime/coordinator/time-slices.ts";
+import { run } from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";
 
 const paired = flagsOf({ transport: "inproc", paired: true, repeat: "2", protocol: ["a=raft,b=raft,c=raft,d=raft"] });
@@ -21,6 +28,11 @@ it.each([
   [{ cpuProf: "profiles" }, "--cpu-prof"],
 ])("refuses --paired with %j", async (flags, reason) => {
   await expect(planOf({ ...paired, ...flags }, ".")).rejects.toThrow(new RegExp(`^--paired: .*${reason}.*$`));
+});
+
+it("refuses a sweep that conflicts with the default repeats", async () => {
+  await expect(sweepOf(paired, "seed=1,2")).rejects.toThrow(/^--paired: .*--vary seed$/);
+  await expect(sweepOf(paired, "clients=1..50", "batch=1..40")).rejects.toThrow("12000 runs");
 });
 
 describe("defaults", () => {
@@ -69,9 +81,73 @@ describe("groups", async () => {
     }
   });
 
+  it("do not mix settings that hold for the whole process", async () => {
+    const mixed = sweepJobs(await sweepOf(paired, "transport=inproc,tcp", "tuning=on,off"));
+    expect(pairedGroups(mixed, 2 ** 40).map(({ length }) => length)).toEqual(Array(4 * 6).fill(1));
+  });
+
   it("are not split between shards", () => {
     const share = sweepJobs({ ...sweep, shard: { part: 2, of: 100 } });
     expect(share.map(({ run }) => run.repeat)).toEqual(Array(12).fill(1));
+  });
+});
+
+describe("a run that goes wrong", async () => {
+  const flags = { ...paired, protocol: ["a=raft,b=raft"] };
+  const sweep = await planSweep({ flags, typed: new Set(["repeat"]), vary: ["conflict=0,1"] }, ".");
+  const jobs = sweepJobs(sweep);
+  const violated = { violations: [{ check: "ledger", detail: "they differ" }] };
+  const suspended = { warnings: [{ rule: "suspended", detail: "" }] };
+  const root = mkdtempSync(join(tmpdir(), "paxbench-paired-"));
+  afterAll(() => rmSync(root, { recursive: true }));
+
+  /** Runs no cluster. Each result of the first protocol gets the fields of `ofBaseline`. */
+  const experiment = async (waiting, ofBaseline, interrupted = false) => {
+    const results = new Map();
+    const finish = (job) => {
+      const protocol = job.run.protocol.name;
+      return { job, result: { ...run(0), protocol, ...(protocol === "a" && ofBaseline) }, outcome: { interrupted } };
+    };
+    const hooks = { finished: ({ index }, result) => void results.set(index, result) };
+    const runGroup = async (members) => members.map(finish);
+    const ending = await runAllPaired(waiting, root, hooks, () => {}, new AbortController().signal, runGroup).catch(
+      String,
+    );
+    return { ending, results };
+  };
+
+  it.each([
+    ["a violation", violated, false],
+    ["an accident", suspended, false],
+    ["an interrupt", {}, true],
+  ])("gives no ratio after %s", async (_, ofBaseline, interrupted) => {
+    const { results } = await experiment(jobs, ofBaseline, interrupted);
+    expect(Array.from(results.values(), ({ pairing }) => pairing.ratios)).toEqual(Array(8).fill(null));
+  });
+
+  it("ends the experiment after its group if only a reference has found a violation", async () => {
+    const { ending, results } = await experiment([jobs[1], jobs[3]], violated);
+    expect(ending).toBe("RunFailure: a: ledger: they differ");
+    expect(results.size).toBe(pairedGroups([jobs[1], jobs[3]])[0].length);
+    expect((await experiment([jobs[0], jobs[5]], violated)).ending).toBe(true);
+  });
+
+  it.each([
+    [suspended, [0, 1]],
+    [violated, []],
+    [{}, []],
+  ])("is resumed together with the runs whose ratios it has cost: %j", async (ofBaseline, again) => {
+    const out = mkdtempSync(join(root, "sweep-"));
+    const folder = await SweepFolder.create(out, sweep, [], ".");
+    for (const [index, result] of (await experiment(jobs.slice(0, 2), ofBaseline)).results)
+      folder.adopt(index, { result, curves: [], refutation: null });
+    expect((await SweepFolder.resume(out)).waiting.map(({ index }) => index)).toEqual([...again, 2, 3, 4, 5, 6, 7]);
+  });
+
+  it("leaves no journal to the next run if it is killed", async () => {
+    const scratch = join(root, "cluster");
+    mkdirSync(join(scratch, "data"), { recursive: true });
+    expect(await inScratch(scratch, async () => readdirSync(scratch))).toEqual([]);
   });
 });
 

@@ -106,8 +106,7 @@ class Coordinator implements ClusterListener {
     );
     this.#measurements = new Measurements(settings);
     this.#cluster = create(settings, this);
-    const hasAllNodes = (nodes: ReadonlySet<NodeId>): boolean => this.#missing(nodesIn(settings), nodes).length === 0;
-    this.#clock = new RunClock(this.#cluster, this.#waiter, hooks.slices, hasAllNodes);
+    this.#clock = new RunClock(this.#cluster, this.#waiter, hooks.slices, this.#untilFrozen);
     this.#stageBegan = this.#clock.now;
     this.#operators = this.#layout.groups.map(
       ({ nodes }, group) =>
@@ -426,6 +425,12 @@ class Coordinator implements ClusterListener {
 
   readonly #isDrained = (): boolean =>
     this.#drained === this.#settings.loads && !this.#operators.some(({ busy }) => busy);
+
+  readonly #untilFrozen = async (frozen: ReadonlySet<NodeId>): Promise<void> => {
+    const running = (): NodeId[] => this.#missing(nodesIn(this.#settings), frozen);
+    await this.#waiter.until(() => running().length === 0, stopLimit);
+    this.#requireNone(running(), `freeze within ${stopLimit / second} s: is there a step that never returns?`);
+  };
 
   /** Waits until each of the first `count` nodes is in `nodes`, or is down. */
   async #untilAll(count: number, nodes: ReadonlySet<NodeId>, what: string): Promise<void> {

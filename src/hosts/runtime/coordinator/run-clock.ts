@@ -3,12 +3,11 @@
  * and neither the clock nor the meters count that time.
  */
 import type { MachineUsage } from "../../../cluster/measure/usage.ts";
-import { second, type Micros } from "../../../sdk/core/ids.ts";
+import type { Micros } from "../../../sdk/core/ids.ts";
 import { machineTime } from "../node/clock.ts";
 import { threadCpu } from "../node/meter.ts";
 import type { Phase } from "../node/phase.ts";
 import type { Cluster } from "./cluster.ts";
-import { stopLimit } from "./limits.ts";
 import { addUsage, machineMeter } from "./machine.ts";
 import { SuspensionMeter } from "./suspension.ts";
 import { sliceLength, type Slices } from "./time-slices.ts";
@@ -25,7 +24,7 @@ export class RunClock {
   readonly #cluster: Cluster;
   readonly #waiter: Waiter;
   readonly #slices: Slices | undefined;
-  readonly #hasAllNodes: (nodes: ReadonlySet<number>) => boolean;
+  readonly #untilFrozen: (frozen: ReadonlySet<number>) => Promise<void>;
   readonly #frozen = new Set<number>();
   /** When the last node froze. The cluster's time runs until then, so that no work is done off the clock. */
   #frozenAt: Micros = 0;
@@ -37,12 +36,12 @@ export class RunClock {
     cluster: Cluster,
     waiter: Waiter,
     slices: Slices | undefined,
-    hasAllNodes: (nodes: ReadonlySet<number>) => boolean,
+    untilFrozen: (frozen: ReadonlySet<number>) => Promise<void>,
   ) {
     this.#cluster = cluster;
     this.#waiter = waiter;
     this.#slices = slices;
-    this.#hasAllNodes = hasAllNodes;
+    this.#untilFrozen = untilFrozen;
   }
 
   get isFrozen(): boolean {
@@ -74,10 +73,7 @@ export class RunClock {
   async nextSlice(phase: Phase): Promise<void> {
     if (this.#slices === undefined) return;
     this.#cluster.tellAll!({ type: "freeze" });
-    if (!(await this.#waiter.until(() => this.#hasAllNodes(this.#frozen), stopLimit)))
-      throw new Error(
-        `a node did not end its turn within ${stopLimit / second} s: is there a step that never returns?`,
-      );
+    await this.#untilFrozen(this.#frozen);
     const usage = this.#readUsage?.();
     this.suspension.stop();
 

@@ -69,6 +69,21 @@ const sleep = (until: Micros): void => {
   clock.idle += clock.now - asleep;
 };
 
+let entered: Phase = phase.boot;
+
+/** Takes the nodes through all phases that the coordinator has begun, and returns the last. */
+const enterPhases = (): Phase => {
+  while (entered < signals.phase) {
+    entered = (entered + 1) as Phase;
+    clock.apportionCpu();
+    for (const runtime of runtimes) {
+      signals.serve(thread, runtime.node);
+      runtime.enter(entered);
+    }
+  }
+  return entered;
+};
+
 /** Handles the coordinator's messages. After `freeze` it returns only when the thread is thawed. */
 const takeMessages = (): void => {
   for (let isFrozen = false; ;) {
@@ -79,6 +94,7 @@ const takeMessages = (): void => {
     } else if ("node" in received) {
       runtimes.find(({ node }) => node === received.node)!.onControl(received.message);
     } else if (received.type === "freeze") {
+      enterPhases(); // Otherwise a measured window that has just ended would stay open until the next slice.
       isFrozen = true;
       const at = machineTime();
       for (const runtime of runtimes) runtime.report({ type: "frozen", at });
@@ -94,16 +110,7 @@ const takeTurns = (): void => {
   // No ring is read before all threads have loaded their modules.
   while (signals.phase === phase.boot) doorbell.wait(Infinity);
   let messagesTaken = 0;
-  for (let entered: Phase = phase.boot; ;) {
-    while (entered < signals.phase) {
-      entered = (entered + 1) as Phase;
-      clock.apportionCpu();
-      for (const runtime of runtimes) {
-        signals.serve(thread, runtime.node);
-        runtime.enter(entered);
-      }
-    }
-    if (entered === phase.stop) return;
+  while (enterPhases() < phase.stop) {
     if (messagesTaken !== signals.messages) {
       messagesTaken = signals.messages;
       takeMessages();
