@@ -38,9 +38,6 @@ import { declared, loadProtocols, namedProtocols, protocolOf, withOptions } from
 import { transactionsOf } from "./transactions.ts";
 import { findWorkload, workloadOf } from "./workload.ts";
 
-export { duration, oneOf, wholeNumber } from "./flag-values.ts";
-export * from "./planned.ts";
-
 /** In ops/s. */
 export const maxRate = 10_000_000;
 

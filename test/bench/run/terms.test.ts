@@ -7,7 +7,8 @@ import { capabilitiesOf } from "../../../src/sdk/core/capabilities.ts";
 import { jobsOf, runExperiment } from "../../../src/bench/run/experiment.ts";
 import { nonDefaultOf } from "../../../src/bench/run/terms.ts";
 import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
-import { planOf, type Plan } from "../../../src/bench/plan/plan.ts";
+import { planOf } from "../../../src/bench/plan/plan.ts";
+import type { Plan } from "../../../src/bench/plan/planned.ts";
 import { upgraded } from "../../../src/bench/plan/upgrade.ts";
 import { isLong } from "../../support/tiers.ts";
 
