@@ -68,7 +68,7 @@ const reasonOf = (check: CheckName, run: RunResult): Reason => {
   if (check === "converged" || check === "durable") return missing(unfinished(run));
   if (check !== "leaders") return cannot("no decisions reported");
   // In these two cases the result does not show whether the protocol has a leader, so the reason must suit both kinds.
-  if (run.completed === 0) return missing("no request was answered");
+  if (run.completed === 0) return missing("no reply in the measured time");
   if (!simulated && run.machine === null) return missing("any election was before this run");
   return cannot("no leader");
 };

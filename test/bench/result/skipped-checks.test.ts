@@ -20,7 +20,7 @@ test.each<readonly [string, string, Partial<RunResult>, readonly string[]]>([
   ["a yardstick", "ledger leaders", {}, ["– ledger: no order promised", "– leaders: no leader"]],
   ["real time", "invariants", { simulated: false }, ["? invariants: simulator only"]],
   ["a cluster that elected before", "leaders", { simulated: false }, ["? leaders: any election was before this run"]],
-  ["nothing was answered", "leaders", { completed: 0 }, ["? leaders: no request was answered"]],
+  ["nothing was answered", "leaders", { completed: 0 }, ["? leaders: no reply in the measured time"]],
   ["a replica at work", "converged", warning("lagging"), ["? converged: a replica was still at work"]],
   ["one replica left", "converged", { gone: [0, 1, 2, 3] }, ["? converged: fewer than two replicas left"]],
   ["open requests", "durable", { unknown: 1 }, ["? durable: requests left open"]],
