@@ -1,4 +1,4 @@
-/** The protocols with a log on narrow links. Most have 2 Mbit/s and 100 ms, and carry 250 kB in a second. */
+/** Tests the protocols with a log on narrow links. Most have 2 Mbit/s and 100 ms, and carry 250 kB in a second. */
 import { defineWorkload, second } from "paxbench";
 import { evenTopology, simulateProtocol, type TestRun } from "paxbench/testing";
 import { describe, expect, test } from "vitest";

@@ -1,4 +1,7 @@
-/** The ratios of `--paired`. Each start of the clusters gives one sample, so an interval includes all that differs between starts. */
+/**
+ * Computes the ratios of `--paired`. Each start of the clusters gives one sample, so an interval includes all that
+ * differs between starts.
+ */
 import { hadAccident } from "./accidents.ts";
 import { meanRatio } from "./interval.ts";
 import type { PairedResult, Pairing, RunResult } from "./result.ts";

@@ -30,7 +30,7 @@ import {
 } from "../plan/planned.ts";
 import { v8OptionsOf } from "../../hosts/runtime/tuning/v8.ts";
 
-/** A run that is ready to start. */
+/** This run is ready to start. */
 export interface LiveRun extends Pick<RunContext, "scratch" | "signal"> {
   readonly plan: Plan;
   readonly run: PlannedRun;

@@ -25,7 +25,7 @@ const fileOf = (index: number): string => join("runs", `${index}.json`);
 export class SweepFolder {
   readonly results: ResultFolder;
   readonly jobs: readonly SweepJob[];
-  /** The jobs that have not been run, or that an accident broke. A broken run is kept until its repeat has finished. */
+  /** These are the jobs that have not been run, or that an accident broke. A broken run is kept until its repeat has finished. */
   readonly waiting: readonly SweepJob[];
   /** The finished runs, by job index. */
   readonly kept = new Map<number, KeptRun>();

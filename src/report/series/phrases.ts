@@ -14,9 +14,9 @@ import { unlikeOptions } from "./unlike-options.ts";
 type Runs = readonly RunResult[];
 
 interface Wording {
-  /** The short form for the terminal's first line. Sites, costs and terms have lines of their own below it. */
+  /** The terminal's first line uses this short form. Sites, costs and terms have lines of their own below it. */
   readonly header?: (runs: Runs) => string[];
-  /** The full form, because a figure is read without the command that made it. */
+  /** Captions use the full form, because a figure is read without the command that made it. */
   readonly caption?: (runs: Runs) => string[];
 }
 

@@ -203,7 +203,7 @@ const answerHeartbeats = (cluster: PaxosCluster): void => {
 };
 
 describe("a follower that takes nothing", () => {
-  /** As in followers.ts. */
+  /** These repeat the limits in progress.ts. */
   const [maxOnTheWay, lookEvery] = [16_384, 512];
 
   test("is sent a limited number of accepts, and new ones once it replies", () => {

@@ -1,6 +1,6 @@
 /**
- * The coordinator's clock and its meters of the machine. In a paired run this freezes the cluster between its time slices,
- * and neither the clock nor the meters count that time.
+ * Defines the coordinator's clock and its meters of the machine. In a paired run this freezes the cluster between its
+ * time slices, and neither the clock nor the meters count that time.
  */
 import type { MachineUsage } from "../../../cluster/measure/usage.ts";
 import type { Micros } from "../../../sdk/core/ids.ts";
@@ -26,7 +26,7 @@ export class RunClock {
   readonly #slices: Slices | undefined;
   readonly #untilFrozen: (frozen: ReadonlySet<number>) => Promise<void>;
   readonly #frozen = new Set<number>();
-  /** When the last node froze. The cluster's time runs until then, so that no work is done off the clock. */
+  /** This says when the last node froze. The cluster's time runs until then, so that no work is done off the clock. */
   #frozenAt: Micros = 0;
   #skipped: Micros = 0;
   /** Returns the usage of the measured window so far. It is null outside that window. */
