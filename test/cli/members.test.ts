@@ -10,6 +10,7 @@ import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";
 import { launcher, runNode, type Ended } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
 import { everyNth, isLong } from "../support/tiers.ts";
+import { withLongerWindows } from "../support/windows.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-members-")));
 const started: NodeProcess[] = [];
@@ -28,7 +29,7 @@ const resultOf = (out: string): RunResult =>
   (JSON.parse(readFileSync(join(folder, out, "result.json"), "utf8")) as ResultFile).runs[0]!;
 const paxbench = (...words: readonly string[]): Promise<Ended> => runCommand(words, folder);
 
-describe("a cluster of two, and two that stand by", () => {
+describe.runIf(isLong)("a cluster of two, and two that stand by", () => {
   let cluster: ClusterFile;
   let file: string;
   let replicas: readonly NodeProcess[];
@@ -60,13 +61,11 @@ describe("a cluster of two, and two that stand by", () => {
     expect(stdout).toMatch(rows(...states));
   });
 
-  it.each(
-    everyNth(2, [
-      ["add 1", "replica 1 is a member already; allowed: one that stands by"],
-      ["replace 2 3", "replica 2 is not a member; allowed: 0, 1"],
-      ["remove 0 1", "no member would be left; allowed: at least one member"],
-    ]),
-  )("refuses %s", async (words, reason) => {
+  it.each([
+    ["add 1", "replica 1 is a member already; allowed: one that stands by"],
+    ["replace 2 3", "replica 2 is not a member; allowed: 0, 1"],
+    ["remove 0 1", "no member would be left; allowed: at least one member"],
+  ])("refuses %s", async (words, reason) => {
     const { code, stderr } = await paxbench("members", "--cluster", file, ...words.split(" "));
     expect([code, stderr]).toEqual([2, `paxbench: members ${words}: ${reason}\n`]);
   });
@@ -80,48 +79,45 @@ describe("a cluster of two, and two that stand by", () => {
     expect(stderr).toMatch(/^paxbench: .*: refused: another operator is attached, and they come one at a time\n$/);
   });
 
-  it.runIf(isLong && process.platform === "linux")(
-    "changes them all while a run lasts, and clients go on",
-    async () => {
-      const words = "run --duration 10m --warmup 0s --clients 2 --no-report --out during --cluster".split(" ");
-      let isChanged = false;
-      const before = load.written;
-      const run = runNode([launcher, ...words, file], folder, () => isChanged && load.written > since + 100_000);
-      await until(() => load.written > before + 100_000);
-      const { code, stdout, stderr } = await paxbench("members", "2,3", "--cluster", file);
-      const since = load.written;
-      isChanged = true;
-      expect([code, stderr]).toEqual([0, ""]);
-      expect(stdout).toMatch(rows("stands by", "stands by", "member", "member"));
-      expect((await run).code).toBe(130);
-      expect(resultOf("during")).toMatchObject({ unknown: 0, gone: [], violations: [] });
-      expect(resultOf("during").warnings.find(({ rule }) => rule === "members")?.detail).toContain("to 2 3:");
-    },
-  );
+  it.runIf(process.platform === "linux")("changes them all while a run lasts, and clients go on", async () => {
+    const words = "run --duration 10m --warmup 0s --clients 2 --no-report --out during --cluster".split(" ");
+    let isChanged = false;
+    const before = load.written;
+    const run = runNode([launcher, ...words, file], folder, () => isChanged && load.written > since + 100_000);
+    await until(() => load.written > before + 100_000);
+    const { code, stdout, stderr } = await paxbench("members", "2,3", "--cluster", file);
+    const since = load.written;
+    isChanged = true;
+    expect([code, stderr]).toEqual([0, ""]);
+    expect(stdout).toMatch(rows("stands by", "stands by", "member", "member"));
+    expect((await run).code).toBe(130);
+    expect(resultOf("during")).toMatchObject({ unknown: 0, gone: [], violations: [] });
+    expect(resultOf("during").warnings.find(({ rule }) => rule === "members")?.detail).toContain("to 2 3:");
+  });
 
-  it.runIf(isLong)(
-    "serves the next run without those that it had at first, whose machines are gone; a load that is new finds the others",
-    async () => {
-      await Promise.all([...replicas.slice(0, 2), load].map((node) => node.end("SIGKILL")));
-      load = start("load", 0, file);
-      await load.listening();
+  it("serves the next run without those that it had at first, whose machines are gone; a load that is new finds the others", async () => {
+    await Promise.all([...replicas.slice(0, 2), load].map((node) => node.end("SIGKILL")));
+    load = start("load", 0, file);
+    await load.listening();
+    const run = async (duration: string) => {
       const { code, stderr } = await paxbench(
-        ..."run --duration 1s --warmup 0s --clients 2 --no-report --out after --cluster".split(" "),
+        ...`run --duration ${duration} --warmup 0s --clients 2 --no-report --out ${duration} --cluster`.split(" "),
         file,
       );
       expect([code, stderr]).toEqual([0, ""]);
-      const result = resultOf("after");
-      expect(result).toMatchObject({
-        unknown: 0,
-        gone: [],
-        violations: [],
-        checks: { converged: true, durable: true },
-      });
-      expect(result.completed).toBeGreaterThan(0);
-    },
-  );
+      return resultOf(duration);
+    };
+    const result = await withLongerWindows(500, run, ({ completed }) => completed > 0);
+    expect(result).toMatchObject({
+      unknown: 0,
+      gone: [],
+      violations: [],
+      checks: { converged: true, durable: true },
+    });
+    expect(result.completed).toBeGreaterThan(0);
+  });
 
-  it.runIf(isLong)("takes no new member that is not there", async () => {
+  it("takes no new member that is not there", async () => {
     const { code, stdout, stderr } = await paxbench("members", "1,2,3", "--cluster", file);
     expect([code, stdout, stderr]).toEqual([
       2,

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { launcher, runNode } from "../../support/command.ts";
+import { withLongerWindows } from "../../support/windows.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "paxbench-exec-"));
 afterAll(() => rmSync(scratch, { recursive: true }));
@@ -27,11 +28,23 @@ const run = async (protocol, duration = "1s", steps = null) => {
   return { ...ended, read, runs: JSON.parse(read("result.json")).runs };
 };
 
+/** A fault shows only after enough operations. A violation is never tried again. */
+const runFor = (mode, verdict) =>
+  withLongerWindows(
+    2000,
+    (duration) => run(specOf(mode), duration),
+    ({ runs }) => [verdict, false].includes(runs[0].checks.linearizable),
+  );
+
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 
 describe.concurrent("run", { timeout }, () => {
   test("a correct node stands beside a protocol, with delays and counts", async () => {
-    const { code, stdout, runs } = await run(`raft,${specOf("correct")}`);
+    const { code, stdout, runs } = await withLongerWindows(
+      1000,
+      (duration) => run(`raft,${specOf("correct")}`, duration),
+      ({ code, runs }) => code !== 0 || runs.every(({ sites }) => sites[1].latencyMs.response.count > 2),
+    );
     expect(code).toBe(0);
     expect(runs.map(({ checks }) => checks.linearizable)).toEqual([true, true]);
     const mine = runs.find(({ exec }) => exec);
@@ -68,7 +81,7 @@ describe.concurrent("run", { timeout }, () => {
   });
 
   test("stale reads leave a timeline, a diagram and each node's standard error", async () => {
-    const { code, read, runs } = await run(specOf("stale"));
+    const { code, read, runs } = await runFor("stale", false);
     const [{ checks, files }] = runs;
     expect([code, checks.linearizable]).toEqual([1, false]);
     expect(read(files.timeline)).toContain("<svg");
@@ -86,7 +99,7 @@ describe.concurrent("run", { timeout }, () => {
     ["cas-never", false],
     ["cas-spurious", false],
   ])("%s is linearizable: %s", async (mode, verdict) => {
-    expect((await run(specOf(mode), "2s")).runs[0].checks.linearizable).toBe(verdict);
+    expect((await runFor(mode, verdict)).runs[0].checks.linearizable).toBe(verdict);
   });
 
   test.each([

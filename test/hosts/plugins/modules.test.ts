@@ -5,8 +5,9 @@ import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
 import { UsageError } from "../../../src/sdk/core/errors.ts";
 import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
-import { runInThreads } from "../../../src/hosts/runtime/threads/run.ts";
+import { threads } from "../../../src/hosts/runtime/threads/run.ts";
 import { settingsWith } from "../runtime/fixtures/settings.ts";
+import { runUntilServed } from "../../support/windows.ts";
 
 /** A folder far from this project, without paxbench among its modules. */
 const outside = mkdtempSync(join(tmpdir(), "outsider-"));
@@ -173,7 +174,7 @@ describe("loading", () => {
 
 test("an outsider's workload runs in worker threads", async () => {
   const url = resolvePlugin("workload", "a-package", outside);
-  const { recorder, violations } = await runInThreads(settingsWith({ workload: url, workloadOptions: {} }));
+  const { recorder, violations } = await runUntilServed(threads, settingsWith({ workload: url, workloadOptions: {} }));
   expect(violations).toEqual([]);
   expect(recorder.counts.completed).toBeGreaterThan(0);
   expect(recorder.counts.shared).toBe(recorder.counts.completed);

@@ -7,11 +7,11 @@ import { jobsOf, runExperiment } from "../../../src/bench/run/experiment.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { isLong } from "../../support/tiers.ts";
+import { withLongerWindows } from "../../support/windows.ts";
 
-const planFor = (flags) =>
-  planOf(flagsOf({ transport: "inproc", warmup: "200ms", duration: "500ms", clients: "2", ...flags }), ".");
+const planFor = (flags) => planOf(flagsOf({ transport: "inproc", warmup: "200ms", clients: "2", ...flags }), ".");
 
-const run = async (flags) => {
+const runOnce = async (flags) => {
   const folder = mkdtempSync(join(tmpdir(), "paxbench-abilities-"));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const results = [];
@@ -22,9 +22,20 @@ const run = async (flags) => {
     listener,
     new AbortController().signal,
   );
-  expect(results[0]).toMatchObject({ violations: [], unknown: 0, checks: { linearizable: true } });
-  expect(results[0].completed).toBeGreaterThan(0);
+  expect(results[0]).toMatchObject({ violations: [], unknown: 0 });
   return results[0];
+};
+
+const run = async (flags) => {
+  const set = ["think=1", ...flags.set];
+  const result = await withLongerWindows(
+    300,
+    (duration) => runOnce({ ...flags, set, duration }),
+    ({ completed }) => completed > 20,
+  );
+  expect(result.checks.linearizable).toBe(true);
+  expect(result.completed).toBeGreaterThan(0);
+  return result;
 };
 
 /** No client retries, and no replica is suspected, however busy the machine is. */
@@ -36,7 +47,7 @@ test.runIf(isLong)("over TCP clients ask the head, and have their answers from t
   expect(sites.map(({ latencyMs }) => latencyMs.commit.count > 0)).toEqual([false, true, false]);
 });
 
-test("the state of a witness is not missed", async () => {
+test.runIf(isLong)("the state of a witness is not missed", async () => {
   const { checks } = await run({ protocol: ["craq"], workload: "mixed", set: [...patient, "witnesses=1"] });
   expect(checks).toMatchObject({ ledger: true, converged: true, durable: true });
 });

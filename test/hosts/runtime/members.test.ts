@@ -10,7 +10,7 @@ import { parseOptions } from "../../../src/sdk/core/option.ts";
 import type { Fault } from "../../../src/cluster/faults/scenario.ts";
 import { readCluster, type ClusterFile } from "../../../src/bench/plan/cluster-file.ts";
 import type { Report } from "../../../src/hosts/runtime/node/reports.ts";
-import { coordinate, type ClusterFactory } from "../../../src/hosts/runtime/coordinator/coordinate.ts";
+import type { ClusterFactory } from "../../../src/hosts/runtime/coordinator/coordinate.ts";
 import type { RunOutcome } from "../../../src/hosts/runtime/coordinator/outcome.ts";
 import { freePorts } from "../../../src/hosts/runtime/processes/ports.ts";
 import { processes } from "../../../src/hosts/runtime/processes/run.ts";
@@ -18,6 +18,7 @@ import { threads } from "../../../src/hosts/runtime/threads/run.ts";
 import type { Members } from "../../../src/sdk/core/replies.ts";
 import { settingsWith } from "./fixtures/settings.ts";
 import { everyNth } from "../../support/tiers.ts";
+import { runUntilServed } from "../../support/windows.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-members-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -51,18 +52,19 @@ const run = async (
     replicas,
     spares,
     requestTimeout: 500_000,
-    duration: 1_000_000,
+    duration: 100_000,
     faults: { steps: faults.map((fault, i) => ({ at: i * 1000, fault })) },
   });
   let latest: Members = { members: noReplicas, changes: 0 };
-  const outcome = await coordinate((given, listener) => {
+  const watched: ClusterFactory = (given, listener) => {
     const reported = listener.reported.bind(listener);
     listener.reported = (node, report) => {
       if (report.type === "members" && report.changes > latest.changes) latest = report;
       reported(node, report);
     };
     return create(given, listener);
-  }, settings);
+  };
+  const outcome = await runUntilServed(watched, settings, { after: () => latest.changes === faults.length });
   return { ...outcome, members: membersOf(latest.members) };
 };
 

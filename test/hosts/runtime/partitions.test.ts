@@ -9,10 +9,11 @@ import checkTask from "../../../src/bench/run/check-task.ts";
 import { readCluster } from "../../../src/bench/plan/cluster-file.ts";
 import { loadProtocol, loadWorkload, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
 import { freePorts } from "../../../src/hosts/runtime/processes/ports.ts";
-import { runInProcesses } from "../../../src/hosts/runtime/processes/run.ts";
-import { runInThreads } from "../../../src/hosts/runtime/threads/run.ts";
+import { processes } from "../../../src/hosts/runtime/processes/run.ts";
+import { threads } from "../../../src/hosts/runtime/threads/run.ts";
 import { isLong } from "../../support/tiers.ts";
 import { settingsWith } from "./fixtures/settings.ts";
+import { runUntilServed } from "../../support/windows.ts";
 
 const use = async (name) => {
   const protocol = resolvePlugin("protocol", name, ".");
@@ -35,7 +36,6 @@ const settingsFor = (steps, duration, spread = false) =>
     history: true,
     clientsPerSite: 2,
     think: 2000,
-    warmup: 0,
     duration,
     requestTimeout: second / 2,
     faults: { steps },
@@ -56,14 +56,15 @@ const crash = (replica) => ({ at: second, fault: { type: "crash", replica, unsyn
 const restart = (replica) => ({ at: 2 * second, fault: { type: "restart", replica } });
 
 test.each(isLong ? [false, true] : [false])("in threads a range moves under load, with spread %s", async (spread) => {
-  expect(await expectCorrect(await runInThreads(settingsFor([move(second / 5)], second / 2, spread)))).toMatchObject(
-    moved,
-  );
+  expect(
+    await expectCorrect(await runUntilServed(threads, settingsFor([move(second / 5)], second / 2, spread))),
+  ).toMatchObject(moved);
 });
 
-test("in threads a manager that is cut off moves a range only after the heal", async () => {
+test.runIf(isLong)("in threads a manager that is cut off moves a range only after the heal", async () => {
   const isolate = { at: 0, fault: { type: "isolate", replica: "all", manager: true } };
-  const outcome = await runInThreads(
+  const outcome = await runUntilServed(
+    threads,
     settingsFor([isolate, move(second / 10), { at: second / 2, fault: { type: "heal" } }], second),
   );
   const healed = outcome.faults.faultEvents.find(({ fault }) => fault.type === "heal");
@@ -81,13 +82,13 @@ describe.runIf(isLong)("over TCP", () => {
     const nodes = { replicas: ports.slice(0, 3), manager: { replicas: ports.slice(3, 6), protocol: "epaxos" } };
     const cluster = { name: "test", protocol: "raft", partitions: [{}, { from: "k3" }], loads: [ports[6]], durability };
     writeFileSync(file, JSON.stringify({ ...cluster, ...nodes }));
-    return runInProcesses(await readCluster(file), settings);
+    return runUntilServed(processes(await readCluster(file)), settings, { mayStall: durability === "wal" });
   };
 
   const powerCut = [0, 1, 2].flatMap((replica) => [crash(replica), restart(replica)]);
 
   test("a range moves although the node of its target's leader has crashed", async () => {
-    const outcome = await run(settingsFor([crash(0), move(second)], 4 * second));
+    const outcome = await run(settingsFor([crash(0), move(second)], 3 * second));
     expect(await expectCorrect(outcome)).toMatchObject(moved);
     expect(outcome.gone).toEqual([0]);
   });
@@ -97,19 +98,19 @@ describe.runIf(isLong)("over TCP", () => {
       at: second,
       fault: { type: "crash", replica: "leader", ...scope },
     }));
-    const outcome = await run(settingsFor([...crashes, move(second)], 4 * second));
+    const outcome = await run(settingsFor([...crashes, move(second)], 3 * second));
     expect(await expectCorrect(outcome)).toMatchObject(moved);
     expect(outcome.gone).toEqual([1, 3]);
   });
 
   test("after a power cut on all nodes, a range that has moved recovers from the journals alone", async () => {
-    expect(await expectCorrect(await run(settingsFor([move(second / 2), ...powerCut], 6 * second)))).toMatchObject(
+    expect(await expectCorrect(await run(settingsFor([move(second / 2), ...powerCut], 4 * second)))).toMatchObject(
       moved,
     );
   });
 
   test("without fsync that power cut loses writes of both partitions", async () => {
-    const { violations } = await run(settingsFor(powerCut, 6 * second), "wal");
+    const { violations } = await run(settingsFor(powerCut, 4 * second), "wal");
     expect(violations).toEqual(
       [0, 1].map((group) => ({
         check: "durable",

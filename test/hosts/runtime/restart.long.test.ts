@@ -7,12 +7,12 @@ import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { readCluster } from "../../../src/bench/plan/cluster-file.ts";
 import type { Step } from "../../../src/cluster/faults/scenario.ts";
-import { coordinate } from "../../../src/hosts/runtime/coordinator/coordinate.ts";
 import type { RunOutcome } from "../../../src/hosts/runtime/coordinator/outcome.ts";
 import { freePorts } from "../../../src/hosts/runtime/processes/ports.ts";
 import { processes } from "../../../src/hosts/runtime/processes/run.ts";
 import type { Durability } from "../../../src/hosts/runtime/node/settings.ts";
 import { settingsWith } from "./fixtures/settings.ts";
+import { runUntilServed } from "../../support/windows.ts";
 
 const protocolFile = (name: string): string =>
   fileURLToPath(new URL(`../../../protocols/${name}/index.ts`, import.meta.url));
@@ -34,18 +34,23 @@ const writeCluster = async (protocol: string, durability: Durability): Promise<s
   return file;
 };
 
-const runWith = async (name: string, durability: Durability, steps: readonly Step[]): Promise<RunOutcome> => {
+const runWith = async (
+  name: string,
+  durability: Durability,
+  steps: readonly Step[],
+  mayStall = false,
+): Promise<RunOutcome> => {
   const protocol = protocolFile(name);
   const file = await writeCluster(protocol, durability);
   const settings = settingsWith({
     protocol,
     protocolOptions: {},
     faults: { steps },
-    warmup: 0,
-    duration: 8 * second,
+    think: 2000,
+    duration: steps.at(-1)!.at + 1.5 * second,
     requestTimeout: second / 2,
   });
-  return coordinate(processes(await readCluster(file)), settings);
+  return runUntilServed(processes(await readCluster(file)), settings, { mayStall });
 };
 
 /** Restarted after half a second: in time, on a slow machine too. */
@@ -101,7 +106,7 @@ describe("a machine that loses its power", () => {
   });
 
   test("has lost it with wal, and the verdict says so", async () => {
-    const { violations } = await runWith("raft", "wal", withoutPower(0, 1, 2));
+    const { violations } = await runWith("raft", "wal", withoutPower(0, 1, 2), true);
     expect(violations).toEqual([
       {
         check: "durable",

@@ -5,13 +5,14 @@ import { describe, expect, test } from "vitest";
 import { undecidedIn } from "../../../src/cluster/group/checks.ts";
 import { Interrupted } from "../../../src/hosts/runtime/coordinator/coordinate.ts";
 import type { Progress } from "../../../src/hosts/runtime/coordinator/outcome.ts";
-import { runInThreads } from "../../../src/hosts/runtime/threads/run.ts";
+import { runInThreads, threads } from "../../../src/hosts/runtime/threads/run.ts";
 import { endless, prepared, settingsWith, writes } from "./fixtures/settings.ts";
-import { byTier, isLong } from "../../support/tiers.ts";
+import { isLong } from "../../support/tiers.ts";
+import { runUntilServed } from "../../support/windows.ts";
 
 describe("a run in worker threads", () => {
   test("measures, executes everything everywhere and is clean", async () => {
-    const { recorder, ...outcome } = await runInThreads(settingsWith({ duration: 1_000_000 }));
+    const { recorder, ...outcome } = await runUntilServed(threads, settingsWith({ duration: 1_000_000, think: 1000 }));
     expect(outcome).toMatchObject({
       violations: [],
       unknown: 0,
@@ -39,7 +40,8 @@ describe("a run in worker threads", () => {
 
   test("in an open loop: what arrived was answered or dropped, several requests a client are open at once, and it is clean", async () => {
     const openLoop = { rate: 20_000, arrivals: "poisson", outstanding: 4 } as const;
-    const { recorder, history, ...outcome } = await runInThreads(
+    const { recorder, history, ...outcome } = await runUntilServed(
+      threads,
       settingsWith({ openLoop, clientsPerSite: 1, history: true }),
     );
     expect(outcome).toMatchObject({ violations: [], unknown: 0, failed: 0 });
@@ -62,7 +64,8 @@ describe("a run in worker threads", () => {
     const workload = new URL("../../../workloads/ycsb/index.ts", import.meta.url).href;
     const workloadOptions = { mix: "c", request: "uniform", records: 1500, fields: 1, fieldBytes: 8, maxScan: 1 };
     for (const openLoop of [null, { rate: 2000, arrivals: "fixed", outstanding: 4 } as const]) {
-      const { violations, unknown, history } = await runInThreads(
+      const { violations, unknown, history } = await runUntilServed(
+        threads,
         settingsWith({ workload, workloadOptions, openLoop, history: true }),
       );
       expect({ violations, unknown }).toEqual({ violations: [], unknown: 0 });
@@ -78,24 +81,26 @@ describe("a run in worker threads", () => {
     }
   });
 
-  test("carries values that are larger than a ring", async () => {
+  test.runIf(isLong)("carries values that are larger than a ring", async () => {
     const workloadOptions = { ...writes, conflict: 0.5, valueBytes: 1_048_576 };
-    const outcome = await runInThreads(settingsWith({ workloadOptions, clientsPerSite: 2 }));
+    const outcome = await runUntilServed(threads, settingsWith({ workloadOptions, clientsPerSite: 2 }));
     expect(outcome).toMatchObject({ violations: [], unknown: 0 });
     expect(outcome.recorder.counts.completed).toBeGreaterThan(0);
   });
 
-  test("works without clients: there is what the protocol's timer sends", async () => {
-    const { recorder, ...outcome } = await runInThreads(settingsWith({ clientsPerSite: 0 }));
+  test.runIf(isLong)("works without clients: there is what the protocol's timer sends", async () => {
+    const { recorder, ...outcome } = await runInThreads(settingsWith({ clientsPerSite: 0, duration: 2_000_000 }));
     expect(outcome).toMatchObject({ violations: [], unknown: 0, executedCommands: [0, 0, 0], interrupted: false });
     expect(recorder.counts.completed).toBe(0);
     expect(recorder.counts.messages).toBeGreaterThan(0);
   });
 
-  test("reports its progress", async () => {
-    const seen: Progress[] = [];
-    await runInThreads(settingsWith({ duration: 1_000_000 }), { progress: (progress) => seen.push(progress) });
-    const measuring = seen.filter(({ phase }) => phase === "measure");
+  test.runIf(isLong)("reports its progress", async () => {
+    const measuring: Progress[] = [];
+    await runUntilServed(threads, settingsWith({ think: 1000 }), {
+      progress: (progress) => progress.phase === "measure" && measuring.push(progress),
+      after: () => measuring.length >= 3,
+    });
     expect(measuring.length).toBeGreaterThan(0);
     expect(measuring.at(-1)!.completed).toBeGreaterThan(0);
     const elapsed = measuring.map((progress) => progress.elapsed);
@@ -156,24 +161,27 @@ describe("a run in worker threads", () => {
     expect(undecidedIn(examined)).toEqual(expect.arrayContaining(["converged", "durable"]));
   });
 
-  test("tells a definite no from an unknown outcome: requests that were rejected wherever they went have failed", async () => {
-    const controller = new AbortController();
-    // With one request per command, the leader executes twenty and then rejects every further attempt.
-    const { failed, unknown, violations, history } = await runInThreads(
-      settingsWith({
-        duration: endless,
-        history: true,
-        batch: 1,
-        requestTimeout: endless,
-        protocolOptions: { fault: "refuse", faulty: 0 },
-      }),
-      { progress: ({ completed }) => completed === 20 && controller.abort() },
-      controller.signal,
-    );
-    expect(failed).toBeGreaterThan(0);
-    expect({ unknown, violations }).toEqual({ unknown: 0, violations: [] });
-    expect(history!.match(/"type":"fail"/g)).toHaveLength(failed);
-  });
+  test.runIf(isLong)(
+    "tells a definite no from an unknown outcome: requests that were rejected wherever they went have failed",
+    async () => {
+      const controller = new AbortController();
+      // With one request per command, the leader executes twenty and then rejects every further attempt.
+      const { failed, unknown, violations, history } = await runInThreads(
+        settingsWith({
+          duration: endless,
+          history: true,
+          batch: 1,
+          requestTimeout: endless,
+          protocolOptions: { fault: "refuse", faulty: 0 },
+        }),
+        { progress: ({ completed }) => completed === 20 && controller.abort() },
+        controller.signal,
+      );
+      expect(failed).toBeGreaterThan(0);
+      expect({ unknown, violations }).toEqual({ unknown: 0, violations: [] });
+      expect(history!.match(/"type":"fail"/g)).toHaveLength(failed);
+    },
+  );
 
   test("ends at once when it was cut short before it began", async () => {
     await expect(runInThreads(settingsWith({ warmup: endless }), {}, AbortSignal.abort())).rejects.toThrow(Interrupted);
@@ -189,21 +197,21 @@ describe("a run in worker threads", () => {
     expect((error.cause as Error).stack).toMatch(/primary\.ts/);
   });
 
-  test.each([
+  test.runIf(isLong).each([
     ["invariant", "replica 1 failed: a log is not dog food"],
     ["exit", "replica 1 failed: its thread ended early, with exit code 7"],
   ])("rejects when a replica fails by %s", async (fault, message) => {
     await expect(runInThreads(settingsWith({ duration: endless }, fault))).rejects.toThrow(message);
   });
 
-  test("rejects when a module ends its thread before it is ready", async () => {
+  test.runIf(isLong)("rejects when a module ends its thread before it is ready", async () => {
     const protocol = new URL("./fixtures/main-thread-only.ts", import.meta.url).href;
     await expect(runInThreads(settingsWith({ protocol }))).rejects.toThrow(
       /^replica \d failed: cannot load protocol .*main-thread-only\.ts: Error: it calls process\.exit\(3\)$/,
     );
   });
 
-  test.each(byTier(["throw"], ["throw", "none"]))(
+  test.runIf(isLong).each(["throw", "none"])(
     "leaves nothing behind that keeps the process alive (fault: %s)",
     async (fault) => {
       const script = fileURLToPath(new URL("./fixtures/short-run.ts", import.meta.url));

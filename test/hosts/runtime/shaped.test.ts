@@ -17,6 +17,7 @@ import type { RunSettings } from "../../../src/hosts/runtime/node/settings.ts";
 import omnipaxos from "../../../protocols/omnipaxos/index.ts";
 import { prepared, settingsWith } from "./fixtures/settings.ts";
 import { byTier, isLong } from "../../support/tiers.ts";
+import { runUntilServed } from "../../support/windows.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-shaped-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -64,11 +65,16 @@ describe.each(byTier(places.slice(0, 1), places))("a run in %s", (_, placed) => 
     const create = await placed(settings);
     let cluster: Cluster | undefined;
     const left = [...steps];
-    return coordinate((given, listener) => (cluster = create(given, listener)), settings, {
-      progress: ({ phase }) => {
-        if (phase === "measure") left.shift()?.(cluster!);
+    return runUntilServed(
+      (given, listener) => (cluster = create(given, listener)),
+      { ...settings, think: 1000 },
+      {
+        after: () => left.length === 0,
+        progress: ({ phase }) => {
+          if (phase === "measure") left.shift()?.(cluster!);
+        },
       },
-    });
+    );
   };
 
   test("on a topology: no reply comes sooner than a round trip", async () => {
@@ -117,7 +123,7 @@ describe.each(byTier(places.slice(0, 1), places))("a run in %s", (_, placed) => 
     const settings = settingsWith({
       protocol: new URL("../../../protocols/omnipaxos/index.ts", import.meta.url).href,
       protocolOptions: parseOptions("omnipaxos", omnipaxos.options as never, new Map()),
-      duration: 2_500_000,
+      duration: 1_000_000,
       requestTimeout: 200_000,
     });
     const { violations, examined, unknown } = await run(settings, [
