@@ -1,14 +1,12 @@
-import { globSync, readFileSync } from "node:fs";
+import { globSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
+import { isInLongTier, SlowFirst } from "./support/sequencer.ts";
 import { slowestFiles } from "./support/slowest-files.ts";
 import { quickOptions } from "./support/v8-options.ts";
 
-const longFiles = (): string[] =>
-  globSync("test/**/*.test.ts").filter(
-    (file) => file.endsWith(".long.test.ts") || readFileSync(file, "utf8").includes('/support/tiers.ts"'),
-  );
+const longFiles = (): string[] => globSync("test/**/*.test.ts").filter(isInLongTier);
 
 /** Returns the test files of a mode; support/tiers.ts explains the tiers. Without a mode, both run in full. */
 const filesOf = (mode: string): string[] => {
@@ -29,6 +27,7 @@ export default defineConfig(({ mode }) => ({
       NODE_COMPILE_CACHE: fileURLToPath(new URL("../node_modules/.cache/paxbench-tests", import.meta.url)),
     },
     execArgv: mode === "quick" ? quickOptions : [],
+    sequence: { sequencer: SlowFirst },
     reporters: ["default", slowestFiles],
     setupFiles: ["test/equality.ts"],
     // Only against what hangs: a busy machine may take its time.

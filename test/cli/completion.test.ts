@@ -3,9 +3,12 @@ import { execFileSync } from "node:child_process";
 import { beforeAll, describe, expect, it } from "vitest";
 import { summaries } from "../../src/cli/summaries.ts";
 import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 
 const scriptFor = async (shell: string): Promise<string> => {
-  const { code, stdout, stderr } = await runNode([launcher, "completion", shell], import.meta.dirname);
+  const { code, stdout, stderr } = await (shell === "bash"
+    ? runNode([launcher, "completion", shell], ".")
+    : runCommand(["completion", shell], "."));
   expect([code, stderr]).toEqual([0, ""]);
   return stdout;
 };

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { launcher, runNode } from "../support/command.ts";
-import { isLong } from "../support/tiers.ts";
+import { byTier, isLong } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-extras-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -36,12 +36,14 @@ const short = "-p raft --duration 200ms --warmup 0s --clients 1 --replicas 3 --n
 const simulated = `${short} --transport sim --topology even-20ms`;
 
 // Each case names a file that does the command's work, which shows that the hook has seen that far.
-it.each([
+const cases = [
   [`run ${simulated} --out run`, "cluster/engine/engine.ts"],
   [`sweep ${simulated} --vary seed=1`, "cluster/engine/engine.ts"],
   ["report run", "report/figures/draw.ts"],
-  ...(isLong ? ["inproc", "tcp"] : []).map((name) => [`run ${short} --transport ${name}`, "cluster/engine/engine.ts"]),
-])("%s loads no extra", async (words, needed) => {
+  ...["inproc", "tcp"].map((name) => [`run ${short} --transport ${name}`, "cluster/engine/engine.ts"]),
+];
+
+it.each(byTier(cases.slice(0, 1), cases))("%s loads no extra", async (words, needed) => {
   const loaded = await loadedBy(words);
   expect(loaded).toContain(needed);
   expect(loaded.filter((file) => file.startsWith("extras/"))).toEqual([]);

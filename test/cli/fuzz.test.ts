@@ -41,12 +41,15 @@ describe("paxbench fuzz", () => {
     ]);
   });
 
-  it.each(["time", "steps"])("shows the same of a file that an earlier version kept in the mode %s", async (mode) => {
-    const text = readFileSync(new URL(`../fixtures/cases/hearsay-${mode}.json`, import.meta.url), "utf8");
-    writeFileSync(join(folder, "kept.json"), text);
-    const { stdout } = await paxbench("fuzz --case kept.json --json");
-    expect(JSON.parse(stdout).violations).toMatchObject([JSON.parse(text).finding]);
-  });
+  it.runIf(isLong).each(["time", "steps"])(
+    "shows the same of a file that an earlier version kept in the mode %s",
+    async (mode) => {
+      const text = readFileSync(new URL(`../fixtures/cases/hearsay-${mode}.json`, import.meta.url), "utf8");
+      writeFileSync(join(folder, "kept.json"), text);
+      const { stdout } = await paxbench("fuzz --case kept.json --json");
+      expect(JSON.parse(stdout).violations).toMatchObject([JSON.parse(text).finding]);
+    },
+  );
 
   it("says what is wrong with such a file, and where", async () => {
     writeFileSync(join(folder, "other.json"), '{"schema": "x"}');

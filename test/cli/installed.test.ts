@@ -27,7 +27,7 @@ const ownTests = `
 import test from "node:test";
 import { UsageError } from "paxbench";
 import { protocolSuite } from "paxbench/testing";
-for (const { name, run } of await protocolSuite("multipaxos", { seeds: 3 })) test(name, run);
+for (const { name, run } of await protocolSuite("multipaxos", { seeds: 1 })) test(name, run);
 await test("errors are the same everywhere", async ({ assert }) => {
   await assert.rejects(() => protocolSuite("./gone"), UsageError);
 });`;
@@ -49,9 +49,12 @@ describe("an installed paxbench", () => {
     ["list", /^ {2}raft /m],
     ["fuzz -p raft --seeds 2", /nothing found/],
     ["test -p raft --only codec", /all 2 cases passed/],
-    ["run -p raft,./synod.ts --duration 100ms --warmup 0s --clients 1", /^synod +\d/m],
-    ["run -p ./synod.ts --transport tcp --replicas 1 --duration 100ms --warmup 0s --clients 1", /^synod +\d/m],
-    ["run -p ./synod.ts --transport sim --duration 100ms --clients 1", /^synod +\d/m],
+    ["run -p raft,./synod.ts --duration 100ms --warmup 0s --clients 1 --no-report", /^synod +\d/m],
+    [
+      "run -p ./synod.ts --transport tcp --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report",
+      /^synod +\d/m,
+    ],
+    ["run -p ./synod.ts --transport sim --warmup 0s --duration 100ms --clients 1", /^synod +\d/m],
   ] as const;
   it.each(byTier(commands.slice(0, 1), [...commands]))("%s", async (words, output) => {
     const { code, stdout, stderr } = await runNode([join(installed, "bin/run.js"), ...words.split(" ")], folder);

@@ -5,6 +5,7 @@ import { afterAll, expect, it } from "vitest";
 import { launcher, runNode } from "../support/command.ts";
 import { hearsay } from "../support/hearsay.ts";
 import { byTier, isLong } from "../support/tiers.ts";
+import { runCommand } from "../support/terminal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-no-report-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -35,7 +36,7 @@ const commands = [
   ["saturate", " --costs ppm --from 100 --to 200"],
 ];
 
-it.each(byTier(commands.slice(0, 2), commands))(
+it.each(byTier(commands.slice(0, 1), commands))(
   "%s --no-report writes the data without loading the report",
   async (command, more) => {
     const { code, stdout, stderr } = await withoutDrawing(`${command} ${short}${more} --no-report --out ${command}`);
@@ -46,12 +47,12 @@ it.each(byTier(commands.slice(0, 2), commands))(
   },
 );
 
-it("sweep --resume takes --no-report", async () => {
+it.runIf(isLong)("sweep --resume takes --no-report", async () => {
   expect((await withoutDrawing("sweep --resume sweep --no-report")).code).toBe(0);
 });
 
 it.runIf(isLong)("report draws from the data alone what the run would have drawn", async () => {
-  expect((await paxbench(`run ${short} --out later`)).code).toBe(0);
+  expect((await runCommand(`run ${short} --out later`.split(" "), folder)).code).toBe(0);
   const drawn = reportIn("later");
   expect(drawn.length).toBeGreaterThan(4);
   for (const name of ["report.html", "findings.md", "plots", "tables"])

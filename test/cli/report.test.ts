@@ -37,7 +37,7 @@ beforeAll(() => {
   writeFileSync(join(folder, "full/precious"), "");
 });
 
-it("draws the latest result again, in its folder", async () => {
+it.runIf(isLong)("draws the latest result again, in its folder", async () => {
   const { code, stdout, stderr } = await paxbench("report");
   expect([code, stderr]).toEqual([0, ""]);
   expect(stdout).toMatch(/^report in results\/a\/1: \d+ files/m);

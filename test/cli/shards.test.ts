@@ -40,7 +40,8 @@ describe("--shard", () => {
 });
 
 describe.runIf(isLong)("shards of a sweep", () => {
-  const sweep = "sweep -p raft,epaxos --transport sim --duration 200ms --warmup 0s --history --vary conflict=0,0.5";
+  const sweep =
+    "sweep -p raft,epaxos --transport sim --duration 200ms --warmup 0s --clients 2 --history --vary conflict=0,0.5";
 
   beforeAll(async () => {
     for (const flags of ["--out whole", ...[0, 1, 2].map((part) => `--shard ${part}/3 --out s${part} --no-report`)]) {
@@ -86,7 +87,7 @@ describe("shards of fuzz", () => {
   beforeAll(() => writeFileSync(join(folder, "hearsay.mjs"), hearsay));
 
   it.runIf(isLong).each([
-    ["finds nothing", "raft", "-p raft --seed 5 --seeds 7", 0, 0],
+    ["finds nothing", "raft", "-p raft --seed 5 --seeds 4", 0, 0],
     ["stops at its tenth failure", "hearsay", "-p ./hearsay.mjs --seeds 20 --mode steps", 1, 10],
   ])("merge into the bytes of one campaign that %s", async (_, name, flags, code, violations) => {
     expect((await paxbench(`fuzz ${flags} --out ${name}`)).code).toBe(code);

@@ -1,4 +1,4 @@
-/** The command as users start it: a process of its own, in a folder of its own. */
+/** Sweeps that are interrupted, resumed or damaged. */
 import {
   appendFileSync,
   cpSync,
@@ -15,12 +15,15 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-sweep-")));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const paxbench = (words: string, interrupt?: () => boolean) =>
-  runNode([launcher, ...words.split(" ")], folder, interrupt);
+  interrupt === undefined
+    ? runCommand(words.split(" "), folder)
+    : runNode([launcher, ...words.split(" ")], folder, interrupt);
 
 /** Returns every file of a result folder with its content, without the environment and the digests that cover it. */
 const contentOf = (path: string): Record<string, string> => {
@@ -65,7 +68,9 @@ describe("paxbench sweep", () => {
       ["cut", "sweep --resume cut"],
       ["again", `${sweep} --out again`],
     ] as const) {
-      const cut = await paxbench(`${sweep} --out ${out}`, () => existsSync(join(folder, out, "runs/3.json")));
+      const cut = await paxbench(`${sweep} --out ${out} --no-report`, () =>
+        existsSync(join(folder, out, "runs/3.json")),
+      );
       expect(cut.code).toBe(130);
       expect(cut.stderr).toMatch(/incomplete/);
       expect(readdirSync(join(folder, out, "runs")).length).toBeLessThan(24);

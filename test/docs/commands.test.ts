@@ -74,7 +74,8 @@ const examples: Readonly<Record<string, string>> = { "-p NAME": "raft", "--clust
 const placeholder = /\b(?:NAME|FILE|DIR|KEY|LIST|RESULT|TIME|ID|KIND|N)\b|…/;
 
 /** Such a command plans hundreds of built-in runs and adds nothing of its own, so only the long tier plans it. */
-const isBuiltIn = (line: string): boolean => /^(?:sweep --plan [\w-]+|reproduce \S+|calibrate)$/.test(line);
+const isBuiltIn = (line: string): boolean =>
+  /^(?:sweep --plan [\w-]+(?: -p raft)?|reproduce \S+|calibrate)$/.test(line);
 
 /** These commands were planned without a refusal. They name no file, so the result holds for every page. */
 const accepted = new Set<string>();

@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import { launcher } from "../support/command.ts";
 import { isLong } from "../support/tiers.ts";
 import { examples, outputsOf, type Shape } from "./outputs.ts";
+import { runCommand } from "../support/terminal.ts";
 
 const releases = ["0.2.0", "0.3.0", "0.4.0"].map((release) => ({
   release,
@@ -21,7 +22,9 @@ it("the examples are those that were recorded", () => {
 });
 
 it.each(Object.keys(examples).filter((name) => isLong || !examples[name].slow))("%s", async (name) => {
-  const today = await outputsOf(launcher, examples[name]);
+  // Simulated runs share a process, which loads the report once. For several other commands this is the test of a new process.
+  const isSimulated = examples[name].words.includes("--transport sim");
+  const today = await outputsOf(launcher, examples[name], isSimulated ? runCommand : undefined);
   const missing = releases.flatMap(({ release, recorded: { [name]: outputs = {} } }) =>
     Object.entries(outputs).flatMap(([file, shape]) => {
       const present = new Set(namesIn(today[file]));

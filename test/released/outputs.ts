@@ -53,13 +53,13 @@ export const examples: Readonly<Record<string, Example>> = {
     since: "0.3.0",
     slow: true,
   },
-  saturate: { words: `saturate -p raft ${sim} --duration 200ms --costs even --from 2000 --out out`, slow: true },
-  report: { words: "report run sweep --out out" },
+  saturate: { words: `saturate -p raft ${sim} --duration 100ms --costs even --from 8000 --out out`, slow: true },
+  report: { words: "report run sweep --out out", slow: true },
   compare: { words: "compare both.json run" },
   check: { words: "check stale.jsonl" },
   "check of transactions": { words: "check lost.jsonl --model list-append", since: "0.4.0", slow: true },
   list: { words: "list" },
-  fuzz: { words: "fuzz -p ./hearsay.mjs --seeds 1 --duration 2s --commands 5" },
+  fuzz: { words: "fuzz -p ./hearsay.mjs --seeds 1 --duration 2s --commands 5", slow: true },
   "fuzz shard": {
     words: "fuzz -p ./hearsay.mjs --seeds 2 --mode steps --shard 1/2 --out out",
     since: "0.3.0",
@@ -151,14 +151,18 @@ const runWithCluster = async (launcher: string, args: readonly string[], folder:
 };
 
 /** Runs an example with the paxbench of `launcher`. Returns the shapes of `stdout` and of each JSON and CSV file. */
-export const outputsOf = async (launcher: string, { words }: Example): Promise<Record<string, Shape>> => {
+export const outputsOf = async (
+  launcher: string,
+  { words }: Example,
+  run = (words: string[], folder: string) => runNode([launcher, ...words], folder),
+): Promise<Record<string, Shape>> => {
   const folder = mkdtempSync(join(tmpdir(), "paxbench-outputs-"));
   try {
     await writeInputs(folder);
-    const args = [launcher, ...words.split(" "), "--json"];
+    const args = [...words.split(" "), "--json"];
     const { code, stdout, stderr } = await (words.includes("--cluster")
-      ? runWithCluster(launcher, args, folder)
-      : runNode(args, folder));
+      ? runWithCluster(launcher, [launcher, ...args], folder)
+      : run(args, folder));
     if (code !== 0 && code !== 1) throw new Error(`paxbench ${words}: exit code ${code}: ${stderr}`);
     const outputs: Record<string, Shape> = { stdout: addText({}, "stdout", stdout) };
     // The specifications of figures have Vega-Lite's keys, and the names of fuzz cases depend on the seeds that fail.

@@ -14,6 +14,7 @@ import { launcher, runNode } from "../../support/command.ts";
 import { Service, Subscriber } from "../../support/service.ts";
 import { everyNth, isLong } from "../../support/tiers.ts";
 import { askDescribed } from "./described.ts";
+import { runCommand } from "../../support/terminal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-serve-"));
 let service;
@@ -323,13 +324,13 @@ test.each(
     [["--cluster", "data/cluster.yaml", "--replicas", "3"], /--replicas with --cluster/],
   ]),
 )("serve %j is refused in one line", async (args, message) => {
-  const { code, stderr } = await runNode([launcher, "serve", ...args], folder);
+  const { code, stderr } = await runCommand(["serve", ...args], folder);
   expect([code, stderr.trimEnd().split("\n")]).toEqual([2, [expect.stringMatching(message)]]);
 });
 
 test("a data folder that takes no file is refused in one line", async () => {
   mkdirSync(join(folder, "blocked", "cluster.yaml.new"), { recursive: true });
-  const { code, stderr } = await runNode([launcher, "serve", "-p", "raft", "--data", "blocked"], folder);
+  const { code, stderr } = await runCommand(["serve", "-p", "raft", "--data", "blocked"], folder);
   expect([code, stderr]).toEqual([2, expect.stringMatching(/^paxbench: --data blocked: cannot be written.*\n$/)]);
 });
 

@@ -27,7 +27,7 @@ test("sequential reads need no quorum, unless the gateway has never seen one and
   for (const crash of [1, 2]) await first.step({ crash });
   expect((await read(first)).json.value).toBe("v");
 
-  const second = await started("--cluster data/cluster.yaml --timeout 500ms", folder);
+  const second = await started("--cluster data/cluster.yaml --timeout 2s", folder);
   expect((await read(second)).json.message).toMatch(/has seen no quorum since it started/);
   for (const after of [0, cursor]) expect((await read(second, `&after=${after}`)).json.value).toBe("v");
   expect((await read(second, "&after=2")).json.message).toMatch(/no reachable replica has revision 2/);

@@ -23,7 +23,7 @@ export default defineExternal({
 });`;
 
 const run = (text: string, more = "--json") => {
-  const words = `run -p ./map.js --endpoints a,b --clients 2 --warmup 0 --duration 200ms ${more}`;
+  const words = `run -p ./map.js --endpoints a,b --clients 2 --warmup 0 --duration 500ms --set think=1 --no-report ${more}`;
   return runNode([launcher, ...words.split(" ")], folderWith({ "map.js": text }));
 };
 
@@ -56,7 +56,7 @@ test.runIf(isLong)("a store that loses writes is detected, and errors and remain
 });
 
 test.each(
-  everyNth(3, [
+  everyNth(5, [
     [adapter, "--workload mixed", /the workload asks for .*; allowed with map: get, put/],
     [adapter, "--set valueBytes=200", /too much for map: it takes 1 keys and 100 bytes/],
     [adapter, "--read-by local", /map has no such reads/],

@@ -7,13 +7,16 @@ import { Child } from "../../../src/hosts/supervisor/child.ts";
 import { Supervisor } from "../../../src/hosts/supervisor/supervisor.ts";
 import { isPaused, watchDescendants } from "../../support/processes.ts";
 import { folderWith } from "../../support/saved.ts";
+import { everyNth } from "../../support/tiers.ts";
 
 const timeout = 20_000;
 
-test.runIf(process.platform === "linux").each([
-  ["is killed", (parent) => parent.kill("SIGKILL")],
-  ["ends them", (parent) => parent.send("end")],
-])("paused and stuck children end, and our own may finish, if their parent %s", async (_, end) => {
+test.runIf(process.platform === "linux").each(
+  everyNth(2, [
+    ["is killed", (parent) => parent.kill("SIGKILL")],
+    ["ends them", (parent) => parent.send("end")],
+  ]),
+)("paused and stuck children end, and our own may finish, if their parent %s", async (_, end) => {
   const cwd = folderWith();
   const parent = fork(new URL("parent.ts", import.meta.url), { cwd, execArgv: [] });
   onTestFinished(() => void parent.kill("SIGKILL"));

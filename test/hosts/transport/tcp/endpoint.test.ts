@@ -9,6 +9,7 @@ import { freshKeys, liveCrypto } from "../../../../src/hosts/runtime/node/keys.t
 import { freePorts } from "../../../../src/hosts/runtime/processes/ports.ts";
 import { Endpoint, probe, type Address, type Secure } from "../../../../src/hosts/transport/tcp/endpoint.ts";
 import { fingerprintBytes, helloLimit, wireVersion, writeHello } from "../../../../src/hosts/transport/tcp/hello.ts";
+import { isLong } from "../../../support/tiers.ts";
 
 const fingerprint = new Uint8Array(fingerprintBytes).fill(7);
 
@@ -138,7 +139,7 @@ describe("two nodes", () => {
   });
 });
 
-test("who does not close its end, as a stopped process does not, is not waited for", async () => {
+test.runIf(isLong)("who does not close its end, as a stopped process does not, is not waited for", async () => {
   const [low] = await nodes(1);
   await low!.endpoint.listen();
   const { port } = low!.address;

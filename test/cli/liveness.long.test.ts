@@ -5,7 +5,6 @@ import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { launcher, runNode } from "../support/command.ts";
-import { byTier } from "../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-liveness-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -13,7 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const protocol = fileURLToPath(new URL("../cluster/faults/delaying-changes.ts", import.meta.url));
 writeFileSync(join(folder, "add.yaml"), "name: add\nsteps:\n  - { at: 200ms, add: 3 }\n");
 
-test.concurrent.each(byTier(["sim"], ["sim", "inproc", "tcp"]))(
+test.concurrent.each(["sim", "inproc", "tcp"])(
   "%s: a change of members that never completes fails the run",
   async (transport) => {
     const flags = `--transport ${transport} --spares 1 --rate 20 --warmup 0s --duration 1s --scenario add.yaml --no-report`;
