@@ -21,7 +21,7 @@ interface Settings<Entry> {
 }
 
 interface Part<Entry> {
-  readonly from: number;
+  from: number;
   end: number;
   /** This is null until the part has arrived. */
   entries: readonly Entry[] | null;
@@ -163,7 +163,11 @@ export class LogTransfer<Entry> {
         if (lost.length === 0) lost.push(donor.requests.reduce((a, b) => (b.part.from < a.part.from ? b : a)));
       }
       donor.requests = donor.requests.filter((request) => !lost.includes(request));
-      for (const { part } of lost) this.#send(id, part, true);
+      for (const { part } of lost) {
+        // The donor may have trimmed what the log has gained meanwhile, and would offer a snapshot that adds nothing.
+        part.from = Math.max(part.from, next);
+        this.#send(id, part, true);
+      }
     }
   }
 

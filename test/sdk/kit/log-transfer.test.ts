@@ -59,3 +59,16 @@ test("requests to a silent donor back off", () => {
   const repeats = fetchAll({ loss: 1 }).requestedAt.filter((at) => at > 0);
   expect(repeats.slice(0, 5).map((at) => at / second)).toEqual([1, 3, 7, 15, 23]);
 });
+
+test("a repeated request leaves out what the log has gained, because the donor may have trimmed that", () => {
+  const [env, requests] = [{ now: 0 }, []];
+  const request = (_donor, from, end) => requests.push(`${from} to ${end}`);
+  const transfer = new LogTransfer(env, { timeout: second, byteSizeOf: () => 1, request });
+  transfer.fetch(5, [{ donor: 1, from: 0, end: 9 }]);
+  env.now = second;
+  transfer.tick(7);
+  expect(requests).toEqual(["5 to 9", "7 to 9"]);
+  transfer.onPart(1, 5, [5, 6, 7, 8]);
+  transfer.onPart(1, 7, [7, 8]);
+  expect(transfer.take(7)).toEqual([7, 8]);
+});
