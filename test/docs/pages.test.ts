@@ -163,7 +163,7 @@ describe("formats", () => {
     ["docs/sweeps.md", "key of a plan's run", Object.keys(runFields.shape)],
     ["docs/sweeps.md", "measure", metrics.map(({ name }) => name.split(".")[0]!)],
     ["docs/costs.md", "cost", costKinds],
-    ["README.md", "page", globSync("docs/**/*.md", { cwd: root, exclude: ["**/node_modules"] })],
+    ["docs/README.md", "page", pages.flatMap(({ path }) => /^docs\/(?!README)(.*)/.exec(path)?.[1] ?? [])],
   ] as const)("%s names every %s", (path, _, names) => {
     const { text } = pageAt(path);
     expect(names.filter((name) => !text.includes(`\`${name}\``) && !text.includes(`(${name})`))).toEqual([]);
