@@ -121,7 +121,7 @@ it("runs the example of a model", async () => {
   expect(await runNode([...options, "queue.ts"], project)).toEqual(succeeded);
 });
 
-it("runs the example of docs/api.md without any option of Node", async () => {
+it("runs the example of docs/experiments.md without any option of Node", async () => {
   const { code, stdout, stderr } = await runNode(["experiment.mjs"], project);
   expect([code, stderr]).toEqual([0, ""]);
   expect(stdout).toMatch(/^true\nomnipaxos 0 [\d.]+\nepaxos 0 [\d.]+\nomnipaxos 1 [\d.]+\nepaxos 1 [\d.]+\n$/);

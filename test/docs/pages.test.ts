@@ -1,5 +1,5 @@
 /** Checks the manual's links, file names, options and formats against the product. */
-import { existsSync, globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -159,10 +159,10 @@ describe("formats", () => {
   });
 
   it.each([
-    ["docs/sweeps.md", "flag that varies", variedFlags],
-    ["docs/sweeps.md", "key of a plan's run", Object.keys(runFields.shape)],
-    ["docs/sweeps.md", "measure", metrics.map(({ name }) => name.split(".")[0]!)],
-    ["docs/costs.md", "cost", costKinds],
+    ["docs/experiments.md", "flag that varies", variedFlags],
+    ["docs/experiments.md", "key of a plan's run", Object.keys(runFields.shape)],
+    ["docs/experiments.md", "measure", metrics.map(({ name }) => name.split(".")[0]!)],
+    ["docs/inputs.md", "cost", costKinds],
     ["docs/README.md", "page", pages.flatMap(({ path }) => /^docs\/(?!README)(.*)/.exec(path)?.[1] ?? [])],
   ] as const)("%s names every %s", (path, _, names) => {
     const { text } = pageAt(path);

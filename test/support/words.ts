@@ -1,4 +1,4 @@
-/** Finds words that the project once used in place of the field's own. docs/glossary.md has the terms that remain. */
+/** Finds words that the project once used in place of the field's own. docs/README.md has the terms that remain. */
 
 /** Each old word, the word to use instead, and the files in which the old one has its ordinary meaning. */
 const oldWords: readonly (readonly [old: RegExp, instead: string, except?: RegExp])[] = [

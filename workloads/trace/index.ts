@@ -47,7 +47,7 @@ const create = ({ client, clients }: ClientEnv, { file: recording, valueBytes }:
 export default defineWorkload<Settings>({
   name: "trace",
   summary: "replays a history, a list of operations, or a cache trace of Twitter, Meta or IBM",
-  source: "docs/workloads.md describes the formats",
+  source: "docs/inputs.md describes the formats",
   options: {
     file: largeFile("the trace to replay", {
       uses: Object.keys(defaults),

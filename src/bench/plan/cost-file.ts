@@ -1,4 +1,4 @@
-/** Cost profiles, which say how much CPU time each kind of work takes in a simulation. See docs/costs.md. */
+/** Cost profiles, which say how much CPU time each kind of work takes in a simulation. See docs/inputs.md. */
 import { cryptoKinds, noCosts, type Costs } from "../../hosts/sim/costs.ts";
 import type { MachineSettings } from "../../hosts/sim/shared-machine.ts";
 import type { Durability } from "../../hosts/runtime/node/settings.ts";

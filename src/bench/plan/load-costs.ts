@@ -1,4 +1,4 @@
-/** Reads and validates cost files. See docs/costs.md. */
+/** Reads and validates cost files. See docs/inputs.md. */
 import { z } from "zod";
 import { excerpt } from "../../sdk/core/spelling.ts";
 import { listPlugins } from "../../hosts/plugins/modules.ts";

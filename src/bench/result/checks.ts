@@ -51,7 +51,7 @@ export interface Verdicts {
    */
   readonly sample?: { readonly operations: number; readonly keys: number; readonly of: number } | null;
   readonly violations: readonly Violation[];
-  /** For each check that passed, this says how much it examined. docs/reading.md has the units. */
+  /** For each check that passed, this says how much it examined. docs/results.md has the units. */
   readonly examined?: Examined;
   /** These checks are "unknown" because the run gave them nothing to examine. */
   readonly unexamined?: readonly CheckName[];

@@ -1,4 +1,4 @@
-/** Determines what limited the throughput of a run. docs/load.md explains the verdicts. */
+/** Determines what limited the throughput of a run. docs/results.md explains the verdicts. */
 import { cpuPressureOf, type CpuSetup } from "./cpu-pressure.ts";
 import { nodeNameIn } from "./partitions.ts";
 import { wholePercent } from "./percent.ts";

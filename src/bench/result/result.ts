@@ -375,7 +375,7 @@ export interface RunResult extends Verdicts {
   /** This is null without a scenario. */
   readonly faults: Faults | null;
   /**
-   * The CPU time and the work (docs/costs.md) of each node's thread in the measured window. It covers the replicas that
+   * The CPU time and the work (docs/inputs.md) of each node's thread in the measured window. It covers the replicas that
    * survived the window, the load generators, and the checker (`judge`), which a simulation has only with `cores`. It
    * is null for external systems, and in a simulation without costs.
    */
@@ -399,7 +399,7 @@ export interface RunResult extends Verdicts {
   readonly links?: readonly LinkResult[];
   /** This is null if it cannot be determined, and absent in older results. */
   readonly limit?: Limit | null;
-  /** Reasons to doubt these numbers; see docs/load.md. */
+  /** Reasons to doubt these numbers; see docs/results.md. */
   readonly warnings: readonly Warning[];
   /** The replicas that were down or lost when the run ended. What they lack is not checked. */
   readonly gone: readonly number[];

@@ -1,6 +1,6 @@
 /** The warnings in `result.json`. */
 
-/** docs/load.md says when each rule causes a warning. */
+/** docs/results.md says when each rule causes a warning. */
 export type WarningRule =
   | "unwritable"
   | "quorum"

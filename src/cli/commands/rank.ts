@@ -25,7 +25,7 @@ interface RankFile {
 export default class Rank extends Command {
   static override summary = summaries.rank;
   static override description =
-    "Computes the latency of every choice from the round trips, simulates the best of each protocol, and recommends one. See docs/ranking.md.";
+    "Computes the latency of every choice from the round trips, simulates the best of each protocol, and recommends one. See docs/experiments.md.";
   static override examples = [
     "paxbench rank --sites us-east-1,eu-west-1,ap-northeast-1",
     "paxbench rank --topology epaxos5-aws-2020 --conflict 0.1 --set reads=0.9",

@@ -2,7 +2,7 @@
 import type { Crypto } from "../../sdk/core/crypto.ts";
 
 /**
- * docs/costs.md defines each kind. Those from `turn` to `write` are the fixed costs of doing anything at all, and the
+ * docs/inputs.md defines each kind. Those from `turn` to `write` are the fixed costs of doing anything at all, and the
  * others are the costs of one more item.
  */
 export const workKinds = [

@@ -7,7 +7,7 @@ export type CryptoCosts = Readonly<Partial<Record<CryptoKind, number>>>;
 
 /**
  * The cost model: the CPU time of each kind of work, in µs. A node is a serial server, so inputs that arrive while it
- * works wait, and are then taken in one turn, as in a live run. docs/costs.md says where the numbers come from.
+ * works wait, and are then taken in one turn, as in a live run. docs/inputs.md says where the numbers come from.
  */
 export interface Costs extends Readonly<Record<WorkKind, number>>, CryptoCosts {
   /** The delay from the first input at an idle node to its turn. Unlike the other times, it uses no CPU. */

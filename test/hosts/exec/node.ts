@@ -34,7 +34,7 @@ const apply = ({ type, key, value, from, to }) => {
   return { type: `${type}_ok` };
 };
 
-/** Sends messages of about 100 bytes, and batches its output. docs/performance.md measures the network with this. */
+/** Sends messages of about 100 bytes, and batches its output. */
 let batch = "";
 const bounce = (dest, count) => {
   if (batch === "") setImmediate(() => (process.stdout.write(batch), (batch = "")));

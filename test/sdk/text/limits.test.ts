@@ -1,4 +1,4 @@
-/** Tries each limit in the table of docs/files.md: an input at the limit is accepted, and a larger one is refused. */
+/** Tries each limit in the table of docs/inputs.md: an input at the limit is accepted, and a larger one is refused. */
 import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { expect, test } from "vitest";
@@ -21,7 +21,7 @@ import { flagsOf } from "../../support/flags.ts";
 import { saved } from "../../support/saved.ts";
 import { isLong } from "../../support/tiers.ts";
 
-const page = readFileSync(new URL("../../../docs/files.md", import.meta.url), "utf8");
+const page = readFileSync(new URL("../../../docs/inputs.md", import.meta.url), "utf8");
 const rows = [...page.matchAll(/^\| (.+) \| ([\d,]+)( MiB)? \|$/gm)].map(([, input, digits, unit]) => {
   const stated = Number(digits!.replaceAll(",", ""));
   return { input: input!, stated, limit: unit === undefined ? stated : stated * 2 ** 20 };

@@ -24,7 +24,7 @@ export const writeCosts = (path: string, { file, errors }: Calibrated, { command
     },
   };
   const document = new Document(content);
-  document.commentBefore = " µs of CPU; docs/costs.md explains each";
+  document.commentBefore = " µs of CPU; docs/inputs.md explains each";
   // Put each set of costs on one line.
   visit(document, {
     Map(_, map) {
