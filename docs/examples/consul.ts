@@ -1,4 +1,4 @@
-/** Consul's key-value store, by its HTTP API: `paxbench run -p ./consul.ts`. ../external.md explains each part. */
+/** Consul's key-value store, by its HTTP API: `paxbench run -p ./consul.ts`. See docs/other-programs.md. */
 import { createHash } from "node:crypto";
 import { keysOf, UsageError, type Operation } from "paxbench";
 import { defineExternal, effectOf, type Answer, type Attempt, type Connection } from "paxbench/external";

@@ -56,7 +56,7 @@ beforeAll(() => {
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
 
   const files = Map.groupBy(
-    ["guides/write-a-protocol.md", "histories.md", "external.md", "experiments.md"].flatMap(codeBlocks),
+    ["guides/write-a-protocol.md", "histories.md", "other-programs.md", "experiments.md"].flatMap(codeBlocks),
     ({ file }) => file,
   );
   files.delete("");

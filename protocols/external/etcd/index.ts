@@ -1,4 +1,4 @@
-/** The adapter for etcd (https://etcd.io) 3.4 or newer, which uses its gRPC API. See docs/etcd.md. */
+/** The adapter for etcd (https://etcd.io) 3.4 or newer, which uses its gRPC API. See docs/other-programs.md. */
 import { UsageError } from "paxbench";
 import { defineExternal, type LocalMember } from "paxbench/external";
 import { digestsOf } from "./digests.ts";

@@ -54,7 +54,7 @@ export const configOf = async (given: Given, file: string, discovers = false): P
   const signing = capabilitiesOf(protocol).byzantine ? protocol.name : manager?.byzantine === true && manager.name;
   if (signing !== false && given.keys === undefined)
     throw new UsageError(
-      `${file}: keys: missing, and ${signing} signs its messages; allowed: a folder with replica-0.pub, replica-0.key and so on, as docs/deploy.md describes`,
+      `${file}: keys: missing, and ${signing} signs its messages; allowed: a folder with replica-0.pub, replica-0.key and so on, as docs/clusters.md describes`,
     );
   const nodes = { replicas: size, spares, initialLeader: leader, partitioning };
   const config = {

@@ -10,7 +10,7 @@ export interface ExternalSystem<C extends Connection = Connection> {
   readonly name: string;
   /** A description in one line. */
   readonly summary: string;
-  /** How to start members on this machine. Without it a run needs `--endpoints`. */
+  /** How to start members on this machine, which get 25 s to become ready. Without it a run needs `--endpoints`. */
   readonly program?: MemberProgram;
   /** The operations that the system supports, by default all. A workload that needs another is refused. */
   readonly operations?: readonly Operation["type"][];
@@ -78,7 +78,7 @@ export interface OperationSize {
 }
 
 export interface Connection {
-  /** Throws while the member does not answer. */
+  /** Throws while the member does not answer. It has one second to return. */
   status(): Promise<MemberStatus>;
   /**
    * Executes an operation atomically and linearizably. Many calls are in flight at once. Throws `NotTaken` if the
@@ -93,6 +93,7 @@ export interface Connection {
    * unknown settings, and must change nothing.
    */
   refusal?(size: OperationSize): Promise<string | null>;
+  /** A connection that holds sockets or timers must release them here. */
   close?(): void;
 }
 

@@ -273,7 +273,7 @@ test("the description has every route of the manual, and the manual every route"
   const described = Object.entries(paths).flatMap(([path, methods]) =>
     Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
   );
-  const manual = readFileSync(new URL("../../../docs/serve.md", import.meta.url), "utf8");
+  const manual = readFileSync(new URL("../../../docs/service.md", import.meta.url), "utf8");
   expect(new Set([...manual.matchAll(/^\| `((?:GET|PUT|POST|DELETE) [^`]+)`/gm)].map(([, route]) => route))).toEqual(
     new Set(described),
   );

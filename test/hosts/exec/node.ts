@@ -34,7 +34,7 @@ const apply = ({ type, key, value, from, to }) => {
   return { type: `${type}_ok` };
 };
 
-/** Sends messages of about 100 bytes, and batches its output. */
+/** Sends messages of about 100 bytes, and batches its output. test/benchmarks/README.md uses this. */
 let batch = "";
 const bounce = (dest, count) => {
   if (batch === "") setImmediate(() => (process.stdout.write(batch), (batch = "")));

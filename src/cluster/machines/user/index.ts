@@ -1,4 +1,4 @@
-/** `paxbench/machine`: the contract of a user's own state machine. docs/state-machines.md explains it. */
+/** `paxbench/machine`: the contract of a user's own state machine. docs/guides/state-machine.md explains it. */
 import type { Options } from "../../../sdk/core/option.ts";
 import type { ClientEnv } from "../../../sdk/core/workload.ts";
 

@@ -1,4 +1,4 @@
-/** Runs the counter of docs/state-machines.md, and a machine with a mistake, through the command line. */
+/** Runs the counter of docs/guides/state-machine.md, and a machine with a mistake, through the command line. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ const timeout = 60_000;
 
 writeFileSync(
   join(folder, "counter.ts"),
-  codeBlocks("state-machines.md").find(({ file }) => file === "counter.ts").text,
+  codeBlocks("guides/state-machine.md").find(({ file }) => file === "counter.ts").text,
 );
 writeFileSync(
   join(folder, "wrong.ts"),
