@@ -105,23 +105,29 @@ const takeMessages = (): void => {
   }
 };
 
-/** Runs until the stop phase. It never returns to the event loop, because that wakes more slowly than a doorbell. */
-const takeTurns = (): void => {
-  // No ring is read before all threads have loaded their modules.
-  while (signals.phase === phase.boot) doorbell.wait(Infinity);
-  let messagesTaken = 0;
-  while (enterPhases() < phase.stop) {
-    if (messagesTaken !== signals.messages) {
-      messagesTaken = signals.messages;
-      takeMessages();
-      continue; // A frozen thread may have slept through the start of a phase.
-    }
+/**
+ * Runs the nodes until the coordinator has a new phase or message. Those are handled outside this loop, because V8 would
+ * discard its optimized code just as the measurement begins.
+ */
+const takeTurns = (messagesTaken: number): void => {
+  while (signals.phase === entered && signals.messages === messagesTaken) {
     let next: Micros = Infinity;
     for (const runtime of runtimes) {
       signals.serve(thread, runtime.node);
       next = Math.min(next, runtime.turn());
     }
     sleep(next);
+  }
+};
+
+/** Runs until the stop phase. It never returns to the event loop, because that wakes more slowly than a doorbell. */
+const runPhases = (): void => {
+  // No ring is read before all threads have loaded their modules.
+  while (signals.phase === phase.boot) doorbell.wait(Infinity);
+  while (enterPhases() < phase.stop) {
+    const { messages } = signals;
+    takeMessages();
+    if (entered < phase.stop) takeTurns(messages);
   }
 };
 
@@ -132,5 +138,5 @@ for (const node of nodes) {
   runtimes.push(runtime);
 }
 for (const runtime of runtimes) runtime.report({ type: "loaded" });
-takeTurns();
+runPhases();
 for (const runtime of runtimes) await runtime.reportUsage();
