@@ -28,23 +28,14 @@ export const collectorOptions = (): readonly string[] => [
   ...(hasFewCores() ? ["--single-threaded-gc"] : []),
 ];
 
-/** These are the options of V8's optimizing compiler, with their usual values and those of a run. */
-const compiler = [
-  // A message passes through dozens of small functions, and the usual budget ends in the middle of them.
-  { name: "max-inlined-bytecode-size-cumulative", usual: 920, running: 3000 },
-  // Functions that run once per batch would otherwise be compiled one by one over many seconds, each taking a node's core.
-  { name: "invocation-count-for-turbofan", usual: 3000, running: 700 },
-];
-
-const compilerOptions = (isRunning: boolean): string[] =>
-  compiler.map(({ name, usual, running }) => `--${name}=${isRunning ? running : usual}`);
+/** Functions that run once per batch would otherwise be compiled one by one over many seconds, each taking a node's core. */
+const compilerOption = (isRunning: boolean): string => `--invocation-count-for-turbofan=${isRunning ? 700 : 3000}`;
 
 /**
- * Sets the compiler's options in all threads of this process, or restores them. They hold only while a run lasts, because
- * Node's compile cache is valid only for the options with which it was filled.
+ * Sets the compiler's option in all threads of this process, or restores V8's default. It holds only while a run lasts,
+ * because Node's compile cache is valid only for the options with which it was filled.
  */
-export const tuneCompiler = (isRunning: boolean): void =>
-  compilerOptions(isRunning).forEach((option) => setFlagsFromString(option));
+export const tuneCompiler = (isRunning: boolean): void => setFlagsFromString(compilerOption(isRunning));
 
 /** Gives the coordinator the nodes' limit for buffers while a run lasts, because their reports arrive in buffers. */
 export const limitBuffersLikeNodes = (isRunning: boolean): void =>
@@ -52,4 +43,4 @@ export const limitBuffersLikeNodes = (isRunning: boolean): void =>
 
 /** Returns what `environment.v8Options` records. `ownProcesses` says that the run starts a process for each node. */
 export const v8OptionsOf = (tuning: boolean, ownProcesses: boolean): string =>
-  tuning ? [...(ownProcesses ? collectorOptions() : []), ...compilerOptions(true)].join(" ") : "";
+  tuning ? [...(ownProcesses ? collectorOptions() : []), compilerOption(true)].join(" ") : "";
