@@ -84,7 +84,8 @@ printCount("same, throughput within 5 %", noise ? 0 : 18, ({ same }) => Math.abs
 printCount("same, interval of throughput contains 1", 17, ({ same }) => containsOne(same.throughput));
 printCount("same, interval of latency contains 1", 17, ({ same }) => containsOne(same.medianLatency));
 printCount("slower, interval of throughput below 1", noise ? 0 : 18, ({ slower }) => slower.throughput.high < 1);
-printCount("at most 90 s for the three clusters", noise ? 0 : 20, ({ seconds }) => seconds <= 90);
+// A command makes two comparisons that share their baseline. Clusters take turns, so each needs a third of the time.
+printCount("at most 90 s for two of the three clusters", noise ? 0 : 20, ({ seconds }) => (seconds * 2) / 3 <= 90);
 if (total > 1) {
   const meanOf = (name: "same" | "slower"): string =>
     ratioText(meanRatio(comparisons.map((comparison) => comparison[name].throughput.ratio)));

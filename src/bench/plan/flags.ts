@@ -58,8 +58,8 @@ export const runDefaults = {
   durability: "none",
 } as const satisfies Partial<RunFlags>;
 
-/** Starts differ more than the seconds of one start do, so a paired comparison has more and shorter runs. */
-export const pairedDefaults = { duration: "2s", repeat: "6" } as const satisfies Partial<RunFlags>;
+/** Each start costs a warm-up. Within 45 s per protocol, more starts leave too little to measure, and fewer widen Student's interval. */
+export const pairedDefaults = { duration: "4s", repeat: "5" } as const satisfies Partial<RunFlags>;
 
 /** V8 needs longer than the usual warm-up to compile a protocol, if the nodes leave it no core. */
 export const liveWarmup = "jit";

@@ -32,14 +32,14 @@ it.each([
 
 it("refuses a sweep that conflicts with the default repeats", async () => {
   await expect(sweepOf(paired, "seed=1,2")).rejects.toThrow(/^--paired: .*--vary seed$/);
-  await expect(sweepOf(paired, "clients=1..50", "batch=1..40")).rejects.toThrow("12000 runs");
+  await expect(sweepOf(paired, "clients=1..50", "batch=1..48")).rejects.toThrow("12000 runs");
 });
 
 describe("defaults", () => {
   it("follow the flags that were given", () => {
     expect(withFittingDefaults(paired, new Set(["repeat"]))).toMatchObject({
       repeat: "2",
-      duration: "2s",
+      duration: "4s",
       warmup: "jit",
     });
     expect(withFittingDefaults(paired, new Set(["warmup"])).warmup).toBe("2s");
