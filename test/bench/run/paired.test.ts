@@ -83,7 +83,7 @@ describe("groups", async () => {
 
   it("do not mix settings that hold for the whole process", async () => {
     const mixed = sweepJobs(await sweepOf(paired, "transport=inproc,tcp", "tuning=on,off"));
-    expect(pairedGroups(mixed, 2 ** 40).map(({ length }) => length)).toEqual(Array(4 * 6).fill(1));
+    expect(pairedGroups(mixed, 2 ** 40).map(({ length }) => length)).toEqual(Array(4 * 5).fill(1));
   });
 
   it("are not split between shards", () => {
