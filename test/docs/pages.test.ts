@@ -1,5 +1,5 @@
 /** Checks the manual's links, file names, options and formats against the product. */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -96,6 +96,29 @@ it.each([
   const all = pages.flatMap((page) => namedIn(page).map((named) => ({ page: page.path, named })));
   expect(all.length).toBeGreaterThan(10);
   expect(all.filter(({ page, named }) => !exists(named, page))).toEqual([]);
+});
+
+it("every page and anchor that a message or a comment names exists", () => {
+  const sources = globSync("{bin,deploy,docs,protocols,src,test,workloads}/**/*.{ts,js,yaml,sh}", {
+    cwd: root,
+    exclude: ["**/node_modules", "test/released/0.*"],
+  });
+  const pageName = /\b(?:deploy|docs|protocols|src|test)\/[\w/-]+\.md(?:#[\w-]+)?/g;
+  const all = sources.flatMap((source) =>
+    (pageAt(source).text.match(pageName) ?? []).map((name) => ({ source, name })),
+  );
+  expect(all.length).toBeGreaterThan(10);
+  expect(all.filter(({ name }) => !leadsSomewhere(name, "README.md"))).toEqual([]);
+});
+
+it("the manual's paxbench commands need no clone of the repository", () => {
+  const commands = pages
+    .filter(({ path }) => /^docs\/(?:guides\/)?[\w-]+\.md$/.test(path))
+    .flatMap(commandsOf)
+    .map((words) => words.join(" "))
+    .filter((line) => line.includes("paxbench"));
+  expect(commands.length).toBeGreaterThan(10);
+  expect(commands.filter((line) => /[ =,:](?:\.\/)?(?:bin|docs|protocols|src|test)\//.test(line))).toEqual([]);
 });
 
 describe("the checks notice", () => {

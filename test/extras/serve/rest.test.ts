@@ -274,7 +274,7 @@ test("the description has every route of the manual, and the manual every route"
     Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
   );
   const manual = readFileSync(new URL("../../../docs/service.md", import.meta.url), "utf8");
-  expect(new Set([...manual.matchAll(/^\| `((?:GET|PUT|POST|DELETE) [^`]+)`/gm)].map(([, route]) => route))).toEqual(
+  expect(new Set([...manual.matchAll(/^\| `((?:GET|PUT|POST|DELETE) \/[^`]+)`/gm)].map(([, route]) => route))).toEqual(
     new Set(described),
   );
 });
