@@ -13,6 +13,7 @@ describe("the help of all commands", () => {
     expect(code).toBe(0);
     const words = stdout.replaceAll(/\s+/g, " ");
     for (const [name, summary] of Object.entries(summaries)) expect(words).toContain(` ${name} ${summary} `);
+    expect(words).toMatch(/BENCHMARK COMMANDS run .* TESTING COMMANDS test .* CLUSTER COMMANDS serve /);
     expect(Math.max(...stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
   });
 
