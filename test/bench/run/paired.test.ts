@@ -12,7 +12,7 @@ import { runAllPaired } from "../../../src/bench/run/paired.ts";
 import { jobsIn, pairedGroups } from "../../../src/bench/run/pairing.ts";
 import { SweepFolder } from "../../../src/bench/sweep/folder.ts";
 import { planSweep, sweepJobs } from "../../../src/bench/sweep/plan.ts";
-import { watchCompiler } from "../../../src/hosts/runtime/coordinator/compiler-watch.ts";
+import { ThreadMeter, watchCompiler } from "../../../src/hosts/runtime/coordinator/compiler-watch.ts";
 import { inSlices } from "../../../src/hosts/runtime/coordinator/time-slices.ts";
 import { run } from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";
@@ -190,4 +190,19 @@ it.each([2, 0.3])("the compiler is idle 600 ms after it has finished, if the run
   });
   expect(idle.indexOf(true)).toBe(7);
   expect(watchCompiler(0, () => ({ background: 0, all: 1 }))).toBeNull();
+});
+
+it("sees that one cluster is being compiled beside eight that are warm", () => {
+  const total = { background: 1, all: 1 };
+  const meter = new ThreadMeter(() => ({ ...total }));
+  const isCompiled = watchCompiler(0, meter.read)!;
+  const verdicts = Array.from({ length: 40 }, (_, slice) => {
+    total.all += 200_000;
+    if (slice < 20) total.background += 100_000;
+    const resume = meter.pause();
+    total.all += 8 * 200_000;
+    resume();
+    return isCompiled((slice + 1) * 100_000);
+  });
+  expect(verdicts.indexOf(true)).toBeGreaterThanOrEqual(20);
 });

@@ -26,20 +26,47 @@ const threadsOf = (pid: string): string[] => {
   }
 };
 
-/** Covers this process and its children. `background` is 0 except on Linux with a Node that names its threads. */
-const threadTimes = (): ThreadTimes => {
+/** Covers the present threads of this process and its children. `background` is 0 except on Linux with a Node that names its threads. */
+const threadReader = (): (() => ThreadTimes) => {
   const children = linux("/proc/thread-self/children").match(/\d+/g) ?? [];
-  let [background, all] = [0, 0];
-  for (const thread of ["self", ...children].flatMap(threadsOf)) {
-    const ran = Number(linux(`${thread}/schedstat`).split(" ")[0]) / 1000;
-    all += ran;
-    if (linux(`${thread}/comm`).includes("V8Worker")) background += ran;
-  }
-  return { background, all };
+  const threads = ["self", ...children].flatMap(threadsOf);
+  const ofV8 = new Set(threads.filter((thread) => linux(`${thread}/comm`).includes("V8Worker")));
+  return () => {
+    let [background, all] = [0, 0];
+    for (const thread of threads) {
+      const ran = Number(linux(`${thread}/schedstat`).split(" ")[0]) / 1000;
+      all += ran;
+      if (ofV8.has(thread)) background += ran;
+    }
+    return { background, all };
+  };
 };
 
+const minus = (a: ThreadTimes, b: ThreadTimes): ThreadTimes => ({
+  background: a.background - b.background,
+  all: a.all - b.all,
+});
+
+/** Leaves out the slices of other clusters. Otherwise those that are warm would hide the compilation of one that is not. */
+export class ThreadMeter {
+  readonly #total: () => ThreadTimes;
+  #others: ThreadTimes = { background: 0, all: 0 };
+
+  constructor(total = threadReader()) {
+    this.#total = total;
+  }
+
+  readonly read = (): ThreadTimes => minus(this.#total(), this.#others);
+
+  /** Stops counting until the returned function is called. */
+  pause(): () => void {
+    const own = this.read();
+    return () => void (this.#others = minus(this.#total(), own));
+  }
+}
+
 /** Returns a function that says whether the compiler is idle at a given time, or null if that cannot be observed. */
-export const watchCompiler = (began: Micros, read = threadTimes): ((now: Micros) => boolean) | null => {
+export const watchCompiler = (began: Micros, read: () => ThreadTimes): ((now: Micros) => boolean) | null => {
   const samples = [{ at: began, ...read() }];
   if (samples[0]!.background === 0) return null;
   return (now) => {

@@ -19,7 +19,7 @@ import type { GroupReport, Report } from "../node/reports.ts";
 import { groupsOf, type RunSettings } from "../node/settings.ts";
 import { nodeName, nodesIn } from "../nodes.ts";
 import type { Cluster, ClusterListener } from "./cluster.ts";
-import { compilerRule, watchCompiler } from "./compiler-watch.ts";
+import { compilerRule, ThreadMeter, watchCompiler } from "./compiler-watch.ts";
 import { GroupMonitor } from "./group-monitor.ts";
 import { compileLimit, drainLimit, interruptedDrainLimit, progressLimit, startLimit, stopLimit } from "./limits.ts";
 import { LiveFaults } from "./live-faults.ts";
@@ -194,7 +194,8 @@ class Coordinator implements ClusterListener {
   async #warmUp(): Promise<WarmedUp> {
     const { loads, warmup, untilSteady, shared } = this.#settings;
     const began = this.#clock.now;
-    const isCompiled = untilSteady && shared === null ? watchCompiler(began) : null;
+    const meter = untilSteady && shared === null ? new ThreadMeter() : undefined;
+    const isCompiled = meter === undefined ? null : watchCompiler(began, meter.read);
     const isLevel = (): boolean => this.#transients.length === loads;
     let hasCompiled = false;
     const steady = (): boolean => {
@@ -204,7 +205,7 @@ class Coordinator implements ClusterListener {
       return untilSteady === "jit" ? hasCompiled : isLevel() && (hasCompiled || now - began >= compileLimit);
     };
     const isCutShort = (): boolean => this.#endedByBudget.has("warm-up");
-    await this.#clock.run(phase.warmUp, () => steady() || isCutShort() || this.#isAborted(), warmup);
+    await this.#clock.run(phase.warmUp, () => steady() || isCutShort() || this.#isAborted(), warmup, meter);
     const took = untilSteady || isCutShort() ? this.#clock.now - began : warmup;
     if (untilSteady === "jit" && hasCompiled) return { took, transient: took, rule: compilerRule };
     return { took, transient: isLevel() ? Math.max(...this.#transients) : null };

@@ -8,6 +8,7 @@ import { machineTime } from "../node/clock.ts";
 import { threadCpu } from "../node/meter.ts";
 import type { Phase } from "../node/phase.ts";
 import type { Cluster } from "./cluster.ts";
+import type { ThreadMeter } from "./compiler-watch.ts";
 import { addUsage, machineMeter } from "./machine.ts";
 import { SuspensionMeter } from "./suspension.ts";
 import { sliceLength, type Slices } from "./time-slices.ts";
@@ -58,27 +59,29 @@ export class RunClock {
   }
 
   /** Lets the cluster run in this phase until `isOver` is true or it has had `length`. */
-  async run(phase: Phase, isOver: () => boolean, length: Micros): Promise<void> {
+  async run(phase: Phase, isOver: () => boolean, length: Micros, meter?: ThreadMeter): Promise<void> {
     if (this.#slices === undefined) return void (await this.#waiter.until(isOver, length));
     const began = this.now;
     for (let due = sliceLength; ; due += sliceLength) {
       // A slice that ended late shortens the next one, so that all clusters finish in the same round.
       const left = Math.max(0, began + Math.min(due, length) - this.now);
       if ((await this.#waiter.until(isOver, left)) || due >= length) return;
-      await this.nextSlice(phase);
+      await this.nextSlice(phase, meter);
     }
   }
 
   /** In a paired run, freezes the cluster until it gets a slice for this phase. */
-  async nextSlice(phase: Phase): Promise<void> {
+  async nextSlice(phase: Phase, meter?: ThreadMeter): Promise<void> {
     if (this.#slices === undefined) return;
     this.#cluster.tellAll!({ type: "freeze" });
     await this.#untilFrozen(this.#frozen);
     const usage = this.#readUsage?.();
     this.suspension.stop();
+    const resumeMeter = meter?.pause();
 
     await this.#slices.next(phase);
 
+    resumeMeter?.();
     this.suspension.start();
     if (usage !== undefined) this.openWindow(usage);
     this.#frozen.clear();
