@@ -9,11 +9,13 @@ interface Point {
   readonly runs: ReadonlyMap<string, readonly RunResult[]>;
 }
 
-const ofSites = (which: "p50" | "p99") => (run: RunResult) =>
+const ofSites = (which: "p50" | "p99" | "mean") => (run: RunResult) =>
   run.sites.reduce((sum, { latencyMs }) => sum + latencyMs.response[which], 0) / run.sites.length;
 const measures: Readonly<Record<string, (run: RunResult) => number>> = {
   "median latency (mean of sites)": ofSites("p50"),
   "p99 latency (mean of sites)": ofSites("p99"),
+  "mean latency (mean of sites)": ofSites("mean"),
+  "mean latency": (run) => run.latencyMs.response.mean,
   "median latency": (run) => run.latencyMs.response.p50,
   "p99 latency": (run) => run.latencyMs.response.p99,
   throughput: (run) => run.throughputOpsPerSec,
@@ -41,7 +43,7 @@ const costAt = (point: Point, name: string, site: string, column: string): numbe
       .map((one) =>
         column === "throughput"
           ? -one.throughputOpsPerSec
-          : one.latencyMs.response[column.startsWith("median") ? "p50" : "p99"],
+          : one.latencyMs.response[column.startsWith("median") ? "p50" : column.split(" ")[0]],
       ),
   );
 
@@ -169,7 +171,7 @@ export function checkClaims(markdown: string, runs: readonly RunResult[], key: s
 
   // Every point at which all series ran has exactly one row and one sentence, and no clear reversal goes unmentioned.
   const hasSites = runs[0]!.sites[0]!.floorMs !== null;
-  const latencies = ["median latency", "p99 latency"];
+  const latencies = ["median latency", "p99 latency", "mean latency"];
   const require = (id: string, wanted: readonly Point[]): void => {
     const told = covered.has(id) ? covered.get(id)! : [];
     if (told !== null && wanted.some((point) => told.filter((one) => one === point).length !== 1))

@@ -1,9 +1,11 @@
 /** The measures that findings rank, and their names in a sentence. */
 import {
   commitsMeasure,
+  meanMeasure,
   type Measure,
   p50Measure,
   p99Measure,
+  siteMeanMeasure,
   siteP50Measure,
   siteP99Measure,
   sitesDiffer,
@@ -19,7 +21,7 @@ export interface Metric {
   readonly best: string;
   /** Returns the value at one site. It is absent if the measure is not split by site. */
   readonly ofSite?: (site: SiteResult) => number | null;
-  /** The same percentile over all requests, if this one gives each site the same weight. */
+  /** The same statistic over all requests, if this one gives each site the same weight. */
   readonly pooled?: { readonly measure: Measure; readonly noun: string };
 }
 
@@ -38,8 +40,8 @@ export const ratesOf = (runs: readonly RunResult[]): Metric[] =>
     ? [throughput, commits]
     : [throughput];
 
-/** Where sites differ only their mean is ranked, and elsewhere only the pooled percentile. */
-function latency(which: "p50" | "p99", noun: string, ofSites: Measure, pooled: Measure): Metric[] {
+/** Where sites differ only their mean is ranked, and elsewhere only the pooled statistic. */
+function latency(which: "p50" | "p99" | "mean", noun: string, ofSites: Measure, pooled: Measure): Metric[] {
   return [
     {
       measure: ofSites,
@@ -58,7 +60,11 @@ function latency(which: "p50" | "p99", noun: string, ofSites: Measure, pooled: M
 
 export const medianLatencies = latency("p50", "median latency", siteP50Measure, p50Measure);
 
-export const latencies = [...medianLatencies, ...latency("p99", "p99 latency", siteP99Measure, p99Measure)];
+export const percentiles = [...medianLatencies, ...latency("p99", "p99 latency", siteP99Measure, p99Measure)];
+
+export const meanLatencies = latency("mean", "mean latency", siteMeanMeasure, meanMeasure);
+
+export const latencies = [...percentiles, ...meanLatencies];
 
 /** The longest time without a reply to any client. It is ranked only in runs with faults. */
 export const stall: Metric = {

@@ -7,6 +7,7 @@ import { bounded } from "../findings/words.ts";
 import { distinct, median } from "../list.ts";
 import { panelOf } from "../series/families.ts";
 import {
+  meanMeasureOf,
   type Measure,
   measures,
   operationMeasures,
@@ -62,7 +63,9 @@ const bySite = new Map([
 
 /** Returns the medians of all measures with their bounds. `key` is null if nothing varies. */
 export function pointTable(setting: Setting, key: string | null, ending: string): Table {
-  const shown = [...measures, ...operationMeasures(setting.runs), ...transactionMeasures(setting.runs)]
+  const released = [...measures, ...operationMeasures(setting.runs), ...transactionMeasures(setting.runs)];
+  const mean = meanMeasureOf(setting.runs);
+  const shown = (released.includes(mean) ? released : released.toSpliced(released.indexOf(p99Measure) + 1, 0, mean))
     .flatMap((measure) => (bySite.has(measure) ? [measure, bySite.get(measure)!] : [measure]))
     .filter((measure) => setting.runs.some((run) => measure.of(run) !== null));
   const { keyColumns, points } = pointsOf(setting, key);
@@ -75,7 +78,7 @@ export function pointTable(setting: Setting, key: string | null, ending: string)
       ...keyColumns,
       plainColumn("protocol"),
       plainColumn("runs"),
-      ...shown.map((measure) => measureColumn(measure, shown)),
+      ...shown.map((measure) => measureColumn(measure, shown, !released.includes(measure))),
     ],
     rows: points.map(({ keyCells, label, runs }) => [
       ...keyCells,
@@ -86,13 +89,13 @@ export function pointTable(setting: Setting, key: string | null, ending: string)
   });
 }
 
-function measureColumn(measure: Measure, shown: readonly Measure[]): Column {
+function measureColumn(measure: Measure, shown: readonly Measure[], isAdded: boolean): Column {
   const { name, axis } = measure;
   const isPooled = shown.some((other) => other === bySite.get(measure));
   return {
     title: name === "fast-path" ? "fast path" : isPooled ? `${name}, pooled, ms` : axis,
     csv: [name, `${name}.low`, `${name}.high`],
-    ...([...bySite.values()].includes(measure) && { added: true }),
+    ...(isAdded && { added: [...bySite.values()].includes(measure) || "later" }),
   };
 }
 
