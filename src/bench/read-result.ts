@@ -275,6 +275,8 @@ const run = z.looseObject({
       expiredReads: count,
       audits: count,
       commitsPerSec: count,
+      writeCommits: count.exactOptional(),
+      writeCommitsPerSec: count.exactOptional(),
     })
     .exactOptional(),
   // An older result may lack a check, and a newer one may have more.

@@ -144,6 +144,8 @@ export const loadSettingsOf = (plan: Plan, run: PlannedRun): LoadSettings => ({
   readBy: readByOfRun(plan, run),
   openLoop: plan.openLoop,
   seed: run.seed,
+  // The clock of a writer may be ahead of a reader's by twice their uncertainty.
+  pauseAfterPreparation: plan.transactions?.staleness ? plan.transactions.staleness + 2 * plan.transactions.epsilon : 0,
   warmup: plan.warmup,
   untilSteady: plan.untilSteady,
   duration: plan.duration,

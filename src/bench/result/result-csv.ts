@@ -4,7 +4,6 @@ import { latencyKinds, openLoopKinds, operationKinds, type LatencySummary } from
 import { csvText } from "./csv.ts";
 import { partitionCount } from "./partitions.ts";
 import { readByIn, type Latencies, type RunResult } from "./result.ts";
-import { transactionEvents } from "./transactions.ts";
 
 const latencyColumns = ["count", "mean", "min", "p50", "p90", "p95", "p99", "p999", "max"] as const;
 
@@ -81,7 +80,7 @@ const laterColumns: readonly string[] = [
   "busiestPartitionShare",
   "readPaths.snapshot",
   "serializable",
-  ...[...transactionEvents, "commitsPerSec"].map((key) => `transactions.${key}`),
+  ...["commits", "crossGroup", "aborts", "retries", "lockWaits", "expiredReads", "audits", "commitsPerSec", "writeCommits", "writeCommitsPerSec"].map((key) => `transactions.${key}`),
 ];
 
 /** Returns the text of `runs.csv`. Each key in `varied` gets a column `vary.<key>`. */

@@ -5,11 +5,14 @@ import { noTransactions, type TransactionCounts, type TransactionEvent } from ".
  * The counts of the measured window. A run's `completed` and its throughput count every transaction that returned, also one whose
  * condition failed, and `commitsPerSec` only those that took effect.
  */
-export interface TransactionResult extends Readonly<TransactionCounts> {
+export interface TransactionResult extends Readonly<Omit<TransactionCounts, "writeCommits">> {
   readonly commitsPerSec: number;
+  /** These two are absent in older results. */
+  readonly writeCommits?: number;
+  readonly writeCommitsPerSec?: number;
 }
 
-export const transactionEvents = Object.keys(noTransactions) as readonly TransactionEvent[];
+const transactionEvents = Object.keys(noTransactions) as readonly TransactionEvent[];
 
 export const transactionResultOf = (
   counts: TransactionCounts,
@@ -17,14 +20,15 @@ export const transactionResultOf = (
 ): TransactionResult => ({
   ...(Object.fromEntries(transactionEvents.map((event) => [event, counts[event]])) as TransactionCounts),
   commitsPerSec: perSecond(counts.commits),
+  writeCommitsPerSec: perSecond(counts.writeCommits),
 });
 
 /** Each attempt ends in one of these three ways. */
-export const attemptsOf = ({ commits, aborts, expiredReads }: TransactionCounts): number =>
+export const attemptsOf = ({ commits, aborts, expiredReads }: TransactionResult): number =>
   commits + aborts + expiredReads;
 
 /** Returns the fraction of attempts that were aborted, or null if there were none. */
-export const abortRateOf = (counts: TransactionCounts | undefined): number | null =>
+export const abortRateOf = (counts: TransactionResult | undefined): number | null =>
   counts === undefined || attemptsOf(counts) === 0 ? null : counts.aborts / attemptsOf(counts);
 
 /**
@@ -33,5 +37,5 @@ export const abortRateOf = (counts: TransactionCounts | undefined): number | nul
  */
 export const dominantShare = 0.25;
 
-export const dominates = (event: TransactionEvent, counts: TransactionCounts): boolean =>
+export const dominates = (event: "aborts" | "lockWaits" | "expiredReads", counts: TransactionResult): boolean =>
   counts[event] > dominantShare * attemptsOf(counts);

@@ -176,7 +176,7 @@ const rules = {
   aborts: ({ transactions: counts }: Observed): string | null =>
     counts === undefined || !dominates("aborts", counts)
       ? null
-      : `${wholePercent(counts.aborts / attemptsOf(counts))} of the attempts at transactions were aborted; throughput includes those whose condition failed, so compare commits/s, or use more keys or fewer clients (rule: more than ${wholePercent(dominantShare)})`,
+      : `${wholePercent(counts.aborts / attemptsOf(counts))} of the attempts at transactions were aborted; throughput includes those whose condition failed, so compare write commits/s, or use more keys or fewer clients (rule: more than ${wholePercent(dominantShare)})`,
   expired: ({ transactions: counts, faults }: Observed): string | null =>
     counts === undefined || faults !== null || !dominates("expiredReads", counts)
       ? null

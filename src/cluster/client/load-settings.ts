@@ -27,6 +27,8 @@ export interface LoadSettings {
   readonly transactions?: TransactionSettings | undefined;
   /** This is null in a closed loop. */
   readonly openLoop: OpenLoopSettings | null;
+  /** The cluster is idle for this long after the workload has filled the store, so that stale reads find the records. */
+  readonly pauseAfterPreparation?: Micros;
   /** With `untilSteady` this is only the limit, and the warm-up ends as soon as throughput is steady. */
   readonly warmup: Micros;
   /** With `jit` it is enough that V8 has compiled the code, where that can be observed. */

@@ -13,6 +13,8 @@ export const noTransactions = {
   expiredReads: 0,
   /** The results that the workload has verified itself. */
   audits: 0,
+  /** The commits that were not read-only. */
+  writeCommits: 0,
 };
 
 export type TransactionCounts = typeof noTransactions;

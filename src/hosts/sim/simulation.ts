@@ -285,7 +285,7 @@ class Simulation implements World {
     return at;
   }
 
-  /** Fills the store, and returns when that is done. */
+  /** Fills the store, and returns when the load may begin. */
   #prepare(): Micros {
     const { generator } = this.load;
     const preparation = generator.preparation!;
@@ -301,7 +301,7 @@ class Simulation implements World {
           `nothing of what the workload wants to be there was answered in ${drainLimit / second} s`,
         );
     }
-    return end;
+    return end + (this.settings.pauseAfterPreparation ?? 0);
   }
 
   /** A client may have a result that no replica has executed, if it learns from votes or if the reply was wrong. */

@@ -4,9 +4,9 @@ import type { TransactionResult } from "../../bench/result/transactions.ts";
 import { conditions } from "../../bench/result/conditions.ts";
 import { varying } from "../series/comparable.ts";
 import { namer } from "../series/setting.ts";
-import { nameCell, numberCell, plainCell, plainColumn, type Table } from "./table.ts";
+import { nameCell, noCell, numberCell, plainCell, plainColumn, type Table } from "./table.ts";
 
-const titles: Readonly<Record<keyof TransactionResult, string>> = {
+const titles: Readonly<Record<Exclude<keyof TransactionResult, "writeCommits">, string>> = {
   commitsPerSec: "commits/s",
   commits: "commits",
   crossGroup: "across groups",
@@ -15,6 +15,7 @@ const titles: Readonly<Record<keyof TransactionResult, string>> = {
   lockWaits: "lock waits",
   expiredReads: "expired reads",
   audits: "audits",
+  writeCommitsPerSec: "write commits/s",
 };
 
 export const transactionColumns = Object.entries(titles) as readonly [key: keyof TransactionResult, title: string][];
@@ -36,7 +37,7 @@ export function transactionTable(runs: readonly RunResult[]): Table | null {
     rows: shown.map((run) => [
       nameCell(name(run), run),
       ...[...keys.map((key) => String(conditions(run)[key] ?? "–")), run.seed].map(plainCell),
-      ...transactionColumns.map(([key]) => numberCell(run.transactions![key])),
+      ...transactionColumns.map(([key]) => run.transactions![key]).map((count) => (count === undefined ? noCell : numberCell(count))),
     ]),
   };
 }

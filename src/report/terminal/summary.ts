@@ -152,7 +152,7 @@ const commitsLate = ({ latencyMs: { commit, response, byOperation } }: RunResult
 const transactions = (runs: readonly RunResult[]): string[] => {
   const shown = runs.filter((run) => run.transactions !== undefined);
   const columns = transactionColumns.map(([key, title]) =>
-    column(title, (run) => run.transactions![key], key === "commitsPerSec" ? figure : whole),
+    column(title, (run) => run.transactions![key] ?? null, key.endsWith("PerSec") ? figure : whole),
   );
   return shown.length === 0 ? [] : [medianTable("transactions", shown, columns)];
 };

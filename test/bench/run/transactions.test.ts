@@ -59,7 +59,8 @@ describe("a run", () => {
   });
 
   test("without conflicts commits all that it completes", () => {
-    const { commits, crossGroup, commitsPerSec, ...others } = calm.transactions;
+    const { commits, crossGroup, commitsPerSec, writeCommits, writeCommitsPerSec, ...others } = calm.transactions;
+    expect([writeCommits / 2, writeCommitsPerSec]).toEqual(Array(2).fill(calm.throughputByOperation.write));
     expect([commits, commitsPerSec]).toEqual([calm.completed, calm.throughputOpsPerSec]);
     expect(crossGroup / commits).toBeCloseTo(0.5, 0.7);
     expect(others).toEqual({ aborts: 0, retries: 0, lockWaits: 0, expiredReads: 0, audits: 0 });
@@ -71,6 +72,11 @@ describe("a run", () => {
     expect(commits + aborts - retries).toBe(contended.completed);
     expect(rulesOf(contended)).toContain("aborts");
     expect(contended.limit.detail).toContain("more clients may not raise the commits");
+  });
+
+  test("counts neither reads nor failed transfers as write commits", () => {
+    const { commits, writeCommits } = contended.transactions;
+    expect(writeCommits).toBe(commits - contended.latencyMs.byOperation.read.count);
   });
 
   test("without conditions retries every abort", () => {

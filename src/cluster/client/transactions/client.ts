@@ -108,6 +108,7 @@ export class TransactionClient extends LanedClient {
     // A read waits too, if it has seen a write whose time has not certainly passed. A later read might miss that write.
     yield* this.#commitWait(this.isRead ? outcome.time : Math.max(outcome.time, began));
     this.#load.counted(result.ok ? "commits" : "aborts");
+    if (result.ok && !this.isRead) this.#load.counted("writeCommits");
     if (result.ok && parts.length > 1) this.#load.counted("crossGroup");
     draw?.onResult?.(result);
     if (draw?.audit !== undefined) {

@@ -169,6 +169,8 @@ class Coordinator implements ClusterListener {
   async #applyLoad(): Promise<MeasuredWindow> {
     this.#enter("prepare", phase.prepare);
     await this.#preparation.untilDone(this.#settings.loads, this.#waiter, this.#isAborted);
+    const { pauseAfterPreparation: pause = 0 } = this.#settings;
+    if (pause > 0 && this.#preparation.share > 0) await this.#waiter.until(this.#isAborted, pause);
     await this.#clock.nextSlice(phase.warmUp);
     this.#enter("warm-up", phase.warmUp);
     // Requests that are open during the measurement begin in the warm-up and end in the drain.
