@@ -124,6 +124,7 @@ const openLoop = z.looseObject({
   rateOpsPerSec: count,
   arrivals: nameIn<OpenLoopResult["arrivals"]>(),
   outstanding: count,
+  autoOutstanding: z.literal(true).exactOptional(),
   arrived: count,
   offeredOpsPerSec: count,
   dropped: count,

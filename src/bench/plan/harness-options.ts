@@ -47,6 +47,8 @@ const time = (value: number, max: number, doc: string): Option<number> => ({
   },
 });
 
+export const maxOutstanding = 10_000;
+
 export const harnessOptions: Options<HarnessOptions> = {
   batch: wholeNumber(1024, 1, 65_536, "maximum requests per command; those that arrive together share one"),
   requestTimeout: milliseconds(2000, 1, 600_000, "a client tries the next replica after this time without a reply"),
@@ -62,7 +64,7 @@ export const harnessOptions: Options<HarnessOptions> = {
   outstanding: wholeNumber(
     64,
     1,
-    10_000,
+    maxOutstanding,
     "with --rate: maximum open requests per client; further ones are dropped and counted",
   ),
   jitter: wholeNumber(0, 0, 10_000_000, "sim: each message is late by up to this much, uniformly, µs"),

@@ -41,7 +41,7 @@ export interface Plan {
   readonly transactions?: PlannedTransactions;
   readonly clientsPerSite: number;
   /** This is null for a closed loop. */
-  readonly openLoop: OpenLoopSettings | null;
+  readonly openLoop: (OpenLoopSettings & { readonly autoOutstanding?: true }) | null;
   /** With `untilSteady`, this is the longest that the warm-up may take. */
   readonly warmup: Micros;
   readonly untilSteady: LoadSettings["untilSteady"];

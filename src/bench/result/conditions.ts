@@ -56,7 +56,7 @@ const list = {
       clients: clientsPerSite,
       rate: openLoop?.rateOpsPerSec,
       arrivals: openLoop?.arrivals,
-      outstanding: openLoop?.outstanding,
+      outstanding: openLoop?.autoOutstanding ? "auto" : openLoop?.outstanding,
     }),
     point: (part) => [
       counted(part, "client", " per site"),

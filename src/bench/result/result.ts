@@ -205,6 +205,8 @@ export interface OpenLoopResult {
   readonly arrivals: ArrivalKind;
   /** The maximum number of open requests per client. */
   readonly outstanding: number;
+  /** This is set if a ramp chose that number for this step. */
+  readonly autoOutstanding?: true;
   /** The requests that were due, including dropped ones, in total and per second. */
   readonly arrived: number;
   readonly offeredOpsPerSec: number;

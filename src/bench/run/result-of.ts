@@ -1,5 +1,4 @@
 /** Turns the raw outcome of a run, from any host, into the `RunResult` that is stored and shown. */
-import type { OpenLoopSettings } from "../../cluster/client/open-loop.ts";
 import { noReplicas, sizeOf } from "../../sdk/core/ids.ts";
 import { hashText } from "../../sdk/core/random.ts";
 import { drawKinds } from "../../sdk/core/workload.ts";
@@ -236,13 +235,14 @@ const steadyOf = ({ warmup }: Plan, { warmedUp: { transient, rule = steadyRule }
 });
 
 const openLoopResult = (
-  { rate, arrivals, outstanding }: OpenLoopSettings,
+  { rate, arrivals, outstanding, autoOutstanding }: NonNullable<Plan["openLoop"]>,
   recorder: Recorder,
   perSecond: (count: number) => number,
 ): OpenLoopResult => ({
   rateOpsPerSec: rate,
   arrivals,
   outstanding,
+  ...(autoOutstanding && { autoOutstanding }),
   arrived: recorder.counts.arrived,
   offeredOpsPerSec: perSecond(recorder.counts.arrived),
   dropped: recorder.counts.dropped,

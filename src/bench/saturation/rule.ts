@@ -1,4 +1,5 @@
 /** The rule that decides whether a protocol sustained a rate, and the explanation if it did not. */
+import { isGeneratorLimited } from "../result/caveats.ts";
 import { percent } from "../result/percent.ts";
 import type { RunResult } from "../result/result.ts";
 import { checkThresholds, type Threshold } from "../result/threshold.ts";
@@ -39,6 +40,20 @@ export const brokenBy = (run: RunResult, unloaded: RunResult | null, { factor, t
   return p99 > factor * least
     ? `response p99 ${figure(p99)} ms, ${figure(p99 / least)} times the ${figure(least)} ms at the lowest rate`
     : null;
+};
+
+/** Returns the response p99 in ms above which a step fails, or Infinity if `factor` does not apply. */
+export const latencyBoundOf = (unloaded: RunResult | null, { factor, thresholds }: Rule): number =>
+  unloaded === null || thresholds.length > 0 ? Infinity : factor * unloaded.latencyMs.response.p99;
+
+/** Says why a step does not show the capacity of the protocol, or returns null if nothing speaks against that. */
+export const clientLimitOf = (run: RunResult): string | null => {
+  if (isGeneratorLimited(run)) return "the load generator was the limit, so the protocol was not saturated";
+  const { arrived, dropped, outstanding } = run.openLoop!;
+  if (dropped <= maxDropped * arrived) return null;
+  const reached = `clients reached their limit of ${outstanding} open requests (--set outstanding)`;
+  if (!run.limit) return `${reached}, so the protocol may not have been saturated`;
+  return run.limit.by === "latency" ? `${reached}, and the protocol was not saturated` : null;
 };
 
 const figure = (value: number): string => Number(value.toPrecision(3)).toLocaleString("en-US");

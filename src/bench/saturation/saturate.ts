@@ -9,7 +9,8 @@ import type { Plan } from "../plan/planned.ts";
 import type { RunFlags } from "../plan/flags.ts";
 import { accidentsText, hadAccident } from "../result/accidents.ts";
 import type { Knee, RunResult } from "../result/result.ts";
-import { brokenBy, ruleText, type Rule } from "./rule.ts";
+import { allowingLatency } from "./open-requests.ts";
+import { brokenBy, latencyBoundOf, ruleText, type Rule } from "./rule.ts";
 import { boundsOf, nextRate, type Search } from "./search.ts";
 
 interface Step {
@@ -56,7 +57,7 @@ export const saturate = async (
       const taken = steps.get(protocol.name)!;
       const rate = mustEnd(taken) ? null : nextRate(measured(taken), search);
       if (rate === null) continue;
-      const plan = await planAt(flags, rate, cwd);
+      const plan = allowingLatency(await planAt(flags, rate, cwd), latencyBoundOf(unloadedOf(taken, rate), rule));
       const attempt = taken.filter((step) => step.rate === rate).length;
       jobs.push({ index: index++, plan, rate, run: { protocol, repeat: attempt, seed: plan.seed + attempt } });
     }

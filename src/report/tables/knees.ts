@@ -1,6 +1,6 @@
 /** The small table that opens the report of a ramp: the highest rate that each protocol sustained. */
 import { accidentsText } from "../../bench/result/accidents.ts";
-import { isGeneratorLimited } from "../../bench/result/caveats.ts";
+import { clientLimitOf } from "../../bench/saturation/rule.ts";
 import { remedy } from "../findings/single-runs.ts";
 import { distinct } from "../list.ts";
 import { namedRuns } from "../series/notes.ts";
@@ -20,7 +20,8 @@ export function kneeAnswer(sources: readonly Source[]): Answer | null {
   const rows = ramps.flatMap((source) =>
     source.result.knees!.map(({ protocol, rateOpsPerSec: rate, responseP99Ms: p99, brokeAtOpsPerSec, broke }) => {
       const runs = source.result.runs.filter((run) => run.protocol === protocol);
-      const isLimited = runs.some((run) => run.openLoop?.rateOpsPerSec === brokeAtOpsPerSec && isGeneratorLimited(run));
+      const broken = runs.filter((run) => run.openLoop?.rateOpsPerSec === brokeAtOpsPerSec);
+      const clientLimit = broken.map(clientLimitOf).find(Boolean);
       const baseline = runs.some(isBaseline);
       const accident = accidentsText(runs.slice(-1));
       const remarks = [
@@ -33,12 +34,12 @@ export function kneeAnswer(sources: readonly Source[]): Answer | null {
       const next =
         brokeAtOpsPerSec === null
           ? "no higher rate was tried"
-          : `at ${measured(brokeAtOpsPerSec)} ops/s ${isLimited ? "the load generator reached its limit" : (broke ?? "the rule was broken")}`;
+          : `at ${measured(brokeAtOpsPerSec)} ops/s ${clientLimit ?? broke ?? "the rule was broken"}`;
       const cells = [
         `${runs[0] === undefined ? protocol : nameOf(runs[0])}${remarks.length > 0 ? ` (${remarks.join(", ")})` : ""}`,
         rate === null
           ? "none"
-          : `${accident || isLimited || brokeAtOpsPerSec === null ? "at least " : ""}${measured(rate)} ops/s`,
+          : `${accident || clientLimit || brokeAtOpsPerSec === null ? "at least " : ""}${measured(rate)} ops/s`,
         p99 === null ? "–" : duration(p99),
         accident || next,
       ];

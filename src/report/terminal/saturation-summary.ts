@@ -2,6 +2,7 @@
 import { accidentsText, hadAccident, rankable } from "../../bench/result/accidents.ts";
 import { alignedPercent, wholePercent } from "../../bench/result/percent.ts";
 import type { Knee, ResultFile, RunResult, WarningRule } from "../../bench/result/result.ts";
+import { clientLimitOf } from "../../bench/saturation/rule.ts";
 import { reasons } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
 import { limitCell, limitTitle } from "./limit-column.ts";
@@ -40,7 +41,8 @@ const cutShort = ({ protocol, rateOpsPerSec }: Knee, runs: readonly RunResult[])
 const unsaturated = ({ protocol, brokeAtOpsPerSec, rateOpsPerSec }: Knee, runs: readonly RunResult[]): string => {
   const rate = brokeAtOpsPerSec ?? rateOpsPerSec;
   const step = rankable(runs).find((run) => run.protocol === protocol && run.varied!["rate"] === rate);
-  return step?.limit?.by === "generator" ? "; the load generator was the limit, so the protocol was not saturated" : "";
+  const reason = step && clientLimitOf(step);
+  return reason ? `; ${reason}` : "";
 };
 
 const steps = (runs: readonly RunResult[], knees: readonly Knee[]): string => {
