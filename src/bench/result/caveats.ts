@@ -79,7 +79,7 @@ function noteOn(series: readonly NamedRuns[], text: string, applies: (run: RunRe
 }
 
 /** One command tunes all its runs alike, but merged shards and reports of several results can mix them. */
-function unequalTuning(runs: readonly RunResult[]): string[] {
+export function unequalTuning(runs: readonly RunResult[]): string[] {
   const transports = [...Map.groupBy(runs.filter(isTuned), ({ transport }) => transport).values()];
   const differs = (key: "scheduling" | "v8Options"): boolean =>
     transports.some((own) => distinct(own.flatMap(({ environment }) => environment[key] ?? [])).length > 1);
@@ -123,6 +123,7 @@ const phrases = new Map([
   ["timeouts", "clients timed out and repeated requests"],
   ["bandwidth", "clients' requests did not share the links' bandwidth with replicas"],
   ["disk", "journals were on tmpfs, where a sync does nothing"],
+  ["exceptions", "exceptions made the replicas rebuild their state"],
   ["errors", "the system returned errors"],
   ["members", "membership changed during the run"],
   ["maintenance", "a transfer or snapshot of the scenario was not done"],

@@ -12,6 +12,7 @@ export type WarningRule =
   | "invalid"
   | "stolen"
   | "disk"
+  | "exceptions"
   | "errors"
   | "remains"
   | "generator"
@@ -46,3 +47,5 @@ export interface Warning {
   /** What was observed, and the rule. */
   readonly detail: string;
 }
+
+export const withoutRule = ({ detail }: Warning): string => detail.replace(/ \(rule: .*\)$/, "");

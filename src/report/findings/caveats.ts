@@ -1,10 +1,11 @@
 /** Findings that a reader must know before trusting a comparison: its conditions, its limits and its warnings. */
 import { readKinds } from "../../sdk/core/read-kind.ts";
-import { cannotSaturate, execNotes, multicastNote, optionsNote } from "../../bench/result/caveats.ts";
+import { cannotSaturate, execNotes, multicastNote, optionsNote, unequalTuning } from "../../bench/result/caveats.ts";
 import { detectionNote } from "../../bench/result/failure-detection.ts";
 import { percent } from "../../bench/result/percent.ts";
 import { readByIn, type RunResult } from "../../bench/result/result.ts";
 import { traitorNotes } from "../../bench/result/traitors.ts";
+import { withoutRule } from "../../bench/result/warning-rules.ts";
 import { distinct } from "../list.ts";
 import { sitesDiffer } from "../series/measures.ts";
 import { namedSeries } from "../series/notes.ts";
@@ -16,9 +17,6 @@ import { missingRatios } from "./paired.ts";
 import { affected, type Point, pointsOf, runsAt, where, withoutBaselines } from "./points.ts";
 import { capitalized, list, phrase } from "./words.ts";
 
-/** Further warnings are only in result.json. */
-const maxWarnings = 6;
-
 export function caveats(setting: Setting, key: string | null): FindingGroup[] {
   const points = pointsOf(setting, key);
   return groupsOf([
@@ -27,6 +25,7 @@ export function caveats(setting: Setting, key: string | null): FindingGroup[] {
     ...tolerance(withoutBaselines(points)),
     ...[traitorNotes, optionsNote, detectionNote, multicastNote, execNotes]
       .flatMap((notesOf) => notesOf(namedSeries(setting)))
+      .concat(unequalTuning(setting.runs))
       .map((note) => ({ text: `${capitalized(note)}.`, exact: "" })),
     ...[missingRatios, readPaths, silentSites, limitFindings, unbounded, warnings].flatMap((caveat) => caveat(points)),
   ]);
@@ -81,13 +80,10 @@ function tolerance(points: readonly Point[]): Finding[] {
 
 /** Such a sweep says nothing about scaling, because its throughput only follows the load. */
 function unbounded(points: readonly Point[]): Finding[] {
-  if (!runsAt(points).every(cannotSaturate)) return [];
-  return [
-    {
-      text: "Without CPU costs (--costs) no replica can saturate, so this sweep shows no protocol's maximum.",
-      exact: "",
-    },
-  ];
+  const found = affected(points, cannotSaturate);
+  if (found === null) return [];
+  const scope = runsAt(points).every(cannotSaturate) ? ", so this sweep shows no protocol's maximum" : ` in ${found.count}`;
+  return [{ text: `Without CPU costs (--costs) no replica can saturate${scope}.`, exact: "" }];
 }
 
 function readPaths(points: readonly Point[]): Finding[] {
@@ -129,14 +125,14 @@ function warnings(points: readonly Point[]): Finding[] {
   return rules
     .filter((rule) => rule !== "generator")
     .map((rule) => {
-      const detailOf = (run: RunResult) => run.warnings.find((warning) => warning.rule === rule)?.detail;
-      const { count, runs } = affected(points, (run) => detailOf(run) !== undefined)!;
-      const brief = runs.map(({ run }) => detailOf(run)!.replace(/ \(rule: .*\)$/, ""));
+      const warningOf = (run: RunResult) => run.warnings.find((warning) => warning.rule === rule);
+      const { count, runs, locations } = affected(points, (run) => warningOf(run) !== undefined)!;
+      const brief = runs.map(({ run }) => withoutRule(warningOf(run)!));
       const example = distinct(brief).length === 1 ? "" : `, for example ${runs[0]!.name}`;
-      const shown = runs.slice(0, maxWarnings).map(({ name, run }) => `${name}: ${detailOf(run)!}.`);
+      const condition = warningOf(runs[0]!.run)!.detail.slice(brief[0]!.length);
       return {
         text: `Warning in ${count}${example}: ${brief[0]!}.`,
-        exact: phrase(...shown, runs.length > maxWarnings ? `result.json has ${runs.length - maxWarnings} more.` : ""),
+        exact: `${locations}${condition}.`,
       };
     });
 }

@@ -2,6 +2,7 @@
 import { type Figure, metaOf } from "../figures/figures.ts";
 import type { FindingGroup } from "../findings/finding.ts";
 import { notices } from "../findings/verdict.ts";
+import { namedSeries, warningNotes } from "../series/notes.ts";
 import type { Source } from "../series/source.ts";
 import type { Answer } from "../tables/answer.ts";
 import { kneeAnswer } from "../tables/knees.ts";
@@ -21,10 +22,12 @@ export function markdownFindings(sections: readonly Section[], sources: readonly
   return `${blocks.filter((block) => block !== "").join("\n\n")}\n`;
 }
 
-function sectionBlocks({ title, answer, figures: [figure], findings, conditions, certainty }: Section): string[] {
+function sectionBlocks({ setting, title, answer, figures: [figure], findings, conditions, certainty }: Section): string[] {
+  // The findings state these in full.
+  const warnings = warningNotes(namedSeries(setting));
   return [
     `## ${inMarkdown(title)}`,
-    ...(answer === null ? [] : answerBlocks(answer)),
+    ...(answer === null ? [] : answerBlocks({ ...answer, notes: answer.notes.filter((note) => !warnings.includes(note)) })),
     figure === undefined ? "" : image(figure),
     findings.flatMap((group) => (group.repeatsTable ? [] : listed(group))).join("\n"),
     inMarkdown(`${conditions}.`),

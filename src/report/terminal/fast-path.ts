@@ -5,21 +5,28 @@ import type { Plan } from "../../bench/plan/planned.ts";
 import type { SubjectUse } from "../../bench/plan/subject.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { prose, terminalWidth } from "./terminal.ts";
+import { type Form, prose, terminalWidth } from "./terminal.ts";
 
-type Explainer = (runs: readonly RunResult[]) => string[];
+type Explainer = (runs: readonly RunResult[], form?: Form) => string[];
 
-/** Returns a function that gives one line for each protocol of the plan that could not leave its fast path. */
+/** Returns a function that gives one line for each reason why protocols of the plan could not leave their fast path. */
 export const fastPathExplainer = async ({ protocols, replicas }: Plan): Promise<Explainer> => {
   const own = protocols.filter(({ external }) => external === null);
   const modules = await Promise.all(own.map(({ url }) => loadProtocol(url)));
-  return (runs) =>
-    own.flatMap((use, index) => {
+  return (runs, form = "full") => {
+    const all = own.flatMap((use, index) => {
       const its = runs.filter(({ protocol }) => protocol === use.name);
       const reason =
         its.length > 0 && its.every(isAllFast) ? modules[index]!.alwaysFast?.(replicas, use.options) : null;
-      return reason ? [lineOf(use, reason)] : [];
+      return reason ? [{ use, reason }] : [];
     });
+    return [...Map.groupBy(all, ({ reason }) => reason.because)].map(([because, same]) => {
+      const names = same.map(({ use }) => use.name).join(", ");
+      return form === "brief" && protocols.length > 1
+        ? prose(`${names}: always on the fast path, because ${because}`)
+        : lineOf({ ...same[0]!.use, name: names }, same[0]!.reason);
+    });
+  };
 };
 
 /** Faults can force the slow path on any protocol. A workload without a conflict rate may have conflicts too. */

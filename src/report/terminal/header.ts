@@ -13,12 +13,12 @@ import { detectionNote } from "../../bench/result/failure-detection.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { traitorNotes } from "../../bench/result/traitors.ts";
 import { placementLines, type Placement } from "./placement.ts";
-import { prose, terminalWidth } from "./terminal.ts";
+import { type Form, prose, terminalWidth } from "./terminal.ts";
 import { toleranceLine } from "./tolerance.ts";
 
 /** `more` has further lines to append. */
-export const header = (runs: readonly RunResult[], more: readonly string[] = []): string =>
-  [
+export const header = (runs: readonly RunResult[], more: readonly string[] = [], form: Form = "full"): string => {
+  const all = [
     lines(headerPhrases(runs), " · ", terminalWidth() - 2).join("\n  "),
     ...placementLines(runs.flatMap(placementOf)),
     [...terms(runs), ...chosenWarmup(runs)].join(" · "),
@@ -36,9 +36,9 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [])
     ...virtualTime(runs),
     ...pairingNote(runs),
     ...more,
-  ]
-    .map((line) => prose(line))
-    .join("\n");
+  ];
+  return (form === "brief" ? lines(all, " · ", terminalWidth()) : all).map((line) => prose(line)).join("\n");
+};
 
 const chosenWarmup = (runs: readonly RunResult[]): string[] => {
   const seconds = runs.filter(({ steady, simulated }) => steady && !simulated).map(({ warmupMs }) => warmupMs / 1000);

@@ -6,6 +6,7 @@ import { accidentsText, rankable, shownRepeats } from "../../bench/result/accide
 import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { figure } from "./table.ts";
+import type { Form } from "./terminal.ts";
 
 /** Returns a value of a run, or null if the run does not have it. */
 export type ValueOf = (run: RunResult) => number | null | undefined;
@@ -30,15 +31,24 @@ export const spreadCell = (runs: readonly RunResult[], of: ValueOf, text = figur
   return low === high ? median! + unit : `${median} [${low}, ${high}]${unit}`;
 };
 
+/** Formats several values as "482 ±3%". The margin is rounded up, so that it covers both bounds of `spreadCell`. */
+export const marginCell: typeof spreadCell = (runs, of, text = figure, unit = "") => {
+  const found = spreadOf(runs, of);
+  if (found === null || shownRepeats(runs).length === 1) return medianCell(runs, of, text, unit);
+  const { median, low, high } = found;
+  const margin = Math.ceil((100 * Math.max(high - median, median - low)) / median);
+  return margin < 100 ? `${text(median)}${unit} ±${margin}%` : spreadCell(runs, of, text, unit);
+};
+
 export const accidentCell = (runs: readonly RunResult[]): string => accidentsText(runs) || "–";
 
 export const latencyOf =
-  (kind: "response" | "commit" | "execute", which: "p50" | "p99") =>
+  (kind: "response" | "commit" | "execute", which: "mean" | "p50" | "p90" | "p99") =>
   ({ latencyMs }: Pick<RunResult, "latencyMs">): number | null =>
     latencyMs[kind].count === 0 ? null : latencyMs[kind][which];
 
 /** Returns a line that says what the rows and their brackets are, or none if nothing was repeated. */
-export const mediansLine = (rows: readonly (readonly RunResult[])[]): string[] => {
+export const mediansLine = (rows: readonly (readonly RunResult[])[], form: Form = "full"): string[] => {
   const counts = rows
     .map((runs) => shownRepeats(runs).length)
     .filter((count) => count > 0)
@@ -48,14 +58,15 @@ export const mediansLine = (rows: readonly (readonly RunResult[])[]): string[] =
   const bounds = same
     ? spreadName(most)
     : `${spreadName(most)}, with fewer than ${fewestForInterval} runs ${spreadName(least)}`;
-  return most > 1 ? [`medians of ${least === most ? most : `${least} to ${most}`} runs [${bounds}]`] : [];
+  const key = form === "brief" ? `(± covers ${bounds})` : `[${bounds}]`;
+  return most > 1 ? [`medians of ${least === most ? most : `${least} to ${most}`} runs ${key}`] : [];
 };
 
 /**
  * Returns a cell for each row and a line that explains them, or null without repeats of several protocols. In an open
  * loop the user sets the throughput, so latency is compared. Paired runs have their own table of ratios.
  */
-export const relativeSpeeds = (rows: readonly (readonly RunResult[])[]): { cells: string[]; note: string } | null => {
+export const relativeSpeeds = (rows: readonly (readonly RunResult[])[], form: Form = "full"): { cells: string[]; note: string } | null => {
   if (rows.length < 2 || rows.some((runs) => rankable(runs).length < 2 || runs[0]!.pairing)) return null;
   const isOpen = rows[0]![0]!.openLoop !== null;
   const measure = isOpen ? p50Measure : throughputMeasure;
@@ -78,6 +89,6 @@ export const relativeSpeeds = (rows: readonly (readonly RunResult[])[]): { cells
   const { name } = best;
   const ratio = isOpen ? `response p50 of ${name} divided by that of the row` : `throughput as a ratio to ${name}`;
   const few = all.some((one) => one?.isFew) ? "the repeats are too few for their spread, " : "";
-  const tie = `; ~ marks a tie with ${name}: the ranges overlap, ${few}or the medians differ by less than ${percent(notable)}`;
+  const tie = form === "brief" ? "; ~ marks a tie" : `; ~ marks a tie with ${name}: the ranges overlap, ${few}or the medians differ by less than ${percent(notable)}`;
   return { cells, note: `relative: ${ratio}${cells.some((cell) => cell.startsWith("~")) ? tie : ""}` };
 };

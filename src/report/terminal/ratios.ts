@@ -1,9 +1,13 @@
 /** Formats how live protocols compare: the ratios of paired runs, or the advice that single runs give none. */
+import { verdictOf } from "../../bench/result/comparison.ts";
 import {
+  isOffered,
   nounOf,
+  type PairedMeasure,
   pairedMeasures,
   ratioOf,
   ratioText,
+  type Relative,
   relativesOf,
   verdictText,
   whyNoRatio,
@@ -13,7 +17,7 @@ import { contenders, isUnrankable } from "../findings/rank.ts";
 import { remedy } from "../findings/single-runs.ts";
 import { throughputMeasure } from "../series/measures.ts";
 import { table } from "./table.ts";
-import { prose } from "./terminal.ts";
+import { type Form, prose } from "./terminal.ts";
 
 interface Point {
   /** This holds the value of each key that a sweep varies. */
@@ -21,13 +25,18 @@ interface Point {
   readonly entries: readonly Entry[];
 }
 
-/** Returns paragraphs. Each measure has a table of its own, because both together do not fit in 80 columns. */
-export const ratios = (keys: readonly string[], points: readonly Point[]): string[] => {
+/** Returns paragraphs. In the full form each measure has a table of its own, because both do not fit in 80 columns. */
+export const ratios = (keys: readonly string[], points: readonly Point[], form: Form = "full"): string[] => {
   const rows = points.flatMap(({ values, entries }) => relativesOf(entries).map((one) => ({ ...one, values })));
   const [first] = rows;
   if (first === undefined) return singleRuns(points);
   const lacksStarts = rows.some(({ samples, runs }) => samples.length < Math.max(2, runs.length));
   const showsStarts = lacksStarts || rows.some(({ samples }) => samples.length !== first.samples.length);
+  if (form === "brief" && !showsStarts) {
+    const titles = pairedMeasures.map((measure) => `${nounOf(measure, first.runs)} [95 % CI]`);
+    const cells = rows.map((row) => [...row.values, row.name, ...pairedMeasures.map((one) => briefCell(one, row))]);
+    return [table([...keys, `÷ ${first.runs[0]!.pairing!.baseline}`, ...titles], cells, keys.length + 1)];
+  }
   const tables = pairedMeasures.map((measure) =>
     table(
       [...keys, "protocol", nounOf(measure, first.runs), "verdict", ...(showsStarts ? ["starts"] : [])],
@@ -44,6 +53,12 @@ export const ratios = (keys: readonly string[], points: readonly Point[]): strin
   const starts = showsStarts ? "" : ` over ${first.samples.length} starts`;
   const title = prose(`ratios to ${first.runs[0]!.pairing!.baseline}${starts} [95 % confidence interval]`);
   return [[title, tables.join("\n\n"), ...(lacksStarts ? [prose(whyNoRatio)] : [])].join("\n")];
+};
+
+const briefCell = (measure: PairedMeasure, row: Relative): string => {
+  if (isOffered(measure, [...row.runs, ...row.baseline.runs])) return verdictText(measure, row);
+  const ratio = ratioOf(measure, row)!;
+  return `${verdictOf([ratio.low, ratio.high], measure.better).padEnd("unclear".length)} ${ratioText(ratio)}`;
 };
 
 const singleRuns = (points: readonly Point[]): string[] => {

@@ -3,22 +3,25 @@ import { accidentsText, hadAccident, rankable } from "../../bench/result/acciden
 import { alignedPercent, wholePercent } from "../../bench/result/percent.ts";
 import type { Knee, ResultFile, RunResult, WarningRule } from "../../bench/result/result.ts";
 import { clientLimitOf } from "../../bench/saturation/rule.ts";
+import { briefVerdict } from "./brief-verdict.ts";
+import { briefWarnings } from "./brief-warnings.ts";
 import { reasons } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
 import { limitCell, limitTitle } from "./limit-column.ts";
 import { violations } from "./summary.ts";
 import { sweepWarnings } from "./sweep-summary.ts";
 import { figure, table } from "./table.ts";
-import { prose } from "./terminal.ts";
+import { type Form, prose } from "./terminal.ts";
 import { protocolNamer } from "./tolerance.ts";
 
-export const saturationSummary = ({ runs, knees = [] }: ResultFile): string =>
+export const saturationSummary = ({ runs, knees = [] }: ResultFile, form: Form = "full"): string =>
   [
-    headerOf(runs),
-    steps(runs, knees),
+    headerOf(runs, [], form),
+    ...(form === "brief" ? [] : [steps(runs, knees)]),
     knees.map((knee) => prose(cutShort(knee, runs) ?? kneeText(knee) + unsaturated(knee, runs))).join("\n"),
-    [...rules(knees), ...reasons(runs)].join("\n"),
-    ...sweepWarnings(runs.map(withoutOverload)),
+    ...(form === "brief"
+      ? [rules(knees).join("\n"), [...briefVerdict(runs), ...briefWarnings(runs.map(withoutOverload))].join("\n")]
+      : [[...rules(knees), ...reasons(runs)].join("\n"), ...sweepWarnings(runs.map(withoutOverload))]),
     ...violations(runs),
   ].join("\n\n");
 

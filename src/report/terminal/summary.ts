@@ -67,10 +67,10 @@ export const summary = (runs: readonly RunResult[], notes: readonly string[] = [
     ...violations(runs),
   ].join("\n\n");
 
-const paragraph = (lines: readonly string[]): string[] => (lines.length === 0 ? [] : [lines.join("\n")]);
+export const paragraph = (lines: readonly string[]): string[] => (lines.length === 0 ? [] : [lines.join("\n")]);
 
 /** Groups the repeats of each protocol. Tables of measurements show their medians, and tables of events every run. */
-const byProtocol = (runs: readonly RunResult[]): RunResult[][] => [
+export const byProtocol = (runs: readonly RunResult[]): RunResult[][] => [
   ...Map.groupBy(runs, (run) => run.protocol).values(),
 ];
 
@@ -98,7 +98,7 @@ const column = (title: string, of: ValueOf, text = figure, unit = "", cell = med
 const msColumn = (title: string, of: ValueOf, cell = medianCell) => column(title, of, figure, " ms", cell);
 
 /** Thresholds come first, because a user who sets one mainly wants to know whether it held. */
-const thresholds = (runs: readonly RunResult[]): string[] => {
+export const thresholds = (runs: readonly RunResult[]): string[] => {
   const lines = runs.flatMap((run) =>
     run.thresholds.map(({ threshold, measured, unit, held }) => {
       const seen = measured === null ? "not measured" : `${figure(measured)} ${unit}`.trim();
@@ -205,7 +205,7 @@ const openLoop = (runs: readonly RunResult[]): string[] => {
 };
 
 /** Shows the median response per site, if sites differ, beside the round trip to the nearest majority. */
-const bySite = (runs: readonly RunResult[]): string[] => {
+export const bySite = (runs: readonly RunResult[]): string[] => {
   const sites = runs[0]!.sites;
   if (sites.every(({ floorMs }) => floorMs === null || floorMs === sites[0]!.floorMs)) return [];
   const floors = ["nearest majority", ...sites.map(({ floorMs }) => (floorMs === null ? "–" : figure(floorMs)))];
@@ -324,18 +324,16 @@ const verdicts = (runs: readonly RunResult[]): string =>
       runs.map((run) => labelOf(run, runs)),
     ),
     ...sampleText(runs).map((line) => prose(line)),
-    ...runs.flatMap((run) =>
-      [
-        ...(run.failed > 0 ? [`${run.failed} requests failed`] : []),
-        ...(run.unknown > 0
-          ? [`${run.unknown} requests ${run.external ? "got no reply" : "were still open at the end"}`]
-          : []),
-        ...leftOpen(run.faults).flatMap(({ stuck, text }) => (stuck ? [] : [text])),
-        ...run.lost.map(({ replica, reason }) => `${nodeNameIn(run, replica)} ${reason}`),
-        ...(run.gone.length > 0 ? [`checked without ${goneText(run)}, which was down at the end`] : []),
-      ].map((line) => prose(`${labelOf(run, runs)}: ${line}`)),
-    ),
+    ...runs.flatMap((run) => remarksOn(run).map((line) => prose(`${labelOf(run, runs)}: ${line}`))),
   ].join("\n");
+
+export const remarksOn = (run: RunResult): string[] => [
+  ...(run.failed > 0 ? [`${run.failed} requests failed`] : []),
+  ...(run.unknown > 0 ? [`${run.unknown} requests ${run.external ? "got no reply" : "were still open at the end"}`] : []),
+  ...leftOpen(run.faults).flatMap(({ stuck, text }) => (stuck ? [] : [text])),
+  ...run.lost.map(({ replica, reason }) => `${nodeNameIn(run, replica)} ${reason}`),
+  ...(run.gone.length > 0 ? [`checked without ${goneText(run)}, which was down at the end`] : []),
+];
 
 const goneText = (run: RunResult): string =>
   partitionCount(run) === 1
@@ -355,7 +353,7 @@ export const violations = (runs: readonly RunResult[]): string[] =>
       ),
     );
 
-const nameOf = (run: RunResult, runs: readonly RunResult[]): string =>
+export const nameOf = (run: RunResult, runs: readonly RunResult[]): string =>
   protocolNamer(runs)(run) + (run.exec ? " (exec)" : run.external ? " (external)" : "");
 
 const labelOf = (run: RunResult, runs: readonly RunResult[]): string =>

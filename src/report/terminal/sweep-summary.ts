@@ -4,16 +4,18 @@ import { alignedPercent } from "../../bench/result/percent.ts";
 import { fastShare, type ResultFile, type RunResult } from "../../bench/result/result.ts";
 import { operationMeasures, type Measure } from "../series/measures.ts";
 import { comparedKeys, sweepCells, type SweepCell } from "../series/sweep.ts";
-import { checksThat, checkTitle } from "../verdict.ts";
+import { checksThat, checkTitle, isBaseline, isConclusive } from "../verdict.ts";
+import { briefVerdict } from "./brief-verdict.ts";
+import { briefWarnings } from "./brief-warnings.ts";
 import { reasons } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
 import { limitCell, limitTitle } from "./limit-column.ts";
-import { accidentCell, latencyOf, mediansLine, spreadCell } from "./medians.ts";
+import { accidentCell, latencyOf, marginCell, medianCell, mediansLine, spreadCell } from "./medians.ts";
 import { ratios } from "./ratios.ts";
 import { readFallbacks } from "./read-paths.ts";
 import { violations } from "./summary.ts";
 import { figure, table, whole } from "./table.ts";
-import { prose } from "./terminal.ts";
+import { type Form, prose } from "./terminal.ts";
 import { protocolNamer } from "./tolerance.ts";
 
 const transactionColumns = [
@@ -22,7 +24,8 @@ const transactionColumns = [
   ["retries", "retries", whole],
 ] as const;
 
-export const sweepSummary = (result: ResultFile): string => {
+export const sweepSummary = (result: ResultFile, form: Form = "full"): string => {
+  const isBrief = form === "brief";
   const cells = sweepCells(result);
   const keys = comparedKeys(result);
   // This happens if a sweep was resumed after its code had changed.
@@ -32,50 +35,51 @@ export const sweepSummary = (result: ResultFile): string => {
   const outcomes = result.runs.some(({ transactions }) => transactions) ? transactionColumns : [];
   const hasAccidents = result.runs.some(hadAccident);
   const nameOf = protocolNamer(result.runs);
+  const showsChecks = !isBrief || verdict(result.runs, form) !== "✓";
   const header = [
     ...keys,
     "protocol",
     ...(severalCodes ? ["code"] : []),
     ...(hasAccidents ? ["accident"] : []),
     "ops/s",
-    "response p50, ms",
-    "response p99, ms",
+    ...(isBrief ? ["p50, ms", "p99, ms"] : ["response p50, ms", "response p99, ms"]),
     ...apart.map(({ axis }) => axis),
     "fast path",
     ...outcomes.map(([title]) => title),
     ...(limited ? [limitTitle] : []),
-    "checks",
+    ...(showsChecks ? ["checks"] : []),
   ];
   const rows = cells.map((cell) => [
     ...keys.map((key) => String(cell.varied[key])),
     nameOf(cell.runs[0]!),
     ...(severalCodes ? [cell.code] : []),
     ...(hasAccidents ? [accidentCell(cell.runs)] : []),
-    ...measured(cell, apart),
+    ...measured(cell, apart, isBrief ? marginCell : spreadCell),
+    (isBrief ? medianCell : spreadCell)(cell.runs, ({ paths }) => paths && fastShare(paths), alignedPercent),
     ...outcomes.map(([, key, text]) => spreadCell(cell.runs, (run) => run.transactions?.[key], text)),
     ...(limited ? [limitCell(cell.runs)] : []),
-    verdict(cell.runs),
+    ...(showsChecks ? [verdict(cell.runs, form)] : []),
   ]);
   const points = [...Map.groupBy(cells, ({ varied }) => JSON.stringify(varied)).values()].map((own) => ({
     values: keys.map((key) => String(own[0]!.varied[key])),
     entries: own.map(({ runs, code }) => ({ name: nameOf(runs[0]!) + (code && ` at ${code}`), runs })),
   }));
   return [
-    headerOf(result.runs, mediansLine(cells.map(({ runs }) => runs))),
+    headerOf(result.runs, mediansLine(cells.map(({ runs }) => runs), form), form),
     table(header, rows, header.indexOf("ops/s")),
-    ...ratios(keys, points),
-    ...uncheckedLines(result.runs),
-    ...sweepWarnings(result.runs),
+    ...ratios(keys, points, form),
+    ...(isBrief
+      ? [[...briefVerdict(result.runs), ...briefWarnings(result.runs)].join("\n")]
+      : [...uncheckedLines(result.runs), ...sweepWarnings(result.runs)]),
     ...violations(result.runs),
   ].join("\n\n");
 };
 
-const measured = ({ runs }: SweepCell, apart: readonly Measure[]): string[] => [
-  spreadCell(runs, (run) => run.throughputOpsPerSec),
-  spreadCell(runs, latencyOf("response", "p50")),
-  spreadCell(runs, latencyOf("response", "p99")),
-  ...apart.map((measure) => spreadCell(runs, (run) => measure.of(run))),
-  spreadCell(runs, ({ paths }) => paths && fastShare(paths), alignedPercent),
+const measured = ({ runs }: SweepCell, apart: readonly Measure[], cell: typeof spreadCell): string[] => [
+  cell(runs, (run) => run.throughputOpsPerSec),
+  cell(runs, latencyOf("response", "p50")),
+  cell(runs, latencyOf("response", "p99")),
+  ...apart.map((measure) => cell(runs, (run) => measure.of(run))),
 ];
 
 /** Shows one line per rule, with the number of affected runs and the details of the first. */
@@ -97,12 +101,13 @@ const uncheckedLines = (runs: readonly RunResult[]): string[] => {
   return lines.length === 0 ? [] : [lines.join("\n")];
 };
 
-/** Returns ✓ if all decided checks and all thresholds held. */
-const verdict = (runs: readonly RunResult[]): string => {
+/** Returns ✓ if all decided checks and all thresholds held. The brief form also requires that none is undecided. */
+const verdict = (runs: readonly RunResult[], form: Form): string => {
   const missed = runs.flatMap(({ thresholds }) =>
     thresholds.filter(({ held }) => !held).map(({ threshold }) => threshold),
   );
   const broken = [...checksThat("failed", runs).map(checkTitle), ...new Set(missed)];
   if (broken.length > 0) return `✗ ${broken.join(", ")}`;
+  if (form === "brief" && runs.some((run) => isBaseline(run) || !isConclusive(run))) return "?";
   return runs.some(lostQuorum) ? "?" : "✓";
 };

@@ -5,6 +5,11 @@ import { lines } from "../text.ts";
 /** Returns the terminal's width, or Infinity if stdout is not a terminal. */
 export const terminalWidth = (): number => (process.stdout.isTTY ? process.stdout.columns || 80 : Infinity);
 
+export type Form = "brief" | "full";
+
+/** Files and pipes always get the full tables, because scripts read them. */
+export const formOf = (verbose: boolean): Form => (process.stdout.isTTY && !verbose ? "brief" : "full");
+
 /** Wraps text between words, but not between a number and its unit. A word that is too long stays whole. */
 export const folded = (text: string, width: number): string[] =>
   text.length <= width ? [text] : lines(text.split(/ (?![%·]|[mµ]?s\b)/), " ", width);

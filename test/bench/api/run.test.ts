@@ -81,5 +81,5 @@ test("the types have an option for every flag but those of the terminal and the 
   const missing = flags.filter(
     ([name, { helpGroup }]) => helpGroup !== "dashboard" && !new RegExp(`^  "?${name}"?:`, "m").test(types),
   );
-  expect(missing.map(([name]) => name)).toEqual(["quiet"]);
+  expect(missing.map(([name]) => name)).toEqual(["verbose", "quiet"]);
 });
