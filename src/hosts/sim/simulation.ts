@@ -301,7 +301,9 @@ class Simulation implements World {
           `nothing of what the workload wants to be there was answered in ${drainLimit / second} s`,
         );
     }
-    return end + (this.settings.pauseAfterPreparation ?? 0);
+    const { pauseAfterPreparation: pause = 0 } = this.settings;
+    if (pause > 0) this.#runUntil(end + pause);
+    return end + pause;
   }
 
   /** A client may have a result that no replica has executed, if it learns from votes or if the reply was wrong. */

@@ -22,6 +22,7 @@ const transactionColumns = [
   ["commits/s", "commitsPerSec", figure],
   ["aborts", "aborts", whole],
   ["retries", "retries", whole],
+  ["write commits/s", "writeCommitsPerSec", figure],
 ] as const;
 
 export const sweepSummary = (result: ResultFile, form: Form = "full"): string => {

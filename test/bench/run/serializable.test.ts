@@ -65,6 +65,20 @@ test.runIf(isLong)("an audit of the workload fails it", async () => {
   expect([checks.serializable, violations[0]]).toEqual([false, { check: "serializable", detail: "no total" }]);
 });
 
+test.each(isLong ? ["sim", "inproc"] : ["sim"])("stale reads find all loaded records in %s", async (transport) => {
+  const workload = join(folder, "loaded.ts");
+  writeFileSync(
+    workload,
+    `const read = { operation: { type: "get", key: "k" }, shared: true, audit: ({ value }) => (value ? null : "not found") };
+    export default { name: "loaded", summary: "-", source: "-", options: {}, create: () => ({ next: () => read }),
+      prepare: () => ({ count: 1, operation: () => ({ type: "put", key: "k", value: new Uint8Array(1) }) }) };`,
+  );
+  const set = { staleness: "1500ms", think: "10ms" };
+  const { violations, transactions } = await runWith({ workload, transport, partitions: 1, readBy: "snapshot", set });
+  expect(violations).toEqual([]);
+  expect(transactions.audits).toBeGreaterThan(0);
+});
+
 test.runIf(isLong).each(["inproc", "tcp"])("holds in a live run with the transport %s", async (transport) => {
   const live = { transport, topology: undefined, duration: "2s", readBy: "snapshot" };
   const { checks, transactions } = await runWith({ ...live, workload: "bank", set: { crossGroup: 0.5, audits: 0.1 } });
