@@ -59,11 +59,14 @@ const summary = z.looseObject({
 const latencies = ofKinds(summary).extend({
   byOperation: z.object({ read: summary, write: summary }).catchall(summary).exactOptional(),
 });
+const bounds = z.tuple([count, count.nullable()]);
+const sampling = z.looseObject({ mean: bounds, p50: bounds, p99: bounds }).exactOptional();
 const site = z.looseObject({
   site: label,
   replica: count.nullable(),
   throughputOpsPerSec: count,
   latencyMs: latencies,
+  sampling,
   floorMs: count.nullable(),
 });
 const sent = z.array(z.looseObject({ replica: count, bytes: count, leads: z.boolean() }));
@@ -201,6 +204,8 @@ const run = z.looseObject({
   pairing: pairing.exactOptional(),
   durationMs: count,
   warmupMs: count,
+  extraWarmupMs: count.exactOptional(),
+  sampling,
   steady: z
     .looseObject({
       found: z.boolean(),

@@ -4,7 +4,7 @@ import type { OpenLoopSettings } from "../../cluster/client/open-loop.ts";
 import { millisecond, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";
 import type { Durability } from "../../hosts/runtime/node/settings.ts";
-import type { Scenario } from "../../cluster/faults/scenario.ts";
+import { isFailure, type Scenario } from "../../cluster/faults/scenario.ts";
 import { Layout, type Partitioning } from "../../cluster/group/layout.ts";
 import type { Spread } from "../../cluster/network/closed-forms.ts";
 import type { Topology } from "../../cluster/network/topology.ts";
@@ -95,6 +95,19 @@ export const runsOf = ({ protocols, repeats, seed }: Plan): PlannedRun[] =>
     protocols.map((protocol) => ({ protocol, repeat, seed: seed + repeat })),
   ).flat();
 
+/** The multiples of this number, modulo 1, are spread evenly for any number of repeats. */
+const goldenRatio = (Math.sqrt(5) - 1) / 2;
+
+/**
+ * Timers start with the cluster, so a fault would meet them in the same phase whatever the seed. Each repeat therefore
+ * warms up longer by another part of the default election timeout, which leaves the scenario's times as they are.
+ * Without a warm-up, a scenario may aim at the cluster's start.
+ */
+export const extraWarmupOf = ({ scenario, warmup, untilSteady, harness }: Plan, { repeat }: PlannedRun): Micros =>
+  warmup > 0 && !untilSteady && scenario?.steps.some(({ fault }) => isFailure(fault))
+    ? Math.floor(((repeat * goldenRatio) % 1) * 1000 * harness.timeoutScale) * millisecond
+    : 0;
+
 export const readByOfRun = ({ readBy }: Plan, { protocol }: PlannedRun): ReadKind => protocol.readBy ?? readBy;
 
 /** Says how much of its clients' history a run records and checks. */
@@ -146,7 +159,7 @@ export const loadSettingsOf = (plan: Plan, run: PlannedRun): LoadSettings => ({
   seed: run.seed,
   // The clock of a writer may be ahead of a reader's by twice their uncertainty.
   pauseAfterPreparation: plan.transactions?.staleness ? plan.transactions.staleness + 2 * plan.transactions.epsilon : 0,
-  warmup: plan.warmup,
+  warmup: plan.warmup + extraWarmupOf(plan, run),
   untilSteady: plan.untilSteady,
   duration: plan.duration,
   requestTimeout: plan.harness.requestTimeout * millisecond,

@@ -1,11 +1,15 @@
 /** Builds the command that repeats one run of a plan. Every result stores it. */
 import { quoted } from "../../sdk/text/shell.ts";
-import type { Plan, PlannedRun } from "./planned.ts";
+import { extraWarmupOf, type Plan, type PlannedRun } from "./planned.ts";
 import { reachesHarness } from "./precedence.ts";
 import { endpointsOf, isOwnOption, type PluginUse } from "./subject.ts";
 
 /** A topology or scenario file is named as it was typed. Its content is in the manifest. */
-export const replayOf = ({ typed, protocols, workload }: Plan, { protocol, seed }: PlannedRun): string => {
+export const replayOf = (plan: Plan, run: PlannedRun): string => {
+  const { protocols, workload } = plan;
+  const { protocol, seed } = run;
+  const extra = extraWarmupOf(plan, run);
+  const typed = extra === 0 ? plan.typed : { ...plan.typed, warmup: `${(plan.warmup + extra) / 1000}ms` };
   const words = ["paxbench", "run"];
   const flag = (name: string, value: string | undefined): void => {
     if (value !== undefined) words.push(`--${name}`, quoted(value));

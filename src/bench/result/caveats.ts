@@ -119,6 +119,7 @@ const phrases = new Map([
   ["reads", "the workload made no reads"],
   ["behind", "throughput fell behind the offered load"],
   ["dropped", "dropped requests are missing from the latencies"],
+  ["starved", "a site was starved, which pooled latencies hide"],
   ["late", "requests were sent late"],
   ["timeouts", "clients timed out and repeated requests"],
   ["bandwidth", "clients' requests did not share the links' bandwidth with replicas"],

@@ -209,7 +209,8 @@ const compareMetrics = (
   // Throughput includes the transactions whose condition failed, so it can rise while the commits fall.
   const hasTransactions = [...a, ...b].every(({ transactions }) => transactions !== undefined);
   const names = [...compared, ...(hasTransactions ? ["commitsPerSec"] : [])];
-  const all = [...names.map((name) => metrics.find((each) => each.name === name)!), ...more];
+  const stalls = [...a, ...b].some(({ faults }) => faults) ? metrics.filter(({ name }) => name === "longestStall") : [];
+  const all = [...names.map((name) => metrics.find((each) => each.name === name)!), ...more, ...stalls];
   const taken = all.map((metric) => ({ metric, left: samplesOf(metric, a), right: samplesOf(metric, b) }));
   const measured = taken.filter(({ left, right }) => left.length + right.length > 0); // external systems have no commit latency
   const isWhole = ({ left, right }: (typeof taken)[number]): boolean =>

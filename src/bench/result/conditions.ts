@@ -89,7 +89,7 @@ const list = {
     point: (part) => [part("scenario", "scenario ") + part("steps", " (", ")")],
   },
   duration: {
-    values: ({ durationMs, steady, warmupMs }) => ({ durationMs, warmupMs: steady ? "auto" : warmupMs }),
+    values: (run) => ({ durationMs: run.durationMs, warmupMs: run.steady ? "auto" : commonWarmupMs(run) }),
     key: ({ durationMs }) => ({ durationMs }),
     point: (part, { durationMs }) => [part("durationMs") && `${durationMs / 1000} s`],
   },
@@ -118,6 +118,10 @@ export const conditionNames = (...first: ConditionName[]): ConditionName[] => [
 
 export const reportOrder = conditionNames("network", "sites", "costs", "scenario");
 const keyOrder = conditionNames("network", "leader");
+
+/** Returns the warm-up that all repeats of a run have, to the microsecond. */
+export const commonWarmupMs = ({ warmupMs, extraWarmupMs = 0 }: RunResult): number =>
+  Math.max(0, Math.round((warmupMs - extraWarmupMs) * 1000) / 1000);
 
 export const conditions = (run: RunResult): Conditions =>
   Object.fromEntries(reportOrder.flatMap((name) => given(list[name].values(run))));

@@ -29,6 +29,7 @@ import type {
   MachineResult,
   NodeResult,
 } from "./resources.ts";
+import type { Sampling } from "./sampling.ts";
 import type { TransactionResult } from "./transactions.ts";
 import type { Traitors } from "./traitors.ts";
 import type { Warning } from "./warning-rules.ts";
@@ -52,6 +53,7 @@ export interface SiteResult {
   readonly throughputOpsPerSec: number;
   /** Commit and execute latency are measured at the site's replica, and response latency at its clients. */
   readonly latencyMs: Latencies;
+  readonly sampling?: Sampling;
   /**
    * The round trip to the nearest majority, through the best replica if the site has none. No protocol that decides by
    * majority answers sooner. It is null without a topology, and for a spare replica without clients.
@@ -322,6 +324,8 @@ export interface RunResult extends Verdicts {
   readonly measuredMs?: number;
   /** The actual length of the warm-up. */
   readonly warmupMs: number;
+  /** The part of it that this repeat added, to vary the moment of its faults. */
+  readonly extraWarmupMs?: number;
   /**
    * This is set if the warm-up ends when throughput is steady. `transientMs` is how long it was unsteady, or null if it
    * did not become steady within the limit.
@@ -341,6 +345,7 @@ export interface RunResult extends Verdicts {
   /** The requests answered in each window of the measured time. */
   readonly timeline: { readonly windowMs: number; readonly completed: readonly number[] };
   readonly latencyMs: Latencies;
+  readonly sampling?: Sampling;
   /** The ops/s of reads and of writes. It is absent in older results. */
   readonly throughputByOperation?: Readonly<Record<OperationKind, number>>;
   /** This is absent in a run without transactions. */

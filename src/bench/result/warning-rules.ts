@@ -18,6 +18,7 @@ export type WarningRule =
   | "generator"
   | "behind"
   | "dropped"
+  | "starved"
   | "late"
   | "timeouts"
   | "bandwidth"

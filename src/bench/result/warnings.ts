@@ -1,6 +1,6 @@
 /**
  * The rules that warn when a run's numbers may mislead. Each reports what it observed and its own condition. The
- * effects of a scenario's faults cause no warning, because they are intended.
+ * effects of a scenario's faults are intended, so they cause a warning only if the usual figures hide them.
  */
 import { neverSucceeded } from "../../check/operation-counts.ts";
 import { cryptoKinds } from "../../cluster/measure/work.ts";
@@ -9,6 +9,7 @@ import { answeredOfOffered, isBehind } from "./limit.ts";
 import { maintenanceText } from "./maintenance.ts";
 import { wholePercent } from "./percent.ts";
 import type { RunResult, Warning } from "./result.ts";
+import { starvation } from "./starved.ts";
 import { traitorsText } from "./traitors.ts";
 import { attemptsOf, dominantShare, dominates } from "./transactions.ts";
 import { minBias, riseOf } from "./warm-up.ts";
@@ -48,6 +49,7 @@ const rules = {
     openLoop === null || openLoop.dropped === 0
       ? null
       : `${openLoop.dropped} of ${openLoop.arrived} requests were dropped, and the latencies do not include them (rule: one or more)`,
+  starved: (run: Observed): string | null => (run.loadMoves === true ? null : starvation(run)),
   late: ({ openLoop, latencyMs: { response } }: Observed): string | null => {
     if (openLoop === null) return null;
     const { p99 } = openLoop.lateMs;
@@ -207,6 +209,9 @@ const electionsIn = 10_000;
 type Observed = Pick<
   RunResult,
   | "completed"
+  | "sites"
+  | "clientSites"
+  | "replicas"
   | "paths"
   | "partitions"
   | "transactions"

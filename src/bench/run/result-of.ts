@@ -8,7 +8,7 @@ import { timelineWindow, type Recorder } from "../../cluster/measure/recorder.ts
 import { clientSites, nearestMajority } from "../../cluster/network/topology.ts";
 import { costsOf, sharedMachineOf } from "../plan/cost-file.ts";
 import { labelsOf } from "../plan/systems.ts";
-import { layoutOf, readByOfRun, type PlannedRun, type Plan } from "../plan/planned.ts";
+import { extraWarmupOf, layoutOf, readByOfRun, type PlannedRun, type Plan } from "../plan/planned.ts";
 import type { Environment, Latencies, OpenLoopResult, RunResult, SiteResult } from "../result/result.ts";
 import { accidentWarnings } from "../result/accidents.ts";
 import { faultsOf } from "../result/faults.ts";
@@ -16,6 +16,7 @@ import { limitOf } from "../result/limit.ts";
 import { livenessOf } from "../result/liveness.ts";
 import { cpuOf, ioOf, machineUsageOf, nodesOf } from "../result/nodes.ts";
 import { replayOf } from "../plan/replay.ts";
+import { samplingOf } from "../result/sampling.ts";
 import { checkThresholds } from "../result/threshold.ts";
 import { transactionResultOf } from "../result/transactions.ts";
 import { warningsOf } from "../result/warnings.ts";
@@ -42,6 +43,7 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
     outcome.faults &&
     faultsOf(outcome.faults, timeline, recorder.stalls, !replicasReported, plan.replicas, outcome.witnesses);
   const latencyMs = latencies(recorder);
+  const extraWarmupMs = extraWarmupOf(plan, run) / 1000;
   const layout = layoutOf(plan);
   const elections = outcome.electedByGroup
     .slice(0, layout.ranges)
@@ -80,6 +82,7 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
     durationMs,
     measuredMs: measured / 1000,
     warmupMs: outcome.warmedUp.took / 1000,
+    ...(extraWarmupMs > 0 && { extraWarmupMs }),
     steady: plan.untilSteady ? steadyOf(plan, outcome) : null,
     completed,
     failed,
@@ -87,6 +90,7 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
     throughputOpsPerSec: perSecond(completed),
     timeline,
     latencyMs,
+    sampling: samplingOf(recorder.latencies("response")),
     throughputByOperation: { read: perSecond(reads), write: perSecond(completed - reads) },
     ...(plan.transactions && { transactions: transactionResultOf(recorder.counts, perSecond) }),
     sites: plan.sites.map((name, site) => siteResult(plan, recorder, name, site, perSecond)),
@@ -261,6 +265,7 @@ const siteResult = (
   replica: site < replicas + spares ? site : null,
   throughputOpsPerSec: perSecond(recorder.histogram("response", site).totalCount),
   latencyMs: latencies(recorder, site),
+  sampling: samplingOf(recorder.latencies("response", site)),
   floorMs:
     topology === null || (site >= replicas && !clientSites(topology, replicas).includes(site))
       ? null

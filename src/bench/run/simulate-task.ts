@@ -62,7 +62,8 @@ export default async ({ plan, run, progress }: SimulateTask): Promise<SimulatedR
   const { harness, durability, spares } = plan;
   const history = historyOf(plan) === true ? new RecordedHistory() : null;
   const lastLook = endsWithSample(plan) ? new RecordedHistory() : null;
-  const budget = plan.history ? new HistoryBudget(history!, plan, plan.scenario !== null) : undefined;
+  const settings = loadSettingsOf(plan, run);
+  const budget = plan.history ? new HistoryBudget(history!, settings, plan.scenario !== null) : undefined;
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a port of worker threads, not a window
   const report = (update: SimulationProgress): void => progress.postMessage(update);
   const workload = await loadWorkload(plan.workload.url);
@@ -75,7 +76,7 @@ export default async ({ plan, run, progress }: SimulateTask): Promise<SimulatedR
     () =>
       simulate(
         {
-          ...loadSettingsOf(plan, run),
+          ...settings,
           protocol,
           stateMachine,
           workload,
@@ -93,7 +94,7 @@ export default async ({ plan, run, progress }: SimulateTask): Promise<SimulatedR
         {
           prepared: (share) => report({ doing: "loading", share }),
           progress: (elapsed) =>
-            report({ doing: "simulating", share: Math.min(1, elapsed / (plan.warmup + plan.duration)) }),
+            report({ doing: "simulating", share: Math.min(1, elapsed / (settings.warmup + plan.duration)) }),
           ...(history && { history, budget }),
           ...(lastLook && { lastLook }),
         },
@@ -107,7 +108,7 @@ export default async ({ plan, run, progress }: SimulateTask): Promise<SimulatedR
     recorded: lastLook,
   };
   const recorded = history === null ? sample : { jsonLines: history.toJsonLines(), recorded: history };
-  const isShortened = measured < plan.duration || (!plan.untilSteady && warmedUp.took < plan.warmup);
+  const isShortened = measured < plan.duration || (!plan.untilSteady && warmedUp.took < settings.warmup);
   return {
     recording,
     lateness: null,

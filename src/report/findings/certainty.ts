@@ -6,7 +6,7 @@ import { sitesDiffer, throughputMeasure } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
 import { spreadName } from "../series/spread.ts";
 import { pointsOf } from "./points.ts";
-import { type Contender, contenders, isUnrankable, notable, shownByOne } from "./rank.ts";
+import { type Contender, contenders, enoughRepeats, isTooNoisy, notable, shownByOne } from "./rank.ts";
 import { remedy } from "./single-runs.ts";
 import { phrase } from "./words.ts";
 
@@ -19,6 +19,9 @@ export function certainty(setting: Setting, key: string | null): string {
     most === 1
       ? `One run each, so there are no intervals; ${singleRule(setting, all)}.`
       : `Medians of ${least === most ? most : `${least} to ${most}`} runs [${spreadName(least)}]; ${repeatedRule(setting, all)}.`,
+    least < enoughRepeats && setting.runs.some(({ sampling, pairing }) => sampling && !pairing)
+      ? "A difference within the sampling error of the requests is also a tie, which a longer --duration may resolve."
+      : "",
     setting.runs.some(sitesDiffer)
       ? "The mean of sites averages each site's own percentile, so every site has the same weight. Pooled latency and total throughput favour the sites that send the most requests."
       : "Latency percentiles are over all requests.",
@@ -26,7 +29,7 @@ export function certainty(setting: Setting, key: string | null): string {
 }
 
 function singleRule({ runs }: Setting, all: readonly Contender[]): string {
-  if (all.some(isUnrankable))
+  if (all.some(isTooNoisy))
     return `single live runs are ranked only where distances decide the result. To compare protocols, run with ${remedy(runs)}`;
   const least = runs.every(({ simulated }) => simulated) ? notable : shownByOne;
   return `a difference below ${percent(least)} of the larger value is a tie`;

@@ -7,9 +7,8 @@ import { distinct } from "../list.ts";
 import type { Measure } from "../series/measures.ts";
 import type { Finding } from "./finding.ts";
 import { type Metric, throughput } from "./metrics.ts";
-import { affected, at, byPanel, type Point, runsAt, where, withoutAccidents, withUnit } from "./points.ts";
-import { type Contender, contenders, exactly, medians, multiple, ranked, type Ranking } from "./rank.ts";
-import { remedy, tooNoisy } from "./single-runs.ts";
+import { affected, at, byPanel, type Point, where, withoutAccidents, withUnit } from "./points.ts";
+import { type Contender, contenders, doubtOf, exactly, medians, multiple, ranked, type Ranking } from "./rank.ts";
 import { amount, atMost, capitalized, list, lookEqual, phrase, range } from "./words.ts";
 
 /** With more panels that differ in their leaders, a sentence covers points of any panels, and may only count them. */
@@ -18,7 +17,7 @@ export const maxPanels = 4;
 export interface Standing {
   readonly point: Point;
   readonly all: readonly Contender[];
-  /** This is null if the runs are too noisy to rank. */
+  /** This is null if the runs cannot be ranked. */
   readonly ranking: Ranking | null;
 }
 
@@ -94,8 +93,8 @@ export function located(point: Point, text: string): string {
   return point.key === null ? `${text}.` : `${capitalized(at(point))}: ${text}.`;
 }
 
-function winners({ ranking }: Standing): string {
-  if (ranking === null) return tooNoisy;
+function winners({ all, ranking }: Standing): string {
+  if (ranking === null) return doubtOf(all)!.verdict;
   if (ranking.others.length === 0) return "no clear winner";
   return list(
     ranking.leaders.map(({ name }) => name),
@@ -107,7 +106,7 @@ function winners({ ranking }: Standing): string {
 function details(measure: Measure, own: readonly Standing[], isBrief: boolean): string[] {
   const rankings = own.flatMap(({ ranking }) => ranking ?? []);
   const [first] = rankings;
-  if (first === undefined) return [`run with ${remedy(runsAt(own.map(({ point }) => point)))}`];
+  if (first === undefined) return [doubtOf(own.flatMap(({ all }) => all))!.remedy];
   const isTie = first.others.length === 0;
   const notes = own.length === 1 ? [amount(measure, medians(first.leaders))] : closeness(measure, rankings, isTie);
   const ahead = isTie || !first.clear ? [] : lead(measure, rankings, !isBrief && rankings.length === 1);

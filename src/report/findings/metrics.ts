@@ -9,6 +9,7 @@ import {
   siteP50Measure,
   siteP99Measure,
   sitesDiffer,
+  stallMeasure,
   throughputMeasure,
 } from "../series/measures.ts";
 import type { RunResult, SiteResult } from "../../bench/result/result.ts";
@@ -66,9 +67,4 @@ export const meanLatencies = latency("mean", "mean latency", siteMeanMeasure, me
 
 export const latencies = [...percentiles, ...meanLatencies];
 
-/** The longest time without a reply to any client. It is ranked only in runs with faults. */
-export const stall: Metric = {
-  measure: { ...p50Measure, name: "stall", pooled: false, of: (run) => run.longestStallMs },
-  noun: "longest stall",
-  best: "Lowest",
-};
+export const stall: Metric = { measure: stallMeasure, noun: "longest stall", best: "Lowest" };

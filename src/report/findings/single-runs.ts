@@ -11,7 +11,15 @@ const farMs = 5;
 const noise: readonly WarningRule[] = ["unsteady", "dispersion", "machine", "stolen"];
 const machineLimits: readonly Limit["by"][] = ["replica", "generator", "disk"];
 
-export const tooNoisy = "too noisy to rank from single runs";
+/** Says why runs cannot be ranked, and what to do about it. */
+export interface Doubt {
+  readonly verdict: string;
+  readonly remedy: string;
+}
+
+export function tooNoisy(runs: readonly RunResult[]): Doubt {
+  return { verdict: "too noisy to rank from single runs", remedy: `run with ${remedy(runs)}` };
+}
 
 /** Returns whether round trips decided a value of a live run, so that the machine's changing speed hardly affects it. */
 export function distancesDecide(measure: Measure, run: RunResult): boolean {

@@ -1,5 +1,5 @@
 /** Puts the conditions of runs into words. If runs differ in one, as in a sweep, it gives the range or all values. */
-import { type ConditionName, conditionNames, reportOrder } from "../../bench/result/conditions.ts";
+import { type ConditionName, conditionNames, reportOrder, commonWarmupMs } from "../../bench/result/conditions.ts";
 import { leaderTitle } from "../../bench/result/leaders.ts";
 import { partitionTerms } from "../../bench/result/partitions.ts";
 import { percent } from "../../bench/result/percent.ts";
@@ -70,7 +70,7 @@ const wordings: Readonly<Record<ConditionName, Wording>> = {
   },
   duration: {
     header: (runs) => [`${range(runs.map(({ durationMs }) => Number((durationMs / 1000).toPrecision(4))))} s`],
-    caption: (runs) => [either(runs, (run) => `${duration(run.durationMs)} after ${warmup(run)}`)],
+    caption: (runs) => [either(runs, (run) => `${duration(run.durationMs)} after ${warmup(run, runs)}`)],
   },
   terms: { caption: terms },
   computer: {}, // The report's table of conditions names it.
@@ -98,8 +98,9 @@ function openLoops(runs: Runs): { rates: number[]; arrivals: string } {
   return { rates: loops.map((loop) => loop.rateOpsPerSec), arrivals: either(loops, (loop) => loop.arrivals) };
 }
 
-function warmup({ steady, warmupMs }: RunResult): string {
-  return steady ? "an automatic warm-up" : `${duration(warmupMs)} of warm-up`;
+function warmup(run: RunResult, runs: Runs): string {
+  const varies = runs.some(({ extraWarmupMs }) => extraWarmupMs) ? "at least " : "";
+  return run.steady ? "an automatic warm-up" : `${varies}${duration(commonWarmupMs(run))} of warm-up`;
 }
 
 function shortWorkload(runs: Runs): string {

@@ -1,11 +1,10 @@
 /** The small table that opens a section: which series is ahead where, and where that changes. */
 import { scaleOf } from "../figures/value-axis.ts";
 import { type Change, changes } from "../findings/crossed.ts";
-import { leads } from "../findings/leaders.ts";
+import { leads, standings } from "../findings/leaders.ts";
 import { latencies, type Metric, ratesOf, stall } from "../findings/metrics.ts";
 import { byPanel, type Point, pointsOf, withoutAccidents, withoutBaselines, withPanels } from "../findings/points.ts";
-import { contenders, medians } from "../findings/rank.ts";
-import { remedy, tooNoisy } from "../findings/single-runs.ts";
+import { contenders, doubtOf, medians } from "../findings/rank.ts";
 import { amount, phrase } from "../findings/words.ts";
 import { namedSeries, warningNotes } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
@@ -55,8 +54,9 @@ export function answerTable(setting: Setting, axis: SweepAxis | null): Answer {
     ]);
   });
   if (rows.length === 0) return values(metrics, all, notes);
-  if (rows.every((row) => row[2] === tooNoisy))
-    return values(metrics, all, [`${tooNoisy}; run with ${remedy(setting.runs)}`, ...notes]);
+  const doubt = doubtOf(metrics.flatMap((metric) => standings(metric, points)).flatMap((one) => one.all));
+  if (doubt !== null && rows.every((row) => row[2] === doubt.verdict))
+    return values(metrics, all, [`${doubt.verdict}; ${doubt.remedy}`, ...notes]);
   const titles = ["measure", titleOf(axis?.key ?? ""), "ahead", "margin", "crossing"];
   const crossing =
     axis !== null && rows.some((row) => row.at(-1)!.includes(" near ")) ? [crossingNote(setting, axis.key)] : [];

@@ -1,18 +1,8 @@
 /** The table of the leaders of each run. The terminal's summary shares its columns. */
 import { leaderName, tenuresOf, type Tenure } from "../../bench/result/leaders.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { namer } from "../series/setting.ts";
-import {
-  type Cell,
-  type Column,
-  durationCell,
-  nameCell,
-  noCell,
-  numberCell,
-  plainCell,
-  plainColumn,
-  type Table,
-} from "./table.ts";
+import { byRun } from "./by-run.ts";
+import { type Cell, type Column, durationCell, noCell, numberCell, type Table } from "./table.ts";
 
 export const leaderColumns: readonly Column[] = [
   { title: "leader", csv: ["replica", "site"] },
@@ -33,11 +23,6 @@ export function leaderCells(tenure: Tenure): Cell[] {
 
 /** Returns a row for each leader of the runs in which the leader changed, or null if there are none. */
 export function leaderTable(runs: readonly RunResult[]): Table | null {
-  const name = namer(runs);
-  const rows = runs.flatMap((run) =>
-    tenuresOf(run).map((each) => [nameCell(name(run), run), plainCell(run.seed), ...leaderCells(each)]),
-  );
-  if (rows.length === 0) return null;
-  const columns = [plainColumn("protocol"), plainColumn("seed"), ...leaderColumns];
-  return { name: "leaders", title: "Leaders", columns, rows };
+  const rows = runs.flatMap((run) => tenuresOf(run).map((each) => ({ run, cells: leaderCells(each) })));
+  return rows.length === 0 ? null : { name: "leaders", title: "Leaders", ...byRun(runs, leaderColumns, rows) };
 }

@@ -3,8 +3,8 @@ import { groupName, hasScope, isFailure, type Scope } from "../../cluster/faults
 import type { MoveResult } from "../../bench/result/moves.ts";
 import type { Faults, RunResult } from "../../bench/result/result.ts";
 import { faultText } from "../faults.ts";
-import { namer } from "../series/setting.ts";
-import { type Cell, type Column, durationCell, nameCell, noCell, plainCell, plainColumn, type Table } from "./table.ts";
+import { byRun } from "./by-run.ts";
+import { type Cell, type Column, durationCell, noCell, plainCell, plainColumn, type Table } from "./table.ts";
 
 /** Describes one such table, for the report and for the terminal. */
 export interface StepKind<T> extends Pick<Table, "name" | "title"> {
@@ -30,15 +30,9 @@ export function stepRows<T extends object>(kind: StepKind<T>, runs: readonly Run
 
 /** Returns null if the table has no rows. */
 export function stepTable<T extends object>(kind: StepKind<T>, runs: readonly RunResult[]): Table | null {
-  const name = namer(runs);
   const { columns, rows } = stepRows(kind, runs);
   if (rows.length === 0) return null;
-  return {
-    name: kind.name,
-    title: kind.title,
-    columns: [plainColumn("protocol"), plainColumn("seed"), ...columns],
-    rows: rows.map(({ run, cells }) => [nameCell(name(run), run), plainCell(run.seed), ...cells]),
-  };
+  return { name: kind.name, title: kind.title, ...byRun(runs, columns, rows) };
 }
 
 /** With partitions, the counts of faults do not say which group each has hit. */

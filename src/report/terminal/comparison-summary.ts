@@ -1,4 +1,5 @@
 /** Formats the terminal output of `compare`: what differs between the two sides, then a table for each point. */
+import { electedText } from "../findings/elections.ts";
 import { remedy, repeatFlag } from "../findings/single-runs.ts";
 import { distinct } from "../list.ts";
 import { virtualTime } from "../series/simulated.ts";
@@ -61,6 +62,7 @@ const pointText = ({ point, repeats, metrics, missing, differences }: PointCompa
   const isLimited = sides.some(({ runs }) => runs.some(({ limit }) => limit));
   const below = [
     ...whyUnclear(metrics, sides),
+    ...elections(sides),
     ...(metrics.some(({ metric }) => siteMeans.some(({ name }) => name === metric))
       ? ["siteMean gives each site the same weight; the other latencies pool all requests, so busy sites count more"]
       : []),
@@ -83,6 +85,11 @@ const pointText = ({ point, repeats, metrics, missing, differences }: PointCompa
     ...below.map((line) => prose(line)),
     ...sides.flatMap(failedChecks),
   ].join("\n");
+};
+
+const elections = (sides: Sides): string[] => {
+  const parts = sides.flatMap(({ name, runs }) => (electedText(runs) ? `${electedText(runs)} in ${name}` : []));
+  return parts.length === 0 ? [] : [`the ratios depend on who was elected: ${parts.join("; ")}`];
 };
 
 /** A protocol that is incorrect may well be faster. */

@@ -89,6 +89,7 @@ export const relativeSpeeds = (rows: readonly (readonly RunResult[])[], form: Fo
   const { name } = best;
   const ratio = isOpen ? `response p50 of ${name} divided by that of the row` : `throughput as a ratio to ${name}`;
   const few = all.some((one) => one?.isFew) ? "the repeats are too few for their spread, " : "";
-  const tie = form === "brief" ? "; ~ marks a tie" : `; ~ marks a tie with ${name}: the ranges overlap, ${few}or the medians differ by less than ${percent(notable)}`;
+  const elected = all.some((one) => one?.doubt) ? "an election decided, " : "";
+  const tie = form === "brief" ? "; ~ marks a tie" : `; ~ marks a tie with ${name}: the ranges overlap, ${few}${elected}or the medians differ by less than ${percent(notable)}`;
   return { cells, note: `relative: ${ratio}${cells.some((cell) => cell.startsWith("~")) ? tie : ""}` };
 };

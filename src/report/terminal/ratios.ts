@@ -13,7 +13,7 @@ import {
   whyNoRatio,
 } from "../findings/paired.ts";
 import type { Entry } from "../findings/points.ts";
-import { contenders, isUnrankable } from "../findings/rank.ts";
+import { contenders, doubtOf, isTooNoisy } from "../findings/rank.ts";
 import { remedy } from "../findings/single-runs.ts";
 import { throughputMeasure } from "../series/measures.ts";
 import { table } from "./table.ts";
@@ -29,7 +29,7 @@ interface Point {
 export const ratios = (keys: readonly string[], points: readonly Point[], form: Form = "full"): string[] => {
   const rows = points.flatMap(({ values, entries }) => relativesOf(entries).map((one) => ({ ...one, values })));
   const [first] = rows;
-  if (first === undefined) return singleRuns(points);
+  if (first === undefined) return whyUnranked(points);
   const lacksStarts = rows.some(({ samples, runs }) => samples.length < Math.max(2, runs.length));
   const showsStarts = lacksStarts || rows.some(({ samples }) => samples.length !== first.samples.length);
   if (form === "brief" && !showsStarts) {
@@ -61,10 +61,13 @@ const briefCell = (measure: PairedMeasure, row: Relative): string => {
   return `${verdictOf([ratio.low, ratio.high], measure.better).padEnd("unclear".length)} ${ratioText(ratio)}`;
 };
 
-const singleRuns = (points: readonly Point[]): string[] => {
-  const isUnranked = points
+const whyUnranked = (points: readonly Point[]): string[] => {
+  const compared = points
     .map(({ entries }) => contenders(throughputMeasure, entries))
-    .some((all) => all.length > 1 && all.some(isUnrankable));
+    .flatMap((all) => (all.length > 1 ? all : []));
   const runs = points.flatMap(({ entries }) => entries.flatMap((entry) => entry.runs));
-  return isUnranked ? [prose(`single live runs differ by chance; to compare protocols, run with ${remedy(runs)}`)] : [];
+  if (compared.some(isTooNoisy))
+    return [prose(`single live runs differ by chance; to compare protocols, run with ${remedy(runs)}`)];
+  const doubt = doubtOf(compared);
+  return doubt === null ? [] : [prose(`${doubt.verdict}; ${doubt.remedy}`)];
 };

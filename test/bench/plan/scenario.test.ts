@@ -146,8 +146,8 @@ describe("the built-in ones", () => {
     );
     expect(own).toBe(name);
     expect(scenarioSummary(name)).toMatch(/^[^\n]{20,130}$/);
-    // The exception is a condition of the whole run, whatever its duration.
-    const last = name === "leader-busy" ? /^slow$/ : /^(?:heal|restart|replace|members|transfer|move)$/;
+    // The exceptions are conditions of the whole run, whatever its duration.
+    const last = /-(?:busy|slow)$/.test(name) ? /^(?:slow|delay)$/ : /^(?:heal|restart|replace|members|transfer|move)$/;
     expect(steps.at(-1)!.fault.type).toMatch(last);
   });
 

@@ -1,0 +1,58 @@
+/** Estimates from a run's own requests how far another seed could move its figures. */
+import type { Histogram } from "hdr-histogram-js";
+import type { RunResult, SiteResult } from "./result.ts";
+
+/** The upper bound is null if the requests were too few to give one. */
+type Bounds = readonly [low: number, high: number | null];
+
+/** Bounds of the response latency in ms, at two standard errors of independent requests. Older results lack them. */
+export type Sampling = Readonly<Record<"mean" | "p50" | "p99", Bounds>>;
+
+const standardErrors = 2;
+
+/**
+ * A percentile's error is one of rank. Its bounds are therefore equal where the distribution is flat, and far apart
+ * beside a step, such as that from a fast path to a slow one.
+ */
+export const samplingOf = (latencies: Histogram): Sampling => {
+  const count = latencies.totalCount;
+  if (count === 0) return { mean: [0, null], p50: [0, null], p99: [0, null] };
+  const at = (share: number): number => inMs(latencies.getValueAtPercentile(100 * share));
+  const around = (share: number): Bounds => {
+    const error = standardErrors * Math.sqrt((share * (1 - share)) / count);
+    return [share < error ? 0 : at(share - error), share + error > 1 ? null : at(share + error)];
+  };
+  const { mean, stdDeviation } = latencies;
+  const error = (standardErrors * stdDeviation) / Math.sqrt(count);
+  return { mean: [inMs(Math.max(0, mean - error)), inMs(mean + error)], p50: around(0.5), p99: around(0.99) };
+};
+
+const inMs = (micros: number): number => Math.round(micros) / 1000;
+
+/** Returns the run with its throughput and response latencies at their lower bounds, and at their upper bounds. */
+export const extremesOf = (run: RunResult): [low: RunResult, high: RunResult] => [atBound(run, 0), atBound(run, 1)];
+
+const atBound = (run: RunResult, side: 0 | 1): RunResult => {
+  const moved = <T extends RunResult | SiteResult>(part: T, error: number): T => {
+    const { sampling, latencyMs, throughputOpsPerSec } = part;
+    if (sampling === undefined) return part;
+    const [mean, p50, p99] = [sampling.mean, sampling.p50, sampling.p99].map((bounds) => bounds[side] ?? Infinity);
+    return {
+      ...part,
+      throughputOpsPerSec: throughputOpsPerSec + (side === 0 ? -error : error),
+      latencyMs: { ...latencyMs, response: { ...latencyMs.response, mean, p50, p99 } },
+    };
+  };
+  const errors = run.sites.map((site) => throughputError(run, site));
+  // Sites delay each other, so their errors are not independent.
+  const total = errors.reduce((sum, error) => sum + error, 0);
+  return { ...moved(run, total), sites: run.sites.map((site, index) => moved(site, errors[index]!)) };
+};
+
+/** Random arrivals and pauses give the error of a Poisson count. Other clients are as regular as their latency. */
+const throughputError = ({ openLoop, options }: RunResult, site: SiteResult): number => {
+  const { count, mean } = site.latencyMs.response;
+  if (site.sampling === undefined || mean === 0) return 0;
+  const share = openLoop || options["think"] ? standardErrors / Math.sqrt(count) : 1 - site.sampling.mean[0] / mean;
+  return share * site.throughputOpsPerSec;
+};

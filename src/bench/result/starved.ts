@@ -1,0 +1,29 @@
+/** Finds the sites whose clients got so few replies that figures over all requests do not show them. */
+import type { RunResult } from "./result.ts";
+
+/** A starved site has this many times less throughput than the busiest. */
+const shortfall = 10;
+/** Distance can explain a mean latency of this many round trips to a majority, from the farthest site. */
+const roundTrips = 5;
+/** With fewer replies at the busiest site, another may have none by chance. */
+const fewestReplies = 50;
+
+type Observed = Pick<RunResult, "sites" | "clientSites" | "replicas">;
+
+/** Returns the text of the warning, or null. */
+export const starvation = ({ sites, clientSites, replicas }: Observed): string | null => {
+  const loaded = sites.filter(({ site }, index) => clientSites?.includes(site) ?? index < replicas);
+  const busiest = loaded.reduce((a, b) => (b.throughputOpsPerSec > a.throughputOpsPerSec ? b : a));
+  if (busiest.latencyMs.response.count < fewestReplies) return null;
+  const explainedMs = roundTrips * Math.max(...loaded.map(({ floorMs }) => floorMs ?? 0));
+  const starved = loaded.filter(
+    ({ throughputOpsPerSec, latencyMs: { response } }) =>
+      throughputOpsPerSec * shortfall < busiest.throughputOpsPerSec &&
+      (response.count === 0 || response.mean > explainedMs),
+  );
+  if (starved.length === 0) return null;
+  const [most, ...others] = [busiest, ...starved].map(
+    ({ site, throughputOpsPerSec }) => `${Number(throughputOpsPerSec.toPrecision(3))} ops/s at ${site}`,
+  );
+  return `clients got ${others.join(", ")}, but ${most}; pooled latencies hide a starved site, so compare the sites in the report (rule: ${shortfall} times less than the busiest site, at a latency that distance does not explain)`;
+};

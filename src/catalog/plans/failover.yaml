@@ -1,0 +1,13 @@
+name: failover
+summary: "stalls and elections after the leader crashes or is cut off, at ten moments each, in five regions; simulated"
+run:
+  protocol: [multipaxos, raft, omnipaxos, epaxos]
+  transport: sim
+  topology: epaxos5-aws-2020
+  clients: 2
+  repeat: 10
+  set:
+    # A client that retries during the outage may get a stored reply, which would split the stall in two.
+    requestTimeout: 5000
+vary:
+  scenario: [leader-crash, leader-isolated]

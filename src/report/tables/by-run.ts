@@ -1,0 +1,33 @@
+/** Tells apart the rows of tables that are about single runs. */
+import { type Conditions, conditions } from "../../bench/result/conditions.ts";
+import type { RunResult } from "../../bench/result/result.ts";
+import { varying } from "../series/comparable.ts";
+import { namer } from "../series/setting.ts";
+import { type Cell, type Column, nameCell, plainCell, plainColumn, type Table } from "./table.ts";
+
+/** Begins each row with its run's protocol, the conditions in which the `runs` differ, and its seed. */
+export function byRun(
+  runs: readonly RunResult[],
+  columns: readonly Column[],
+  rows: readonly { readonly run: RunResult; readonly cells: readonly Cell[] }[],
+): Pick<Table, "columns" | "rows"> {
+  const name = namer(runs);
+  const keys = varying(runs.map(pointOf)).filter((key) => key !== "seed");
+  const keyColumns = keys.map((key): Column => {
+    const isTaken = columns.some(({ title, csv }) => title === key || csv.includes(key));
+    return { ...plainColumn(isTaken ? `run.${key}` : key), added: "later" };
+  });
+  return {
+    columns: [plainColumn("protocol"), ...keyColumns, plainColumn("seed"), ...columns],
+    rows: rows.map(({ run, cells }) => [
+      nameCell(name(run), run),
+      ...keys.map((key) => plainCell(String(pointOf(run)[key] ?? ""))),
+      plainCell(run.seed),
+      ...cells,
+    ]),
+  };
+}
+
+function pointOf(run: RunResult): Conditions {
+  return { ...conditions(run), ...run.varied };
+}
