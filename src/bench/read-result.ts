@@ -201,6 +201,7 @@ const run = z.looseObject({
   seed: z.number(),
   repeat: count,
   varied: z.record(label, z.union([label, z.number()])).exactOptional(),
+  refined: z.literal(true).exactOptional(),
   pairing: pairing.exactOptional(),
   durationMs: count,
   warmupMs: count,

@@ -33,11 +33,6 @@ export function size(bytes: number): string {
   return bytes < 2 ** 20 ? `${number(bytes / 2 ** 10)} KiB` : `${number(bytes / 2 ** 20)} MiB`;
 }
 
-/** Rounds to two significant digits, for use in a sentence. */
-export function spoken(value: number): string {
-  return rough(value);
-}
-
 export function plural(count: number, noun: string): string {
   return `${number(count)} ${noun}${count === 1 ? "" : "s"}`;
 }

@@ -89,7 +89,7 @@ export function checkClaims(markdown: string, runs: readonly RunResult[], key: s
     const crossing = (kind: string, column: string, text: string, place = ""): void => {
       const [, losers, winners] = /^(.*) falls? behind (.*?) (?:between|near|\()/.exec(text)!;
       const [, from, to] = (/between \D*([\d.]+) and ([\d.]+)/.exec(text) ?? /\(([\d.]+) to ([\d.]+)/.exec(text))!;
-      const [, low, high = low] = /near ([\d.,]+)(?: to ([\d.,]+))?/.exec(text) ?? [];
+      const [, low, high] = /near ([\d.]+) to ([\d.]+)/.exec(text) ?? [];
       const [own = ""] = / with batch .*?(?=, near|\.?$)/.exec(text) ?? [];
       const panels = new Set(
         (own ? named(`at ${from}${own}`, points) : named(place || `at ${from}`, points)).map(({ panel }) => panel),
@@ -102,9 +102,9 @@ export function checkClaims(markdown: string, runs: readonly RunResult[], key: s
           for (const b of tokens(winners!)) {
             claim(kind, isAhead(between[0]!, a, b, column) && isAhead(between.at(-1)!, b, a, column));
             if (low === undefined) continue;
-            const [x, ends] = [interpolated(between, a, b, column), [low, high!].map(numberOf)];
-            // Two digits are within 5 % of the value.
-            claim("near", ends[0]! >= +from! && ends[1]! <= +to! && x >= ends[0]! * 0.95 && x <= ends[1]! * 1.05);
+            const isBetter = (point: Point): boolean => cost(point, a, column) < cost(point, b, column);
+            const sides = between.filter(({ x, runs: own }) => own.has(a) && own.has(b) && (+x <= +low || +x >= +high));
+            claim("near", +low >= +from! && +high <= +to! && sides.every((one) => isBetter(one) === +one.x <= +low));
           }
     };
 
@@ -225,18 +225,6 @@ function named(place: string, among: readonly Point[]): Point[] {
       ranges.some(([, from, to]) => +x >= +from! && +x <= +to!);
     return among.filter(({ x, panel }) => isNamed(x) && (panels?.split(/, | or /).includes(panel) ?? true));
   });
-}
-
-/** Returns where straight lines between the points first cross, as the median over the repeats. */
-function interpolated(points: readonly Point[], a: string, b: string, column: string): number {
-  const both = points.filter(({ runs }) => [a, b].every((name) => runs.get(name)?.every((run) => !run.limit)));
-  return middle(
-    both[0]!.runs.get(a)!.map((_, repeat) => {
-      const gaps = both.map((point) => valuesOf(point, a, column)[repeat]! - valuesOf(point, b, column)[repeat]!);
-      const i = gaps.findIndex((gap) => gap * gaps[0]! <= 0);
-      return +both[i - 1]!.x + ((+both[i]!.x - +both[i - 1]!.x) * gaps[i - 1]!) / (gaps[i - 1]! - gaps[i]!);
-    }),
-  );
 }
 
 function pairs(names: readonly string[]): [string, string][] {

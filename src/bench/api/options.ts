@@ -79,6 +79,8 @@ interface SweepFlags extends SharedFlags {
   vary: Readonly<Record<string, OneOrMore<Value>>>;
   /** A predefined sweep: a built-in name or a file. */
   plan: string;
+  /** Adds runs until each crossing is known to 2 % of the axis. */
+  refine: boolean;
   /** Runs only a part of the sweep, such as "3/16". */
   shard: string;
   /** The result folder of an interrupted sweep. */

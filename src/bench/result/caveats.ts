@@ -188,6 +188,16 @@ export function multicastNote(series: readonly NamedRuns[]): string[] {
   ];
 }
 
+/** Returns one note if leaders that could ask only a quorum meet a protocol with a fast path, and messages cost time. */
+export function quorumNote(series: readonly NamedRuns[]): string[] {
+  const runs = series.flatMap((one) => one.runs).filter(({ simulated, costs, links }) => !simulated || costs || links);
+  const leaders = runs.filter(({ options }) => Object.hasOwn(options, "thrifty"));
+  const askAll = leaders.length > 0 && leaders.every(({ options }) => options["thrifty"] === false);
+  return askAll && runs.some(({ paths, multicast }) => paths && !multicast)
+    ? ["leaders ask all followers, not a quorum (thrifty=false)"]
+    : [];
+}
+
 const faultsIn = ({ faults }: RunResult): string[] =>
   Object.entries(faults?.injected ?? {}).flatMap(([type, count]) => (count > 0 ? [type] : []));
 

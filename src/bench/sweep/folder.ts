@@ -17,21 +17,23 @@ import { ResultFolder, type KeptRun } from "../run/result-folder.ts";
 import type { RunResult } from "../result/result.ts";
 import { usableCores } from "../../hosts/runtime/coordinator/machine.ts";
 import { readText } from "../../sdk/text/file.ts";
-import { sweepJobs, sweepOf, type SweepJob, type SweepPlan } from "./plan.ts";
+import { sweepJobs, sweepOf, type SweepJob, type SweepPlan, type SweepPoint } from "./plan.ts";
 
 export const sweepFile = "sweep.json";
 const fileOf = (index: number): string => join("runs", `${index}.json`);
 
 export class SweepFolder {
   readonly results: ResultFolder;
-  readonly jobs: readonly SweepJob[];
+  plan: SweepPlan;
+  jobs: readonly SweepJob[];
   /** These are the jobs that have not been run, or that an accident broke. A broken run is kept until its repeat has finished. */
-  readonly waiting: readonly SweepJob[];
+  waiting: readonly SweepJob[];
   /** The finished runs, by job index. */
   readonly kept = new Map<number, KeptRun>();
 
   private constructor(results: ResultFolder, plan: SweepPlan) {
     this.results = results;
+    this.plan = plan;
     this.jobs = sweepJobs(plan);
     for (const { index } of this.jobs) {
       const file = join(results.path, fileOf(index));
@@ -85,14 +87,23 @@ export class SweepFolder {
    */
   static async resume(folder: string): Promise<SweepFolder> {
     const plan = planIn(folder);
-    const points = await Promise.all(
-      plan.points.map(async (point) => ({ ...point, plan: await upgraded(point.plan) })),
-    );
-    return new SweepFolder(ResultFolder.reopen(resolve(folder), sweepOf(plan)), { ...plan, points });
+    const points = await upgradedPoints(plan.points);
+    const added = plan.rounds && { rounds: await Promise.all(plan.rounds.map(upgradedPoints)) };
+    return new SweepFolder(ResultFolder.reopen(resolve(folder), sweepOf(plan)), { ...plan, points, ...added });
   }
 
-  keep({ index, varied }: SweepJob, result: RunResult, outcome: Outcome): void {
-    this.adopt(index, this.results.keep(index, { ...result, varied }, outcome));
+  /** Marks the sweep as one that refines its crossings. If there are `points`, their runs become the waiting ones. */
+  refine(points: readonly SweepPoint[]): void {
+    this.plan = { ...this.plan, rounds: [...(this.plan.rounds ?? []), ...(points.length > 0 ? [points] : [])] };
+    this.results.writeResults(); // A result that was complete must not claim so after a kill.
+    this.results.write(sweepFile, sealed(this.plan));
+    if (points.length === 0) return;
+    this.waiting = sweepJobs(this.plan).slice(this.jobs.length);
+    this.jobs = [...this.jobs, ...this.waiting];
+  }
+
+  keep({ index, varied, refined }: SweepJob, result: RunResult, outcome: Outcome): void {
+    this.adopt(index, this.results.keep(index, { ...result, varied, ...(refined && { refined }) }, outcome));
   }
 
   /** Adds a run whose histograms and history are already in the folder. */
@@ -113,6 +124,9 @@ export class SweepFolder {
     return own?.pairing?.ratios !== null || needsRepeat(own, cores);
   }
 }
+
+const upgradedPoints = (points: readonly SweepPoint[]): Promise<SweepPoint[]> =>
+  Promise.all(points.map(async (point) => ({ ...point, plan: await upgraded(point.plan) })));
 
 export const sweepAskedFor = ({ name, axes, points, shard }: SweepPlan): string =>
   JSON.stringify([name, axes, points.map(({ plan }) => askedFor(plan)), shard]);

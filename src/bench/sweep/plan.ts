@@ -30,11 +30,14 @@ export interface SweepPlan {
   readonly points: readonly SweepPoint[];
   /** If this is set, only that part of the runs is executed. */
   readonly shard?: Shard;
+  /** The points that each round of `--refine` has added. It is absent without that flag. */
+  readonly rounds?: readonly (readonly SweepPoint[])[];
 }
 
 /** A run of a sweep. */
 export interface SweepJob extends Job {
   readonly varied: Varied;
+  readonly refined?: true;
 }
 
 /** The command line of a sweep. */
@@ -86,11 +89,16 @@ export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPl
 /**
  * Returns the jobs in running order. Each repeat visits all points, so drift in the machine's speed affects all alike.
  */
-export const sweepJobs = ({ points, shard }: SweepPlan): SweepJob[] => {
-  const ofPoints = points.flatMap(({ varied, plan }) => runsOf(plan).map((run) => ({ varied, plan, run })));
-  const jobs = ofPoints.toSorted((a, b) => a.run.repeat - b.run.repeat).map((job, index) => ({ ...job, index }));
+export const sweepJobs = ({ points, shard, rounds = [] }: SweepPlan): SweepJob[] => {
+  const added = rounds.flatMap(byRepeat).map((job) => ({ ...job, refined: true as const }));
+  const jobs = [...byRepeat(points), ...added].map((job, index) => ({ ...job, index }));
   return shard === undefined ? jobs : shareOf(jobs, shard);
 };
+
+const byRepeat = (points: readonly SweepPoint[]): Omit<SweepJob, "index">[] =>
+  points
+    .flatMap(({ varied, plan }) => runsOf(plan).map((run) => ({ varied, plan, run })))
+    .sort((a, b) => a.run.repeat - b.run.repeat);
 
 /**
  * Assigns jobs round-robin. Live runs of one point and repeat stay together, because they are compared with each other.

@@ -1,6 +1,6 @@
 /** Findings that a reader must know before trusting a comparison: its conditions, its limits and its warnings. */
 import { readKinds } from "../../sdk/core/read-kind.ts";
-import { cannotSaturate, execNotes, multicastNote, optionsNote, unequalTuning } from "../../bench/result/caveats.ts";
+import { cannotSaturate, execNotes, multicastNote, optionsNote, quorumNote, unequalTuning } from "../../bench/result/caveats.ts";
 import { detectionNote } from "../../bench/result/failure-detection.ts";
 import { percent } from "../../bench/result/percent.ts";
 import { readByIn, type RunResult } from "../../bench/result/result.ts";
@@ -23,7 +23,7 @@ export function caveats(setting: Setting, key: string | null): FindingGroup[] {
     ...simulated(points),
     ...baselines(points),
     ...tolerance(withoutBaselines(points)),
-    ...[traitorNotes, optionsNote, detectionNote, multicastNote, execNotes]
+    ...[traitorNotes, optionsNote, detectionNote, quorumNote, multicastNote, execNotes]
       .flatMap((notesOf) => notesOf(namedSeries(setting)))
       .concat(unequalTuning(setting.runs))
       .map((note) => ({ text: `${capitalized(note)}.`, exact: "" })),

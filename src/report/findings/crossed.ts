@@ -1,11 +1,10 @@
 /** Finds the points of a sweep at which one series falls behind another, and puts them into words. */
-import { isGeneratorLimited } from "../../bench/result/caveats.ts";
+import { isGeneratorLimited, loadKeys } from "../../bench/result/caveats.ts";
 import { distinct } from "../list.ts";
 import { isInPercent, scaled } from "../series/sweep-points.ts";
-import { number, spoken } from "../text.ts";
 import { type Crossover, crossovers } from "./crossover.ts";
 import { maxPanels, standings } from "./leaders.ts";
-import type { Metric } from "./metrics.ts";
+import { meanLatencies, type Metric, percentiles } from "./metrics.ts";
 import { byPanel, type Point, valuesNamed, withPanels, withUnit } from "./points.ts";
 import { contenders } from "./rank.ts";
 import { list, phrase } from "./words.ts";
@@ -14,8 +13,8 @@ export interface Crossing extends Crossover {
   readonly ahead: string;
   readonly behind: string;
   /**
-   * This is false where no straight line fits: if the pair lacks a value in between, as in a ramp near a knee, or if
-   * the measured points are too far apart.
+   * This is false where no straight line fits: if the metric is not smooth, if the pair lacks a value in between, or if
+   * the measured points are too far apart. Sentences give only measured values.
    */
   readonly isInterpolated: boolean;
 }
@@ -24,9 +23,9 @@ export interface Crossing extends Crossover {
 export interface Change {
   /** The last point at which the series that fall behind are clearly ahead. */
   readonly from: Point;
-  /** For example, "A falls behind B and C between conflict rate 2 and 30 %, near 11 %". */
+  /** For example, "In throughput, A falls behind B and C between conflict rate 8 and 14 %, near 10 to 12 %.". */
   readonly text: string;
-  /** The same for a table whose column names the key, as in "A falls behind B and C near 11 % (2 to 30 %)". */
+  /** The same for a table whose column names the key, as in "A falls behind B and C near 10 to 12 % (8 to 14 %)". */
   readonly brief: string;
 }
 
@@ -44,12 +43,13 @@ export function changes(metric: Metric, points: readonly Point[]): Change[] {
     const major = all.filter(
       ({ ahead, behind, from, to }) => leads(behind, (x) => x <= from) && leads(ahead, (x) => x >= to),
     );
-    return grouped(major, own);
+    return grouped(metric, major, own);
   });
 }
 
 /** `points` are those of one panel. Runs that the load generator limited are left out, because they measure it. */
-export function crossings({ measure }: Metric, points: readonly Point[]): Crossing[] {
+export function crossings(metric: Metric, points: readonly Point[]): Crossing[] {
+  const { measure } = metric;
   const samples = points.map(({ x, entries }) => ({
     x: x as number,
     all: contenders(
@@ -69,6 +69,7 @@ export function crossings({ measure }: Metric, points: readonly Point[]): Crossi
           (crossover.larger === "a") === (measure.better === "more") ? [one, other] : [other, one];
         const isInside = ({ x }: { x: number }): boolean => x > crossover.from && x < crossover.to;
         const isInterpolated =
+          isSmooth(metric, points[0]!.key!) &&
           samples.filter(isInside).length === pairs.filter(isInside).length &&
           areClose(
             points[0]!.key!,
@@ -82,6 +83,11 @@ export function crossings({ measure }: Metric, points: readonly Point[]): Crossi
   return found.toSorted((a, b) => a.from - b.from || a.to - b.to);
 }
 
+/** A percentile jumps when enough requests take a slower path, and any latency does when the load reaches a limit. */
+function isSmooth(metric: Metric, key: string): boolean {
+  return !percentiles.includes(metric) && !(meanLatencies.includes(metric) && loadKeys.includes(key));
+}
+
 /**
  * Returns whether a straight line between two neighbouring values is a fair guess. Between conflict rates of 2 % and
  * 100 %, it can put a crossing at 35 % that lies at 11 %.
@@ -90,7 +96,7 @@ function areClose(key: string, low: number, high: number): boolean {
   return isInPercent(key) ? scaled(key, high - low) <= 50 : low <= 0 || high / low <= 4;
 }
 
-function grouped(all: readonly Crossing[], points: readonly Point[]): Change[] {
+function grouped({ noun }: Metric, all: readonly Crossing[], points: readonly Point[]): Change[] {
   const { key, panel } = points[0]!;
   const byLoser = Map.groupBy(all, ({ from, to, behind }) => JSON.stringify([from, to, behind]));
   const alike = Map.groupBy(byLoser.values(), (own) =>
@@ -101,12 +107,12 @@ function grouped(all: readonly Crossing[], points: readonly Point[]): Change[] {
     const { from, to } = own[0]!;
     const [losers, winners] = [groups.map(([first]) => first!.behind), groups[0]!.map(({ ahead }) => ahead)];
     const ends = [from, to].map((x) => scaled(key!, x));
-    const near = own.every(({ isInterpolated }) => isInterpolated) ? `near ${estimate(key!, own)}` : "";
+    const near = nearOf(key!, own);
     const head = `${list(losers)} ${losers.length === 1 ? "falls" : "fall"} behind ${list(winners)}`;
     const between = phrase("between", valuesNamed(key!, ends.join(" and ")), withPanels([panel]));
     return {
       from: points.find(({ x }) => x === from)!,
-      text: `${head} ${between}${near && `, ${near}`}`,
+      text: `In ${noun}, ${head} ${between}${near && `, ${near}`}.`,
       brief: near
         ? `${head} ${near} (${withUnit(key!, ends.join(" to "))})`
         : `${head} between ${withUnit(key!, ends.join(" and "))}`,
@@ -114,13 +120,11 @@ function grouped(all: readonly Crossing[], points: readonly Point[]): Change[] {
   });
 }
 
-/** An interpolation deserves two digits. It gets more only if two would put it outside its interval. */
-function estimate(key: string, all: readonly Crossing[]): string {
-  const [from, to] = [all[0]!.from, all[0]!.to].map((x) => scaled(key, x)) as [number, number];
-  const values = all.map(({ at }) => scaled(key, at.median));
-  const ends = [Math.min(...values), Math.max(...values)].map((value) => {
-    const rounded = Number(value.toPrecision(2));
-    return rounded > from && rounded < to ? spoken(value) : number(value);
-  });
-  return withUnit(key, distinct(ends).join(" to "));
+/** Says where the order changes, if the points between the clear leads narrow that down on both sides, or to a half. */
+function nearOf(key: string, all: readonly Crossing[]): string {
+  const { from, to } = all[0]!;
+  const turns = all.flatMap(({ turn }) => turn);
+  const [low, high] = [Math.min(...turns), Math.max(...turns)];
+  const isNarrower = (low > from && high < to) || (high - low) / (to - from) < 0.5 + 1e-9;
+  return isNarrower ? `near ${withUnit(key, `${scaled(key, low)} to ${scaled(key, high)}`)}` : "";
 }

@@ -4,7 +4,7 @@ import { endingOf } from "../figures/figures.ts";
 import { pooled } from "../figures/theme.ts";
 import { median } from "../list.ts";
 import { mainMeasures, meanMeasureOf, type Measure, siteP50Measure, siteP99Measure } from "../series/measures.ts";
-import { plotted } from "../series/plotted.ts";
+import { plotted, withoutRefined } from "../series/plotted.ts";
 import { type Setting, suffix } from "../series/setting.ts";
 import { panelsOf, seriesOf, sweepPoints, titleOf, valuesOf, valueText } from "../series/sweep-points.ts";
 import { nameCell, noCell, numberCell, plainCell, plainColumn, type Table } from "../tables/table.ts";
@@ -13,7 +13,7 @@ const mostRows = 30;
 
 /** Returns a table per measure with a column for each value of `key`, or one table of all measures if nothing varies. */
 export function compactTables(whole: Setting, key: string | null): Table[] {
-  const setting = plotted(whole);
+  const setting = plotted(withoutRefined(whole));
   if (setting === null) return [];
   const shown = [...mainMeasures, siteP50Measure, siteP99Measure, meanMeasureOf(setting.runs)].filter((measure) =>
     setting.runs.some((run) => measure.of(run) !== null),

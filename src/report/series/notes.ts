@@ -5,6 +5,7 @@ import {
   multicastNote,
   type NamedRuns,
   optionsNote,
+  quorumNote,
   routingNotes,
 } from "../../bench/result/caveats.ts";
 import { detectionNote } from "../../bench/result/failure-detection.ts";
@@ -30,13 +31,14 @@ export function namedRuns(all: readonly RunResult[]): NamedRuns[] {
   return [...Map.groupBy(all, namer(all))].map(([name, runs]) => ({ name, runs }));
 }
 
-/** Returns the terms that can make a comparison unequal: tolerated failures, traitors, options, timeouts and multicast. */
+/** Returns the terms that can make a comparison unequal: tolerated failures, traitors, options, timeouts and messages. */
 export function termNotes(series: readonly NamedRuns[]): string[] {
   return [
     ...toleranceKey(series.map(({ runs }) => runs)),
     ...traitorNotes(series),
     ...optionsNote(series),
     ...detectionNote(series),
+    ...quorumNote(series),
     ...multicastNote(series),
     ...routingNotes(series),
     ...execNotes(series),

@@ -48,9 +48,11 @@ const wordings: Readonly<Record<ConditionName, Wording>> = {
     },
     caption: (runs) => {
       const { rates, arrivals } = openLoops(runs);
-      const closed = rates.length < runs.length ? "closed loop or " : "";
-      const offered = rates.length === 0 ? [] : [`${closed}${span(rates)} ops/s (${arrivals} arrivals)`];
-      return [`${countSpan(runs, "clientsPerSite", "client")} per site`, ...offered];
+      const loops = [
+        ...(rates.length < runs.length ? ["closed loop"] : []),
+        ...(rates.length > 0 ? [`open loop of ${span(rates)} ops/s (${arrivals} arrivals)`] : []),
+      ];
+      return [`${countSpan(runs, "clientsPerSite", "client")} per site`, loops.join(" or ")];
     },
   },
   workload: {

@@ -1,5 +1,4 @@
 /** The small table that opens a section: which series is ahead where, and where that changes. */
-import { scaleOf } from "../figures/value-axis.ts";
 import { type Change, changes } from "../findings/crossed.ts";
 import { leads, standings } from "../findings/leaders.ts";
 import { latencies, type Metric, ratesOf, stall } from "../findings/metrics.ts";
@@ -9,7 +8,7 @@ import { amount, phrase } from "../findings/words.ts";
 import { namedSeries, warningNotes } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
 import type { SweepAxis } from "../series/sweep.ts";
-import { titleOf, valuesIn } from "../series/sweep-points.ts";
+import { titleOf } from "../series/sweep-points.ts";
 import { toleranceKey } from "../series/tolerance.ts";
 import { isBaseline } from "../verdict.ts";
 import { plainCell, plainColumn, type Table } from "./table.ts";
@@ -58,8 +57,7 @@ export function answerTable(setting: Setting, axis: SweepAxis | null): Answer {
   if (doubt !== null && rows.every((row) => row[2] === doubt.verdict))
     return values(metrics, all, [`${doubt.verdict}; ${doubt.remedy}`, ...notes]);
   const titles = ["measure", titleOf(axis?.key ?? ""), "ahead", "margin", "crossing"];
-  const crossing =
-    axis !== null && rows.some((row) => row.at(-1)!.includes(" near ")) ? [crossingNote(setting, axis.key)] : [];
+  const crossing = crossingNotes(setting, rows.map((row) => row.at(-1)!).join(""));
   return { ...answerOf(titles, rows, [...crossing, ...notes]), isSwept: axis !== null };
 }
 
@@ -73,11 +71,11 @@ function crossingCell(crossings: readonly Change[], points: readonly Point[]): s
     .join("; ");
 }
 
-/** A figure joins its points with straight lines, which are a linear interpolation only on a linear axis. */
-function crossingNote({ runs }: Setting, key: string): string {
-  const scale = scaleOf(key, valuesIn(runs, key) as number[]);
-  const inFigures = scale === "linear" ? "" : `; on the figures' ${scale} axis, the lines can cross at another value`;
-  return `a crossing is interpolated linearly between the measured points in brackets${inFigures}`;
+function crossingNotes({ runs }: Setting, crossings: string): string[] {
+  return [
+    ...(crossings.includes(" near ") ? ["brackets give the nearest values at which one side is clearly ahead"] : []),
+    ...(crossings === "" || runs.some(({ refined }) => refined) ? [] : ["sweep --refine narrows the crossings"]),
+  ];
 }
 
 function values(metrics: readonly Metric[], points: readonly Point[], notes: readonly string[]): Answer {

@@ -14,7 +14,7 @@ export function crossingTable(setting: Setting, key: string, ending: string): Ta
   const rounded = (x: number): string => valueText(key, Number(x.toPrecision(3)));
   const rows = [throughput, ...latencies].flatMap((metric) =>
     panels.flatMap((points) =>
-      crossings(metric, points).map(({ behind, ahead, from, to, at, isInterpolated }) => {
+      crossings(metric, points).map(({ behind, ahead, from, to, turn, at, isInterpolated }) => {
         const entries = points.filter(({ x }) => Number(x) >= from && Number(x) <= to).flatMap((one) => one.entries);
         const seriesCell = (name: string): Cell =>
           nameCell(name, ...entries.flatMap((entry) => (entry.name === name ? entry.runs : [])));
@@ -25,6 +25,7 @@ export function crossingTable(setting: Setting, key: string, ending: string): Ta
           seriesCell(ahead),
           valueCell(from),
           valueCell(to),
+          { text: turn.map((x) => valueText(key, x)).join(" to "), values: turn },
           isInterpolated
             ? { text: bounded(at, rounded), values: [at.median, at.low, at.high] }
             : { text: "–", values: [null, null, null] },
@@ -37,7 +38,11 @@ export function crossingTable(setting: Setting, key: string, ending: string): Ta
   return {
     name: `crossings${ending}`,
     title: `Crossings by ${titleOf(key)}`,
-    columns: [...titles.map(plainColumn), { title: "interpolated", csv: ["at", "at.low", "at.high"] }],
+    columns: [
+      ...titles.map(plainColumn),
+      { title: "order changes", csv: ["change.from", "change.to"], added: "later" },
+      { title: "interpolated", csv: ["at", "at.low", "at.high"] },
+    ],
     rows,
   };
 }

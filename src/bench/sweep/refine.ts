@@ -1,0 +1,64 @@
+/** Plans further points of a sweep from the flags of its stored points. */
+import { UsageError } from "../../sdk/core/errors.ts";
+import type { RunFlags } from "../plan/flags.ts";
+import { planOf } from "../plan/plan.ts";
+import type { Plan } from "../plan/planned.ts";
+import { askedFor } from "../plan/upgrade.ts";
+import { environmentNow } from "../result/environment.ts";
+import type { RunResult, Varied } from "../result/result.ts";
+import type { SweepPlan, SweepPoint } from "./plan.ts";
+import { variedFlags } from "./vary.ts";
+
+/**
+ * Plans the `wanted` points, which have new values of `key`, with each seed of the sweep. It leaves out the values that
+ * the setting does not take, such as 2.5 clients.
+ */
+export const planPoints = async (
+  { points }: SweepPlan,
+  key: string,
+  wanted: readonly Varied[],
+  cwd: string,
+): Promise<SweepPoint[]> => {
+  const models = points.filter(({ varied }) => varied[key] === points[0]!.varied[key]);
+  const panelOf = (varied: Varied): string => JSON.stringify({ ...varied, [key]: null, seed: null });
+  const planned: SweepPoint[] = [];
+  for (const point of wanted) {
+    const value = point[key]!;
+    for (const model of models.filter(({ varied }) => panelOf(varied) === panelOf(point))) {
+      const plan = await planIfValid(movedTo(model.plan.typed, key, String(value)), cwd);
+      if (plan !== null) planned.push({ varied: { ...model.varied, [key]: value }, plan });
+    }
+  }
+  return planned;
+};
+
+/** Returns why points that are planned now would not be comparable with the sweep's `runs`, or null if they would. */
+export const whatChanged = async (
+  { points }: SweepPlan,
+  runs: readonly RunResult[],
+  cwd: string,
+): Promise<string | null> => {
+  const { git, paxbench } = environmentNow("none");
+  const sources = new Map(points[0]!.plan.protocols.map(({ name, source }) => [name, source]));
+  const isCurrent = ({ environment, protocol, source }: RunResult): boolean =>
+    environment.git === git && environment.paxbench === paxbench && source === (sources.get(protocol) ?? source);
+  if (!runs.every(isCurrent)) return "the sweep has runs of another version of paxbench or of a protocol";
+  for (const { plan } of points) {
+    const again = await planIfValid(plan.typed, cwd);
+    if (again === null || askedFor(again) !== askedFor(plan))
+      return "a file that the sweep names has changed, or is not found from this directory";
+  }
+  return null;
+};
+
+const movedTo = (flags: RunFlags, key: string, text: string): RunFlags => {
+  const index = flags.set.findLastIndex((setting) => setting.startsWith(`${key}=`));
+  if (index >= 0) return { ...flags, set: flags.set.with(index, `${key}=${text}`) };
+  return variedFlags.some((flag) => flag === key) ? { ...flags, [key]: text } : flags;
+};
+
+const planIfValid = (flags: RunFlags, cwd: string): Promise<Plan | null> =>
+  planOf(flags, cwd).catch((error: unknown) => {
+    if (error instanceof UsageError) return null;
+    throw error;
+  });

@@ -1,0 +1,57 @@
+/** `sweep --refine`: the report says where crossings are uncertain, and the sweep adds points there. */
+import { UsageError } from "../sdk/core/errors.ts";
+import type { ResultFile } from "../bench/result/result.ts";
+import type { SweepFolder } from "../bench/sweep/folder.ts";
+import { sweepOf, type SweepPlan } from "../bench/sweep/plan.ts";
+import { planPoints, whatChanged } from "../bench/sweep/refine.ts";
+import { crossingSentences, nextPoints } from "../report/findings/refinement.ts";
+import { sweepAxis } from "../report/series/sweep.ts";
+import { prose } from "../report/terminal/terminal.ts";
+import type { Command } from "./command.ts";
+
+/** Throws a `UsageError` if the sweep cannot have a crossing. */
+export const refuseUnrefinable = (sweep: SweepPlan): void => {
+  const reason = reasonOf(sweep);
+  if (reason !== null) throw new UsageError(`--refine: ${reason}`);
+};
+
+const reasonOf = (sweep: SweepPlan): string | null => {
+  const { axes, points, shard } = sweep;
+  if (shard !== undefined)
+    return "a shard has only some of the runs; allowed after merging them, as sweep --resume MERGED --refine";
+  if (sweepAxis({ sweep: sweepOf(sweep) })?.kind !== "lines")
+    return "this sweep is not drawn as lines; allowed with a --vary of numbers without a unit, such as conflict=0,0.5,1";
+  if (points[0]!.plan.protocols.length < 2) return "one protocol has no crossings; allowed with two or more";
+  const isSingle = points.every(({ plan }) => plan.topology === null && plan.cluster === null && plan.repeats === 1);
+  return isSingle && !axes.some(({ key }) => key === "seed")
+    ? "single live runs are too noisy to show a crossing; allowed with --paired, --repeat or --transport sim"
+    : null;
+};
+
+/** Stores the request in the folder, so that `--resume` continues it. May throw a `UsageError`. */
+export const startRefining = async (folder: SweepFolder): Promise<void> => {
+  refuseUnrefinable(folder.plan);
+  const changed = await whatChanged(folder.plan, folder.results.result.runs, process.cwd());
+  if (changed !== null) throw new UsageError(`--refine: ${changed}; allowed in a new sweep`);
+  folder.refine([]);
+};
+
+/** Adds the next points to a sweep whose runs have all finished. Returns false if there are none. */
+export const addPoints = async (command: Command, folder: SweepFolder): Promise<boolean> => {
+  const { result } = folder.results;
+  const wanted = nextPoints(result);
+  if (wanted.length === 0) return false;
+  const changed = await whatChanged(folder.plan, result.runs, process.cwd());
+  if (changed !== null) {
+    command.logToStderr(`paxbench: warning: crossings are not refined further: ${changed}`);
+    return false;
+  }
+  const points = await planPoints(folder.plan, sweepAxis(result)!.key, wanted, process.cwd());
+  folder.refine(points);
+  return points.length > 0;
+};
+
+export const crossingSummary = (result: ResultFile): string =>
+  crossingSentences(result)
+    .map((sentence) => prose(sentence))
+    .join("\n") || "These runs show no crossing at which the best protocol changes.";
