@@ -7,10 +7,15 @@ import type { RunResult } from "../../src/bench/result/result.ts";
 
 const environment = environmentNow("none");
 
-/** Simulates the plan's first run in this thread. `onProgress` is called after each virtual second. */
-export const simulatedResult = async (plan: Plan, onProgress = () => {}): Promise<RunResult> => {
-  const run = runsOf(plan)[0]!;
+/** Simulates one run of the plan in this thread. `onProgress` is called after each virtual second. */
+export const simulatedResult = async (plan: Plan, onProgress = () => {}, run = runsOf(plan)[0]!): Promise<RunResult> => {
   const { recording, ...rest } = await simulateTask({ plan, run, progress: { postMessage: onProgress } });
   const outcome = { ...rest, recorder: recorderOf(recording), measured: plan.duration };
   return resultOf(plan, run, outcome, environment);
+};
+
+export const simulatedResults = async (plan: Plan): Promise<RunResult[]> => {
+  const results: RunResult[] = [];
+  for (const run of runsOf(plan)) results.push(await simulatedResult(plan, undefined, run));
+  return results;
 };

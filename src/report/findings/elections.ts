@@ -4,7 +4,10 @@ import { hasFaults } from "../../bench/result/maintenance.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { type Measure, stallMeasure } from "../series/measures.ts";
+import type { Finding } from "./finding.ts";
+import { at, type Point } from "./points.ts";
 import { type Doubt, repeatFlag } from "./single-runs.ts";
+import { phrase } from "./words.ts";
 
 /** The ranges of two equal protocols are apart in less than 1 % of all tries with this many repeats. */
 const enoughFailures = 5;
@@ -12,11 +15,11 @@ const enoughFailures = 5;
 const tooFew: Doubt = { verdict: "too few runs to rank after a fault", remedy: `run with ${repeatFlag}` };
 const sameWinner: Doubt = {
   verdict: "not ranked, as one site won all of a protocol's elections",
-  remedy: "try another order of --sites",
+  remedy: "another order of the sites may change that leader",
 };
 
 /** Several partitions and older results only count their elections. */
-function hadElection(run: RunResult): boolean {
+export function hadElection(run: RunResult): boolean {
   if (!hasFaults(run)) return false;
   const first = run.faults!.events[0]?.atMs ?? Infinity;
   return run.leaders?.some(({ atMs }) => atMs > first) ?? (run.leaderChanges ?? 0) > 0;
@@ -32,6 +35,21 @@ export function electedText(runs: readonly RunResult[]): string {
   const wins = [...Map.groupBy(winnersOf(runs), (site) => site)].sort(([, a], [, b]) => b.length - a.length);
   if (wins[0]?.[1].length === runs.length) return `${runs.length > 1 ? "always " : ""}${wins[0][0]}`;
   return wins.map(([site, { length }]) => `${site} ×${length}`).join(", ");
+}
+
+/** With more points, one sentence counts the elections of them all. */
+const maxSentences = 5;
+
+export function electionFindings(points: readonly Point[]): Finding[] {
+  return (points.length > maxSentences ? [points] : points.map((point) => [point])).flatMap((own) => {
+    const entries = own.flatMap((point) => point.entries);
+    const parts = [...Map.groupBy(entries, ({ name }) => name)].flatMap(([name, same]) => {
+      const elected = electedText(same.flatMap(({ runs }) => runs));
+      return elected === "" ? [] : `${elected} in ${name}`;
+    });
+    const place = own.length === 1 ? at(own[0]!) : "over all points";
+    return parts.length === 0 ? [] : { text: `${phrase("Last leader elected", place)}: ${parts.join("; ")}.`, exact: "" };
+  });
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   siteP50Measure,
   siteP99Measure,
   sitesDiffer,
+  stallMeasure,
   transactionMeasures,
 } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
@@ -66,6 +67,7 @@ export function pointTable(setting: Setting, key: string | null, ending: string)
   const released = [...measures, ...operationMeasures(setting.runs), ...transactionMeasures(setting.runs)];
   const mean = meanMeasureOf(setting.runs);
   const shown = (released.includes(mean) ? released : released.toSpliced(released.indexOf(p99Measure) + 1, 0, mean))
+    .concat(stallMeasure)
     .flatMap((measure) => (bySite.has(measure) ? [measure, bySite.get(measure)!] : [measure]))
     .filter((measure) => setting.runs.some((run) => measure.of(run) !== null));
   const { keyColumns, points } = pointsOf(setting, key);

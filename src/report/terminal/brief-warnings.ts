@@ -19,6 +19,7 @@ export const advice: Readonly<Record<Exclude<WarningRule, "history">, string>> =
   generator: "the load generator was the limit",
   behind: "throughput fell behind the offered load; lower --rate",
   dropped: "latencies omit requests that were dropped; lower --rate",
+  starved: "a site got hardly any replies; see the report's sites",
   late: "requests were sent late, which adds latency; lower --rate",
   timeouts: "clients timed out and retried; raise --set requestTimeout",
   bandwidth: "links may have exceeded their bandwidth; use --transport sim",

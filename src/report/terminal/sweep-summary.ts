@@ -2,7 +2,7 @@
 import { hadAccident, lostQuorum } from "../../bench/result/accidents.ts";
 import { alignedPercent } from "../../bench/result/percent.ts";
 import { fastShare, type ResultFile, type RunResult } from "../../bench/result/result.ts";
-import { operationMeasures, type Measure } from "../series/measures.ts";
+import { operationMeasures, stallMeasure, type Measure } from "../series/measures.ts";
 import { comparedKeys, sweepCells, type SweepCell } from "../series/sweep.ts";
 import { checksThat, checkTitle, isBaseline, isConclusive } from "../verdict.ts";
 import { briefVerdict } from "./brief-verdict.ts";
@@ -32,6 +32,7 @@ export const sweepSummary = (result: ResultFile, form: Form = "full"): string =>
   // This happens if a sweep was resumed after its code had changed.
   const severalCodes = cells.some(({ code }) => code !== "");
   const apart = operationMeasures(result.runs).filter(({ name }) => name.endsWith("p50"));
+  const stalls = result.runs.some(({ faults }) => faults) ? [stallMeasure] : [];
   const limited = result.runs.some(({ limit }) => limit);
   const outcomes = result.runs.some(({ transactions }) => transactions) ? transactionColumns : [];
   const hasAccidents = result.runs.some(hadAccident);
@@ -47,6 +48,7 @@ export const sweepSummary = (result: ResultFile, form: Form = "full"): string =>
     ...apart.map(({ axis }) => axis),
     "fast path",
     ...outcomes.map(([title]) => title),
+    ...stalls.map(({ axis }) => (isBrief ? "stall, ms" : axis)),
     ...(limited ? [limitTitle] : []),
     ...(showsChecks ? ["checks"] : []),
   ];
@@ -58,6 +60,7 @@ export const sweepSummary = (result: ResultFile, form: Form = "full"): string =>
     ...measured(cell, apart, isBrief ? marginCell : spreadCell),
     (isBrief ? medianCell : spreadCell)(cell.runs, ({ paths }) => paths && fastShare(paths), alignedPercent),
     ...outcomes.map(([, key, text]) => spreadCell(cell.runs, (run) => run.transactions?.[key], text)),
+    ...stalls.map((stall) => (isBrief ? marginCell : spreadCell)(cell.runs, (run) => stall.of(run))),
     ...(limited ? [limitCell(cell.runs)] : []),
     ...(showsChecks ? [verdict(cell.runs, form)] : []),
   ]);
