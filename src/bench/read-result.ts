@@ -308,6 +308,7 @@ const run = z.looseObject({
       timeline: inFolder.regex(/^[^/\\]+\.html$/, "allowed: a page in the result's folder").nullable(),
     })
     .exactOptional(),
+  chosen: line.exactOptional(),
   replay: line,
   // The keys are in the order in which they are written, so a result that is read back is shown the same way.
   environment: z.looseObject({

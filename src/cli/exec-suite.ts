@@ -12,6 +12,7 @@ export const nodeSuite = async (
   set: readonly string[],
   seeds: number,
   onRemark: (remark: string) => void,
+  folder = join("results", "test"),
 ): Promise<ConformanceCase[]> => {
   const runs = await NodeRuns.of({ protocol, workload: "lin-kv", clients: "2", set }, new AbortController().signal);
   const typed = [`-p ${quoted(protocol)}`, ...set.map((setting) => `--set ${quoted(setting)}`)].join(" ");
@@ -32,7 +33,7 @@ export const nodeSuite = async (
       return;
     }
     if (ended === null && run.steps.length === 0) misbehaviour = "a node has misbehaved without any fault";
-    const path = join("results", "test", `${runs.name}-${name.replaceAll(" ", "-")}`);
+    const path = join(folder, `${runs.name}-${name.replaceAll(" ", "-")}`);
     const evidence = ended === null ? [] : (await keepEvidence(ended, path, replay)).lines;
     throw new Error([`${name}: ${finding.kind}: ${finding.detail}`, ...evidence, `replay: ${replay}`].join("\n"));
   };

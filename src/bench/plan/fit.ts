@@ -10,12 +10,18 @@ import { isProtocol, type PluginUse, type SubjectUse } from "./subject.ts";
 const ofRegisters: readonly string[] = ["get", "put", "delete"];
 
 /**
- * Looks at the workload's first operations. `typed` is true if the user chose a kind of read. Throws a `UsageError` if
- * a protocol does not support the operations.
+ * Looks at the workload's first operations. If the user chose a kind of read, `readers` are those that have it. Throws a
+ * `UsageError` if a protocol does not support the operations.
  */
-export const fitted = (uses: readonly SubjectUse[], load: PluginUse, typed: boolean): Promise<SubjectUse[]> =>
+export const fitted = (
+  uses: readonly SubjectUse[],
+  load: PluginUse,
+  readers: readonly SubjectUse[] | null,
+): Promise<SubjectUse[]> =>
   Promise.all(
-    uses.map(async (use) => {
+    uses.map(async (subject) => {
+      const typed = readers?.includes(subject) === true;
+      const use: SubjectUse = typed || readers === null ? subject : { ...subject, readBy: "log" };
       if (!isProtocol(use)) return use;
       const { registers, defaultRead } = capabilitiesOf(await loadProtocol(use.url));
       if (!registers && (typed || defaultRead === "log")) return use;

@@ -1,3 +1,5 @@
+import { existsSync, statSync, type Stats } from "node:fs";
+import { UsageError } from "../../sdk/core/errors.ts";
 import { spelled } from "../../sdk/core/spelling.ts";
 
 /** The flags of `run` as unparsed strings, with their defaults. A flag that has no default may be undefined. */
@@ -44,6 +46,8 @@ export interface RunFlags {
   /** A cluster file, which determines the protocol, the replicas, the transport and the leader. */
   readonly cluster?: string | undefined;
   readonly discovery?: string | undefined;
+  /** The flags above that `withNeededFlags` has set, as they would be typed. */
+  readonly chosen?: string;
 }
 
 /** The defaults of those flags that have one. */
@@ -75,6 +79,64 @@ export const withFittingDefaults = (flags: RunFlags, given: ReadonlySet<string>,
   const fitting = { ...(mayExtend && { warmup: liveWarmup }), ...(flags.paired === true && pairedDefaults) };
   return { ...flags, ...Object.fromEntries(Object.entries(fitting).filter(([name]) => !given.has(name))) };
 };
+
+export type NeededFlags = Partial<
+  Record<"transport" | "durability" | "replicas" | "spares" | "partitions" | "duration", string>
+>;
+
+/** A refusal that other flags would lift. */
+export class NeedsFlags extends UsageError {
+  readonly needed: NeededFlags;
+  /** The flag that needs them, with its value. */
+  readonly neededBy: string;
+
+  constructor(message: string, needed: NeededFlags, neededBy: string) {
+    super(message);
+    this.needed = needed;
+    this.neededBy = neededBy;
+  }
+}
+
+/**
+ * Calls `plan` again for as long as it asks for flags that are not `given`. Only a refusal changes a flag, so a command
+ * that is valid as typed keeps its meaning. A sweep plans all of its points in one call, so they get the same flags.
+ */
+export const withNeededFlags = async <T>(
+  flags: RunFlags,
+  given: ReadonlySet<string>,
+  plan: (flags: RunFlags) => Promise<T>,
+): Promise<T> => {
+  if (flags.cluster !== undefined || [flags.scenario, flags.topology].some(isPipe)) return plan(flags);
+  const chosen = new Map<string, string>();
+  const neededBy = new Map<string, string>();
+  for (;;) {
+    const words = Array.from(chosen, flagText);
+    try {
+      return await plan({ ...flags, ...Object.fromEntries(chosen), ...(chosen.size > 0 && { chosen: words.join(" ") }) });
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      const needed = error instanceof NeedsFlags ? Object.entries(error.needed) : [];
+      const untried = needed.filter((flag) => !given.has(flag[0]) && !neededBy.has(flagText(flag)));
+      if (untried.length === 0) {
+        const blamed = words.find((word) => error.message.includes(word));
+        if (blamed !== undefined) error.message += ` (${neededBy.get(blamed)} needs ${blamed})`;
+        throw error;
+      }
+      for (const [name, value] of untried) {
+        // The simulator restarts replicas without this flag. Keeping it would let the order of a sweep's points matter.
+        if (name === "transport") chosen.delete("durability");
+        chosen.set(name, value);
+        neededBy.set(flagText([name, value]), (error as NeedsFlags).neededBy);
+      }
+    }
+  }
+};
+
+const flagText = ([name, value]: readonly [string, string]): string => `--${name} ${value}`;
+
+/** A pipe can be read only once. */
+const isPipe = (path: string | undefined): boolean => path !== undefined && existsSync(path) && !isStored(statSync(path));
+const isStored = (stats: Stats): boolean => stats.isFile() || stats.isDirectory();
 
 /** The flags that describe the file of `--topology`. */
 export const topologyHints = ["one-way", "topology-fields"] as const satisfies readonly (keyof RunFlags)[];

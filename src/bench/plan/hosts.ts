@@ -2,6 +2,7 @@
 import { UsageError } from "../../sdk/core/errors.ts";
 import { millisecond } from "../../sdk/core/ids.ts";
 import { traitorSteps, type Fault, type Scenario } from "../../cluster/faults/scenario.ts";
+import { NeedsFlags, type NeededFlags } from "./flags.ts";
 import type { HarnessOptions } from "./harness-options.ts";
 import type { Plan } from "./planned.ts";
 import { isProtocol, type SubjectUse } from "./subject.ts";
@@ -96,19 +97,31 @@ export const refusalOf = (plan: Where & Pick<Plan, "protocols">, feature: Featur
 
 /** Throws a `UsageError` that names the first step that some host cannot perform, and says what is allowed. */
 export const refuseFaults = (plan: Where & Pick<Plan, "protocols" | "durability">, scenario: Scenario): void => {
+  const flag = `--scenario ${scenario.name}`;
   // Systems come first, because no other flag lifts their limits. They keep their data whatever `--durability` says.
-  for (const subject of plan.protocols.filter((each) => !isProtocol(each)))
-    refuseSteps(scenario, limitsOf(plan, subject), true);
-  for (const subject of plan.protocols.filter(isProtocol))
-    refuseSteps(scenario, limitsOf(plan, subject), plan.durability !== "none");
+  for (const subject of plan.protocols.filter((each) => !isProtocol(each))) {
+    const step = refusedStep(scenario, limitsOf(plan, subject), true);
+    if (step !== null) throw new UsageError(`${flag}: ${step}`);
+  }
+  for (const subject of plan.protocols.filter(isProtocol)) {
+    const step = refusedStep(scenario, limitsOf(plan, subject), plan.durability !== "none");
+    if (step !== null) throw new NeedsFlags(`${flag}: ${step}`, neededFor(scenario, plan), flag);
+  }
 };
 
-const refuseSteps = (
-  { name, steps }: Scenario,
+/** A run stays live if it can. Beside a system that syncs its writes, a fair journal does so too. */
+const neededFor = (scenario: Scenario, { transport, protocols }: Pick<Plan, "transport" | "protocols">): NeededFlags => {
+  if (refusedStep(scenario, hostLimits.processes, true) !== null) return { transport: "sim" };
+  if (transport !== "tcp") return { transport: "tcp" };
+  return { durability: protocols.some(({ external }) => external?.durability === "fsync") ? "fsync" : "wal" };
+};
+
+const refusedStep = (
+  { steps }: Scenario,
   { name: where, faults: allowed }: HostLimits,
   journal: boolean,
-): void => {
-  if (allowed === "all") return;
+): string | null => {
+  if (allowed === "all") return null;
   for (const [index, { at, fault }] of steps.entries()) {
     const reason = !allowed.includes(fault.type)
       ? `${where} cannot do that; it can ${allowed.join(", ")}`
@@ -121,9 +134,9 @@ const refuseSteps = (
             : namesAsked(fault)
               ? "who was asked last, only the simulator knows; allowed: leader, follower, a number"
               : null;
-    if (reason !== null)
-      throw new UsageError(`--scenario ${name}: step ${index + 1}, ${fault.type} at ${at / millisecond}ms: ${reason}`);
+    if (reason !== null) return `step ${index + 1}, ${fault.type} at ${at / millisecond}ms: ${reason}`;
   }
+  return null;
 };
 
 const namesAsked = (fault: Fault): boolean => Object.values(fault).flat(2).includes("asked");

@@ -1,6 +1,7 @@
 /** Plans `--machine`, and refuses the flags that do not go with it. */
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseSettings } from "../../sdk/core/option.ts";
+import { parseWhole } from "../../sdk/core/spelling.ts";
 import { loadWorkloadOfMachine, resolveMachine } from "../../hosts/plugins/machine.ts";
 import { runDefaults, type RunFlags } from "./flags.ts";
 import type { Refusal } from "./hosts.ts";
@@ -23,7 +24,7 @@ export const findMachine = async (
     flags.workload !== runDefaults.workload && `--workload ${flags.workload}: the machine brings its own`,
     flags.cluster !== undefined &&
       "--cluster: its history is checked from the initial state, which a running cluster has left",
-    flags.partitions !== undefined && "--partitions: its state cannot be split",
+    parseWhole(flags.partitions ?? "1") !== 1 && "--partitions: its state cannot be split",
     flags["read-by"]?.toLowerCase() === "snapshot" && "--read-by snapshot: it keeps no old versions",
     setting !== undefined && `--set ${setting}: that is for the key-value store`,
     refusal !== undefined && `--protocol ${refusal.name}: ${refusal.reason}`,

@@ -23,12 +23,12 @@ import { endpointsOf, isOwnOption, isProtocol, type SubjectUse } from "./subject
 import { harnessOptions, type HarnessOptions } from "./harness-options.ts";
 import { fitted } from "./fit.ts";
 import { duration, longestTime, oneOf, wholeNumber } from "./flag-values.ts";
-import { refusalOf, refuseFaults } from "./hosts.ts";
+import { refusalOf, refuseFaults, type Refusal } from "./hosts.ts";
 import { transports, type Plan, type RunningCluster, type Transport } from "./planned.ts";
 import { refuseFixedMembers, refuseNoMembers, refuseUnorderedMoves } from "./member-steps.ts";
 import { refuseUnpairable } from "./paired.ts";
-import { readByOf } from "./read-by.ts";
-import { lan, liveWarmup, topologyHints, type RunFlags } from "./flags.ts";
+import { readByOf, readersOf } from "./read-by.ts";
+import { lan, liveWarmup, NeedsFlags, topologyHints, type RunFlags } from "./flags.ts";
 import { parseThreshold } from "../result/threshold.ts";
 import { refuseUnfit, systemsOf } from "./systems.ts";
 import { replicaNamed } from "./replica-name.ts";
@@ -36,7 +36,7 @@ import { harnessName, harnessSettings } from "./precedence.ts";
 import { withTimeoutScale } from "./timers.ts";
 import { declared, loadProtocols, namedProtocols, protocolOf, withOptions } from "./protocols.ts";
 import { transactionsOf } from "./transactions.ts";
-import { findWorkload, workloadOf } from "./workload.ts";
+import { findWorkload, workloadOf, type LoadedWorkload } from "./workload.ts";
 
 /** In ops/s. */
 export const maxRate = 10_000_000;
@@ -65,13 +65,7 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   const replicaSites = sites.slice(0, replicas + spares);
   const settings = settingsOf(flags);
   const loaded = cluster === null ? await loadProtocols(ours, systems, cwd) : [];
-  const load = await (flags.machine === undefined
-    ? findWorkload(flags.workload, cwd)
-    : (await import("./machine.ts")).findMachine(
-        flags,
-        refusalOf({ transport, cluster, protocols: systems }, "machine"),
-        cwd,
-      ));
+  const load = await findLoad(flags, refusalOf({ transport, cluster, protocols: systems }, "machine"), cwd);
   const modules = [...loaded, load];
   const workload = await workloadOf(load, modules, settings, cwd);
   const owners = [...loaded.map(({ name, url, module }) => ({ name, url, options: module.options })), ...systems];
@@ -88,6 +82,11 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     ...(cluster !== null && { batch: cluster.config.batch }),
   };
   const unclaimed = new Map([...settings].filter(([name]) => workload.properties?.includes(name) !== true));
+  const hasConflict = [...own, workload].some(({ options }) => Object.hasOwn(options, "conflict"));
+  if (flags.conflict !== undefined && unclaimed.has("conflict") && !hasConflict)
+    throw new UsageError(
+      `--conflict ${flags.conflict}: ${workload.name} has no conflict rate; allowed with --workload conflict, or see paxbench list ${workload.spec}`,
+    );
   refuseUnclaimed(unclaimed, [...own, { name: harnessName, options: harness }], workload.options);
   if (harness.cores > 0 && flags.costs === undefined)
     throw new UsageError(`--set cores=${harness.cores}: without costs, work uses no cores; allowed with --costs`);
@@ -103,9 +102,10 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   if (scenario !== null) refuseTooLate(scenario, length);
   if (scenario !== null) refuseFaults({ transport, cluster, protocols, durability }, scenario);
   await refuseUnfit(systems, workload);
+  const readers = await readersOf(flags["read-by"], protocols);
   const plan = {
     typed: flags,
-    protocols: await fitted(protocols, workload, flags["read-by"] !== undefined),
+    protocols: await fitted(protocols, workload, flags["read-by"] === undefined ? null : readers),
     workload,
     transport,
     topology,
@@ -122,7 +122,7 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     scenario,
     costs: flags.costs === undefined ? null : (await import("./load-costs.ts")).loadCosts(flags.costs, protocols),
     durability,
-    readBy: await readByOf(flags["read-by"], protocols, replicas),
+    readBy: await readByOf(flags["read-by"], readers, replicas),
     history: flags.history ?? false,
     profiles: profilesOf(flags, protocols, cwd),
     apart: flags.cpuProf !== undefined,
@@ -138,6 +138,12 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   const transactions = await transactionsOf(placed, ofHarness, load.module, areSpanned);
   return transactions === undefined ? placed : { ...placed, transactions };
 };
+
+/** Loads the workload, or that of `--machine`. `refusal` is that of a host which takes no state machine. */
+export const findLoad = async (flags: RunFlags, refusal: Refusal | undefined, cwd: string): Promise<LoadedWorkload> =>
+  flags.machine === undefined
+    ? findWorkload(flags.workload, cwd)
+    : (await import("./machine.ts")).findMachine(flags, refusal, cwd);
 
 const scenarioOf = async (flags: RunFlags, sites: readonly string[], members: number): Promise<Scenario> => {
   const groups =
@@ -165,8 +171,10 @@ const placementOf = async (
       ? topologyFor(spec ?? lan, given, spares, hints)
       : topologyAt(sites, spec, given, spares, hints);
   if (placement.topology.clients !== undefined && transport !== "sim") {
-    throw new UsageError(
+    throw new NeedsFlags(
       `--topology ${spec}: says which sites have clients; allowed with --transport sim, live clients stand beside each replica`,
+      { transport: "sim" },
+      `--topology ${spec}`,
     );
   }
   return placement;
@@ -212,10 +220,15 @@ const runningCluster = async (flags: RunFlags, file: string): Promise<RunningClu
 const refuseTooLate = ({ name, steps }: Scenario, length: Micros): void => {
   const first = Math.min(...steps.map(({ at }) => at));
   if (first < length || steps.length === 0) return;
-  throw new UsageError(
+  const last = Math.max(...steps.map(({ at }) => at));
+  throw new NeedsFlags(
     `--scenario ${name}: its first step comes at ${first / millisecond}ms, after the end of the load; allowed with a longer --duration`,
+    { duration: `${Math.ceil((last + timeToRecover) / second)}s` },
+    `--scenario ${name}`,
   );
 };
+
+const timeToRecover = 5 * second;
 
 const longestWarmup = 30 * second;
 
@@ -244,10 +257,14 @@ const profilesOf = ({ cpuProf }: RunFlags, protocols: readonly SubjectUse[], cwd
 
 const refuseWhatIsMissing = (transport: Transport, durability: Durability, costs: string | undefined): void => {
   if (costs !== undefined && transport !== "sim") {
-    throw new UsageError(`--costs ${costs}: ${transport} runs use real CPU time; allowed with --transport sim`);
+    const flag = `--costs ${costs}`;
+    const message = `${flag}: ${transport} runs use real CPU time; allowed with --transport sim`;
+    throw new NeedsFlags(message, { transport: "sim" }, flag);
   }
   if (transport === "inproc" && durability !== "none") {
-    throw new UsageError(`--durability ${durability}: inproc keeps no journal; allowed with --transport tcp or sim`);
+    const flag = `--durability ${durability}`;
+    const message = `${flag}: inproc keeps no journal; allowed with --transport tcp or sim`;
+    throw new NeedsFlags(message, { transport: "tcp" }, flag);
   }
 };
 

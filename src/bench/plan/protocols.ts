@@ -15,8 +15,9 @@ import {
 } from "../../hosts/plugins/modules.ts";
 import { protocolSets, setNames } from "../../hosts/plugins/protocol-sets.ts";
 import { notice } from "../../sdk/text/notices.ts";
-import { overriddenOptions, without, type Loaded, type Settings } from "./precedence.ts";
-import { declaredBy, useOf, type SubjectUse } from "./subject.ts";
+import { harnessOptions } from "./harness-options.ts";
+import { hasOption, overriddenOptions, without, type Loaded, type Settings } from "./precedence.ts";
+import { declaredBy, isOwnOption, useOf, type SubjectUse } from "./subject.ts";
 import { scaledTimers, withTimeoutScale } from "./timers.ts";
 import type { ClusterConfig } from "../../hosts/runtime/processes/config.ts";
 
@@ -87,6 +88,22 @@ export const loadProtocols = async (
   }
   return loaded;
 };
+
+/**
+ * Removes the settings that only `absent` protocols take. `present` has the run's protocols and workloads. A setting that
+ * nothing takes is kept, so that planning reports it.
+ */
+export const withoutSettingsOf = (
+  absent: readonly LoadedProtocol[],
+  present: readonly (Loaded | LoadedProtocol)[],
+  set: readonly string[],
+): string[] =>
+  set.filter((setting) => {
+    const key = setting.split("=", 1)[0]!.trim();
+    const takes = (each: Loaded | LoadedProtocol): boolean =>
+      hasOption(each, key) || ("name" in each && isOwnOption({ name: each.name, options: each.module.options }, key));
+    return !absent.some(takes) || present.some(takes) || Object.hasOwn(harnessOptions, key);
+  });
 
 /** Resolves a protocol's options. `all` has the plan's protocols and its workload. May throw a `UsageError`. */
 export const withOptions = (

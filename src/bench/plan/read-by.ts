@@ -6,6 +6,27 @@ import { loadProtocol, validateOptions } from "../../hosts/plugins/modules.ts";
 import { isProtocol, type SubjectUse } from "./subject.ts";
 import { readsOfSystem } from "./systems.ts";
 
+const readsOf = async (subject: SubjectUse): Promise<Partial<Record<ReadKind, unknown>>> => {
+  if (!isProtocol(subject)) return readsOfSystem(subject);
+  const protocol = await loadProtocol(subject.url);
+  return { ...protocol.reads, snapshot: capabilitiesOf(protocol).transactions };
+};
+
+/** These promise the same as a protocol's default reads, so one run may mix them. */
+const linearizable = ["index", "lease", "quorum"] as const;
+
+/** Returns the protocols to which `--read-by` applies. If none has such reads, it returns all, for `readByOf` to refuse. */
+export const readersOf = async (
+  typed: string | undefined,
+  protocols: readonly SubjectUse[],
+): Promise<readonly SubjectUse[]> => {
+  const kind = linearizable.find((each) => each === typed?.toLowerCase());
+  if (kind === undefined) return protocols;
+  const reads = await Promise.all(protocols.map(readsOf));
+  const readers = protocols.filter((_, index) => reads[index]![kind] === true);
+  return readers.length === 0 ? protocols : readers;
+};
+
 /** Returns the chosen kind of read. Throws a `UsageError` unless all protocols support it. */
 export const readByOf = async (
   typed: string | undefined,
@@ -17,13 +38,10 @@ export const readByOf = async (
   if (kind === "log") return kind;
   for (const subject of protocols) {
     const { name, url, options } = subject;
-    const protocol = isProtocol(subject) ? await loadProtocol(url) : null;
-    const reads: Partial<Record<ReadKind, unknown>> =
-      protocol === null
-        ? await readsOfSystem(subject)
-        : { ...protocol.reads, snapshot: capabilitiesOf(protocol).transactions };
+    const reads = await readsOf(subject);
     const has = reads[kind];
-    if (has === true && protocol !== null && kind !== "snapshot") validateOptions(protocol, replicas, options, kind);
+    if (has === true && isProtocol(subject) && kind !== "snapshot")
+      validateOptions(await loadProtocol(url), replicas, options, kind);
     if (has === true) continue;
     const why = typeof has === "string" ? `, because ${has}` : "";
     const allowed = readKinds.filter((each) => each === "log" || reads[each] === true);

@@ -35,7 +35,8 @@ export const replayOf = (plan: Plan, run: PlannedRun): string => {
     "conflict",
   ] as const)
     flag(name, typed[name]);
-  for (const name of ["duration", "warmup", "scenario", "costs", "read-by"] as const) flag(name, typed[name]);
+  for (const name of ["duration", "warmup", "scenario", "costs"] as const) flag(name, typed[name]);
+  if ((protocol.readBy ?? readBy) === readBy) flag("read-by", typed["read-by"]);
   if (typed.cluster === undefined) flag("durability", typed.durability); // otherwise the cluster file sets it
   for (const threshold of typed.threshold ?? []) flag("threshold", threshold);
   if (typed["one-way"] === true) words.push("--one-way");

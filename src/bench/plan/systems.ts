@@ -79,11 +79,15 @@ export const readsOfSystem = async ({ url, external }: SubjectUse): Promise<Part
 export const refuseUnfit = async (systems: readonly SubjectUse[], { url, options }: PluginUse): Promise<void> => {
   if (systems.length === 0) return;
   const workload = await loadWorkload(url);
-  const demand = demandOf(workload, withFiles(workload, options));
+  const settings = withFiles(workload, options);
   for (const subject of systems) {
     if (subject.external!.command === undefined)
-      await refuseBeyond(await loadExternal(subject.url), subject.external!, demand);
-    else (await import("../../hosts/exec/clients.ts")).refuseUnsupported(subject.name, demand.types);
+      await refuseBeyond(await loadExternal(subject.url), subject.external!, demandOf(workload, settings));
+    else {
+      const { Numbering } = await import("../../hosts/exec/numbering.ts");
+      const { types } = demandOf(new Numbering().numbered(workload), settings);
+      (await import("../../hosts/exec/clients.ts")).refuseUnsupported(subject.name, types);
+    }
   }
 };
 
@@ -93,7 +97,7 @@ const programOf = async ({ transport }: RunFlags, { alias, spec }: Named, cwd: s
   if (transport?.toLowerCase() === "sim")
     refuse(
       `--transport ${transport}: the nodes of ${name} are processes, which run in real time`,
-      "allowed: tcp, inproc",
+      "allowed with --transport tcp or inproc",
     );
   const external = {
     version: "unknown",

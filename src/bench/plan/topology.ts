@@ -15,6 +15,9 @@ import { builtInWith, chosenSites, cloudOf, similarSite, siteList } from "./site
 /** The round trip between two machines in one data centre: the mean of the LAN model in A. Charapko's ppm. */
 const lanRttMs = 0.427;
 
+/** This built-in topology is made up, so it can grow to any number of sites. */
+const even = "even-20ms";
+
 /** A run's topology, and how many of its first sites have a replica that is no spare. */
 export interface Placement {
   readonly topology: Topology;
@@ -76,6 +79,10 @@ export const topologyFor = (spec: string, given: number | null, spares = 0, hint
     throw new UsageError(
       `--topology ${spec}: ${all} sites for replicas; allowed: ${maxReplicas}: choose them with --sites, or the first with --replicas`,
     );
+  if (all > replicaSites.length && spelled(spec, [even]) !== undefined && !existsSync(spec)) {
+    const named = Array.from({ length: all }, (_, site) => sites[site] ?? `S${site}`);
+    return { topology: { ...evenTopology(all, file.rttMs[0]![1]!), sites: named }, replicas };
+  }
   if (all > replicaSites.length) {
     throw new UsageError(
       `--replicas ${replicas}${spares > 0 ? ` --spares ${spares}` : ""}: topology ${name} has ${replicaSites.length} sites for them, and a replica has one of its own`,

@@ -79,7 +79,10 @@ export const askedFor = ({ typed, protocols, workload, topology, scenario, costs
   const defaults: Readonly<Record<string, unknown>> = runDefaults;
   const flags = Object.entries(typed satisfies RunFlags).filter(
     ([name, value]) =>
-      name !== "json" && !isEmpty(value) && value !== defaults[name] && !(name === "warmup" && value === liveWarmup),
+      !["json", "chosen"].includes(name) &&
+      !isEmpty(value) &&
+      value !== defaults[name] &&
+      !(name === "warmup" && value === liveWarmup),
   );
   const plugins = protocols.filter((use) => builtInUrlOf("protocol", use) === undefined);
   const modules = [...plugins, workload].map(({ spec, name, url }) =>

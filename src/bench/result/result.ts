@@ -301,7 +301,7 @@ export interface RunResult extends Verdicts {
   readonly failureDetection?: { readonly replicas: FailureDetection | "none" | null; readonly clientTimeoutMs: number };
   /** The kind of read. It is absent in older results; see `readByIn`. */
   readonly readBy?: ReadKind;
-  /** This is set if the user chose no kind of read, and `readBy` is the protocol's default. */
+  /** This is set if the user chose no kind of read that the protocol has, and `readBy` is the protocol's default. */
   readonly ownReads?: true;
   /** This is set if clients send to all replicas. Only the protocol can then batch requests, and `messages` lacks theirs. */
   readonly multicast?: true;
@@ -419,6 +419,8 @@ export interface RunResult extends Verdicts {
   readonly thresholds: readonly ThresholdVerdict[];
   /** The run's other files, relative to the result folder. It is absent if there is no folder. */
   readonly files?: RunFiles;
+  /** The flags that paxbench added because the given ones need them. It is absent if there are none. */
+  readonly chosen?: string;
   /** A command line that repeats this run. */
   readonly replay: string;
   readonly environment: Environment;

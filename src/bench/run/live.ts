@@ -25,6 +25,7 @@ import {
   loadSettingsOf,
   machineOf,
   profilePrefix,
+  readByOfRun,
   type Plan,
   type PlannedRun,
 } from "../plan/planned.ts";
@@ -83,8 +84,9 @@ export const systemHost = (
   async run(plan, run, context) {
     const live = liveRunOf(plan, run, context, settingsOf(plan, run, await faultsOf(plan, run)));
     const outcome = await inScratch(context.scratch, () => start(live));
+    const readBy = readByOfRun(plan, run);
     // Such a system has its own linearizable reads, which paxbench cannot send through its log.
-    return { ...outcome, readBy: plan.readBy === "log" ? "index" : plan.readBy, v8Options: "" };
+    return { ...outcome, readBy: readBy === "log" ? "index" : readBy, v8Options: "" };
   },
 });
 

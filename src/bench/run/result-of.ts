@@ -118,6 +118,7 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
     lost: outcome.lost,
     ...(outcome.traitors && { traitors: outcome.traitors }),
     ...verdictsOf(plan, outcome, livenessOf(faults, completed)),
+    ...(plan.typed.chosen !== undefined && { chosen: plan.typed.chosen }),
     replay: replayOf(plan, run),
     thresholds: [],
     environment: {

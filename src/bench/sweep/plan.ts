@@ -4,15 +4,15 @@ import { inputLimits } from "../../sdk/core/limits.ts";
 import { parseWhole, spelled } from "../../sdk/core/spelling.ts";
 import { shardText, type Shard } from "../../sdk/text/shard.ts";
 import type { Job } from "../run/job.ts";
-import { planOf } from "../plan/plan.ts";
+import { findLoad, planOf } from "../plan/plan.ts";
 import { runsOf, type Plan } from "../plan/planned.ts";
-import { withFittingDefaults, type RunFlags } from "../plan/flags.ts";
+import { withFittingDefaults, withNeededFlags, type RunFlags } from "../plan/flags.ts";
 import { harnessName, hasOption, type Loaded } from "../plan/precedence.ts";
-import { loadProtocols, namedProtocols } from "../plan/protocols.ts";
+import { loadProtocols, namedProtocols, withoutSettingsOf, type LoadedProtocol } from "../plan/protocols.ts";
+import { readByOf } from "../plan/read-by.ts";
 import { siteList } from "../plan/sites.ts";
 import { lacksSites } from "../plan/topology.ts";
 import { snapshotOptions } from "../plan/transactions.ts";
-import { findWorkload } from "../plan/workload.ts";
 import type { ResultFile, Varied } from "../result/result.ts";
 import { loadPlan, type PlanFile } from "./plan-file.ts";
 import { laterKeys, parseAxis, pointsOf, valueOf, variedFlags, type Axis, type PointFlags } from "./vary.ts";
@@ -60,15 +60,25 @@ export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPl
   const file = loaded && movedTo(given.flags.sites === undefined ? varied?.texts : [given.flags.sites], loaded);
   if (file === null && typedAxes.length === 0)
     throw new UsageError("--vary is missing: allowed: KEY=LIST, such as conflict=0,0.1,1, or --plan NAME|FILE");
-  const all = merged(given, file, typedAxes);
+  const all = merged(given, file && (await withoutAbsent(file, merged(given, file, typedAxes), cwd)), typedAxes);
   const axes = all.axes.filter(({ key }) => key !== "protocol");
   const explicit = new Set([...given.typed, ...Object.keys(file?.run ?? {})]);
   refuseTooMany(axes, withFittingDefaults(all.flags, explicit));
-  const flags = withFittingDefaults(
-    withProtocols(all),
-    explicit,
-    pointsOf(all.flags, axes, shadowed).map((point) => point.flags),
-  );
+  const fixed = new Set([...explicit, ...axes.map(({ key }) => key).filter((key) => !shadowed.includes(key))]);
+  const points = await withNeededFlags(withProtocols(all), fixed, async (needed) => {
+    const ofPoints = pointsOf(needed, axes, shadowed).map((point) => point.flags);
+    const flags = withFittingDefaults(needed, explicit, ofPoints);
+    refuseRepeatedSeeds(axes, flags);
+    const planned: SweepPoint[] = [];
+    const expanded = pointsOf(flags, axes, shadowed);
+    for (const point of expanded)
+      planned.push({ varied: point.varied, plan: await planOfPoint(withoutIdle(point, expanded, shadowed), file, cwd) });
+    return planned;
+  });
+  return { name: file?.name ?? all.axes.map(({ key }) => key).join("-"), axes, points };
+};
+
+const refuseRepeatedSeeds = (axes: readonly Axis[], flags: RunFlags): void => {
   const variesSeed = axes.some(({ key }) => key === "seed");
   if (variesSeed && flags.paired === true)
     throw new UsageError(
@@ -79,11 +89,6 @@ export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPl
       `--repeat ${flags.repeat}: each repeat takes the next seed, which --vary seed has, too, and one run would count twice; allowed: one of them`,
     );
   }
-  const points: SweepPoint[] = [];
-  const expanded = pointsOf(flags, axes, shadowed);
-  for (const point of expanded)
-    points.push({ varied: point.varied, plan: await planOfPoint(withoutIdle(point, expanded, shadowed), file, cwd) });
-  return { name: file?.name ?? all.axes.map(({ key }) => key).join("-"), axes, points };
 };
 
 /**
@@ -127,15 +132,31 @@ const shadowedKeys = async (given: SweepFlags, file: PlanFile | null, cwd: strin
     given.vary.map((text) => parseAxis(text, laterKeys)),
   );
   if (!all.axes.some(({ key }) => laterKeys.includes(key))) return [];
-  const { protocol, workload } = withProtocols(all);
-  const workloads = all.axes.find(({ key }) => key === "workload")?.texts ?? [workload];
-  // What cannot be loaded is reported when its point is planned.
-  const loaded = await Promise.allSettled([
-    loadProtocols(namedProtocols(protocol, cwd), [], cwd),
-    ...workloads.map(async (spec) => [await findWorkload(spec, cwd)]),
-  ]);
-  const modules = loaded.flatMap<Loaded>((each) => (each.status === "fulfilled" ? each.value : []));
+  const modules = await modulesOf(all, cwd);
   return [...laterKeys, ...snapshotOptions].filter((key) => modules.some((module) => hasOption(module, key)));
+};
+
+/** What cannot be loaded is reported when its point is planned. */
+const loadable = async <T>(loading: readonly Promise<T>[]): Promise<T[]> =>
+  (await Promise.allSettled(loading)).flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+
+const protocolsIn = async (typed: readonly string[], cwd: string): Promise<LoadedProtocol[]> =>
+  (await loadable(namedProtocols(typed, cwd).map((named) => loadProtocols([named], [], cwd)))).flat();
+
+/** Returns the protocols and the workloads of all points. */
+const modulesOf = async (all: Merged, cwd: string): Promise<(Loaded | LoadedProtocol)[]> => {
+  const flags = withProtocols(all);
+  const specs = all.axes.find(({ key }) => key === "workload")?.texts ?? [flags.workload];
+  const workloads = await loadable(specs.map((spec) => findLoad({ ...flags, workload: spec }, undefined, cwd)));
+  return [...(await protocolsIn(flags.protocol, cwd)), ...workloads];
+};
+
+/** Removes from a plan the settings of those protocols that the command line has replaced. */
+const withoutAbsent = async (file: PlanFile, all: Merged, cwd: string): Promise<PlanFile> => {
+  const own = file.axes.find(({ key }) => key === "protocol")?.texts ?? file.run.protocol;
+  if (file.run.set === undefined || own === undefined || own === withProtocols(all).protocol) return file;
+  const set = withoutSettingsOf(await protocolsIn(own, cwd), await modulesOf(all, cwd), file.run.set);
+  return { ...file, run: { ...file.run, set } };
 };
 
 const typedAxesOf = ({ vary, flags, typed }: SweepFlags, shadowed: readonly string[]): Axis[] => {
@@ -228,16 +249,19 @@ const refuseTooMany = (axes: readonly Axis[], { repeat }: RunFlags): void => {
 /** Plans one point. An error names the point and, if the cause is in the plan file, its location. */
 const planOfPoint = async ({ flags, varied }: PointFlags, file: PlanFile | null, cwd: string): Promise<Plan> => {
   try {
-    return await planOf(flags, cwd);
+    const plan = await planOf(flags, cwd);
+    // A point that is labelled with a kind of read must have no run with another.
+    if ("read-by" in varied) await readByOf(flags["read-by"], plan.protocols, plan.replicas);
+    return plan;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     const point = Object.entries(varied)
       .map(([key, value]) => `${key}=${value}`)
       .join(" ");
     const location = file === null ? [] : [file.locationOf(culprit(error.message, file))];
-    throw new UsageError(
-      [...location, ...(point === "" ? [] : [`point ${point}`]), rewordUnknownKey(error.message, varied)].join(": "),
-    );
+    const where = [...location, ...(point === "" ? [] : [`point ${point}`])];
+    error.message = [...where, rewordUnknownKey(error.message, varied)].join(": ");
+    throw error;
   }
 };
 

@@ -1,4 +1,5 @@
 /** `paxbench test`: runs the conformance suite of "paxbench/testing" on a protocol. */
+import { join } from "node:path";
 import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseSettings, wholeNumber } from "../../sdk/core/option.ts";
@@ -49,6 +50,7 @@ export default class Test extends Command {
       helpValue: "KEY=VALUE",
       description: "set an option of the protocol; repeatable",
     }),
+    out: Flags.string({ helpValue: "DIR", description: "write test.json, and the failed runs of exec:, to this folder" }),
     quiet: { ...quietFlags.quiet, description: "do not list the cases that pass" },
   };
 
@@ -62,7 +64,7 @@ export default class Test extends Command {
     const seeds = isExec(spec) && metadata.flags["seeds"]?.setFromDefault === true ? 3 : seedsOf(flags.seeds);
     const options = Object.fromEntries(parseSettings(flags.set));
     const suite = isExec(spec)
-      ? await (await import("../exec-suite.ts")).nodeSuite(flags.protocol, flags.set, seeds, onRemark)
+      ? await (await import("../exec-suite.ts")).nodeSuite(flags.protocol, flags.set, seeds, onRemark, flags.out)
       : await (
           await import("../../extras/testing/suite.ts")
         ).protocolSuite(flags.protocol, { options, seeds, onRemark });
@@ -71,6 +73,8 @@ export default class Test extends Command {
       throw new UsageError(
         `--only ${flags.only}: no case has this in its name; allowed: part of ${suite.map(({ name }) => `"${name}"`).join(", ")}`,
       );
+    const { writableFolder, writeWhole } = await import("../../bench/run/result-folder.ts");
+    if (flags.out !== undefined) writableFolder("--out", flags.out);
     if (isExec(spec)) this.log((await import("../exec-runs.ts")).realTimeNote);
     const cases: TestResult["cases"][number][] = [];
     for (const { name, run } of chosen) {
@@ -88,7 +92,10 @@ export default class Test extends Command {
       notRun === 0 ? `all ${cases.length} cases passed` : `${cases.length - notRun} cases passed, ${notRun} not run`;
     this.log(`\n${protocol}: ${failed === 0 ? passed : `${failed} of ${cases.length} cases failed`}`);
     process.exitCode = failed === 0 ? 0 : caseFailed;
-    return { schema: "paxbench.test/1", protocol, cases };
+    const result = { schema: "paxbench.test/1", protocol, cases } as const;
+    if (flags.out !== undefined)
+      writeWhole("--out", join(flags.out, "test.json"), `${JSON.stringify(result, null, 2)}\n`);
+    return result;
   }
 }
 

@@ -1,8 +1,10 @@
 /** Turns the flags of `fuzz` into a campaign. Everything here may throw a `UsageError`. */
+import { join } from "node:path";
 import { runDefaults, type RunFlags } from "../../bench/plan/flags.ts";
 import { partitionFlagsOf, requireManager } from "../../bench/plan/partitions.ts";
-import { planOf } from "../../bench/plan/plan.ts";
+import { findLoad, planOf } from "../../bench/plan/plan.ts";
 import type { Plan } from "../../bench/plan/planned.ts";
+import { loadProtocols, namedProtocols, withoutSettingsOf } from "../../bench/plan/protocols.ts";
 import type { KeptCase } from "../../extras/fuzz/case-file.ts";
 import { drawnSizes, modes, occasionalModes, type CaseLimits, type Mode } from "../../extras/fuzz/case.ts";
 import type { FuzzSettings } from "../../extras/fuzz/fuzz.ts";
@@ -11,14 +13,14 @@ import { limitsFor } from "../../extras/fuzz/sizes.ts";
 import { allowsSteadyLoad } from "../../extras/fuzz/steady.ts";
 import { faultCountOf } from "../../extras/fuzz/timed.ts";
 import { transactionLimitsOf } from "../../extras/fuzz/transaction-flags.ts";
-import { aliased, settingsFor } from "../../hosts/plugins/alias.ts";
+import { aliased, isExec, settingsFor } from "../../hosts/plugins/alias.ts";
 import { loadProtocol, resolvePlugin } from "../../hosts/plugins/modules.ts";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { millisecond, second } from "../../sdk/core/ids.ts";
 import { parseDuration, parseSettings } from "../../sdk/core/option.ts";
 import { parseWhole, parseList } from "../../sdk/core/spelling.ts";
-import { parseShard, type Shard } from "../../sdk/text/shard.ts";
+import { parseShard, seedsOfShard, type Shard } from "../../sdk/text/shard.ts";
 
 export interface FuzzFlags extends Pick<
   RunFlags,
@@ -60,7 +62,32 @@ export interface Campaign {
 /** These flags apply only to `--mode time`. */
 const timesOnly = ["duration", "faults", "commands"] as const;
 
-export const campaignOf = async (given: FuzzFlags): Promise<Campaign> => {
+/** Returns a campaign for each protocol. All are validated before the first one starts. */
+export const campaignsOf = async (given: FuzzFlags): Promise<Campaign[]> => {
+  const cwd = process.cwd();
+  const named = namedProtocols([given.protocol ?? ""], cwd);
+  if (named.some(({ spec }) => isExec(spec)))
+    throw new UsageError(`--protocol ${given.protocol}: the nodes of exec: are not simulated; allowed: them alone`);
+  const protocols = named.length > 1 ? await loadProtocols(named, [], cwd) : [];
+  if (protocols.length < 2) return [await campaignOf(given)];
+  const single = (["case", "diagram"] as const).find((flag) => given[flag] !== undefined);
+  if (single !== undefined) throw new UsageError(`--${single} ${given[single]}: allowed with one protocol`);
+  const load = await findLoad({ ...runDefaults, ...loadOf(given), protocol: [], set: [] }, undefined, cwd);
+  const campaigns: Campaign[] = [];
+  for (const each of protocols) {
+    const protocol = each.alias === null ? each.spec : `${each.alias}=${each.spec}`;
+    const set = withoutSettingsOf(protocols, [each, load], given.set);
+    campaigns.push(await campaignOf({ ...given, protocol, set, out: given.out && join(given.out, each.name) }));
+  }
+  return campaigns;
+};
+
+const loadOf = ({ machine, workload }: FuzzFlags): Pick<RunFlags, "machine" | "workload"> => ({
+  workload: machine !== undefined && workload === "mixed" ? runDefaults.workload : workload,
+  machine,
+});
+
+const campaignOf = async (given: FuzzFlags): Promise<Campaign> => {
   const kept = given.case === undefined ? null : (await import("../../extras/fuzz/case-file.ts")).readCase(given.case);
   const protocolName = given.protocol ?? kept?.protocol;
   if (protocolName === undefined)
@@ -77,7 +104,7 @@ export const campaignOf = async (given: FuzzFlags): Promise<Campaign> => {
   const limits = await limitsOf(flags, plan);
   const asked = countOf("--seeds", flags.seeds);
   const shard = flags.shard === undefined ? undefined : parseShard(flags.shard);
-  const { skipped, seeds } = shareOf(asked, shard);
+  const { skipped, seeds } = seedsOfShard(asked, shard);
   if (asked === 1 && flags.faults !== undefined) {
     const drawn = faultCountOf(plan.seed, limits);
     if (limits.faults!.some((index) => index >= drawn))
@@ -119,8 +146,7 @@ const groupPlanOf = async (flags: Completed, kept: KeptCase | null): Promise<Pla
     planOf(
       {
         protocol: [flags.protocol],
-        workload: flags.machine !== undefined && flags.workload === "mixed" ? runDefaults.workload : flags.workload,
-        machine: flags.machine,
+        ...loadOf(flags),
         partitions: flags.machine === undefined ? undefined : flags.partitions,
         replicas,
         clients: flags.clients ?? "1",
@@ -140,9 +166,7 @@ const groupPlanOf = async (flags: Completed, kept: KeptCase | null): Promise<Pla
   const plan = await planFor(flags.replicas).catch((error: unknown) =>
     planFor(flags.replicas ?? (kept === null ? "7" : membersIn(kept))).catch(() => Promise.reject(error)),
   );
-  const [protocol, ...others] = plan.protocols;
-  if (protocol === undefined || others.length > 0)
-    throw new UsageError(`--protocol ${flags.protocol}: fuzz takes one protocol`);
+  const protocol = plan.protocols[0]!;
   if (!protocol.orders && protocol.registers !== true)
     throw new UsageError(`--protocol ${flags.protocol}: a baseline that orders nothing; allowed: a protocol`);
   if (flags.duration !== undefined && plan.duration < 2_000_000)
@@ -226,12 +250,6 @@ const flagsOf = ({ workload, machine, kept }: KeptCase) => {
 const membersIn = ({ kept }: KeptCase): string => {
   const { replicas, spares = 0 } = "run" in kept ? kept.run : kept.walk;
   return String(replicas - spares);
-};
-
-/** A shard gets a consecutive range of seeds. */
-const shareOf = (asked: number, { part, of }: Shard = { part: 1, of: 1 }): { skipped: number; seeds: number } => {
-  const skipped = Math.ceil((asked * (part - 1)) / of);
-  return { skipped, seeds: Math.ceil((asked * part) / of) - skipped };
 };
 
 const countOf = (flag: string, text: string): number => {

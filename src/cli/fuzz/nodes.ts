@@ -6,6 +6,7 @@ import { parseDuration } from "../../sdk/core/option.ts";
 import { drawnRun, faultless } from "../../hosts/exec/faults.ts";
 import { sumOf, type Tally } from "../../extras/fuzz/tally.ts";
 import { wholeNumber } from "../../bench/plan/flag-values.ts";
+import { parseShard, seedsOfShard, shardSuffix } from "../../sdk/text/shard.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import type { Command } from "../command.ts";
 import { keepEvidence, NodeRuns, realTimeNote, type Verdict } from "../exec-runs.ts";
@@ -17,9 +18,9 @@ import { prose } from "../../report/terminal/terminal.ts";
 
 /** These flags shape a run, so a replay repeats them. */
 const ofRun = ["replicas", "clients", "workload", "duration"] as const;
-const allowed = ["protocol", "set", "seeds", "seed", ...ofRun, "out", "quiet", "json"] as const;
+const allowed = ["protocol", "set", "seeds", "seed", "shard", ...ofRun, "out", "quiet", "json"] as const;
 
-type Texts = Partial<Readonly<Record<(typeof ofRun)[number] | "seeds" | "seed" | "out", string>>>;
+type Texts = Partial<Readonly<Record<(typeof ofRun)[number] | "seeds" | "seed" | "shard" | "out", string>>>;
 
 /** These are the flags that the user has typed. */
 export interface TypedFlags extends Texts {
@@ -34,14 +35,17 @@ export const fuzzNodes = async (command: Command, flags: TypedFlags): Promise<Fu
     throw new UsageError(
       `--${other}: the nodes of exec: are not simulated; allowed: ${allowed.map((name) => `--${name}`).join(", ")}`,
     );
-  const { protocol, workload = "lin-kv", clients = "2", set = [], out } = flags;
-  const asked = wholeNumber("--seeds", flags.seeds ?? "10", 1, 999_999_999);
-  const first = wholeNumber("--seed", flags.seed ?? "1", 0, 2 ** 52);
+  const { protocol, workload = "lin-kv", clients = "2", set = [] } = flags;
+  const total = wholeNumber("--seeds", flags.seeds ?? "10", 1, 999_999_999);
+  const shard = flags.shard === undefined ? undefined : parseShard(flags.shard);
+  const { skipped, seeds: asked } = seedsOfShard(total, shard);
+  const first = wholeNumber("--seed", flags.seed ?? "1", 0, 2 ** 52) + skipped;
   const replicas = flags.replicas === undefined ? undefined : wholeNumber("--replicas", flags.replicas, 1, maxReplicas);
   const duration = parseDuration(flags.duration ?? "6s") ?? 0;
   if (duration < second || duration > 3600 * second)
     throw new UsageError(`--duration ${flags.duration}: allowed: a time from 1s to 1h`);
   const runs = await NodeRuns.of({ protocol, workload, clients, set }, onInterrupt());
+  const out = flags.out ?? (shard && join("results", "fuzz", runs.name + shardSuffix(shard)));
   if (out !== undefined) prepareFuzzFolder(out);
 
   const line = new ProgressLine({ quiet: false, ...flags });
@@ -76,7 +80,13 @@ export const fuzzNodes = async (command: Command, flags: TypedFlags): Promise<Fu
   if (!runs.duplicates) command.log("no message is duplicated; that needs --set duplicates=true");
   showFuzz(command, result, { asked, underWay: verdict === null ? [seed] : null });
   for (const each of evidence?.lines ?? []) command.log(each);
-  if (out !== undefined) writeFuzzFolder(out, result, undefined);
+  if (out === undefined) return result;
+  const campaign = JSON.stringify([protocol, workload, clients, set, replicas, duration, first - skipped, total]);
+  // The first failure ends the campaign. Its evidence is a folder, which stays with the shard.
+  const failure = finding && { seed, kind: finding.kind, detail, replay };
+  const stretches = [{ ...sumOf(tallies), first, failure, fatal: failure !== null }];
+  writeFuzzFolder(out, result, shard && { shard, campaign, protocol: runs.name, asked: total, stretches });
+  if (shard !== undefined) command.log(`\nresults in ${out}`);
   return result;
 };
 

@@ -26,6 +26,12 @@ export interface FuzzResult extends Tally {
   readonly replayed?: Replayed;
 }
 
+/** The results of several protocols. */
+export interface FuzzResults {
+  readonly schema: "paxbench.fuzz-list/1";
+  readonly results: readonly FuzzResult[];
+}
+
 export interface FuzzViolation {
   readonly seed: number;
   readonly kind: string;
@@ -95,9 +101,22 @@ export const showFuzz = (
   else if (seeds < asked) command.log(`- stopped: ${asked - seeds} of ${asked} seeds were not run`);
   else if (violations.length === 0 && result.undecided === 0) command.log(prose(nothingFound(replayed)));
   if (result.undecided > 0) command.log(`? linearizability of ${result.undecided} histories was not decided`);
-  process.exitCode =
-    violations.length > 0 ? violationFound : underWay !== null ? interrupted : result.undecided > 0 ? undecided : 0;
+  process.exitCode = exitCodeOf(violations.length > 0, underWay !== null, result.undecided > 0);
 };
+
+/** Ends the output for several protocols. The exit code is that of the worst result. */
+export const showFuzzList = (command: Command, { results }: FuzzResults, isInterrupted: boolean): void => {
+  const failed = results.filter(({ violations }) => violations.length > 0).map(({ protocol }) => protocol);
+  const open = results.filter((result) => result.undecided > 0).map(({ protocol }) => protocol);
+  if (failed.length > 0) command.log(failure(`failed: ${failed.join(", ")}`));
+  else if (isInterrupted) command.log(`- interrupted at ${results.at(-1)!.protocol}`);
+  else if (open.length > 0) command.log(`? not decided: ${open.join(", ")}`);
+  else command.log(`✓ nothing found in ${results.length} protocols`);
+  process.exitCode = exitCodeOf(failed.length > 0, isInterrupted, open.length > 0);
+};
+
+const exitCodeOf = (hasFailed: boolean, isInterrupted: boolean, isUndecided: boolean): number =>
+  hasFailed ? violationFound : isInterrupted ? interrupted : isUndecided ? undecided : 0;
 
 /** A fix usually changes the run, but so may a change that only hides the bug. Only the same run earns a ✓. */
 const nothingFound = (replayed: Replayed | undefined): string => {

@@ -1,4 +1,4 @@
-/** `paxbench fuzz` for a protocol: runs a campaign or replays a case, and shows and saves what it found. */
+/** `paxbench fuzz` for protocols: runs a campaign for each or replays a case, and shows and saves what it found. */
 import { join } from "node:path";
 import { type FuzzOutcome, fuzz } from "../../extras/fuzz/fuzz.ts";
 import { replayOf } from "../../extras/fuzz/replay.ts";
@@ -8,17 +8,35 @@ import { quoted } from "../../sdk/text/shell.ts";
 import type { Command } from "../command.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { bar, ProgressLine } from "../progress.ts";
-import { campaignOf, type Campaign, type FuzzFlags } from "./campaign.ts";
-import { fuzzResult, showFuzz, type FuzzResult, type FuzzViolation } from "./result.ts";
+import { campaignsOf, type Campaign, type FuzzFlags } from "./campaign.ts";
+import { fuzzResult, showFuzz, showFuzzList, type FuzzResult, type FuzzResults, type FuzzViolation } from "./result.ts";
 
-export const fuzzProtocol = async (command: Command, given: FuzzFlags): Promise<FuzzResult> => {
-  const campaign = await campaignOf(given);
+export const fuzzProtocols = async (command: Command, given: FuzzFlags): Promise<FuzzResult | FuzzResults> => {
+  const campaigns = await campaignsOf(given);
+  for (const folder of campaigns.map(folderOf))
+    if (folder !== undefined) (await import("./folder.ts")).prepareFuzzFolder(folder);
+  if (campaigns.length === 1) return fuzzProtocol(command, campaigns[0]!);
+  const signal = onInterrupt();
+  const results: FuzzResult[] = [];
+  for (const campaign of campaigns) {
+    results.push(await fuzzProtocol(command, campaign, signal));
+    command.log();
+    if (signal.aborted) break;
+  }
+  const list = { schema: "paxbench.fuzz-list/1", results } as const;
+  showFuzzList(command, list, signal.aborted);
+  return list;
+};
+
+const folderOf = ({ flags, name, shard }: Campaign): string | undefined =>
+  flags.out ?? (shard && join("results", "fuzz", name + shardSuffix(shard)));
+
+const fuzzProtocol = async (command: Command, campaign: Campaign, signal?: AbortSignal): Promise<FuzzResult> => {
   const { flags, name, kept, settings, shard, asked } = campaign;
-  const folder = flags.out ?? (shard && join("results", "fuzz", name + shardSuffix(shard)));
-  if (folder !== undefined) (await import("./folder.ts")).prepareFuzzFolder(folder);
-  const outcome = await outcomeOf(campaign);
+  const folder = folderOf(campaign);
+  const outcome = await outcomeOf(campaign, signal);
   const replay = (failure: Pick<Failure, "seed" | "limits">): string =>
-    given.case === undefined ? replayOf(flags, failure) : `paxbench fuzz --case ${quoted(given.case)}`;
+    flags.case === undefined ? replayOf(flags, failure) : `paxbench fuzz --case ${quoted(flags.case)}`;
   const violationOf = (failure: Failure): FuzzViolation => ({
     seed: failure.seed,
     ...failure.finding,
@@ -47,7 +65,10 @@ export const fuzzProtocol = async (command: Command, given: FuzzFlags): Promise<
   return result;
 };
 
-const outcomeOf = async ({ flags, kept, settings }: Campaign): Promise<FuzzOutcome & Pick<FuzzResult, "replayed">> => {
+const outcomeOf = async (
+  { flags, kept, settings }: Campaign,
+  signal: AbortSignal | undefined,
+): Promise<FuzzOutcome & Pick<FuzzResult, "replayed">> => {
   if (kept !== null) return (await import("../../extras/fuzz/case-file.ts")).replayCase(settings.subject, kept);
   const line = new ProgressLine(flags);
   const started = performance.now();
@@ -56,7 +77,7 @@ const outcomeOf = async ({ flags, kept, settings }: Campaign): Promise<FuzzOutco
     const rate = Math.round((done * 1000) / (performance.now() - started));
     line.show(`${bar(share)}${line.left(share)}  ${rate} seeds/s  ${failures} failures`);
   };
-  const outcome = await fuzz(settings, show, onInterrupt());
+  const outcome = await fuzz(settings, show, signal ?? onInterrupt());
   line.clear();
   return outcome;
 };

@@ -41,10 +41,10 @@ export class Numbering {
     if (workload.prepare === undefined) return numbered;
     const prepare = (options: object) => {
       const preparation = workload.prepare!(options);
-      return {
-        count: preparation.count,
-        operation: (index: number) => this.#operationOf(preparation.operation(index)),
-      };
+      const operations = Array.from({ length: preparation.count }, (_, index) =>
+        singleWrites(preparation.operation(index)),
+      ).flat();
+      return { count: operations.length, operation: (index: number) => this.#operationOf(operations[index]!) };
     };
     return { ...numbered, prepare };
   }
@@ -82,6 +82,12 @@ export class Numbering {
     return bytesOf(this.#nextValue++, value);
   }
 }
+
+/** Nodes have no transactions. No client reads before the store is prepared, so those writes need not be atomic. */
+const singleWrites = (operation: Operation): readonly Operation[] =>
+  operation.type === "txn" && operation.operations.every(({ type }) => type === "put")
+    ? operation.operations
+    : [operation];
 
 const bytesOf = (number: number, { length }: Uint8Array): Uint8Array =>
   Buffer.from(String(number).padEnd(length > maxNumberedBytes ? length : 0, "."));

@@ -84,6 +84,7 @@ export const resolvePlugin = (kind: PluginKind, spec: string, cwd: string): stri
   const builtIn = listPlugins(kind);
   if (builtIn.includes(spec)) return packageInPlaceOf(kind, spec, cwd) ?? builtInPlugin(kind, spec);
   if (isAbsolute(spec) || /^(\.\.?(\/|$)|file:)/.test(spec)) return pathToFileURL(fileAt(kind, spec, cwd)).href;
+  if (kind === "protocol") refuseExec(spec);
   try {
     return resolveFrom(spec, cwd);
   } catch {
@@ -92,8 +93,8 @@ export const resolvePlugin = (kind: PluginKind, spec: string, cwd: string): stri
     if (meant !== undefined) return resolvePlugin(kind, meant, cwd);
     if (sets.includes(spec))
       throw new UsageError(`"${spec}" is a set of protocols; allowed here: one, such as ${protocolSets.get(spec)![0]}`);
-    if (kind === "protocol") refuseExec(spec);
     const isPath = spec !== "" && existsSync(resolve(cwd, spec));
+    if (isPath && /\.[cm]?[jt]s$/.test(spec)) return resolvePlugin(kind, `./${spec}`, cwd);
     const hint = isPath ? ` (did you mean ./${spec}?)` : didYouMean(spec, [...builtIn, ...sets]);
     throw new UsageError(`unknown ${kind} "${spec}"${hint}: allowed: ${builtIn.join(", ")}, a path or a package`);
   }

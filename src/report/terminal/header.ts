@@ -22,6 +22,7 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
     lines(headerPhrases(runs), " · ", terminalWidth() - 2).join("\n  "),
     ...placementLines(runs.flatMap(placementOf)),
     [...terms(runs), ...chosenWarmup(runs)].join(" · "),
+    ...distinct(runs.flatMap(({ chosen }) => (chosen === undefined ? [] : `chosen to fit your flags: ${chosen}`))),
     ...optionsNote(byProtocol(runs.map(withoutConflict))),
     ...distinct(
       runs.filter(({ external, exec }) => external && !exec).map(({ title }) => `${title}: seen by its clients alone`),

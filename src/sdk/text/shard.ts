@@ -22,6 +22,12 @@ export const parseShard = (text: string): Shard => {
   return { part: part === 0 ? of : part, of };
 };
 
+/** A shard gets a consecutive range of seeds. */
+export const seedsOfShard = (asked: number, { part, of }: Shard = { part: 1, of: 1 }): { skipped: number; seeds: number } => {
+  const skipped = Math.ceil((asked * (part - 1)) / of);
+  return { skipped, seeds: Math.ceil((asked * part) / of) - skipped };
+};
+
 export const shardText = ({ part, of }: Shard): string => `${part}/${of}`;
 
 /** Returns a suffix for a folder's name, so that shards that start in the same second do not collide. */

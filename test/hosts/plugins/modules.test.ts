@@ -96,7 +96,6 @@ describe("resolvePlugin", () => {
   const names = listPlugins("workload").join(", ");
   test.each([
     ["conflicts", `unknown workload "conflicts" (did you mean conflict?): allowed: ${names}, a path or a package`],
-    ["plain.js", `unknown workload "plain.js" (did you mean ./plain.js?): allowed: ${names}, a path or a package`],
     ["", `unknown workload "": allowed: ${names}, a path or a package`],
     ["a-package/inside", `unknown workload "a-package/inside": allowed: ${names}, a path or a package`],
     ["./gone.ts", "no workload at ./gone.ts: there is no such file or folder"],

@@ -202,7 +202,7 @@ const ownCluster = async (flags: ServeFlags, cwd: string): Promise<Pick<ServiceP
       ? resolveMachine(flags.machine, cwd)
       : earlier?.machine && resolveMachine(earlier.machine, folder);
   const machine = machineUrl ? await auditedMachine(machineUrl) : null;
-  if (machine !== null && flags.partitions !== undefined)
+  if (machine !== null && (flags.partitions ?? "1") !== "1")
     throw new UsageError(
       `--partitions ${flags.partitions}: the state of ${machine.name} cannot be split; allowed without --machine`,
     );
