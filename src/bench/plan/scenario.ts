@@ -1,5 +1,6 @@
 /** Reads and validates scenario files, which list faults and their times. See docs/faults.md. */
 import { z } from "zod";
+import { UsageError } from "../../sdk/core/errors.ts";
 import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
 import { inputLimits } from "../../sdk/core/limits.ts";
 import { parseDuration, share as shareOption } from "../../sdk/core/option.ts";
@@ -14,7 +15,8 @@ import {
 } from "../../cluster/faults/scenario.ts";
 import { unnamedSites } from "../../cluster/network/topology.ts";
 import { builtIn, fileOf } from "./catalog.ts";
-import { fields, nameField, readShaped } from "../../sdk/text/shaped.ts";
+import { NeedsFlags } from "./flags.ts";
+import { fields, nameField, readLocated, readShaped, shaped } from "../../sdk/text/shaped.ts";
 import { replicaNamed } from "./replica-name.ts";
 import { numberBelow, oneGroup, scoped, type GroupCounts } from "./step-scope.ts";
 
@@ -231,6 +233,11 @@ export const faultShape = (sites: readonly string[], groups?: GroupCounts): z.Zo
   return fields(z.object(faults).partial().shape).transform((given, context) => onlyFault(given, faults, context));
 };
 
+const count = z.int().min(1).exactOptional();
+
+/** The cluster for which a scenario was written. It is used if the steps do not fit the default one. */
+const needs = fields({ replicas: count, spares: count, partitions: count }).default({});
+
 /** Returns the schema of a file: a `name`, and `steps` that each have a time after the warm-up and one fault. */
 const shapeFor = (sites: readonly string[], groups: GroupCounts | undefined): z.ZodType<Scenario> => {
   const faults = scopedFaultsAt(sites, groups);
@@ -241,12 +248,27 @@ const shapeFor = (sites: readonly string[], groups: GroupCounts | undefined): z.
   const steps = z
     .array(step, { error: "allowed: a list of steps, each a time and a fault" })
     .max(inputLimits.steps, { error: `too many steps; allowed: ${inputLimits.steps}` });
-  return fields({ name: nameField, summary: text.default(""), steps });
+  return fields({ name: nameField, summary: text.default(""), needs, steps }).transform(
+    ({ needs: _, ...scenario }) => scenario,
+  );
 };
 
 /** Loads a built-in scenario by name, or a file. May throw a `UsageError`. */
 export const loadScenario = (spec: string, sites: readonly string[], groups?: GroupCounts): Scenario => {
   const file = fileOf("--scenario", spec, builtIn("scenarios"));
-  // Built-in scenarios name replicas by number, whatever the sites are called.
-  return readShaped(file, shapeFor(file === spec ? sites : unnamedSites(sites.length), groups));
+  const document = readLocated(file, z.unknown());
+  try {
+    // Built-in scenarios name replicas by number, whatever the sites are called.
+    return shaped(document, shapeFor(file === spec ? sites : unnamedSites(sites.length), groups));
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const { replicas, spares = 0, partitions = 1 } = z.object({ needs }).safeParse(document.content).data?.needs ?? {};
+    const isSmall = sites.length < (replicas ?? sites.length) + spares;
+    const needed = {
+      ...(isSmall && replicas !== undefined && { replicas: String(replicas) }),
+      ...(isSmall && spares > 0 && { spares: String(spares) }),
+      ...((groups?.count ?? 1) < partitions && { partitions: String(partitions) }),
+    };
+    throw new NeedsFlags(error.message, needed, `--scenario ${spec}`);
+  }
 };

@@ -132,7 +132,8 @@ const shadowedKeys = async (given: SweepFlags, file: PlanFile | null, cwd: strin
     given.vary.map((text) => parseAxis(text, laterKeys)),
   );
   if (!all.axes.some(({ key }) => laterKeys.includes(key))) return [];
-  const modules = await modulesOf(all, cwd);
+  // State machines came after these flags, so their options shadow none.
+  const modules = await modulesOf({ ...all, flags: { ...all.flags, machine: undefined } }, cwd);
   return [...laterKeys, ...snapshotOptions].filter((key) => modules.some((module) => hasOption(module, key)));
 };
 

@@ -1,5 +1,6 @@
 name: quorum-loss
 summary: "from 1 s to 31 s four of five replicas reach only the fifth, a follower, which alone reaches a majority"
+needs: { replicas: 5 }
 # Times count from the end of the warm-up.
 steps:
   - { at: 1s, only: [[follower1, leader], [follower1, follower2], [follower1, follower3], [follower1, follower4]] }

@@ -1,5 +1,6 @@
 name: ring
 summary: "from 1 s to 31 s each of five replicas reaches only its two neighbours, so each sees a different majority"
+needs: { replicas: 5 }
 # Times count from the end of the warm-up.
 steps:
   - { at: 1s, only: [[leader, follower1], [follower1, follower2], [follower2, follower3], [follower3, follower4], [follower4, leader]] }

@@ -87,6 +87,7 @@ describe("resolvePlugin", () => {
     ["a folder with index.js, from inside", ".", "folder-js", urlOf("folder-js/index.js")],
     ["a folder whose package.json has exports", "./declared", "", urlOf("declared/lib/a.js")],
     ["a folder whose package.json has main", "../main/", "declared", urlOf("main/b.js")],
+    ["a file without ./", "plain.js", "", urlOf("plain.js")],
     ["a package", "a-package", "", urlOf("node_modules/a-package/c.js")],
     ["a package, from a folder below", "@scope/other", "nested/deeper", urlOf("node_modules/@scope/other/d.js")],
   ])("%s: %s", (_, spec, folder, url) => {
@@ -96,6 +97,7 @@ describe("resolvePlugin", () => {
   const names = listPlugins("workload").join(", ");
   test.each([
     ["conflicts", `unknown workload "conflicts" (did you mean conflict?): allowed: ${names}, a path or a package`],
+    ["empty", `unknown workload "empty" (did you mean ./empty?): allowed: ${names}, a path or a package`],
     ["", `unknown workload "": allowed: ${names}, a path or a package`],
     ["a-package/inside", `unknown workload "a-package/inside": allowed: ${names}, a path or a package`],
     ["./gone.ts", "no workload at ./gone.ts: there is no such file or folder"],
