@@ -156,7 +156,13 @@ function detoursOf(run: RunResult) {
 
 /** Returns one note that lists the non-default options, without those that the points of a sweep show. */
 export function optionsNote(series: readonly NamedRuns[]): string[] {
-  const swept = sweptKeys(series.flatMap(({ runs }) => runs));
+  const groups = optionList(series);
+  return groups.length === 0 ? [] : [`non-default options: ${groups.join("; ")}`];
+}
+
+/** Returns those options in groups, by the series that have them. The reader already knows the `stated` ones. */
+export function optionList(series: readonly NamedRuns[], stated: readonly string[] = []): string[] {
+  const swept = [...sweptKeys(series.flatMap(({ runs }) => runs)), ...stated];
   const optionsOf = ({ nonDefault = {}, protocol }: RunResult): Map<string, string | number | boolean> => {
     const bare = (key: string): string => key.replace(`${protocol}.`, "").replace(/^run\./, "");
     return new Map(Object.entries(nonDefault).filter(([key]) => !swept.map(bare).includes(bare(key))));
@@ -173,10 +179,9 @@ export function optionsNote(series: readonly NamedRuns[]): string[] {
     const isCommon = series.every(({ runs }) => runs.every((run) => having.has(run)));
     return { text, scope: isCommon ? "" : ` (${scopeOf(series, (run) => having.has(run))})` };
   });
-  const groups = [...Map.groupBy(scoped, ({ scope }) => scope)]
+  return [...Map.groupBy(scoped, ({ scope }) => scope)]
     .sort(([a], [b]) => Number(a !== "") - Number(b !== ""))
     .map(([scope, own]) => own.map(({ text }) => text).join(", ") + scope);
-  return groups.length === 0 ? [] : [`non-default options: ${groups.join("; ")}`];
 }
 
 /** Returns one note on the series whose clients send to all replicas, because their costs are not comparable. */

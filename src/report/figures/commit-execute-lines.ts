@@ -3,6 +3,7 @@ import type { TopLevelSpec } from "vega-lite";
 import type { LatencyKind } from "../../cluster/measure/latency.ts";
 import { hover, spreadText, sweptPosition } from "./hover.ts";
 import { limitedLayer } from "./limited.ts";
+import { showing } from "../series/excerpt.ts";
 import type { Measure } from "../series/measures.ts";
 import type { Series, Setting } from "../series/setting.ts";
 import { panelsOf, seriesOf, type SweepPoint, sweepPoints, titleOf, valuesOf } from "../series/sweep-points.ts";
@@ -61,7 +62,7 @@ export function commitExecuteLines(key: string, setting: Setting, medium: Medium
   }));
   const title = pooled(`Latency to commit and to execution by ${titleOf(key)}`, setting);
   const notes = ["Only protocols that execute later than they commit are shown.", ...coincidenceNote(rows)];
-  return { ...body, ...frame(title, setting, medium, { notes }) };
+  return { ...body, ...frame(title, showing(setting, series), medium, { notes }) };
 }
 
 function measureOf(kind: LatencyKind, at: "p50" | "p99"): Measure {

@@ -21,8 +21,8 @@ export interface SitePanel {
   readonly latencyAt: (site: SiteResult) => LatencySummary | undefined;
 }
 
-/** If a whisker is this many times as high as a typical bar, a linear axis would leave nothing of the bars. */
-const longTail = 12;
+/** If a whisker is this many times as high as a typical bar, a linear axis would leave little of the bars. */
+const longTail = 6;
 
 export const whisker = "M-.12,1.3V-1.06H-.8V-1.3H.8V-1.06H.12V1.3Z";
 export const level = "M-1.2,-.16H1.2V.16H-1.2Z";

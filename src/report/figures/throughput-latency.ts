@@ -4,6 +4,7 @@ import { loadKeys } from "../../bench/result/caveats.ts";
 import { figure, hover, spreadText, sweptPosition } from "./hover.ts";
 import { limitedLayer } from "./limited.ts";
 import { distinct } from "../list.ts";
+import { keysIn, thinned } from "../series/excerpt.ts";
 import { p50Measure, p99Measure, throughputMeasure } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
 import { panelsOf, seriesOf, sweepPoints, titleOf, valuesIn } from "../series/sweep-points.ts";
@@ -19,6 +20,8 @@ import { axisOver, fractionOf, rangeOf } from "./value-axis.ts";
 /** If saturation multiplies the latency by more than this, a linear axis would hide the latencies before it. */
 const wideLatencies = 15;
 
+const mostRows = 8;
+
 const quantiles = [
   { name: "median", measure: p50Measure },
   { name: "99th percentile", measure: p99Measure },
@@ -28,14 +31,15 @@ const quantiles = [
  * Draws latency over the throughput that was reached as the load rises. The median and the tail have a panel each
  * for each combination of the sweep's other keys.
  */
-export function throughputLatency(axis: string, setting: Setting, medium: Medium): TopLevelSpec | null {
+export function throughputLatency(axis: string, whole: Setting, medium: Medium): TopLevelSpec | null {
   const key = [axis, ...loadKeys].find(
     (one) =>
       loadKeys.includes(one) &&
-      setting.runs.every(({ varied }) => Object.hasOwn(varied!, one)) &&
-      valuesIn(setting.runs, one).length > 1,
+      whole.runs.every(({ varied }) => Object.hasOwn(varied!, one)) &&
+      valuesIn(whole.runs, one).length > 1,
   );
   if (key === undefined) return null;
+  const setting = thinned(whole, keysIn(whole, key), mostRows);
   const throughputs = sweepPoints(throughputMeasure, key, setting);
   const points = quantiles.flatMap(({ name, measure }) =>
     sweepPoints(measure, key, setting).map(({ series, x, panel, median, low, high, runs, limited, accident }) => {

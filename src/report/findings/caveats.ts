@@ -7,7 +7,7 @@ import { readByIn, type RunResult } from "../../bench/result/result.ts";
 import { traitorNotes } from "../../bench/result/traitors.ts";
 import { withoutRule } from "../../bench/result/warning-rules.ts";
 import { distinct } from "../list.ts";
-import { sitesDiffer } from "../series/measures.ts";
+import { servedSites, sitesDiffer } from "../series/measures.ts";
 import { namedSeries } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
 import { isBaseline } from "../verdict.ts";
@@ -104,7 +104,7 @@ function readPaths(points: readonly Point[]): Finding[] {
 function silentSites(points: readonly Point[]): Finding[] {
   const found = affected(
     points,
-    (run, point) => sitesDiffer(run) && served(run) < Math.max(...runsAt([point]).map(served)),
+    (run, point) => sitesDiffer(run) && servedSites(run) < Math.max(...runsAt([point]).map(servedSites)),
   );
   if (found === null) return [];
   return [
@@ -113,10 +113,6 @@ function silentSites(points: readonly Point[]): Finding[] {
       exact: `${found.locations}.`,
     },
   ];
-}
-
-function served({ sites }: RunResult): number {
-  return sites.filter(({ latencyMs }) => latencyMs.response.count > 0).length;
 }
 
 /** The line about the bottleneck covers the warning about the generator. */

@@ -38,11 +38,13 @@ export function termNotes(series: readonly NamedRuns[]): string[] {
     ...traitorNotes(series),
     ...optionsNote(series),
     ...detectionNote(series),
-    ...quorumNote(series),
-    ...multicastNote(series),
-    ...routingNotes(series),
-    ...execNotes(series),
+    ...messageNotes(series),
   ];
+}
+
+/** Returns the ways in which the series' messages take unequal routes or have unequal costs. */
+export function messageNotes(series: readonly NamedRuns[]): string[] {
+  return [quorumNote, multicastNote, routingNotes, execNotes].flatMap((notesOf) => notesOf(series));
 }
 
 export function warningNotes(series: readonly NamedRuns[], omissions: readonly string[] = []): string[] {

@@ -6,7 +6,7 @@ import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { figure } from "../terminal/table.ts";
-import { duration, plural } from "../text.ts";
+import { duration, number, plural } from "../text.ts";
 import { costs } from "./simulated.ts";
 import { terms } from "./terms.ts";
 import { unlikeOptions } from "./unlike-options.ts";
@@ -16,15 +16,18 @@ type Runs = readonly RunResult[];
 interface Wording {
   /** The terminal's first line uses this short form. Sites, costs and terms have lines of their own below it. */
   readonly header?: (runs: Runs) => string[];
-  /** Captions use the full form, because a figure is read without the command that made it. */
+  /** The page and the captions of a paper use the full form. */
   readonly caption?: (runs: Runs) => string[];
+  /** The two lines above a figure use this form, which by default is the full one. */
+  readonly brief?: (runs: Runs) => string[];
 }
+
+const usualTerms = ["read by log", "durability none"];
 
 const wordings: Readonly<Record<ConditionName, Wording>> = {
   network: {
-    header: (runs) => [
-      either(runs, ({ transport, topology }) => (topology === null ? transport : `${transport} on ${topology}`)),
-    ],
+    header: network,
+    brief: network,
     caption: (runs) => [
       `${either(runs, (run) => run.transport)} transport`,
       either(runs, ({ topology }) => (topology === null ? "no topology" : `topology ${topology}`)),
@@ -54,16 +57,20 @@ const wordings: Readonly<Record<ConditionName, Wording>> = {
       ];
       return [`${countSpan(runs, "clientsPerSite", "client")} per site`, loops.join(" or ")];
     },
+    brief: (runs) => {
+      const { rates } = openLoops(runs);
+      return [
+        ...(rates.length < runs.length ? [`closed loop, ${countSpan(runs, "clientsPerSite", "client")} per site`] : []),
+        ...(rates.length > 0 ? [`open loop, ${range(rates, number)} ops/s`] : []),
+      ];
+    },
   },
   workload: {
-    header: (runs) => [either([...Map.groupBy(runs, (run) => run.workload.name).values()], shortWorkload)],
+    header: shortWorkloads,
+    brief: shortWorkloads,
     caption: (runs) => [workload(runs), ...measuredConflict(runs)],
   },
-  options: {
-    // The defaults in which protocols differ concern elections. Older results have no list of non-default options.
-    caption: (runs) =>
-      runs.some(({ faults, nonDefault }) => faults || nonDefault === undefined) ? unlikeOptions(runs) : [],
-  },
+  options: { caption: unequalOptions, brief: () => [] }, // A figure has them among its warnings.
   costs: { caption: costs },
   scenario: {
     header: (runs) =>
@@ -73,8 +80,9 @@ const wordings: Readonly<Record<ConditionName, Wording>> = {
   duration: {
     header: (runs) => [`${range(runs.map(({ durationMs }) => Number((durationMs / 1000).toPrecision(4))))} s`],
     caption: (runs) => [either(runs, (run) => `${duration(run.durationMs)} after ${warmup(run, runs)}`)],
+    brief: () => [],
   },
-  terms: { caption: terms },
+  terms: { caption: terms, brief: (runs) => terms(runs).filter((term) => !usualTerms.includes(term)) },
   computer: {}, // The report's table of conditions names it.
 };
 
@@ -85,6 +93,22 @@ export function headerPhrases(runs: Runs): string[] {
 
 export function captionPhrases(runs: Runs): string[] {
   return reportOrder.flatMap((name) => wordings[name].caption?.(runs) ?? []);
+}
+
+/** The sites come last, because their list can be long. */
+export function briefPhrases(runs: Runs): string[] {
+  return reportOrder
+    .toSorted((a, b) => Number(a === "sites") - Number(b === "sites"))
+    .flatMap((name) => (wordings[name].brief ?? wordings[name].caption)?.(runs) ?? []);
+}
+
+/** The defaults in which protocols differ concern elections. Older results have no list of non-default options. */
+export function unequalOptions(runs: Runs): string[] {
+  return runs.some(({ faults, nonDefault }) => faults || nonDefault === undefined) ? unlikeOptions(runs) : [];
+}
+
+function network(runs: Runs): string[] {
+  return [either(runs, ({ transport, topology }) => (topology === null ? transport : `${transport} on ${topology}`))];
 }
 
 /** Protocols without a leader ignore --leader, unless their clients are sent there. External systems elect their own. */
@@ -103,6 +127,10 @@ function openLoops(runs: Runs): { rates: number[]; arrivals: string } {
 function warmup(run: RunResult, runs: Runs): string {
   const varies = runs.some(({ extraWarmupMs }) => extraWarmupMs) ? "at least " : "";
   return run.steady ? "an automatic warm-up" : `${varies}${duration(commonWarmupMs(run))} of warm-up`;
+}
+
+function shortWorkloads(runs: Runs): string[] {
+  return [either([...Map.groupBy(runs, (run) => run.workload.name).values()], shortWorkload)];
 }
 
 function shortWorkload(runs: Runs): string {

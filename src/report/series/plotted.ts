@@ -1,15 +1,13 @@
 /** Selects the runs of a setting that its figures show. */
 import { accidentsText, hadAccident, shownRepeats } from "../../bench/result/accidents.ts";
 import { accidentNotes } from "../../bench/result/caveats.ts";
+import { withRuns } from "./excerpt.ts";
 import { namedSeries } from "./notes.ts";
 import type { Setting } from "./setting.ts";
 
 /** Leaves out the runs that `--refine` added, which would crowd a figure or table that has a place for each value. */
 export function withoutRefined(setting: Setting): Setting {
-  const runs = setting.runs.filter(({ refined }) => !refined);
-  if (runs.length === 0 || runs.length === setting.runs.length) return setting;
-  const series = setting.series.map((one) => ({ ...one, runs: one.runs.filter(({ result }) => !result.refined) }));
-  return { ...setting, runs, series: series.filter((one) => one.runs.length > 0) };
+  return setting.runs.every(({ refined }) => refined) ? setting : withRuns(setting, ({ refined }) => !refined);
 }
 
 /** Returns null if no run remains. A series that has only runs with accidents says so in its label. */

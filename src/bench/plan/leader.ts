@@ -1,0 +1,38 @@
+/** Resolves `--leader`, which names a replica or asks for the best or the worst place in the topology. */
+import { UsageError } from "../../sdk/core/errors.ts";
+import { majorityOf, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
+import { spelled } from "../../sdk/core/spelling.ts";
+import { clientTrip, distancesFrom, type Spread } from "../../cluster/network/closed-forms.ts";
+import { clientSites, roundTrip, type Topology } from "../../cluster/network/topology.ts";
+import { replicaNamed } from "./replica-name.ts";
+
+export const leaderPlaces = ["best", "worst"] as const;
+
+/** `sites` are those of the members. A site's name takes precedence over a place. May throw a `UsageError`. */
+export function leaderOf(
+  text: string,
+  sites: readonly string[],
+  topology: Topology | null,
+  ask: Spread["ask"],
+): ReplicaId {
+  const replica = replicaNamed(text, sites);
+  if (replica !== undefined) return replica;
+  const place = spelled(text, leaderPlaces);
+  if (place === undefined)
+    throw new UsageError(
+      `--leader ${text}: allowed: a site (${sites.join(", ")}) or a replica in 0..${sites.length - 1}, or best or worst`,
+    );
+  if (topology === null) return 0;
+  const totals = sites.map((_, leader) => totalLatency({ topology, replicas: sites.length, leader, ask }));
+  return totals.indexOf(place === "best" ? Math.min(...totals) : Math.max(...totals));
+}
+
+/** Adds up, over the sites with clients, the round trip to the leader and the leader's round trip to a majority. */
+function totalLatency(spread: Spread): Micros {
+  const { topology, replicas, leader } = spread;
+  return clientSites(topology, replicas).reduce((sum, site) => {
+    const distances = distancesFrom(spread, site);
+    const toLeader = clientTrip(spread, site) + roundTrip(topology, distances.self, leader);
+    return sum + toLeader + distances.quorumTrip(leader, majorityOf(replicas));
+  }, 0);
+}

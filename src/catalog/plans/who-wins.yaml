@@ -1,0 +1,13 @@
+name: who-wins
+summary: "a map of the lowest mean latency by conflict rate and load, with the best and the worst leader; five sites, simulated"
+run:
+  protocol: [multipaxos, raft, omnipaxos, epaxos]
+  transport: sim
+  topology: epaxos5-aws-2020
+  costs: even
+  duration: 8s
+vary:
+  conflict: [0, 0.02, 0.1, 0.3, 0.5, 1]
+  # An open loop gives all protocols and sites the same load. With more load, more commands on one key are concurrent.
+  rate: [50, 150, 500, 1500]
+  leader: [best, worst]

@@ -1,0 +1,229 @@
+/** The map of winners: a grid over two keys of a sweep, whose cells show the best series and their lead. */
+import type { TopLevelSpec } from "vega-lite";
+import type { RunResult } from "../../bench/result/result.ts";
+import { type Outcome, outcomeOf } from "../findings/winners.ts";
+import { list, phrase } from "../findings/words.ts";
+import { distinct } from "../list.ts";
+import { keysIn, thinned, withRuns } from "../series/excerpt.ts";
+import type { Measure } from "../series/measures.ts";
+import type { Series, Setting } from "../series/setting.ts";
+import { panelName, titleOf, valuesIn, valueText } from "../series/sweep-points.ts";
+import { number, spoken } from "../text.ts";
+import { isBaseline } from "../verdict.ts";
+import { advance } from "./font.ts";
+import { hover } from "./hover.ts";
+import { boldRatio, lookUp, wrap } from "./labels.ts";
+import { type Medium, partOf, smallestText } from "./medium.ts";
+import { frame, ink, muted } from "./theme.ts";
+
+/** More columns would leave no room for their text in a paper. */
+const most = { columns: 8, rows: 12, panels: 6 };
+/** These sizes are in px. */
+const cellHeight = 36;
+const markStep = 11;
+const lineHeight = 15;
+
+/** A cell has its darkest shade from this lead on. */
+const largeLead = 0.5;
+
+interface Cell extends Outcome {
+  readonly panel: string;
+  readonly x: string | number;
+  readonly y: string | number;
+  readonly position: string;
+}
+
+/** `key` gives the columns. The next key, with numbers if possible, gives the rows, and all others give panels. */
+export function winners(measure: Measure, key: string, whole: Setting, medium: Medium): TopLevelSpec | null {
+  const ranked = withRuns(whole, (run) => !isBaseline(run));
+  const others = keysIn(ranked, key).filter((other) => ranked.runs.every(({ varied }) => other in varied!));
+  const rowKey = others.find((other) => typeof valuesIn(ranked.runs, other)[0] === "number") ?? others[0];
+  if (rowKey === undefined || ranked.series.length < 2) return null;
+  const panelKeys = keysIn(ranked, key, rowKey);
+  const setting = thinned(thinned(thinned(ranked, [key], most.columns), [rowKey], most.rows), panelKeys, most.panels);
+  const cells = cellsOf(measure, setting, key, rowKey, panelKeys, ranked.series.length);
+  if (cells.every(({ kind }) => kind === "unranked")) return null;
+
+  const [xs, ys] = [valuesIn(setting.runs, key), valuesIn(setting.runs, rowKey)];
+  const names = distinct(cells.map(({ panel }) => panel));
+  const columns = medium.paper ? 1 : Math.min(2, names.length);
+  const width = medium.paper || columns === 1 ? medium.width : Math.max(280, 50 * xs.length);
+  const [cellWidth, height] = [width / xs.length, ys.length * cellHeight];
+  const { shown, parts } = partOf(names, height + 70, medium, columns);
+  const colours = coloursOf(cells, setting.series);
+  const rows = cells
+    .filter(({ panel }) => shown.includes(panel))
+    .map((cell) => ({
+      ...cell,
+      text: textOf(cell, cellWidth),
+      colour: cell.kind === "win" ? colours.get(list(cell.best))! : "white",
+      shade: 0.15 + 0.4 * Math.min(1, (cell.margin ?? largeLead) / largeLead),
+      marks: marksOf(cell.best, setting.series, cellWidth),
+    }));
+  const headings = names.map((name) => wrap(name, width / boldRatio));
+  const grid = {
+    data: { values: rows },
+    facet: {
+      field: "panel",
+      type: "nominal",
+      sort: shown,
+      title: null,
+      header: { labels: names[0] !== "", labelAnchor: "start", labelExpr: lookUp(names, headings) },
+    },
+    columns,
+    spacing: { column: 20, row: 8 },
+    spec: {
+      width,
+      height,
+      encoding: { x: axisOf("x", key, xs, cellWidth - 3), y: axisOf("y", rowKey, ys.toReversed(), height) },
+      layer: cellLayers,
+    },
+    ...(shown.length % columns !== 0 && { resolve: { axis: { x: "independent" } } }),
+  };
+  const legend = legendOf(rows, setting.series, explanations(measure, rows, setting, medium), width * columns);
+  const title = `${measure.better === "less" ? "Lowest" : "Highest"} ${measure.title.toLowerCase()}`;
+  return {
+    ...frame(title, setting, medium, { parts }),
+    spacing: 10,
+    vconcat: [legend, grid],
+  } as TopLevelSpec;
+}
+
+function cellsOf(
+  measure: Measure,
+  { runs, series }: Setting,
+  key: string,
+  rowKey: string,
+  panelKeys: readonly string[],
+  expected: number,
+): Cell[] {
+  const labels = new Map(series.flatMap(({ label, runs: own }) => own.map(({ result }) => [result, label] as const)));
+  return [...Map.groupBy(runs, (run) => placeOf(run, panelKeys))].flatMap(([name, ofPanel]) => {
+    const leaders = distinct(ofPanel.map(({ leader }) => leader));
+    const hidesSite = panelKeys.includes("leader") && leaders.length === 1 && ofPanel[0]!.varied!["leader"] !== leaders[0];
+    const panel = hidesSite ? `${name} (${leaders[0]})` : name;
+    return [...Map.groupBy(ofPanel, (run) => placeOf(run, [key, rowKey]))].map(([position, own]) => {
+      const entries = [...Map.groupBy(own, (run) => labels.get(run)!)]
+        .map(([label, repeats]) => ({ name: label, runs: repeats }))
+        .toSorted((a, b) => a.name.localeCompare(b.name, "en"));
+      const varied = own[0]!.varied!;
+      return { ...outcomeOf(measure, entries, expected), panel, x: varied[key]!, y: varied[rowKey]!, position };
+    });
+  });
+}
+
+const placeOf = ({ varied }: RunResult, keys: readonly string[]): string =>
+  panelName(Object.fromEntries(keys.map((key) => [key, varied![key] ?? "none"])));
+
+/** A single winner has its own colour. Several take the colour of one of them, if possible one that is still free. */
+function coloursOf(cells: readonly Cell[], series: readonly Series[]): Map<string, string> {
+  const colours = new Map<string, string>();
+  for (const { kind, best } of cells.toSorted((a, b) => a.best.length - b.best.length)) {
+    if (kind !== "win" || colours.has(list(best))) continue;
+    const own = series.filter(({ label }) => best.includes(label)).map(({ style }) => style.colour);
+    colours.set(list(best), own.find((colour) => ![...colours.values()].includes(colour)) ?? own[0]!);
+  }
+  return colours;
+}
+
+function textOf({ kind, margin, excluded, limited }: Outcome, width: number): string {
+  const signs = (excluded.length > 0 ? "*" : "") + (limited ? "†" : "");
+  if (kind !== "win") return (kind === "unranked" ? "?" : kind) + signs;
+  if (margin === null) return signs;
+  const text = (margin >= 1 ? `${spoken(margin + 1)} ×` : `${Math.round(100 * margin)} %`) + signs;
+  return advance(text, smallestText) > width - 4 ? text.replace(" ", "") : text;
+}
+
+/** The winners' marks identify them in print without colour. */
+function marksOf(best: readonly string[], series: readonly Series[], width: number) {
+  const step = Math.min(markStep, (width - 4) / best.length);
+  return best.map((name, index) => ({
+    shape: series.find(({ label }) => label === name)!.style.shape,
+    dx: (index - (best.length - 1) / 2) * step,
+    size: (0.7 * step) ** 2,
+  }));
+}
+
+const fromRow = (field: string) => ({ expr: `datum.${field}` });
+const box = { type: "rect", fill: fromRow("colour"), stroke: "#b3b3b3", strokeWidth: 0.6 };
+
+const markLayer = (yOffset: number) => ({
+  transform: [{ flatten: ["marks"], as: ["mark"] }],
+  mark: { type: "point", filled: true, opacity: 1, color: ink, xOffset: fromRow("mark.dx"), yOffset, aria: false },
+  encoding: { shape: { value: fromRow("mark.shape") }, size: { value: fromRow("mark.size") } },
+});
+
+const excludedTip = "(length(datum.excluded) ? ' * ' + join(datum.excluded, ', ') : '')";
+const cellLayers = [
+  { mark: { ...box, fillOpacity: fromRow("shade"), ...hover("datum.position", `datum.exact + ${excludedTip}`) } },
+  markLayer(-8),
+  {
+    mark: { type: "text", fontSize: smallestText, dy: { expr: "length(datum.marks) ? 8 : 0" } },
+    encoding: { text: { field: "text" } },
+  },
+];
+
+/** `room` is the width in px of a column, or the height of all rows. */
+function axisOf(field: "x" | "y", key: string, values: readonly (string | number)[], room: number) {
+  const labels = values.map((value) =>
+    typeof value === "number" && value >= 1000 ? number(value) : valueText(key, value),
+  );
+  const isTurned = field === "x" && labels.some((label) => advance(label, smallestText) > room);
+  const axis = {
+    title: field === "x" ? titleOf(key) : wrap(key === "rate" ? "offered ops/s" : titleOf(key), room),
+    labelExpr: lookUp(values, labels),
+    labelLimit: 130,
+    labelAngle: isTurned ? -90 : 0,
+    labelPadding: 5,
+    ticks: false,
+    domain: false,
+  };
+  return { field, type: "ordinal", scale: { type: "band", domain: values, padding: 0 }, axis };
+}
+
+function explanations({ better }: Measure, cells: readonly Cell[], { runs }: Setting, { paper }: Medium): string[] {
+  const ifAny = (applies: (cell: Cell) => boolean, text: string): string[] => (cells.some(applies) ? [text] : []);
+  return [
+    ...ifAny(({ margin }) => margin !== null, `Numbers: ${better === "less" ? "lower" : "higher"} than the next best by this much.`),
+    ...ifAny(({ excluded }) => excluded.length > 0, "* Overloaded or failed protocols are left out."),
+    ...ifAny(({ limited }) => limited, "† Limited by the load generator."),
+    ...ifAny(({ kind }) => kind === "unranked", "? Runs are missing, or too few to rank."),
+    ...(paper && runs.some(({ simulated }) => simulated) ? ["Results are simulated."] : []),
+  ];
+}
+
+/** Vega's legends have one mark for each entry, so this one is drawn as a view: a small cell for each set of winners. */
+function legendOf(
+  cells: readonly (Cell & { readonly colour: string })[],
+  series: readonly Series[],
+  notes: readonly string[],
+  width: number,
+) {
+  const named = cells.filter(({ best }) => best.length > 0).toSorted((a, b) => a.best.length - b.best.length);
+  const boxWidth = 6 + markStep * Math.max(2, ...named.map(({ best }) => best.length));
+  let top = 0;
+  const entries = [...Map.groupBy(named, labelOf)].map(([label, [cell]]) => {
+    const lines = wrap(label, width - boxWidth - 6);
+    const at = top + lineHeight / 2;
+    top += lines.length * lineHeight + 4;
+    return { lines, at, colour: cell!.colour, marks: marksOf(cell!.best, series, boxWidth) };
+  });
+  const footer = { lines: wrap(notes.join(" "), width), at: top + lineHeight / 2 };
+  const text = { type: "text", align: "left", fontSize: smallestText, lineHeight, text: fromRow("lines") };
+  return {
+    width,
+    height: top + footer.lines.length * lineHeight,
+    data: { values: entries },
+    encoding: { x: { value: boxWidth / 2 }, y: { value: fromRow("at") } },
+    layer: [
+      { mark: { ...box, fillOpacity: 0.35, width: boxWidth, height: lineHeight + 1 } },
+      markLayer(0),
+      { mark: { ...text, dx: boxWidth / 2 + 6 } },
+      { data: { values: [footer] }, mark: { ...text, dx: -boxWidth / 2, color: muted } },
+    ],
+  };
+}
+
+function labelOf({ kind, best }: Outcome): string {
+  return kind === "win" ? phrase(list(best), best.length > 1 ? "(tied)" : "") : `${list(best, "or")} (no clear lead)`;
+}
