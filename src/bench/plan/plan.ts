@@ -8,7 +8,7 @@ import { resolve } from "node:path";
 import type { OpenLoopSettings } from "../../cluster/client/open-loop.ts";
 import { didYouMean } from "../../sdk/text/did-you-mean.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
-import { maxReplicas, millisecond, second, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
+import { maxReplicas, millisecond, second, type Micros } from "../../sdk/core/ids.ts";
 import { inputLimits } from "../../sdk/core/limits.ts";
 import { parseDuration, parseOptions, parseSettings, share } from "../../sdk/core/option.ts";
 import { parseNumber, punctuationHint } from "../../sdk/core/spelling.ts";
@@ -31,7 +31,7 @@ import { readByOf, readersOf } from "./read-by.ts";
 import { lan, liveWarmup, NeedsFlags, topologyHints, type RunFlags } from "./flags.ts";
 import { parseThreshold } from "../result/threshold.ts";
 import { refuseUnfit, systemsOf } from "./systems.ts";
-import { replicaNamed } from "./replica-name.ts";
+import { leaderOf } from "./leader.ts";
 import { harnessName, harnessSettings } from "./precedence.ts";
 import { withTimeoutScale } from "./timers.ts";
 import { declared, loadProtocols, namedProtocols, protocolOf, withOptions } from "./protocols.ts";
@@ -112,7 +112,7 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     sites,
     replicas,
     spares,
-    initialLeader: cluster?.config.initialLeader ?? leaderOf(flags.leader, sites.slice(0, replicas)),
+    initialLeader: cluster?.config.initialLeader ?? leaderOf(flags.leader, sites.slice(0, replicas), topology, harness.ask),
     clientsPerSite,
     openLoop,
     ...warmupOf(flags.warmup),
@@ -334,12 +334,4 @@ const refuseUnclaimed = (
       `--set ${name}: nothing here has this option${didYouMean(name, [...taken])}; allowed: ${[...taken].sort().join(", ")}`,
     );
   }
-};
-
-const leaderOf = (text: string, sites: readonly string[]): ReplicaId => {
-  const replica = replicaNamed(text, sites);
-  if (replica !== undefined) return replica;
-  throw new UsageError(
-    `--leader ${text}: allowed: a site (${sites.join(", ")}) or a replica in 0..${sites.length - 1}`,
-  );
 };

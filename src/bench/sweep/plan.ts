@@ -10,6 +10,7 @@ import { withFittingDefaults, withNeededFlags, type RunFlags } from "../plan/fla
 import { harnessName, hasOption, type Loaded } from "../plan/precedence.ts";
 import { loadProtocols, namedProtocols, withoutSettingsOf, type LoadedProtocol } from "../plan/protocols.ts";
 import { readByOf } from "../plan/read-by.ts";
+import { leaderPlaces } from "../plan/leader.ts";
 import { siteList } from "../plan/sites.ts";
 import { lacksSites } from "../plan/topology.ts";
 import { snapshotOptions } from "../plan/transactions.ts";
@@ -211,7 +212,7 @@ const movedTo = (lists: readonly string[] | undefined, file: PlanFile): PlanFile
   if (lists === undefined) return file;
   const { replicas: _, leader, topology, ...run } = file.run;
   const keepsLeader =
-    leader !== undefined && lists.every((list) => /^\d+$/.test(leader) || spelled(leader, siteList(list)));
+    leader !== undefined && lists.every((list) => /^\d+$/.test(leader) || spelled(leader, [...siteList(list), ...leaderPlaces]));
   const keepsTopology = topology !== undefined && !lists.every((list) => lacksSites(topology, list));
   return {
     ...file,

@@ -78,7 +78,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "a leader that is not there",
       { leader: "3" },
-      /^--leader 3: allowed: a site \(S0, S1, S2\) or a replica in 0\.\.2$/,
+      /^--leader 3: allowed: a site \(S0, S1, S2\) or a replica in 0\.\.2, or best or worst$/,
     ],
     [
       "an option nobody has",
@@ -195,7 +195,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "a leader where only clients are",
       { topology: placed("led.json", { replicas: ["A"], clients: ["B", "C"] }), leader: "B" },
-      /^--leader B: allowed: a site \(A\) or a replica in 0\.\.0$/,
+      /^--leader B: allowed: a site \(A\) or a replica in 0\.\.0, or best or worst$/,
     ],
     [
       "clients elsewhere, in real time",

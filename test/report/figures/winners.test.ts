@@ -1,0 +1,107 @@
+/** The map of winners, and the bounds on the size of figures. */
+import { expect, test } from "vitest";
+import { planOf } from "../../../src/bench/plan/plan.ts";
+import { inColumn, sizeOf } from "../../../src/report/figures/column.ts";
+import { columnWidth } from "../../../src/report/figures/medium.ts";
+import { outcomeOf } from "../../../src/report/findings/winners.ts";
+import { siteMeanMeasure } from "../../../src/report/series/measures.ts";
+import { flagsOf } from "../../support/flags.ts";
+import { simulatedResult } from "../../support/simulated-result.ts";
+import { baseline, figuresOf, resultOf, run, silent, sourceOf } from "../fixture.ts";
+
+const taking = (id, ms, changes = {}) => run(id, { sites: run(0, { baseMs: ms }).sites, ...changes });
+const entriesOf = (runs) => runs.map((one) => ({ name: one.title.at(-1), runs: [one] }));
+const outcome = (...runs) => outcomeOf(siteMeanMeasure, entriesOf(runs), runs.length);
+
+test.each([
+  [[100, 101, 102, 200], "win", "ABC", 0.49],
+  [[100, 101, 102, 70], "win", "D", 0.3],
+  [[100, 101, 102, 103], "tie", "", null],
+  [[100, 104, 108], "tie", "AB", null],
+])("latencies of %j are a %s of '%s' by %s", (latencies, kind, best, margin) => {
+  expect(outcome(...latencies.map((ms, id) => taking(id, ms)))).toMatchObject({
+    kind,
+    best: best.split(""),
+    margin: margin && expect.closeTo(margin),
+  });
+});
+
+test.each([
+  ["dropped a request", { openLoop: { arrived: 9999, dropped: 1, offeredOpsPerSec: 12_345 } }],
+  ["fell behind", { openLoop: { arrived: 9999, dropped: 0, offeredOpsPerSec: 20_000 } }],
+  ["left a request open", { unknown: 1 }],
+  ["failed a check", { checks: { ...run(0).checks, ledger: false } }],
+  ["did not serve a site", { sites: taking(0, 10).sites.with(4, silent(0).sites[4]) }],
+  ["had no replies", silent(0)],
+])("the fastest run does not win if it %s", (_, changes) => {
+  const runs = [taking(0, 10, changes), taking(1, 100), taking(2, 200)];
+  expect(outcome(...runs)).toMatchObject({ best: ["B"], excluded: ["A"], margin: expect.closeTo(0.5) });
+  expect(outcome(...runs.slice(0, 2))).toMatchObject({ kind: "win", best: ["B"], margin: null });
+});
+
+test("nobody wins if all failed, or if a protocol was not measured", () => {
+  expect(outcome(silent(0), silent(1)).kind).toBe("none");
+  expect(outcomeOf(siteMeanMeasure, entriesOf([taking(0, 10), taking(1, 99)]), 3).kind).toBe("unranked");
+});
+
+const sweptFigures = (axes, runsAt) => {
+  const vary = Object.entries(axes).map(([key, values]) => ({ key, values }));
+  const points = vary.reduce(
+    (all, { key, values }) => all.flatMap((point) => values.map((value) => ({ ...point, [key]: value }))),
+    [{}],
+  );
+  const runs = points.flatMap((varied) => runsAt(varied).map((one) => ({ ...one, varied })));
+  return figuresOf(sourceOf({ ...resultOf(...runs), sweep: { vary } }, []));
+};
+
+test("a map names tied winners together, ignores a baseline, and fits a paper's column", async () => {
+  const map = sweptFigures({ conflict: [0, 0.5, 1], leader: ["best", "worst"], clients: [1, 2] }, ({ conflict, leader }) => [
+    ...[0, 1].map((id) => taking(id, leader === "best" ? 100 : 200)),
+    taking(2, 50 + 100 * conflict),
+    baseline(3, { baseMs: 1 }),
+  ]).find(({ name }) => name === "winners-by-conflict");
+  const row = map.spec.vconcat[1].data.values.filter(({ y, panel }) => y === 2 && panel === "the best leader (Virginia)");
+  expect(row.map(({ best, text }) => [...best, text])).toEqual([
+    ["Protocol C", "50 %"],
+    ["tie"],
+    ["Protocol A", "Protocol B", "33 %"],
+  ]);
+  const [{ svg }] = await inColumn(map);
+  expect(svg).toContain(">Protocol A and Protocol B (tied)<");
+  expect(sizeOf(svg).width).toBeLessThanOrEqual(columnWidth);
+});
+
+test("no figure grows with the sweep, and its title says what it shows", () => {
+  const clients = Array.from({ length: 40 }, (_, index) => index + 1);
+  const figures = sweptFigures({ conflict: [0, 1], clients }, () => [run(0), run(1)]);
+  expect(Math.max(...figures.map(({ spec }) => spec.facet?.sort.length ?? 0))).toBe(24);
+  const { spec } = figures.find(({ name }) => name.startsWith("latency-by-site"));
+  expect(spec.title.text.join(" ")).toContain("(6 of 40 values of clients per site)");
+  expect(spec.facet.sort.at(-1)).toBe("40 clients per site, conflict rate 100 %");
+});
+
+test("conditions take at most two lines, which say if some are left out", () => {
+  const nonDefault = Object.fromEntries(Array.from({ length: 30 }, (_, index) => [`option${index}`, 1]));
+  const [{ spec }] = figuresOf(sourceOf(resultOf(run(0, { nonDefault }))));
+  expect(spec.title.subtitle).toEqual([expect.stringContaining("closed loop"), expect.stringMatching(/see the report\)$/)]);
+});
+
+test("a figure that shows only a leaderless protocol names no leader", () => {
+  const leaderless = run(0, { checks: { ...run(0).checks, leaders: "unknown" } });
+  const figures = sweptFigures({ conflict: [0, 1] }, () => [leaderless, run(1)]);
+  const without = figures.filter(({ spec }) => !spec.title.subtitle.join(" ").includes("leader"));
+  expect(without.map(({ name }) => name)).toEqual(["fast-path-by-conflict"]);
+});
+
+test.each([
+  ["epaxos5-aws-2020", "JP,EU,OR,CA,VA"],
+  ["epaxos5-aws-2020", "EU,JP,VA"],
+  ["epaxos5-aws-2020@EU+JP", "CA,VA,OR"],
+])("in %s with replicas at %s, no leader is faster than the best or slower than the worst", async (topology, sites) => {
+  const flags = { protocol: ["raft"], transport: "sim", topology, sites, clients: "1", warmup: "1s", duration: "1s" };
+  const planWith = (leader) => planOf(flagsOf({ ...flags, leader }), ".");
+  const means = [];
+  for (const site of sites.split(",")) means.push(siteMeanMeasure.of(await simulatedResult(await planWith(site))));
+  const chosen = await Promise.all(["best", "worst"].map(planWith));
+  expect(chosen.map(({ initialLeader }) => means[initialLeader])).toEqual([Math.min(...means), Math.max(...means)]);
+});
