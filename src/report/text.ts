@@ -10,7 +10,6 @@ const format = (options: Intl.NumberFormatOptions): ((value: number) => string) 
 };
 
 const short = format({ maximumSignificantDigits: 3 });
-const rough = format({ maximumSignificantDigits: 2 });
 const precise = format({ minimumSignificantDigits: 3, maximumSignificantDigits: 3 });
 const whole = format({ maximumFractionDigits: 0 });
 

@@ -315,6 +315,8 @@ export interface RunResult extends Verdicts {
   readonly repeat: number;
   /** In a sweep, this run's values of the varied keys. */
   readonly varied?: Varied;
+  /** This is set if `--refine` added the run. Its value is then not among those of `sweep.vary`. */
+  readonly refined?: true;
   readonly pairing?: Pairing;
   readonly durationMs: number;
   /**
