@@ -6,7 +6,7 @@ import { endpointsOf, isOwnOption, type PluginUse } from "./subject.ts";
 
 /** A topology or scenario file is named as it was typed. Its content is in the manifest. */
 export const replayOf = (plan: Plan, run: PlannedRun): string => {
-  const { protocols, workload } = plan;
+  const { protocols, workload, readBy } = plan;
   const { protocol, seed } = run;
   const extra = extraWarmupOf(plan, run);
   const typed = extra === 0 ? plan.typed : { ...plan.typed, warmup: `${(plan.warmup + extra) / 1000}ms` };

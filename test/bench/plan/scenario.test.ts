@@ -105,7 +105,7 @@ describe("a file of another form, YAML or JSON", () => {
     [
       "a field too many",
       "name: one\nstepz: []\nsteps: []\n",
-      /:2:8: no field stepz here \(did you mean steps\?\); allowed: name, summary, steps$/,
+      /:2:8: no field stepz here \(did you mean steps\?\); allowed: name, summary, needs, steps$/,
     ],
     [
       "a step without a time",
