@@ -17,7 +17,9 @@ beforeAll(() => {
 
 describe("paxbench fuzz", () => {
   it.runIf(isLong)("tests several protocols in turn, each with its own options, and fails if any does", async () => {
-    const { code, stdout } = await paxbench("fuzz -p hearsay.mjs,r=raft --set r.preVote=true --seeds 3 --out both --json");
+    const { code, stdout } = await paxbench(
+      "fuzz -p hearsay.mjs,r=raft --set r.preVote=true --seeds 3 --out both --json",
+    );
     const [broken, sound] = JSON.parse(stdout).results;
     expect(code).toBe(1);
     expect(broken.violations[0].replay).not.toContain("preVote");

@@ -8,7 +8,11 @@ import type { RunResult } from "../../src/bench/result/result.ts";
 const environment = environmentNow("none");
 
 /** Simulates one run of the plan in this thread. `onProgress` is called after each virtual second. */
-export const simulatedResult = async (plan: Plan, onProgress = () => {}, run = runsOf(plan)[0]!): Promise<RunResult> => {
+export const simulatedResult = async (
+  plan: Plan,
+  onProgress = () => {},
+  run = runsOf(plan)[0]!,
+): Promise<RunResult> => {
   const { recording, ...rest } = await simulateTask({ plan, run, progress: { postMessage: onProgress } });
   const outcome = { ...rest, recorder: recorderOf(recording), measured: plan.duration };
   return resultOf(plan, run, outcome, environment);

@@ -112,7 +112,11 @@ export const withNeededFlags = async <T>(
   for (;;) {
     const words = Array.from(chosen, flagText);
     try {
-      return await plan({ ...flags, ...Object.fromEntries(chosen), ...(chosen.size > 0 && { chosen: words.join(" ") }) });
+      return await plan({
+        ...flags,
+        ...Object.fromEntries(chosen),
+        ...(chosen.size > 0 && { chosen: words.join(" ") }),
+      });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       const needed = error instanceof NeedsFlags ? Object.entries(error.needed) : [];
@@ -135,7 +139,8 @@ export const withNeededFlags = async <T>(
 const flagText = ([name, value]: readonly [string, string]): string => `--${name} ${value}`;
 
 /** A pipe can be read only once. */
-const isPipe = (path: string | undefined): boolean => path !== undefined && existsSync(path) && !isStored(statSync(path));
+const isPipe = (path: string | undefined): boolean =>
+  path !== undefined && existsSync(path) && !isStored(statSync(path));
 const isStored = (stats: Stats): boolean => stats.isFile() || stats.isDirectory();
 
 /** The flags that describe the file of `--topology`. */

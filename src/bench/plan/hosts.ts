@@ -110,7 +110,10 @@ export const refuseFaults = (plan: Where & Pick<Plan, "protocols" | "durability"
 };
 
 /** A run stays live if it can. Beside a system that syncs its writes, a fair journal does so too. */
-const neededFor = (scenario: Scenario, { transport, protocols }: Pick<Plan, "transport" | "protocols">): NeededFlags => {
+const neededFor = (
+  scenario: Scenario,
+  { transport, protocols }: Pick<Plan, "transport" | "protocols">,
+): NeededFlags => {
   if (refusedStep(scenario, hostLimits.processes, true) !== null) return { transport: "sim" };
   if (transport !== "tcp") return { transport: "tcp" };
   return { durability: protocols.some(({ external }) => external?.durability === "fsync") ? "fsync" : "wal" };

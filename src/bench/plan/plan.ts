@@ -112,7 +112,8 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     sites,
     replicas,
     spares,
-    initialLeader: cluster?.config.initialLeader ?? leaderOf(flags.leader, sites.slice(0, replicas), topology, harness.ask),
+    initialLeader:
+      cluster?.config.initialLeader ?? leaderOf(flags.leader, sites.slice(0, replicas), topology, harness.ask),
     clientsPerSite,
     openLoop,
     ...warmupOf(flags.warmup),

@@ -62,7 +62,12 @@ export const metrics: readonly Metric[] = [
   { name: "dropped", unit: "", better: "less", of: (run) => run.openLoop?.dropped ?? null },
   { name: "unknown", unit: "", better: "less", of: (run) => run.unknown },
   { name: "commitsPerSec", unit: "txn/s", better: "more", of: (run) => run.transactions?.commitsPerSec ?? null },
-  { name: "writeCommitsPerSec", unit: "txn/s", better: "more", of: (run) => run.transactions?.writeCommitsPerSec ?? null },
+  {
+    name: "writeCommitsPerSec",
+    unit: "txn/s",
+    better: "more",
+    of: (run) => run.transactions?.writeCommitsPerSec ?? null,
+  },
   { name: "abortRate", unit: "", better: "less", of: (run) => abortRateOf(run.transactions) },
   { name: "commits", unit: "", better: "more", of: (run) => run.transactions?.commits ?? null },
   ...(["aborts", "retries", "lockWaits", "expiredReads"] as const).map((name): Metric => ({

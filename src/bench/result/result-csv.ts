@@ -80,7 +80,18 @@ const laterColumns: readonly string[] = [
   "busiestPartitionShare",
   "readPaths.snapshot",
   "serializable",
-  ...["commits", "crossGroup", "aborts", "retries", "lockWaits", "expiredReads", "audits", "commitsPerSec", "writeCommits", "writeCommitsPerSec"].map((key) => `transactions.${key}`),
+  ...[
+    "commits",
+    "crossGroup",
+    "aborts",
+    "retries",
+    "lockWaits",
+    "expiredReads",
+    "audits",
+    "commitsPerSec",
+    "writeCommits",
+    "writeCommitsPerSec",
+  ].map((key) => `transactions.${key}`),
 ];
 
 /** Returns the text of `runs.csv`. Each key in `varied` gets a column `vary.<key>`. */

@@ -73,7 +73,10 @@ export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPl
     const planned: SweepPoint[] = [];
     const expanded = pointsOf(flags, axes, shadowed);
     for (const point of expanded)
-      planned.push({ varied: point.varied, plan: await planOfPoint(withoutIdle(point, expanded, shadowed), file, cwd) });
+      planned.push({
+        varied: point.varied,
+        plan: await planOfPoint(withoutIdle(point, expanded, shadowed), file, cwd),
+      });
     return planned;
   });
   return { name: file?.name ?? all.axes.map(({ key }) => key).join("-"), axes, points };
@@ -212,7 +215,8 @@ const movedTo = (lists: readonly string[] | undefined, file: PlanFile): PlanFile
   if (lists === undefined) return file;
   const { replicas: _, leader, topology, ...run } = file.run;
   const keepsLeader =
-    leader !== undefined && lists.every((list) => /^\d+$/.test(leader) || spelled(leader, [...siteList(list), ...leaderPlaces]));
+    leader !== undefined &&
+    lists.every((list) => /^\d+$/.test(leader) || spelled(leader, [...siteList(list), ...leaderPlaces]));
   const keepsTopology = topology !== undefined && !lists.every((list) => lacksSites(topology, list));
   return {
     ...file,

@@ -50,7 +50,10 @@ export default class Test extends Command {
       helpValue: "KEY=VALUE",
       description: "set an option of the protocol; repeatable",
     }),
-    out: Flags.string({ helpValue: "DIR", description: "write test.json, and the failed runs of exec:, to this folder" }),
+    out: Flags.string({
+      helpValue: "DIR",
+      description: "write test.json, and the failed runs of exec:, to this folder",
+    }),
     quiet: { ...quietFlags.quiet, description: "do not list the cases that pass" },
   };
 

@@ -59,7 +59,10 @@ export function stalls(key: string | null, setting: Setting, medium: Medium): To
       ],
     };
   };
-  const notes = ["Circles show the single runs, and lines their median.", ...electionFindings(shown).map(({ text }) => text)];
+  const notes = [
+    "Circles show the single runs, and lines their median.",
+    ...electionFindings(shown).map(({ text }) => text),
+  ];
   return {
     ...frame("Longest stall: every run, and the median", setting, medium, { notes, parts }),
     spacing: medium.paper ? 8 : 14,

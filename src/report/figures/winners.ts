@@ -100,7 +100,8 @@ function cellsOf(
   const labels = new Map(series.flatMap(({ label, runs: own }) => own.map(({ result }) => [result, label] as const)));
   return [...Map.groupBy(runs, (run) => placeOf(run, panelKeys))].flatMap(([name, ofPanel]) => {
     const leaders = distinct(ofPanel.map(({ leader }) => leader));
-    const hidesSite = panelKeys.includes("leader") && leaders.length === 1 && ofPanel[0]!.varied!["leader"] !== leaders[0];
+    const hidesSite =
+      panelKeys.includes("leader") && leaders.length === 1 && ofPanel[0]!.varied!["leader"] !== leaders[0];
     const panel = hidesSite ? `${name} (${leaders[0]})` : name;
     return [...Map.groupBy(ofPanel, (run) => placeOf(run, [key, rowKey]))].map(([position, own]) => {
       const entries = [...Map.groupBy(own, (run) => labels.get(run)!)]
@@ -184,7 +185,10 @@ function axisOf(field: "x" | "y", key: string, values: readonly (string | number
 function explanations({ better }: Measure, cells: readonly Cell[], { runs }: Setting, { paper }: Medium): string[] {
   const ifAny = (applies: (cell: Cell) => boolean, text: string): string[] => (cells.some(applies) ? [text] : []);
   return [
-    ...ifAny(({ margin }) => margin !== null, `Numbers: ${better === "less" ? "lower" : "higher"} than the next best by this much.`),
+    ...ifAny(
+      ({ margin }) => margin !== null,
+      `Numbers: ${better === "less" ? "lower" : "higher"} than the next best by this much.`,
+    ),
     ...ifAny(({ excluded }) => excluded.length > 0, "* Overloaded or failed protocols are left out."),
     ...ifAny(({ limited }) => limited, "† Limited by the load generator."),
     ...ifAny(({ kind }) => kind === "unranked", "? Runs are missing, or too few to rank."),

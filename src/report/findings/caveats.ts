@@ -1,6 +1,13 @@
 /** Findings that a reader must know before trusting a comparison: its conditions, its limits and its warnings. */
 import { readKinds } from "../../sdk/core/read-kind.ts";
-import { cannotSaturate, execNotes, multicastNote, optionsNote, quorumNote, unequalTuning } from "../../bench/result/caveats.ts";
+import {
+  cannotSaturate,
+  execNotes,
+  multicastNote,
+  optionsNote,
+  quorumNote,
+  unequalTuning,
+} from "../../bench/result/caveats.ts";
 import { detectionNote } from "../../bench/result/failure-detection.ts";
 import { percent } from "../../bench/result/percent.ts";
 import { readByIn, type RunResult } from "../../bench/result/result.ts";
@@ -82,7 +89,9 @@ function tolerance(points: readonly Point[]): Finding[] {
 function unbounded(points: readonly Point[]): Finding[] {
   const found = affected(points, cannotSaturate);
   if (found === null) return [];
-  const scope = runsAt(points).every(cannotSaturate) ? ", so this sweep shows no protocol's maximum" : ` in ${found.count}`;
+  const scope = runsAt(points).every(cannotSaturate)
+    ? ", so this sweep shows no protocol's maximum"
+    : ` in ${found.count}`;
   return [{ text: `Without CPU costs (--costs) no replica can saturate${scope}.`, exact: "" }];
 }
 

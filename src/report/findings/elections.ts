@@ -48,7 +48,9 @@ export function electionFindings(points: readonly Point[]): Finding[] {
       return elected === "" ? [] : `${elected} in ${name}`;
     });
     const place = own.length === 1 ? at(own[0]!) : "over all points";
-    return parts.length === 0 ? [] : { text: `${phrase("Last leader elected", place)}: ${parts.join("; ")}.`, exact: "" };
+    return parts.length === 0
+      ? []
+      : { text: `${phrase("Last leader elected", place)}: ${parts.join("; ")}.`, exact: "" };
   });
 }
 

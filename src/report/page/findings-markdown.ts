@@ -22,12 +22,22 @@ export function markdownFindings(sections: readonly Section[], sources: readonly
   return `${blocks.filter((block) => block !== "").join("\n\n")}\n`;
 }
 
-function sectionBlocks({ setting, title, answer, figures: [figure], findings, conditions, certainty }: Section): string[] {
+function sectionBlocks({
+  setting,
+  title,
+  answer,
+  figures: [figure],
+  findings,
+  conditions,
+  certainty,
+}: Section): string[] {
   // The findings state these in full.
   const warnings = warningNotes(namedSeries(setting));
   return [
     `## ${inMarkdown(title)}`,
-    ...(answer === null ? [] : answerBlocks({ ...answer, notes: answer.notes.filter((note) => !warnings.includes(note)) })),
+    ...(answer === null
+      ? []
+      : answerBlocks({ ...answer, notes: answer.notes.filter((note) => !warnings.includes(note)) })),
     figure === undefined ? "" : image(figure),
     findings.flatMap((group) => (group.repeatsTable ? [] : listed(group))).join("\n"),
     inMarkdown(`${conditions}.`),

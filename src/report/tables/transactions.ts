@@ -37,7 +37,9 @@ export function transactionTable(runs: readonly RunResult[]): Table | null {
     rows: shown.map((run) => [
       nameCell(name(run), run),
       ...[...keys.map((key) => String(conditions(run)[key] ?? "–")), run.seed].map(plainCell),
-      ...transactionColumns.map(([key]) => run.transactions![key]).map((count) => (count === undefined ? noCell : numberCell(count))),
+      ...transactionColumns
+        .map(([key]) => run.transactions![key])
+        .map((count) => (count === undefined ? noCell : numberCell(count))),
     ]),
   };
 }

@@ -45,7 +45,9 @@ const listOf = (runs: Runs): string => {
   ];
   const indent = Math.max(...items.map(([title]) => title.length)) + 4;
   const shown = items.flatMap(([title, parts]) =>
-    lines(parts, "   ", terminalWidth() - indent).map((line, at) => (at === 0 ? `  ${title}` : "").padEnd(indent) + line),
+    lines(parts, "   ", terminalWidth() - indent).map(
+      (line, at) => (at === 0 ? `  ${title}` : "").padEnd(indent) + line,
+    ),
   );
   return [nameOf(runs[0]!, runs), ...shown].join("\n");
 };

@@ -66,7 +66,10 @@ export const mediansLine = (rows: readonly (readonly RunResult[])[], form: Form 
  * Returns a cell for each row and a line that explains them, or null without repeats of several protocols. In an open
  * loop the user sets the throughput, so latency is compared. Paired runs have their own table of ratios.
  */
-export const relativeSpeeds = (rows: readonly (readonly RunResult[])[], form: Form = "full"): { cells: string[]; note: string } | null => {
+export const relativeSpeeds = (
+  rows: readonly (readonly RunResult[])[],
+  form: Form = "full",
+): { cells: string[]; note: string } | null => {
   if (rows.length < 2 || rows.some((runs) => rankable(runs).length < 2 || runs[0]!.pairing)) return null;
   const isOpen = rows[0]![0]!.openLoop !== null;
   const measure = isOpen ? p50Measure : throughputMeasure;
@@ -90,6 +93,9 @@ export const relativeSpeeds = (rows: readonly (readonly RunResult[])[], form: Fo
   const ratio = isOpen ? `response p50 of ${name} divided by that of the row` : `throughput as a ratio to ${name}`;
   const few = all.some((one) => one?.isFew) ? "the repeats are too few for their spread, " : "";
   const elected = all.some((one) => one?.doubt) ? "an election decided, " : "";
-  const tie = form === "brief" ? "; ~ marks a tie" : `; ~ marks a tie with ${name}: the ranges overlap, ${few}${elected}or the medians differ by less than ${percent(notable)}`;
+  const tie =
+    form === "brief"
+      ? "; ~ marks a tie"
+      : `; ~ marks a tie with ${name}: the ranges overlap, ${few}${elected}or the medians differ by less than ${percent(notable)}`;
   return { cells, note: `relative: ${ratio}${cells.some((cell) => cell.startsWith("~")) ? tie : ""}` };
 };

@@ -329,7 +329,9 @@ const verdicts = (runs: readonly RunResult[]): string =>
 
 export const remarksOn = (run: RunResult): string[] => [
   ...(run.failed > 0 ? [`${run.failed} requests failed`] : []),
-  ...(run.unknown > 0 ? [`${run.unknown} requests ${run.external ? "got no reply" : "were still open at the end"}`] : []),
+  ...(run.unknown > 0
+    ? [`${run.unknown} requests ${run.external ? "got no reply" : "were still open at the end"}`]
+    : []),
   ...leftOpen(run.faults).flatMap(({ stuck, text }) => (stuck ? [] : [text])),
   ...run.lost.map(({ replica, reason }) => `${nodeNameIn(run, replica)} ${reason}`),
   ...(run.gone.length > 0 ? [`checked without ${goneText(run)}, which was down at the end`] : []),

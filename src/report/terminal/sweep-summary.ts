@@ -69,7 +69,14 @@ export const sweepSummary = (result: ResultFile, form: Form = "full"): string =>
     entries: own.map(({ runs, code }) => ({ name: nameOf(runs[0]!) + (code && ` at ${code}`), runs })),
   }));
   return [
-    headerOf(result.runs, mediansLine(cells.map(({ runs }) => runs), form), form),
+    headerOf(
+      result.runs,
+      mediansLine(
+        cells.map(({ runs }) => runs),
+        form,
+      ),
+      form,
+    ),
     table(header, rows, header.indexOf("ops/s")),
     ...ratios(keys, points, form),
     ...(isBrief

@@ -23,7 +23,10 @@ export const parseShard = (text: string): Shard => {
 };
 
 /** A shard gets a consecutive range of seeds. */
-export const seedsOfShard = (asked: number, { part, of }: Shard = { part: 1, of: 1 }): { skipped: number; seeds: number } => {
+export const seedsOfShard = (
+  asked: number,
+  { part, of }: Shard = { part: 1, of: 1 },
+): { skipped: number; seeds: number } => {
   const skipped = Math.ceil((asked * (part - 1)) / of);
   return { skipped, seeds: Math.ceil((asked * part) / of) - skipped };
 };

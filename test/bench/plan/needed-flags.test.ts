@@ -30,7 +30,12 @@ const swept = async (given: Given, vary: string[], plan?: string) => {
 const node = `exec:${process.execPath}`;
 
 describe("flags that were not given", () => {
-  const late = fileWith("late", { steps: [{ at: "12s", isolate: 0 }, { at: "20s", heal: "all" }] });
+  const late = fileWith("late", {
+    steps: [
+      { at: "12s", isolate: 0 },
+      { at: "20s", heal: "all" },
+    ],
+  });
 
   test.each<[Given, string | undefined]>([
     [{ scenario: "leader-crash" }, "--transport tcp --durability wal"],
@@ -92,7 +97,11 @@ describe("a plan with other protocols", () => {
     ["raft", ["checkQuorum=true", "batch=2"]],
     ["a=raft", ["a.preVote=true", "checkQuorum=true", "batch=2"]],
   ])("keeps the settings that %s takes", async (protocol, set) => {
-    const [plan] = await swept({ protocol: [protocol] }, [], planWith({ "a.preVote": true, checkQuorum: true, batch: 2 }));
+    const [plan] = await swept(
+      { protocol: [protocol] },
+      [],
+      planWith({ "a.preVote": true, checkQuorum: true, batch: 2 }),
+    );
     expect(plan!.typed.set).toEqual(set);
   });
 

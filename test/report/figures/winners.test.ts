@@ -55,12 +55,17 @@ const sweptFigures = (axes, runsAt) => {
 };
 
 test("a map names tied winners together, ignores a baseline, and fits a paper's column", async () => {
-  const map = sweptFigures({ conflict: [0, 0.5, 1], leader: ["best", "worst"], clients: [1, 2] }, ({ conflict, leader }) => [
-    ...[0, 1].map((id) => taking(id, leader === "best" ? 100 : 200)),
-    taking(2, 50 + 100 * conflict),
-    baseline(3, { baseMs: 1 }),
-  ]).find(({ name }) => name === "winners-by-conflict");
-  const row = map.spec.vconcat[1].data.values.filter(({ y, panel }) => y === 2 && panel === "the best leader (Virginia)");
+  const map = sweptFigures(
+    { conflict: [0, 0.5, 1], leader: ["best", "worst"], clients: [1, 2] },
+    ({ conflict, leader }) => [
+      ...[0, 1].map((id) => taking(id, leader === "best" ? 100 : 200)),
+      taking(2, 50 + 100 * conflict),
+      baseline(3, { baseMs: 1 }),
+    ],
+  ).find(({ name }) => name === "winners-by-conflict");
+  const row = map.spec.vconcat[1].data.values.filter(
+    ({ y, panel }) => y === 2 && panel === "the best leader (Virginia)",
+  );
   expect(row.map(({ best, text }) => [...best, text])).toEqual([
     ["Protocol C", "50 %"],
     ["tie"],
@@ -83,7 +88,10 @@ test("no figure grows with the sweep, and its title says what it shows", () => {
 test("conditions take at most two lines, which say if some are left out", () => {
   const nonDefault = Object.fromEntries(Array.from({ length: 30 }, (_, index) => [`option${index}`, 1]));
   const [{ spec }] = figuresOf(sourceOf(resultOf(run(0, { nonDefault }))));
-  expect(spec.title.subtitle).toEqual([expect.stringContaining("closed loop"), expect.stringMatching(/see the report\)$/)]);
+  expect(spec.title.subtitle).toEqual([
+    expect.stringContaining("closed loop"),
+    expect.stringMatching(/see the report\)$/),
+  ]);
 });
 
 test("a figure that shows only a leaderless protocol names no leader", () => {

@@ -11,7 +11,9 @@ import { resultOf, run, sectionsOf, sourceOf, world } from "../fixture.ts";
 import { around, pairedRuns } from "../live-runs.ts";
 
 const useStdout = (isTTY: boolean): void =>
-  void vi.spyOn(process, "stdout", "get").mockReturnValue(Object.create(stdout, { isTTY: { value: isTTY }, columns: { value: 80 } }));
+  void vi
+    .spyOn(process, "stdout", "get")
+    .mockReturnValue(Object.create(stdout, { isTTY: { value: isTTY }, columns: { value: 80 } }));
 const { stdout } = process;
 beforeEach(() => useStdout(true));
 afterEach(() => void vi.restoreAllMocks());
@@ -27,9 +29,17 @@ test("only a terminal without --verbose gets the brief form", () => {
 });
 
 test.each([
-  ["one protocol", [run(0, warned("machine"))], /throughput +12,345 ops\/s\n.* p50 60.0 ms .* p99 .*\n +fast path +81.0 %/],
+  [
+    "one protocol",
+    [run(0, warned("machine"))],
+    /throughput +12,345 ops\/s\n.* p50 60.0 ms .* p99 .*\n +fast path +81.0 %/,
+  ],
   ["four protocols at five sites", world.runs, /^protocol-1 +9,496 +78.0 ms /m],
-  ["paired runs", pairedRuns([around(0.97), around(1.02, 1.1), around(1.3)]), /worse +0.970 .* worse +1.031 .*\n.* unclear 1.020 .*\n.* better +1.300 /],
+  [
+    "paired runs",
+    pairedRuns([around(0.97), around(1.02, 1.1), around(1.3)]),
+    /worse +0.970 .* worse +1.031 .*\n.* unclear 1.020 .*\n.* better +1.300 /,
+  ],
 ])("%s fit on a screen with the report's path and the prompt", (_, runs, figures) => {
   const text = briefSummary(runs);
   expect(text).toMatch(figures);

@@ -255,5 +255,4 @@ export class Measured {
   }
 }
 
-export const forms =
-  "a topology, a matrix, a map of maps, a list of pairs, or a folder of ping files (docs/inputs.md)";
+export const forms = "a topology, a matrix, a map of maps, a list of pairs, or a folder of ping files (docs/inputs.md)";
