@@ -249,7 +249,7 @@ const shapeFor = (sites: readonly string[], groups: GroupCounts | undefined): z.
     .array(step, { error: "allowed: a list of steps, each a time and a fault" })
     .max(inputLimits.steps, { error: `too many steps; allowed: ${inputLimits.steps}` });
   return fields({ name: nameField, summary: text.default(""), needs, steps }).transform(
-    ({ needs: _, ...scenario }) => scenario,
+    ({ needs: _needs, ...scenario }) => scenario,
   );
 };
 

@@ -10,6 +10,7 @@ import { scenarioNames } from "../../../src/bench/plan/scenario.ts";
 import { askedFor } from "../../../src/bench/plan/upgrade.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { runCommand } from "../../support/terminal.ts";
+import { isLong } from "../../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-needed-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -28,6 +29,8 @@ const swept = async (given: Given, vary: string[], plan?: string) => {
   return (await planSweep({ flags: flagsOf(given), typed, vary, plan }, folder)).points.map((point) => point.plan);
 };
 const node = `exec:${process.execPath}`;
+const ycsb = (mix: string) => planned({ protocol: [node], workload: "ycsb", set: [`mix=${mix}`] });
+const planWith = (set: object) => fileWith("plan", { run: { protocol: ["a=raft"], set }, vary: { clients: [1] } });
 
 describe("flags that were not given", () => {
   const late = fileWith("late", {
@@ -83,15 +86,13 @@ describe("flags that were not given", () => {
     expect({ ...short, typed: askedFor(short!) }).toEqual({ ...long, typed: askedFor(long!) });
   });
 
-  test("are named in the header", async () => {
+  test.runIf(isLong)("are named in the header", async () => {
     const line = "run -p raft --costs even --duration 20ms --warmup 20ms --no-report";
     expect((await runCommand(line.split(" "), folder)).stdout).toContain("chosen to fit your flags: --transport sim");
   });
 });
 
 describe("a plan with other protocols", () => {
-  const planWith = (set: object) => fileWith("plan", { run: { protocol: ["a=raft"], set }, vary: { clients: [1] } });
-
   test.each([
     ["epaxos", ["batch=2"]],
     ["raft", ["checkQuorum=true", "batch=2"]],
@@ -127,7 +128,6 @@ describe("a kind of read that only some protocols have", () => {
 });
 
 test("the nodes of exec: take YCSB's load phase, but not its transactions", async () => {
-  const ycsb = (mix: string) => planned({ protocol: [node], workload: "ycsb", set: [`mix=${mix}`] });
   expect((await ycsb("a")).workload.name).toBe("ycsb");
   await expect(ycsb("f")).rejects.toThrow("for txn");
 });
