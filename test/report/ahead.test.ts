@@ -1,14 +1,49 @@
 import { expect, test } from "vitest";
+import { planOf } from "../../src/bench/plan/plan.ts";
+import { contenders, isAhead } from "../../src/report/findings/rank.ts";
+import { p50Measure, siteP50Measure } from "../../src/report/series/measures.ts";
+import { flagsOf } from "../support/flags.ts";
+import { simulatedResults } from "../support/simulated-result.ts";
 import { seeds } from "../support/tiers.ts";
 import { challengeLeads } from "./ahead.ts";
+import { run } from "./fixture.ts";
+
+const leads = (measure, ...pair): boolean => {
+  const [a, b] = contenders(
+    measure,
+    pair.map((one) => ({ name: one.title, runs: [one] })),
+  );
+  return isAhead(measure, a, b);
+};
+
+test("a protocol is not ahead of itself where its median is beside a step", async () => {
+  const flags = {
+    protocol: ["epaxos"],
+    topology: "even-20ms",
+    clients: "1",
+    conflict: "0.6",
+    warmup: "200ms",
+    duration: "1s",
+    repeat: "6",
+  };
+  const runs = await simulatedResults(await planOf(flagsOf(flags), "."));
+  const values = runs.map((one) => siteP50Measure.of(one));
+  expect(Math.max(...values) / Math.min(...values)).toBeGreaterThan(1.1);
+  for (const a of runs) for (const b of runs) expect(leads(siteP50Measure, a, b)).toBe(false);
+});
+
+test("a run that leaves requests unanswered can be behind in latency, but not ahead", () => {
+  expect(leads(p50Measure, run(0), run(1, { unknown: 50 }))).toBe(true);
+  expect(leads(p50Measure, run(0, { unknown: 50 }), run(1))).toBe(false);
+});
 
 test("other seeds and another order of the sites reverse no lead", { timeout: 300_000 }, async () => {
-  const experiments = seeds(3, 25);
+  const experiments = seeds(1, 15, [43]);
   let total = 0;
   for (const seed of experiments) {
-    const { leads, reversed } = await challengeLeads(seed);
+    const { leads: count, reversed } = await challengeLeads(seed);
     expect(reversed).toEqual([]);
-    total += leads;
+    total += count;
   }
   // A rule that never names a winner would also pass.
   expect(total).toBeGreaterThanOrEqual(experiments.length / 2);

@@ -68,9 +68,10 @@ test("tables tell scenarios apart, and sweep and compare show the stall", () => 
   expect(metrics.at(-1)).toMatchObject({ metric: "longestStall", verdict: "better" });
 });
 
+const starved = async (flags: Partial<RunFlags>) =>
+  (await simulated({ duration: "3s", ...flags }))[0].warnings.find(({ rule }) => rule === "starved")?.detail;
+
 test("a slow follower starves its own site alone, and distance starves none", async () => {
-  const starved = async (flags: Partial<RunFlags>) =>
-    (await simulated({ duration: "3s", ...flags }))[0].warnings.find(({ rule }) => rule === "starved")?.detail;
   const slow = { protocol: ["epaxos"], conflict: "0", topology: "even-20ms", scenario: "follower-slow" };
   expect(await starved(slow)).toMatch(/^clients got [\d.]+ ops\/s at \w+, but /);
   expect(await starved({ scenario: undefined, "read-by": "lease", set: ["reads=0.99"] })).toBeUndefined();

@@ -49,10 +49,16 @@ const atBound = (run: RunResult, side: 0 | 1): RunResult => {
   return { ...moved(run, total), sites: run.sites.map((site, index) => moved(site, errors[index]!)) };
 };
 
-/** Random arrivals and pauses give the error of a Poisson count. Other clients are as regular as their latency. */
-const throughputError = ({ openLoop, options }: RunResult, site: SiteResult): number => {
+/**
+ * Random arrivals and pauses give the error of a Poisson count. Other clients are as regular as their latency, but their
+ * replies come in waves, of which the measured window may catch one more or less.
+ */
+const throughputError = ({ openLoop, options, clientsPerSite }: RunResult, site: SiteResult): number => {
   const { count, mean } = site.latencyMs.response;
   if (site.sampling === undefined || mean === 0) return 0;
-  const share = openLoop || options["think"] ? standardErrors / Math.sqrt(count) : 1 - site.sampling.mean[0] / mean;
+  const share =
+    openLoop || options["think"]
+      ? standardErrors / Math.sqrt(count)
+      : 1 - site.sampling.mean[0] / mean + clientsPerSite / count;
   return share * site.throughputOpsPerSec;
 };

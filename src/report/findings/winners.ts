@@ -1,11 +1,10 @@
 /** Decides what a map of winners says about one point of a sweep. */
 import { isGeneratorLimited } from "../../bench/result/caveats.ts";
-import { isBehind } from "../../bench/result/limit.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { type Measure, servedSites } from "../series/measures.ts";
 import { checksThat } from "../verdict.ts";
 import { type Entry, withoutAccidents } from "./points.ts";
-import { contenders, exactly, multiple, ranked } from "./rank.ts";
+import { contenders, exactly, multiple, ranked, shedsLoad } from "./rank.ts";
 
 export interface Outcome {
   /** In a win, the best tie with each other and beat all the rest. With "none", every series is excluded. */
@@ -46,10 +45,6 @@ export function outcomeOf(measure: Measure, entries: readonly Entry[], expected:
   return { ...common, kind: "win", best, margin: leads.length === 0 ? null : Math.min(...leads) };
 }
 
-/** A request without a reply has no latency, so a run that sheds load can look faster than one that serves it. */
-function mayWin(run: RunResult): boolean {
-  const unanswered = run.failed + run.unknown + (run.openLoop?.dropped ?? 0);
-  return run.completed > 0 && unanswered === 0 && !isBehind(run) && checksThat("failed", [run]).length === 0;
-}
+const mayWin = (run: RunResult): boolean => !shedsLoad(run) && checksThat("failed", [run]).length === 0;
 
 const namesOf = (entries: readonly Entry[]): string[] => entries.map(({ name }) => name);
