@@ -8,7 +8,7 @@ import { keysIn, thinned, withRuns } from "../series/excerpt.ts";
 import type { Measure } from "../series/measures.ts";
 import type { Series, Setting } from "../series/setting.ts";
 import { panelName, titleOf, valuesIn, valueText } from "../series/sweep-points.ts";
-import { number, spoken } from "../text.ts";
+import { number } from "../text.ts";
 import { isBaseline } from "../verdict.ts";
 import { advance } from "./font.ts";
 import { hover } from "./hover.ts";
@@ -131,7 +131,7 @@ function textOf({ kind, margin, excluded, limited }: Outcome, width: number): st
   const signs = (excluded.length > 0 ? "*" : "") + (limited ? "†" : "");
   if (kind !== "win") return (kind === "unranked" ? "?" : kind) + signs;
   if (margin === null) return signs;
-  const text = (margin >= 1 ? `${spoken(margin + 1)} ×` : `${Math.round(100 * margin)} %`) + signs;
+  const text = (margin >= 1 ? `${Number((margin + 1).toPrecision(2))} ×` : `${Math.round(100 * margin)} %`) + signs;
   return advance(text, smallestText) > width - 4 ? text.replace(" ", "") : text;
 }
 

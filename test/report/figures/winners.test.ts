@@ -19,11 +19,8 @@ test.each([
   [[100, 101, 102, 103], "tie", "", null],
   [[100, 104, 108], "tie", "AB", null],
 ])("latencies of %j are a %s of '%s' by %s", (latencies, kind, best, margin) => {
-  expect(outcome(...latencies.map((ms, id) => taking(id, ms)))).toMatchObject({
-    kind,
-    best: best.split(""),
-    margin: margin && expect.closeTo(margin),
-  });
+  const found = outcome(...latencies.map((ms, id) => taking(id, ms)));
+  expect([found.kind, found.best.join(""), found.margin?.toFixed(2)]).toEqual([kind, best, margin?.toFixed(2)]);
 });
 
 test.each([
