@@ -143,6 +143,12 @@ describe("a fast path of 100 %", () => {
     expect(await explain("atlas", 7, [])).toEqual([expect.stringMatching(/ with f=1 .* --replicas 5 --set f=2 /)]);
   });
 
+  test.each(["brief", "full"] as const)("is explained once for aliases in the %s form", async (form) => {
+    const plan = await planOf(flagsOf({ protocol: ["a=epaxos", "b=epaxos"], replicas: "3" }), ".");
+    const runs = ["a", "b"].map((protocol) => run(0, { protocol, paths: { fast: 9, slow: 0, fastRate: 1 } }));
+    expect((await fastPathExplainer(plan))(runs, form)).toEqual([expect.stringMatching(/^a, b: .* with 3 replicas /)]);
+  });
+
   test("is not explained if it was chance, if there were no conflicts, or if a fault forced the slow path", async () => {
     expect(await explain("epaxos", 4, [])).toEqual([]);
     expect(await explain("atlas", 5, ["f=2"])).toEqual([]);

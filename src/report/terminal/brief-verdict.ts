@@ -5,15 +5,35 @@ import { skippedChecks, stalenessOf } from "../../bench/result/skipped-checks.ts
 import { withoutRule } from "../../bench/result/warning-rules.ts";
 import { distinct } from "../list.ts";
 import { checksThat, checkTitle, isBaseline, isConclusive, needsSimulator, skipOf } from "../verdict.ts";
+import { violations } from "./summary.ts";
 import { failure, prose } from "./terminal.ts";
 
 export const briefVerdict = (runs: readonly RunResult[]): string[] =>
-  [...Map.groupBy(runs, (run) => verdictOf(run).join(" ")).values()].map((own) => {
+  [...Map.groupBy(runs, keyOf).values()].map((own) => {
     const [mark, text] = verdictOf(own[0]!);
     const scope = scopeOf(own, runs);
     if (mark === "✗") return failure(scope + text);
     return prose(mark === "?" ? `? ${scope}${text}` : `✓ ${scope}${passed(own)}${text}`);
   });
+
+/** Runs share a ✓ only if they passed the same checks, apart from the one that needs a leader. */
+const keyOf = (run: RunResult): string => {
+  const [mark, text] = verdictOf(run);
+  const held = mark === "✓" ? checksThat("held", [run]).filter((check) => check !== "leaders") : [];
+  return [mark, text, ...held].join(" ");
+};
+
+/** Shows the first line of the first violation of each check, because the later ones mostly follow from it. */
+export const briefViolations = (runs: readonly RunResult[]): string[] =>
+  violations(
+    runs.map((run) => ({
+      ...run,
+      violations: [...Map.groupBy(run.violations, ({ check }) => check)].map(([check, [first]]) => ({
+        check,
+        detail: first!.detail.split("\n")[0]!,
+      })),
+    })),
+  );
 
 /** Returns a prefix that names some of the runs, or nothing if they are all. */
 export const scopeOf = (some: readonly RunResult[], all: readonly RunResult[]): string => {
@@ -34,7 +54,6 @@ const verdictOf = (run: RunResult): readonly [mark: "✓" | "✗" | "?", text: s
   return ["✓", guarantee(run) + (length === 0 ? "" : `; ${length} more only in the simulator`)];
 };
 
-/** The counts differ because some checks apply only to protocols with a leader, for example. */
 const passed = (runs: readonly RunResult[]): string => {
   const counts = runs.map((run) => checksThat("held", [run]).length);
   const range = distinct([Math.min(...counts), Math.max(...counts)]).join(" to ");

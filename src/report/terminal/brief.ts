@@ -5,13 +5,13 @@ import { fastShare, type RunResult } from "../../bench/result/result.ts";
 import { faultList } from "../faults.ts";
 import { operationMeasures, sitesDiffer } from "../series/measures.ts";
 import { lines } from "../text.ts";
-import { briefVerdict, scopeOf } from "./brief-verdict.ts";
+import { briefVerdict, briefViolations, scopeOf } from "./brief-verdict.ts";
 import { briefWarnings } from "./brief-warnings.ts";
 import { header } from "./header.ts";
 import { limitCell, limitTitle } from "./limit-column.ts";
 import { accidentCell, latencyOf, marginCell, medianCell, mediansLine, relativeSpeeds } from "./medians.ts";
 import { ratios } from "./ratios.ts";
-import { byProtocol, bySite, nameOf, paragraph, remarksOn, thresholds, violations } from "./summary.ts";
+import { byProtocol, bySite, nameOf, paragraph, remarksOn, thresholds } from "./summary.ts";
 import { figure, table } from "./table.ts";
 import { prose, terminalWidth } from "./terminal.ts";
 
@@ -27,7 +27,7 @@ export const briefSummary = (runs: Runs, notes: readonly string[] = []): string 
     ...ratios([], [{ values: [], entries }], "brief"),
     ...bySite(runs),
     ...paragraph(notes),
-    ...violations(runs),
+    ...briefViolations(runs),
     [...thresholds(runs), ...briefVerdict(runs), ...remarks(runs), ...briefWarnings(runs)].join("\n"),
   ].join("\n\n");
 };
@@ -39,9 +39,10 @@ const listOf = (runs: Runs): string => {
   const items = [
     ["throughput", [marginCell(runs, (run) => run.throughputOpsPerSec, figure, " ops/s")]] as const,
     [runs.some(sitesDiffer) ? "pooled latency" : "latency", latencies] as const,
-    ...Object.entries({ ...optionalCells(runs), [limitTitle]: limitCell }).map(
-      ([title, cell]) => [title, [cell(runs)]] as const,
-    ),
+    ...Object.entries({
+      ...optionalCells(runs),
+      ...(runs.some(({ limit }) => limit) && { [limitTitle]: limitCell }),
+    }).map(([title, cell]) => [title, [cell(runs)]] as const),
   ];
   const indent = Math.max(...items.map(([title]) => title.length)) + 4;
   const shown = items.flatMap(([title, parts]) =>
@@ -85,8 +86,10 @@ const optionalCells = (runs: Runs): Record<string, (repeats: Runs) => string> =>
   const cells: Record<string, (repeats: Runs) => string> = {};
   for (const measure of operationMeasures(runs).filter(({ name }) => name.endsWith("p50")))
     cells[measure.axis.replace(", ms", "")] = (own) => medianCell(own, (run) => measure.of(run), figure, " ms");
-  if (runs.some(({ transactions }) => transactions))
+  if (runs.some(({ transactions }) => transactions)) {
     cells["commits/s"] = (own) => marginCell(own, (run) => run.transactions?.commitsPerSec);
+    cells["write commits/s"] = (own) => marginCell(own, (run) => run.transactions?.writeCommitsPerSec);
+  }
   if (runs.some(({ paths }) => paths))
     cells["fast path"] = (own) => medianCell(own, ({ paths }) => paths && fastShare(paths), alignedPercent);
   if (runs.some(({ faults }) => faults))

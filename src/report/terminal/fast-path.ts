@@ -22,9 +22,11 @@ export const fastPathExplainer = async ({ protocols, replicas }: Plan): Promise<
     });
     return [...Map.groupBy(all, ({ reason }) => reason.because)].map(([because, same]) => {
       const names = same.map(({ use }) => use.name).join(", ");
-      return form === "brief" && protocols.length > 1
-        ? prose(`${names}: always on the fast path, because ${because}`)
-        : lineOf({ ...same[0]!.use, name: names }, same[0]!.reason);
+      const { use, reason } = same[0]!;
+      if (form === "full") return lineOf({ ...use, name: names }, reason);
+      // These flags would also change the other protocols.
+      const remedy = protocols.length === 1 ? `. To see the slow path, use ${flagsOf(reason)}` : "";
+      return prose(`${names}: always on the fast path, because ${because}${remedy}`);
     });
   };
 };
@@ -32,11 +34,16 @@ export const fastPathExplainer = async ({ protocols, replicas }: Plan): Promise<
 /** Faults can force the slow path on any protocol. A workload without a conflict rate may have conflicts too. */
 const isAllFast = ({ paths, conflictRate }: RunResult): boolean => paths?.slow === 0 && conflictRate?.measured !== 0;
 
-const lineOf = ({ name, spec }: SubjectUse, { because, unless: { replicas, options = {} } }: AlwaysFast): string => {
+const flagsOf = ({ unless: { replicas, options = {} } }: AlwaysFast): string => {
   const settings = Object.entries(options).map(([option, value]) => ` --set ${quoted(`${option}=${value}`)}`);
+  return `--replicas ${replicas}${settings.join("")}`;
+};
+
+const lineOf = ({ name, spec }: SubjectUse, reason: AlwaysFast): string => {
+  const { because, unless } = reason;
   // Distances make the simulation short. This topology has five sites.
-  const topology = replicas <= 5 ? " --topology even-20ms" : "";
-  const command = `paxbench run -p ${quoted(spec)} --conflict 0.3 --replicas ${replicas}${settings.join("")} --transport sim${topology}`;
+  const topology = unless.replicas <= 5 ? " --topology even-20ms" : "";
+  const command = `paxbench run -p ${quoted(spec)} --conflict 0.3 ${flagsOf(reason)} --transport sim${topology}`;
   const text = `${name}: the fast path is 100 % at any conflict rate, because ${because}. To see the slow path:`;
   // The command is never folded, so that it can be copied.
   return `${text} ${command}`.length <= terminalWidth() ? `${text} ${command}` : `${prose(text)}\n  ${command}`;

@@ -18,8 +18,11 @@ import { toleranceLine } from "./tolerance.ts";
 
 /** `more` has further lines to append. */
 export const header = (runs: readonly RunResult[], more: readonly string[] = [], form: Form = "full"): string => {
+  const isBrief = form === "brief";
+  // The defaults in which protocols differ concern elections, and the list of non-default options has the rest.
+  const unlike = isBrief && !runs.some(({ faults }) => faults) ? [] : unlikeOptions(runs);
   const all = [
-    lines(headerPhrases(runs), " · ", terminalWidth() - 2).join("\n  "),
+    ...(isBrief ? headerPhrases(runs) : [lines(headerPhrases(runs), " · ", terminalWidth() - 2).join("\n  ")]),
     ...placementLines(runs.flatMap(placementOf)),
     [...terms(runs), ...chosenWarmup(runs)].join(" · "),
     ...distinct(runs.flatMap(({ chosen }) => (chosen === undefined ? [] : `chosen to fit your flags: ${chosen}`))),
@@ -27,7 +30,7 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
     ...distinct(
       runs.filter(({ external, exec }) => external && !exec).map(({ title }) => `${title}: seen by its clients alone`),
     ),
-    ...unlikeOptions(runs).map((line) => `options differ: ${line}`),
+    ...unlike.map((line) => `options differ: ${line}`),
     ...toleranceLine(runs),
     ...traitorNotes(byProtocol(runs)),
     ...detectionNote(byProtocol(runs)),
@@ -38,7 +41,7 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
     ...pairingNote(runs),
     ...more,
   ];
-  return (form === "brief" ? lines(all, " · ", terminalWidth()) : all).map((line) => prose(line)).join("\n");
+  return (isBrief ? lines(all, " · ", terminalWidth()) : all).map((line) => prose(line)).join("\n");
 };
 
 const chosenWarmup = (runs: readonly RunResult[]): string[] => {

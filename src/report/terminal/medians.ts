@@ -32,7 +32,7 @@ export const spreadCell = (runs: readonly RunResult[], of: ValueOf, text = figur
 };
 
 /** Formats several values as "482 ±3%". The margin is rounded up, so that it covers both bounds of `spreadCell`. */
-export const marginCell: typeof spreadCell = (runs, of, text = figure, unit = "") => {
+export const marginCell = (runs: readonly RunResult[], of: ValueOf, text = figure, unit = ""): string => {
   const found = spreadOf(runs, of);
   if (found === null || shownRepeats(runs).length === 1) return medianCell(runs, of, text, unit);
   const { median, low, high } = found;

@@ -3,7 +3,7 @@ import { accidentsText, hadAccident, rankable } from "../../bench/result/acciden
 import { alignedPercent, wholePercent } from "../../bench/result/percent.ts";
 import type { Knee, ResultFile, RunResult, WarningRule } from "../../bench/result/result.ts";
 import { clientLimitOf } from "../../bench/saturation/rule.ts";
-import { briefVerdict } from "./brief-verdict.ts";
+import { briefVerdict, briefViolations } from "./brief-verdict.ts";
 import { briefWarnings } from "./brief-warnings.ts";
 import { reasons } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
@@ -22,7 +22,7 @@ export const saturationSummary = ({ runs, knees = [] }: ResultFile, form: Form =
     ...(form === "brief"
       ? [rules(knees).join("\n"), [...briefVerdict(runs), ...briefWarnings(runs.map(withoutOverload))].join("\n")]
       : [[...rules(knees), ...reasons(runs)].join("\n"), ...sweepWarnings(runs.map(withoutOverload))]),
-    ...violations(runs),
+    ...(form === "brief" ? briefViolations : violations)(runs),
   ].join("\n\n");
 
 /** A ramp overloads the cluster on purpose, and its table and knees say where and why. */

@@ -5,7 +5,7 @@ import { fastShare, type ResultFile, type RunResult } from "../../bench/result/r
 import { operationMeasures, stallMeasure, type Measure } from "../series/measures.ts";
 import { comparedKeys, sweepCells, type SweepCell } from "../series/sweep.ts";
 import { checksThat, checkTitle, isBaseline, isConclusive } from "../verdict.ts";
-import { briefVerdict } from "./brief-verdict.ts";
+import { briefVerdict, briefViolations } from "./brief-verdict.ts";
 import { briefWarnings } from "./brief-warnings.ts";
 import { reasons } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
@@ -82,7 +82,7 @@ export const sweepSummary = (result: ResultFile, form: Form = "full"): string =>
     ...(isBrief
       ? [[...briefVerdict(result.runs), ...briefWarnings(result.runs)].join("\n")]
       : [...uncheckedLines(result.runs), ...sweepWarnings(result.runs)]),
-    ...violations(result.runs),
+    ...(isBrief ? briefViolations : violations)(result.runs),
   ].join("\n\n");
 };
 

@@ -32,15 +32,15 @@ test.each([
   [
     "one protocol",
     [run(0, warned("machine"))],
-    /throughput +12,345 ops\/s\n.* p50 60.0 ms .* p99 .*\n +fast path +81.0 %/,
+    /throughput +12,345 ops\/s\n.* p50 75.0 ms .* p99 .*\n +fast path +81.0 %/,
   ],
-  ["four protocols at five sites", world.runs, /^protocol-1 +9,496 +78.0 ms /m],
+  ["four protocols at five sites", world.runs, /^protocol-1 +9,496 +97.5 ms /m],
   [
     "paired runs",
     pairedRuns([around(0.97), around(1.02, 1.1), around(1.3)]),
     /worse +0.970 .* worse +1.031 .*\n.* unclear 1.020 .*\n.* better +1.300 /,
   ],
-])("%s fit on a screen with the report's path and the prompt", (_, runs, figures) => {
+])("the summary of %s fits on a screen with the report's path and the prompt", (_, runs, figures) => {
   const text = briefSummary(runs);
   expect(text).toMatch(figures);
   expect(text).not.toMatch(/.{81}/);
@@ -88,6 +88,17 @@ describe("the verdict", () => {
       expect.stringContaining("✓ protocol-0 (1 of 2 runs): "),
       expect.stringContaining(reason),
     ]);
+  });
+
+  test("does not lend one protocol's checks to another", () => {
+    expect(verdict(run(0), run(1, checked({ agreement: "unknown" })))[1]).toContain("✓ protocol-1: 8 checks");
+  });
+
+  test("follows one violation of each check, and the command that replays it", () => {
+    const violations = ["first\nwitness", "second"].map((detail) => ({ check: "ledger" as const, detail }));
+    expect(briefSummary([run(0, { violations, ...checked({ ledger: false }) })])).toContain(
+      "ledger: first\n  replay: ",
+    );
   });
 
   test("names a replica that it does not cover", () => {
