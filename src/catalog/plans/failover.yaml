@@ -5,6 +5,8 @@ run:
   transport: sim
   topology: epaxos5-aws-2020
   clients: 2
+  # In a closed loop all clients may wait for lost requests, so that a stall would measure their timeout.
+  rate: 50
   repeat: 10
   set:
     # A client that retries during the outage may get a stored reply, which would split the stall in two.
