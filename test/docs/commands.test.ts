@@ -119,7 +119,7 @@ describe("the planner", () => {
     ["paxbench rnu", /no command rnu/],
     ["npx paxbench check h.jsonl --seeds 3", /no flag --seeds/],
     ["paxbench run --conflict 0.1", /--protocol/],
-    ["paxbench run -p raft --watch --transport tcp --scenario leader-crash", /--durability/],
+    ["paxbench run -p raft --watch --durability none --scenario leader-crash", /--durability/],
     ["paxbench run -p raft --transport sim --watch", /--watch/],
     ["paxbench run -p raft --topology absent.csv", /--topology absent.csv/],
     ["seq 2 | parallel paxbench sweep -p raft --vary nosuch=1,2 --shard {}/2", /: .*nosuch/],

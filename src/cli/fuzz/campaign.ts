@@ -13,6 +13,7 @@ import { limitsFor } from "../../extras/fuzz/sizes.ts";
 import { allowsSteadyLoad } from "../../extras/fuzz/steady.ts";
 import { faultCountOf } from "../../extras/fuzz/timed.ts";
 import { transactionLimitsOf } from "../../extras/fuzz/transaction-flags.ts";
+import { adapterAt } from "../../hosts/external/load.ts";
 import { aliased, isExec, settingsFor } from "../../hosts/plugins/alias.ts";
 import { loadProtocol, resolvePlugin } from "../../hosts/plugins/modules.ts";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
@@ -66,8 +67,9 @@ const timesOnly = ["duration", "faults", "commands"] as const;
 export const campaignsOf = async (given: FuzzFlags): Promise<Campaign[]> => {
   const cwd = process.cwd();
   const named = namedProtocols([given.protocol ?? ""], cwd);
-  if (named.some(({ spec }) => isExec(spec)))
-    throw new UsageError(`--protocol ${given.protocol}: the nodes of exec: are not simulated; allowed: them alone`);
+  for (const { spec } of named.length > 1 ? named : [])
+    if (isExec(spec) || (await adapterAt(spec, cwd)) !== null)
+      throw new UsageError(`--protocol ${spec}: it cannot be simulated; allowed: protocols, or one exec:COMMAND alone`);
   const protocols = named.length > 1 ? await loadProtocols(named, [], cwd) : [];
   if (protocols.length < 2) return [await campaignOf(given)];
   const single = (["case", "diagram"] as const).find((flag) => given[flag] !== undefined);
