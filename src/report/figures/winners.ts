@@ -7,6 +7,7 @@ import { distinct } from "../list.ts";
 import { keysIn, thinned, withRuns } from "../series/excerpt.ts";
 import type { Measure } from "../series/measures.ts";
 import type { Series, Setting } from "../series/setting.ts";
+import { byContrast } from "../series/style.ts";
 import { panelName, titleOf, valuesIn, valueText } from "../series/sweep-points.ts";
 import { number } from "../text.ts";
 import { isBaseline } from "../verdict.ts";
@@ -17,11 +18,12 @@ import { type Medium, partOf, smallestText } from "./medium.ts";
 import { frame, ink, muted } from "./theme.ts";
 
 /** More columns would leave no room for their text in a paper. */
-const most = { columns: 8, rows: 12, panels: 6 };
+const most = { columns: 7, rows: 12, panels: 6 };
 /** These sizes are in px. */
 const cellHeight = 36;
 const markStep = 11;
 const lineHeight = 15;
+const heading = { fontSize: 13, offset: 5, frame: "group" };
 
 /** A cell has its darkest shade from this lead on. */
 const largeLead = 0.5;
@@ -55,37 +57,28 @@ export function winners(measure: Measure, key: string, whole: Setting, medium: M
     .filter(({ panel }) => shown.includes(panel))
     .map((cell) => ({
       ...cell,
-      text: textOf(cell, cellWidth),
+      text: textOf(measure, cell, cellWidth),
       colour: cell.kind === "win" ? colours.get(list(cell.best))! : "white",
-      shade: 0.15 + 0.4 * Math.min(1, (cell.margin ?? largeLead) / largeLead),
+      shade: 0.12 + 0.33 * Math.min(1, (cell.margin ?? largeLead) / largeLead),
       marks: marksOf(cell.best, setting.series, cellWidth),
     }));
-  const headings = names.map((name) => wrap(name, width / boldRatio));
-  const grid = {
-    data: { values: rows },
-    facet: {
-      field: "panel",
-      type: "nominal",
-      sort: shown,
-      title: null,
-      header: { labels: names[0] !== "", labelAnchor: "start", labelExpr: lookUp(names, headings) },
-    },
-    columns,
-    spacing: { column: 20, row: 8 },
-    spec: {
-      width,
-      height,
-      encoding: { x: axisOf("x", key, xs, cellWidth - 3), y: axisOf("y", rowKey, ys.toReversed(), height) },
-      layer: cellLayers,
-    },
-    ...(shown.length % columns !== 0 && { resolve: { axis: { x: "independent" } } }),
-  };
-  const legend = legendOf(rows, setting.series, explanations(measure, rows, setting, medium), width * columns);
+  const x = axisOf("x", key, xs, cellWidth - 3);
+  const y = axisOf("y", rowKey, ys.toReversed(), height);
+  // In a facet within a concatenation, Vega-Lite would draw the marks of all panels into each of them.
+  const concat = shown.map((name, index) => ({
+    ...(name !== "" && { title: { text: wrap(name, width / boldRatio), ...heading } }),
+    width,
+    height,
+    data: { values: rows.filter(({ panel }) => panel === name) },
+    encoding: { x, y: index % columns === 0 ? y : { ...y, axis: null } },
+    layer: cellLayers,
+  }));
+  const legend = legendOf(rows, setting.series, explanations(rows, setting, medium), width * columns);
   const title = `${measure.better === "less" ? "Lowest" : "Highest"} ${measure.title.toLowerCase()}`;
   return {
     ...frame(title, setting, medium, { parts }),
     spacing: 10,
-    vconcat: [legend, grid],
+    vconcat: [legend, { columns, spacing: { column: 20, row: 8 }, align: "each", concat }],
   } as TopLevelSpec;
 }
 
@@ -121,17 +114,18 @@ function coloursOf(cells: readonly Cell[], series: readonly Series[]): Map<strin
   const colours = new Map<string, string>();
   for (const { kind, best } of cells.toSorted((a, b) => a.best.length - b.best.length)) {
     if (kind !== "win" || colours.has(list(best))) continue;
-    const own = series.filter(({ label }) => best.includes(label)).map(({ style }) => style.colour);
+    const own = series.filter(({ label }) => best.includes(label)).map(({ style }) => style.colour).sort(byContrast);
     colours.set(list(best), own.find((colour) => ![...colours.values()].includes(colour)) ?? own[0]!);
   }
   return colours;
 }
 
-function textOf({ kind, margin, excluded, limited }: Outcome, width: number): string {
+function textOf({ better }: Measure, { kind, margin, excluded, limited }: Outcome, width: number): string {
   const signs = (excluded.length > 0 ? "*" : "") + (limited ? "†" : "");
   if (kind !== "win") return (kind === "unranked" ? "?" : kind) + signs;
   if (margin === null) return signs;
-  const text = (margin >= 1 ? `${Number((margin + 1).toPrecision(2))} ×` : `${Math.round(100 * margin)} %`) + signs;
+  const percentage = `${better === "less" ? "−" : "+"}${Math.round(100 * margin)} %`;
+  const text = (margin >= 1 ? `${Number((margin + 1).toPrecision(2))} ×` : percentage) + signs;
   return advance(text, smallestText) > width - 4 ? text.replace(" ", "") : text;
 }
 
@@ -182,12 +176,12 @@ function axisOf(field: "x" | "y", key: string, values: readonly (string | number
   return { field, type: "ordinal", scale: { type: "band", domain: values, padding: 0 }, axis };
 }
 
-function explanations({ better }: Measure, cells: readonly Cell[], { runs }: Setting, { paper }: Medium): string[] {
+function explanations(cells: readonly Cell[], { runs }: Setting, { paper }: Medium): string[] {
   const ifAny = (applies: (cell: Cell) => boolean, text: string): string[] => (cells.some(applies) ? [text] : []);
   return [
     ...ifAny(
       ({ margin }) => margin !== null,
-      `Numbers: ${better === "less" ? "lower" : "higher"} than the next best by this much.`,
+      "Numbers compare the winners with the next best.",
     ),
     ...ifAny(({ excluded }) => excluded.length > 0, "* Overloaded or failed protocols are left out."),
     ...ifAny(({ limited }) => limited, "† Limited by the load generator."),

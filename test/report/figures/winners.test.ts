@@ -60,16 +60,18 @@ test("a map names tied winners together, ignores a baseline, and fits a paper's 
       baseline(3, { baseMs: 1 }),
     ],
   ).find(({ name }) => name === "winners-by-conflict");
-  const row = map.spec.vconcat[1].data.values.filter(
+  const row = map.spec.vconcat[1].concat[0].data.values.filter(
     ({ y, panel }) => y === 2 && panel === "the best leader (Virginia)",
   );
   expect(row.map(({ best, text }) => [...best, text])).toEqual([
-    ["Protocol C", "50 %"],
+    ["Protocol C", "−50 %"],
     ["tie"],
-    ["Protocol A", "Protocol B", "33 %"],
+    ["Protocol A", "Protocol B", "−33 %"],
   ]);
   const [{ svg }] = await inColumn(map);
   expect(svg).toContain(">Protocol A and Protocol B (tied)<");
+  // The legend has three marks, and each of the four rows has three.
+  expect(svg.match(/<path[^>]*fill="#1a1a1a"/g)).toHaveLength(15);
   expect(sizeOf(svg).width).toBeLessThanOrEqual(columnWidth);
 });
 
