@@ -180,7 +180,7 @@ test("non-default options name their series, and leave out what the sweep varies
 
 test("a caption leaves out workload parameters that are off by default", () => {
   const workload = { name: "conflict", conflict: 1, keysPerCommand: 1, reads: 0, valueBytes: 16 };
-  const caption = (changes) => captionOf(figuresOf(sourceOf(resultOf(run(0, { workload, ...changes }))))[0]);
+  const caption = (changes) => sectionsOf(sourceOf(resultOf(run(0, { workload, ...changes }))))[0].conditions;
   expect(caption({ nonDefault: { conflict: 1 } })).toMatch(/workload \(valueBytes 16\).*options: conflict=1$/);
   expect(caption({})).toContain("keysPerCommand 1");
 });

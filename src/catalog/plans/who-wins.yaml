@@ -5,11 +5,12 @@ run:
   transport: sim
   topology: epaxos5-aws-2020
   costs: even
-  duration: 8s
+  # If all commands conflict, EPaxos replies in bursts, which in a shorter run can look like overload.
+  duration: 15s
   # Like EPaxos, the leaders ask only a quorum.
   set: { multipaxos.thrifty: true, raft.thrifty: true, omnipaxos.thrifty: true }
 vary:
   conflict: [0, 0.02, 0.1, 0.3, 0.5, 1]
   # An open loop gives all protocols and sites the same load. With more load, more commands on one key are concurrent.
-  rate: [40, 200, 1000]
+  rate: [30, 150, 750]
   leader: [best, worst]

@@ -114,7 +114,10 @@ function coloursOf(cells: readonly Cell[], series: readonly Series[]): Map<strin
   const colours = new Map<string, string>();
   for (const { kind, best } of cells.toSorted((a, b) => a.best.length - b.best.length)) {
     if (kind !== "win" || colours.has(list(best))) continue;
-    const own = series.filter(({ label }) => best.includes(label)).map(({ style }) => style.colour).sort(byContrast);
+    const own = series
+      .filter(({ label }) => best.includes(label))
+      .map(({ style }) => style.colour)
+      .sort(byContrast);
     colours.set(list(best), own.find((colour) => ![...colours.values()].includes(colour)) ?? own[0]!);
   }
   return colours;
@@ -179,10 +182,7 @@ function axisOf(field: "x" | "y", key: string, values: readonly (string | number
 function explanations(cells: readonly Cell[], { runs }: Setting, { paper }: Medium): string[] {
   const ifAny = (applies: (cell: Cell) => boolean, text: string): string[] => (cells.some(applies) ? [text] : []);
   return [
-    ...ifAny(
-      ({ margin }) => margin !== null,
-      "Numbers compare the winners with the next best.",
-    ),
+    ...ifAny(({ margin }) => margin !== null, "Numbers compare the winners with the next best."),
     ...ifAny(({ excluded }) => excluded.length > 0, "* Overloaded or failed protocols are left out."),
     ...ifAny(({ limited }) => limited, "† Limited by the load generator."),
     ...ifAny(({ kind }) => kind === "unranked", "? Runs are missing, or too few to rank."),

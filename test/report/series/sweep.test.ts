@@ -33,6 +33,7 @@ describe("figures of a sweep", () => {
     const drawn = figuresOf(sourceOf(swept([conflict], byConflict), []));
     expect(drawn.map(({ name }) => name)).toEqual([
       "throughput-by-conflict",
+      "site-mean-mean-by-conflict",
       "p50-by-conflict",
       "p99-by-conflict",
       "p999-by-conflict",
@@ -40,13 +41,14 @@ describe("figures of a sweep", () => {
       "messages-by-conflict",
       "bytes-by-conflict",
       "site-mean-p50-by-conflict",
+      "site-mean-p99-by-conflict",
       "latency-by-site-by-conflict",
       "latency-commit-execute-by-conflict",
     ]);
     expect(pointsIn(drawn[0]!.spec).map(({ series, x }) => `${series} ${x}`)).toEqual(
       [0, 0.5, 1].flatMap((x) => ["A", "B"].map((p) => `Protocol ${p} ${x}`)),
     );
-    expect(new Set(pointsIn(drawn[4]!.spec).map(({ series }) => series))).toEqual(new Set(["Protocol A"]));
+    expect(new Set(pointsIn(drawn[5]!.spec).map(({ series }) => series))).toEqual(new Set(["Protocol A"]));
   });
 
   test("a panel for each value of what else varies", () => {
@@ -97,7 +99,7 @@ describe("figures of a sweep", () => {
       sourceOf({ ...resultOf(...runs), sweep: { vary: [{ key: "topology", values: ["one", "two"] }] } }, []),
     );
     expect((figure!.spec.title as { subtitle: string[] }).subtitle.join(" · ")).toMatch(
-      /topology one or topology two · .* · one or two workload · .* · 1 s after .* or 2 s after /,
+      /sim on one or sim on two · .* · one 0.3 or two 0.3 · 1 s or 2 s /,
     );
   });
 
@@ -105,9 +107,21 @@ describe("figures of a sweep", () => {
     const points = ["a", "b"].flatMap((mix) => [3, 5].map((replicas) => ({ mix, replicas })));
     const drawn = figuresOf(sourceOf(swept([mixes, { key: "replicas", values: [3, 5] }], points), []));
     expect(drawn.map(({ name }) => name)).toEqual(
-      ["throughput", "p50", "p99", "p999", "fast-path", "messages", "bytes", "site-mean-p50", "latency-by-site"].map(
-        (name) => `${name}-by-replicas`,
-      ),
+      [
+        "throughput",
+        "site-mean-mean",
+        "p50",
+        "p99",
+        "p999",
+        "fast-path",
+        "messages",
+        "bytes",
+        "site-mean-p50",
+        "site-mean-p99",
+        "latency-by-site",
+        "winners",
+        "winners-throughput",
+      ].map((name) => `${name}-by-replicas`),
     );
     expect(JSON.stringify(drawn[0]!.spec)).toContain('"type":"bar"');
     expect(drawn[0]!.spec).toMatchObject({ facet: { sort: ["mix a", "mix b"] } });
