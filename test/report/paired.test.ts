@@ -105,9 +105,9 @@ describe("a report of paired runs", () => {
   });
 
   test.each([
-    [1000, "the offered rate", "no clear winner"],
-    [50_000, "slower", "Protocol A"],
-  ])("with %d ops/s offered, throughput is %s", (rate, verdict, winner) => {
+    [1000, "the offered rate", "no clear winner", "Protocol A"],
+    [50_000, "slower", "Protocol A", "no clear winner"],
+  ])("with %d ops/s offered, throughput is %s", (rate, verdict, winner, inLatency) => {
     const openLoop = {
       rateOpsPerSec: rate,
       offeredOpsPerSec: rate,
@@ -121,7 +121,7 @@ describe("a report of paired runs", () => {
     const source = folder(pairedRuns([around(0.97)], { openLoop }));
     expect(ratioRows(source)[0]![4]!.text).toBe(verdict);
     expect(findings(source)).toContain(`Highest throughput: ${winner}`);
-    expect(findings(source)).toContain("Lowest median latency: Protocol A");
+    expect(findings(source)).toContain(`Lowest median latency: ${inLatency}`);
   });
 
   test("keeps its ratios under selections and labels", () => {

@@ -6,6 +6,7 @@ run:
   topology: epaxos5-aws-2020
   clients: 2
   # In a closed loop all clients may wait for lost requests, so that a stall would measure their timeout.
+  # At this rate, pauses of about 130 ms occur between requests anyway.
   rate: 50
   repeat: 10
   set:

@@ -27,7 +27,7 @@ describe("an open loop", () => {
     ).data.values;
     expect(new Set(rows.map(({ series, clock }) => `${series}, ${clock}`)).size).toBe(4);
     expect(rows.map(({ ms }) => ms)).toContain(11);
-    expect(JSON.stringify(figure.spec)).toContain("500 ops/s (poisson arrivals)");
+    expect(JSON.stringify(figure.spec)).toContain("open loop, 500 ops/s");
   });
 
   test("on the page: what was offered, dropped, late, and what a closed loop would show", () => {
