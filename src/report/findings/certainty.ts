@@ -23,7 +23,7 @@ export function certainty(setting: Setting, key: string | null): string {
       ? "A difference within the sampling error of the requests is also a tie, which a longer --duration may resolve."
       : "",
     setting.runs.some(sitesDiffer)
-      ? "The mean of sites averages each site's own percentile, so every site has the same weight. Pooled latency and total throughput favour the sites that send the most requests."
+      ? "The mean of sites averages each site's own mean or percentile, so every site has the same weight. Pooled latency and total throughput favour the sites that send the most requests."
       : "Latency percentiles are over all requests.",
   );
 }

@@ -23,9 +23,9 @@ export interface Crossing extends Crossover {
 export interface Change {
   /** The last point at which the series that fall behind are clearly ahead. */
   readonly from: Point;
-  /** For example, "In throughput, A falls behind B and C between conflict rate 8 and 14 %, near 10 to 12 %.". */
+  /** For example, "In throughput, A falls behind B between conflict rate 8 and 14 %, near 10 to 12 % in these runs.". */
   readonly text: string;
-  /** The same for a table whose column names the key, as in "A falls behind B and C near 10 to 12 % (8 to 14 %)". */
+  /** The same for a table whose column names the key, as in "A falls behind B near 10 to 12 % (8 to 14 %)". */
   readonly brief: string;
 }
 
@@ -112,7 +112,7 @@ function grouped({ noun }: Metric, all: readonly Crossing[], points: readonly Po
     const between = phrase("between", valuesNamed(key!, ends.join(" and ")), withPanels([panel]));
     return {
       from: points.find(({ x }) => x === from)!,
-      text: `In ${noun}, ${head} ${between}${near && `, ${near}`}.`,
+      text: `In ${noun}, ${head} ${between}${near && `, ${near} in these runs`}.`,
       brief: near
         ? `${head} ${near} (${withUnit(key!, ends.join(" to "))})`
         : `${head} between ${withUnit(key!, ends.join(" and "))}`,

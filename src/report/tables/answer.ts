@@ -73,7 +73,7 @@ function crossingCell(crossings: readonly Change[], points: readonly Point[]): s
 
 function crossingNotes({ runs }: Setting, crossings: string): string[] {
   return [
-    ...(crossings.includes(" near ") ? ["brackets give the nearest values at which one side is clearly ahead"] : []),
+    ...(crossings.includes(" near ") ? ["other seeds can move a crossing within the range in brackets"] : []),
     ...(crossings === "" || runs.some(({ refined }) => refined) ? [] : ["sweep --refine narrows the crossings"]),
   ];
 }
