@@ -12,7 +12,7 @@ const wordsOf = (flags: string) => `sweep ${flags} --no-report --quiet --json`.s
 const attempt = (flags: string) => runCommand(wordsOf(flags), folder);
 const sweep = async (flags: string) => {
   const { code, stdout, stderr } = await attempt(flags);
-  expect([code, stderr], flags).toEqual([0, ""]);
+  expect([code, stderr]).toEqual([0, ""]);
   return JSON.parse(stdout);
 };
 
