@@ -37,6 +37,8 @@ export const sweepSummary = (result: ResultFile, form: Form = "full"): string =>
   const outcomes = result.runs.some(({ transactions }) => transactions) ? transactionColumns : [];
   const hasAccidents = result.runs.some(hadAccident);
   const nameOf = protocolNamer(result.runs);
+  // The stall takes the place of the fast path, because both do not fit in 80 columns.
+  const showsPaths = !isBrief || (stalls.length === 0 && result.runs.some(({ paths }) => paths));
   const showsChecks = !isBrief || verdict(result.runs, form) !== "✓";
   const header = [
     ...keys,
@@ -46,7 +48,7 @@ export const sweepSummary = (result: ResultFile, form: Form = "full"): string =>
     "ops/s",
     ...(isBrief ? ["p50, ms", "p99, ms"] : ["response p50, ms", "response p99, ms"]),
     ...apart.map(({ axis }) => axis),
-    "fast path",
+    ...(showsPaths ? ["fast path"] : []),
     ...outcomes.map(([title]) => title),
     ...stalls.map(({ axis }) => (isBrief ? "stall, ms" : axis)),
     ...(limited ? [limitTitle] : []),
@@ -58,7 +60,9 @@ export const sweepSummary = (result: ResultFile, form: Form = "full"): string =>
     ...(severalCodes ? [cell.code] : []),
     ...(hasAccidents ? [accidentCell(cell.runs)] : []),
     ...measured(cell, apart, isBrief ? marginCell : spreadCell),
-    (isBrief ? medianCell : spreadCell)(cell.runs, ({ paths }) => paths && fastShare(paths), alignedPercent),
+    ...(showsPaths
+      ? [(isBrief ? medianCell : spreadCell)(cell.runs, ({ paths }) => paths && fastShare(paths), alignedPercent)]
+      : []),
     ...outcomes.map(([, key, text]) => spreadCell(cell.runs, (run) => run.transactions?.[key], text)),
     ...stalls.map((stall) => (isBrief ? marginCell : spreadCell)(cell.runs, (run) => stall.of(run))),
     ...(limited ? [limitCell(cell.runs)] : []),
