@@ -2,7 +2,7 @@
  * Estimates how close the CPUs were to saturation. Utilization does not show that: a node that batches is busy at any
  * load, and serves more clients with longer turns. Only the work that grows with the number of requests can saturate.
  */
-import type { Work } from "../../cluster/measure/work.ts";
+import type { Work, WorkKind } from "../../cluster/measure/work.ts";
 import type { Costs } from "../../hosts/sim/costs.ts";
 import { nodeNameIn } from "./partitions.ts";
 import type { CpuTime, RunResult } from "./result.ts";
@@ -30,7 +30,8 @@ export interface CpuPressure {
   readonly delay: number;
 }
 
-type Node = CpuTime & { readonly done: Work };
+/** A simulated replica has `costs` of its own if a scenario has slowed it down. */
+type Node = CpuTime & { readonly done: Work; readonly costs?: Costs };
 
 /**
  * A request waits for about this many mean turns of a node. It passes the node twice, finds a turn in progress each
@@ -49,7 +50,8 @@ export const cpuPressureOf = (run: Observed, { cores, batch, loadCosts }: CpuSet
   const commandsGrow = batch > 1 && work.replicas.every(({ done }) => done.request < (done.turn * batch) / 2);
   const shareOf = (node: Node, simulated: Costs | null, isReplica: boolean): number => {
     if (node.cpuMs === 0 || node.done.turn === 0) return 0;
-    if (simulated !== null) return simulatedShare(node, simulated, isReplica && commandsGrow);
+    const unbatched = isReplica && commandsGrow ? unbatchedShare(node, work.replicas) : 1;
+    if (simulated !== null) return simulatedShare(node, node.costs ?? simulated, unbatched);
     return liveShare(node, run.transport === "inproc" ? turnInThreads : turnOverTcp, isReplica);
   };
   const replicas = work.replicas.map((node) =>
@@ -69,12 +71,24 @@ export const cpuPressureOf = (run: Observed, { cores, batch, loadCosts }: CpuSet
 const perTurn = ["turn", "read", "write", "sync"] as const;
 const perCommand = ["receive", "send", "record"] as const;
 
+/**
+ * Returns the share of a replica's messages that multiply with the load. Longer turns reduce only the first message
+ * from each peer in a turn. The peers decide on the others, and an idle peer passes each request on alone.
+ */
+const unbatchedShare = (node: Node, replicas: readonly Node[]): number => {
+  const peers = replicas.filter((peer) => peer !== node);
+  const requests = sum(peers.map(({ done }) => done.request));
+  if (requests === 0 || node.done.receive === 0) return 0;
+  const alone = sum(peers.map(({ done }) => Math.min(done.request, done.turn))) / requests;
+  return alone * Math.max(0, 1 - node.done.read / node.done.receive);
+};
+
 /** The share of a simulated node's CPU time that larger batches would not save. */
-const simulatedShare = ({ done, cpuMs }: Node, costs: Costs, commandsGrow: boolean): number => {
+const simulatedShare = ({ done, cpuMs }: Node, costs: Costs, unbatched: number): number => {
   const inputs = done.receive + done.request;
   if (costs.inputs === 1 || (costs.inputs > 1 && inputs >= (done.turn * costs.inputs) / 2)) return 1;
-  const saved = commandsGrow ? [...perTurn, ...perCommand] : perTurn;
-  return 1 - sum(saved.map((kind) => costs[kind] * done[kind])) / 1000 / cpuMs;
+  const timeOf = (kinds: readonly WorkKind[]): number => sum(kinds.map((kind) => costs[kind] * done[kind])) / 1000;
+  return 1 - (timeOf(perTurn) + (1 - unbatched) * timeOf(perCommand)) / cpuMs;
 };
 
 /**

@@ -1,5 +1,5 @@
 /** Determines what limited the throughput of a run. docs/results.md explains the verdicts. */
-import { cpuPressureOf, type CpuSetup } from "./cpu-pressure.ts";
+import { cpuPressureOf, type CpuPressure, type CpuSetup } from "./cpu-pressure.ts";
 import { nodeNameIn } from "./partitions.ts";
 import { wholePercent } from "./percent.ts";
 import type { Limit, LinkResult, RunResult } from "./result.ts";
@@ -19,6 +19,7 @@ type Observed = Pick<
   | "disks"
   | "links"
   | "faults"
+  | "leaders"
   | "openLoop"
   | "throughputOpsPerSec"
   | "latencyMs"
@@ -40,6 +41,8 @@ export interface Setup extends CpuSetup {
 const full = 0.9;
 /** Above this utilization, or this share of a client's cycle, twice the clients add less than about a third. */
 const [nearlyFull, maxCycleLength] = [0.7, 2 / 3];
+/** From here up to those bounds, twice the clients may add much or little, so no limit is named. */
+const [doubtfulUse, doubtfulCycleLength] = [0.6, 0.5];
 /** The share of its offered load that an open loop must answer. */
 export const answeredOfOffered = 0.95;
 /** Bytes per second that nearly fill the slowest link that a cluster is likely to have, 100 Mbit/s. */
@@ -51,11 +54,13 @@ export const limitOf = (run: Observed, setup: Setup): Limit | null => {
   if (run.external) return outsideLimit(run);
   if (run.work === null && !run.simulated) return null;
   const cycleMs = run.latencyMs.response.mean + (run.openLoop === null ? setup.thinkMs : 0);
+  const pressure = run.work ? cpuPressureOf({ ...run, work: run.work }, setup, cycleMs) : { utilization: 0, delay: 0 };
   const limit =
     networkLimit(run) ??
     clientLinkLimit(run, setup) ??
     blockedWrites(run) ??
-    cpuLimit(run, setup, cycleMs) ??
+    cpuLimit(run, setup, pressure) ??
+    slowLeaderLimit(run, setup, cycleMs) ??
     syncLimit(run, cycleMs);
   if (limit !== null) return limit;
   // A resource may have been saturated between two faults, which means over the whole window do not show.
@@ -63,7 +68,20 @@ export const limitOf = (run: Observed, setup: Setup): Limit | null => {
   // The bandwidth between the machines of a cluster is unknown.
   const maxBytes = Math.max(...(run.work?.replicas ?? []).map(({ done }) => done.byteOut));
   if (!run.simulated && run.machine === null && maxBytes >= (mayFillLink * run.durationMs) / 1000) return null;
+  if (!hasHeadroom(run, setup, pressure)) return null;
   return { by: "latency", detail: `${headroomOf(run)}; ${adviceFor(run, setup)}` };
+};
+
+/** Returns whether twice the load would give clearly more throughput. */
+const hasHeadroom = (run: Observed, { clientLink = 0 }: Setup, { utilization, delay }: CpuPressure): boolean => {
+  const { openLoop, transactions } = run;
+  const link = Math.max(clientLink, busiestLink(run)?.utilization ?? 0);
+  if (transactions && (dominates("lockWaits", transactions) || dominates("aborts", transactions))) return false;
+  if (keptUp(run)) return Math.max(utilization, link) < nearlyFull;
+  // Requests have piled up somewhere, although the clients sent them all.
+  if (openLoop?.dropped === 0) return false;
+  // A batch takes its time on the CPUs and on the link one after the other.
+  return delay < doubtfulCycleLength && Math.max(utilization, delay + link) < doubtfulUse;
 };
 
 /** An open loop answered less than was offered, and by more than the chance of its arrivals explains. */
@@ -101,9 +119,13 @@ const clientLinkLimit = (run: Observed, { clientLink = 0 }: Setup): Limit | null
       }
     : null;
 
-const networkLimit = (run: Observed): Limit | null => {
+const busiestLink = (run: Observed): LinkResult | undefined => {
   const awaited = (run.links ?? []).filter((link) => !isBypassed(link, run));
-  const link = highest(awaited, ({ utilization }) => utilization);
+  return highest(awaited, ({ utilization }) => utilization);
+};
+
+const networkLimit = (run: Observed): Limit | null => {
+  const link = busiestLink(run);
   if (link === undefined || link.utilization < (keptUp(run) ? full : nearlyFull)) return null;
   const used = wholePercent(Math.min(1, link.utilization));
   return { by: "network", detail: `${linkName(link, run)} was ${used} utilized` };
@@ -122,12 +144,13 @@ const blockedWrites = (run: Observed): Limit | null => {
   };
 };
 
-const cpuLimit = (run: Observed, setup: Setup, cycleMs: number): Limit | null => {
+const isSaturated = (run: Observed, { utilization, delay }: CpuPressure): boolean =>
+  keptUp(run) ? utilization >= full : utilization >= nearlyFull || delay >= maxCycleLength;
+
+const cpuLimit = (run: Observed, setup: Setup, pressure: CpuPressure): Limit | null => {
   const { work } = run;
   const replica = highest(work?.replicas ?? [], ({ cpu }) => cpu);
-  if (work === null || replica === undefined) return null;
-  const { utilization, delay } = cpuPressureOf({ ...run, work }, setup, cycleMs);
-  if (keptUp(run) ? utilization < full : utilization < nearlyFull && delay < maxCycleLength) return null;
+  if (work === null || replica === undefined || !isSaturated(run, pressure)) return null;
 
   // Nodes that wait for a core or share a thread are all busy, so CPU time decides between them.
   const nodes = work.replicas.length + work.loads.length;
@@ -144,6 +167,33 @@ const cpuLimit = (run: Observed, setup: Setup, cycleMs: number): Limit | null =>
   return {
     by: "replica",
     detail: `${nodeNameIn(run, replica.replica)} used ${wholePercent(replica.cpu)} of a core${others}${shared}${inTurn}`,
+  };
+};
+
+/**
+ * The step `slow` acts like a higher cost of each input, but is not counted as CPU time. It explains the throughput only
+ * if it lasts for the whole window and hits the leader, because quorums and most clients can avoid another replica.
+ */
+const slowLeaderLimit = (run: Observed, setup: Setup, cycleMs: number): Limit | null => {
+  const { work, costs, faults, leaders, durationMs } = run;
+  // The final heal has the time of the last event in the window, which is slightly before its end.
+  const [event, ...others] = faults?.events.filter(({ atMs }) => atMs < 0.98 * durationMs) ?? [];
+  if (!work || !costs || event?.fault.type !== "slow" || event.atMs > 0 || others.length > 0) return null;
+  const { replica, each } = event.fault;
+  const leader = work.replicas.find((node) => node.replica === replica);
+  if (leader === undefined || leaders?.length !== 1 || leaders[0]!.replica !== replica) return null;
+  const cpuMs = leader.cpuMs + (each * (leader.done.receive + leader.done.request)) / 1000;
+  const slowed = {
+    ...leader,
+    cpuMs,
+    cpu: Math.min(1, cpuMs / durationMs),
+    costs: { ...costs.micros, receive: costs.micros.receive + each },
+  };
+  const replicas = work.replicas.map((node) => (node === leader ? slowed : node));
+  if (!isSaturated(run, cpuPressureOf({ ...run, work: { ...work, replicas } }, setup, cycleMs))) return null;
+  return {
+    by: "replica",
+    detail: `${nodeNameIn(run, leader.replica)}, which the scenario slowed down, was busy ${wholePercent(slowed.cpu)} of the time`,
   };
 };
 
@@ -188,12 +238,9 @@ const headroomOf = (run: Observed): string => {
   return `nothing was saturated (${cpu}${network})`;
 };
 
-const adviceFor = ({ openLoop, transactions, ...run }: Observed, { thinkMs }: Setup): string => {
-  const isContended = transactions && (dominates("lockWaits", transactions) || dominates("aborts", transactions));
-  if (isContended && !keptUp({ ...run, openLoop }))
-    return "many transactions were in each other's way, so more clients may not raise the commits";
-  if (openLoop === null) return `more clients${thinkMs > 0 ? " or shorter pauses" : ""} would raise throughput`;
-  return openLoop.dropped > 0 && isBehind({ ...run, openLoop })
+const adviceFor = (run: Observed, { thinkMs }: Setup): string => {
+  if (run.openLoop === null) return `more clients${thinkMs > 0 ? " or shorter pauses" : ""} would raise throughput`;
+  return isBehind(run)
     ? "more clients or a higher --set outstanding would raise throughput"
     : "--rate set the throughput";
 };

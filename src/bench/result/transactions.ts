@@ -37,5 +37,5 @@ export const abortRateOf = (counts: TransactionResult | undefined): number | nul
  */
 export const dominantShare = 0.25;
 
-export const dominates = (event: "aborts" | "lockWaits" | "expiredReads", counts: TransactionResult): boolean =>
+export const dominates = (event: Exclude<TransactionEvent, "writeCommits">, counts: TransactionResult): boolean =>
   counts[event] > dominantShare * attemptsOf(counts);

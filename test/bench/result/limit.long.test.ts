@@ -18,6 +18,12 @@ writeFileSync(
   JSON.stringify({ name: "long-turns", source: "test", costs: { turn: 1000, request: 1 } }),
 );
 
+const slow = (replica: number, each: string): string => {
+  const name = `slow-${replica}-${each}`;
+  writeFileSync(join(folder, `${name}.json`), JSON.stringify({ name, steps: [{ at: "0s", slow: { replica, each } }] }));
+  return `--costs even-serial --scenario ./${name}.json`;
+};
+
 let runs = 0;
 const measured = async (flags: string, clients: number): Promise<RunResult> => {
   const out = `run-${runs++}`;
@@ -31,6 +37,7 @@ const gain = (from: RunResult, to: RunResult): number => to.throughputOpsPerSec 
 
 test.each([
   ["replica", "--costs ppm", "--topology lan"],
+  ["replica", slow(0, "100us"), slow(0, "10us")],
   ["generator", "--costs ./slow-load.json --set cores=8", "--costs ./slow-load.json"],
   ["network", "--topology lan-100mbps --set valueBytes=1024", "--topology lan-10gbps --set valueBytes=1024"],
 ])("a saturated %s yields to relief, but not to more clients", { timeout: 120_000 }, async (by, flags, relieved) => {
@@ -53,4 +60,8 @@ test("a replica that is always busy with small batches yields to more clients", 
   expect(run.work?.replicas[0]?.cpu).toBeGreaterThan(0.9);
   expect(run.limit?.by).toBe("latency");
   expect(gain(run, await measured("--costs ./long-turns.json", 8))).toBeGreaterThan(1.5);
+});
+
+test("a slow follower is not named as the limit", async () => {
+  expect((await measured(slow(1, "1ms"), 1)).limit).toBeNull();
 });

@@ -71,7 +71,7 @@ describe("a run", () => {
     const { commits, aborts, retries } = contended.transactions;
     expect(commits + aborts - retries).toBe(contended.completed);
     expect(rulesOf(contended)).toContain("aborts");
-    expect(contended.limit.detail).toContain("more clients may not raise the commits");
+    expect(contended.limit).toBeNull();
   });
 
   test("counts neither reads nor failed transfers as write commits", () => {
