@@ -76,7 +76,7 @@ describe("a run", () => {
 
   test("counts neither reads nor failed transfers as write commits", () => {
     const { commits, writeCommits } = contended.transactions;
-    expect(writeCommits).toBe(commits - contended.latencyMs.byOperation.read.count);
+    expect(writeCommits).toBe(commits - 2 * contended.throughputByOperation.read);
   });
 
   test("without conditions retries every abort", () => {
