@@ -32,6 +32,8 @@ export class Inbox implements Actor, CoreUser {
   /** This is null if work takes no time unless the node is slow. */
   readonly #turns: Turns | null;
   #waiting: Input[] = [];
+  /** Turns have taken this many of those inputs. The list is emptied when they have taken all. */
+  #taken = 0;
   /** The extra time of each input on a slow node. */
   #each: Micros = 0;
   #pausedUntil: Micros = 0;
@@ -83,6 +85,7 @@ export class Inbox implements Actor, CoreUser {
     if (this.#endsAt !== null) cores?.give();
     else cores?.leave(this);
     this.#waiting = [];
+    this.#taken = 0;
     this.#pausedUntil = 0;
     this.#endsAt = null;
     this.#generation++;
@@ -113,7 +116,7 @@ export class Inbox implements Actor, CoreUser {
 
   #beginTurn(turns: Turns): void {
     const generation = this.#generation;
-    const inputs = this.#waiting.splice(0, turns.inputs === 0 ? this.#waiting.length : turns.inputs);
+    const inputs = this.#nextInputs(turns.inputs === 0 ? this.#waiting.length : turns.inputs);
     for (const { kind, a, b, payload } of inputs) {
       this.#take(kind, a, b, payload);
       if (this.#generation !== generation) return turns.cores?.give(); // The step has crashed the node.
@@ -122,6 +125,17 @@ export class Inbox implements Actor, CoreUser {
     if (this.#generation !== generation) return turns.cores?.give();
     this.#endsAt = this.#queue.now + work;
     this.#wakeAt(this.#endsAt);
+  }
+
+  /** Removing inputs only when half are taken keeps a turn cheap, however long the queue of an overloaded node is. */
+  #nextInputs(count: number): Input[] {
+    const inputs = this.#waiting.slice(this.#taken, this.#taken + count);
+    this.#taken += inputs.length;
+    if (2 * this.#taken >= this.#waiting.length) {
+      this.#waiting = this.#waiting.slice(this.#taken);
+      this.#taken = 0;
+    }
+    return inputs;
   }
 
   #begin(after: Micros): void {
