@@ -5,8 +5,8 @@ import { maxOutstanding } from "../plan/harness-options.ts";
 import { layoutOf, type Plan } from "../plan/planned.ts";
 import { harnessName, harnessSettings } from "../plan/precedence.ts";
 
-/** This bounds the memory of an overloaded step, in which each open request has a session. */
-const maxOpen = 2 ** 17;
+/** These bound the backlog of an overloaded step. A live cluster must work it off before the checks time out. */
+const [maxSimulated, maxLive] = [2 ** 17, 2 ** 14];
 
 /** Returns a plan whose clients drop nothing while replies take up to `latencyMs`. A limit that the user has set stays. */
 export const allowingLatency = (plan: Plan, latencyMs: number): Plan => {
@@ -16,6 +16,7 @@ export const allowingLatency = (plan: Plan, latencyMs: number): Plan => {
   const clients = (topology?.clients?.length ?? replicas) * clientsPerSite;
   // Little's law gives the mean number of open requests. Twice that leaves room for bursts.
   const needed = (2 * openLoop.rate * Math.min(latencyMs, harness.requestTimeout)) / 1000;
+  const maxOpen = plan.transport === "sim" ? maxSimulated : maxLive;
   const allowed = Math.floor(Math.min(needed, maxOpen, maxClients / layoutOf(plan).ranges) / clients);
   const outstanding = Math.min(Math.max(openLoop.outstanding, allowed), maxOutstanding);
   return {

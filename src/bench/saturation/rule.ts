@@ -27,8 +27,11 @@ export const ruleText = ({ factor, thresholds }: Rule): string => {
  * is it.
  */
 export const brokenBy = (run: RunResult, unloaded: RunResult | null, { factor, thresholds }: Rule): string | null => {
-  const { offeredOpsPerSec: offered, arrived, dropped } = run.openLoop!;
+  const { rateOpsPerSec: rate, offeredOpsPerSec: offered, arrived, dropped } = run.openLoop!;
   if (run.violations.length > 0) return "a check failed";
+  // A load generator that stalls offers less than the rate, by more than the chance of its arrivals explains.
+  if (offered < minAnswered * rate - 4 * Math.sqrt((rate * 1000) / run.durationMs))
+    return `only ${percent(offered / rate)} of the rate was offered`;
   if (run.throughputOpsPerSec < minAnswered * offered)
     return `${percent(run.throughputOpsPerSec / offered)} answered in time`;
   if (dropped > maxDropped * arrived) return `${percent(dropped / arrived)} dropped`;

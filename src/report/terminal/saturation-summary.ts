@@ -43,7 +43,7 @@ const cutShort = ({ protocol, rateOpsPerSec }: Knee, runs: readonly RunResult[])
 /** The step that broke the rule decides what a knee means; if none did, the highest one does. */
 const unsaturated = ({ protocol, brokeAtOpsPerSec, rateOpsPerSec }: Knee, runs: readonly RunResult[]): string => {
   const rate = brokeAtOpsPerSec ?? rateOpsPerSec;
-  const step = rankable(runs).find((run) => run.protocol === protocol && run.varied!["rate"] === rate);
+  const step = rankable(runs).findLast((run) => run.protocol === protocol && run.varied!["rate"] === rate);
   const reason = step && clientLimitOf(step);
   return reason ? `; ${reason}` : "";
 };

@@ -34,6 +34,7 @@ test.each([
   ["latency above a bound of its own", at(25), bound, "response.p99<20ms: 25 ms"],
   ["latency below it, however many times that of the lowest rate", at(19), bound, null],
   ["answers", at(1, { offeredOpsPerSec: 1100 }), knee, "90.9 % answered in time"],
+  ["a stalled generator", at(1, { offeredOpsPerSec: 0, arrived: 0 }), knee, "only 0 % of the rate was offered"],
   ["drops", at(1, { dropped: 11 }), knee, "0.11 % dropped"],
   ["a few drops", at(1, { dropped: 10 }), knee, null],
   ["a verdict", at(1, {}, { violations: [{ check: "ledger", detail: "" }] }), knee, "a check failed"],
