@@ -20,7 +20,7 @@ import { axisOver, fractionOf, rangeOf } from "./value-axis.ts";
 /** If saturation multiplies the latency by more than this, a linear axis would hide the latencies before it. */
 const wideLatencies = 15;
 
-const mostRows = 8;
+const mostRows = 6;
 
 const quantiles = [
   { name: "median", measure: p50Measure },

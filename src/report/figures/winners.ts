@@ -78,7 +78,7 @@ export function winners(measure: Measure, key: string, whole: Setting, medium: M
   return {
     ...frame(title, setting, medium, { parts }),
     spacing: 10,
-    vconcat: [legend, { columns, spacing: { column: 20, row: 8 }, align: "each", concat }],
+    vconcat: [legend, { columns, spacing: { column: 20, row: 14 }, align: "each", concat }],
   } as TopLevelSpec;
 }
 

@@ -160,12 +160,15 @@ function sectionOf(section: Section, drawings: Content["drawings"], protocols: H
   const { title, answer, conditions, certainty, findings, figures, tables } = section;
   const [first = "", ...others] = figures.map((figure) => figureOf(figure, drawings.get(figure.name)!));
   const groups = findings.toSorted((a, b) => Number(a.repeatsTable ?? 0) - Number(b.repeatsTable ?? 0));
+  const table = answer === null ? "" : answerOf(answer);
+  // Where a map comes first, the table is too long to open the section.
+  const [above, below] = figures[0]?.name.startsWith("winners") ? ["", table] : [table, ""];
   return html`<h2>${title}</h2>
-${answer === null ? "" : answerOf(answer)}${protocols}
+${above}${protocols}
 <div class="figures">
 ${first}<div class="prose">${groups.map(findingGroup)}<p class="small">${conditions}<br>${certainty}</p></div>
 </div>
-<div class="figures">
+${below}<div class="figures">
 ${others}</div>
 ${tables.map(tableWithTitle)}
 `;
