@@ -1,5 +1,4 @@
 /** A knee is the protocol's: more open requests do not move it, and a faster cluster does. */
-// oxlint-disable vitest/valid-expect -- the second argument is the command that replays a failure
 import { expect, test } from "vitest";
 import { conditions } from "../../../src/bench/result/conditions.ts";
 import { planAt, saturate } from "../../../src/bench/saturation/saturate.ts";
