@@ -77,9 +77,8 @@ const hasHeadroom = (run: Observed, { clientLink = 0 }: Setup, { utilization, de
   const { openLoop, transactions } = run;
   const link = Math.max(clientLink, busiestLink(run)?.utilization ?? 0);
   if (transactions && (dominates("lockWaits", transactions) || dominates("aborts", transactions))) return false;
-  if (keptUp(run)) return Math.max(utilization, link) < nearlyFull;
-  // Requests have piled up somewhere, although the clients sent them all.
-  if (openLoop?.dropped === 0) return false;
+  // Clients that drop requests wait for replies, as in a closed loop. If others fall behind, requests have piled up.
+  if (openLoop?.dropped === 0) return keptUp(run) && Math.max(utilization, link) < nearlyFull;
   // A batch takes its time on the CPUs and on the link one after the other.
   return delay < doubtfulCycleLength && Math.max(utilization, delay + link) < doubtfulUse;
 };

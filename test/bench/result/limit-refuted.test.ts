@@ -17,7 +17,7 @@ const relief = { replica: { costs: 0.25 }, network: { bandwidth: 4 } };
 
 test("twice the load helps if latency is the limit, and otherwise relief does", { timeout: 300_000 }, async () => {
   const verdicts = [];
-  for (const seed of seeds(5, 30)) {
+  for (const seed of seeds(5, 30, [3033])) {
     const { loaded, remove } = drawnCluster(seed);
     const run = await measured(loaded());
     const by = run.limit?.by;
