@@ -22,6 +22,7 @@ type Observed = Pick<
   | "leaders"
   | "openLoop"
   | "throughputOpsPerSec"
+  | "timeline"
   | "latencyMs"
   | "sites"
   | "replicas"
@@ -83,14 +84,35 @@ const hasHeadroom = (run: Observed, { clientLink = 0 }: Setup, { utilization, de
   return delay < doubtfulCycleLength && Math.max(utilization, delay + link) < doubtfulUse;
 };
 
+type Load = Pick<Observed, "openLoop" | "throughputOpsPerSec" | "timeline">;
+
 /** An open loop answered less than was offered, and by more than the chance of its arrivals explains. */
-export const isBehind = ({
-  openLoop,
-  throughputOpsPerSec,
-}: Pick<Observed, "openLoop" | "throughputOpsPerSec">): boolean => {
-  if (openLoop === null || openLoop.arrived === 0) return false;
-  const answered = throughputOpsPerSec / openLoop.offeredOpsPerSec;
-  return answered < answeredOfOffered && openLoop.arrived * (1 - answered) > 3 * Math.sqrt(openLoop.arrived);
+export const isBehind = (run: Load): boolean =>
+  run.openLoop !== null &&
+  run.throughputOpsPerSec < answeredOfOffered * run.openLoop.offeredOpsPerSec &&
+  backlogOf(run) > 3 * Math.sqrt(run.openLoop.arrived);
+
+/**
+ * Returns by how many requests an open loop fell behind. If replies come in bursts, the window may end just before one,
+ * so one burst is deducted. Both halves of the window must have such a burst, which rules out the end of a single stall.
+ */
+export const backlogOf = ({ openLoop, throughputOpsPerSec, timeline: { completed, windowMs } }: Load): number => {
+  const { arrived, dropped, offeredOpsPerSec } = openLoop!;
+  const missing = arrived * (1 - throughputOpsPerSec / offeredOpsPerSec);
+  if (dropped > 0) return missing;
+  const gains = completed.map((replies) => replies - (offeredOpsPerSec * windowMs) / 1000);
+  const middle = Math.floor(gains.length / 2);
+  return missing - Math.min(largestBurst(gains.slice(0, middle)), largestBurst(gains.slice(middle)));
+};
+
+/** Returns the largest sum of consecutive positive gains. */
+const largestBurst = (gains: readonly number[]): number => {
+  let [burst, largest] = [0, 0];
+  for (const gain of gains) {
+    burst = gain > 0 ? burst + gain : 0;
+    largest = Math.max(largest, burst);
+  }
+  return largest;
 };
 
 /** If an open loop kept up, the offered rate determined the throughput, however long requests took. */

@@ -1,5 +1,6 @@
 /** The rule that decides whether a protocol sustained a rate, and the explanation if it did not. */
 import { isGeneratorLimited } from "../result/caveats.ts";
+import { backlogOf } from "../result/limit.ts";
 import { percent } from "../result/percent.ts";
 import type { RunResult } from "../result/result.ts";
 import { checkThresholds, type Threshold } from "../result/threshold.ts";
@@ -32,7 +33,7 @@ export const brokenBy = (run: RunResult, unloaded: RunResult | null, { factor, t
   // A load generator that stalls offers less than the rate, by more than the chance of its arrivals explains.
   if (offered < minAnswered * rate - 4 * Math.sqrt((rate * 1000) / run.durationMs))
     return `only ${percent(offered / rate)} of the rate was offered`;
-  if (run.throughputOpsPerSec < minAnswered * offered)
+  if (run.throughputOpsPerSec < minAnswered * offered && backlogOf(run) > 0)
     return `${percent(run.throughputOpsPerSec / offered)} answered in time`;
   if (dropped > maxDropped * arrived) return `${percent(dropped / arrived)} dropped`;
   const missed = checkThresholds(thresholds, run).find(({ held }) => !held);

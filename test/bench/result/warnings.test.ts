@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { createRandom, type Random } from "../../../src/sdk/core/random.ts";
 import { noTransactions, type TransactionCounts } from "../../../src/cluster/measure/transactions.ts";
+import { isBehind } from "../../../src/bench/result/limit.ts";
 import type { PartitionResult } from "../../../src/bench/result/partitions.ts";
 import { warningsOf } from "../../../src/bench/result/warnings.ts";
 import type { OpenLoopResult, RunResult } from "../../../src/bench/result/result.ts";
@@ -9,6 +10,7 @@ import { noLatency, run } from "../../report/fixture.ts";
 /** 10,000 operations in 10 s, all sent in time. */
 const open = (changes: Partial<OpenLoopResult> = {}): Partial<RunResult> => ({
   throughputOpsPerSec: 1000,
+  ...windows(steady),
   openLoop: {
     rateOpsPerSec: 1000,
     arrivals: "poisson",
@@ -24,6 +26,18 @@ const open = (changes: Partial<OpenLoopResult> = {}): Partial<RunResult> => ({
 
 const steady = Array.from({ length: 100 }, () => 100);
 const windows = (completed: readonly number[]): Partial<RunResult> => ({ timeline: { windowMs: 100, completed } });
+
+const bursts = (size: number): number[] => steady.map((_, index) => (index % 13 === 0 && index > 0 ? size : 0));
+
+test.each([
+  ["bursts that clear the backlog", bursts(1300), 0, false],
+  ["bursts that leave more behind each time", bursts(1100), 0, true],
+  ["bursts with dropped requests", bursts(1300), 900, true],
+  ["a stall that ends and one that does not", [...steady].fill(0, 10, 20).with(20, 1100).fill(0, 90), 0, true],
+])("whether an open loop is behind: %s", (_, completed, dropped, expected) => {
+  const throughputOpsPerSec = completed.reduce((a, b) => a + b) / 10;
+  expect(isBehind(run(0, { ...open({ dropped }), ...windows(completed), throughputOpsPerSec }))).toBe(expected);
+});
 
 const pathsWith = (requests: number, commands: number): RunResult["paths"] => ({
   fast: 1,

@@ -11,6 +11,7 @@ const at = (p99: number, loop: Partial<OpenLoopResult> = {}, changes: Partial<Ru
   run(0, {
     latencyMs: { commit: noLatency, execute: noLatency, response: { ...noLatency, count: 100, p99 } },
     throughputOpsPerSec: 1000,
+    timeline: { windowMs: 100, completed: [] },
     openLoop: {
       rateOpsPerSec: 1000,
       arrivals: "poisson",
@@ -25,6 +26,7 @@ const at = (p99: number, loop: Partial<OpenLoopResult> = {}, changes: Partial<Ru
     ...changes,
   });
 
+const timeline = { windowMs: 1000, completed: [0, 0, 3000, 0, 0, 3000, 0, 0, 3000, 0] };
 const knee = { factor: 10, thresholds: [] };
 const bound = { factor: 10, thresholds: [parseThreshold("response.p99<20ms")] };
 
@@ -34,6 +36,7 @@ test.each([
   ["latency above a bound of its own", at(25), bound, "response.p99<20ms: 25 ms"],
   ["latency below it, however many times that of the lowest rate", at(19), bound, null],
   ["answers", at(1, { offeredOpsPerSec: 1100 }), knee, "90.9 % answered in time"],
+  ["a window that ends before a burst", at(1, {}, { timeline, throughputOpsPerSec: 900 }), knee, null],
   ["a stalled generator", at(1, { offeredOpsPerSec: 0, arrived: 0 }), knee, "only 0 % of the rate was offered"],
   ["drops", at(1, { dropped: 11 }), knee, "0.11 % dropped"],
   ["a few drops", at(1, { dropped: 10 }), knee, null],

@@ -15,6 +15,7 @@ const ramp: Ramp = {
 const measured = (rate: number, capacity: number, changes: Partial<RunResult> = {}): RunResult =>
   run(0, {
     throughputOpsPerSec: Math.min(rate, capacity),
+    timeline: { windowMs: 100, completed: [] },
     openLoop: {
       rateOpsPerSec: rate,
       arrivals: "poisson",
