@@ -273,21 +273,26 @@ function isBest(point: Point, column: string, who: string, notes: string): boole
   const isExplained = winners.length === 1 || notes !== "";
   if (!isExplained && new Set(values.map(printed)).size > 1) return false;
 
-  return notes.split(/, (?=\d)/).every((note) => {
-    if (note === "") return true;
-    if (note === "all equal") return new Set(values.map(printed)).size === 1;
-    const within = /^within ([\d,]+) % of each other$/.exec(note);
-    if (within) return Math.max(...values) <= Math.min(...values) * (1 + numberOf(within[1]!) / 100) + 1e-9;
-    const [, from, to = from, unit, next] = /^([\d.,]+)(?: to ([\d.,]+))? (% above|% below|times|\S+)(.*)$/.exec(note)!;
-    const [low, high] = [from!, to!].map(numberOf) as [number, number];
-    if (next === "") return Math.min(...values.map(printed)) >= low && Math.max(...values.map(printed)) <= high;
-    const second = valueOf(point, rest[0]!, column);
-    if (!tokens(next!).every((name) => printed(valueOf(point, name, column)) === printed(second))) return false;
-    // A single number is rounded to its last digit. A range has to contain every value.
-    const slack = low < high ? 1e-6 : unit === "times" ? 0.0501 : 0.501;
-    return values.every((value) => {
-      const lead = unit === "times" ? value / second : (value / second - 1) * (unit === "% above" ? 100 : -100);
-      return lead >= low - slack && lead <= high + slack;
+  return notes
+    .replace(", order uncertain", "")
+    .split(/, (?=\d)/)
+    .every((note) => {
+      if (note === "") return true;
+      if (note === "all measured equal") return new Set(values.map(printed)).size === 1;
+      const within = /^measured within ([0-5]) % of each other$/.exec(note) ?? /^up to (\d+) % apart$/.exec(note);
+      if (within) return Math.max(...values) <= Math.min(...values) * (1 + numberOf(within[1]!) / 100) + 1e-9;
+      const [, from, to = from, unit, next] = /^([\d.,]+)(?: to ([\d.,]+))? (% above|% below|times|\S+)(.*)$/.exec(
+        note,
+      )!;
+      const [low, high] = [from!, to!].map(numberOf) as [number, number];
+      if (next === "") return Math.min(...values.map(printed)) >= low && Math.max(...values.map(printed)) <= high;
+      const second = valueOf(point, rest[0]!, column);
+      if (!tokens(next!).every((name) => printed(valueOf(point, name, column)) === printed(second))) return false;
+      // A single number is rounded to its last digit. A range has to contain every value.
+      const slack = low < high ? 1e-6 : unit === "times" ? 0.0501 : 0.501;
+      return values.every((value) => {
+        const lead = unit === "times" ? value / second : (value / second - 1) * (unit === "% above" ? 100 : -100);
+        return lead >= low - slack && lead <= high + slack;
+      });
     });
-  });
 }

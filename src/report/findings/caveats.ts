@@ -1,5 +1,6 @@
 /** Findings that a reader must know before trusting a comparison: its conditions, its limits and its warnings. */
 import { readKinds } from "../../sdk/core/read-kind.ts";
+import { accidentOf } from "../../bench/result/accidents.ts";
 import {
   cannotSaturate,
   execNotes,
@@ -124,8 +125,13 @@ function silentSites(points: readonly Point[]): Finding[] {
   ];
 }
 
+/** Returns the warnings among the caveats that the report's opening notices state too. */
+export function accidentCaveats(setting: Setting, key: string | null): string[] {
+  return warnings(pointsOf(setting, key)).flatMap(({ text, isAccident }) => (isAccident ? [text] : []));
+}
+
 /** The line about the bottleneck covers the warning about the generator. */
-function warnings(points: readonly Point[]): Finding[] {
+function warnings(points: readonly Point[]): (Finding & { readonly isAccident: boolean })[] {
   const rules = distinct(runsAt(points).flatMap((run) => run.warnings.map(({ rule }) => rule)));
   return rules
     .filter((rule) => rule !== "generator")
@@ -138,6 +144,7 @@ function warnings(points: readonly Point[]): Finding[] {
       return {
         text: `Warning in ${count}${example}: ${brief[0]!}.`,
         exact: `${locations}${condition}.`,
+        isAccident: runs.every(({ run }) => accidentOf(run) === rule),
       };
     });
 }

@@ -8,7 +8,17 @@ import type { Measure } from "../series/measures.ts";
 import type { Finding } from "./finding.ts";
 import { type Metric, throughput } from "./metrics.ts";
 import { affected, at, byPanel, type Point, where, withoutAccidents, withUnit } from "./points.ts";
-import { type Contender, contenders, doubtOf, exactly, medians, multiple, ranked, type Ranking } from "./rank.ts";
+import {
+  type Contender,
+  contenders,
+  doubtOf,
+  exactly,
+  medians,
+  multiple,
+  notable,
+  ranked,
+  type Ranking,
+} from "./rank.ts";
 import { amount, atMost, capitalized, list, lookEqual, phrase, range } from "./words.ts";
 
 /** With more panels that differ in their leaders, a sentence covers points of any panels, and may only count them. */
@@ -113,14 +123,15 @@ function details(measure: Measure, own: readonly Standing[], isBrief: boolean): 
   return isBrief && ahead.length > 0 ? ahead : [...notes, ...ahead];
 }
 
-/** Says how far apart the leaders are at most, since a tie does not mean that their values are equal. */
+/** Says how far apart the leaders were measured. A tie may only mean that the runs cannot tell them apart. */
 function closeness(measure: Measure, rankings: readonly Ranking[], isTie: boolean): string[] {
   const values = rankings.map(({ leaders }) => medians(leaders));
-  if (values.every(lookEqual)) return isTie ? ["all equal"] : [];
+  if (values.every(lookEqual)) return isTie ? ["all measured equal"] : [];
   const widest = Math.max(
     ...rankings.flatMap(({ leaders }) => leaders.flatMap((a) => leaders.map((b) => multiple(a, b) - 1 || 0))),
   );
-  return [widest < 1 ? `within ${atMost(widest)} of each other` : amount(measure, values.flat())];
+  if (widest <= notable) return [`measured within ${atMost(widest)} of each other`];
+  return [`${widest < 1 ? `up to ${atMost(widest)} apart` : amount(measure, values.flat())}, order uncertain`];
 }
 
 /** Compares each leader with the best of the others at each point. That series can be named for a single point. */

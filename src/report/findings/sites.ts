@@ -5,7 +5,7 @@ import type { Finding } from "./finding.ts";
 import { located, type Standing, standings } from "./leaders.ts";
 import type { Metric } from "./metrics.ts";
 import { at, type Point, runsAt, where } from "./points.ts";
-import { type Contender, contenders, exactly, isAhead, isBetter, medians } from "./rank.ts";
+import { type Contender, contenders, exactly, isAhead, isBetter, medians, shedsLoad } from "./rank.ts";
 import { amount, capitalized, list, lookEqual } from "./words.ts";
 
 /** A case at one point. The one with the highest `weight` stands for its point. */
@@ -62,7 +62,7 @@ function pooledCases(metric: Metric, { point, all, ranking }: Standing): Case[] 
       const ms = (value: number): string => amount(measure, [value]);
       const isNeverWorse = sites.every(({ values }) => {
         const [ours, theirs] = [values.get(a.name), values.get(b.name)];
-        return theirs === undefined || (ours !== undefined && !looksBetter(measure, theirs, ours));
+        return theirs === undefined || (ours !== undefined && isNoSlower(ours, theirs));
       });
       return [
         {
@@ -75,6 +75,12 @@ function pooledCases(metric: Metric, { point, all, ranking }: Standing): Case[] 
       ];
     }),
   );
+}
+
+/** A tie does not show this, because it may only mean that the requests were too few to tell. */
+function isNoSlower(a: Contender, b: Contender): boolean {
+  const [worst, best] = [a.reach.high, b.reach.low];
+  return !a.runs.some(shedsLoad) && (worst < best || lookEqual([worst, best]));
 }
 
 /** Returns true if `a` is better in the digits that the tables print. */

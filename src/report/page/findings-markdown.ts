@@ -1,5 +1,6 @@
 /** Formats a report's findings as Markdown. */
 import { type Figure, metaOf } from "../figures/figures.ts";
+import { accidentCaveats } from "../findings/caveats.ts";
 import type { FindingGroup } from "../findings/finding.ts";
 import { notices } from "../findings/verdict.ts";
 import { namedSeries, warningNotes } from "../series/notes.ts";
@@ -8,7 +9,7 @@ import type { Answer } from "../tables/answer.ts";
 import { kneeAnswer } from "../tables/knees.ts";
 import { markdownTable } from "../tables/table.ts";
 import { inMarkdown } from "../text.ts";
-import { hasFindings, type Section } from "./sections.ts";
+import { hasFindings, opensWithMap, type Section } from "./sections.ts";
 
 /** Returns the text of `findings.md`, in the order of the page. Below each sentence are the numbers that support it. */
 export function markdownFindings(sections: readonly Section[], sources: readonly Source[]): string {
@@ -22,24 +23,18 @@ export function markdownFindings(sections: readonly Section[], sources: readonly
   return `${blocks.filter((block) => block !== "").join("\n\n")}\n`;
 }
 
-function sectionBlocks({
-  setting,
-  title,
-  answer,
-  figures: [figure],
-  findings,
-  conditions,
-  certainty,
-}: Section): string[] {
+function sectionBlocks(section: Section): string[] {
+  const { setting, key, title, answer, figures, findings, conditions, certainty } = section;
   // The findings state these in full.
   const warnings = warningNotes(namedSeries(setting));
+  const table =
+    answer === null ? [] : answerBlocks({ ...answer, notes: answer.notes.filter((note) => !warnings.includes(note)) });
+  const figure = figures.slice(0, 1).map(image);
+  const stated = accidentCaveats(setting, key);
   return [
     `## ${inMarkdown(title)}`,
-    ...(answer === null
-      ? []
-      : answerBlocks({ ...answer, notes: answer.notes.filter((note) => !warnings.includes(note)) })),
-    figure === undefined ? "" : image(figure),
-    findings.flatMap((group) => (group.repeatsTable ? [] : listed(group))).join("\n"),
+    ...(opensWithMap(section) ? [...figure, ...table] : [...table, ...figure]),
+    findings.flatMap((group) => (group.repeatsTable ? [] : listed(group, stated))).join("\n"),
     inMarkdown(`${conditions}.`),
     inMarkdown(certainty),
     ...findings.flatMap((group) =>
@@ -57,9 +52,10 @@ function answerBlocks(answer: Answer): string[] {
   return [markdownTable(answer), inMarkdown(answer.notes.join(" · "))];
 }
 
-function listed({ items, exact }: FindingGroup): string[] {
-  return items.flatMap((item, index) => [
-    `- ${inMarkdown(item)}`,
-    ...(exact[index] ? [`  - ${inMarkdown(exact[index])}`] : []),
-  ]);
+function listed({ items, exact }: FindingGroup, omitted: readonly string[] = []): string[] {
+  return items.flatMap((item, index) =>
+    omitted.includes(item)
+      ? []
+      : [`- ${inMarkdown(item)}`, ...(exact[index] ? [`  - ${inMarkdown(exact[index])}`] : [])],
+  );
 }

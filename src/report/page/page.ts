@@ -10,7 +10,7 @@ import { kneeTable, nodeTable, openLoopTable, warningNotice } from "../tables/lo
 import type { Answer } from "../tables/answer.ts";
 import { kneeAnswer } from "../tables/knees.ts";
 import type { NarrowDrawing } from "./narrow.ts";
-import type { Section } from "./sections.ts";
+import { opensWithMap, type Section } from "./sections.ts";
 import { namedRuns } from "../series/notes.ts";
 import { namer } from "../series/setting.ts";
 import { allRuns, type Source, sourceName } from "../series/source.ts";
@@ -161,8 +161,7 @@ function sectionOf(section: Section, drawings: Content["drawings"], protocols: H
   const [first = "", ...others] = figures.map((figure) => figureOf(figure, drawings.get(figure.name)!));
   const groups = findings.toSorted((a, b) => Number(a.repeatsTable ?? 0) - Number(b.repeatsTable ?? 0));
   const table = answer === null ? "" : answerOf(answer);
-  // Where a map comes first, the table is too long to open the section.
-  const [above, below] = figures[0]?.name.startsWith("winners") ? ["", table] : [table, ""];
+  const [above, below] = opensWithMap(section) ? ["", table] : [table, ""];
   return html`<h2>${title}</h2>
 ${above}${protocols}
 <div class="figures">
