@@ -5,7 +5,7 @@ run:
   transport: sim
   topology: epaxos5-aws-2020
   costs: even
-  # If all commands conflict, EPaxos replies in bursts, which in a shorter run can look like overload.
+  # If all commands conflict, EPaxos replies in bursts, which in a shorter run distort its throughput.
   duration: 15s
   # Like EPaxos, the leaders ask only a quorum.
   set: { multipaxos.thrifty: true, raft.thrifty: true, omnipaxos.thrifty: true }

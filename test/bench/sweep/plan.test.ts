@@ -8,6 +8,7 @@ import { capacityWarning } from "../../../src/bench/sweep/capacity.ts";
 import { loadPlan, planNames, planSummary } from "../../../src/bench/sweep/plan-file.ts";
 import { planSweep, sweepJobs } from "../../../src/bench/sweep/plan.ts";
 import { flagsOf } from "../../support/flags.ts";
+import { simulatedResult } from "../../support/simulated-result.ts";
 import { everyNth, isLong } from "../../support/tiers.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-sweep-"));
@@ -224,4 +225,10 @@ it.each(
   const isExempt = points.every(({ plan }) => plan.typed["read-by"] !== undefined || plan.transactions !== undefined);
   expect(isExempt || points.every(({ plan }) => plan.protocols.length >= 4)).toBe(true);
   expect(planSummary(name)).toMatch(/^[^\n]{20,130}$/);
+});
+
+it.runIf(isLong)("the plan read-share keeps the leader busy, which clients in lockstep do not", async () => {
+  const { points } = await planned([], {}, "read-share");
+  const { work } = await simulatedResult(points[0]!.plan);
+  expect(work!.replicas[0]!.cpu).toBeGreaterThan(0.99);
 });
