@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
@@ -41,8 +41,12 @@ const sweep =
   "sweep -p raft,epaxos --transport sim --topology epaxos5-aws-2020 --duration 2s --clients 4 --vary conflict=0,0.5,1 --vary batch=1,64 --repeat 2";
 
 describe("paxbench sweep", () => {
-  it("interrupted and resumed, by either way, equals the one that was not", async () => {
-    const whole = await paxbench(`${sweep} --out whole`);
+  let whole: Awaited<ReturnType<typeof paxbench>>;
+  beforeAll(async () => {
+    whole = await paxbench(`${sweep} --out whole`);
+  });
+
+  it("runs and draws all points", () => {
     expect(whole.code).toBe(0);
     expect(whole.stderr).toBe("");
     expect(whole.stdout).toMatch(/^0\.5 +64 +epaxos +[\d.]+ \[/m);
@@ -63,23 +67,21 @@ describe("paxbench sweep", () => {
     expect(readFileSync(join(folder, "whole/runs.csv"), "utf8").split("\n")[0]).toMatch(
       /,write\.max,vary\.conflict,vary\.batch,/,
     );
+  });
 
-    for (const [out, resume] of [
-      ["cut", "sweep --resume cut"],
-      ["again", `${sweep} --out again`],
-    ] as const) {
-      const cut = await paxbench(`${sweep} --out ${out} --no-report`, () =>
-        existsSync(join(folder, out, "runs/3.json")),
-      );
-      expect(cut.code).toBe(130);
-      expect(cut.stderr).toMatch(/incomplete/);
-      expect(readdirSync(join(folder, out, "runs")).length).toBeLessThan(24);
-      const resumed = await paxbench(resume);
-      expect(resumed.code).toBe(0);
-      expect(resumed.stderr).toMatch(/^paxbench: resuming: \d+ of 24 runs are finished$/m);
-      expect(contentOf(out)).toEqual(contentOf("whole"));
-      expect(resumed.stdout.replaceAll(out, "whole")).toBe(whole.stdout);
-    }
+  it.each([
+    ["cut", "sweep --resume cut"],
+    ["again", `${sweep} --out again`],
+  ])("interrupted and resumed (%s), equals the one that was not", async (out, resume) => {
+    const cut = await paxbench(`${sweep} --out ${out} --no-report`, () => existsSync(join(folder, out, "runs/3.json")));
+    expect(cut.code).toBe(130);
+    expect(cut.stderr).toMatch(/incomplete/);
+    expect(readdirSync(join(folder, out, "runs")).length).toBeLessThan(24);
+    const resumed = await paxbench(resume);
+    expect(resumed.code).toBe(0);
+    expect(resumed.stderr).toMatch(/^paxbench: resuming: \d+ of 24 runs are finished$/m);
+    expect(contentOf(out)).toEqual(contentOf("whole"));
+    expect(resumed.stdout.replaceAll(out, "whole")).toBe(whole.stdout);
   });
 
   it("refuses what it cannot go on with", async () => {

@@ -141,7 +141,7 @@ const shadowedKeys = async (given: SweepFlags, file: PlanFile | null, cwd: strin
   return [...laterKeys, ...snapshotOptions].filter((key) => modules.some((module) => hasOption(module, key)));
 };
 
-/** What cannot be loaded is reported when its point is planned. */
+/** Leaves out modules that fail to load, because planning their point reports the error. */
 const loadable = async <T>(loading: readonly Promise<T>[]): Promise<T[]> =>
   (await Promise.allSettled(loading)).flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
 
