@@ -47,6 +47,7 @@ const disks = (durability: string, ...syncs: number[]): Changes => ({
 });
 const offered = (rate: number): Changes => ({
   throughputOpsPerSec: 1000,
+  timeline: { windowMs: 100, completed: Array.from({ length: 100 }, () => 100) },
   openLoop: {
     rateOpsPerSec: rate,
     arrivals: "poisson",
