@@ -16,4 +16,4 @@ export const firstOperator = 2 ** 50;
 export const maxClients = 2 ** 21;
 
 /** Returns where a new user of a range begins within it. It is random, because users do not know of each other. */
-export const randomClientOffset = (): number => randomInt(2 ** 48 - 1);
+export const randomClientOffset = (below: (limit: number) => number = randomInt): number => below(2 ** 48 - 1);

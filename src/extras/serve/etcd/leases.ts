@@ -2,7 +2,6 @@
  * Times the leases, and asks to expire those that were not renewed. Every gateway does so with its own monotonic clock. A lease's time
  * begins when the gateway first sees its stamp, which is after the renewal, so it may end late but never early.
  */
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Lease } from "../../../cluster/machines/etcd/state.ts";
 import { RpcError } from "./errors.ts";
 import type { EtcdStore } from "./store.ts";
@@ -32,16 +31,16 @@ export class LeaseTimers {
   /** Returns the whole seconds that the lease has left. */
   left({ id, ttl, stamp }: Lease): number {
     const timer = this.#timers.get(id);
-    const ms = timer?.stamp === stamp ? timer.deadline - performance.now() : ttl * 1000 - 1;
+    const ms = timer?.stamp === stamp ? timer.deadline - this.#store.env.now() : ttl * 1000 - 1;
     return Math.max(0, Math.floor(ms / 1000));
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    for (let polledAt = -Infinity; !signal.aborted; await sleep(pollInterval, null, { ref: false })) {
+    for (let polledAt = -Infinity; !signal.aborted; await this.#store.env.sleep(pollInterval)) {
       try {
         if (this.#timers.size >= this.#sweepAt) await this.#sweep();
         const { found } = await this.#store.query("leases", this.#stamp);
-        const now = performance.now();
+        const now = this.#store.env.now();
         const renewed = now - polledAt > pollInterval + outage ? [...this.#timers.values(), ...found] : found;
         polledAt = now;
         for (const lease of renewed) this.#timers.set(lease.id, { ...lease, deadline: now + lease.ttl * 1000 });

@@ -1,11 +1,11 @@
 /** The gateway's client of the replicated store behind etcd's API. It batches writes, and bounds what is in progress. */
 import { EventEmitter } from "node:events";
-import { setTimeout as sleep } from "node:timers/promises";
 import { decode, encode } from "../../../sdk/core/codec.ts";
 import { mebibyte } from "../../../sdk/core/option.ts";
 import { call, decodeStatus, reply } from "../../../cluster/machines/etcd/calls.ts";
 import type { ErrorName, Operation, Request, Response, Status } from "../../../cluster/machines/etcd/calls.ts";
 import type { Answer, Queries, Query } from "../../../cluster/machines/etcd/state.ts";
+import { liveEnv, type GatewayEnv } from "../gateway/env.ts";
 import { storeError, timedOut, tooManyRequests } from "./errors.ts";
 
 /** The store reaches the replicas through these methods. Both resolve to null if there is no answer. */
@@ -44,6 +44,7 @@ interface Queued {
 /** Emits `replaced` when the replicas turn out to have lost their store, as they do without a journal. */
 export class EtcdStore extends EventEmitter<{ replaced: [] }> {
   readonly settings: StoreSettings;
+  readonly env: GatewayEnv;
   readonly #replicas: Replicas;
   /** No client of this gateway has seen a later position than this. */
   #seen = 0;
@@ -55,10 +56,11 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
   #reading: Promise<unknown> = Promise.resolve();
   #nextRead: Promise<Status> | null = null;
 
-  constructor(replicas: Replicas, settings: StoreSettings) {
+  constructor(replicas: Replicas, settings: StoreSettings, env = liveEnv) {
     super();
     this.#replicas = replicas;
     this.settings = settings;
+    this.env = env;
   }
 
   /** `bytes` is the request's size. This and the other methods reject with an `RpcError`. */
@@ -80,7 +82,7 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
   write(request: Request, bytes = 0): Promise<Response> {
     const weight = bytes + weightOf(request) + 64;
     if (this.#weight + weight > maxWeight) this.#flush();
-    if (this.#batch.length === 0) setImmediate(() => this.#flush());
+    if (this.#batch.length === 0) this.env.soon(() => this.#flush());
     const settled = Promise.withResolvers<Response>();
     this.#batch.push({ request, settled });
     this.#weight += weight;
@@ -89,7 +91,7 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
 
   /** Reads the status linearizably. All callers that come while one read is under way share the next. */
   status(): Promise<Status> {
-    const deadline = performance.now() + this.settings.timeout;
+    const deadline = this.env.now() + this.settings.timeout;
     return (this.#nextRead ??= this.#reading.then(() => {
       this.#nextRead = null;
       const read = this.#readStatus(deadline);
@@ -104,7 +106,7 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
     asked: Parameters<Queries[K]>[0],
     atLeast?: AtLeast,
   ): Promise<Answer<K>> {
-    const deadline = performance.now() + this.settings.timeout;
+    const deadline = this.env.now() + this.settings.timeout;
     const { position } = atLeast === undefined ? await this.status() : { position: 0 };
     for (;;) {
       const answer = await this.#replicas.ask({ name, asked } as Query, atLeast ?? { position });
@@ -112,8 +114,8 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
         this.#seen = Math.max(this.#seen, answer.status.position);
         return answer;
       }
-      if (performance.now() >= deadline) throw timedOut();
-      await sleep(pause, null, { ref: false });
+      if (this.env.now() >= deadline) throw timedOut();
+      await this.env.sleep(pause);
     }
   }
 
@@ -142,7 +144,7 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
     this.#weight = 0;
     const { quota, timeout } = this.settings;
     const encoded = encode(call, { quota, requests: batch.map(({ request }) => request) });
-    void this.#replicas.submit(encoded, performance.now() + timeout).then((result) => {
+    void this.#replicas.submit(encoded, this.env.now() + timeout).then((result) => {
       if (result === null) return batch.forEach(({ settled }) => settled.reject(timedOut()));
       const { position, responses } = decode(reply, result.value!);
       this.#seen = Math.max(this.#seen, position);

@@ -3,7 +3,6 @@
  * may parse them as numbers. So the store's identity is written as a fraction that is too small for a double to hold:
  * `Number("3.0000000000000000482913507")` is exactly 3.
  */
-import { randomInt } from "node:crypto";
 import type { RangeId } from "../../../sdk/core/ranges.ts";
 import { excerpt } from "../../../sdk/core/spelling.ts";
 import type { Cursor } from "../../../cluster/machines/service/calls.ts";
@@ -12,7 +11,7 @@ import { Refusal } from "../refusal.ts";
 const separator = `.${"0".repeat(16)}`;
 const syntax = /^(0|[1-9]\d{0,14})(?:\.0{16}([1-9]\d{0,14}))?$/;
 
-export const randomIdentity = (): number => randomInt(1e8, 1e9);
+export const randomIdentity = (below: (limit: number) => number): number => 1e8 + below(9e8);
 
 /** All stores are alike at revision 0, so that cursor needs no identity. */
 export const cursorText = ({ revision, store }: Cursor): string =>

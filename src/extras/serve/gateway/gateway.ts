@@ -3,7 +3,6 @@
  * range has its own limits, so requests that wait for a failed group do not hold up the others.
  */
 import { EventEmitter } from "node:events";
-import { setTimeout as sleep } from "node:timers/promises";
 import { hasReplica, membersOf, type ReplicaId, type ReplicaSet } from "../../../sdk/core/ids.ts";
 import { isReadOnly, type Operation } from "../../../sdk/core/operation.ts";
 import { mebibyte } from "../../../sdk/core/option.ts";
@@ -26,6 +25,7 @@ import { Refusal } from "../refusal.ts";
 import { Budget } from "./budget.ts";
 import { outcomeUnknown, valueIn } from "./coordinator.ts";
 import { otherStore, randomIdentity, unknownRevision } from "./cursor.ts";
+import type { GatewayEnv } from "./env.ts";
 import type { Links } from "./links.ts";
 import type { Questions } from "./questions.ts";
 import type { Sessions } from "./sessions.ts";
@@ -82,6 +82,7 @@ export type At<T> = T & { readonly replica: ReplicaId };
 export class Gateway extends EventEmitter<{ replaced: [] }> {
   readonly #range: RangeId;
   readonly #links: Links;
+  readonly #env: GatewayEnv;
   readonly #settings: GatewaySettings;
   readonly #sessions: Sessions;
   readonly #questions: Questions;
@@ -102,6 +103,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
     super();
     this.#range = range;
     this.#links = links;
+    this.#env = links.env;
     this.#settings = settings;
     this.#sessions = sessions;
     this.#questions = questions;
@@ -119,7 +121,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
 
   /** Each call draws again, because this gateway may outlive the store. See `Call.store`. */
   proposeIdentity(): number {
-    return this.#settings.identifiesStore ? randomIdentity() : 0;
+    return this.#settings.identifiesStore ? randomIdentity(this.#env.below) : 0;
   }
 
   /** Returns null if a transaction has locked one of the call's keys. Throws a `Refusal`. */
@@ -130,7 +132,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
       const store = this.proposeIdentity();
       const operation = { type: "swap", key: serviceKey, value: encode(call, { ...asked, store }) } as const;
       const answered = await this.#answers.spend(longestAnswerTo(asked), () => {
-        if (performance.now() >= deadline)
+        if (this.#env.now() >= deadline)
           throw new Refusal(
             "unavailable",
             "earlier requests used up the timeout, and this one was not accepted; try again later",
@@ -162,7 +164,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
   /** Sends a phase of a transaction whose part in this range is `part`. Returns null if there is no reply by `deadline`. */
   async submit(phase: Operation, deadline: number, part?: Call, replica?: ReplicaId): Promise<At<CallReply> | null> {
     const answered = await this.#answers.spend(part === undefined ? 0 : longestAnswerTo(part), async () =>
-      performance.now() < deadline ? this.#sessions.submit(phase, this.#home(replica), deadline, this.#range) : null,
+      this.#env.now() < deadline ? this.#sessions.submit(phase, this.#home(replica), deadline, this.#range) : null,
     );
     if (answered === null) return null;
     const found = decodeReply(answered.result);
@@ -215,8 +217,8 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
         replica === undefined ? null : await this.#questions.ask(nodes[replica]!, { ...question, range: this.#range });
       if (found !== null && this.#observe(found)) return { ...found, replica: replica! };
       next = (replica ?? next) + 1;
-      await sleep(pause, null, { ref: false });
-    } while (performance.now() < deadline);
+      await this.#env.sleep(pause);
+    } while (this.#env.now() < deadline);
     return null;
   }
 
@@ -251,7 +253,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
     if (this.#isRechecking) return;
     this.#isRechecking = true;
     while (this.#mustRecheck) {
-      await sleep(pause, null, { ref: false });
+      await this.#env.sleep(pause);
       this.#mustRecheck = false;
       if ((await this.#readLatest(this.#homes[0]!, recheckTimeout)) === null) this.#mustRecheck = true;
     }
@@ -275,7 +277,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
   /** Returns null if no quorum has replied within `timeout` ms. */
   async #readLatest(home: ReplicaId, timeout: number): Promise<At<Latest> | null> {
     const before = this.#seen;
-    const deadline = performance.now() + timeout;
+    const deadline = this.#env.now() + timeout;
     const answered = await this.#sessions.submit({ type: "get", key: serviceKey }, home, deadline, this.#range);
     if (answered === null) return null;
     const latest = decodeLatest(answered.result.value);
@@ -315,7 +317,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
       );
     this.#open++;
     try {
-      return await work(performance.now() + this.#settings.timeout);
+      return await work(this.#env.now() + this.#settings.timeout);
     } finally {
       this.#open--;
     }

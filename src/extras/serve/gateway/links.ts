@@ -3,7 +3,6 @@
  * respond.
  */
 import { EventEmitter } from "node:events";
-import { setTimeout as sleep } from "node:timers/promises";
 import { DecodeError } from "../../../sdk/core/bytes.ts";
 import type { ReplicaId } from "../../../sdk/core/ids.ts";
 import { Layout } from "../../../cluster/group/layout.ts";
@@ -11,8 +10,9 @@ import type { NodeId } from "../../../cluster/group/spec.ts";
 import { decodeMessage, encodeMessage } from "../../../hosts/runtime/node/gateway-codec.ts";
 import type { FromGateway, ToGateway } from "../../../hosts/runtime/node/gateway-handler.ts";
 import { addressesOf, gatewayNode, shapeOf, type ClusterConfig } from "../../../hosts/runtime/processes/config.ts";
-import { Endpoint, type Address, type EndpointListener } from "../../../hosts/transport/tcp/endpoint.ts";
+import type { Address, EndpointListener } from "../../../hosts/transport/tcp/endpoint.ts";
 import { stateShapeOf } from "./claims.ts";
+import { liveEnv, type Cancel, type Connections, type GatewayEnv } from "./env.ts";
 
 /** Each replica is polled at this interval, in ms. */
 const pollInterval = 250;
@@ -29,33 +29,35 @@ interface LinkEvents {
 
 export class Links extends EventEmitter<LinkEvents> implements EndpointListener {
   readonly config: ClusterConfig;
+  readonly env: GatewayEnv;
   readonly layout: Layout;
   /** All nodes that hold replicas. Without partitions, replica n is on node n. */
   readonly replicas: readonly ReplicaId[];
   /** The address and the latest error of each replica that could not be dialed. */
   readonly dialErrors = new Map<ReplicaId, string>();
-  readonly #endpoint: Endpoint;
+  readonly #endpoint: Connections;
   /** The time of each replica's latest message, in ms. */
   readonly #lastHeard: number[];
   readonly #linkedAt: number[];
-  readonly #timer: NodeJS.Timeout;
+  readonly #stopPolling: Cancel;
   #stateShape: ReturnType<typeof stateShapeOf> | undefined;
   #isFlushing = false;
 
-  constructor(config: ClusterConfig) {
+  constructor(config: ClusterConfig, env = liveEnv) {
     super();
     const { fingerprint, replicas, secure } = config;
     this.config = config;
+    this.env = env;
     this.layout = new Layout(shapeOf(config));
     this.replicas = [...replicas.keys()];
     this.#lastHeard = replicas.map(() => -Infinity);
     this.#linkedAt = replicas.map(() => 0);
-    this.#endpoint = new Endpoint(
+    this.#endpoint = env.connect(
       { self: gatewayNode(config), addresses: addressesOf(config), replicas: replicas.length, fingerprint, secure },
       this,
     );
     this.#endpoint.dial(this.replicas);
-    this.#timer = setInterval(() => this.#poll(), pollInterval);
+    this.#stopPolling = env.every(pollInterval, () => this.#poll());
   }
 
   /** Returns how many nodes of this node's groups may lie, or undefined if their protocol trusts every replica. */
@@ -69,13 +71,13 @@ export class Links extends EventEmitter<LinkEvents> implements EndpointListener 
 
   /** Returns whether the replica has sent something recently, so it has started and is not paused. */
   isResponsive(replica: ReplicaId): boolean {
-    return performance.now() - this.#lastHeard[replica]! < silentAfter;
+    return this.env.now() - this.#lastHeard[replica]! < silentAfter;
   }
 
   /** Resolves to true as soon as one of the nodes responds, and to false after `timeout` ms. */
   async untilResponsive(nodes: readonly NodeId[], timeout: number): Promise<boolean> {
     const isThere = (): boolean => nodes.some((node) => this.isResponsive(node));
-    for (const end = performance.now() + timeout; !isThere() && performance.now() < end;) await sleep(10);
+    for (const end = this.env.now() + timeout; !isThere() && this.env.now() < end;) await this.env.sleep(10);
     return isThere();
   }
 
@@ -96,14 +98,14 @@ export class Links extends EventEmitter<LinkEvents> implements EndpointListener 
     this.#endpoint.frames(replica).push(bytes, bytes.length);
     if (this.#isFlushing) return;
     this.#isFlushing = true;
-    setImmediate(() => {
+    this.env.soon(() => {
       this.#isFlushing = false;
       this.#endpoint.flush();
     });
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#stopPolling();
     this.#endpoint.flush();
     this.#endpoint.close();
   }
@@ -112,14 +114,14 @@ export class Links extends EventEmitter<LinkEvents> implements EndpointListener 
 
   linked(replica: ReplicaId, up: boolean): void {
     this.#lastHeard[replica] = -Infinity;
-    this.#linkedAt[replica] = performance.now();
+    this.#linkedAt[replica] = this.env.now();
     if (up) this.dialErrors.delete(replica);
     if (up) this.send(replica, { type: "status" });
     this.emit("linked", replica, up);
   }
 
   received(replica: ReplicaId, bytes: Uint8Array, start: number, end: number): void {
-    this.#lastHeard[replica] = performance.now();
+    this.#lastHeard[replica] = this.env.now();
     // Changes are kept for long, so they are decoded from a copy that does not pin the socket's buffer.
     const message = decodeMessage(bytes.slice(start, end)) as ToGateway;
     if (this.traitorsAround(replica) === undefined) return void this.emit("received", replica, message);
@@ -142,7 +144,7 @@ export class Links extends EventEmitter<LinkEvents> implements EndpointListener 
 
   #poll(): void {
     for (const replica of this.replicas) {
-      const silence = performance.now() - Math.max(this.#lastHeard[replica]!, this.#linkedAt[replica]!);
+      const silence = this.env.now() - Math.max(this.#lastHeard[replica]!, this.#linkedAt[replica]!);
       if (silence > reconnectAfter) this.#endpoint.abort(replica, "silent");
       this.send(replica, { type: "status" });
     }

@@ -48,7 +48,7 @@ export class Questions {
           .then((found) => {
             if (answers.add(node, found) && found !== null) resolve(found);
             else if (answers.size === nodes.length) resolve(null);
-            else if (answers.size === nodes.length - traitors) setTimeout(resolve, grace, null).unref();
+            else if (answers.size === nodes.length - traitors) this.#links.env.after(grace, () => resolve(null));
           })
           .catch(() => {
             // A traitor's answer may be nested too deeply to compare.
@@ -60,11 +60,11 @@ export class Questions {
     const id = this.#asked++;
     return new Promise((resolve) => {
       const settle = (found: Found | Answer | null): void => {
-        clearTimeout(timer);
+        cancel();
         this.#open.delete(id);
         resolve(found);
       };
-      const timer = setTimeout(() => settle(null), timeout).unref();
+      const cancel = this.#links.env.after(timeout, () => settle(null));
       this.#open.set(id, { replica, settle });
       this.#links.send(replica, { type: "question", id, ...question });
     });

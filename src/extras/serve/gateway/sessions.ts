@@ -18,12 +18,11 @@ import type { ReplicaState } from "../../../hosts/runtime/node/request-stats.ts"
 import { nearestTo } from "../../../hosts/runtime/node/settings.ts";
 import type { Members } from "../../../sdk/core/replies.ts";
 import { Agreeing } from "./agreeing.ts";
+import type { Cancel } from "./env.ts";
 import type { Links } from "./links.ts";
 
 /** A session tries the next replica after this time without a reply. */
 const attemptTimeout: Micros = second;
-
-const now = (): Micros => Math.round(performance.now() * millisecond);
 
 export interface Answered<Result = KeyResult> {
   readonly result: Result;
@@ -34,7 +33,7 @@ export interface Answered<Result = KeyResult> {
 
 interface Session {
   readonly client: Client;
-  timer?: NodeJS.Timeout;
+  cancelTimer?: Cancel;
   /** The latest request to a Byzantine group, and the replies to it. */
   asked?: Pick<Request, "client" | "sequence"> & { readonly group: GroupId; readonly replies: Agreeing };
   settle?: (answered: Answered<OperationResult> | null) => void;
@@ -77,7 +76,7 @@ export class Sessions implements ClientHost {
     this.readObservers = Array.from({ length: ranges }, () => observer);
     this.#links = links;
     this.#members = groups.map(({ members }) => ({ members, changes: 0 }));
-    this.#firstClient = Math.ceil((firstGatewayClient + randomClientOffset()) / ranges) * ranges;
+    this.#firstClient = Math.ceil((firstGatewayClient + randomClientOffset(links.env.below)) / ranges) * ranges;
     this.#directory = config.partitioning === undefined ? null : new Directory(config.partitioning.splits);
     this.#routes = homes.map((_, home) =>
       groups.map(({ nodes, members }, group) => {
@@ -103,7 +102,7 @@ export class Sessions implements ClientHost {
       )
         return;
       this.#answering = { replica, group };
-      session.client.reply(sequence, result, now(), undefined, group, client % ranges);
+      session.client.reply(sequence, result, this.#now, undefined, group, client % ranges);
     });
   }
 
@@ -116,7 +115,7 @@ export class Sessions implements ClientHost {
     const session = idle.pop() ?? this.#newSession((number, index) => this.#clientOf(number, home, index));
     const { client } = session;
     return this.#run(session, idle, deadline, () =>
-      client instanceof RoutedClient ? client.submitTo(range, operation, now()) : client.submit(operation, now()),
+      client instanceof RoutedClient ? client.submitTo(range, operation, this.#now) : client.submit(operation, this.#now),
     );
   }
 
@@ -133,7 +132,7 @@ export class Sessions implements ClientHost {
         client.session = new Numbering(number);
         return client;
       });
-    return this.#run(session, this.#idleOfManager, deadline, () => session.client.submit(operation, now()));
+    return this.#run(session, this.#idleOfManager, deadline, () => session.client.submit(operation, this.#now));
   }
 
   /** Returns the group that serves the range, as far as is known. */
@@ -163,12 +162,12 @@ export class Sessions implements ClientHost {
 
   setTimer(delay: Micros, index: number): void {
     const session = this.#sessions[index]!;
-    clearTimeout(session.timer);
-    session.timer = setTimeout(() => session.client.timer(now()), delay / millisecond).unref();
+    session.cancelTimer?.();
+    session.cancelTimer = this.#links.env.after(delay / millisecond, () => session.client.timer(this.#now));
   }
 
   clearTimer(index: number): void {
-    clearTimeout(this.#sessions[index]!.timer);
+    this.#sessions[index]!.cancelTimer?.();
   }
 
   completed(
@@ -187,6 +186,10 @@ export class Sessions implements ClientHost {
   }
 
   // --- Helpers. ---
+
+  get #now(): Micros {
+    return Math.round(this.#links.env.now() * millisecond);
+  }
 
   /** Queries do not go through sessions, so a gateway that only watches learns of moves from these reports. */
   #learn(node: NodeId, state: ReplicaState): void {
@@ -213,12 +216,13 @@ export class Sessions implements ClientHost {
     begin: () => void,
   ): Promise<Answered<Result> | null> {
     return new Promise((resolve) => {
-      const timer = setTimeout(() => {
-        session.client.abandon(now());
+      const { env } = this.#links;
+      const cancel = env.after(deadline - env.now(), () => {
+        session.client.abandon(this.#now);
         session.settle!(null);
-      }, deadline - performance.now()).unref();
+      });
       session.settle = (answered) => {
-        clearTimeout(timer);
+        cancel();
         idle.push(session);
         resolve(answered as Answered<Result> | null);
       };

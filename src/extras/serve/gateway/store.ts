@@ -10,6 +10,7 @@ import type { ReadKind } from "../../../sdk/core/read-kind.ts";
 import type { Call, Cursor, Entry } from "../../../cluster/machines/service/calls.ts";
 import { asManyAsFit, type Found, type KeyQuery } from "../../../cluster/machines/service/state.ts";
 import { cursorsFor, cursorText, positionText, type Position } from "./cursor.ts";
+import type { GatewayEnv } from "./env.ts";
 import { Gateway, type At, type GatewaySettings, type ReadOptions } from "./gateway.ts";
 import type { Links } from "./links.ts";
 import { outcomeOf, SplitCall, type Outcome } from "./parts.ts";
@@ -45,6 +46,7 @@ export class Store {
   readonly #splits: readonly string[];
   readonly #transactions: Transactions;
   readonly #timeout: number;
+  readonly #env: GatewayEnv;
 
   constructor(links: Links, { protocol, timeout, readBy = "log", homes = [], identifiesStore = true }: StoreOptions) {
     const { config, layout } = links;
@@ -56,8 +58,9 @@ export class Store {
     const settings = { witnesses, homes, timeout, identifiesStore };
     this.ranges = Array.from({ length: layout.ranges }, (_, range) => new Gateway(range, transport, settings));
     this.#splits = config.partitioning?.splits ?? [];
-    this.#transactions = new Transactions(this.ranges, timeout);
+    this.#transactions = new Transactions(this.ranges, timeout, links.env);
     this.#timeout = timeout;
+    this.#env = links.env;
     links.on("linked", (_, up) => {
       if (up) for (const gateway of this.ranges) void gateway.recheck();
     });
@@ -86,7 +89,7 @@ export class Store {
 
   /** A call within one range is a single command, unless it meets a lock. Throws a `Refusal`. */
   async call(asked: Call, replica?: ReplicaId): Promise<At<Outcome>> {
-    const deadline = performance.now() + this.#timeout;
+    const deadline = this.#env.now() + this.#timeout;
     const keys = [...asked.conditions, ...asked.steps].map(({ key }) => key);
     const range = this.rangeOf(keys[0] ?? "");
     if (keys.every((key) => this.rangeOf(key) === range)) {
@@ -107,7 +110,7 @@ export class Store {
     const after = cursorsFor(options.after, ranges, this.ranges.length);
     const parts = new Map<RangeId, At<Found>>();
     const readPart = async (range: RangeId, part: KeyQuery): Promise<Found> => {
-      const deadline = performance.now() + this.#timeout;
+      const deadline = this.#env.now() + this.#timeout;
       const read = (): Promise<At<Found>> => this.ranges[range]!.read(part, { ...options, after: after.get(range) });
       let found = await read();
       if (found.attempts !== undefined && options.consistency === "linearizable")

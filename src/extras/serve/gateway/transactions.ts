@@ -2,23 +2,20 @@
  * Runs the tasks of coordinator.ts on the gateways of the ranges. Besides calls across ranges, these are the calls and reads
  * that have met a lock: they take locks too, because a steady stream of transactions would otherwise starve them.
  */
-import { setTimeout as sleep } from "node:timers/promises";
 import { removeLocks, type CoordinatorHost, type Task } from "../../../cluster/client/transactions/coordinator.ts";
-import { millisecond, type Micros, type ReplicaId } from "../../../sdk/core/ids.ts";
+import { millisecond, type ReplicaId } from "../../../sdk/core/ids.ts";
 import type { RangeId } from "../../../sdk/core/ranges.ts";
 import type { CallReply } from "../../../sdk/core/transaction-calls.ts";
 import type { Found, KeyQuery } from "../../../cluster/machines/service/state.ts";
 import { randomClientOffset } from "../../../hosts/runtime/client-numbers.ts";
 import { Refusal } from "../refusal.ts";
 import { operationOf, ServiceCoordinator } from "./coordinator.ts";
+import type { GatewayEnv } from "./env.ts";
 import type { At, Gateway } from "./gateway.ts";
 import { readingPart, type Outcome, type Part, type SplitCall } from "./parts.ts";
 
 /** Each range is asked for abandoned transactions at this interval, in ms. */
 const sweepInterval = 1000;
-
-/** Transactions of all gateways are compared by age, so this is the time of day. A wrong clock costs only retries. */
-const timeOfDay = (): Micros => Date.now() * millisecond;
 
 /** The calls of one request share this state. `replica` is tried first, and `answering` has replied last. */
 interface Context {
@@ -32,27 +29,31 @@ export class Transactions {
   readonly #ranges: readonly Gateway[];
   readonly #timeout: number;
   readonly #idle: ServiceCoordinator[] = [];
-  readonly #host: CoordinatorHost = {
-    get now() {
-      return Math.round(performance.now() * millisecond);
-    },
-    latest: timeOfDay,
-    // If this is not answered in time, the sweep removes the lock.
-    later: (call) => void this.#ranges[call.range]!.submit(operationOf(call), this.#deadline),
-    counted: () => {},
-  };
+  readonly #env: GatewayEnv;
+  readonly #host: CoordinatorHost;
 
   /** A request is retried for `timeout` ms. */
-  constructor(ranges: readonly Gateway[], timeout: number) {
+  constructor(ranges: readonly Gateway[], timeout: number, env: GatewayEnv) {
     this.#ranges = ranges;
     this.#timeout = timeout;
+    this.#env = env;
+    this.#host = {
+      get now() {
+        return Math.round(env.now() * millisecond);
+      },
+      // Transactions of all gateways are compared by age, so this is the time of day. A wrong clock costs only retries.
+      latest: () => env.timeOfDay() * millisecond,
+      // If this is not answered in time, the sweep removes the lock.
+      later: (call) => void this.#ranges[call.range]!.submit(operationOf(call), this.#deadline),
+      counted: () => {},
+    };
   }
 
   /** Throws a `Refusal`. */
   commit(split: SplitCall, deadline: number, replica?: ReplicaId): Promise<At<Outcome>> {
     const context: Context = { parts: split.parts, deadline, replica };
     return this.#coordinate(context, async (coordinator) => {
-      const outcome = await this.#drive(coordinator.commit(split, timeOfDay()), context);
+      const outcome = await this.#drive(coordinator.commit(split, this.#host.latest()), context);
       return { ...outcome, replica: context.answering! };
     });
   }
@@ -62,7 +63,7 @@ export class Transactions {
     const context = { parts: [readingPart(range, query)], deadline };
     return this.#coordinate(context, async (coordinator) => {
       // An older transaction may take the locks away, and the read then meets it.
-      for (const began = timeOfDay(); ;) {
+      for (const began = this.#host.latest(); ;) {
         const { ticket } = await this.#drive(coordinator.lock(context.parts, began), context);
         const found = await read().finally(() => coordinator.unlock(ticket, context.parts));
         if (found.attempts === undefined) return found;
@@ -79,7 +80,7 @@ export class Transactions {
     for (let turn = 0; !signal.aborted; turn++) {
       const question = { query: { type: "attempts" }, atLeast: 0, counts: false } as const;
       const { attempts = [] } = (await gateway.ask(question, turn % gateway.replicas, 0)) ?? {};
-      const overdue = attempts.filter(({ began }) => timeOfDay() - began > this.#timeout * millisecond);
+      const overdue = attempts.filter(({ began }) => this.#host.latest() - began > this.#timeout * millisecond);
       // Each has a task of its own, so one whose coordinating range is down does not hold up the others.
       const finishing = overdue.map((ticket) =>
         this.#drive(removeLocks([{ ticket, range, keys: [] }]), { parts: [], deadline: this.#deadline }).catch(
@@ -88,12 +89,12 @@ export class Transactions {
           },
         ),
       );
-      await Promise.all([...finishing, sleep(sweepInterval, null, { ref: false })]);
+      await Promise.all([...finishing, this.#env.sleep(sweepInterval)]);
     }
   }
 
   get #deadline(): number {
-    return performance.now() + this.#timeout;
+    return this.#env.now() + this.#timeout;
   }
 
   /** The request counts towards the limit of its first range. */
@@ -103,7 +104,7 @@ export class Transactions {
     return first.admitted(async () => {
       // A request that waits for a dead gateway's lock must have time left once it has removed it.
       const lockTimeout = (this.#timeout * millisecond) / 4;
-      const coordinator = this.#idle.pop() ?? new ServiceCoordinator(randomClientOffset(), lockTimeout, this.#host);
+      const coordinator = this.#idle.pop() ?? new ServiceCoordinator(randomClientOffset(this.#env.below), lockTimeout, this.#host);
       try {
         return await work(coordinator);
       } finally {
@@ -117,8 +118,8 @@ export class Transactions {
     for (let step = task.next(); ;) {
       if (step.done === true) return step.value;
       const calls = typeof step.value === "number" ? [] : step.value;
-      if (typeof step.value === "number") await sleep(step.value / millisecond, null, { ref: false });
-      const sentAt = performance.now();
+      if (typeof step.value === "number") await this.#env.sleep(step.value / millisecond);
+      const sentAt = this.#env.now();
       const answers = await Promise.all(
         calls.map((call) => {
           const part = parts.find(({ range }) => range === call.range)?.call;
