@@ -4,6 +4,7 @@ import { planOf } from "../../src/bench/plan/plan.ts";
 import { extraWarmupOf, runsOf } from "../../src/bench/plan/planned.ts";
 import { compareResults } from "../../src/bench/result/comparison.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
+import { planSweep, sweepJobs } from "../../src/bench/sweep/plan.ts";
 import { leaderTable } from "../../src/report/tables/leaders.ts";
 import { faultTable } from "../../src/report/tables/tables.ts";
 import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
@@ -40,6 +41,34 @@ test.each([{ warmup: "0s" }, { scenario: undefined }, { scenario: "leader-transf
     expect(runsOf(plan).map((run) => extraWarmupOf(plan, run))).toEqual([0, 0]);
   },
 );
+
+test("an automatic warm-up is extended likewise, and can be replayed", async () => {
+  const flags = { protocol: ["omnipaxos"], duration: "4s" };
+  const [first, second] = await simulated({ ...flags, warmup: "auto", repeat: "2" });
+  expect(second.warmupMs - first.warmupMs).toBe(omni[1].extraWarmupMs);
+  const [again] = await simulated({ ...flags, seed: "2", warmup: /--warmup (\S+)/.exec(second.replay)[1] });
+  expect([again.timeline, again.longestStallMs]).toEqual([second.timeline, second.longestStallMs]);
+});
+
+test("varied seeds meet the same moments as repeats", async () => {
+  const sweep = await planSweep({ flags: flagsOf(crash), typed: new Set(Object.keys(crash)), vary: ["seed=7,3,9,4,5"] }, ".");
+  const extras = sweepJobs(sweep).map(({ plan, run }) => extraWarmupOf(plan, run) / 1000);
+  expect(extras).toEqual(omni.map(({ extraWarmupMs = 0 }) => extraWarmupMs));
+});
+
+test("repeats whose fault came at one moment are not ranked", () => {
+  const [{ answer }] = reported(...[...omni, ...epaxos].map((run) => ({ ...run, warmupMs: 0, extraWarmupMs: 0 })));
+  expect(answer.notes[0]).toMatch(/^not ranked, as the fault came at the same moment/);
+});
+
+const throughputOf = (a: RunResult[], b: RunResult[]) => compareResults(a, b).points[0].metrics[0];
+
+test("compare gives no verdict that an election may have decided", () => {
+  expect(throughputOf(omni.slice(2), epaxos.slice(2))).toMatchObject({ verdict: "unclear", doubt: "tooFew" });
+  expect(throughputOf(omni, epaxos)).toMatchObject({ verdict: "unclear", doubt: "sameWinner" });
+  const faster = omni.map((run) => ({ ...run, throughputOpsPerSec: 2 * run.throughputOpsPerSec }));
+  expect(throughputOf(omni, faster).verdict).toBe("better");
+});
 
 test("one run with an election names no winner", () => {
   const [{ answer }] = reported(omni[0], epaxos[0]);

@@ -87,6 +87,8 @@ export interface PlannedRun {
   readonly protocol: SubjectUse;
   readonly repeat: number;
   readonly seed: number;
+  /** The run warms up for this much longer than the plan says. By default, that is the `faultDelayOf` its repeat. */
+  readonly extraWarmup?: Micros;
 }
 
 /** Returns the runs in order. The protocols alternate, so that drift in the machine's speed affects all alike. */
@@ -103,10 +105,12 @@ const goldenRatio = (Math.sqrt(5) - 1) / 2;
  * warms up longer by another part of the default election timeout, which leaves the scenario's times as they are.
  * Without a warm-up, a scenario may aim at the cluster's start.
  */
-export const extraWarmupOf = ({ scenario, warmup, untilSteady, harness }: Plan, { repeat }: PlannedRun): Micros =>
-  warmup > 0 && !untilSteady && scenario?.steps.some(({ fault }) => isFailure(fault))
+export const faultDelayOf = ({ scenario, warmup, harness }: Plan, repeat: number): Micros =>
+  warmup > 0 && scenario?.steps.some(({ fault }) => isFailure(fault))
     ? Math.floor(((repeat * goldenRatio) % 1) * 1000 * harness.timeoutScale) * millisecond
     : 0;
+
+export const extraWarmupOf = (plan: Plan, run: PlannedRun): Micros => run.extraWarmup ?? faultDelayOf(plan, run.repeat);
 
 export const readByOfRun = ({ readBy }: Plan, { protocol }: PlannedRun): ReadKind => protocol.readBy ?? readBy;
 
@@ -161,6 +165,7 @@ export const loadSettingsOf = (plan: Plan, run: PlannedRun): LoadSettings => ({
   pauseAfterPreparation: plan.transactions?.staleness ? plan.transactions.staleness + 2 * plan.transactions.epsilon : 0,
   warmup: plan.warmup + extraWarmupOf(plan, run),
   untilSteady: plan.untilSteady,
+  afterSteady: plan.untilSteady ? extraWarmupOf(plan, run) : 0,
   duration: plan.duration,
   requestTimeout: plan.harness.requestTimeout * millisecond,
   think: plan.harness.think * millisecond,

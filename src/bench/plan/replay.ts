@@ -1,15 +1,20 @@
 /** Builds the command that repeats one run of a plan. Every result stores it. */
+import type { Micros } from "../../sdk/core/ids.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import { extraWarmupOf, type Plan, type PlannedRun } from "./planned.ts";
 import { reachesHarness } from "./precedence.ts";
 import { endpointsOf, isOwnOption, type PluginUse } from "./subject.ts";
 
-/** A topology or scenario file is named as it was typed. Its content is in the manifest. */
-export const replayOf = (plan: Plan, run: PlannedRun): string => {
+/**
+ * A topology or scenario file is named as it was typed. Its content is in the manifest. No flag extends an automatic
+ * warm-up, so one that was extended is replaced by the time that it `took`, if that is known.
+ */
+export const replayOf = (plan: Plan, run: PlannedRun, took?: Micros): string => {
   const { protocols, workload, readBy } = plan;
   const { protocol, seed } = run;
   const extra = extraWarmupOf(plan, run);
-  const typed = extra === 0 ? plan.typed : { ...plan.typed, warmup: `${(plan.warmup + extra) / 1000}ms` };
+  const warmup = plan.untilSteady ? took : plan.warmup + extra;
+  const typed = extra === 0 || warmup === undefined ? plan.typed : { ...plan.typed, warmup: `${warmup / 1000}ms` };
   const words = ["paxbench", "run"];
   const flag = (name: string, value: string | undefined): void => {
     if (value !== undefined) words.push(`--${name}`, quoted(value));

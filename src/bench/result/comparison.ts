@@ -4,6 +4,7 @@
 import { marginOf, mean } from "./interval.ts";
 import { rankable } from "./accidents.ts";
 import { pointKey, pointName } from "./conditions.ts";
+import { type FaultDoubt, faultDoubtOf, winnersOf } from "./elections.ts";
 import { metrics, negligible, type Metric } from "./metric.ts";
 import { pairedRatio } from "./paired-ratio.ts";
 import type { PairedMetric, RunResult } from "./result.ts";
@@ -39,6 +40,8 @@ export interface MetricComparison {
   readonly verdict: "better" | "worse" | "same" | "unclear";
   /** If this is set, the ratio and its interval come from this many paired starts instead. */
   readonly starts?: number;
+  /** If this is set, faults may have decided the ratio, and the verdict is unclear whatever the interval. */
+  readonly doubt?: FaultDoubt;
 }
 
 /** The values on each side; several are joined by "or". */
@@ -219,6 +222,7 @@ const compareMetrics = (
     metrics: measured.filter(isWhole).map(({ metric, left, right }) => ({
       ...compareSamples(metric, left, right),
       ...(ranTogether && comparePairs(metric, a, b)),
+      ...afterFaults(metric, a, b),
     })),
     missing: measured
       .filter((each) => !isWhole(each))
@@ -227,6 +231,15 @@ const compareMetrics = (
         runs: [a.length - left.length, b.length - right.length],
       })),
   };
+};
+
+const afterFaults = ({ name }: Metric, a: readonly RunResult[], b: readonly RunResult[]) => {
+  // A site that wins every election on both sides favours neither.
+  const hasOneWinner = [a, b].every((runs) => winnersOf(runs).length === runs.length) && new Set(winnersOf([...a, ...b])).size === 1;
+  const doubt = [a, b]
+    .map((runs) => faultDoubtOf(runs, name === "longestStall"))
+    .find((each) => each !== null && !(each === "sameWinner" && hasOneWinner));
+  return doubt && { doubt, verdict: "unclear" as const };
 };
 
 const samplesOf = (metric: Metric, runs: readonly RunResult[]): number[] =>

@@ -326,7 +326,7 @@ export interface RunResult extends Verdicts {
   readonly measuredMs?: number;
   /** The actual length of the warm-up. */
   readonly warmupMs: number;
-  /** The part of it that this repeat added, to vary the moment of its faults. */
+  /** The part of it that this run added, to vary the moment of its faults or to confirm a knee. */
   readonly extraWarmupMs?: number;
   /**
    * This is set if the warm-up ends when throughput is steady. `transientMs` is how long it was unsteady, or null if it

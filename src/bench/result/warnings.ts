@@ -82,14 +82,17 @@ const rules = {
     const end = steadyAfterMs === null ? ", and it rose until the second half or later" : "";
     return `throughput was still rising when the measurement began: in the first ${lowMs / 1000} s it was ${wholePercent(level)} of its later level${end}; use --warmup ${warmup} (rule: a low start that costs more than ${wholePercent(minBias)} of the operations, and more than random variation)`;
   },
-  dispersion: ({ timeline, faults, loadMoves }: Observed): string | null => {
+  dispersion: ({ timeline, faults, loadMoves, latencyMs }: Observed): string | null => {
     const counts = faults === null && loadMoves !== true ? parts(timeline.completed) : null;
     if (counts === null) return null;
     const mean = counts.reduce((sum, count) => sum + count, 0) / counts.length;
     const deviation = Math.sqrt(counts.reduce((sum, count) => sum + (count - mean) ** 2, 0) / (counts.length - 1));
     // With few replies, chance alone causes a deviation of √mean, if they are a Poisson process.
     if (mean === 0 || deviation <= dispersed * mean || deviation <= 3 * Math.sqrt(mean)) return null;
-    return `noisy: throughput varied by ${wholePercent(deviation / mean)} during the run (rule: its standard deviation over ${counts.length} intervals is above ${wholePercent(dispersed)} of the mean, and 3 times that of random arrivals)`;
+    // Replies that come in bursts move between neighbouring intervals, but only as many as are open (Little's law).
+    const intervalMs = Math.floor(timeline.completed.length / counts.length) * timeline.windowMs;
+    if (deviation <= (mean * latencyMs.response.mean) / intervalMs) return null;
+    return `noisy: throughput varied by ${wholePercent(deviation / mean)} during the run (rule: its standard deviation over ${counts.length} intervals is above ${wholePercent(dispersed)} of the mean, the number of open requests, and 3 times that of random arrivals)`;
   },
   machine: ({ machine }: Observed): string | null => {
     if (machine === null || machine.usedCores === null) return null;

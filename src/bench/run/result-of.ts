@@ -119,7 +119,7 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
     ...(outcome.traitors && { traitors: outcome.traitors }),
     ...verdictsOf(plan, outcome, livenessOf(faults, completed)),
     ...(plan.typed.chosen !== undefined && { chosen: plan.typed.chosen }),
-    replay: replayOf(plan, run),
+    replay: replayOf(plan, run, outcome.warmedUp.took),
     thresholds: [],
     environment: {
       ...environment,

@@ -5,7 +5,7 @@ import { parseWhole, spelled } from "../../sdk/core/spelling.ts";
 import { shardText, type Shard } from "../../sdk/text/shard.ts";
 import type { Job } from "../run/job.ts";
 import { findLoad, planOf } from "../plan/plan.ts";
-import { runsOf, type Plan } from "../plan/planned.ts";
+import { faultDelayOf, runsOf, type Plan } from "../plan/planned.ts";
 import { withFittingDefaults, withNeededFlags, type RunFlags } from "../plan/flags.ts";
 import { harnessName, hasOption, type Loaded } from "../plan/precedence.ts";
 import { loadProtocols, namedProtocols, withoutSettingsOf, type LoadedProtocol } from "../plan/protocols.ts";
@@ -104,10 +104,16 @@ export const sweepJobs = ({ points, shard, rounds = [] }: SweepPlan): SweepJob[]
   return shard === undefined ? jobs : shareOf(jobs, shard);
 };
 
-const byRepeat = (points: readonly SweepPoint[]): Omit<SweepJob, "index">[] =>
-  points
-    .flatMap(({ varied, plan }) => runsOf(plan).map((run) => ({ varied, plan, run })))
+const byRepeat = (points: readonly SweepPoint[]): Omit<SweepJob, "index">[] => {
+  // Varied seeds stand for repeats, so they too meet the faults at different moments.
+  const seeds = [...new Set(points.map(({ varied }) => varied["seed"]))];
+  return points
+    .flatMap(({ varied, plan }) => {
+      const extraWarmup = faultDelayOf(plan, seeds.indexOf(varied["seed"]));
+      return runsOf(plan).map((run) => ({ varied, plan, run: extraWarmup > 0 ? { ...run, extraWarmup } : run }));
+    })
     .sort((a, b) => a.run.repeat - b.run.repeat);
+};
 
 /**
  * Assigns jobs round-robin. Live runs of one point and repeat stay together, because they are compared with each other.

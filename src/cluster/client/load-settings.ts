@@ -33,6 +33,8 @@ export interface LoadSettings {
   readonly warmup: Micros;
   /** With `jit` it is enough that V8 has compiled the code, where that can be observed. */
   readonly untilSteady: boolean | "jit";
+  /** Such a warm-up then goes on for this long, which `warmup` includes. */
+  readonly afterSteady?: Micros;
   readonly duration: Micros;
   /** A client without a reply turns to the next replica after this time. */
   readonly requestTimeout: Micros;

@@ -245,20 +245,22 @@ class Simulation implements World {
   }
 
   #warmUp(begun: Micros): WarmedUp {
-    const { warmup, untilSteady } = this.settings;
+    const { warmup, untilSteady, afterSteady = 0 } = this.settings;
     if (!untilSteady) return { took: this.#runPhase("warm-up", begun, begun + warmup) - begun, transient: null };
+    const limit = warmup - afterSteady;
     const state = new SteadyState();
     let took = 0;
     let transient: Micros | null = null;
     for (
       let before = this.load.generator.answered;
-      transient === null && took < warmup && this.hooks.budget?.ends("warm-up") !== true;
+      transient === null && took < limit && this.hooks.budget?.ends("warm-up") !== true;
       before = this.load.generator.answered
     ) {
-      took = Math.min(took + steadyWindow, warmup);
+      took = Math.min(took + steadyWindow, limit);
       this.#runUntil(begun + took);
       if (state.add(this.load.generator.answered - before)) transient = state.transient;
     }
+    if (afterSteady > 0) took = this.#runPhase("warm-up", begun + took, begun + took + afterSteady) - begun;
     this.#faults.begin(begun + took);
     return { took, transient };
   }

@@ -123,9 +123,9 @@ function coloursOf(cells: readonly Cell[], series: readonly Series[]): Map<strin
   return colours;
 }
 
-function textOf({ better }: Measure, { kind, margin, excluded, limited }: Outcome, width: number): string {
+function textOf({ better }: Measure, { kind, isUndecided, margin, excluded, limited }: Outcome, width: number): string {
   const signs = (excluded.length > 0 ? "*" : "") + (limited ? "†" : "");
-  if (kind !== "win") return (kind === "unranked" ? "?" : kind) + signs;
+  if (kind !== "win") return (kind === "unranked" ? "?" : isUndecided ? "~" : kind) + signs;
   if (margin === null) return signs;
   const percentage = `${better === "less" ? "−" : "+"}${Math.round(100 * margin)} %`;
   const text = (margin >= 1 ? `${Number((margin + 1).toPrecision(2))} ×` : percentage) + signs;
@@ -185,6 +185,7 @@ function explanations(cells: readonly Cell[], { runs }: Setting, { paper }: Medi
     ...ifAny(({ margin }) => margin !== null, "Numbers compare the winners with the next best."),
     ...ifAny(({ excluded }) => excluded.length > 0, "* Overloaded or failed protocols are left out."),
     ...ifAny(({ limited }) => limited, "† Limited by the load generator."),
+    ...ifAny(({ kind, isUndecided }) => kind === "tie" && isUndecided, "~ Not decided: chance may explain the difference."),
     ...ifAny(({ kind }) => kind === "unranked", "? Runs are missing, or too few to rank."),
     ...(paper && runs.some(({ simulated }) => simulated) ? ["Results are simulated."] : []),
   ];
@@ -222,6 +223,7 @@ function legendOf(
   };
 }
 
-function labelOf({ kind, best }: Outcome): string {
+function labelOf({ kind, best, isUndecided }: Outcome): string {
+  if (kind === "win" && isUndecided) return `${list(best)} (order uncertain)`;
   return kind === "win" ? phrase(list(best), best.length > 1 ? "(tied)" : "") : `${list(best, "or")} (no clear lead)`;
 }

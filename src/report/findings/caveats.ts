@@ -125,9 +125,13 @@ function silentSites(points: readonly Point[]): Finding[] {
   ];
 }
 
-/** Returns the warnings among the caveats that the report's opening notices state too. */
-export function accidentCaveats(setting: Setting, key: string | null): string[] {
-  return warnings(pointsOf(setting, key)).flatMap(({ text, isAccident }) => (isAccident ? [text] : []));
+/** Returns the caveats that the report's opening notices state too. */
+export function noticedCaveats(setting: Setting, key: string | null): string[] {
+  const points = pointsOf(setting, key);
+  return [
+    ...(setting.runs.every((run) => run.simulated) ? simulated(points) : []),
+    ...warnings(points).filter(({ isAccident }) => isAccident),
+  ].map(({ text }) => text);
 }
 
 /** The line about the bottleneck covers the warning about the generator. */

@@ -59,12 +59,12 @@ export interface Lead {
   readonly exact: string;
 }
 
-/** Panels that have the same leaders at the same values share their leads. */
-export function leads(metric: Metric, points: readonly Point[]): Lead[] {
+/** Panels that have the same leaders at the same values share their leads. With `mergesPanels`, all do. */
+export function leads(metric: Metric, points: readonly Point[], mergesPanels = false): Lead[] {
   const all = standings(metric, points);
   const panels = [...Map.groupBy(all, ({ point }) => point.panel).values()];
   const alike = Map.groupBy(panels, (own) => JSON.stringify(own.map((one) => [one.point.x, winners(one)])));
-  const isCrowded = alike.size > maxPanels;
+  const isCrowded = mergesPanels || alike.size > maxPanels;
   const longest = isCrowded ? undefined : Infinity;
   return (isCrowded ? [all] : [...alike.values()].map((own) => own.flat())).flatMap((group) =>
     [...Map.groupBy(group, winners)].map(([who, own]) => {

@@ -4,13 +4,15 @@ import type { RunResult } from "../../bench/result/result.ts";
 import { type Measure, servedSites } from "../series/measures.ts";
 import { checksThat } from "../verdict.ts";
 import { type Entry, withoutAccidents } from "./points.ts";
-import { contenders, exactly, multiple, ranked, shedsLoad } from "./rank.ts";
+import { areLevel, contenders, exactly, multiple, ranked, shedsLoad } from "./rank.ts";
 
 export interface Outcome {
-  /** In a win, the best tie with each other and beat all the rest. With "none", every series is excluded. */
+  /** In a win, the best beat all the rest. With "none", every series is excluded. */
   readonly kind: "win" | "tie" | "none" | "unranked";
   /** The labels of the best series. A tie names them only if some other series is behind. */
   readonly best: readonly string[];
+  /** This is true if the best were measured apart, but the runs do not decide their order. */
+  readonly isUndecided: boolean;
   /** The least lead of a winner, as a share of the next best value. It is null if all the rest are excluded. */
   readonly margin: number | null;
   /** The labels of the series that cannot win here. */
@@ -28,6 +30,7 @@ export function outcomeOf(measure: Measure, entries: readonly Entry[], expected:
   const all = contenders(measure, eligible);
   const common = {
     best: [],
+    isUndecided: false,
     margin: null,
     excluded: namesOf(measured.filter((entry) => !eligible.includes(entry))),
     limited: eligible.some(({ runs }) => runs.some(isGeneratorLimited)),
@@ -38,11 +41,12 @@ export function outcomeOf(measure: Measure, entries: readonly Entry[], expected:
   const ranking = all.length === 1 ? { leaders: all, others: [], clear: true } : ranked(measure, all);
   if (ranking === null) return { ...common, kind: "unranked" };
   const { leaders, others, clear } = ranking;
-  if (leaders.length === expected) return { ...common, kind: "tie" };
+  const isUndecided = !areLevel(leaders);
+  if (leaders.length === expected) return { ...common, isUndecided, kind: "tie" };
   const best = namesOf(leaders);
-  if (!clear) return { ...common, kind: "tie", best };
+  if (!clear) return { ...common, isUndecided, kind: "tie", best };
   const leads = others.slice(0, 1).flatMap((next) => leaders.map((one) => Math.abs(multiple(one, next) - 1)));
-  return { ...common, kind: "win", best, margin: leads.length === 0 ? null : Math.min(...leads) };
+  return { ...common, isUndecided, kind: "win", best, margin: leads.length === 0 ? null : Math.min(...leads) };
 }
 
 const mayWin = (run: RunResult): boolean => !shedsLoad(run) && checksThat("failed", [run]).length === 0;

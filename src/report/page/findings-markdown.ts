@@ -1,6 +1,6 @@
 /** Formats a report's findings as Markdown. */
 import { type Figure, metaOf } from "../figures/figures.ts";
-import { accidentCaveats } from "../findings/caveats.ts";
+import { noticedCaveats } from "../findings/caveats.ts";
 import type { FindingGroup } from "../findings/finding.ts";
 import { notices } from "../findings/verdict.ts";
 import { namedSeries, warningNotes } from "../series/notes.ts";
@@ -30,7 +30,7 @@ function sectionBlocks(section: Section): string[] {
   const table =
     answer === null ? [] : answerBlocks({ ...answer, notes: answer.notes.filter((note) => !warnings.includes(note)) });
   const figure = figures.slice(0, 1).map(image);
-  const stated = accidentCaveats(setting, key);
+  const stated = noticedCaveats(setting, key);
   return [
     `## ${inMarkdown(title)}`,
     ...(opensWithMap(section) ? [...figure, ...table] : [...table, ...figure]),

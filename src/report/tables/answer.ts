@@ -1,6 +1,6 @@
 /** The small table that opens a section: which series is ahead where, and where that changes. */
 import { type Change, changes } from "../findings/crossed.ts";
-import { leads, standings } from "../findings/leaders.ts";
+import { leads, maxPanels, standings } from "../findings/leaders.ts";
 import { latencies, type Metric, ratesOf, stall } from "../findings/metrics.ts";
 import { byPanel, type Point, pointsOf, withoutAccidents, withoutBaselines, withPanels } from "../findings/points.ts";
 import { contenders, doubtOf, medians } from "../findings/rank.ts";
@@ -31,6 +31,9 @@ export function answerOf(titles: readonly string[], rows: readonly string[][], n
   };
 }
 
+/** A longer table about many panels only counts the points at which each series is ahead. */
+const maxRows = 12;
+
 /** `axis` is null if nothing varies. If nothing can be ranked, the table has the values of each series. */
 export function answerTable(setting: Setting, axis: SweepAxis | null): Answer {
   const all = pointsOf(setting, axis?.key ?? null);
@@ -56,9 +59,20 @@ export function answerTable(setting: Setting, axis: SweepAxis | null): Answer {
   const doubt = doubtOf(metrics.flatMap((metric) => standings(metric, points)).flatMap((one) => one.all));
   if (doubt !== null && rows.every((row) => row[2] === doubt.verdict))
     return values(metrics, all, [`${doubt.verdict}; ${doubt.remedy}`, ...notes]);
+  if (rows.length > maxRows && byPanel(points).length > maxPanels) return tally(metrics, points, notes);
   const titles = ["measure", titleOf(axis?.key ?? ""), "ahead", "margin", "crossing"];
   const crossing = crossingNotes(setting, rows.map((row) => row.at(-1)!).join(""));
   return { ...answerOf(titles, rows, [...crossing, ...notes]), isSwept: axis !== null };
+}
+
+function tally(metrics: readonly Metric[], points: readonly Point[], notes: readonly string[]): Answer {
+  const rows = metrics.flatMap((metric) =>
+    leads(metric, points, true)
+      .toSorted((a, b) => b.points.length - a.points.length)
+      .map((lead, index) => [index === 0 ? metric.noun : "", `${lead.points.length} of ${points.length} points`, lead.who, lead.briefMargin]),
+  );
+  const more = "the sentences have the details and the crossings";
+  return { ...answerOf(["measure", "at", "ahead", "margin"], rows, [more, ...notes]), isSwept: true };
 }
 
 /** Names the panels of a crossing, unless all panels of the row have it. */

@@ -1,5 +1,5 @@
 /** Formats the terminal output of `compare`: what differs between the two sides, then a table for each point. */
-import { electedText } from "../findings/elections.ts";
+import { electedText, faultDoubts } from "../findings/elections.ts";
 import { remedy, repeatFlag } from "../findings/single-runs.ts";
 import { distinct } from "../list.ts";
 import { virtualTime } from "../series/simulated.ts";
@@ -62,6 +62,9 @@ const pointText = ({ point, repeats, metrics, missing, differences }: PointCompa
   const isLimited = sides.some(({ runs }) => runs.some(({ limit }) => limit));
   const below = [
     ...whyUnclear(metrics, sides),
+    ...distinct(metrics.flatMap(({ doubt }) => (doubt ? faultDoubts[doubt] : []))).map(
+      (doubt) => `~ ${doubt.verdict}; ${doubt.remedy}`,
+    ),
     ...elections(sides),
     ...(metrics.some(({ metric }) => siteMeans.some(({ name }) => name === metric))
       ? ["siteMean gives each site the same weight; the other latencies pool all requests, so busy sites count more"]
@@ -99,7 +102,7 @@ const failedChecks = ({ name, runs }: NamedRuns): string[] => {
 };
 
 const whyUnclear = (metrics: readonly MetricComparison[], [a, b]: Sides): string[] => {
-  const unclear = metrics.filter(({ verdict }) => verdict === "unclear");
+  const unclear = metrics.filter(({ verdict, doubt }) => verdict === "unclear" && doubt === undefined);
   if (unclear.length === 0) return [];
   // Only different protocols can take turns.
   const flag = a.runs[0]!.protocol === b.runs[0]!.protocol ? repeatFlag : remedy([...a.runs, ...b.runs]);

@@ -1,5 +1,5 @@
 /** Formats the terminal output of `sweep`: one row per point and protocol, then warnings and violations. */
-import { hadAccident, lostQuorum } from "../../bench/result/accidents.ts";
+import { hadAccident } from "../../bench/result/accidents.ts";
 import { alignedPercent } from "../../bench/result/percent.ts";
 import { fastShare, type ResultFile, type RunResult } from "../../bench/result/result.ts";
 import { operationMeasures, stallMeasure, type Measure } from "../series/measures.ts";
@@ -116,13 +116,12 @@ const uncheckedLines = (runs: readonly RunResult[]): string[] => {
   return lines.length === 0 ? [] : [lines.join("\n")];
 };
 
-/** Returns ✓ if all decided checks and all thresholds held. The brief form also requires that none is undecided. */
+/** Returns ✓ if all checks were decided and held, as did all thresholds. The brief form also doubts a baseline. */
 const verdict = (runs: readonly RunResult[], form: Form): string => {
   const missed = runs.flatMap(({ thresholds }) =>
     thresholds.filter(({ held }) => !held).map(({ threshold }) => threshold),
   );
   const broken = [...checksThat("failed", runs).map(checkTitle), ...new Set(missed)];
   if (broken.length > 0) return `✗ ${broken.join(", ")}`;
-  if (form === "brief" && runs.some((run) => isBaseline(run) || !isConclusive(run))) return "?";
-  return runs.some(lostQuorum) ? "?" : "✓";
+  return runs.every((run) => isConclusive(run) && !(form === "brief" && isBaseline(run))) ? "✓" : "?";
 };

@@ -75,6 +75,14 @@ test("a map names tied winners together, ignores a baseline, and fits a paper's 
   expect(sizeOf(svg).width).toBeLessThanOrEqual(columnWidth);
 });
 
+test("a large difference that the runs do not decide is not called a tie", () => {
+  const map = sweptFigures({ conflict: [0, 1], clients: [1, 2] }, ({ conflict }) =>
+    [50, 100, 200].flatMap((ms, seed) => [taking(0, ms, { seed }), taking(1, ms + 40 * conflict, { seed })]),
+  ).find(({ name }) => name === "winners-by-conflict");
+  const row = map.spec.vconcat[1].concat[0].data.values.filter(({ y }) => y === 1);
+  expect(row.map(({ text }) => text)).toEqual(["tie", "~"]);
+});
+
 test("no figure grows with the sweep, and its title says what it shows", () => {
   const clients = Array.from({ length: 40 }, (_, index) => index + 1);
   const figures = sweptFigures({ conflict: [0, 1], clients }, () => [run(0), run(1)]);

@@ -194,7 +194,7 @@ class Coordinator implements ClusterListener {
   }
 
   async #warmUp(): Promise<WarmedUp> {
-    const { loads, warmup, untilSteady, shared } = this.#settings;
+    const { loads, warmup, untilSteady, afterSteady = 0, shared } = this.#settings;
     const began = this.#clock.now;
     const meter = untilSteady && shared === null ? new ThreadMeter() : undefined;
     const isCompiled = meter === undefined ? null : watchCompiler(began, meter.read);
@@ -207,7 +207,9 @@ class Coordinator implements ClusterListener {
       return untilSteady === "jit" ? hasCompiled : isLevel() && (hasCompiled || now - began >= compileLimit);
     };
     const isCutShort = (): boolean => this.#endedByBudget.has("warm-up");
-    await this.#clock.run(phase.warmUp, () => steady() || isCutShort() || this.#isAborted(), warmup, meter);
+    const mustEnd = (): boolean => isCutShort() || this.#isAborted();
+    await this.#clock.run(phase.warmUp, () => steady() || mustEnd(), warmup - afterSteady, meter);
+    if (afterSteady > 0) await this.#clock.run(phase.warmUp, mustEnd, afterSteady);
     const took = untilSteady || isCutShort() ? this.#clock.now - began : warmup;
     if (untilSteady === "jit" && hasCompiled) return { took, transient: took, rule: compilerRule };
     return { took, transient: isLevel() ? Math.max(...this.#transients) : null };

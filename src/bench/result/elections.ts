@@ -1,0 +1,36 @@
+/** Decides when faults and the elections after them leave a comparison to chance. */
+import { isFailure } from "../../cluster/faults/scenario.ts";
+import { hasFaults } from "./maintenance.ts";
+import type { RunResult } from "./result.ts";
+
+/** The ranges of two equal protocols are apart in less than 1 % of all tries with this many repeats. */
+const enoughFailures = 5;
+
+export type FaultDoubt = "tooFew" | "sameMoment" | "sameWinner";
+
+/** Several partitions and older results only count their elections. */
+export const hadElection = (run: RunResult): boolean => {
+  if (!hasFaults(run)) return false;
+  const first = run.faults!.events[0]?.atMs ?? Infinity;
+  return run.leaders?.some(({ atMs }) => atMs > first) ?? (run.leaderChanges ?? 0) > 0;
+};
+
+/** Returns the site that won the last election, for each run in which one followed a fault. */
+export const winnersOf = (runs: readonly RunResult[]): string[] =>
+  runs.filter(hadElection).flatMap(({ leaders }) => leaders?.at(-1)?.site ?? []);
+
+/**
+ * The length of a stall depends on the moment of the fault, and everything afterwards on where the new leader is. A
+ * protocol that breaks ties by replica number elects the same site with every seed, so repeats do not sample that.
+ */
+export const faultDoubtOf = (runs: readonly RunResult[], isStall: boolean): FaultDoubt | null => {
+  const hadFailure = runs.some(({ faults }) => faults?.events.some(({ fault }) => isFailure(fault)));
+  if (!runs.some(hadElection) && !(isStall && hadFailure)) return null;
+  if (runs.length < enoughFailures) return "tooFew";
+  const [{ sites, leader, warmupMs }] = runs as [RunResult];
+  if (hadFailure && runs.every((run) => run.warmupMs === warmupMs)) return "sameMoment";
+  const winners = winnersOf(runs);
+  const isFixed = winners.length === runs.length && new Set(winners).size === 1 && winners[0] !== leader;
+  const placeMatters = new Set(sites.flatMap(({ floorMs }) => floorMs ?? [])).size > 1;
+  return isFixed && placeMatters && !isStall ? "sameWinner" : null;
+};
