@@ -1,4 +1,5 @@
 /** The rule that decides whether a protocol sustained a rate, and the explanation if it did not. */
+import { millisecond, type Micros } from "../../sdk/core/ids.ts";
 import { isGeneratorLimited } from "../result/caveats.ts";
 import { backlogOf } from "../result/limit.ts";
 import { percent } from "../result/percent.ts";
@@ -14,13 +15,18 @@ export interface Rule {
 
 const minAnswered = 0.95;
 const maxDropped = 0.001;
+/** A backlog that grows by less than this share of the arrivals may be a pause at the end of a live run. */
+const maxGrowth = 0.01;
+/** A knee needs a warm-up of this many times its response p99, up to `maxSettlingMs`. */
+const settlingLatencies = 10;
+const maxSettlingMs = 30_000;
 
 export const ruleText = ({ factor, thresholds }: Rule): string => {
   const latency =
     thresholds.length > 0
       ? thresholds.map(({ text }) => text).join(" and ")
       : `response p99 is at most ${factor} times that at the lowest rate`;
-  return `at least ${minAnswered * 100} % of the offered load is answered in time, at most ${maxDropped * 100} % is dropped, and ${latency}`;
+  return `at least ${minAnswered * 100} % of the offered load is answered in time, no backlog builds up, at most ${maxDropped * 100} % is dropped, and ${latency}`;
 };
 
 /**
@@ -36,6 +42,9 @@ export const brokenBy = (run: RunResult, unloaded: RunResult | null, { factor, t
   if (run.throughputOpsPerSec < minAnswered * offered && backlogOf(run) > 0)
     return `${percent(run.throughputOpsPerSec / offered)} answered in time`;
   if (dropped > maxDropped * arrived) return `${percent(dropped / arrived)} dropped`;
+  // Any lasting overload ends in long queues. Even at full capacity, chance adds only about the root of the arrivals.
+  if (backlogOf(run) > Math.max(maxGrowth * arrived, 2 * Math.sqrt(arrived)))
+    return `a backlog built up, with ${percent(run.throughputOpsPerSec / offered)} answered in time`;
   const missed = checkThresholds(thresholds, run).find(({ held }) => !held);
   if (missed !== undefined)
     return `${missed.threshold}: ${missed.measured === null ? "not measured" : `${figure(missed.measured)} ${missed.unit}`.trim()}`;
@@ -45,6 +54,13 @@ export const brokenBy = (run: RunResult, unloaded: RunResult | null, { factor, t
     ? `response p99 ${figure(p99)} ms, ${figure(p99 / least)} times the ${figure(least)} ms at the lowest rate`
     : null;
 };
+
+/**
+ * Returns how much longer a step would have to warm up to show that its rate can be sustained. Queues and send windows
+ * take many round trips to settle. Until then, replies to the requests that piled up at the start can hide an overload.
+ */
+export const missingWarmupOf = ({ latencyMs, warmupMs }: RunResult): Micros =>
+  Math.max(0, Math.ceil(Math.min(settlingLatencies * latencyMs.response.p99, maxSettlingMs) - warmupMs)) * millisecond;
 
 /** Returns the response p99 in ms above which a step fails, or Infinity if `factor` does not apply. */
 export const latencyBoundOf = (unloaded: RunResult | null, { factor, thresholds }: Rule): number =>

@@ -2,6 +2,7 @@
  * Raises the load on each protocol until it saturates. The protocols take turns, so that drift in the machine's speed
  * affects all alike.
  */
+import type { Micros } from "../../sdk/core/ids.ts";
 import type { Job } from "../run/job.ts";
 import type { Outcome } from "../run/outcome.ts";
 import { planOf } from "../plan/plan.ts";
@@ -10,11 +11,16 @@ import type { RunFlags } from "../plan/flags.ts";
 import { accidentsText, hadAccident } from "../result/accidents.ts";
 import type { Knee, RunResult } from "../result/result.ts";
 import { allowingLatency } from "./open-requests.ts";
-import { brokenBy, latencyBoundOf, ruleText, type Rule } from "./rule.ts";
+import { brokenBy, latencyBoundOf, missingWarmupOf, ruleText, type Rule } from "./rule.ts";
 import { boundsOf, nextRate, type Search } from "./search.ts";
 
-interface Step {
+interface PlannedStep {
   readonly rate: number;
+  /** This is positive for a step that confirms a knee. */
+  readonly extraWarmup: Micros;
+}
+
+interface Step extends PlannedStep {
   readonly held: boolean;
   readonly broke: string | null;
   readonly result: RunResult;
@@ -55,11 +61,12 @@ export const saturate = async (
     const jobs: StepJob[] = [];
     for (const protocol of protocols) {
       const taken = steps.get(protocol.name)!;
-      const rate = mustEnd(taken) ? null : nextRate(measured(taken), search);
-      if (rate === null) continue;
+      const next = mustEnd(taken) ? null : nextStep(counted(taken), search);
+      if (next === null) continue;
+      const { rate, extraWarmup } = next;
       const plan = allowingLatency(await planAt(flags, rate, cwd), latencyBoundOf(unloadedOf(taken, rate), rule));
       const attempt = taken.filter((step) => step.rate === rate).length;
-      jobs.push({ index: index++, plan, rate, run: { protocol, repeat: attempt, seed: plan.seed + attempt } });
+      jobs.push({ index: index++, plan, rate, run: { protocol, repeat: attempt, seed: plan.seed + attempt, extraWarmup } });
     }
     if (jobs.length === 0) return true;
     const completed = await runJobs(jobs, (job, result, outcome) => {
@@ -68,12 +75,33 @@ export const saturate = async (
       const broke = hadAccident(result)
         ? `not counted: ${accidentsText([result])}`
         : brokenBy(result, unloadedOf(taken, job.rate), rule);
-      taken.push({ rate: job.rate, held: broke === null, broke, result });
+      taken.push({ rate: job.rate, extraWarmup: job.run.extraWarmup!, held: broke === null, broke, result });
       kept(job, result, outcome, knees());
     });
     if (!completed) return false;
   }
 };
+
+/** When the search has found a knee whose warm-up was too short, that rate must hold again after a longer one. */
+const nextStep = (steps: readonly Step[], search: Search): PlannedStep | null => {
+  const rate = nextRate(steps, search);
+  if (rate !== null) return { rate, extraWarmup: steps.find((step) => step.rate === rate)?.extraWarmup ?? 0 };
+  const knee = kneeStep(steps, search);
+  if (knee === undefined || knee.extraWarmup > 0) return null;
+  const extraWarmup = missingWarmupOf(knee.result);
+  return extraWarmup > 0 ? { rate: knee.rate, extraWarmup } : null;
+};
+
+const kneeStep = (steps: readonly Step[], search: Search): Step | undefined => {
+  const { held } = boundsOf(steps, search);
+  return steps.findLast((step) => step.rate === held && step.held);
+};
+
+/** Of the steps at one rate, only those with the longest warm-up count. */
+const counted = (steps: readonly Step[]): Step[] =>
+  measured(steps).filter(
+    (step, _, all) => !all.some(({ rate, extraWarmup }) => rate === step.rate && extraWarmup > step.extraWarmup),
+  );
 
 /** A step with an accident neither held nor failed, so the search asks for its rate again. */
 const measured = (steps: readonly Step[]): Step[] => steps.filter(({ result }) => !hadAccident(result));
@@ -85,11 +113,11 @@ const mustEnd = (steps: readonly Step[]): boolean =>
 
 /** Returns the run at the lowest rate that held, if that is below `rate`. */
 const unloadedOf = (steps: readonly Step[], rate: number): RunResult | null =>
-  steps.filter((step) => step.held && step.rate < rate).toSorted((a, b) => a.rate - b.rate)[0]?.result ?? null;
+  counted(steps).filter((step) => step.held && step.rate < rate).toSorted((a, b) => a.rate - b.rate)[0]?.result ?? null;
 
 const kneeOf = (protocol: string, steps: readonly Step[], rule: Rule, search: Search): Knee => {
-  const { held, broken } = boundsOf(measured(steps), search);
-  const at = steps.findLast((step) => step.rate === held && step.held);
+  const { held, broken } = boundsOf(counted(steps), search);
+  const at = kneeStep(counted(steps), search);
   return {
     protocol,
     rateOpsPerSec: held,

@@ -15,7 +15,7 @@ const rule = { factor: 10, thresholds: [] };
 const short = { clients: "1", warmup: "400ms", duration: "600ms" };
 
 const runJobs = async ([job], finished) => {
-  finished(job, await simulatedResult(job.plan), {});
+  finished(job, await simulatedResult(job.plan, undefined, job.run), {});
   return true;
 };
 
@@ -58,4 +58,13 @@ test("a limit that the user has set stays, and is not taken for the protocol's",
     .join(" ");
   expect(row).toMatch(reason);
   expect(row).toContain("at least");
+});
+
+test.runIf(isLong)("a knee from short steps between distant sites is sustained", { timeout: 240_000 }, async () => {
+  const flags = { ...distant, warmup: "500ms", duration: "1s" };
+  const [{ rateOpsPerSec: rate }] = (await ramped(flags, 6700, 8000)).knees;
+  const long = await simulatedResult(await planAt({ ...flags, clients: "64", seed: "9", duration: "6s" }, rate, "."));
+  expect(rate).toBeGreaterThanOrEqual(6700);
+  expect(long.throughputOpsPerSec).toBeGreaterThan(0.98 * rate);
+  expect(long.latencyMs.response.p50).toBeLessThan(300);
 });

@@ -36,6 +36,8 @@ test.each([
   ["latency above a bound of its own", at(25), bound, "response.p99<20ms: 25 ms"],
   ["latency below it, however many times that of the lowest rate", at(19), bound, null],
   ["answers", at(1, { offeredOpsPerSec: 1100 }), knee, "90.9 % answered in time"],
+  ["a slight overload", at(1, {}, { throughputOpsPerSec: 970 }), knee, "a backlog built up, with 97 % answered in time"],
+  ["the same share of few arrivals", at(1, { arrived: 1000 }, { throughputOpsPerSec: 970 }), knee, null],
   ["a window that ends before a burst", at(1, {}, { timeline, throughputOpsPerSec: 900 }), knee, null],
   ["a stalled generator", at(1, { offeredOpsPerSec: 0, arrived: 0 }), knee, "only 0 % of the rate was offered"],
   ["drops", at(1, { dropped: 11 }), knee, "0.11 % dropped"],
@@ -49,7 +51,7 @@ test("the lowest rate is what others are compared with", () => expect(brokenBy(a
 
 test("the rule in words", () => {
   expect(ruleText(knee)).toBe(
-    "at least 95 % of the offered load is answered in time, at most 0.1 % is dropped, and response p99 is at most 10 times that at the lowest rate",
+    "at least 95 % of the offered load is answered in time, no backlog builds up, at most 0.1 % is dropped, and response p99 is at most 10 times that at the lowest rate",
   );
   expect(ruleText(bound)).toMatch(/, and response\.p99<20ms$/);
 });

@@ -53,9 +53,9 @@ test("protocols take their steps in turn, each to its own knee", async () => {
   ]);
   expect(rounds.at(-1)!.length).toBe(1);
   for (const { protocol, rateOpsPerSec, answeredOpsPerSec, brokeAtOpsPerSec, broke } of knees) {
-    // 5 % may be missing.
+    // Up to 5 % may be missing by chance.
     expect(rateOpsPerSec!).toBeLessThanOrEqual(capacity[protocol]! / 0.95);
-    expect(brokeAtOpsPerSec!).toBeGreaterThan(capacity[protocol]! / 0.95);
+    expect(brokeAtOpsPerSec!).toBeGreaterThan(capacity[protocol]!);
     expect(answeredOpsPerSec!).toBeGreaterThan(0.9 * capacity[protocol]!);
     expect(broke).toMatch(/% answered in time$/);
   }
@@ -84,4 +84,18 @@ test("a ramp ends where a check fails", async () => {
 test("cut short, it has what it found", async () => {
   const { completed, knees } = await ramped((_, rate) => measured(rate, 1500), 2);
   expect([completed, knees.map(({ rateOpsPerSec }) => rateOpsPerSec)]).toEqual([false, [1000, 1000]]);
+});
+
+test.each([false, true])("a knee must hold after ten times its p99 (failures are confirmed: %s)", async (confirms) => {
+  const latencyMs = { ...run(0).latencyMs, response: { ...noLatency, count: 100, p99: 600 } };
+  const runJobs = async (jobs, finished) => {
+    for (const job of jobs) {
+      const warmupMs = 500 + job.run.extraWarmup / 1000;
+      finished(job, measured(job.rate, warmupMs < 6000 ? 9600 : 7400, { warmupMs, latencyMs }), {});
+    }
+    return true;
+  };
+  let knees;
+  await saturate({ ...ramp, search: { ...ramp.search, confirms } }, ".", runJobs, (...kept) => void (knees = kept[3]));
+  expect(knees[0]).toMatchObject({ rateOpsPerSec: 7340, brokeAtOpsPerSec: 8000 });
 });
