@@ -234,7 +234,7 @@ describe("etcdctl", () => {
     for (const [words, pattern] of [
       ["lease grant 100", /^lease [0-9a-f]{16} granted with TTL\(100s\)\n$/],
       ["endpoint health", /is healthy/],
-      ["endpoint status", /^\S+, [0-9a-f]+, 3\.5\.0, .*, true, false, /],
+      ["endpoint status", /^\S+, [0-9a-f]+, 3\.5\.13, .*, true, false, /],
       ["member list", /^([0-9a-f]+, started, replica-\d, .*\n){3}$/],
     ])
       expect(await etcdctl(client, words).ended).toEqual({ code: 0, output: expect.stringMatching(pattern) });

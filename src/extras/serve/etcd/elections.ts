@@ -6,13 +6,12 @@ import { mebibyte } from "../../../sdk/core/option.ts";
 import {
   compareResults,
   compareTargets,
-  noLease,
   sortOrders,
   sortTargets,
 } from "../../../cluster/machines/etcd/calls.ts";
 import type { Compare, KeyValue, Operation, Range, Span } from "../../../cluster/machines/etcd/calls.ts";
 import type { Event } from "../../../cluster/machines/etcd/state.ts";
-import { RpcError, storeError, tooManyRequests } from "./errors.ts";
+import { RpcError, tooManyRequests } from "./errors.ts";
 import type { Feed, Watcher } from "./feed.ts";
 import type { EtcdStore } from "./store.ts";
 
@@ -53,7 +52,6 @@ export class Elections {
   }
 
   async #contend(name: string, lease: string, value: Uint8Array, signal: AbortSignal): Promise<Won> {
-    if (lease === noLease) throw storeError("leaseNotFound");
     const key = `${name}/${BigInt(lease).toString(16)}`;
     const own = { ...anyRange, key };
     // A repeated call makes no revision, unless it has another value.
@@ -104,9 +102,15 @@ export class Elections {
 
   /** Yields each leader, and each value that it proclaims, until `signal` aborts. */
   async *observe(name: string, signal: AbortSignal): AsyncGenerator<Leader> {
-    const leave = this.#admit(name.length);
+    let leave = this.#admit(name.length);
     try {
-      yield* this.#leaders(name, signal);
+      for await (const leader of this.#leaders(name, signal)) {
+        // Each observer has its own copy of the leader's key and value.
+        leave();
+        leave = () => {};
+        leave = this.#admit(leader.found!.key.length + leader.found!.value.length);
+        yield leader;
+      }
     } finally {
       leave();
     }

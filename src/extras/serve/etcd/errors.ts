@@ -10,6 +10,7 @@ export const codes = {
   failedPrecondition: 9,
   outOfRange: 11,
   unimplemented: 12,
+  internal: 13,
   unavailable: 14,
 } as const;
 

@@ -14,7 +14,7 @@ import type {
   Range,
   Span,
 } from "../../../cluster/machines/etcd/calls.ts";
-import { invalid } from "./errors.ts";
+import { invalid, type RpcError } from "./errors.ts";
 
 /** A decoded 64-bit number. */
 export type Int64 = { toString(): string } | number;
@@ -24,7 +24,11 @@ export type Int64 = { toString(): string } | number;
 export type Message = Readonly<Record<string, any>>;
 
 /** This is the default of etcd's --max-txn-ops. */
-const maxTxnOperations = 128;
+export const maxTxnOperations = 128;
+/** Nesting multiplies that limit, so this one counts the operations and comparisons of all levels together. */
+const maxTxnParts = 10_000;
+
+export const tooManyOperations = (): RpcError => invalid("too many operations in txn request");
 
 export const keyOf = (bytes: Uint8Array): string =>
   bytes.length === 0 ? "" : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
@@ -83,15 +87,20 @@ export const deleteRangeOf = (message: Message): Operation => ({
 });
 
 export const txnOf = (message: Message): Operation => {
+  if (partsIn(message) > maxTxnParts) throw tooManyOperations();
   const txn = nestedTxnOf(message, maxTxnOperations);
   writesOf([txn]);
   return txn;
 };
 
+/** Counts the operations and comparisons of a transaction, at all levels. */
+export const partsIn = ({ compare, success, failure }: Message): number =>
+  [...success, ...failure].reduce((sum: number, { txn }: Message) => sum + 1 + (txn === null ? 0 : partsIn(txn)), compare.length);
+
 /** A nested transaction may have as many operations as its parent leaves unused. */
 const nestedTxnOf = ({ compare, success, failure }: Message, room: number): Operation => {
   const left = room - Math.max(compare.length, success.length, failure.length);
-  if (left < 0) throw invalid("too many operations in txn request");
+  if (left < 0) throw tooManyOperations();
   const operationOf = ({ range, put, deleteRange, txn }: Message): Operation => {
     if (range !== null) return rangeOf(range);
     if (put !== null) return putOf(put);
@@ -123,7 +132,7 @@ interface Writes {
 /** Throws if two of the operations write one key, unless both delete it. The two branches of a transaction exclude each other. */
 const writesOf = (operations: readonly Operation[]): Writes => {
   const puts = new Set<string>();
-  const deletes: Span[] = operations.filter((each) => each.type === "deleteRange");
+  let deletes: Span[] = operations.filter((each) => each.type === "deleteRange");
   const add = (keys: Iterable<string>): void => {
     for (const key of keys) {
       if (
@@ -138,7 +147,7 @@ const writesOf = (operations: readonly Operation[]): Writes => {
     if (each.type !== "txn") continue;
     const [success, failure] = [writesOf(each.success), writesOf(each.failure)];
     add(new Set([...success.puts, ...failure.puts]));
-    deletes.push(...success.deletes, ...failure.deletes);
+    deletes = deletes.concat(success.deletes, failure.deletes);
   }
   add(operations.flatMap((each) => (each.type === "put" ? each.key : [])));
   return { puts, deletes };

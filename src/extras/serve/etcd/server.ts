@@ -1,23 +1,25 @@
 /** Serves etcd's API over gRPC. Only `serve --etcd-listen` loads this file, and with it the gRPC library. */
-import { readFileSync } from "node:fs";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { Http2ServerResponse, type Http2Server, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
+import { setTimeout as sleep } from "node:timers/promises";
 import * as grpc from "@grpc/grpc-js";
-import protobuf from "protobufjs";
-import { UsageError } from "../../../sdk/core/errors.ts";
 import { mebibyte } from "../../../sdk/core/option.ts";
 import type { EtcdListening } from "../plan/etcd-listening.ts";
 import { Cluster, type ClusterParts } from "./cluster.ts";
-import { etcdError, invalid, RpcError } from "./errors.ts";
+import { etcdError, RpcError, tooManyRequests } from "./errors.ts";
 import { LeaseTimers } from "./leases.ts";
-import type { Message } from "./messages.ts";
+import { OpenCalls, refuse, type OpenCall } from "./open-calls.ts";
 import { Pacer } from "./pacer.ts";
+import { Port } from "./port.ts";
 import { servicesOf, type Services } from "./services.ts";
 import { EtcdStore } from "./store.ts";
 import type { Outlet } from "./watch-stream.ts";
+import { methods, type Method } from "./wire.ts";
 
-/** etcd refuses a request above the first size, and lets gRPC refuse one above the second before it is read. */
-const [maxRequestBytes, maxMessageBytes] = [1.5 * mebibyte, 2 * mebibyte];
-/** A stream is backlogged while this many bytes wait for its client, or any do and all streams together hold the second number. */
-const [maxBacklog, maxTotalBacklog] = [mebibyte, 64 * mebibyte];
+/** As in etcd, gRPC refuses a request above this size before it is read. */
+const maxMessageBytes = 2 * mebibyte;
+/** The headers of a call may have this size, as those of a REST request may. */
+const maxHeaderListSize = 2 ** 14;
 /**
  * A stream is not read while this many of its requests are pending. One is enough if the stream is backlogged, or if all streams
  * together have the second number in progress.
@@ -30,20 +32,20 @@ const [maxPending, maxTotalPending] = [1000, 2000];
  */
 const cancellations = { streamResetBurst: 100_000, streamResetRate: 10_000 };
 
-const packages: Readonly<Record<string, string>> = { Lock: "v3lockpb", Election: "v3electionpb" };
+/** This header carries the ID of an `OpenCall` through the library to the handler. */
+const callHeader = "paxbench-call";
+
+const bidiPaths = new Set(methods.filter(({ kind }) => kind === "bidi").map(({ path }) => path));
 
 /** gRPC passes bytes both ways, so that sizes are known, and a backlog holds no objects. */
 const asIs = (bytes: Buffer): Buffer => bytes;
 
 type Stream = grpc.ServerDuplexStream<Buffer, Buffer> | grpc.ServerWritableStream<Buffer, Buffer>;
 
-interface Codec {
-  decode(bytes: Buffer): Message;
-  encode(message: Message): Buffer;
-}
-
 export class EtcdServer {
-  readonly #listening: EtcdListening;
+  readonly #port: Port;
+  readonly #calls = new OpenCalls();
+  readonly #services: Services;
   readonly #server = new grpc.Server({
     "grpc.max_receive_message_length": maxMessageBytes,
     "grpc.enable_channelz": 0,
@@ -55,7 +57,6 @@ export class EtcdServer {
   readonly #stopped = new AbortController();
   readonly #outlets = new Set<Outlet>();
   readonly #pacer = new Pacer();
-  #backlog = 0;
   #pending = 0;
   #url = "";
 
@@ -63,41 +64,22 @@ export class EtcdServer {
   constructor(listening: EtcdListening, parts: ClusterParts, timeout: number) {
     const cluster = new Cluster(parts);
     const store = new EtcdStore(cluster, { quota: listening.quota, timeout });
-    this.#listening = listening;
-    Object.assign(this.#server["commonServerOptions"], cancellations); // The library has no public option for this.
     this.#timers = new LeaseTimers(store);
     store.on("replaced", () => this.#failStreams("leader changed"));
-    const services = servicesOf(store, cluster, this.#timers, () => this.#url);
-    const { root } = protobuf.parse(
-      readFileSync(new URL("../../../cluster/machines/etcd/api.proto", import.meta.url), "utf8"),
-      { keepCase: true },
-    );
-    for (const service of (root.resolveAll().lookup("etcdserverpb") as protobuf.Namespace).nestedArray)
-      if (service instanceof protobuf.Service)
-        for (const method of service.methodsArray) this.#register(service.name, method, services);
+    this.#services = servicesOf(store, cluster, this.#timers, () => this.#url);
+    for (const method of methods) this.#register(method);
+    // The library would print a line for each malformed header.
+    grpc.setLogVerbosity(grpc.logVerbosity.NONE);
+    // It has no public way to set these options, or to see a call before it does.
+    Object.assign(this.#server["commonServerOptions"], cancellations, { settings: { maxHeaderListSize } });
+    const injector = this.#server.createConnectionInjector(grpc.ServerCredentials.createInsecure());
+    for (const http2 of this.#server["http2Servers"].keys()) this.#guard(http2);
+    this.#port = new Port(listening, (socket) => injector.injectConnection(socket), (request, response) => void this.#servePage(request, response));
   }
 
   /** Returns the URL. Rejects with a `UsageError`. */
-  listen(): Promise<string> {
-    const { host, port, secure } = this.#listening;
-    const name = host.includes(":") ? `[${host}]` : host;
-    const credentials =
-      secure === null
-        ? grpc.ServerCredentials.createInsecure()
-        : grpc.ServerCredentials.createSsl(
-            secure.clientCa === null ? null : Buffer.from(secure.clientCa),
-            [{ cert_chain: Buffer.from(secure.cert), private_key: Buffer.from(secure.key) }],
-            secure.clientCa !== null,
-          );
-    // The library would print the failure too.
-    grpc.setLogVerbosity(grpc.logVerbosity.NONE);
-    return new Promise((resolve, reject) => {
-      this.#server.bindAsync(`${name}:${port}`, credentials, (error, bound) => {
-        if (error === null) return resolve((this.#url = `${secure === null ? "http" : "https"}://${name}:${bound}`));
-        const reason = /\[(?:listen )?(.*)\]$/.exec(error.message)?.[1] ?? error.message;
-        return reject(new UsageError(`--etcd-listen ${name}:${port}: ${reason}; allowed: a free port of this machine`));
-      });
-    });
+  async listen(): Promise<string> {
+    return (this.#url = await this.#port.listen());
   }
 
   /** Begins to time the leases. */
@@ -109,103 +91,105 @@ export class EtcdServer {
   async close(timeout: number): Promise<void> {
     this.#stopped.abort();
     this.#failStreams("server stopped");
-    const timer = setTimeout(() => this.#server.forceShutdown(), timeout);
-    await new Promise((resolve) => this.#server.tryShutdown(resolve));
-    clearTimeout(timer);
+    const finished = new Promise((resolve) => this.#server.tryShutdown(resolve));
+    await this.#port.close(Promise.race([finished, sleep(timeout, null, { ref: false })]));
+    this.#calls.close();
   }
 
   #failStreams(text: string): void {
     for (const outlet of this.#outlets) outlet.fail(etcdError("unavailable", text));
   }
 
+  /** Lets the library see only the calls that were admitted. */
+  #guard(http2: Http2Server): void {
+    const [serve] = http2.listeners("stream") as ((stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void)[];
+    http2.removeAllListeners("stream").on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
+      const { ":path": url = "", ":method": method, "content-type": type = "", "grpc-encoding": encoding = "identity" } = headers;
+      stream.on("error", () => {}); // The stream then closes, which ends its call.
+      if (stream.closed || stream.destroyed) return;
+      // The size of a compressed request would say nothing about its memory.
+      if (encoding !== "identity") return refuse(stream, new RpcError("unimplemented", "grpc-encoding: allowed: identity"));
+      const id = this.#calls.admit(stream, bidiPaths.has(url));
+      if (id === null) return;
+      if (method === "POST" && type.startsWith("application/grpc")) serve!(stream, Object.assign(headers, { [callHeader]: id }));
+      else void this.#servePage({ url }, new Http2ServerResponse(stream.resume()));
+    });
+  }
+
+  async #servePage({ url }: Pick<IncomingMessage, "url">, response: ServerResponse | Http2ServerResponse): Promise<void> {
+    const { status, body } = await this.#services.page(url!.split("?")[0]!);
+    response.statusCode = status;
+    response.setHeader("Content-Type", "application/json");
+    response.end(JSON.stringify(body));
+  }
+
   /** The library answers `Unimplemented` to all methods that are not registered. */
-  #register(service: string, method: protobuf.Method, { unary, streams }: Services): void {
-    const path = `/${packages[service] ?? "etcdserverpb"}.${service}/${method.name}`;
-    const codec: Codec = {
-      decode(bytes) {
-        if (bytes.length > maxRequestBytes) throw invalid("request is too large");
-        try {
-          return method.resolvedRequestType!.decode(bytes);
-        } catch {
-          throw new RpcError("invalidArgument", `the message is not a valid ${method.name} request`);
-        }
-      },
-      encode: (message) => method.resolvedResponseType!.encode(message).finish() as Buffer,
-    };
-    if (method.responseStream === true) {
-      const handle = (stream: Stream): void => this.#serveStream(stream, codec, streams[method.name]!);
-      this.#server.register(path, handle, asIs, asIs, method.requestStream === true ? "bidi" : "serverStream");
-      return;
-    }
-    const respond = async (call: grpc.ServerUnaryCall<Buffer, Buffer>): Promise<Buffer> => {
-      const context = {
-        bytes: call.request.length,
-        // Few methods need a signal, and one costs as much as decoding a request.
-        get signal() {
-          return signalOf(call);
-        },
-      };
-      return codec.encode(await unary[method.name]!(codec.decode(call.request), context));
-    };
-    const handle: grpc.handleUnaryCall<Buffer, Buffer> = (call, done) =>
-      void respond(call).then(
+  #register(method: Method): void {
+    const handle = (call: Stream, done: grpc.sendUnaryData<Buffer>): void => {
+      const open = this.#calls.find(call.metadata.get(callHeader)[0] as string);
+      if (open === undefined) return;
+      if (method.kind !== "unary") return this.#serveStream(call, open, method);
+      this.#respond(call as grpc.ServerUnaryCall<Buffer, Buffer>, open, method).then(
         (response) => this.#pacer.add(() => done(null, response)),
         (error: unknown) => done(rpcErrorOf(error)),
       );
-    this.#server.register(path, handle, asIs, asIs, "unary");
+    };
+    this.#server.register(method.path, handle as grpc.UntypedHandleCall, asIs, asIs, method.kind);
   }
 
-  #serveStream(stream: Stream, codec: Codec, open: Services["streams"][string]): void {
-    const ended = new AbortController();
-    let [backlog, pending] = [0, 0];
-    let waiting: (() => void)[] = [];
-    const isBacklogged = (): boolean => backlog >= maxBacklog || (backlog > 0 && this.#backlog >= maxTotalBacklog);
-    const release = (bytes: number): void => {
-      backlog -= bytes;
-      this.#backlog -= bytes;
-      if (isBacklogged()) return;
-      for (const resolve of waiting) resolve();
-      waiting = [];
+  async #respond(call: grpc.ServerUnaryCall<Buffer, Buffer>, open: OpenCall, method: Method): Promise<Buffer> {
+    const { request } = call;
+    const context = {
+      bytes: request.length,
+      // Few methods need a signal, and one costs as much as decoding a request.
+      get signal() {
+        return signalOf(call);
+      },
     };
+    const handler = this.#services.unary[method.name]!;
+    const response = method.encode(await open.handle(request, () => handler(method.decode(request), context)));
+    if (!open.hasRoomFor(response)) throw method.name === "Range" ? tooManyRequests() : responseDropped();
+    open.hold(response);
+    return response;
+  }
+
+  #serveStream(stream: Stream, open: OpenCall, method: Method): void {
+    const ended = new AbortController();
+    let pending = 0;
     const outlet: Outlet = {
       send: (message) => {
-        if (ended.signal.aborted) return;
-        const bytes = codec.encode(message);
-        // The objects around a queued message take more room than a small message does.
-        const size = bytes.length + 256;
-        backlog += size;
-        this.#backlog += size;
-        stream.write(bytes, () => ended.signal.aborted || release(size));
+        if (ended.signal.aborted || open.isOver) return;
+        try {
+          const bytes = method.encode(message);
+          stream.write(bytes, open.hold(bytes));
+        } catch (error) {
+          outlet.fail(error);
+        }
       },
       get isBacklogged() {
-        return isBacklogged();
+        return open.isBacklogged || open.isCrowded;
       },
-      drained: () => new Promise((resolve) => (isBacklogged() ? waiting.push(resolve) : resolve())),
+      drained: () => this.#calls.roomFor(open),
       fail: (error) => {
-        if (!ended.signal.aborted) stream.emit("error", error);
+        const failure = rpcErrorOf(error);
+        if (!ended.signal.aborted) stream.emit("error", failure);
         end();
       },
     };
-    const handler = open(outlet, ended.signal);
+    const handler = this.#services.streams[method.name]!(outlet, ended.signal);
     const end = (): void => {
       if (!this.#outlets.delete(outlet)) return;
       ended.abort(new RpcError("cancelled", "the stream has ended"));
       handler.close?.();
-      release(backlog);
     };
-    const take = async (bytes: Buffer): Promise<void> => {
-      try {
-        await handler.request(codec.decode(bytes));
-      } catch (error) {
-        outlet.fail(rpcErrorOf(error));
-      }
-    };
+    const take = (bytes: Buffer): Promise<void> =>
+      open.handle(bytes, () => handler.request(method.decode(bytes))).catch((error: unknown) => outlet.fail(error));
     this.#outlets.add(outlet);
     stream.on("cancelled", end);
     if ("request" in stream) return void take(stream.request);
     let isHalfClosed = false;
     const isBusy = (): boolean =>
-      pending >= maxPending || (pending > 0 && (this.#pending >= maxTotalPending || isBacklogged()));
+      pending >= maxPending || (pending > 0 && (this.#pending >= maxTotalPending || open.isBacklogged));
     // A watch goes on after its client has sent its last request. A stream of keep-alives ends with its last response.
     const settle = (): void => {
       if (!isBusy()) stream.resume();
@@ -216,11 +200,12 @@ export class EtcdServer {
     // A request that only waits for its own client must not count against other streams.
     const finish = async (): Promise<void> => {
       this.#pending--;
-      await outlet.drained();
+      await open.drained();
       pending--;
       settle();
     };
     stream.on("data", (bytes: Buffer) => {
+      if (ended.signal.aborted) return;
       pending++;
       this.#pending++;
       void take(bytes).then(finish);
@@ -241,8 +226,13 @@ const signalOf = (call: grpc.ServerUnaryCall<Buffer, Buffer>): AbortSignal => {
   return controller.signal;
 };
 
-/** Any other error is a defect, which ends the service. */
+/** Clients take `too many requests` to mean that the request had no effect. */
+const responseDropped = (): RpcError =>
+  new RpcError("unknown", "the request was executed, but too many responses wait to be read, and its own was dropped");
+
+/** Any other error is a defect, which fails only its own call. */
 const rpcErrorOf = (error: unknown): RpcError => {
   if (error instanceof RpcError) return error;
-  throw error;
+  console.error(error);
+  return new RpcError("internal", "a defect of paxbench; its log has the details");
 };

@@ -8,7 +8,7 @@ import { codes, etcdError, invalid, RpcError } from "./errors.ts";
 import { Feed } from "./feed.ts";
 import type { LeaseTimers } from "./leases.ts";
 import { bytesOf, countOf, deleteRangeOf, isSerializable, keyOf, keyValueMessage, putOf, rangeOf } from "./messages.ts";
-import { responseMessage, txnOf, valueOf, type Message } from "./messages.ts";
+import { partsIn, responseMessage, txnOf, valueOf, type Message } from "./messages.ts";
 import type { EtcdStore } from "./store.ts";
 import { WatchStream, type Outlet } from "./watch-stream.ts";
 
@@ -28,14 +28,25 @@ export interface StreamHandler {
 export interface Services {
   readonly unary: Readonly<Record<string, (request: Message, call: Call) => Promise<Message>>>;
   readonly streams: Readonly<Record<string, (outlet: Outlet, signal: AbortSignal) => StreamHandler>>;
+  /** Answers a request that is not gRPC. */
+  page(path: string): Promise<{ readonly status: number; readonly body: object }>;
 }
 
-/** Clients choose their calls by this version of etcd. */
-const version = "3.5.0";
+/**
+ * Clients choose their calls by this version of etcd. From 3.5.13 on, Kubernetes trusts that a watch answers a progress request, and
+ * only after all earlier events.
+ */
+const [version, clusterVersion] = ["3.5.13", "3.5.0"];
+/** An operation or comparison in a transaction takes about this many bytes as an object, however short its message is. */
+const bytesPerPart = 200;
+/** A Lock or Campaign call without a lease gets one of this many seconds, as in etcd. */
+const sessionTtl = 60;
 /** These are etcd's bounds for a lease with its default timeouts, in seconds. */
 const [minTtl, maxTtl] = [2, 9_000_000_000];
 /** After this many ms without a quorum, the status says that there is no leader. */
 const statusTimeout = 1000;
+/** A health check waits this many ms for its read. */
+const healthTimeout = 2000;
 const [listAlarms, activateAlarm, noSpace] = [0, 1, 1];
 
 export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTimers, url: () => string): Services => {
@@ -52,8 +63,14 @@ export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTime
     header: header(revision),
     found: keyValueMessage(found!),
   });
-  const campaign = ({ name, lease, value }: Message, signal: AbortSignal) =>
-    elections.campaign(keyOf(name), String(lease), valueOf(value), signal).catch((error: unknown) => {
+  const leaseOrNew = async (lease: string): Promise<string> => {
+    if (lease !== noLease) return lease;
+    const id = randomLeaseId();
+    await store.execute({ type: "grant", id, ttl: sessionTtl });
+    return id;
+  };
+  const campaign = async ({ name, lease, value }: Message, signal: AbortSignal) =>
+    elections.campaign(keyOf(name), await leaseOrNew(String(lease)), valueOf(value), signal).catch((error: unknown) => {
       // These two services of etcd pass on the text of this error, but not its code.
       throw error instanceof RpcError && error.code === codes.notFound ? new RpcError("unknown", error.message) : error;
     });
@@ -63,7 +80,7 @@ export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTime
       Range: (request, { bytes }) => run(rangeOf(request), bytes, request["serializable"]),
       Put: (request, { bytes }) => run(putOf(request), bytes),
       DeleteRange: (request, { bytes }) => run(deleteRangeOf(request), bytes),
-      Txn: (request, { bytes }) => run(txnOf(request), bytes, isSerializable(request)),
+      Txn: (request, { bytes }) => run(txnOf(request), bytes + bytesPerPart * partsIn(request), isSerializable(request)),
       Compact: async (request) => ({
         header: header((await store.execute({ type: "compact", revision: countOf(request["revision"]) })).revision),
       }),
@@ -109,6 +126,8 @@ export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTime
         return { header: header(revision), version, ...sizes, ...led, index: position, applied: position, term: 1 };
       },
       MemberList: () => Promise.resolve({ header: header(0), members: cluster.members(url()) }),
+      // Clients that were given a user go on without one after this error.
+      Authenticate: () => Promise.reject(etcdError("failedPrecondition", "authentication is not enabled")),
 
       async Lock(request, { signal }) {
         const { key, revision } = await campaign(request, signal);
@@ -155,6 +174,20 @@ export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTime
           }
         },
       }),
+    },
+
+    async page(path) {
+      if (path === "/version") return { status: 200, body: { etcdserver: version, etcdcluster: clusterVersion } };
+      if (path !== "/health") {
+        const message = "this port has no JSON gateway; allowed: gRPC, /health and /version";
+        return { status: 404, body: { error: message, message, code: codes.unimplemented } };
+      }
+      const status = await Promise.race([
+        store.query("lease", { id: noLease, withKeys: false }).then((answer) => answer.status, () => null),
+        sleep(healthTimeout, null, { ref: false }),
+      ]);
+      const reason = status === null ? "no linearizable read succeeds" : status.isFull ? "ALARM NOSPACE" : "";
+      return { status: reason === "" ? 200 : 503, body: { health: String(reason === ""), reason } };
     },
   };
 };

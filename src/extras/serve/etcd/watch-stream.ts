@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { mebibyte } from "../../../sdk/core/option.ts";
 import type { Status } from "../../../cluster/machines/etcd/calls.ts";
 import type { Event } from "../../../cluster/machines/etcd/state.ts";
-import { RpcError, tooManyRequests } from "./errors.ts";
+import { tooManyRequests } from "./errors.ts";
 import type { Feed, Watcher } from "./feed.ts";
 import { countOf, keyOf, keyValueMessage, type Message } from "./messages.ts";
 import type { EtcdStore } from "./store.ts";
@@ -14,7 +14,8 @@ export interface Outlet {
   readonly isBacklogged: boolean;
   /** Resolves when it is no longer backlogged, or has ended. */
   drained(): Promise<void>;
-  fail(error: RpcError): void;
+  /** Ends the stream. Anything but an `RpcError` is a defect. */
+  fail(error: unknown): void;
 }
 
 /** All streams of a gateway share these. */
@@ -218,7 +219,6 @@ export class WatchStream {
     try {
       await work();
     } catch (error) {
-      if (!(error instanceof RpcError)) throw error;
       this.#outlet.fail(error);
     }
   }
