@@ -20,6 +20,8 @@ interface Status {
   readonly dbSize?: string;
   /** etcd reports this from version 3.6 on. */
   readonly dbSizeQuota?: string;
+  /** This names the server if it is not etcd itself. */
+  readonly implementation?: string;
 }
 
 /** The most bytes that a request adds to a key: the run's prefix up to three times, and tags and lengths. */
@@ -67,12 +69,12 @@ export class EtcdMember implements Connection {
   }
 
   async status(): Promise<MemberStatus> {
-    const { header, version = "unknown", leader, raftTerm = 0, dbSize = 0, dbSizeQuota } = await this.rawStatus();
+    const { header, version = "unknown", leader, raftTerm = 0, dbSize = 0, dbSizeQuota, implementation } = await this.rawStatus();
     const quota = (this.#quota ??= Number(dbSizeQuota) || (await this.#quotaInMetrics()));
     const space = { used: Number(dbSize), quota, freedBy: "etcdctl compact and etcdctl defrag" };
     // A negative quota means that there is none.
     return {
-      version,
+      version: implementation === undefined ? version : `${version} (${implementation})`,
       ready: leader !== undefined,
       leads: leader === header.member_id,
       term: Number(raftTerm),

@@ -100,10 +100,11 @@ export const serve = async (
     ],
     traffic,
   );
-  server.api.finish(`paxbench serve: ${protocol.title}`, version);
+  const title = `paxbench serve: ${protocol.title}`;
+  server.api.finish(title, version);
   const { sessions, questions, witnesses } = store;
   const parts = { links, sessions, questions, witnesses, homes: plan.starts, leader: () => monitor.groups[0]!.leader };
-  const etcd = plan.etcd && new (await import("./etcd/server.ts")).EtcdServer(plan.etcd, parts, timeout);
+  const etcd = plan.etcd && new (await import("./etcd/server.ts")).EtcdServer(plan.etcd, parts, timeout, title);
 
   try {
     const url = await server.listen();

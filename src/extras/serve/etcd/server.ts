@@ -60,13 +60,13 @@ export class EtcdServer {
   #pending = 0;
   #url = "";
 
-  /** A request is retried for `timeout` ms. */
-  constructor(listening: EtcdListening, parts: ClusterParts, timeout: number) {
+  /** A request is retried for `timeout` ms. `title` names the service and its protocol. */
+  constructor(listening: EtcdListening, parts: ClusterParts, timeout: number, title: string) {
     const cluster = new Cluster(parts);
     const store = new EtcdStore(cluster, { quota: listening.quota, timeout });
     this.#timers = new LeaseTimers(store);
     store.on("replaced", () => this.#failStreams("leader changed"));
-    this.#services = servicesOf(store, cluster, this.#timers, () => this.#url);
+    this.#services = servicesOf(store, cluster, this.#timers, () => this.#url, title);
     for (const method of methods) this.#register(method);
     // The library would print a line for each malformed header.
     grpc.setLogVerbosity(grpc.logVerbosity.NONE);

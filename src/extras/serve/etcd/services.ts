@@ -49,7 +49,7 @@ const statusTimeout = 1000;
 const healthTimeout = 2000;
 const [listAlarms, activateAlarm, noSpace] = [0, 1, 1];
 
-export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTimers, url: () => string): Services => {
+export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTimers, url: () => string, implementation: string): Services => {
   const feed = new Feed(store);
   const elections = new Elections(store, feed);
   const header = (revision: number): Message => cluster.header(revision);
@@ -123,7 +123,7 @@ export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTime
         const led = latest === null ? { errors: ["etcdserver: no leader"] } : { leader: cluster.leaderId };
         // etcdctl divides by the size.
         const sizes = { size: size + 1, sizeInUse: size + 1, quota: store.settings.quota };
-        return { header: header(revision), version, ...sizes, ...led, index: position, applied: position, term: 1 };
+        return { header: header(revision), version, implementation, ...sizes, ...led, index: position, applied: position, term: 1 };
       },
       MemberList: () => Promise.resolve({ header: header(0), members: cluster.members(url()) }),
       // Clients that were given a user go on without one after this error.

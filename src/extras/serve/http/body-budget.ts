@@ -1,14 +1,21 @@
 /**
  * Limits the memory of large request and response bodies, because slow clients decide how long these stay in memory.
  */
+import type { Duplex } from "node:stream";
+import type { WebSocket } from "ws";
 import { mebibyte } from "../../../sdk/core/option.ts";
 import type { Entry } from "../../../cluster/machines/service/calls.ts";
+import { messageTimeout } from "../port-limits.ts";
 import { Refusal } from "../refusal.ts";
 import type { Context } from "./api.ts";
 
 /** Bodies up to this size are not counted, because the limit on connections already bounds them. */
 const uncountedBytes = 2 ** 14;
 const maxBytes = 64 * mebibyte;
+/** These are close codes of a WebSocket. */
+const [policyViolation, tryAgainLater] = [1008, 1013];
+/** A client's ping or pong has this many bytes before its data. */
+const controlHeaderBytes = 6;
 
 /** Estimates the size of the entries in JSON, where a control character takes six bytes. */
 export const bytesIn = (entries: readonly Entry[]): number => {
@@ -34,5 +41,39 @@ export class BodyBudget {
     }
     this.#used += bytes;
     outgoing.once("close", () => (this.#used -= bytes));
+  }
+
+  /**
+   * Counts the bytes that arrive on a WebSocket's connection, and closes it if they do not fit or a large message takes too long.
+   * Returns the function to call when all messages so far have been handled.
+   */
+  meter(socket: WebSocket, connection: Duplex): () => void {
+    let [arrived, counted] = [0, 0];
+    let timer: NodeJS.Timeout | undefined;
+    const release = (): void => {
+      clearTimeout(timer);
+      this.#used -= counted;
+      arrived = counted = 0;
+    };
+    const refuse = (code: number, reason: string): void => {
+      // The closing handshake reads on, so the rest of the message must not reach the library.
+      connection.removeAllListeners("data");
+      release();
+      socket.close(code, reason);
+      connection.end(() => socket.terminate());
+    };
+    connection.prependListener("data", ({ length }: Buffer) => {
+      arrived += length;
+      if (arrived <= uncountedBytes) return;
+      if (counted === 0)
+        timer = setTimeout(refuse, messageTimeout, policyViolation, `a message must arrive within ${messageTimeout / 1000} s`);
+      this.#used += arrived - counted;
+      counted = arrived;
+      if (this.#used > maxBytes) refuse(tryAgainLater, "too many large messages are in transit; try again later");
+    });
+    for (const event of ["ping", "pong"])
+      socket.on(event, ({ length }: Buffer) => (arrived -= controlHeaderBytes + length) <= 0 && release());
+    socket.on("message", () => clearTimeout(timer)).on("close", release);
+    return release;
   }
 }

@@ -56,17 +56,35 @@ export const asServerSent = (event: Event): Buffer => {
   );
 };
 
+/** The bytes of one event. */
+export type Parts = readonly Buffer[];
+
+/** Subscribers share the bytes of a value above this size, even if their events have different IDs. */
+const maxCopiedBytes = 2 ** 14;
+
 /** An empty batch becomes a progress event. */
-const batchEncoder = (encode: (event: Event) => Buffer): ((batch: Batch, store: Store) => Buffer[]) => {
-  const encoded = new WeakMap<Change, Buffer>();
+const batchEncoder = (encode: (event: Event) => Buffer): ((batch: Batch, store: Store) => Parts[]) => {
+  const events = new WeakMap<Change, Buffer>();
   return (batch, store) => {
-    if (batch.changes.length === 0) return [encode(progress(batch, store))];
-    const anew = (change: Change): Buffer => encode(eventOf(change, batch, store));
-    // The ID also says how far this subscriber has come in its other ranges.
-    if (batch.position.size > 1) return batch.changes.map(anew);
-    return batch.changes.map((change) => encoded.get(change) ?? encoded.set(change, anew(change)).get(change)!);
+    if (batch.changes.length === 0) return [[encode(progress(batch, store))]];
+    return batch.changes.map((change) => {
+      const whole = (): Buffer => encode(eventOf(change, batch, store));
+      if (batch.position.size === 1) return [cached(events, change, whole)];
+      // The ID also says how far this subscriber has come in its other ranges.
+      if (change.type === "delete" || change.value.length <= maxCopiedBytes) return [whole()];
+      const value = cached(values, change, () => Buffer.from(JSON.stringify(valueOf(change.value))));
+      const around = encode(eventOf({ ...change, value: new Uint8Array(0) }, batch, store));
+      // Only the ID follows the empty value.
+      const at = around.lastIndexOf('""');
+      return [around.subarray(0, at), value, around.subarray(at + 2)];
+    });
   };
 };
+
+const values = new WeakMap<Change, Buffer>();
+
+const cached = (cache: WeakMap<Change, Buffer>, change: Change, encode: () => Buffer): Buffer =>
+  cache.get(change) ?? cache.set(change, encode()).get(change)!;
 
 export const batchAsMessages = batchEncoder(asMessage);
 export const batchAsServerSent = batchEncoder(asServerSent);

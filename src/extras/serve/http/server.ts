@@ -24,6 +24,7 @@ import { mebibyte } from "../../../sdk/core/option.ts";
 import { excerpt } from "../../../sdk/core/spelling.ts";
 import { serviceLimits } from "../../../cluster/machines/service/calls.ts";
 import type { Listening } from "../plan/listening.ts";
+import { headTimeout, maxConnections, messageTimeout } from "../port-limits.ts";
 import { Refusal, statuses } from "../refusal.ts";
 import { ambiguousPath, Api } from "./api.ts";
 import { BodyBudget } from "./body-budget.ts";
@@ -32,10 +33,8 @@ import { Guard } from "./guard.ts";
 import { eventStream } from "./openapi.ts";
 
 const maxBody = mebibyte;
-const maxConnections = 10_000;
-/** A client has this many ms to send the headers of a request, and the whole request. */
-const headTimeout = 5000;
-const requestTimeout = 15_000;
+/** At most this many requests wait for earlier ones on their connections. A connection that sends another is closed. */
+const maxPipelined = 10_000;
 /** A client that reads nothing for this many ms is disconnected. */
 export const stallTimeout = 60_000;
 
@@ -47,6 +46,8 @@ export class HttpServer {
   readonly #listening: Listening;
   readonly #server: Server;
   readonly #sockets = new WebSocketServer({ noServer: true, maxPayload: serviceLimits.value });
+  readonly #queues = new WeakMap<Duplex, Set<ServerResponse>>();
+  #pipelined = 0;
   #isClosing = false;
 
   constructor(listening: Listening) {
@@ -67,7 +68,7 @@ export class HttpServer {
     const serverOptions = {
       ...(secure && { ...secure, handshakeTimeout: headTimeout }),
       headersTimeout: headTimeout,
-      requestTimeout,
+      requestTimeout: messageTimeout,
       connectionsCheckingInterval: 1000,
       // The adapter also refuses a request without Host, and gives the reason.
       requireHostHeader: false,
@@ -78,6 +79,7 @@ export class HttpServer {
     // The adapter's own listener refuses a bad URL without a body.
     const adapter = getRequestListener(fetch, { errorHandler: refuseUrl });
     const listener = (request: IncomingMessage, response: ServerResponse): void => {
+      if (response.socket === null) return this.#queue(request.socket, response, () => listener(request, response));
       // The adapter accepts only paths, but OPTIONS may also ask about the server as a whole.
       if (request.method === "OPTIONS" && request.url === "*") response.writeHead(204).end();
       else void adapter(request, response);
@@ -136,6 +138,27 @@ export class HttpServer {
     clearTimeout(timer);
   }
 
+  /**
+   * A pipelined request begins when its response has the socket. Node would start all at once, and never close their responses if the
+   * client left, so they would keep what they had reserved.
+   */
+  #queue(socket: Duplex, response: ServerResponse, begin: () => void): void {
+    if (socket.destroyed || this.#pipelined >= maxPipelined) return void socket.destroy();
+    const queue = this.#queues.get(socket) ?? new Set();
+    if (!this.#queues.has(socket))
+      socket.once("close", () => {
+        this.#pipelined -= queue.size;
+        queue.clear();
+      });
+    this.#queues.set(socket, queue.add(response));
+    this.#pipelined++;
+    response.once("socket", () => {
+      if (!queue.delete(response)) return;
+      this.#pipelined--;
+      process.nextTick(begin);
+    });
+  }
+
   #limit(): void {
     const tooLarge = (): never => {
       throw new Refusal("too-large", `the body has more than ${maxBody} bytes; send several smaller requests`);
@@ -181,7 +204,7 @@ const refusalOf = ({ code, message }: NodeJS.ErrnoException): Refusal => {
       `the URL and headers are too long; allowed: at most ${maxHeaderSize} bytes`,
     );
   if (code === "ERR_HTTP_REQUEST_TIMEOUT") {
-    const limits = `${headTimeout / 1000} s for the headers, and ${requestTimeout / 1000} s in all`;
+    const limits = `${headTimeout / 1000} s for the headers, and ${messageTimeout / 1000} s in all`;
     return new Refusal("timeout", `the request did not arrive in time; allowed: ${limits}`);
   }
   if (code === "HPE_INVALID_METHOD")

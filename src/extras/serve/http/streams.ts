@@ -11,7 +11,7 @@ import type { Store } from "../gateway/store.ts";
 import { Refusal } from "../refusal.ts";
 import { checked, isEventSource, type Context } from "./api.ts";
 import { submit, done, writing } from "./calls.ts";
-import { asMessage, asServerSent, batchAsMessages, batchAsServerSent, failure, goneId } from "./events.ts";
+import { asMessage, asServerSent, batchAsMessages, batchAsServerSent, failure, goneId, type Parts } from "./events.ts";
 import { eventStream } from "./openapi.ts";
 import { stallTimeout, type HttpServer } from "./server.ts";
 import { cursor, keyOf, revision } from "./shapes.ts";
@@ -21,12 +21,14 @@ const maxSubscribers = 5000;
 const maxMessages = 1000;
 /** A subscriber gets a progress event after this many ms without another event. */
 const quiet = 15_000;
+/** Events of up to this many bytes together are copied into one write. */
+const maxJoinedBytes = 2 ** 16;
 
 /**
- * WebSocket close codes: the service stops and the subscriber should reconnect, or the subscriber cannot continue
- * from its cursor.
+ * WebSocket close codes: the service stops and the subscriber should reconnect, the subscriber cannot continue
+ * from its cursor, or the service has met a defect of its own.
  */
-const closing = { goingAway: 1001, gone: 4410 };
+const closing = { goingAway: 1001, gone: 4410, defect: 1011 };
 
 type Subscribe = (signal: AbortSignal) => AsyncIterable<Batch>;
 
@@ -109,7 +111,10 @@ export const addStreams = ({ api, guard, bodyBudget }: HttpServer, store: Store,
     };
     if (!isSocket(c)) return serverSent(c, store, subscribe);
     return upgradeWebSocket(c, {
-      onOpen: (_, { raw }) => void overSocket(raw as WebSocket, store, subscribe, publish),
+      onOpen: (_, { raw }) => {
+        const socket = raw as WebSocket;
+        void overSocket(socket, store, subscribe, publish, bodyBudget.meter(socket, c.env.incoming.socket));
+      },
     });
   };
 
@@ -180,8 +185,9 @@ const serverSent = (c: Context, store: Store, subscribe: Subscribe): Response =>
     else c.env.outgoing!.once("close", leave);
     try {
       for await (const batch of subscribe(left.signal)) {
-        const events = batchAsServerSent(batch, store);
-        await stream.write(events.length === 1 ? events[0]! : Buffer.concat(events));
+        const parts = batchAsServerSent(batch, store).flat();
+        const joins = parts.length > 1 && parts.reduce((sum, { length }) => sum + length, 0) <= maxJoinedBytes;
+        for (const part of joins ? [Buffer.concat(parts)] : parts) await stream.write(part);
       }
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
@@ -189,19 +195,26 @@ const serverSent = (c: Context, store: Store, subscribe: Subscribe): Response =>
     }
   });
 
-const overSocket = async (socket: WebSocket, store: Store, subscribe: Subscribe, publish: Publish): Promise<void> => {
+const overSocket = async (socket: WebSocket, store: Store, subscribe: Subscribe, publish: Publish, published: () => void): Promise<void> => {
   const left = new AbortController();
   socket.once("close", () => left.abort());
   /** Resolves when the operating system has accepted all messages. */
-  const send = async (messages: readonly Buffer[]): Promise<void> => {
+  const send = async (messages: readonly Parts[]): Promise<void> => {
     const stalled = setTimeout(() => socket.terminate(), stallTimeout);
-    for (const message of messages.slice(0, -1)) socket.send(message, { binary: false });
-    await new Promise((resolve) => socket.send(messages.at(-1)!, { binary: false }, resolve));
+    await new Promise((resolve) => {
+      for (const parts of messages)
+        for (const part of parts) {
+          const fin = part === parts.at(-1);
+          socket.send(part, { binary: false, fin }, fin && parts === messages.at(-1) ? resolve : undefined);
+        }
+    });
     clearTimeout(stalled);
   };
-  const sendError = (error: unknown, about: object = {}): Promise<void> => {
-    if (!(error instanceof Refusal)) throw error;
-    return send([asMessage({ ...failure(error), ...about })]);
+  const sendError = async (error: unknown, about: object = {}): Promise<void> => {
+    if (error instanceof Refusal) return send([[asMessage({ ...failure(error), ...about })]]);
+    // A defect ends only this subscription.
+    console.error(error);
+    socket.close(closing.defect);
   };
   // Messages are published in order while the socket is paused, so the queue holds only one message and the rest of the
   // read that completed it.
@@ -215,6 +228,7 @@ const overSocket = async (socket: WebSocket, store: Store, subscribe: Subscribe,
       await publish(values).catch((error: unknown) => sendError(error, about));
       waiting.splice(0, values.length);
     }
+    published();
     socket.resume();
   };
   socket.on("message", (data: Buffer) => waiting.push(data) === 1 && void publishWaiting());
