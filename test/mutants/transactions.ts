@@ -4,6 +4,7 @@ import type { Edit, Mutant } from "./mutant.ts";
 
 const coordinator = "src/cluster/client/transactions/coordinator.ts";
 const client = "src/cluster/client/transactions/client.ts";
+const wait = "src/cluster/client/transactions/wait.ts";
 const closer = "src/cluster/client/transactions/closer.ts";
 const machine = "src/cluster/machines/kv/machine.ts";
 const participant = "src/cluster/machines/kv/participant.ts";
@@ -85,10 +86,17 @@ export const transactions: readonly Mutant[] = [
   mutant("TX-3", "a timeout is taken for an abort after a participant has prepared", inHistory, [
     {
       file: coordinator,
-      find: "if (victims.length > 0) yield* removeLocks(victims);",
-      replace: `const late = victims.filter((victim) => this.#isOverdue(victim.ticket, now));
+      find: "wait.victims();\n      if (victims.length > 0)",
+      replace: `wait.victims();
+      const late = victims.filter((victim) => isOlder(victim.ticket, ticket));
       if (late.length > 0) yield late.map((each) => resolveCall(each.ticket, null, each.range, gets(each.keys)));
-      else if (victims.length > 0) yield* removeLocks(victims);`,
+      else if (victims.length > 0)`,
+    },
+    {
+      file: coordinator,
+      find: "yield* removeLocks(victims);\n      else yield backoffAfter",
+      replace: `yield victims.map((each) => resolveCall(each.ticket, null, each.range, gets(each.keys)));
+      else yield backoffAfter`,
     },
   ]),
   mutant(
@@ -181,6 +189,9 @@ export const transactions: readonly Mutant[] = [
     "TX-18",
     "nobody removes the locks of a dead client",
     ["liveness"],
-    [{ file: coordinator, find: " || this.#isOverdue(other, now)", replace: "" }],
+    [{ file: coordinator, find: " || this.#isOverdue(other, now)", replace: "" }, { file: wait, find: " && !this.#isDead(since)", replace: "" }],
   ),
+  mutant("TX-19", "a part keeps its vote although it has given way to an older transaction", inHistory, [
+    { file: coordinator, find: '"locked" ? undefined : reply', replace: '"locked" ? votes[ranges.indexOf(range)] : reply' },
+  ]),
 ];

@@ -456,6 +456,7 @@ export class Load implements ClientHost, OpenLoopHost {
         route: this.#routes.of(0, index % this.#stride),
         view: this.#views[index % this.#stride] ?? null,
         timeout,
+        waitsInLine: this.#plan.waitsInLine,
         host: this,
         watcher,
       }),

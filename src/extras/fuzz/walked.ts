@@ -245,6 +245,7 @@ const runWalk = (
       readBy,
       batch,
       sharesTurns: behaviourOf(given).sharesTurns,
+      waitsInLine: behaviourOf(given).waitsInLine,
       unicast: given.unicast,
       mayBetray: given.mayBetray,
       coverage,

@@ -54,6 +54,8 @@ export interface WalkSettings extends Programs, Pick<SimulationSettings, "transa
   readonly batch?: number | undefined;
   /** See `Behaviour.sharesTurns`. */
   readonly sharesTurns?: boolean | undefined;
+  /** See `Behaviour.waitsInLine`. */
+  readonly waitsInLine?: boolean | undefined;
   /** See `NodeSettings.mayBetray`. */
   readonly mayBetray?: boolean | undefined;
   readonly seed: number;

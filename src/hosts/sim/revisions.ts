@@ -21,6 +21,8 @@ export interface Behaviour {
   readonly sharesTurns: boolean;
   /** Clients probe a replica that they have left. Otherwise they return after ten timeouts. */
   readonly probes: boolean;
+  /** A waiting transaction renews its ticket, and polls by its place in line. Otherwise others abort it after their timeout. */
+  readonly waitsInLine: boolean;
 }
 
 const lowestAmongEquals = (topology: Topology, replicas: number, site: number): ReplicaId[] =>
@@ -37,11 +39,13 @@ const revision0: Behaviour = {
   shapesClients: false,
   sharesTurns: false,
   probes: false,
+  waitsInLine: false,
 };
 const revision1: Behaviour = { ...revision0, noticesCrashes: true, nearestFirst };
 const revision2: Behaviour = { ...revision1, competes: true };
 const revision3: Behaviour = { ...revision2, shapesClients: true, sharesTurns: true, probes: true };
-const revisions = [revision0, revision1, revision2, revision3];
+const revision4: Behaviour = { ...revision3, waitsInLine: true };
+const revisions = [revision0, revision1, revision2, revision3, revision4];
 
 export const latestRevision = revisions.length - 1;
 

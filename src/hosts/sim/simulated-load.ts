@@ -51,6 +51,7 @@ export class SimulatedLoad implements Actor, LoadHost {
         nearest: (site) => behaviourOf(settings).nearestFirst(topology, replicas, site),
         slowestByte: behaviourOf(settings).shapesClients ? slowestByteOf(topology) : 0,
         probes: behaviourOf(settings).probes,
+        waitsInLine: behaviourOf(settings).waitsInLine,
         history: hooks.history,
         sample: hooks.lastLook,
         budget: hooks.budget,

@@ -17,7 +17,7 @@ import {
 /** A client numbers its attempts from 1 on, across all its transactions, and makes one at a time. */
 const id = { client: uint, attempt: uint };
 
-export const ticket = struct({
+const storedTicket = struct({
   ...id,
   /** The range whose log has the decision. */
   coordinator: uint,
@@ -25,7 +25,27 @@ export const ticket = struct({
   began: uint,
 });
 /** Names an attempt at a transaction, and lets anyone who runs into its locks find out its outcome. */
-export type Ticket = Infer<typeof ticket>;
+export interface Ticket extends Infer<typeof storedTicket> {
+  /** How often the attempt has prepared again while it waited. This shows others that its client is alive. It is never 0. */
+  readonly renewals?: number;
+}
+
+/** Renewals are stored above the number of the range, so the tickets of 0.4.0 decode as tickets without any. */
+const renewalUnit = 2 ** 16;
+
+const unpacked = (stored: Infer<typeof storedTicket>): Ticket => {
+  const { client, attempt, coordinator, began } = stored;
+  const renewals = Math.floor(coordinator / renewalUnit);
+  return renewals === 0 ? stored : { client, attempt, coordinator: coordinator % renewalUnit, began, renewals };
+};
+
+export const ticket: Codec<Ticket> = {
+  write: (writer, { client, attempt, coordinator, began, renewals = 0 }) =>
+    storedTicket.write(writer, { client, attempt, coordinator: coordinator + renewals * renewalUnit, began }),
+  read: (reader) => unpacked(storedTicket.read(reader)),
+  sample: (random) => unpacked(storedTicket.sample(random)),
+};
+
 export type AttemptId = Pick<Ticket, "client" | "attempt">;
 
 export const isSameAttempt = (a: AttemptId, b: AttemptId): boolean => a.client === b.client && a.attempt === b.attempt;

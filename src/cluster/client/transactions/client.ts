@@ -67,7 +67,7 @@ export class TransactionClient extends LanedClient {
     this.#splits = seat.view?.directory.splits ?? [];
     const hasVersions = (this.#hasVersions = seat.host.readObservers?.[0]?.by === "snapshot");
     this.#coordinator = new Coordinator(
-      { client: seat.number, timeout: seat.timeout, hasVersions },
+      { client: seat.number, timeout: seat.timeout, hasVersions, waitsInLine: seat.waitsInLine },
       {
         ...load,
         get now() {

@@ -9,11 +9,12 @@
  * and waits for the older ones. It keeps its age when it is retried, so it does not starve.
  */
 import { invariant } from "../../../sdk/core/assert.ts";
-import { millisecond, type Micros } from "../../../sdk/core/ids.ts";
+import type { Micros } from "../../../sdk/core/ids.ts";
 import type { KeyOperation, Operation, OperationResult } from "../../../sdk/core/operation.ts";
 import type { RangeId } from "../../../sdk/core/ranges.ts";
-import { encodeCall, isOlder, type CallReply, type Holder, type Ticket } from "../../../sdk/core/transaction-calls.ts";
+import { encodeCall, isOlder, type CallReply, type Ticket } from "../../../sdk/core/transaction-calls.ts";
 import type { TransactionEvent } from "../../measure/transactions.ts";
+import { backoffAfter, Wait, type Blocker } from "./wait.ts";
 
 export interface Call {
   readonly range: RangeId;
@@ -48,14 +49,13 @@ export interface CoordinatorHost {
 export interface CoordinatorSettings {
   /** No other coordinator of the cluster may have this number. */
   readonly client: number;
-  /** An attempt that has been in the way for this long is aborted whatever its age, because its client may be dead. */
+  /** An attempt that has not renewed its ticket for this long is aborted whatever its age, because its client may be dead. */
   readonly timeout: Micros;
   /** This is true if writes get a time, so that they can be read in the past. */
   readonly hasVersions: boolean;
+  /** This is false only for saved fuzz cases. See `Behaviour.waitsInLine`. */
+  readonly waitsInLine?: boolean | undefined;
 }
-
-/** A client that is refused sleeps for a quarter of the time that it has waited, within these bounds. */
-const [minBackoff, maxBackoff] = [100, 50 * millisecond];
 
 /** A client remembers for this many timeouts that an attempt was in its way. */
 const rememberedTimeouts = 4;
@@ -68,7 +68,7 @@ export class Coordinator {
   /** For each range, the commits that it has decided and that all participants have applied since. */
   readonly #forgettable = new Map<RangeId, number[]>();
   /**
-   * When each attempt was first found in the way, the earliest first. This outlasts a `send`, because a snapshot read may
+   * When each ticket was first found in the way, the earliest first. This outlasts a `send`, because a snapshot read may
    * expire and begin again before the timeout.
    */
   readonly #met = new Map<string, Micros>();
@@ -85,9 +85,10 @@ export class Coordinator {
     const began = this.#host.latest();
     for (;;) {
       const ticket = { client, attempt: ++this.#attempts, coordinator: first.range, began };
-      const prepare = { type: "prepare", ticket, time: hasVersions ? this.#host.latest() : 0 } as const;
-      const calls = parts.map(({ range, operations }) => ({ range, operation: encodeCall(prepare, operations) }));
-      const votes = (yield* this.send(calls, ticket)) as (Done | undefined)[];
+      const proposed = hasVersions ? this.#host.latest() : 0;
+      const votes = (yield* this.prepare(ticket, parts, ({ operations }, renewed) =>
+        encodeCall({ type: "prepare", ticket: renewed, time: proposed }, operations),
+      )) as (Done | undefined)[];
       const time = Math.max(...votes.map((vote) => vote?.time ?? 0));
       if (votes.some((vote) => vote?.result.ok === false)) {
         // Nobody else proposes to commit, so this abort needs no decision in the log.
@@ -106,8 +107,43 @@ export class Coordinator {
   }
 
   /**
-   * Sends the calls, and repeats each until no lock is in its way. It stops early if a condition fails, and leaves the
-   * missing replies undefined. Calls without a `ticket` hold no locks, so they abort others only after the timeout.
+   * Prepares the parts until all have their locks, and returns their votes. It stops early if a condition fails, and leaves the
+   * missing votes undefined.
+   */
+  *prepare<P extends { readonly range: RangeId }>(
+    ticket: Ticket,
+    parts: readonly P[],
+    prepareOf: (part: P, renewed: Ticket) => Operation,
+  ): Task<(CallReply | undefined)[]> {
+    const { timeout, waitsInLine = true } = this.#settings;
+    const host = this.#host;
+    let calls = parts.map((part) => ({ range: part.range, operation: prepareOf(part, ticket) }));
+    if (!waitsInLine) return yield* this.send(calls, ticket);
+    const ranges = parts.map(({ range }) => range);
+    const wait = new Wait(ticket, ranges, timeout, host.now);
+    const votes: (CallReply | undefined)[] = parts.map(() => undefined);
+    for (let renewals = 1; ; renewals++) {
+      const replies = yield calls;
+      for (const [at, reply] of replies.entries()) {
+        const { range } = calls[at]!;
+        // A part that is prepared again gives way to older waiters, so only its latest vote counts.
+        votes[ranges.indexOf(range)] = reply.type === "locked" ? undefined : reply;
+        wait.record(range, reply.type === "locked" ? reply.holders : [], host.now);
+      }
+      if (!votes.includes(undefined) || replies.some(hasFailed)) return votes;
+      if (renewals === 1) host.counted("lockWaits");
+      const victims = wait.victims();
+      if (victims.length > 0) yield* removeLocks(victims);
+      else yield wait.sleep(host.now);
+      calls = wait
+        .poll(host.now)
+        .map((range) => ({ range, operation: prepareOf(parts[ranges.indexOf(range)]!, { ...ticket, renewals }) }));
+    }
+  }
+
+  /**
+   * Sends calls that take no place in line, and repeats each until no lock is in its way. They abort others only after the
+   * timeout. Without `waitsInLine`, prepares are sent in this way too, with their `ticket`.
    */
   *send(calls: readonly Call[], ticket?: Ticket): Task<(CallReply | undefined)[]> {
     const replies: (CallReply | undefined)[] = calls.map(() => undefined);
@@ -120,7 +156,7 @@ export class Coordinator {
         replies[open[at]!] = reply;
         return [];
       });
-      if (blocked.length === 0 || found.some((reply) => reply.type === "done" && !reply.result.ok)) return replies;
+      if (blocked.length === 0 || found.some(hasFailed)) return replies;
       if (!hasWaited) this.#host.counted("lockWaits");
       open = open.filter((index) => replies[index] === undefined);
       const { now } = this.#host;
@@ -128,14 +164,14 @@ export class Coordinator {
         ({ ticket: other }) => (ticket !== undefined && isOlder(ticket, other)) || this.#isOverdue(other, now),
       );
       if (victims.length > 0) yield* removeLocks(victims);
-      else yield Math.min(Math.max((now - began) >> 2, minBackoff), maxBackoff);
+      else yield backoffAfter(now - began);
     }
   }
 
-  /** Returns whether this attempt, which is in the way, has been so for the timeout. */
-  #isOverdue({ client, attempt }: Ticket, now: Micros): boolean {
+  /** Returns whether this ticket, which is in the way, has been so for the timeout. */
+  #isOverdue({ client, attempt, renewals = 0 }: Ticket, now: Micros): boolean {
     const { timeout } = this.#settings;
-    const name = `${client}.${attempt}`;
+    const name = `${client}.${attempt}.${renewals}`;
     if (this.#met.has(name)) return now - this.#met.get(name)! >= timeout;
     for (const [other, since] of this.#met) {
       if (now - since < rememberedTimeouts * timeout) break;
@@ -158,7 +194,7 @@ export class Coordinator {
 }
 
 /** Aborts the attempts unless they have committed, and applies their decisions to the keys that they hold. */
-export function* removeLocks(holders: readonly (Holder & { readonly range: RangeId })[]): Task {
+export function* removeLocks(holders: readonly Blocker[]): Task {
   const decisions = yield holders.map(({ ticket }) => ({
     range: ticket.coordinator,
     operation: encodeCall({ type: "decide", ...ticket, commit: null, forget: [] }, []),
@@ -172,6 +208,8 @@ const resolveCall = (ticket: Ticket, commit: Micros | null, range: RangeId, keys
   range,
   operation: encodeCall({ type: "resolve", ...ticket, commit }, keys),
 });
+
+const hasFailed = (reply: CallReply): boolean => reply.type === "done" && !reply.result.ok;
 
 const decisionIn = (reply: CallReply): Micros | null => {
   invariant(reply.type === "decided", "a range answers a proposal with its decision");

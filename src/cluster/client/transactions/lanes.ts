@@ -26,6 +26,7 @@ export interface Seat {
   readonly route: Route;
   readonly view: View | null;
   readonly timeout: Micros;
+  readonly waitsInLine?: boolean | undefined;
   readonly host: ClientHost & { readonly now: Micros };
   readonly watcher?: TransactionWatcher | undefined;
 }

@@ -150,7 +150,7 @@ const writesInSpan = ({ written }: Attempt, reader: Attempt): boolean =>
   reader.span !== null && written.some((key) => isInSpan(reader.span!, key));
 
 /** Keys, topics and idempotency keys may have the same names, so their locks have different prefixes. */
-const accessesOf = ({ idempotency, conditions, steps }: Call): Accesses => {
+export const accessesOf = ({ idempotency, conditions, steps }: Call): Accesses => {
   const accesses = new Map<string, boolean>(conditions.map(({ key }) => [`k${key}`, false]));
   for (const { type, key } of steps) {
     const name = (type === "publish" ? "t" : "k") + key;

@@ -17,7 +17,7 @@ import { decodeCall, type CallReply, type Ticket } from "../../../sdk/core/trans
 import { call, reply, serviceKey } from "../../../cluster/machines/service/calls.ts";
 import { encodePhase, verdicts, type Phase } from "../../../cluster/machines/service/phases.ts";
 import { Refusal } from "../refusal.ts";
-import type { Outcome, Part, Replies, SplitCall } from "./parts.ts";
+import { outcomeOf, type Outcome, type Part, type Replies, type SplitCall } from "./parts.ts";
 
 /** Runs one transaction at a time. If a call is not answered in time, the caller throws a `Refusal` into the task. */
 export class ServiceCoordinator {
@@ -57,15 +57,14 @@ export class ServiceCoordinator {
   /** Prepares the parts in a new attempt. Throws a `Refusal`. */
   *lock(parts: readonly Part[], began: Micros): Task<{ readonly ticket: Ticket; readonly votes: Replies }> {
     const ticket = { client: this.#client, attempt: ++this.#attempts, coordinator: parts[0]!.range, began };
-    const prepares = parts.map(({ range, call: part, span = null }) =>
-      callOf(range, { type: "prepare", ticket, part: encode(call, part), span }),
-    );
+    const prepareOf = ({ range, call: part, span = null }: Part, renewed: Ticket): Operation =>
+      callOf(range, { type: "prepare", ticket: renewed, part: encode(call, part), span }).operation;
     try {
-      return { ticket, votes: repliesIn(parts, (yield* this.#waiter.send(prepares, ticket)) as CallReply[]) };
+      return { ticket, votes: repliesIn(parts, (yield* this.#waiter.prepare(ticket, parts, prepareOf)) as CallReply[]) };
     } catch (error) {
       this.unlock(ticket, parts);
       if (!(error instanceof Refusal)) throw error;
-      throw new Refusal("unavailable", `${error.message}, and the request was not accepted; try again later`);
+      throw notAccepted(error.message);
     }
   }
 
@@ -85,6 +84,20 @@ export class ServiceCoordinator {
     return decision.commit === null ? null : repliesIn(parts, replies);
   }
 }
+
+/** Sends a call within one range as a single command. Returns null if it meets a lock. Throws a `Refusal`. */
+export function* withoutLocks({ range, call: asked }: Part): Task<Outcome | null> {
+  try {
+    const [found] = yield [{ range, operation: { type: "swap", key: serviceKey, value: encode(call, asked) } }];
+    const value = valueIn(found!);
+    return value && outcomeOf(range, decode(reply, value));
+  } catch (error) {
+    throw error instanceof Refusal ? outcomeUnknown(error.message, asked.idempotency !== null) : error;
+  }
+}
+
+export const notAccepted = (reason: string): Refusal =>
+  new Refusal("unavailable", `${reason}, and the request was not accepted; try again later`);
 
 export const outcomeUnknown = (reason: string, isIdempotent: boolean): Refusal => {
   const advice = isIdempotent ? "repeat it as it is" : "with an Idempotency-Key it is safe to repeat";
