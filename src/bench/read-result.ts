@@ -25,7 +25,7 @@ import {
   type OpenLoopResult,
   type WarningRule,
 } from "./result/result.ts";
-import { documentOf } from "../sdk/text/document.ts";
+import { asParsed, documentOf } from "../sdk/text/document.ts";
 import { readText } from "../sdk/text/file.ts";
 
 const count = z.number().min(0);
@@ -406,7 +406,7 @@ const resultIn = (file: string): ResultFile => {
     // JSON.parse is several times faster than the parser that tracks locations, which is only needed for errors.
     return shape.parse(JSON.parse(text));
   } catch {
-    return shaped(documentOf(file, text), shape);
+    return shaped(documentOf(file, text, asParsed), shape);
   }
 };
 

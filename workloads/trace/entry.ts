@@ -1,5 +1,5 @@
 /** Validates the fields of a record or a row, and makes an operation of them. */
-import { inputLimits, UsageError, type KeyOperation, type Operation, type RecordedEvent } from "paxbench";
+import { inputLimits, UsageError, wholeNumber, type KeyOperation, type Operation, type RecordedEvent } from "paxbench";
 import { excerpt } from "./fields.ts";
 import type { Entry } from "./recording.ts";
 
@@ -17,11 +17,13 @@ export const entryOf = (call: Call, owner: string | null, size: unknown, count: 
   };
 };
 
-/** A column of integers may have been saved as `120.0`. `1.000` is refused, because it may mean a thousand. */
+const whole = wholeNumber(0, 0, 1e15 - 1, "");
+
+/** A column of integers may have been saved as `120.0` or `1.20E+02`. Plain digits take a shortcut, because a trace has millions. */
 const wholeOf = (role: string, given: unknown): number =>
-  /^\d{1,15}(?:\.00?)?$/.test(String(given))
+  /^\d{1,15}$/.test(String(given))
     ? Number(given)
-    : reject(`${role} is ${describe(given)}; allowed: a whole number, 0 or more`);
+    : (whole.parse(String(given)) ?? reject(`${role} is ${describe(given)}; allowed: a whole number, 0 or more`));
 
 const reject = (what: string): never => {
   throw new UsageError(what);

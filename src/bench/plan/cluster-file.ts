@@ -1,4 +1,5 @@
 /** Reads and validates `cluster.yaml`, with which the nodes of a cluster start on one machine or many. */
+import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { maxReplicas } from "../../sdk/core/ids.ts";
@@ -11,7 +12,9 @@ import { shapeOf, type ClusterConfig } from "../../hosts/runtime/processes/confi
 import { parseAddress } from "./address.ts";
 import { configOf, nodesOf } from "./cluster-config.ts";
 import { evenSplits } from "./splits.ts";
-import { fields, readShaped } from "../../sdk/text/shaped.ts";
+import { asParsed, documentOf, type Document } from "../../sdk/text/document.ts";
+import { readTyped } from "../../sdk/text/file.ts";
+import { fields, readShaped, shaped, typedAs } from "../../sdk/text/shaped.ts";
 
 const unknown = "unknown";
 
@@ -26,16 +29,17 @@ const address = z.string().transform((text, context): Address => {
   return z.NEVER;
 });
 
-const isCount = (given: unknown): given is number =>
-  Number.isInteger(given) && (given as number) >= 1 && (given as number) <= maxPartitions;
+/** Expands a number to a list of that length. */
+const counted = (max: number, listOf: (length: number) => unknown[]) => (given: unknown): unknown => {
+  const length = parseWhole(typedAs(given), 1, max);
+  return length === undefined ? given : listOf(length);
+};
+
 const partitionsAllowed = `allowed: a number in 1..${maxPartitions}, or a list of partitions`;
 
 /** A number stands for that many nodes, whose addresses discovery finds. */
 const addresses = z.preprocess(
-  (given) =>
-    Number.isInteger(given) && (given as number) >= 1 && (given as number) <= maxReplicas
-      ? Array.from({ length: given as number }, () => unknown)
-      : given,
+  counted(maxReplicas, (length) => Array.from({ length }, () => unknown)),
   z
     .array(address, { error: `allowed: a list of addresses, or with --discovery a number in 1..${maxReplicas}` })
     .min(1)
@@ -58,7 +62,7 @@ const shape = fields({
   /** A number stands for that many ranges, which divide the lower-case letters evenly. */
   partitions: z
     .preprocess(
-      (given) => (isCount(given) ? ["", ...evenSplits(given)].map((from) => ({ from })) : given),
+      counted(maxPartitions, (length) => ["", ...evenSplits(length)].map((from) => ({ from }))),
       z.array(partition, { error: partitionsAllowed }).min(1).max(maxPartitions),
     )
     .optional(),
@@ -104,8 +108,13 @@ export const readClusterFile = (file: string): Given => {
  * Reads the file, and loads its protocol and certificates. The file must give all addresses, unless the command
  * `discovers` them. May throw a `UsageError`.
  */
-export const readCluster = async (file: string, discovers = false): Promise<ClusterConfig> =>
-  configOf(readClusterFile(file), file, discovers);
+export const readCluster = async (file: string, discovers = false): Promise<ClusterConfig> => {
+  const text = readTyped(file);
+  const [written, former] = [documentOf(file, text), documentOf(file, text, asParsed)];
+  const configIn = async (document: Document) => configOf(shaped(document, shape), file, discovers);
+  if (isDeepStrictEqual(written.content, former.content)) return configIn(written);
+  return (await import("./former-reading.ts")).readingInUse(file, written, former, configIn);
+};
 
 /** Parses `--id`, an index into the replicas or the loads. May throw a `UsageError`. */
 export const memberOf = (id: string, members: readonly Address[]): number => {

@@ -16,7 +16,7 @@ import {
 import { unnamedSites } from "../../cluster/network/topology.ts";
 import { builtIn, fileOf } from "./catalog.ts";
 import { NeedsFlags } from "./flags.ts";
-import { fields, nameField, readLocated, readShaped, shaped } from "../../sdk/text/shaped.ts";
+import { fields, nameField, readLocated, readShaped, shaped, typedAs } from "../../sdk/text/shaped.ts";
 import { replicaNamed } from "./replica-name.ts";
 import { numberBelow, oneGroup, scoped, type GroupCounts } from "./step-scope.ts";
 
@@ -25,10 +25,6 @@ export const scenarioNames = (): string[] => [...builtIn("scenarios").keys()];
 /** Returns the one-line summary of a built-in scenario, without validating its steps. */
 export const scenarioSummary = (name: string): string =>
   readShaped(builtIn("scenarios").get(name)!, z.looseObject({ summary: z.string().default("") })).summary;
-
-/** Returns a scalar as it would be typed after a flag, or "" for a list or a mapping. */
-const typedAs = (given: unknown): string =>
-  typeof given === "string" || typeof given === "number" ? String(given) : "";
 
 const duration = z.unknown().transform((given, context): Micros => {
   const micros = parseDuration(typedAs(given));

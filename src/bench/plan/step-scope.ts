@@ -1,6 +1,7 @@
 /** Reads the fields `partition` and `manager` of a scenario's step, which say what group it is for. */
 import { z } from "zod";
-import { parseWhole } from "../../sdk/core/spelling.ts";
+import { parseBoolean, parseWhole } from "../../sdk/core/spelling.ts";
+import { typedAs } from "../../sdk/text/shaped.ts";
 import type { Fault, Scope } from "../../cluster/faults/scenario.ts";
 
 /** The sizes of a cluster with partitions. */
@@ -14,8 +15,7 @@ export const oneGroup = "there is only one group: allowed with --partitions 2 or
 /** Accepts the number of a partition or of a range. */
 export const numberBelow = (count: number, what: string) =>
   z.unknown().transform((given, context): number => {
-    const isScalar = typeof given === "string" || typeof given === "number";
-    const number = isScalar ? parseWhole(String(given), 0, count - 1) : undefined;
+    const number = parseWhole(typedAs(given), 0, count - 1);
     if (number !== undefined) return number;
     const problem = given === undefined ? "missing" : `no ${what} ${JSON.stringify(given)}`;
     context.addIssue({ code: "custom", message: `${problem}: allowed: 0..${count - 1}` });
@@ -61,7 +61,7 @@ export const scoped = (forms: ScopedForms, groups: GroupCounts | undefined): z.Z
       const number = parsed(numberBelow(groups.count, "partition"), partition, () => ["partition"]);
       return number === undefined ? z.NEVER : withScope(parsed(shape, rest), { partition: number });
     }
-    if (manager === true) return withScope(parsed(shape, rest), { manager });
+    if (parseBoolean(typedAs(manager)) === true) return withScope(parsed(shape, rest), { manager: true });
     const { main } = forms;
     if (main === null || main in rest) return refuse("allowed: true");
     const asWritten = (path: PropertyKey[]): PropertyKey[] => (path[0] === main ? path.with(0, "manager") : path);

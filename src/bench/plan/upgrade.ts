@@ -2,7 +2,7 @@
  * Updates stored plans, which may come from an earlier version of paxbench or of a plug-in, so that a sweep can resume.
  */
 import { parseOptions } from "../../sdk/core/option.ts";
-import { spelled } from "../../sdk/core/spelling.ts";
+import { parseBoolean, parseNumber, spelled } from "../../sdk/core/spelling.ts";
 import {
   builtInPlugin,
   listPlugins,
@@ -13,7 +13,7 @@ import {
 import { sourceDigest } from "../../hosts/plugins/source-digest.ts";
 import { liveWarmup, runDefaults, type RunFlags } from "./flags.ts";
 import { harnessOptions } from "./harness-options.ts";
-import type { Plan } from "./planned.ts";
+import { takesAsName, type Plan } from "./planned.ts";
 import { declared } from "./protocols.ts";
 import { declaredBy, defaultsOf, isProtocol, type PluginUse, type SubjectUse } from "./subject.ts";
 
@@ -75,9 +75,13 @@ const builtInUrlOf = (kind: "protocol" | "workload", { spec, url }: PluginUse): 
  * defaults are omitted, so that a newer flag makes no difference. Built-in protocols count as they were typed, because
  * `all` may include more of them today.
  */
-export const askedFor = ({ typed, protocols, workload, topology, scenario, costs }: Plan): string => {
+export const askedFor = (plan: Plan): string => {
+  const { typed, protocols, workload, topology, scenario, costs } = plan;
+  const set = typed.set.map((setting) =>
+    setting.replace(/^(.*?)=(.*)$/, (_, key: string, text: string) => `${key}=${meaningOf(plan, key, text)}`),
+  );
   const defaults: Readonly<Record<string, unknown>> = runDefaults;
-  const flags = Object.entries(typed satisfies RunFlags).filter(
+  const flags = Object.entries({ ...typed, set } satisfies RunFlags).map(([name, value]) => [name, typeof value === "string" ? meaningOf(plan, name, value) : value] as const).filter(
     ([name, value]) =>
       !["json", "chosen"].includes(name) &&
       !isEmpty(value) &&
@@ -90,6 +94,10 @@ export const askedFor = ({ typed, protocols, workload, topology, scenario, costs
   );
   return JSON.stringify([flags.sort(([a], [b]) => (a < b ? -1 : 1)), modules, topology, scenario, costs]);
 };
+
+/** `0.10` asks for the same as `0.1`, which is how versions up to 0.4.0 stored it from a plan file. */
+const meaningOf = (plan: Plan, key: string, text: string): string =>
+  takesAsName(plan, key, text) ? text : String(parseNumber(text) ?? parseBoolean(text) ?? text);
 
 const isEmpty = (value: unknown): boolean =>
   value === undefined || value === false || (Array.isArray(value) && value.length === 0);

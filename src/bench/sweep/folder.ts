@@ -57,7 +57,7 @@ export class SweepFolder {
       const folder = resolve(cwd, out);
       if (sweepAskedFor(planIn(folder)) === sweepAskedFor(plan)) return SweepFolder.resume(folder);
       throw new UsageError(
-        `--out ${out}: the folder has another sweep; allowed: the same one, or an absent or empty folder`,
+        `--out ${out}: the folder has another sweep; allowed: the same one, or an absent or empty folder; --resume ${out} continues it`,
       );
     }
     const startedAt = new Date();
@@ -129,7 +129,7 @@ const upgradedPoints = (points: readonly SweepPoint[]): Promise<SweepPoint[]> =>
   Promise.all(points.map(async (point) => ({ ...point, plan: await upgraded(point.plan) })));
 
 export const sweepAskedFor = ({ name, axes, points, shard }: SweepPlan): string =>
-  JSON.stringify([name, axes, points.map(({ plan }) => askedFor(plan)), shard]);
+  JSON.stringify([name, axes.map(({ key }) => key), points.map(({ plan }) => askedFor(plan)), shard]);
 
 export const planIn = (folder: string): SweepPlan => {
   const file = join(folder, sweepFile);

@@ -1,7 +1,7 @@
 /** Parses `--vary`, and expands the varied values into the points of a sweep. */
 import { UsageError } from "../../sdk/core/errors.ts";
 import { inputLimits } from "../../sdk/core/limits.ts";
-import { parseNumber } from "../../sdk/core/spelling.ts";
+import { ambiguityIn, parseBoolean, parseNumber } from "../../sdk/core/spelling.ts";
 import { topologyHints, type RunFlags } from "../plan/flags.ts";
 import type { Varied } from "../result/result.ts";
 
@@ -82,6 +82,8 @@ export const problemOfKey = (key: string): string | null =>
 
 /** Expands the items of a list into values, or returns an error message. */
 export const valuesOf = (parts: readonly string[]): readonly string[] | string => {
+  const ambiguity = ambiguityIn(parts);
+  if (ambiguity !== null) return ambiguity;
   const values: string[] = [];
   for (const part of parts.map((typed) => typed.trim())) {
     if (part === "") return "an empty value; allowed: values between commas, and ranges such as 1..8";
@@ -108,17 +110,22 @@ const rangeOf = (text: string): readonly string[] | string | null => {
   // Counting in whole numbers avoids values such as 0.30000000000000004.
   const scaled = (number: string): number => Math.round(Number(number) * 10 ** decimals);
   const [first, stride] = [scaled(from), scaled(step ?? "1")];
+  if (scaled(to) >= 1e15) return "allowed: numbers of at most 15 digits";
   if (stride === 0) return "allowed: a step above 0";
   const length = Math.floor((scaled(to) - first) / stride) + 1;
   if (length < 1 || length > inputLimits.runs)
     return `allowed: ranges that rise, of at most ${inputLimits.runs} values`;
-  return Array.from({ length }, (_, index) => `${(first + index * stride) / 10 ** decimals}${unit}`);
+  // As in a shell, 01..12 keeps its zeros, because the values may be names.
+  const width = decimals === 0 && from.startsWith("0") ? from.length : 0;
+  return Array.from({ length }, (_, index) => String((first + index * stride) / 10 ** decimals).padStart(width, "0") + unit);
 };
 
 /** A point's flags, and the values that distinguish it. */
 export interface PointFlags {
   readonly flags: RunFlags;
   readonly varied: Varied;
+  /** The same values as they were typed. */
+  readonly texts: Readonly<Record<string, string>>;
 }
 
 /** Returns the cross product, in which the last axis varies fastest. */
@@ -129,9 +136,10 @@ export const pointsOf = (flags: RunFlags, axes: readonly Axis[], shadowed: reado
         texts.map((text) => ({
           flags: withValue(point.flags, key, text, shadowed),
           varied: { ...point.varied, [key]: valueOf(text) },
+          texts: { ...point.texts, [key]: text },
         })),
       ),
-    [{ flags, varied: {} }],
+    [{ flags, varied: {}, texts: {} }],
   );
 
 const withValue = (flags: RunFlags, key: string, text: string, shadowed: readonly string[]): RunFlags => {
@@ -141,8 +149,9 @@ const withValue = (flags: RunFlags, key: string, text: string, shadowed: readonl
 };
 
 const isSpread = (text: string): boolean => {
-  if (text !== "true" && text !== "false") throw new UsageError(`--vary spread=${text}: allowed: true, false`);
-  return text === "true";
+  const spread = parseBoolean(text);
+  if (spread === undefined) throw new UsageError(`--vary spread=${text}: allowed: true, false`);
+  return spread;
 };
 
 /** Converts a value to a number if it is one, as `Varied` stores it. */

@@ -7,6 +7,8 @@ const accessesIn = (operation: HistoryOperation): readonly Access[] =>
 
 /** Parses the argument of `--initial` as a JSON scalar, or else takes it as a string. */
 export const initialOf = (text: string): Value => {
+  // The reader of histories spells an integer beyond 2^53 in this way.
+  if (/^-?[1-9]\d*$/.test(text) && !Number.isSafeInteger(Number(text))) return `${text}N`;
   try {
     const value: unknown = JSON.parse(text === "nil" ? "null" : text);
     return typeof value === "object" && value !== null ? text : (value as Value);

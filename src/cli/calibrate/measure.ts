@@ -100,6 +100,8 @@ export const measureCosts = async (command: Command, flags: CalibrateFlags): Pro
 
 /** Parses `--clients`, or throws a `UsageError`. */
 const loadsOf = (list: string): number[] => {
+  const ambiguity = ambiguityIn(parseList(list));
+  if (ambiguity !== null) throw new UsageError(`--clients ${list}: ${ambiguity}`);
   const loads = parseList(list).map((clients) => parseWhole(clients) ?? 0);
   if (loads.every((clients, i) => clients > (loads[i - 1] ?? 0))) return loads;
   throw new UsageError(`--clients ${list}: allowed: whole numbers from 1 on between commas, rising, such as 1,4,16,64`);

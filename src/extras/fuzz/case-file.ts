@@ -11,7 +11,7 @@ import { recording as recorded, timedCase, walkCase } from "./schema.ts";
 import type { Kept, SubjectSpec, Traced } from "./task.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import { version } from "../../bench/result/environment.ts";
-import { documentOf } from "../../sdk/text/document.ts";
+import { asParsed, documentOf } from "../../sdk/text/document.ts";
 import { readText } from "../../sdk/text/file.ts";
 import { nameField, shaped } from "../../sdk/text/shaped.ts";
 
@@ -55,7 +55,8 @@ export interface KeptCase extends Omit<z.infer<typeof shape>, "run" | "walk" | "
 /** Throws a `UsageError` that locates any error in the file. */
 export const readCase = (file: string): KeptCase => {
   // The reader of hand-written files would change a no-break space in a value.
-  const { run, walk, recording, ...head } = shaped(documentOf(file, readText(file, inputLimits.result)), shape);
+  const document = documentOf(file, readText(file, inputLimits.result), asParsed);
+  const { run, walk, recording, ...head } = shaped(document, shape);
   // Every case of 0.4.0 has `options`, and no run of 0.3.0 has. Walks behave alike under both revisions.
   const implied = head.version === undefined && { revision: (run ?? walk)!.options === undefined ? 0 : 1 };
   const drawn = walk === undefined ? { run: { ...implied, ...run!, faults: [] } } : { walk: { ...implied, ...walk } };

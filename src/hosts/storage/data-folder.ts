@@ -27,6 +27,11 @@ export const requireOwnData = (folder: string, owner: Owner): void => {
   }
 };
 
+export const hasJournalOf = (folder: string, owner: Owner): boolean => {
+  const header = headerIn(join(folder, "journal"));
+  return header !== null && unlessFailing(() => expectOwner(header, owner)) !== null;
+};
+
 const requireSameCluster = (folder: string, owner: Owner): void => {
   const data = dirname(folder);
   for (const name of unlessFailing(() => readdirSync(data).sort()) ?? []) {

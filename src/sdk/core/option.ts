@@ -2,7 +2,7 @@
 import { UsageError } from "./errors.ts";
 import { millisecond, second, type Micros } from "./ids.ts";
 import type { Conversion } from "./large-file.ts";
-import { parseNumber, parseWhole, punctuationHint, spelled } from "./spelling.ts";
+import { parseBoolean, parseNumber, parseWhole, punctuationHint, spelled } from "./spelling.ts";
 
 export type OptionValue = string | number | boolean;
 
@@ -70,7 +70,7 @@ export const flag = (value: boolean, doc: string): Option<boolean> => ({
   default: value,
   doc,
   allowed: "true or false",
-  parse: (text) => (spelled(text, ["true", "yes", "on"]) ? true : spelled(text, ["false", "no", "off"]) && false),
+  parse: parseBoolean,
 });
 
 /** Declares a required input file of a workload. Plug-ins do no I/O, so the loader reads the file for them. */
@@ -111,7 +111,7 @@ const durationUnits: readonly (readonly [RegExp, Micros])[] = [
 
 /** Parses a duration such as "250ms", "10 s", "1m30s" or "0". Returns undefined if the text is not one. */
 export const parseDuration = (text: string): Micros | undefined => {
-  if (text.trim() === "0") return 0;
+  if (parseNumber(text) === 0) return 0;
   const parts = text
     .trim()
     .toLowerCase()

@@ -29,14 +29,44 @@ export const parseNumber = (text: string): number | undefined => {
   return plain === "" || Number.isNaN(Number(plain)) ? undefined : Number(plain);
 };
 
+const significantDigits = (text: string): string => /[1-9](?:\d*[1-9])?/.exec(text.replaceAll(/e.*|\D/gi, ""))?.[0] ?? "";
+
+/**
+ * Returns whether `number`, which was parsed from the decimal `text`, has lost any of its digits. A fraction may have more
+ * digits than it needs, as in 0.10000000000000001, if they are the double's own.
+ */
+export const isRounded = (text: string, number: number): boolean => {
+  const digits = significantDigits(text);
+  if (digits === significantDigits(String(number))) return false;
+  if (!/[.e]/i.test(text) || digits.length > 100) return true;
+  // C rounds a final 5 to the even digit, whereas JavaScript rounds it up.
+  return (
+    digits !== significantDigits(number.toPrecision(digits.length)) &&
+    `${digits}5` !== significantDigits(number.toPrecision(100))
+  );
+};
+
 /** Parses an integer between `min` and `max`, inclusive. It rejects `1.000`, which means a thousand in some locales. */
 export const parseWhole = (text: string, min = 0, max = Number.MAX_SAFE_INTEGER): number | undefined => {
   const number = /\.000\s*$/.test(text) ? undefined : parseNumber(text);
-  return number !== undefined && Number.isInteger(number) && number >= min && number <= max ? number : undefined;
+  if (number === undefined || !Number.isInteger(number) || number < min || number > max) return undefined;
+  const isExact = /^\s*0[box]/i.test(text) ? BigInt(text) === BigInt(number) : !isRounded(text, number);
+  return isExact ? number : undefined;
 };
+
+export const parseBoolean = (text: string): boolean | undefined =>
+  spelled(text, ["true", "yes", "on"]) ? true : spelled(text, ["false", "no", "off"]) && false;
 
 /** Splits at commas and trims each item. */
 export const parseList = (text: string): string[] => text.split(",").map((part) => part.trim());
+
+/** Returns an error message if two items of a list look like one number, as in `1,024` or `0,05`, and otherwise null. */
+export const ambiguityIn = (items: readonly string[]): string | null => {
+  const [number] = /(?<=^|,|\.\.|:)[+-]?(?:[1-9]\d{0,2},0\d\d|\d,0\d+)(?!\d)/.exec(items.map((item) => item.trim()).join()) ?? [];
+  return number === undefined
+    ? null
+    : `${excerpt(number)} may be one number or two; allowed: commas only between values, and no leading zeros`;
+};
 
 /** Returns a hint for an error message if `text` has an ambiguous comma or point, and otherwise "". */
 export const punctuationHint = (text: string): string =>

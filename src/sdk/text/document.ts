@@ -28,13 +28,32 @@ interface SyntaxProblem {
   readonly what: string;
 }
 
+/** Returns the content for an unquoted scalar, given the value that JSON or YAML assigns to it and its text. */
+export type Reading = (value: unknown, source: string) => unknown;
+
+/**
+ * Only a field knows whether `007` or `1.10` is a number or a name. So a scalar stays text unless its value prints as it was
+ * written, and `String` gives what the user wrote in either case.
+ */
+const asWritten: Reading = (value, source) => (value === null || String(value as number) === source ? value : source);
+
+/** This suits files that a program wrote, because it puts every text in quotes. */
+export const asParsed: Reading = (value) => value;
+
+/** Works like `Object.fromEntries`, but also keeps the order of keys such as "2" and "1", which an object would sort. */
+export const inOrder = <T>(entries: Iterable<readonly [string, T]>): Record<string, T> => {
+  const map = new Map(entries);
+  const [mapping, keys] = [Object.fromEntries(map), [...map.keys()]];
+  return Object.keys(mapping).every((key, at) => key === keys[at]) ? mapping : new Proxy(mapping, { ownKeys: () => keys });
+};
+
 /** `file` is only used in messages. Throws a `UsageError` for a syntax error. */
-export const documentOf = (file: string, text: string): Document => {
+export const documentOf = (file: string, text: string, reading = asWritten): Document => {
   const locationAt = (offset: number): string => {
     const before = text.slice(0, offset);
     return `${file}:${before.split("\n").length}:${offset - before.lastIndexOf("\n")}`;
   };
-  const read = parsed(text);
+  const read = parsed(text, reading);
   const found = "content" in read && isDeeper(read.content, inputLimits.depth) ? tooDeep : read;
   if ("what" in found) throw new UsageError(`${locationAt(found.offset)}: ${found.what}`);
   const locationOf = (path: Path): string => {
@@ -44,15 +63,15 @@ export const documentOf = (file: string, text: string): Document => {
   return { content: found.content, locationOf };
 };
 
-const parsed = (text: string): Parsed | SyntaxProblem => {
+const parsed = (text: string, reading: Reading): Parsed | SyntaxProblem => {
   if (text.trim() === "") return { offset: 0, what: "the file is empty; allowed: JSON or YAML" };
   try {
-    const json = /^\s*(?:[{[]|\/[/*])/.test(text) ? parsedJson(text) : null;
+    const json = /^\s*(?:[{[]|\/[/*])/.test(text) ? parsedJson(text, reading) : null;
     if (json !== null && !("what" in json)) return json;
     const curly = text.search(/[“”„‘][^“”’\n]{0,200}[“”’] ?[:,}\]]/);
     if (curly >= 0 && json !== null) return { offset: curly, what: 'curly quotes; allowed: straight ones, "…"' };
     // YAML accepts more than JSON: unquoted keys, single quotes and # comments.
-    const yaml = parsedYaml(text);
+    const yaml = parsedYaml(text, reading);
     return "what" in yaml ? (json ?? yaml) : yaml;
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
@@ -89,7 +108,7 @@ const jsonErrors: Partial<Record<ReturnType<typeof printParseErrorCode>, string>
 const jsonOptions = { allowTrailingComma: true };
 
 /** Builds the values directly, because a syntax tree takes many times their memory. */
-const parsedJson = (text: string): Parsed | SyntaxProblem => {
+const parsedJson = (text: string, reading: Reading): Parsed | SyntaxProblem => {
   const root: unknown[] = [];
   const open: (unknown[] | Map<string, unknown>)[] = [root];
   const keys: string[] = [];
@@ -106,10 +125,11 @@ const parsedJson = (text: string): Parsed | SyntaxProblem => {
       if ((open.at(-1) as Map<string, unknown>).has(key)) duplicate ??= twice(offset, key);
       keys.push(key);
     },
-    onObjectEnd: () => add(Object.fromEntries(open.pop() as Map<string, unknown>)),
+    onObjectEnd: () => add(inOrder(open.pop() as Map<string, unknown>)),
     onArrayBegin: () => void open.push([]),
     onArrayEnd: () => add(open.pop()),
-    onLiteralValue: add,
+    onLiteralValue: (value: unknown, offset, length) =>
+      add(typeof value === "number" ? reading(value, text.slice(offset, offset + length)) : value),
     onError(error, offset, length) {
       const cause =
         jsonErrors[printParseErrorCode(error)] ?? `${excerpt(text.slice(offset, offset + length))} is not a value`;
@@ -141,7 +161,7 @@ const yamlErrors: Partial<Record<Yaml.ErrorCode, string>> = {
   MULTIPLE_DOCS: "a second document begins here; allowed: one a file",
 };
 
-const parsedYaml = (text: string): Parsed | SyntaxProblem => {
+const parsedYaml = (text: string, reading: Reading): Parsed | SyntaxProblem => {
   if (text.trimEnd().split(/[,[\n]/, inputLimits.yaml + 1).length > inputLimits.yaml)
     return {
       offset: 0,
@@ -157,6 +177,13 @@ const parsedYaml = (text: string): Parsed | SyntaxProblem => {
     const there = excerpt(text.slice(pos[0]).split("\n", 1)[0]!);
     return { offset: pos[0], what: yamlErrors[code] ?? `"${there}" cannot stand here; allowed: JSON or YAML` };
   }
+  visit(document, {
+    Scalar(role, node) {
+      // The value of the merge key << is a symbol.
+      if (node.tag !== undefined || typeof node.value === "string" || typeof node.value === "symbol") return;
+      node.value = role === "key" ? node.source : reading(node.value, node.source!);
+    },
+  });
   let duplicate: SyntaxProblem | undefined;
   visit(document, {
     Map(_, { items }) {
@@ -167,14 +194,21 @@ const parsedYaml = (text: string): Parsed | SyntaxProblem => {
       }
     },
   });
+  let content: unknown;
   try {
     // The parser counts the anchor as a use.
-    const content: unknown = document.toJS({ maxAliasCount: inputLimits.aliases + 1 });
-    return duplicate ?? { content, offsetOf: (path) => startOf(document.getIn(path, true)) };
+    content = document.toJS({ mapAsMap: true, maxAliasCount: inputLimits.aliases + 1 });
   } catch {
     const what = `an alias (*name) has no anchor (&name) before it, or is used too often; allowed: ${inputLimits.aliases} uses`;
     return { offset: Math.max(0, text.search(/\*\w/)), what };
   }
+  return duplicate ?? { content: withoutMaps(content), offsetOf: (path) => startOf(document.getIn(path, true)) };
+};
+
+/** Each use of an alias gets a copy, because two fields may read the same scalar as different types. */
+const withoutMaps = (value: unknown): unknown => {
+  if (value instanceof Map) return inOrder(Array.from(value, ([key, inner]) => [String(key), withoutMaps(inner)] as const));
+  return Array.isArray(value) ? value.map(withoutMaps) : value;
 };
 
 const startOf = (node: unknown): number | undefined => (node as { range?: number[] } | null | undefined)?.range?.[0];

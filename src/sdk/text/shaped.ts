@@ -3,8 +3,7 @@ import { z } from "zod";
 import { didYouMean } from "./did-you-mean.ts";
 import { UsageError } from "../core/errors.ts";
 import { inputLimits } from "../core/limits.ts";
-import { flag } from "../core/option.ts";
-import { excerpt, onOneLine, parseNumber, spelled } from "../core/spelling.ts";
+import { excerpt, onOneLine, parseBoolean, parseNumber, parseWhole, punctuationHint, spelled } from "../core/spelling.ts";
 import { documentOf, type Document, type Path } from "./document.ts";
 import { readTyped } from "./file.ts";
 
@@ -23,6 +22,7 @@ export const shaped = <T>(document: Document, shape: z.ZodType<T>): T => {
   const parse = () => shape.safeParse(document.content, { error: allowedInstead });
   let result = parse();
   if (!result.success) {
+    refuseInexactIntegers(document, shape, result.error.issues);
     for (const issue of result.error.issues) respell(document.content, issue);
     result = parse();
   }
@@ -59,16 +59,56 @@ const withMissing = (
   return `${meant} is missing, and ${unused} (rename it?)${message.slice(message.lastIndexOf("; allowed"))}`;
 };
 
-/** Corrects a quoted number, a numeric name, yes for true, or a word in another letter case. */
+/** Returns a scalar as it would be typed after a flag, or "" for anything else. */
+export const typedAs = (given: unknown): string =>
+  typeof given === "string" || typeof given === "number" || typeof given === "boolean" ? String(given) : "";
+
+/** Lets a number have any spelling inside a union, whose issues do not say which type is wanted. */
+export const numeric = <S extends z.ZodType>(shape: S) =>
+  z.preprocess((given) => parseNumber(typedAs(given)) ?? given, shape);
+
+const scalarAt = (content: unknown, path: Path) => {
+  const holder = holderAt(content, path.slice(0, -1));
+  const key = path.at(-1) ?? "";
+  const text = typedAs(typeof holder === "object" ? holder?.[key] : undefined);
+  return { path, text, set: (value: unknown): void => void (holder![key] = value) };
+};
+
+/** Reads a scalar as the type that its field wants, by the rules for flags. */
 const respell = (content: unknown, issue: z.core.$ZodIssue): void => {
-  const holder = holderAt(content, issue.path.slice(0, -1));
-  const key = issue.path.at(-1) ?? "";
-  const given = typeof holder === "object" ? holder?.[key] : undefined;
-  if (typeof given !== "string" && typeof given !== "number") return;
-  const text = String(given);
-  const meant: Holder = { string: text, number: parseNumber(text), boolean: flag(false, "").parse(text) };
-  if (issue.code === "invalid_type") holder![key] = meant[issue.expected] ?? given;
-  if (issue.code === "invalid_value") holder![key] = spelled(text, issue.values.map(String)) ?? given;
+  const { text, set } = scalarAt(content, issue.path);
+  if (text === "") return;
+  const types: Holder = { string: text, number: parseNumber(text), boolean: parseBoolean(text) };
+  let meant: unknown;
+  if (issue.code === "invalid_type") meant = types[issue.expected];
+  if (issue.code === "invalid_value") {
+    const word = spelled(text, issue.values.map(String));
+    meant = issue.values.find((value) => String(value) === word || value === types[typeof value]);
+  }
+  if (meant !== undefined) set(meant);
+};
+
+/** `1.000` is a number, but no integer. An issue does not say whether its field takes only integers, so a fraction is tried there. */
+const refuseInexactIntegers = (
+  { content, locationOf }: Document,
+  shape: z.ZodType,
+  issues: readonly z.core.$ZodIssue[],
+): void => {
+  const doubtful = issues
+    .filter((issue) => issue.code === "invalid_type" && issue.expected === "number")
+    .map(({ path }) => scalarAt(content, path))
+    .filter(({ text }) => Number.isSafeInteger(parseNumber(text)) && parseWhole(text, -Infinity) === undefined);
+  if (doubtful.length === 0) return;
+  for (const { set } of doubtful) set(0.5);
+  const integers = new Set(
+    shape.safeParse(content).error?.issues.flatMap((issue) =>
+      issue.code === "invalid_type" && issue.expected === "int" ? issue.path.join(".") : [],
+    ),
+  );
+  for (const { text, set } of doubtful) set(text);
+  for (const { path, text } of doubtful)
+    if (integers.has(path.join(".")))
+      throw new UsageError(`${locationOf(path)}: ${path.join(".")}: allowed: a whole number${punctuationHint(text)}`);
 };
 
 const error = ({ input }: { readonly input?: unknown }): string =>

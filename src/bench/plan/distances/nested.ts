@@ -1,8 +1,9 @@
 /** Reads distances from JSON or YAML that other programs wrote: a map of maps, a list of pairs, or rows of numbers. */
 import { UsageError } from "../../../sdk/core/errors.ts";
-import { excerpt } from "../../../sdk/core/spelling.ts";
+import { excerpt, parseBoolean } from "../../../sdk/core/spelling.ts";
 import { unnamedSites } from "../../../cluster/network/topology.ts";
-import type { Document, Path } from "../../../sdk/text/document.ts";
+import { inOrder, type Document, type Path } from "../../../sdk/text/document.ts";
+import { typedAs } from "../../../sdk/text/shaped.ts";
 import { forms, someOf, type Location, type Measured } from "./measured.ts";
 import {
   areNumberedPairs,
@@ -71,7 +72,7 @@ const withOneFigure = (value: unknown, locationOf: Document["locationOf"], measu
   };
   const ofRow = (row: Mapping, from: string) =>
     Object.entries(row).map(([to, cell]) => [to, figureOf(cell as Mapping | null, from, to)] as const);
-  return Object.fromEntries(rows.map(([from, row]) => [from, Object.fromEntries(ofRow(row, from))]));
+  return inOrder(rows.map(([from, row]) => [from, inOrder(ofRow(row, from))]));
 };
 
 /** Indexes the rows of a data frame by site. Each has a field per site, and perhaps a label. Returns null otherwise. */
@@ -80,16 +81,17 @@ const rowsBySite = (
   locationOf: Document["locationOf"],
 ): Readonly<Record<string, Mapping>> | null => {
   const fields = Object.keys(rows[0]!);
-  const label = fields.find((field) => rows.every((row) => fields.includes(row[field] as string)));
+  const isLabel = (field: string): boolean => rows.every((row) => row[field] !== null && fields.includes(typedAs(row[field])));
+  const label = fields.length > rows.length ? fields.find(isLabel) : undefined;
   const sites = fields.filter((field) => field !== label);
   const isOfDelays = sites.every((site) => rows.every((row) => typeof row[site] !== "string" || isDelay(row[site])));
   if (namesEnds(fields) || sites.length !== rows.length || !isOfDelays) return null;
   for (const [index, row] of rows.entries())
     if (Object.keys(row).some((field) => !fields.includes(field) && isDelay(row[field])))
       requireFields(row, fields, () => locationOf([index]));
-  return Object.fromEntries(
+  return inOrder(
     rows.map((row, index) => [
-      label === undefined ? sites[index]! : (row[label] as string),
+      label === undefined ? sites[index]! : typedAs(row[label]),
       Object.fromEntries(sites.map((site) => [site, row[site] ?? null])),
     ]),
   );
@@ -147,7 +149,7 @@ export const readNested = (document: Document, measured: Measured): string => {
     isMapping(field[1]) && field[1] !== table ? Object.entries(field[1]) : [field],
   );
   for (const [name, value] of said) {
-    if (value === true) measured.describe(name);
+    if (parseBoolean(typedAs(value)) === true) measured.describe(name);
     else if (isUnit(value) || (typeof value === "string" && /^one.?way$/i.test(value))) measured.describe(value);
     else if (typeof value === "string" && /unit|kind|type|metric|measure/i.test(name)) measured.describe(value);
   }

@@ -70,12 +70,12 @@ export const numberedHeadings = (length: number): string[] => Array.from({ lengt
 
 /** A bare number gets the unit of its row. */
 export const withUnit = (delay: unknown, unit: unknown): unknown =>
-  typeof unit === "string" && (typeof delay === "number" || (typeof delay === "string" && /\d$/.test(delay)))
+  typeof unit === "string" && (typeof delay === "number" || (typeof delay === "string" && /\d\.?$/.test(delay)))
     ? `${delay} ${unit}`
     : delay;
 
 const isNumberedPair = (row: readonly unknown[]): boolean =>
-  row.length === (isUnit(row[3]) ? 4 : 3) && row.slice(0, 2).every((end) => /^\d+$/.test(String(end)));
+  row.length === (isUnit(row[3]) ? 4 : 3) && row.slice(0, 2).every((end) => /^\d+(?:\.0+)?$/.test(String(end)));
 
 /**
  * Recognizes rows like `0 1 92.5` without headings. Three such rows could also be a matrix, but no matrix lists each

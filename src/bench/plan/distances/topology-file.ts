@@ -8,7 +8,7 @@ import { onOneLine, spelled } from "../../../sdk/core/spelling.ts";
 import { documentOf, type Document, type Path } from "../../../sdk/text/document.ts";
 import { withBeginning, type Beginning } from "../../../sdk/text/file.ts";
 import { notice } from "../../../sdk/text/notices.ts";
-import { fields, nameField, shaped } from "../../../sdk/text/shaped.ts";
+import { fields, nameField, numeric, shaped } from "../../../sdk/text/shaped.ts";
 import { noHints, type Hints } from "./hints.ts";
 import { Measured, someOf } from "./measured.ts";
 import { isTable, readLists, readNested } from "./nested.ts";
@@ -17,6 +17,7 @@ import { readTable } from "./table.ts";
 
 const matrixFields = ["rttMs", "rttUs", "oneWayMs", "oneWayUs"] as const;
 const matrix = z.array(z.array(z.unknown())).optional();
+const bandwidth = numeric(z.number());
 const names = z.array(z.string()).min(1);
 
 const ownFields = {
@@ -30,7 +31,7 @@ const ownFields = {
   rttUs: matrix,
   oneWayMs: matrix,
   oneWayUs: matrix,
-  mbps: z.union([z.number(), z.array(z.array(z.number()))], "allowed: a number, or a matrix like rttMs").optional(),
+  mbps: z.union([bandwidth, z.array(z.array(bandwidth))], "allowed: a number, or a matrix like rttMs").optional(),
 };
 const shape = fields(ownFields);
 

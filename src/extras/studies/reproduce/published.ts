@@ -7,7 +7,7 @@ import { z } from "zod";
 import { didYouMean } from "../../../sdk/text/did-you-mean.ts";
 import { UsageError } from "../../../sdk/core/errors.ts";
 import { builtIn } from "../../../bench/plan/catalog.ts";
-import { fields, readShaped } from "../../../sdk/text/shaped.ts";
+import { fields, numeric, readShaped } from "../../../sdk/text/shaped.ts";
 import type { RunFlags } from "../../../bench/plan/flags.ts";
 import { runFields } from "../../../bench/sweep/plan-file.ts";
 
@@ -16,9 +16,9 @@ const positive = z.number({ error: "allowed: a number" }).min(0, { error: "allow
 
 const point = fields({
   /** The position on the figure's first axis. It is a site's name if one site is measured. */
-  at: z.union([text, z.number()]),
+  at: numeric(z.union([text, z.number()])),
   /** A number in the figure's unit, or a word. */
-  value: z.union([text, positive]),
+  value: numeric(z.union([text, positive])),
   /** True if the value was read off the plot and is not printed in the paper. */
   readOffPlot: z.boolean(),
   /** The reading error on either side, in the figure's unit. */
