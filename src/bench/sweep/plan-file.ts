@@ -3,6 +3,7 @@ import { z } from "zod";
 import type { RunFlags } from "../plan/flags.ts";
 import { builtIn, fileOf } from "../plan/catalog.ts";
 import { fields, nameField, readLocated, readShaped } from "../../sdk/text/shaped.ts";
+import { withPath } from "./plan-paths.ts";
 import { problemOfKey, valuesOf, variedFlags, type Axis } from "./vary.ts";
 
 export interface PlanFile {
@@ -87,13 +88,18 @@ const shape = fields({
 
 /** Loads a built-in plan by name, or a file. May throw a `UsageError`. */
 export const loadPlan = (spec: string): PlanFile => {
-  const { content, locationOf } = readLocated(fileOf("--plan", spec, builtIn("plans")), shape);
+  const file = fileOf("--plan", spec, builtIn("plans"));
+  const { content, locationOf } = readLocated(file, shape);
+  const withPaths = <T>(key: string, value: T): T => {
+    if (Array.isArray(value)) return value.map((each: string) => withPath(file, key, each)) as T;
+    return typeof value === "string" ? (withPath(file, key, value) as T) : value;
+  };
   const { name, summary, vary: varied } = content;
   return {
     name,
     summary,
-    run: Object.fromEntries(Object.entries(content.run).filter(([, value]) => value !== undefined)),
-    axes: Object.entries(varied).map(([key, texts]) => ({ key, texts })),
+    run: Object.fromEntries(Object.entries(content.run).filter(([, value]) => value !== undefined).map(([key, value]) => [key, withPaths(key, value)])),
+    axes: Object.entries(varied).map(([key, texts]) => ({ key, texts: withPaths(key, texts) })),
     locationOf: (key) =>
       locationOf(
         key === undefined
