@@ -3,6 +3,10 @@ import { Command as OclifCommand } from "@oclif/core/command";
 import { CLIError } from "@oclif/core/errors";
 import { UsageError } from "../sdk/core/errors.ts";
 
+/** Returns the arguments in their order. oclif's `argv` sorts them by where each word first occurs, even as a flag's value. */
+export const argumentsIn = (tokens: readonly { readonly type: string; readonly input: string }[]): string[] =>
+  tokens.filter(({ type }) => type === "arg").map(({ input }) => input);
+
 /**
  * A command throws a `UsageError` for bad input, returns what `--json` prints, and sets `process.exitCode` for any
  * other outcome. It imports heavy modules inside `run`, because help and completion load all commands.

@@ -5,7 +5,7 @@ import { isolationLevels, transactionModels } from "../../check/serializability/
 import type { CheckResult } from "../check/operations.ts";
 import type { Result, Results } from "../check/paths.ts";
 import { writeLines, keyValueLevels } from "../check/verdict.ts";
-import { Command } from "../command.ts";
+import { argumentsIn, Command } from "../command.ts";
 import { byDefault, inGroup, quietFlags } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
 
@@ -79,9 +79,9 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
   };
 
   async run(): Promise<Result | Results> {
-    const { argv, flags, metadata } = await this.parse(Check);
+    const { raw, flags, metadata } = await this.parse(Check);
     const isDefault = metadata.flags["model"]?.setFromDefault === true && flags.consistency === undefined;
-    return (await import("../check/paths.ts")).checkPaths(this, argv as string[], flags, isDefault);
+    return (await import("../check/paths.ts")).checkPaths(this, argumentsIn(raw), flags, isDefault);
   }
 
   /** Writes an order with one operation per line, because its JSON may exceed the longest string. */

@@ -4,7 +4,7 @@ import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { replicaSetOf } from "../../sdk/core/ids.ts";
 import type { RunningReplica } from "../../hosts/runtime/processes/running-members.ts";
-import { Command } from "../command.ts";
+import { argumentsIn, Command } from "../command.ts";
 import { ProgressLine } from "../progress.ts";
 import { discoveryFlag, quietFlags } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
@@ -35,8 +35,8 @@ export default class Members extends Command {
   };
 
   async run(): Promise<{ readonly replicas: readonly RunningReplica[] }> {
-    const { argv, flags } = await this.parse(Members);
-    const words = argv as string[];
+    const { raw, flags } = await this.parse(Members);
+    const words = argumentsIn(raw);
     const { wantedGroupOf, wantedMembersOf } = await import("../../bench/plan/wanted-members.ts");
     const { readCluster } = await import("../../bench/plan/cluster-file.ts");
     const config = await readCluster(flags.cluster, flags.discovery !== undefined);

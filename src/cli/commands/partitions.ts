@@ -3,7 +3,7 @@ import * as Args from "@oclif/core/args";
 import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { PartitionsView } from "../../extras/serve/running-partitions.ts";
-import { Command } from "../command.ts";
+import { argumentsIn, Command } from "../command.ts";
 import { ProgressLine } from "../progress.ts";
 import { discoveryFlag, quietFlags } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
@@ -26,12 +26,13 @@ export default class Partitions extends Command {
   };
 
   async run(): Promise<PartitionsView> {
-    const { argv, flags } = await this.parse(Partitions);
+    const { raw, flags } = await this.parse(Partitions);
     const config = await (await import("../../bench/plan/discovery.ts")).locatedCluster(flags.cluster, flags.discovery);
     if (config.partitioning === undefined)
       throw new UsageError(`${flags.cluster} has no partitions; allowed: a file with partitions and manager`);
-    const typed = `partitions ${argv.join(" ")}`;
-    const move = await (await import("../../extras/serve/plan/wanted-move.ts")).wantedMoveOf(argv as string[], config);
+    const words = argumentsIn(raw);
+    const typed = `partitions ${words.join(" ")}`;
+    const move = await (await import("../../extras/serve/plan/wanted-move.ts")).wantedMoveOf(words, config);
     const running = new (await import("../../extras/serve/running-partitions.ts")).RunningPartitions(config);
     const progress = new ProgressLine(flags);
     try {
