@@ -20,7 +20,12 @@ export function reportError(error: unknown): number {
     console.error(`paxbench: cannot write${error.path === undefined ? "" : ` ${error.path}`}: ${error.message}`);
     return notWritten;
   }
-  console.error(error);
+  if ((error as NodeJS.ErrnoException | null)?.code === "ERR_WORKER_OUT_OF_MEMORY") {
+    const heap = Math.round(process.getBuiltinModule("node:v8").getHeapStatistics().heap_size_limit / 2 ** 20);
+    console.error(
+      `paxbench: out of memory; use a shorter --duration, fewer clients, or a larger heap: NODE_OPTIONS=--max-old-space-size=${2 * heap}`,
+    );
+  } else console.error(error);
   return defect;
 }
 

@@ -47,10 +47,10 @@ export function lines(parts: readonly string[], separator: string, width: number
   return out;
 }
 
-/** Escapes text so that it stays on its line and in its cell, and forms no tag, link, image, code or emphasis. */
+/** Escapes text so that it stays on its line and in its cell, and forms no tag, link, image, code, emphasis or formula. */
 export function inMarkdown(text: string): string {
   return onOneLine(text).replaceAll(
-    /[\\|`*~]|<(?! )|&(?=[#\w])|\](?=[(:[])|(?<!\w)_|^ *[#>]/g,
+    /[\\|`*~$]|<(?! )|&(?=[#\w])|\](?=[(:[])|(?<!\w)_|^ *[#>]/g,
     (sign) => `\\${sign.trim()}`,
   );
 }

@@ -33,11 +33,11 @@ const usageOf = (verb: string): string => [verb, ...parameters[verb as Verb]].jo
 /** A scan reads this many entries at a time. */
 const scanPage = 10_000;
 
-/** Returns null for an empty line. May throw a `UsageError`. */
+/** Returns null for an empty line, a comment or a Markdown fence. May throw a `UsageError`. */
 export const parseLine = (line: string): LineCommand | null => {
-  if (/[\0\ufffd]/.test(line)) throw new UsageError("is not text in UTF-8; allowed: UTF-8");
+  if (/^\s*(?:$|#|\/\/|```|~~~)/.test(line)) return null;
+  if (/[\0\ufffd]/.test(line)) throw new UsageError("is not text in UTF-8; allowed: UTF-8, or UTF-16 throughout");
   const [typed = "", ...words] = line.trim().split(/\s+/);
-  if (typed === "") return null;
   const verb = typed.toUpperCase() as Verb;
   if (!Object.hasOwn(parameters, verb))
     throw new UsageError(`no command ${excerpt(typed)}; allowed: ${Object.keys(parameters).map(usageOf).join(", ")}`);

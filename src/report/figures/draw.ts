@@ -2,7 +2,7 @@
 import { renderAsync } from "@resvg/resvg-js";
 import { parse, renderModule, resetSVGDefIds, textMetrics, View, type DrawnMark } from "vega";
 import { compile, type TopLevelSpec } from "vega-lite";
-import { advance, boldAdvance, fontFiles } from "./font.ts";
+import { advance, boldAdvance, fontFiles, printable } from "./font.ts";
 import { AnnotatedSvgRenderer } from "./annotated-svg.ts";
 
 /** Vega's own types omit these. */
@@ -70,6 +70,12 @@ export const toSvgs = (spec: TopLevelSpec): Promise<Drawn> =>
     frame.items = frame.items.filter(({ role }) => role !== "title");
     return { whole, bare: undisguised(await view.padding(4).resize().toSVG()) };
   });
+
+/** Returns the drawing `svg` for a PNG. If our font lacks a character, it is drawn again with code points instead of equal boxes. */
+export const inOurFont = async (spec: TopLevelSpec, svg: string): Promise<string> => {
+  const texts = svg.replaceAll(/<[^>]*>|\s/g, "");
+  return printable(texts) === texts ? svg : toSvg(JSON.parse(printable(JSON.stringify(spec))) as TopLevelSpec);
+};
 
 /** Renders at twice the size, for sharp print. It uses only our fonts, so that every machine makes the same picture. */
 export async function toPng(svg: string): Promise<Uint8Array> {

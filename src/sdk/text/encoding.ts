@@ -25,12 +25,34 @@ export const utf16Of = (file: string, first: Buffer): "utf-16le" | "utf-16be" | 
   const start = first.toString("latin1", 0, 256);
   const other = noText.find(([magic]) => start.replace(/^BZh\d/, "BZh9").startsWith(magic));
   if (other !== undefined) throw new UsageError(`${file}: is ${other[1]}`);
-  // A byte order mark is not needed, because every format starts with characters whose upper byte is zero.
-  if (/^(?:\xff\xfe|(?:[^\0]\0){2})/.test(start)) return "utf-16le";
-  if (/^(?:\xfe\xff|(?:\0[^\0]){2})/.test(start)) return "utf-16be";
-  if (start.includes("\0")) throw new UsageError(`${file}: has zero bytes; allowed: text, in UTF-8 or UTF-16`);
-  return null;
+  const order = byteOrderOf(start);
+  if (order === null && start.includes("\0")) throw new UsageError(`${file}: has zero bytes; allowed: text, in UTF-8 or UTF-16`);
+  return order;
 };
+
+/** A byte order mark is not needed, because every format starts with characters whose upper byte is zero. */
+const byteOrderOf = (start: string): "utf-16le" | "utf-16be" | null => {
+  if (/^(?:\xff\xfe|(?:[^\0]\0){2})/.test(start)) return "utf-16le";
+  return /^(?:\xfe\xff|(?:\0[^\0]){2})/.test(start) ? "utf-16be" : null;
+};
+
+/** Decodes UTF-8 or UTF-16 as it arrives. Invalid bytes become U+FFFD. */
+export async function* decoded(chunks: AsyncIterable<Buffer>): AsyncGenerator<string, void> {
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  let waiting = Buffer.alloc(0);
+  const decode = (stream: boolean): string => {
+    decoder ??= new TextDecoder(byteOrderOf(waiting.toString("latin1", 0, 4)) ?? "utf-8");
+    return decoder.decode(waiting, { stream });
+  };
+  for await (const chunk of chunks) {
+    waiting = Buffer.concat([waiting, chunk]);
+    // A short line that is typed at a terminal needs its reply now.
+    if (decoder === undefined && waiting.length < 4 && !/^[ -~]+\n/.test(waiting.toString("latin1"))) continue;
+    yield decode(true);
+    waiting = Buffer.alloc(0);
+  }
+  yield decode(false);
+}
 
 export const lineEnd = /\r\n|\r|\n/;
 
