@@ -32,7 +32,7 @@ export interface Footprint {
 /** This matches the message of `canonical` about a value that JSON would lose. */
 export const notJson = /^(?:a [A-Z]\w*|NaN|-?Infinity) is not JSON$/;
 
-function plain(this: Readonly<Record<string, unknown>>, key: string, part: unknown): unknown {
+export function plain(this: Readonly<Record<string, unknown>>, key: string, part: unknown): unknown {
   // Vega-Lite gives all sets a `toJSON`, which has run by now. A result must not depend on whether the process has loaded it.
   const kind = this[key] instanceof Set ? "Set" : Object.prototype.toString.call(part).slice(8, -1);
   if (kind === "Object") return Object.fromEntries(Object.entries(part as object).sort(([a], [b]) => (a < b ? -1 : 1)));
@@ -42,8 +42,8 @@ function plain(this: Readonly<Record<string, unknown>>, key: string, part: unkno
 }
 
 /** Returns JSON with sorted fields. Throws a `TypeError` for a part that JSON would silently lose. */
-export const canonical = (value: unknown): string =>
-  JSON.stringify(value ?? null, plain).replaceAll(
+export const canonical = (value: unknown, replacer = plain): string =>
+  JSON.stringify(value ?? null, replacer).replaceAll(
     /[\u007f-\uffff]/g,
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );

@@ -35,7 +35,7 @@ export interface Machine<State = unknown, Command = unknown, O = object> {
   keys(command: Command): Keys;
   /** Changes the state in place, and returns the command's result. If it throws, the command fails and has no effect. */
   apply(state: State, command: Command, context: Context): unknown;
-  /** Returns the whole state as a JSON value or as bytes. Equal states must give equal snapshots, whatever has led to them. */
+  /** Returns the whole state as bytes, or as a JSON value, which may hold any number or bigint. Equal states must give equal snapshots, whatever has led to them. */
   snapshot(state: State): unknown;
   /** Returns a new state from what `snapshot` has returned. */
   // oxlint-disable-next-line typescript/no-explicit-any -- only the machine knows the type of its snapshots

@@ -1,10 +1,9 @@
 /** One copy of a machine's state. It makes each command atomic, so that one which throws has no effect. */
 import { createRandom, type Random } from "../../../sdk/core/random.ts";
-import { bytesOf, canonical, machineLimits, messageOf, textOf, type Call } from "./calls.ts";
+import { canonical, machineLimits, messageOf, type Call } from "./calls.ts";
 import { CommandError, type Machine } from "./index.ts";
+import { decodeSnapshot, encodeSnapshot } from "./snapshot.ts";
 
-/** The first byte of a snapshot says what the machine has returned. */
-const [asJson, asBytes] = [0, 1];
 /** The calls that a rollback repeats have this many bytes at most, or as many as the snapshot if that is larger. */
 const minLogBytes = 2 ** 18;
 
@@ -48,19 +47,12 @@ export class Instance {
 
   /** Throws if the machine does, or returns what cannot be stored. */
   snapshot(): Uint8Array {
-    let content: Uint8Array;
-    let kind = asBytes;
+    let snapshot: Uint8Array;
     try {
-      const value = this.#machine.snapshot(this.#state);
-      if (value === undefined) throw new TypeError("it returned nothing");
-      if (value instanceof Uint8Array) content = value;
-      else [kind, content] = [asJson, bytesOf(canonical(value))];
+      snapshot = encodeSnapshot(this.#machine.snapshot(this.#state));
     } catch (error) {
       throw new Error(`machine ${this.#machine.name}: snapshot failed: ${messageOf(error)}`, { cause: error });
     }
-    const snapshot = new Uint8Array(1 + content.length);
-    snapshot[0] = kind;
-    snapshot.set(content, 1);
     [this.#base, this.#log, this.#logBytes] = [snapshot, [], 0];
     return snapshot;
   }
@@ -83,7 +75,7 @@ export class Instance {
     const [machine, base] = [this.#machine, this.#base];
     try {
       if (base === null) return machine.create();
-      return machine.restore(base[0] === asBytes ? base.slice(1) : JSON.parse(textOf(base.subarray(1))));
+      return machine.restore(decodeSnapshot(base));
     } catch (error) {
       throw new Error(`machine ${machine.name}: ${base === null ? "create" : "restore"} failed: ${messageOf(error)}`, {
         cause: error,
