@@ -93,8 +93,6 @@ export class Database {
 
   #run(statement: Statement) {
     const parsed = parse(statement);
-    if (!Array.isArray(statement.parameters ?? []))
-      throw new Error("parameters is not a list; allowed: one value for each ?");
     const parameters = (statement.parameters ?? []).map(toSql);
     if (parsed.tables.length > 1) this.#refuseLargeJoin(statement.sql, parsed);
     const result = this.#restricted(parsed, () => {

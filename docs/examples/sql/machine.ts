@@ -3,6 +3,7 @@ import { share } from "paxbench";
 import { CommandError, defineMachine } from "paxbench/machine";
 import { Database, type Statement } from "./database.ts";
 import { parse } from "./parse.ts";
+import { refuseOtherFields, validate } from "./validate.ts";
 
 type Command = Statement | { readonly transaction: readonly Statement[] };
 
@@ -28,7 +29,10 @@ export default defineMachine({
   create: () => new Database([]),
 
   keys(command: Command) {
-    const parsed = statementsOf(command).map(parse);
+    const statements = statementsOf(command);
+    const parsed = statements.map(parse);
+    if ("transaction" in command) refuseOtherFields(command, ["transaction"]);
+    statements.forEach(validate);
     const tables = parsed.flatMap((each) => each.tables);
     // A statement such as SELECT 1 needs a key too.
     if (tables.length === 0) tables.push("no table");

@@ -9,15 +9,19 @@ const fail = (message: string): void => {
   process.exitCode = 1;
 };
 
-const send = async (statements: string[]): Promise<void> => {
-  const body = JSON.stringify({ transaction: statements.map((sql) => ({ sql })) });
+const send = async (statements: string[], tables: string[] = []): Promise<void> => {
+  const body = JSON.stringify({ transaction: statements.map((sql) => ({ sql, tables })) });
   const response = await fetch(url, { method: "POST", body }).catch(() => null);
   if (response === null) return fail(`no reply from ${url.origin}; the statements may or may not have run`);
   const { result, message } = (await response.json()) as {
     result?: { columns: string[]; rows: unknown[][]; changes?: number }[];
     message: string;
   };
-  if (result === undefined) return fail(message);
+  if (result === undefined) {
+    // DROP INDEX does not name its table, but the refusal does. A refused transaction has had no effect.
+    const table = /^the statement uses the table (.*) without naming it/s.exec(message)?.[1];
+    return table === undefined || tables.includes(table) ? fail(message) : send(statements, [...tables, table]);
+  }
   for (const { columns, rows, changes } of result) {
     if (columns.length === 0) console.log(changes === undefined ? "ok" : `${changes} changed`);
     else

@@ -8,7 +8,7 @@ import { Hono, type Context as HonoContext } from "hono";
 import { matchedRoutes } from "hono/route";
 import type { z } from "zod";
 import { UsageError } from "../../../sdk/core/errors.ts";
-import { excerpt } from "../../../sdk/core/spelling.ts";
+import { excerpt, isRounded } from "../../../sdk/core/spelling.ts";
 import { fields, shaped } from "../../../sdk/text/shaped.ts";
 import { Refusal, statuses } from "../refusal.ts";
 import { asServerSent, failure, goneId } from "./events.ts";
@@ -186,9 +186,29 @@ const queryOf = (c: Context): object =>
 
 const jsonOf = (bytes: Uint8Array): unknown => {
   if (!isUtf8(bytes)) throw new Refusal("bad-request", "body: is not UTF-8; allowed: JSON in UTF-8");
+  const text = new TextDecoder().decode(bytes);
+  refuseRounded(text);
   try {
-    return JSON.parse(new TextDecoder().decode(bytes));
+    return JSON.parse(text);
   } catch (error) {
     throw new Refusal("bad-request", `body: allowed: JSON: ${excerpt((error as Error).message, 200)}`);
+  }
+};
+
+/** Matches an escape, a quote, or a number that is long, large or small enough to lose digits. */
+const quoteOrLongNumber = /\\.|"|-?\d(?:[\d.]{15}[\d.]*(?:e[+-]?\d+)?|[\d.]{0,14}e[+-]?\d\d\d+)/gi;
+
+/** `JSON.parse` would round such a number without notice. */
+const refuseRounded = (json: string): void => {
+  if (!/[\d.]{16}|\de[+-]?\d{3}/i.test(json)) return;
+  let isInString = false;
+  for (const [token] of json.matchAll(quoteOrLongNumber)) {
+    if (token === '"') isInString = !isInString;
+    const number = isInString ? NaN : Number(token);
+    if (!Number.isNaN(number) && isRounded(token, number))
+      throw new Refusal(
+        "bad-request",
+        `body: the number ${excerpt(token)} would become ${number}; allowed: fewer digits, or a text in quotes`,
+      );
   }
 };

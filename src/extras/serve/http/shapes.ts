@@ -21,8 +21,7 @@ export const valueTooLarge = (key: string): Refusal =>
   new Refusal("too-large", `${excerpt(key)}: a value has at most ${serviceLimits.value} bytes; split it over keys`);
 
 /**
- * A key in a JSON body. `z.string()` would let `shaped` convert a number, and parsing has already rounded a long one, so
- * that two keys could become the same.
+ * A key in a JSON body. `z.string()` would let `shaped` convert a number, so that 1.10 and 1.1 would be the same key.
  */
 export const keyField = z
   .custom<string>((given) => typeof given === "string", "allowed: a text in quotes")
