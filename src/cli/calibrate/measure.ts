@@ -14,7 +14,7 @@ import { runPoints, simulatePoints } from "../../extras/studies/calibrate/runs.t
 import { compareRatios, type RatioComparison } from "../../extras/studies/calibrate/validation.ts";
 import { writeCosts } from "../../extras/studies/calibrate/write-costs.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
-import { parseWhole, parseList } from "../../sdk/core/spelling.ts";
+import { ambiguityIn, parseWhole, parseList } from "../../sdk/core/spelling.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import type { Command } from "../command.ts";
 import { notWritten } from "../errors.ts";

@@ -85,7 +85,7 @@ export class Api {
       const bytes = new Uint8Array(method === "get" ? new ArrayBuffer(0) : await c.req.arrayBuffer());
       if (body === undefined && route.bytes !== true && bytes.length > 0)
         throw new Refusal("bad-request", `body: ${path} takes none; /openapi.json has its parameters`);
-      return handle(c, { ...asked, bytes, body: body && checked("body", jsonOf(bytes), body) } as ParsedRequest<Q, B>);
+      return handle(c, { ...asked, bytes, body: body && bodyOf(bytes, body) } as ParsedRequest<Q, B>);
     });
   }
 
@@ -184,10 +184,15 @@ const queryOf = (c: Context): object =>
     Object.entries(c.req.queries()).map(([name, values]) => [name, values.length === 1 ? values[0] : values]),
   );
 
-const jsonOf = (bytes: Uint8Array): unknown => {
+const bodyOf = <B>(bytes: Uint8Array, shape: z.ZodType<B>): B => {
   if (!isUtf8(bytes)) throw new Refusal("bad-request", "body: is not UTF-8; allowed: JSON in UTF-8");
   const text = new TextDecoder().decode(bytes);
+  const body = checked("body", jsonOf(text), shape);
   refuseRounded(text);
+  return body;
+};
+
+const jsonOf = (text: string): unknown => {
   try {
     return JSON.parse(text);
   } catch (error) {

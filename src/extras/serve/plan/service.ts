@@ -11,7 +11,7 @@ import { maxReplicas, millisecond } from "../../../sdk/core/ids.ts";
 import { parseOptions, parseSettings, type OptionValue } from "../../../sdk/core/option.ts";
 import type { Protocol } from "../../../sdk/core/protocol.ts";
 import type { ReadKind } from "../../../sdk/core/read-kind.ts";
-import { parseList } from "../../../sdk/core/spelling.ts";
+import { parseList, parseWhole } from "../../../sdk/core/spelling.ts";
 import { Layout, type Partitioning } from "../../../cluster/group/layout.ts";
 import { auditedMachine, loadMachine, resolveMachine } from "../../../hosts/plugins/machine.ts";
 import type { Machine } from "../../../cluster/machines/user/index.ts";
@@ -202,7 +202,7 @@ const ownCluster = async (flags: ServeFlags, cwd: string): Promise<Pick<ServiceP
       ? resolveMachine(flags.machine, cwd)
       : earlier?.machine && resolveMachine(earlier.machine, folder);
   const machine = machineUrl ? await auditedMachine(machineUrl) : null;
-  if (machine !== null && (flags.partitions ?? "1") !== "1")
+  if (machine !== null && parseWhole(flags.partitions ?? "1") !== 1)
     throw new UsageError(
       `--partitions ${flags.partitions}: the state of ${machine.name} cannot be split; allowed without --machine`,
     );

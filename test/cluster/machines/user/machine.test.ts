@@ -40,6 +40,16 @@ test.each([
   expect(new Instance({ ...bank, apply: () => result }).apply(balance(), true)).toContain(`${what} is not JSON`);
 });
 
+test("a snapshot holds any number, and names a field that it cannot hold", () => {
+  const state = { numbers: [Number.NaN, -Infinity, 2n ** 70n, 1.5], texts: ["NaN", "nNaN", "b1", ""], none: null };
+  const snapshot = new Instance({ ...bank, snapshot: () => state }).snapshot();
+  const restored = [];
+  void new Instance({ ...bank, restore: (value) => restored.push(value) }, snapshot);
+  expect(restored).toEqual([state]);
+  const failing = new Instance({ ...bank, snapshot: () => ({ owners: new Map() }) });
+  expect(() => failing.snapshot()).toThrow('field "owners": a Map is not JSON');
+});
+
 describe("a command", () => {
   test("keeps any text on its way through a buffer that is then used again", () => {
     const operation = operationOf(bank, [5, 1, { type: "balance", from: "é😀" }]);

@@ -47,6 +47,23 @@ test("parameters and results keep their types", () => {
   });
 });
 
+test.each([
+  [{ sql: "SELECT ?", params: [5] }, "no field params"],
+  [{ transaction: [{ sql: "SELECT 1" }], parameters: [5] }, "no field parameters"],
+  [{ sql: "SELECT ?2, ?, '?'", parameters: [1, 2] }, "parameter 3 is missing"],
+  [{ sql: "SELECT ?", parameters: [2 ** 60] }, "beyond 2^53"],
+  ["SELECT 9223372036854775808", "would be rounded"],
+])("%j is refused, but keeps its effect if it is in a journal", (command, message) => {
+  const { run, instance } = database();
+  expect(run(command).error).toContain(message);
+  expect(JSON.parse(instance.apply(callOf(command), false))).toHaveProperty("result");
+});
+
+test("integers of 64 bits are exact in both directions", () => {
+  const query = { sql: "SELECT CAST(? AS INTEGER) + 1, -9223372036854775808", parameters: ["1234567890123456789"] };
+  expect(database().rows(query)).toEqual([["1234567890123456790", "-9223372036854775808"]]);
+});
+
 const drawn = (seed) => new Instance(sql).apply(callOf("SELECT random(), randomblob(8)", seed), true);
 
 test("time and randomness come from the command", () => {
