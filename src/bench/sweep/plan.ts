@@ -72,14 +72,19 @@ export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPl
     refuseRepeatedSeeds(axes, flags);
     const planned: SweepPoint[] = [];
     const expanded = pointsOf(flags, axes, shadowed);
-    for (const point of expanded)
-      planned.push({
-        varied: point.varied,
-        plan: await planOfPoint(withoutIdle(point, expanded, shadowed), file, cwd),
-      });
+    for (const point of expanded) {
+      const plan = await planOfPoint(withoutIdle(point, expanded, shadowed), file, cwd);
+      planned.push({ varied: variedOf(point, plan), plan });
+    }
     return planned;
   });
   return { name: file?.name ?? all.axes.map(({ key }) => key).join("-"), axes, points };
+};
+
+/** A name such as `01` labels its point as it was typed. */
+const variedOf = ({ varied, texts }: PointFlags, plan: Plan): Varied => {
+  const names = Object.entries(texts).filter(([key, text]) => text !== String(varied[key]) && takesAsName(plan, key, text));
+  return { ...varied, ...Object.fromEntries(names) };
 };
 
 const refuseRepeatedSeeds = (axes: readonly Axis[], flags: RunFlags): void => {
@@ -88,7 +93,7 @@ const refuseRepeatedSeeds = (axes: readonly Axis[], flags: RunFlags): void => {
     throw new UsageError(
       "--paired: each of its repeats takes the next seed; allowed with --repeat instead of --vary seed",
     );
-  if (variesSeed && flags.repeat !== "1") {
+  if (variesSeed && parseWhole(flags.repeat) !== 1) {
     throw new UsageError(
       `--repeat ${flags.repeat}: each repeat takes the next seed, which --vary seed has, too, and one run would count twice; allowed: one of them`,
     );
@@ -129,8 +134,11 @@ const shareOf = (jobs: readonly SweepJob[], { part, of }: Shard): SweepJob[] => 
   });
 };
 
-export const sweepOf = ({ axes, shard }: SweepPlan): NonNullable<ResultFile["sweep"]> => ({
-  vary: axes.map(({ key, texts }) => ({ key, values: texts.map(valueOf) })),
+export const sweepOf = ({ axes, points, shard }: SweepPlan): NonNullable<ResultFile["sweep"]> => ({
+  vary: axes.map(({ key, texts }) => {
+    const labels = new Set(points.map(({ varied }) => varied[key]));
+    return { key, values: texts.map((text) => (labels.has(text) ? text : valueOf(text))) };
+  }),
   ...(shard && { shard: shardText(shard) }),
 });
 
@@ -222,7 +230,7 @@ const movedTo = (lists: readonly string[] | undefined, file: PlanFile): PlanFile
   const { replicas: _, leader, topology, ...run } = file.run;
   const keepsLeader =
     leader !== undefined &&
-    lists.every((list) => /^\d+$/.test(leader) || spelled(leader, [...siteList(list), ...leaderPlaces]));
+    lists.every((list) => parseWhole(leader) !== undefined || spelled(leader, [...siteList(list), ...leaderPlaces]));
   const keepsTopology = topology !== undefined && !lists.every((list) => lacksSites(topology, list));
   return {
     ...file,
@@ -259,7 +267,7 @@ const refuseTooMany = (axes: readonly Axis[], { repeat }: RunFlags): void => {
 };
 
 /** Plans one point. An error names the point and, if the cause is in the plan file, its location. */
-const planOfPoint = async ({ flags, varied }: PointFlags, file: PlanFile | null, cwd: string): Promise<Plan> => {
+const planOfPoint = async ({ flags, varied, texts }: PointFlags, file: PlanFile | null, cwd: string): Promise<Plan> => {
   try {
     const plan = await planOf(flags, cwd);
     // A point that is labelled with a kind of read must have no run with another.
@@ -267,7 +275,7 @@ const planOfPoint = async ({ flags, varied }: PointFlags, file: PlanFile | null,
     return plan;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    const point = Object.entries(varied)
+    const point = Object.entries(texts)
       .map(([key, value]) => `${key}=${value}`)
       .join(" ");
     const location = file === null ? [] : [file.locationOf(culprit(error.message, file))];
