@@ -5,7 +5,7 @@ import { parseWhole, spelled } from "../../sdk/core/spelling.ts";
 import { shardText, type Shard } from "../../sdk/text/shard.ts";
 import type { Job } from "../run/job.ts";
 import { findLoad, planOf } from "../plan/plan.ts";
-import { faultDelayOf, runsOf, type Plan } from "../plan/planned.ts";
+import { faultDelayOf, runsOf, takesAsName, type Plan } from "../plan/planned.ts";
 import { withFittingDefaults, withNeededFlags, type RunFlags } from "../plan/flags.ts";
 import { harnessName, hasOption, type Loaded } from "../plan/precedence.ts";
 import { loadProtocols, namedProtocols, withoutSettingsOf, type LoadedProtocol } from "../plan/protocols.ts";
