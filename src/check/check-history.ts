@@ -9,6 +9,7 @@ import type { ByKind, HistoryOperation } from "./history.ts";
 import { checkLinearizability } from "./linearizability/check.ts";
 import { kv } from "./linearizability/kv.ts";
 import type { Limits } from "./linearizability/limits.ts";
+import type { Callers } from "./linearizability/callers.ts";
 import { witnessText } from "./linearizability/witness-text.ts";
 import type { Witness } from "./linearizability/witness.ts";
 import {
@@ -81,6 +82,7 @@ export interface HistoryVerdict extends Found {
 export type MachineChecker = (operations: readonly HistoryOperation[], inRealTime: boolean) => Found;
 
 export interface CheckOptions {
+  readonly callers?: Callers | undefined;
   readonly machine?: MachineChecker | undefined;
   /** Receives the order that was found for the operations of a key-value store. */
   readonly onOrder?: ((order: HistoryOperation[]) => void) | undefined;
@@ -121,7 +123,7 @@ const search = (
   history: History,
   guarantee: Guarantee,
   limits: Limits,
-  { machine, onOrder }: CheckOptions,
+  { machine, onOrder, callers }: CheckOptions,
 ): Found & Pick<HistoryVerdict, "counts"> => {
   const violated = (detail: string): Violation[] => [{ check: checkOf(guarantee), detail: detail.trim() }];
   if (guarantee.model !== "kv") {
@@ -144,7 +146,7 @@ const search = (
     const found = checkLinearizability(backdated(operations, guarantee.staleness), kv, limits, onOrder);
     if (found.linearizable === true) return nothing;
     if (found.linearizable === "unknown") return { ...nothing, limit: found.reason, undecidedKeys: found.keys };
-    return { counts, violations: violated(witnessText(found.witness, kv)), witness: found.witness };
+    return { counts, violations: violated(witnessText(found.witness, kv, callers)), witness: found.witness };
   }
   // Without real time, a read may be ordered after a write that a cut history lacks.
   if (history.isCut) return nothing;

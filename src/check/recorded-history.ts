@@ -40,7 +40,7 @@ export interface EarlierWrite {
 /** This process stands for the values that keys had when a sample began. Its operations were never sent. */
 export const initialProcess = 999_999_999;
 /** An earlier write that overlaps another of its client, as the parts of a transaction do, gets a number this much higher. */
-const processStep = 2 ** 21;
+export const processStep = 2 ** 21;
 
 /** A command of a user's state machine is recorded as a swap of this key, with its call and its reply. */
 export const machineKey = "\0machine";

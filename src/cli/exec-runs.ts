@@ -7,6 +7,7 @@ import { UsageError } from "../sdk/core/errors.ts";
 import { second } from "../sdk/core/ids.ts";
 import { flag, parseOptions, parseSettings } from "../sdk/core/option.ts";
 import type { FaultyRun } from "../hosts/exec/faults.ts";
+import { NodeFailure, type NodeLogs } from "../hosts/exec/outcome.ts";
 import { jobsOf, runExperiment } from "../bench/run/experiment.ts";
 import { RunFailure } from "../bench/run/job.ts";
 import type { Outcome } from "../bench/run/outcome.ts";
@@ -40,6 +41,8 @@ export interface NodeFlags {
 export interface Verdict {
   /** This is null if a node has misbehaved. */
   readonly ended: { readonly plan: Plan; readonly result: RunResult; readonly outcome: Outcome } | null;
+  /** These take its place then. */
+  readonly logs?: NodeLogs;
   readonly finding: { readonly kind: "node" | "linearizable" | "liveness"; readonly detail: string } | null;
 }
 
@@ -50,6 +53,8 @@ export class NodeRuns {
   readonly #signal: AbortSignal;
   /** This follows `--set restarts`, or else the first run that ends. */
   #restarts: boolean | undefined;
+  /** This file of a node has switched restarts on. */
+  #file: string | null = null;
 
   /** Throws a `UsageError`. */
   static async of(given: NodeFlags, signal: AbortSignal): Promise<NodeRuns> {
@@ -82,6 +87,12 @@ export class NodeRuns {
     return this.#restarts;
   }
 
+  /** Returns a line for a failed run with restarts that the user has not asked for. The file may be just a log. */
+  whyRestarted({ steps }: FaultyRun): string[] {
+    if (this.#file === null || !steps.some(({ fault }) => fault.type === "restart")) return [];
+    return [`nodes are restarted because they write ${this.#file}; if they keep no state on disk, add --set restarts=false`];
+  }
+
   /** Returns null if the run was interrupted. */
   async run({ seed, replicas, rttMs, steps, healedAt, losesNodes }: FaultyRun): Promise<Verdict | null> {
     const planned = await planFor(this.#flags, replicas);
@@ -103,10 +114,12 @@ export class NodeRuns {
     } catch (error) {
       if (!(error instanceof RunFailure)) throw error;
       if (error.cause instanceof UsageError) throw error.cause;
-      return { ended: null, finding: { kind: "node", detail: (error.cause as Error).message } };
+      const logs = error.cause instanceof NodeFailure && { logs: error.cause.logs };
+      return { ended: null, ...logs, finding: { kind: "node", detail: (error.cause as Error).message } };
     }
     const { result, outcome } = ended!;
-    this.#restarts ??= outcome.programs!.haveFiles;
+    if (this.#restarts === undefined) this.#file = outcome.programs!.file;
+    this.#restarts ??= this.#file !== null;
     if (result.violations.length > 0)
       return { ended, finding: { kind: "linearizable", detail: result.violations[0]!.detail } };
     const unserved = steps.length === 0 ? unservedIn(result) : null;
@@ -128,12 +141,14 @@ const planFor = ({ protocol, ...flags }: NodeFlags, replicas: number): Promise<P
 
 /** Replaces `path` with the evidence of a failed run. Returns lines that name its files, and the diagram if there is one. */
 export const keepEvidence = async (
-  { plan, result, outcome }: NonNullable<Verdict["ended"]>,
+  { ended, logs }: Verdict,
   path: string,
   replay: string,
 ): Promise<{ readonly lines: string[]; readonly diagram: string | undefined }> => {
   rmSync(path, { recursive: true, force: true });
   const folder = ResultFolder.create(path, "", new Date(), process.cwd());
+  if (ended === null) return { lines: logs ? nodeFiles(folder.keepLogs(logs), path) : [], diagram: undefined };
+  const { plan, result, outcome } = ended;
   folder.writeManifest({
     schema: "paxbench.manifest/1",
     startedAt: new Date().toISOString(),
@@ -142,14 +157,14 @@ export const keepEvidence = async (
     environment: result.environment,
   });
   const history = outcome.history && { ...outcome.history, isKept: true };
-  const kept = folder.keep(0, { ...result, replay }, { ...outcome, history }).result;
+  const kept = folder.keep(0, { ...result, replay }, { ...outcome, history }, true).result;
   folder.complete();
   const { renderTimelines } = await import("../report/index.ts");
   const timelines = await renderTimelines([kept], folder.refutations, folder.path);
-  const lines = [...timelines.map((file) => `timeline: ${join(path, file)}`), ...nodeFiles(kept, path)];
+  const lines = [...timelines.map((file) => `timeline: ${join(path, file)}`), ...nodeFiles(kept.files!, path)];
   const { diagram } = kept.files!;
   return {
-    lines: [...lines, `the run and its faults: ${join(path, "result.json")}`],
+    lines: [...lines, `the run: ${join(path, "result.json")}`],
     diagram: diagram && join(path, diagram),
   };
 };

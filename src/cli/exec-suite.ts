@@ -2,16 +2,18 @@
 import { join } from "node:path";
 import { second } from "../sdk/core/ids.ts";
 import { drawnRun, faultless, fixedCases, type FaultyRun } from "../hosts/exec/faults.ts";
+import type { NodesOutcome } from "../hosts/exec/outcome.ts";
 import type { ConformanceCase } from "../extras/testing/suite.ts";
 import { quoted } from "../sdk/text/shell.ts";
 import { keepEvidence, NodeRuns } from "./exec-runs.ts";
 
-/** A case throws if it fails. Ctrl-C simply ends the process, and the nodes with it. */
+/** A case throws if it fails. Unlike a remark, a note is good news. Ctrl-C simply ends the process, and the nodes with it. */
 export const nodeSuite = async (
   protocol: string,
   set: readonly string[],
   seeds: number,
   onRemark: (remark: string) => void,
+  onNote: (note: string) => void,
   folder = join("results", "test"),
 ): Promise<ConformanceCase[]> => {
   const runs = await NodeRuns.of({ protocol, workload: "lin-kv", clients: "2", set }, new AbortController().signal);
@@ -23,23 +25,30 @@ export const nodeSuite = async (
     name: string,
     run: FaultyRun,
     replay = `paxbench test ${typed} --only ${quoted(name)}`,
-  ): Promise<void> => {
+  ): Promise<NodesOutcome> => {
     if (misbehaviour !== null) throw new Error(`${name}: not run, because ${misbehaviour}`);
-    const { finding, ended } = (await runs.run(run))!;
+    const verdict = (await runs.run(run))!;
+    const { finding, ended } = verdict;
     if (finding === null) {
       if (ended!.result.checks.linearizable === "unknown")
         throw new Error(`${name}: linearizability was not decided: ${ended!.outcome.history?.undecided}`);
       if (!ended!.outcome.programs!.haveRecovered) onRemark("the others did not serve after a node had crashed");
-      return;
+      return ended!.outcome.programs!;
     }
     if (ended === null && run.steps.length === 0) misbehaviour = "a node has misbehaved without any fault";
     const path = join(folder, `${runs.name}-${name.replaceAll(" ", "-")}`);
-    const evidence = ended === null ? [] : (await keepEvidence(ended, path, replay)).lines;
+    const evidence = [...runs.whyRestarted(run), ...(await keepEvidence(verdict, path, replay)).lines];
     throw new Error([`${name}: ${finding.kind}: ${finding.detail}`, ...evidence, `replay: ${replay}`].join("\n"));
   };
   const restarts = async (name: string): Promise<boolean> => {
     if (runs.restarts === undefined) await check(name, faultless(3));
     return runs.restarts!;
+  };
+  const sayWhetherServed = ({ steps: [first], healedAt, losesNodes }: FaultyRun, nodes: NodesOutcome): void => {
+    const hasMajority = first !== undefined && !(first.fault.type === "crash" && first.fault.replica === "all");
+    if (!hasMajority || !nodes.haveRecovered) return;
+    if (nodes.haveServedInFault || losesNodes) onNote("the majority served during the fault");
+    else onRemark(`the majority served no write during the ${(healedAt - first.at) / second} s of the fault`);
   };
 
   const fixed = fixedCases.map(({ name, run, needs }) => ({
@@ -49,7 +58,7 @@ export const nodeSuite = async (
         ? onRemark("not run, because the nodes keep no files in their folders; --set restarts=true runs it")
         : needs === "duplicates" && !runs.duplicates
           ? onRemark("not run, because Maelstrom duplicates no message; --set duplicates=true runs it")
-          : check(name, run),
+          : sayWhetherServed(run, await check(name, run)),
   }));
   const name = "random faults";
   const drawn = async (): Promise<void> => {

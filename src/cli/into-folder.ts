@@ -1,11 +1,13 @@
 /** Handles the ways in which a command that fills a result folder can end: complete, interrupted or failed. */
+import { relative } from "node:path";
+import { NodeFailure } from "../hosts/exec/outcome.ts";
 import { UsageError } from "../sdk/core/errors.ts";
 import { RunFailure } from "../bench/run/job.ts";
 import type { ResultFolder } from "../bench/run/result-folder.ts";
 import { blamesDisk } from "../bench/result/accidents.ts";
 import type { Command } from "./command.ts";
 import type { ProgressLine } from "./progress.ts";
-import { checkFailed, interrupted } from "./show-results.ts";
+import { checkFailed, interrupted, nodeFiles } from "./show-results.ts";
 import { badUsage, isRefusalToWrite, notWritten, reportError } from "./errors.ts";
 
 /**
@@ -45,6 +47,8 @@ export const intoFolder = async (
       process.exitCode = error.cause instanceof UsageError ? badUsage : checkFailed;
     command.logToStderr(error.report);
     folder.writeResults();
+    if (error.cause instanceof NodeFailure)
+      command.logToStderr(nodeFiles(folder.keepLogs(error.cause.logs), relative(process.cwd(), folder.path)).join("\n"));
   }
   line.clear();
 };

@@ -198,6 +198,9 @@ export interface RunFiles {
   readonly diagram?: string;
   /** For `exec:`, the standard error of each node that has written any, or of all after a violation. */
   readonly stderr?: readonly string[];
+  /** After a failure of `exec:`, these have the messages and the faults as JSON Lines. */
+  readonly messages?: string;
+  readonly faults?: string;
 }
 
 /** For a run with `--rate`: how requests arrived in the measured window, and what a closed loop would have hidden. */

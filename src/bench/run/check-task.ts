@@ -1,6 +1,7 @@
 /** Checks what the clients of a run have recorded. It runs as a task in a worker pool, or is called directly. */
 import { checkHistory, checkOf, guaranteeOf, whyUndecided, type Guarantee } from "../../check/check-history.ts";
 import { HistoryReader } from "../../check/history-reader.ts";
+import type { Callers } from "../../check/linearizability/callers.ts";
 import { kv } from "../../check/linearizability/kv.ts";
 import { viewOf } from "../../check/linearizability/witness-view.ts";
 import { isCut, sampledFrom, type RecordedHistory } from "../../check/recorded-history.ts";
@@ -18,6 +19,7 @@ export interface CheckTask {
   readonly jsonLines: string;
   /** A caller in the same thread passes this too, which saves parsing the lines. */
   readonly recorded?: Operations | undefined;
+  readonly callers?: Callers | undefined;
   readonly readBy?: ReadKind | undefined;
   readonly transactions?: PlannedTransactions | undefined;
   readonly machineUrl?: string | undefined;
@@ -49,7 +51,7 @@ export default async (task: CheckTask): Promise<CheckedHistory> => {
 };
 
 const check = async (task: CheckTask, guarantee: Guarantee): Promise<CheckedHistory> => {
-  const { jsonLines, transactions, machineUrl } = task;
+  const { jsonLines, transactions, machineUrl, callers } = task;
   const machine = machineUrl === undefined ? undefined : await checkerOfMachine(machineUrl);
   const of = sampledFrom(jsonLines);
   const recorded = guarantee.model === "kv" ? (task.recorded ?? read(jsonLines)) : null;
@@ -59,7 +61,7 @@ const check = async (task: CheckTask, guarantee: Guarantee): Promise<CheckedHist
     transactions: (model: TransactionModel) => readTransactions(jsonLines, model),
   };
   const deadline = performance.now() + (of === null ? timeout : sampleTimeout);
-  const verdict = checkHistory(history, guarantee, { clock: () => performance.now(), deadline, memory }, { machine });
+  const verdict = checkHistory(history, guarantee, { clock: () => performance.now(), deadline, memory }, { machine, callers });
   const { examined, counts, witness, anomalies, exceptions = null } = verdict;
   const operations = of === null && witness === undefined ? [] : recorded!.operations;
   // A store with transactions is linearizable if and only if they are strictly serializable.
@@ -82,7 +84,7 @@ const check = async (task: CheckTask, guarantee: Guarantee): Promise<CheckedHist
     operations: of !== null && examined > 0 ? examined : (recorded?.invoked ?? 0),
     of,
     keys: new Set(operations.flatMap(kv.keysIn(operations))).size,
-    witness: witness === undefined ? null : viewOf(witness, kv),
+    witness: witness === undefined ? null : viewOf(witness, kv, callers),
     undecided:
       of !== null && recorded!.invoked === 0
         ? "a request of the load could still take effect when it ended; --history checks all"

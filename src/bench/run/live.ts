@@ -2,6 +2,7 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { keyPrefixAt } from "../../cluster/client/prefixed.ts";
+import type { Callers } from "../../check/linearizability/callers.ts";
 import { sampledFrom } from "../../check/recorded-history.ts";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { millisecond } from "../../sdk/core/ids.ts";
@@ -38,7 +39,7 @@ export interface LiveRun extends Pick<RunContext, "scratch" | "signal"> {
   readonly settings: RunSettings;
   readonly hooks: RunHooks;
   /** Checks the history, and returns what the clients have measured. */
-  readonly checked: (outcome: RunOutcome) => Promise<Outcome>;
+  readonly checked: (outcome: RunOutcome, callers?: Callers) => Promise<Outcome>;
 }
 
 type FaultModel = Omit<FaultPlan, "steps">;
@@ -117,12 +118,12 @@ const liveRunOf = (
       );
     },
   };
-  const checked = async (outcome: RunOutcome): Promise<Outcome> => {
+  const checked = async (outcome: RunOutcome, callers?: Callers): Promise<Outcome> => {
     // A run that was interrupted before its measurement has no result, unless it has found a violation.
     if (outcome.interrupted && !hasMeasured && outcome.violations.length === 0) throw new Interrupted();
-    const sample = outcome.sample === "" ? null : { jsonLines: outcome.sample };
+    const sample = outcome.sample === "" ? null : { jsonLines: outcome.sample, callers };
     const history =
-      outcome.history === null ? null : await checkRecorded(plan, { jsonLines: outcome.history }, sample, check);
+      outcome.history === null ? null : await checkRecorded(plan, { jsonLines: outcome.history, callers }, sample, check);
     return { ...outcome, history, replicasReported: false, work: null, machine: null, quota: outcome.machine.quota };
   };
   return { plan, run, scratch, signal, settings, hooks, checked };

@@ -7,7 +7,8 @@ import type { ReplicaSet } from "../../sdk/core/ids.ts";
 import type { PlannedRun, Plan } from "../plan/planned.ts";
 import type { Environment, RunResult } from "../result/result.ts";
 import type { FaultsOutcome } from "../result/faults.ts";
-import type { NodesOutcome, RunHooks, RunOutcome } from "../../hosts/runtime/coordinator/outcome.ts";
+import type { NodesOutcome } from "../../hosts/exec/outcome.ts";
+import type { RunHooks, RunOutcome } from "../../hosts/runtime/coordinator/outcome.ts";
 import type { Quorums } from "../../cluster/faults/quorums.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";
 

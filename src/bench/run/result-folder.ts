@@ -21,9 +21,10 @@ import { dirname, join, relative, resolve } from "node:path";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { curveOf, distributionOf } from "../../cluster/measure/distribution.ts";
 import { latencyKinds, type LatencyKind } from "../../cluster/measure/latency.ts";
+import type { NodeLogs } from "../../hosts/exec/outcome.ts";
 import type { Outcome, RunHistory } from "./outcome.ts";
 import { runsOf, type Plan } from "../plan/planned.ts";
-import type { Environment, LatencyCurve, Refutation, ResultFile, RunResult } from "../result/result.ts";
+import type { Environment, LatencyCurve, Refutation, ResultFile, RunFiles, RunResult } from "../result/result.ts";
 import { pairedOf } from "../result/paired.ts";
 import { csvOf } from "../result/result-csv.ts";
 
@@ -106,7 +107,7 @@ export class ResultFolder {
   }
 
   /** Writes the histograms and the history of run number `index`, and keeps the rest for `writeResults`. */
-  keep(index: number, result: RunResult, { recorder, history, programs }: Outcome): KeptRun {
+  keep(index: number, result: RunResult, { recorder, history, programs }: Outcome, hasFailed = result.violations.length > 0): KeptRun {
     const histogramOf = (kind: LatencyKind): string => join("histograms", nameOf(index, result, `${kind}.hgrm`));
     const histograms = latencyKinds.map((kind) => ({ kind, text: distributionOf(recorder.latencies(kind)) }));
     // Derive the curves from the text, so that a later report shows the same.
@@ -114,22 +115,27 @@ export class ResultFolder {
     const own = (name: string): string => (this.#severalRuns ? nameOf(index, result, name) : name);
     const refuted = refutationOf(own("history.jsonl"), history);
     const refutation = refuted && programs?.diagram ? { ...refuted, diagram: programs.diagram } : refuted;
-    const logs = (programs?.stderr ?? []).flatMap((text, node) =>
-      text === "" && refuted === null ? [] : { file: own(`n${node}.stderr.log`), text },
-    );
+    const logs = programs && logFilesOf(hasFailed ? programs : { ...programs, trace: null }, own);
     const jsonLines = history?.isKept === true ? history.jsonLines : null;
     const files = {
       histograms: { commit: histogramOf("commit"), execute: histogramOf("execute"), response: histogramOf("response") },
       history: jsonLines === null ? null : own("history.jsonl"),
       timeline: refutation === null ? null : own("linearizability.html"),
       ...(programs?.diagram && { diagram: own("messages.html") }),
-      ...(logs.length > 0 && { stderr: logs.map(({ file }) => file) }),
+      ...logs?.files,
     };
     const kept = this.take(index, { result: { ...result, files }, curves, refutation }); // shown even if the disk is full
     for (const { kind, text } of histograms) this.write(histogramOf(kind), text);
     if (jsonLines !== null) this.write(own("history.jsonl"), jsonLines);
-    for (const { file, text } of logs) this.write(file, text);
+    for (const [file, text] of logs?.texts ?? []) this.write(file, text);
     return kept;
+  }
+
+  /** Writes the logs of a run that a node has ended, and that therefore has no result. */
+  keepLogs(logs: NodeLogs): LogFiles {
+    const { files, texts } = logFilesOf(logs, (name) => name);
+    for (const [file, text] of texts) this.write(file, text);
+    return files;
   }
 
   /** Adds a run that was stored earlier. */
@@ -220,6 +226,23 @@ export const reportFolder = (
     accessSync(path, constants.W_OK);
   });
   return realpathSync(path);
+};
+
+type LogFiles = Pick<RunFiles, "stderr" | "messages" | "faults">;
+
+const logFilesOf = ({ stderr, trace }: NodeLogs, own: (name: string) => string) => {
+  const texts = new Map<string, string>();
+  const add = (name: string, text: string): string => {
+    texts.set(own(name), text);
+    return own(name);
+  };
+  const logs = stderr.flatMap((text, node) => (text === "" && trace === null ? [] : add(`n${node}.stderr.log`, text)));
+  const files: LogFiles = {
+    ...(logs.length > 0 && { stderr: logs }),
+    ...(trace !== null && { messages: add("messages.jsonl", trace.messages) }),
+    ...(trace !== null && trace.faults !== "" && { faults: add("faults.jsonl", trace.faults) }),
+  };
+  return { files, texts };
 };
 
 const refutationOf = (file: string, history: RunHistory | null): KeptRun["refutation"] => {

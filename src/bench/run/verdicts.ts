@@ -5,7 +5,7 @@ import type { Checks, Verdicts } from "../result/checks.ts";
 import type { CheckTask } from "./check-task.ts";
 import type { CheckedHistory, Outcome, RunHistory } from "./outcome.ts";
 
-type Lines = Pick<CheckTask, "jsonLines" | "recorded">;
+type Lines = Pick<CheckTask, "jsonLines" | "recorded" | "callers">;
 
 /**
  * Checks a run's history. A whole one may be cut or too hard to decide, so its final `sample` is then checked alone, as it

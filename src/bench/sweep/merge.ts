@@ -55,5 +55,5 @@ const campaignOf = (plan: SweepPlan): string =>
 /** Uses only base names, because the folder is untrusted input. Timelines are not copied but drawn again. */
 const filesOf = ({ result: { files } }: KeptRun): string[] => [
   ...Object.values(files!.histograms).map((file) => join("histograms", basename(file))),
-  ...(files!.history === null ? [] : [basename(files!.history)]),
+  ...[files!.history, files!.messages, files!.faults, ...(files!.stderr ?? [])].flatMap((file) => (file ? basename(file) : [])),
 ];

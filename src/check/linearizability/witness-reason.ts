@@ -1,14 +1,15 @@
 /** Explains a linearizability violation in sentences. */
 import { beforeAnswer, lineSpan } from "../history.ts";
 import type { HistoryOperation } from "../history.ts";
+import { callerOf, type Callers } from "./callers.ts";
 import { describer } from "./describer.ts";
 import type { DescribedModel } from "./model.ts";
 import type { Placed, Witness } from "./witness.ts";
 
 /** Returns sentences that say which operation fits in no order, what contradicts it, and since when. */
-export const reasonOf = (witness: Witness<HistoryOperation>, model: DescribedModel<HistoryOperation>): string[] => {
+export const reasonOf = (witness: Witness<HistoryOperation>, model: DescribedModel<HistoryOperation>, callers?: Callers): string[] => {
   const { keys, exact, prefix, state, culprit } = witness;
-  const name = `${describer(keys, model)(culprit)} (${locationOf(culprit)})`;
+  const name = `${describer(keys, model)(culprit)} (${locationOf(culprit, callers)})`;
   const last = beforeAnswer(culprit);
   if (!exact) {
     return [
@@ -19,10 +20,10 @@ export const reasonOf = (witness: Witness<HistoryOperation>, model: DescribedMod
   const claim = `${name} has no place: an order exists for what returned up to ${last}, but none that takes this in.`;
   const index = prefix.findIndex(({ operation }) => operation === culprit);
   if (index < 0) {
-    const lost = missing(witness, model);
+    const lost = missing(witness, model, callers);
     if (lost !== undefined) return [claim, lost];
     const result = `After the order shown the state is ${model.describeState(state)}${contrast(culprit, state)}.`;
-    return [claim, result, sinceWhen(witness, model)];
+    return [claim, result, sinceWhen(witness, model, callers)];
   }
   const before = index === 0 ? model.initial(keys) : prefix[index - 1]!.state;
   return [
@@ -31,12 +32,13 @@ export const reasonOf = (witness: Witness<HistoryOperation>, model: DescribedMod
   ];
 };
 
-const locationOf = (operation: HistoryOperation): string => `process ${operation.client}, lines ${lineSpan(operation)}`;
+const locationOf = (operation: HistoryOperation, callers?: Callers): string => `${callerOf(operation, callers)}, lines ${lineSpan(operation)}`;
 
 /** Says where in the order the culprit would have fitted, and why it cannot be there. */
 const sinceWhen = (
   { keys, prefix, culprit }: Witness<HistoryOperation>,
   model: DescribedModel<HistoryOperation>,
+  callers?: Callers,
 ): string => {
   const fits = (state: unknown): boolean => model.apply(state, culprit) !== undefined;
   const last = prefix.findLastIndex(({ state }) => fits(state));
@@ -44,7 +46,7 @@ const sinceWhen = (
   if (last === prefix.length - 1)
     return "By itself it fits there, but not together with what returned at the same time.";
   const next = prefix[last + 1]!.operation;
-  const end = `The last state that it fits ended with step ${last + 2}, ${describer(keys, model)(next)} (${locationOf(next)})`;
+  const end = `The last state that it fits ended with step ${last + 2}, ${describer(keys, model)(next)} (${locationOf(next, callers)})`;
   return next.returned < culprit.called ? `${end}, which had returned before this was called.` : `${end}.`;
 };
 
@@ -52,6 +54,7 @@ const sinceWhen = (
 const missing = (
   { keys, prefix, culprit }: Witness<HistoryOperation>,
   model: DescribedModel<HistoryOperation>,
+  callers?: Callers,
 ): string | undefined => {
   const { result, called } = culprit;
   if (typeof result !== "string") return undefined;
@@ -61,7 +64,7 @@ const missing = (
   if (at < 0 || prefix.slice(at).some(({ operation: { f, mismatch } }) => f !== "append" && f !== "read" && !mismatch))
     return undefined;
   const { operation } = prefix[at]!;
-  return `Step ${at + 1}, ${describer(keys, model)(operation)} (${locationOf(operation)}), had returned before this was called, and is not in the result.`;
+  return `Step ${at + 1}, ${describer(keys, model)(operation)} (${locationOf(operation, callers)}), had returned before this was called, and is not in the result.`;
 };
 
 /** Strings up to this length are shown in full. */

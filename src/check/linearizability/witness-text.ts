@@ -1,6 +1,7 @@
 /** Prints the witness of a linearizability violation for the terminal. */
 import { answerLine, beforeAnswer, lineSpan } from "../history.ts";
 import type { HistoryOperation } from "../history.ts";
+import { callerOf, type Callers } from "./callers.ts";
 import { describer } from "./describer.ts";
 import type { DescribedModel } from "./model.ts";
 import type { Witness } from "./witness.ts";
@@ -9,12 +10,17 @@ import type { Witness } from "./witness.ts";
 const shown = 10;
 
 /** Shows how far a valid order goes, how it ends, and what cannot follow. Operations are identified by their lines. */
-export const witnessText = (witness: Witness<HistoryOperation>, model: DescribedModel<HistoryOperation>): string => {
+export const witnessText = (witness: Witness<HistoryOperation>, model: DescribedModel<HistoryOperation>, callers?: Callers): string => {
   const { keys, prefix, state, culprit, cannotFollow, open, exact } = witness;
   const describe = describer(keys, model);
+  const columns = (operation: HistoryOperation): string[] => [
+    `line ${lineSpan(operation)}`,
+    callerOf(operation, callers),
+    describe(operation),
+  ];
   const end = prefix.slice(-shown);
   const placed = end.map(({ operation, returned, state }) => [
-    ...columns(returned ? operation : { ...operation, returned: Infinity }, describe),
+    ...columns(returned ? operation : { ...operation, returned: Infinity }),
     `→ ${model.describeState(state)}`,
   ]);
   const name = keys.map((key) => JSON.stringify(key)).join(", ");
@@ -27,22 +33,16 @@ export const witnessText = (witness: Witness<HistoryOperation>, model: Described
     `state: ${model.describeState(state)}`,
     section(
       "cannot follow",
-      cannotFollow.map((operation) => columns(operation, describe)),
+      cannotFollow.map(columns),
     ),
     section(
       "open at that line, could follow, but would not help",
-      open.map((operation) => columns(operation, describe)),
+      open.map(columns),
     ),
   ]
     .filter((part) => part !== "")
     .join("\n\n");
 };
-
-const columns = (operation: HistoryOperation, describe: (operation: HistoryOperation) => string): string[] => [
-  `line ${lineSpan(operation)}`,
-  `process ${operation.client}`,
-  describe(operation),
-];
 
 /** Formats a titled table with aligned columns, or returns "" if it has no rows. */
 const section = (title: string, rows: readonly (readonly string[])[]): string => {

@@ -1,5 +1,6 @@
 /** Reduces the witness of a linearizability violation to the data that the report's timeline draws. */
 import type { HistoryOperation } from "../history.ts";
+import { callerOf, clientOf, type Callers } from "./callers.ts";
 import { describer } from "./describer.ts";
 import type { DescribedModel } from "./model.ts";
 import { reasonOf } from "./witness-reason.ts";
@@ -36,6 +37,9 @@ export interface ViewedOperation extends Pick<
   "called" | "returned" | "calledAt" | "returnedAt" | "lines"
 > {
   readonly process: number;
+  /** If clients have names, these are its client's name, and the same with the node that has replied. */
+  readonly client?: string;
+  readonly caller?: string;
   /** Describes the operation and its result. */
   readonly text: string;
 }
@@ -47,15 +51,17 @@ export interface ViewedStep extends ViewedOperation {
   readonly state: string;
 }
 
-export const viewOf = (witness: Witness<HistoryOperation>, model: DescribedModel<HistoryOperation>): WitnessView => {
+export const viewOf = (witness: Witness<HistoryOperation>, model: DescribedModel<HistoryOperation>, callers?: Callers): WitnessView => {
   const { keys, exact, prefix, state, culprit, cannotFollow, open } = witness;
   const describe = describer(keys, model);
   const culpritStep = prefix.findIndex(({ operation }) => operation === culprit) + 1;
   const first = Math.max(0, prefix.length - stepsShown);
   const viewed = (operation: HistoryOperation): ViewedOperation => {
     const { client, called, returned, calledAt, returnedAt, lines } = operation;
+    const named = clientOf(client, callers);
     return {
-      process: client,
+      process: named === undefined ? client : client % callers!.length,
+      ...(named && { client: named.name, caller: callerOf(operation, callers) }),
       text: describe(operation),
       called,
       returned,
@@ -67,7 +73,7 @@ export const viewOf = (witness: Witness<HistoryOperation>, model: DescribedModel
   return {
     keys,
     exact,
-    reason: reasonOf(witness, model),
+    reason: reasonOf(witness, model, callers),
     stepCount: prefix.length,
     steps: prefix.slice(first).map(({ operation, returned, state }, i) => ({
       ...viewed(operation),

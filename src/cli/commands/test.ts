@@ -20,6 +20,8 @@ interface TestResult {
     readonly detail: string | null;
     /** Findings that do not fail the case. Absent if there are none. */
     readonly remarks?: readonly string[];
+    /** For `exec:`, this says that the majority served during the fault. */
+    readonly note?: string;
   }[];
 }
 
@@ -64,10 +66,12 @@ export default class Test extends Command {
     const protocol = alias ?? flags.protocol;
     const pending: string[] = [];
     const onRemark = (remark: string): void => void pending.push(remark);
+    const notes: string[] = [];
+    const onNote = (note: string): void => void notes.push(note);
     const seeds = isExec(spec) && metadata.flags["seeds"]?.setFromDefault === true ? 3 : seedsOf(flags.seeds);
     const options = Object.fromEntries(parseSettings(flags.set));
     const suite = isExec(spec)
-      ? await (await import("../exec-suite.ts")).nodeSuite(flags.protocol, flags.set, seeds, onRemark, flags.out)
+      ? await (await import("../exec-suite.ts")).nodeSuite(flags.protocol, flags.set, seeds, onRemark, onNote, flags.out)
       : await (
           await import("../../extras/testing/suite.ts")
         ).protocolSuite(flags.protocol, { options, seeds, onRemark });
@@ -83,11 +87,12 @@ export default class Test extends Command {
     for (const { name, run } of chosen) {
       const detail = await run().then(() => null, messageOf);
       const remarks = pending.splice(0);
+      const note = notes.pop();
       if (detail !== null) this.log(failure(detail));
       else if (remarks.length > 0) this.log(`! ${name}`);
-      else if (!flags.quiet) this.log(`✓ ${name}`);
+      else if (!flags.quiet) this.log(note === undefined ? `✓ ${name}` : `✓ ${name}: ${note}`);
       for (const remark of remarks) this.log(`  ${remark}`);
-      cases.push({ name, passed: detail === null, detail, ...(remarks.length > 0 && { remarks }) });
+      cases.push({ name, passed: detail === null, detail, ...(remarks.length > 0 && { remarks }), ...(note !== undefined && { note }) });
     }
     const failed = cases.filter(({ passed }) => !passed).length;
     const notRun = cases.filter(({ remarks }) => remarks?.[0]?.startsWith("not run")).length;

@@ -51,14 +51,14 @@ export const fuzzNodes = async (command: Command, flags: TypedFlags): Promise<Fu
   const line = new ProgressLine({ quiet: false, ...flags });
   const tallies: Tally[] = [];
   let seed = first;
-  let verdict = await runs.run(faultless(replicas ?? 3));
+  let run = faultless(replicas ?? 3);
+  let verdict = await runs.run(run);
   const isFaultless = verdict?.finding !== null;
   while (verdict?.finding === null && tallies.length < asked) {
     seed = first + tallies.length;
     line.show(`${bar(tallies.length / asked)}  seed ${seed}`);
-    verdict = await runs.run(
-      drawnRun(seed, { replicas, duration, restarts: runs.restarts!, duplicates: runs.duplicates }),
-    );
+    run = drawnRun(seed, { replicas, duration, restarts: runs.restarts!, duplicates: runs.duplicates });
+    verdict = await runs.run(run);
     if (verdict !== null) tallies.push(tallyOf(verdict));
   }
   line.clear();
@@ -68,9 +68,9 @@ export const fuzzNodes = async (command: Command, flags: TypedFlags): Promise<Fu
     ...ofRun.flatMap((name) => (flags[name] === undefined ? [] : `--${name} ${quoted(flags[name])}`)),
     ...set.map((setting) => `--set ${quoted(setting)}`),
   ].join(" ");
-  const { finding = null, ended = null } = verdict ?? {};
+  const finding = verdict?.finding ?? null;
   const path = join(out ?? join("results", "fuzz"), `${runs.name}-${seed}`);
-  const evidence = finding !== null && ended !== null ? await keepEvidence(ended, path, replay) : null;
+  const evidence = finding && (await keepEvidence(verdict!, path, replay));
   const detail = `${isFaultless ? "before any fault: " : ""}${finding?.detail}`;
   const violations = finding === null ? [] : [{ seed, kind: finding.kind, detail, replay, diagram: evidence?.diagram }];
   const result = fuzzResult(runs.name, sumOf(tallies), violations);
@@ -79,7 +79,7 @@ export const fuzzNodes = async (command: Command, flags: TypedFlags): Promise<Fu
     command.log(prose("no node is restarted; that needs files in the nodes' folders, or --set restarts=true"));
   if (!runs.duplicates) command.log("no message is duplicated; that needs --set duplicates=true");
   showFuzz(command, result, { asked, underWay: verdict === null ? [seed] : null });
-  for (const each of evidence?.lines ?? []) command.log(each);
+  if (evidence !== null) for (const each of [...runs.whyRestarted(run), ...evidence.lines]) command.log(each);
   if (out === undefined) return result;
   const campaign = JSON.stringify([protocol, workload, clients, set, replicas, duration, first - skipped, total]);
   // The first failure ends the campaign. Its evidence is a folder, which stays with the shard.

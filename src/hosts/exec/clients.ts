@@ -1,4 +1,5 @@
 /** Speaks `lin-kv` for the clients of a load. */
+import type { Callers, NamedClient } from "../../check/linearizability/callers.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
 import { done, type KeyResult, type Operation } from "../../sdk/core/operation.ts";
@@ -19,6 +20,7 @@ const callNames: Partial<Record<Operation["type"], string>> = { get: "read", put
 interface Caller extends Endpoint {
   /** The `msg_id` of its latest call. */
   calls: number;
+  readonly repliers: NamedClient["repliers"][number][];
   open: { readonly request: Request; readonly to: ReplicaId; readonly at: Micros } | null;
 }
 
@@ -53,6 +55,18 @@ export class LinKvClients {
   /** Returns false if writes were sent after `time`, and none of them has succeeded. */
   writeSince(time: Micros): boolean {
     return this.#wroteAt.sent < time || this.#wroteAt.done >= time;
+  }
+
+  /** Returns when the latest write that has succeeded was sent, or -1. */
+  get lastWriteAt(): Micros {
+    return this.#wroteAt.done;
+  }
+
+  callers(count: number): Callers {
+    return Array.from({ length: count }, (_, number) => {
+      const caller = this.#byNumber.get(number);
+      return caller && { name: caller.name, repliers: caller.repliers };
+    });
   }
 
   /** If the client has a call open, that has timed out, or its node has crashed. */
@@ -97,8 +111,8 @@ export class LinKvClients {
   }
 
   #create(number: number, site: number): Caller {
-    const take = (line: string): boolean => (this.#onReply(caller, line), true);
-    const caller: Caller = { name: `c${number + 1}`, site, isClient: true, calls: 0, open: null, take };
+    const take = (line: string, from: Endpoint): boolean => (this.#onReply(caller, line, from.name), true);
+    const caller: Caller = { name: `c${number + 1}`, site, isClient: true, calls: 0, repliers: [], open: null, take };
     this.#byName.set(caller.name, caller);
     this.#byNumber.set(number, caller);
     return caller;
@@ -112,7 +126,7 @@ export class LinKvClients {
     return `"type":"cas","key":${operation.key},"from":${json(operation.expected)},"to":${json(operation.value)}`;
   }
 
-  #onReply(caller: Caller, line: string): void {
+  #onReply(caller: Caller, line: string, node: string): void {
     const { body } = messageOf(line);
     if (caller.open === null || body["in_reply_to"] !== caller.calls) return;
     const {
@@ -122,6 +136,7 @@ export class LinKvClients {
     } = caller.open;
     const { load, now } = this.#host;
     caller.open = null;
+    if (caller.repliers.at(-1)?.node !== node) caller.repliers.push({ since: now * 1000, node });
     const result = this.#resultOf(operation, body);
     if (result !== null && operation.type === "put") this.#wroteAt.done = Math.max(this.#wroteAt.done, at);
     if (result !== null) return load.answered({ client, sequence, result });

@@ -2,7 +2,6 @@
 import { join } from "node:path";
 import type { UsageError } from "../../sdk/core/errors.ts";
 import { millisecond, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
-import { createRandom } from "../../sdk/core/random.ts";
 import type { LinkCondition } from "../../cluster/network/condition.ts";
 import { loadWorkload } from "../plugins/modules.ts";
 import type { Cluster, ClusterListener, Machines } from "../runtime/coordinator/cluster.ts";
@@ -18,7 +17,7 @@ import { Network, type Endpoint } from "./network.ts";
 import { ExecNode, tickInterval, type NodeHost } from "./node.ts";
 import { Numbering } from "./numbering.ts";
 import { Readiness } from "./readiness.ts";
-import { KeyValueService, serviceLags } from "./services.ts";
+import { answer, createService, serviceNames } from "./services.ts";
 
 export interface ExecSetup {
   readonly words: readonly string[];
@@ -69,7 +68,7 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
       { length: replicas },
       (_, replica) => new ExecNode(replica, join(scratch, `n${replica}`), this),
     );
-    const services = Object.keys(serviceLags).map((name) => this.#serviceNamed(name));
+    const services = serviceNames.map((name) => this.#serviceNamed(name));
     this.#endpoints = new Map([...this.nodes, ...services, this.#readiness].map((each) => [each.name, each]));
     const recovery = healedAfter === undefined ? null : this.#recoveryAfter(healedAfter);
     this.#ticker = setInterval(() => {
@@ -78,6 +77,11 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
       recovery?.();
     }, tickInterval);
     for (const node of this.nodes) node.start();
+  }
+
+  /** Reads the clock of the history and of the message log. */
+  clock(): Micros {
+    return this.#runtime.clock();
   }
 
   // --- Cluster ---
@@ -170,7 +174,7 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
       );
     const to = this.#endpoints.get(dest) ?? this.clients.addressed(dest, body);
     if (to !== undefined) return this.#network.send(from, to, line, this.now);
-    const known = `n0 to ${this.nodes.at(-1)!.name}, a client that has sent a request, ${Object.keys(serviceLags).join(" or ")}`;
+    const known = `n0 to ${this.nodes.at(-1)!.name}, a client that has sent a request, or a service: ${serviceNames.join(", ")}`;
     throw new Misbehaviour(`its destination is unknown; expected: ${known}`);
   }
 
@@ -216,7 +220,7 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
 
   /** A service is at the site of `--leader`. */
   #serviceNamed(name: string): Endpoint {
-    const store = new KeyValueService(serviceLags[name]!, createRandom(this.#settings.seed, name));
+    const store = createService(name, this.#settings.seed);
     const service: Endpoint = {
       name,
       site: this.#settings.initialLeader,
@@ -224,8 +228,8 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
         const node = this.nodes[from.replica!]!;
         if (node.hasFailed) return false;
         try {
-          const { dest, reply } = store.answer(line);
-          if (!Object.hasOwn(serviceLags, dest))
+          const { dest, reply } = answer(store, line);
+          if (!serviceNames.includes(dest))
             this.#network.send(service, this.#endpoints.get(dest) ?? this.clients.named(dest)!, reply, this.now);
         } catch (error) {
           if (!(error instanceof Misbehaviour)) throw error;

@@ -34,8 +34,9 @@ const fieldsOf = (body: Body): string =>
     .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
     .join(" ");
 
-/** Returns the calls on the keys, their replies, and the messages between nodes, preferably those that have a written value. */
-const selected = (all: readonly LoggedMessage[], keys: readonly string[]): Parsed[] => {
+/** Returns the calls on the keys from the time `since` on, their replies, and messages between nodes. */
+const selected = (logged: readonly LoggedMessage[], since: Micros, keys: readonly string[]): Parsed[] => {
+  const all = logged.filter(({ sentAt }) => sentAt >= since);
   const onKey = new RegExp(`"key":(${keys.join("|")}),`);
   const calls = all
     .filter(({ from, line }) => isClient(from) && onKey.test(line))
@@ -50,13 +51,41 @@ const selected = (all: readonly LoggedMessage[], keys: readonly string[]): Parse
   const values = calls.flatMap(
     ({ body }) => /^\d+/.exec(JSON.stringify(body["value"] ?? body["to"] ?? "").replace('"', "")) ?? [],
   );
-  const between = all.filter(
-    ({ from, to, sentAt }) => !isClient(from) && !isClient(to) && sentAt >= (calls[0]?.sentAt ?? 0),
-  );
-  const related = between.filter(({ line }) => values.some((value) => line.includes(value))).slice(-maxMessages / 2);
-  // A part of the unrelated messages would only look as if the others had not been sent.
-  return [...calls, ...replies, ...(between.length <= maxMessages ? between : related).map(parsed)];
+  const between = logged.filter(({ from, to }) => !isClient(from) && !isClient(to));
+  const recent = between.filter(({ sentAt }) => sentAt >= (calls[0]?.sentAt ?? since));
+  const shown = recent.length <= maxMessages / 2 ? recent : exchangesOf(recent, values);
+  return [...calls, ...replies, ...[...new Set([...lastOfEachType(between), ...shown])].map(parsed)];
 };
+
+const linkOf = ({ from, to }: Pick<LoggedMessage, "from" | "to">): string => `${from.name} ${to.name}`;
+
+/** Returns the first message with each value that a link has carried or lost, and the answers to those. */
+const exchangesOf = (messages: readonly LoggedMessage[], values: readonly string[]): LoggedMessage[] => {
+  const byLink = Map.groupBy(messages, linkOf);
+  const firsts = values.flatMap((value) => {
+    const carriers = messages.filter(({ line }) => line.includes(value));
+    return [...Map.groupBy(carriers, (each) => `${linkOf(each)} ${each.hasArrived}`).values()].map(([first]) => first!);
+  });
+  return [...new Set(firsts)].slice(-maxMessages / 4).flatMap((message) => {
+    const { from, to, at, line, hasArrived } = message;
+    const back = hasArrived ? (byLink.get(linkOf({ from: to, to: from })) ?? []) : [];
+    const later = back.filter(({ sentAt }) => sentAt >= at).slice(0, maxMessages);
+    const id = bodyOf(line)["msg_id"];
+    // Nodes need not number the messages between them.
+    const answer = later.find((each) => id !== undefined && bodyOf(each.line)["in_reply_to"] === id) ?? later[0];
+    return answer === undefined ? [message] : [message, answer];
+  });
+};
+
+/** Returns the last message of each type on each link. Rare types have priority, so the last election shows however long ago it was. */
+const lastOfEachType = (messages: readonly LoggedMessage[]): LoggedMessage[] =>
+  [...Map.groupBy(messages, ({ line }) => bodyOf(line)["type"]).values()]
+    .sort((a, b) => a.length - b.length)
+    .flatMap((ofType) => [...Map.groupBy(ofType, linkOf).values()].map((ofLink) => ofLink.at(-1)!))
+    .slice(0, maxMessages / 2);
+
+/** Returns when the violation became visible. */
+export const failedAt = ({ cannotFollow: [culprit] }: WitnessView): Micros => (culprit!.returnedAt ?? culprit!.calledAt!) / 1000;
 
 /** `faults` count from the same moment as the log. Returns null if the log does not have that time. */
 export const diagramOf = (
@@ -67,9 +96,9 @@ export const diagramOf = (
 ): TracedRun | null => {
   const culprit = witness.cannotFollow[0]!;
   const from = Math.min(...[culprit, ...witness.steps.slice(-stepsShown)].map(({ calledAt }) => calledAt! / 1000));
-  const until = (culprit.returnedAt ?? culprit.calledAt!) / 1000;
-  const messages = selected(log.between(from, until, maxRead), witness.keys);
-  if (messages.length === 0) return null;
+  const until = failedAt(witness);
+  const messages = selected(log.between(0, until, maxRead), from, witness.keys);
+  if (messages.every(({ sentAt }) => sentAt < from)) return null;
 
   // The diagram draws the lane `replicas + c` at the site `c % replicas`.
   const names: string[] = [];

@@ -2,6 +2,9 @@ import { mebibyte } from "../../sdk/core/option.ts";
 import { quote } from "./message.ts";
 
 const keptAtEachEnd = 8 * mebibyte;
+const [quotedLines, searchedLines] = [8, 200];
+/** Stack frames are indented, and have such words too. */
+const likelyCause = /^(?!\s).*(?:panic:|panicked|fatal error|Exception\b|Error[:)]|Assertion)/;
 
 /** Keeps the beginning and the end of what a node writes to its standard error, over all its starts. */
 export class ErrorLog {
@@ -31,13 +34,14 @@ export class ErrorLog {
     return Buffer.concat([...this.#head, ...gap, ...this.#tail]).toString();
   }
 
-  /** Returns the last lines, shortened, for an error message. */
+  /** Returns the last lines, shortened, for an error message. Most runtimes print a long stack after the cause, so that is added. */
   get ending(): string[] {
-    const text = Buffer.concat([...this.#head, ...this.#tail].slice(-2)).toString();
-    return text
-      .split("\n")
-      .filter((line) => line.trim() !== "")
-      .slice(-8)
-      .map(quote);
+    const text = Buffer.concat([...this.#head, ...this.#tail].slice(-4)).toString();
+    const lines = text.split("\n").filter((line) => line.trim() !== "").slice(-searchedLines);
+    const cause = lines.findLastIndex((line) => likelyCause.test(line));
+    const last = Math.max(0, lines.length - quotedLines);
+    if (cause < 0 || cause >= last) return lines.slice(last).map(quote);
+    // Rust has the message on the following line.
+    return lines.toSpliced(cause + 2, last - cause - 2, ...(last > cause + 2 ? ["…"] : [])).slice(cause).map(quote);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Keeps the messages of a run on disk, because only the check after the run says which of them a diagram needs. The file is unlinked
+ * Keeps the messages of a run on disk, because only the check after the run says whether they are needed. The file is unlinked
  * at once, so nothing remains of it however paxbench ends.
  */
 import { closeSync, openSync, readSync, unlinkSync, writeSync } from "node:fs";
@@ -22,10 +22,12 @@ export interface LoggedMessage {
   readonly hasArrived: boolean;
 }
 
-const maxLine = 2000;
+const maxLine = 2 ** 14;
 const blockLength = 2 ** 18;
 /** The log ends here, or when the disk is full. */
 const maxBytes = 1024 * mebibyte;
+/** At most this much is read back at once. */
+const maxReadBytes = 128 * mebibyte;
 
 export class MessageLog {
   readonly #file: number;
@@ -51,30 +53,45 @@ export class MessageLog {
     this.#sites.set(from.name, from.site);
     if (sentAt < this.#span.from) this.#span.from = sentAt;
     if (at > this.#span.until) this.#span.until = at;
-    this.#text += `${from.name} ${to.name} ${sentAt} ${at} ${hasArrived ? 1 : 0} ${line.length > maxLine ? line.slice(0, maxLine) : line}\n`;
-    // The beginning of a line keeps all of it in memory until it is written.
-    if (this.#text.length >= blockLength || line.length >= blockLength) this.#flush();
+    const content = line.length > maxLine ? `"beginning":${JSON.stringify(line.slice(0, maxLine))}` : `"message":${line.trimEnd()}`;
+    this.#text += `{"from":"${from.name}","to":"${to.name}","sentAt":${sentAt},"at":${at},"arrived":${hasArrived},${content}}\n`;
+    if (this.#text.length >= blockLength) this.#flush();
   }
 
   /** Returns the latest `most` of the messages that were sent in this time. */
   between(from: Micros, until: Micros, most: number): LoggedMessage[] {
-    this.#flush();
     const found: LoggedMessage[][] = [];
     let count = 0;
-    for (const block of this.#blocks.toReversed()) {
-      if (block.until < from || block.from > until || count >= most) continue;
-      const bytes = Buffer.alloc(block.length);
-      readSync(this.#file, bytes, 0, block.length, block.start);
-      const lines = bytes.toString().split("\n").slice(0, -1);
+    for (const text of this.#backwards(from, until)) {
+      const lines = text.split("\n").slice(0, -1);
       const messages = lines.map((line) => this.#parse(line)).filter(({ sentAt }) => sentAt >= from && sentAt <= until);
-      count += messages.length;
       found.push(messages);
+      if ((count += messages.length) >= most) break;
     }
     return found.toReversed().flat().slice(-most);
   }
 
+  /** Returns the log as JSON Lines. If it is too long, this is the part that leads up to `failedAt`. */
+  jsonLines(failedAt: Micros): string {
+    this.#flush();
+    return [...this.#backwards(0, this.#bytes > maxReadBytes ? failedAt : Infinity)].reverse().join("");
+  }
+
   close(): void {
     closeSync(this.#file);
+  }
+
+  /** Yields the blocks of this time, the latest first. */
+  *#backwards(from: Micros, until: Micros): Generator<string> {
+    this.#flush();
+    let read = 0;
+    for (const block of this.#blocks.toReversed()) {
+      if (block.until < from || block.from > until) continue;
+      if ((read += block.length) > maxReadBytes) return;
+      const bytes = Buffer.alloc(block.length);
+      readSync(this.#file, bytes, 0, block.length, block.start);
+      yield bytes.toString();
+    }
   }
 
   #flush(): void {
@@ -90,15 +107,15 @@ export class MessageLog {
   }
 
   #parse(text: string): LoggedMessage {
-    const [, from, to, sentAt, at, hasArrived, line] = /^(\S+) (\S+) (\d+) (\d+) (\d) (.*)$/s.exec(text)!;
+    const [, from, to, sentAt, at, hasArrived, field, line] = /^\{"from":"(.*?)","to":"(.*?)","sentAt":(\d+),"at":(\d+),"arrived":(\w+),"(\w+)":(.*)\}$/s.exec(text)!;
     const party = (name: string): Party => ({ name, site: this.#sites.get(name) ?? 0 });
     return {
       from: party(from!),
       to: party(to!),
-      line: line!,
+      line: field === "message" ? line! : (JSON.parse(line!) as string),
       sentAt: Number(sentAt),
       at: Number(at),
-      hasArrived: hasArrived === "1",
+      hasArrived: hasArrived === "true",
     };
   }
 }

@@ -62,8 +62,8 @@ export class ExecNode implements Endpoint, ProcessListener {
     this.#host = host;
   }
 
-  get hasFiles(): boolean {
-    return existsSync(this.#folder) && readdirSync(this.#folder).length > 0;
+  get files(): string[] {
+    return existsSync(this.#folder) ? readdirSync(this.#folder) : [];
   }
 
   start(): void {

@@ -1,10 +1,41 @@
-/** The key-value stores that Maelstrom offers its nodes (doc/services.md there). They never fail, and no scenario cuts them off. */
+/** The services that Maelstrom offers its nodes (doc/services.md there). They never fail, and no scenario cuts them off. */
 import { mebibyte } from "../../sdk/core/option.ts";
-import type { Random } from "../../sdk/core/random.ts";
+import { createRandom, type Random } from "../../sdk/core/random.ts";
 import { errorCodes, lineOf, Misbehaviour, type Body, type Message } from "./message.ts";
 
-/** For each service, how many changes a read may lag behind. */
-export const serviceLags: Readonly<Record<string, number>> = { "lin-kv": 0, "seq-kv": 32 };
+export interface Service {
+  /** Returns the body of the reply, without `in_reply_to`. */
+  call(caller: string, body: Body): Body;
+}
+
+const services: Readonly<Record<string, (random: Random) => Service>> = {
+  "lin-kv": (random) => new KeyValueService("linearizable", random),
+  "seq-kv": (random) => new KeyValueService("sequential", random),
+  "lww-kv": (random) => new KeyValueService("eventual", random),
+  "lin-tso": () => {
+    let next = 0;
+    return {
+      call: (_, { type }) => (type === "ts" ? { type: "ts_ok", ts: next++ } : failure(errorCodes.notSupported, "allowed: ts")),
+    };
+  },
+};
+
+export const serviceNames = Object.keys(services);
+
+export const createService = (name: string, seed: number): Service => services[name]!(createRandom(seed, name));
+
+/** Returns the reply to a line, and its destination. Throws a `Misbehaviour`. */
+export const answer = (service: Service, line: string): { readonly dest: string; readonly reply: string } => {
+  try {
+    const { src, dest, body } = parseExactly(line) as Message;
+    return { dest: src, reply: lineOf(dest, src, { ...service.call(src, body), in_reply_to: body["msg_id"] }) };
+  } catch (error) {
+    throw error instanceof RangeError ? new Misbehaviour("it is nested too deeply; expected: fewer levels") : error;
+  }
+};
+
+/** A request may see a state that is this many versions old. */
+const lags = { linearizable: 0, sequential: 32, eventual: 8 };
 
 const maxStored = 256 * mebibyte;
 /** A key takes about this much memory besides its text. */
@@ -30,10 +61,15 @@ const canonical = (value: unknown): string =>
 
 const failure = (code: number, text: string): Body => ({ type: "error", code, text });
 
-export class KeyValueService {
+/**
+ * A sequential store serves stale reads, but no caller goes back in time. An eventual one acts like replicas that gossip: a caller
+ * may miss its own write, and a `cas` may compare with a stale value and then overwrite a newer one.
+ */
+class KeyValueService implements Service {
   readonly #values = new Map<string, string>();
   #stored = 0;
   readonly #lag: number;
+  readonly #isEventual: boolean;
   readonly #random: Random;
   /** The latest changes, each with the value that it replaced. */
   readonly #changes: { readonly key: string; readonly before: string | undefined }[] = [];
@@ -41,22 +77,12 @@ export class KeyValueService {
   /** The latest version that each caller has seen. */
   readonly #seen = new Map<string, number>();
 
-  constructor(lag: number, random: Random) {
-    this.#lag = lag;
+  constructor(consistency: keyof typeof lags, random: Random) {
+    this.#lag = lags[consistency];
+    this.#isEventual = consistency === "eventual";
     this.#random = random;
   }
 
-  /** Returns the reply to a line, and its destination. Throws a `Misbehaviour`. */
-  answer(line: string): { readonly dest: string; readonly reply: string } {
-    try {
-      const { src, dest, body } = parseExactly(line) as Message;
-      return { dest: src, reply: lineOf(dest, src, { ...this.call(src, body), in_reply_to: body["msg_id"] }) };
-    } catch (error) {
-      throw error instanceof RangeError ? new Misbehaviour("it is nested too deeply; expected: fewer levels") : error;
-    }
-  }
-
-  /** Returns the body of the reply, without `in_reply_to`. */
   call(caller: string, body: Body): Body {
     const { type } = body;
     const needed =
@@ -65,31 +91,35 @@ export class KeyValueService {
     if (needed.some((field) => body[field] === undefined))
       return failure(errorCodes.malformed, `expected: ${needed.join(", ")}`);
     const key = canonical(body["key"]);
-    if (type === "read") return this.#read(caller, key);
-    const before = this.#values.get(key);
-    this.#seen.set(caller, this.#version);
-    if (type === "cas" && before === undefined && body["create_if_not_exists"] !== true)
-      return failure(errorCodes.absent, "key does not exist");
-    if (type === "cas" && before !== undefined && before !== canonical(body["from"]))
-      return failure(errorCodes.mismatch, `current value ${before} is not ${canonical(body["from"])}`);
-    const value = canonical(body[type === "cas" ? "to" : "value"]);
+    const found = this.#view(caller, key, type === "read");
+    const isCreated = type === "write" || (type === "cas" && body["create_if_not_exists"] === true);
+    if (found === undefined && !isCreated) return failure(errorCodes.absent, "key does not exist");
+    if (type === "read") return { type: "read_ok", value: parseExactly(found!) };
+    if (type === "cas" && found !== undefined && found !== canonical(body["from"]))
+      return failure(errorCodes.mismatch, `current value ${found} is not ${canonical(body["from"])}`);
+    const [before, value] = [this.#values.get(key), canonical(body[type === "cas" ? "to" : "value"])];
     this.#stored += value.length + (before === undefined ? key.length + keyOverhead : -before.length);
     if (this.#stored > maxStored)
       throw new Misbehaviour(`a flood has stored ${maxStored / mebibyte} MiB there; expected: less than that`);
+    this.#addVersion(key);
     this.#values.set(key, value);
-    if (this.#changes.push({ key, before }) > this.#lag) this.#changes.shift();
-    this.#seen.set(caller, ++this.#version);
+    this.#seen.set(caller, this.#version);
     return { type: type === "cas" ? "cas_ok" : "write_ok" };
   }
 
-  /** A read returns any recent version that is not older than its caller's last one, so a node that needs more is found out. */
-  #read(caller: string, key: string): Body {
-    const lag = this.#random.below(1 + Math.min(this.#changes.length, this.#version - (this.#seen.get(caller) ?? 0)));
+  /** Returns the key's value in any version that the caller may see, so a node that needs more is found out. */
+  #view(caller: string, key: string, isRead: boolean): string | undefined {
+    // Each request counts as a round of gossip, so that the store converges when writes stop.
+    if (this.#isEventual) this.#addVersion(key);
+    const oldest = this.#isEventual ? 0 : isRead ? (this.#seen.get(caller) ?? 0) : this.#version;
+    const lag = this.#random.below(1 + Math.min(this.#changes.length, this.#version - oldest));
     this.#seen.set(caller, this.#version - lag);
     const undone = this.#changes.slice(this.#changes.length - lag).find((change) => change.key === key);
-    const value = undone === undefined ? this.#values.get(key) : undone.before;
-    return value === undefined
-      ? failure(errorCodes.absent, "key does not exist")
-      : { type: "read_ok", value: parseExactly(value) };
+    return undone === undefined ? this.#values.get(key) : undone.before;
+  }
+
+  #addVersion(key: string): void {
+    if (this.#changes.push({ key, before: this.#values.get(key) }) > this.#lag) this.#changes.shift();
+    this.#version++;
   }
 }

@@ -56,7 +56,7 @@ export interface FaultBar {
 export interface Layout {
   readonly faults: readonly FaultBar[];
   readonly width: number;
-  readonly rows: readonly { readonly process: number; readonly lanes: number; readonly bars: readonly Bar[] }[];
+  readonly rows: readonly { readonly process: number; readonly name: string; readonly lanes: number; readonly bars: readonly Bar[] }[];
   readonly segments: readonly Segment[];
   /** The calls and returns in the order of lines, with their recorded times in ns. */
   readonly events: readonly { readonly line: number; readonly time: number | null; readonly x: number }[];
@@ -282,7 +282,7 @@ const rowsOf = (bars: readonly Bar[]): Layout["rows"] =>
     .sort(([a], [b]) => a - b)
     .map(([process, own]) => {
       const placed = inLanes(own);
-      return { process, lanes: lanesOf(placed), bars: placed };
+      return { process, name: own[0]!.operation.client ?? `process ${process}`, lanes: lanesOf(placed), bars: placed };
     });
 
 export const lanesOf = (bars: readonly { readonly lane: number }[]): number =>

@@ -55,6 +55,9 @@ const onRequest = (request) => {
   if (me === "n1" && ++requests === 5 && mode in misbehaviours) return misbehaviours[mode](request);
   if (mode === "refuses" && body.type !== "read") return reply(request, { type: "error", code: 10 });
   if (mode === "proxy") return send(detail, { ...body, msg_id: `${src} ${body.msg_id}` });
+  // A request goes around all three nodes before n0 executes it.
+  if (mode === "unanimous" && (body.hops ?? 0) < 3)
+    return send(`n${(Number(me[1]) + 1) % 3}`, { ...body, hops: (body.hops ?? 0) + 1 }, src);
   if (me !== "n0" && !(mode === "stale" && body.type === "read")) return send("n0", body, src);
   const answer = apply(body);
   const errs = mode === "errs" && body.type !== "read" && body.msg_id % 2 === 0;
@@ -66,6 +69,7 @@ if (mode === "lingers") {
   writeFileSync(`${detail}/${process.pid}`, "");
   writeFileSync(`${detail}/${child.pid}`, "");
 }
+if (mode === "logs") writeFileSync("debug.log", "");
 setInterval(() => {}, 1000); // The node must not end with its input.
 
 for await (const line of createInterface({ input: process.stdin })) {

@@ -87,6 +87,9 @@ describe.concurrent("run", { timeout }, () => {
     expect(read(files.timeline)).toContain("<svg");
     expect(read(files.diagram)).toContain('class="violation"');
     expect(files.stderr.map(read)).toEqual(["n0 has started\n", "n1 has started\n"]);
+    const [, client, node] = /cannot follow:\n.* (c\d+) via (n\d)/.exec(runs[0].violations[0].detail);
+    expect(read(files.diagram)).toContain(`>${client}<`);
+    expect(read(files.messages)).toContain(`{"from":"${node}","to":"${client}"`);
   });
 
   test.each([
@@ -125,10 +128,13 @@ describe.concurrent("run", { timeout }, () => {
     ["closes", /it has closed its standard output after line 5/],
     ["rambles", /has more than 16 MiB/],
   ])("a misbehaving node is named: %s", async (mode, message) => {
-    const { code, stderr } = await run(specOf(mode), "30s");
+    const { code, stderr, read } = await run(specOf(mode), "30s");
     expect(code).toBe(1);
     expect(stderr).toContain("mine: node n1 failed: ");
     expect(stderr).toMatch(message);
+    expect(stderr).toContain("standard error: out/n0.stderr.log, out/n1.stderr.log");
+    expect(read("n1.stderr.log")).toBe("n1 has started\n");
+    expect(read("messages.jsonl")).toContain('"to":"n1"');
   });
 });
 
@@ -169,6 +175,16 @@ describe.concurrent("fuzz and test", { timeout }, () => {
     const { code, stdout } = await runNode([launcher, ...words, "-p", specOf("cas-unsupported")], folder);
     expect(stdout).toMatch(/liveness[^]*no cas succeeded/);
     expect(code).toBe(1);
+  });
+
+  test.each([
+    ["exits", "three nodes", /standard error: .*n1.stderr.log/],
+    ["logs", "a restart of all", /they write debug.log; .* --set restarts=false[^]*faults.jsonl/],
+    ["correct", "an isolated follower", /✓ an isolated follower: the majority served/],
+    ["unanimous", "an isolated follower", /! an isolated follower\n +the majority served no write/],
+  ])("test explains the node %s in the case of %s", async (mode, only, text) => {
+    const folder = mkdtempSync(join(scratch, "run-"));
+    expect((await runNode([launcher, "test", "-p", specOf(mode), "--only", only], folder)).stdout).toMatch(text);
   });
 
   test("a case fails for a node with stale reads", async () => {

@@ -2,7 +2,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createRandom } from "paxbench";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { comparisonSummary } from "../../../src/report/terminal/comparison-summary.ts";
 import { LinKvClients } from "../../../src/hosts/exec/clients.ts";
@@ -13,7 +12,7 @@ import { messageOf } from "../../../src/hosts/exec/message.ts";
 import { MessageLog } from "../../../src/hosts/exec/message-log.ts";
 import { Network } from "../../../src/hosts/exec/network.ts";
 import { Numbering } from "../../../src/hosts/exec/numbering.ts";
-import { KeyValueService } from "../../../src/hosts/exec/services.ts";
+import { answer, createService } from "../../../src/hosts/exec/services.ts";
 import { healthy } from "../../../src/cluster/network/condition.ts";
 import { evenTopology } from "../../../src/cluster/network/topology.ts";
 import { namedProtocols } from "../../../src/bench/plan/protocols.ts";
@@ -61,14 +60,14 @@ test.each([
   expect(() => messageOf(line)).toThrow(reason);
 });
 
-const serviceWith = (lag) => {
-  const service = new KeyValueService(lag, createRandom(1, "service"));
+const serviceWith = (name) => {
+  const service = createService(name, 1);
   return (caller, type, fields) => service.call(caller, { type, key: "k", ...fields });
 };
 
 describe("the services", () => {
   test("lin-kv compares values as JSON, and can create a key", () => {
-    const call = serviceWith(0);
+    const call = serviceWith("lin-kv");
     expect(call("n0", "cas", { from: 1, to: 2 }).code).toBe(20);
     expect(call("n0", "cas", { from: 1, to: { a: 1, b: 2 }, create_if_not_exists: true }).type).toBe("cas_ok");
     expect(call("n1", "cas", { from: { a: 2 }, to: 3 }).code).toBe(22);
@@ -78,16 +77,36 @@ describe("the services", () => {
   });
 
   test("a service keeps all digits of an integer, and survives deep nesting", () => {
-    const service = new KeyValueService(0, createRandom(1, "service"));
-    const call = (fields) => service.answer(`{"src":"n0","dest":"lin-kv","body":{"key":1,${fields}}}`).reply;
+    const service = createService("lin-kv", 1);
+    const call = (fields) => answer(service, `{"src":"n0","dest":"lin-kv","body":{"key":1,${fields}}}`).reply;
     call('"type":"write","value":[1700000000000000001]');
     expect(call('"type":"read"')).toContain("[1700000000000000001]");
     expect(call('"type":"cas","from":[1700000000000000002],"to":1')).toContain('"code":22');
     expect(() => call(`"type":"write","value":${"[".repeat(50_000)}${"]".repeat(50_000)}`)).toThrow("too deeply");
   });
 
+  test("lww-kv may miss a caller's own write and let two cas win, but converges", () => {
+    const call = serviceWith("lww-kv");
+    const keys = Array.from({ length: 50 }, (_, key) => {
+      const reads = () => Array.from({ length: 10 }, () => call("n0", "read", { key }).value);
+      call("n0", "write", { key, value: 0 });
+      const [first] = reads();
+      const won = [1, 2].filter((to) => call("n1", "cas", { key, from: 0, to }).type === "cas_ok");
+      expect(reads().at(-1)).toBe(won.at(-1));
+      return { first, winners: won.length };
+    });
+    expect(new Set(keys.map(({ first }) => first))).toEqual(new Set([undefined, 0]));
+    expect(new Set(keys.map(({ winners }) => winners))).toEqual(new Set([1, 2]));
+  });
+
+  test("lin-tso counts up for all callers together", () => {
+    const call = serviceWith("lin-tso");
+    expect(["n0", "n1", "n0"].map((node) => call(node, "ts"))).toEqual([0, 1, 2].map((ts) => ({ type: "ts_ok", ts })));
+    expect(call("n0", "read").code).toBe(10);
+  });
+
   test("seq-kv has stale reads, but no caller goes back in time or misses its own write", () => {
-    const call = serviceWith(32);
+    const call = serviceWith("seq-kv");
     const reads = Array.from({ length: 200 }, (_, value) => {
       call("n0", "write", { value });
       return { own: call("n0", "read").value, other: call("n1", "read").value ?? -1 };
@@ -204,7 +223,7 @@ test("nodes have not recovered while they serve reads alone", () => {
   const clients = new LinKvClients(new Numbering(), host);
   const write = (id, body) => {
     clients.send(0, { client: 0, sequence: id, operation: { type: "put", key: "1", value: Buffer.from("1") } }, 0);
-    clients.named("c1").take(JSON.stringify({ src: "n0", dest: "c1", body: { ...body, in_reply_to: id } }));
+    clients.named("c1").take(JSON.stringify({ src: "n0", dest: "c1", body: { ...body, in_reply_to: id } }), { name: "n0" });
     return clients.writeSince(5);
   };
   expect([write(1, { type: "error", code: 13 }), write(2, { type: "write_ok" })]).toEqual([false, true]);
@@ -227,7 +246,7 @@ test.each([
   for (const [sequence, code] of codes.entries()) {
     clients.send(0, { client: 0, sequence, operation }, 0);
     const body = { type: "error", code, in_reply_to: sequence + 1 };
-    clients.named("c1").take(JSON.stringify({ src: "n0", dest: "c1", body }));
+    clients.named("c1").take(JSON.stringify({ src: "n0", dest: "c1", body }), { name: "n0" });
   }
   expect(outcomes).toEqual(codes.map(() => expected));
 });
@@ -240,7 +259,7 @@ test.each([
   const host = { now: 0, load: { answered: () => {} }, send: () => {} };
   const clients = Object.assign(new LinKvClients(new Numbering(), host), { areSticky });
   clients.send(0, { client: 0, sequence: 0, operation: { type, key: "1", value: Buffer.from("1") } }, 0);
-  clients.named("c1").take('{"src":"n0","dest":"c1","body":{"type":"error","code":11,"in_reply_to":1}}');
+  clients.named("c1").take('{"src":"n0","dest":"c1","body":{"type":"error","code":11,"in_reply_to":1}}', { name: "n0" });
   host.now = 100_000;
   expect(clients.isAvoided(0)).toBe(isAvoided);
 });

@@ -15,7 +15,6 @@ import type { WorkDone } from "../../../cluster/measure/work.ts";
 import type { ReplicaState } from "../node/request-stats.ts";
 import type { LiveFaultsOutcome } from "./live-faults.ts";
 import type { Slices } from "./time-slices.ts";
-import type { TracedRun } from "../../sim/trace.ts";
 
 export interface Progress {
   readonly phase: "start" | "prepare" | "warm-up" | "measure" | "drain";
@@ -117,16 +116,4 @@ export interface RunOutcome extends Evidence {
   /** This is the final sample of a whole history as a history of its own, or "". */
   readonly sample: string;
   readonly budgetEffect: BudgetEffect | null;
-}
-
-/** Says what a run has seen of nodes that are programs of the user's, besides their replies. */
-export interface NodesOutcome {
-  /** The standard error of each node. */
-  readonly stderr: readonly string[];
-  /** This is true if some node has left a file in its folder. */
-  readonly haveFiles: boolean;
-  /** See `ExecSetup.healedAfter`. This is true if replies came after that time. */
-  readonly haveRecovered: boolean;
-  /** This has the messages around a violation of linearizability, if there is one. */
-  readonly diagram: TracedRun | null;
 }

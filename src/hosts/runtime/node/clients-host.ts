@@ -228,6 +228,11 @@ export class ClientsHost implements NodeRole, LoadHost {
     this.#load.reply(node, group, client, sequence, result, header);
   }
 
+  /** See `Load.capacity`. */
+  get capacity(): number {
+    return this.#load.capacity;
+  }
+
   /** See `Load.abandon`. */
   abandoned(client: number, hasFailed = false): void {
     this.#load.abandon(this.#load.indexOf(client), hasFailed);

@@ -1,0 +1,30 @@
+/** Defines what a run of `exec:` has seen of its nodes besides their replies, however it ends. */
+import type { TracedRun } from "../sim/trace.ts";
+
+export interface NodeLogs {
+  /** The standard error of each node. */
+  readonly stderr: readonly string[];
+  /** These are JSON Lines with times on one clock. This is null if the run has certainly not failed. */
+  readonly trace: { readonly messages: string; readonly faults: string } | null;
+}
+
+export interface NodesOutcome extends NodeLogs {
+  /** This names a file that some node has left in its folder, if there is one. */
+  readonly file: string | null;
+  /** This is true if a write was sent after the first fault, and succeeded before the next heal or restart. */
+  readonly haveServedInFault: boolean;
+  /** See `ExecSetup.healedAfter`. This is true if replies came after that time. */
+  readonly haveRecovered: boolean;
+  /** This has the messages around a violation of linearizability, if there is one. */
+  readonly diagram: TracedRun | null;
+}
+
+/** A node has ended the run. */
+export class NodeFailure extends Error {
+  readonly logs: NodeLogs;
+
+  constructor(cause: Error, logs: NodeLogs) {
+    super(cause.message, { cause });
+    this.logs = logs;
+  }
+}
