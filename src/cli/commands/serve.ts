@@ -82,6 +82,10 @@ export default class Serve extends Command {
         helpValue: "[HOST:]PORT",
         description: "also serve etcd's v3 gRPC API at this address",
       }),
+      "etcd-advertise": Flags.string({
+        helpValue: "URL",
+        description: "this gateway's client URL in the member list",
+      }),
       "etcd-client-ca": Flags.string({
         helpValue: "FILE",
         description: "accept only clients with a certificate of this authority",

@@ -69,9 +69,12 @@ export class Mover {
 
   *#complete(): Task {
     const range = this.#range;
-    for (;;) {
+    for (let tried = 0; ; ) {
       const { owner, epoch, to, from } = (yield* this.#read()).map.ranges[range]!;
       if (to !== null) {
+        // A copy fails only if the move is over, unless the manager has lost its journals. Repeating it would then never end.
+        if (epoch === tried) return;
+        tried = epoch;
         if (!(yield* this.#copy({ range, epoch }, owner, to))) continue;
         yield* this.#update((now) =>
           now.epoch === epoch && now.to !== null ? { owner: to, epoch, to: null, from: owner } : null,

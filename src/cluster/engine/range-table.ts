@@ -58,6 +58,11 @@ export class RangeTable implements StateMachine {
     this.#set(first, { type: "serving", epoch: 0, ...host.open({ range: first, epoch: 0 }) });
   }
 
+  /** Returns the latest epoch of the range that this group has heard of. */
+  epochOf(range: RangeId): number {
+    return this.#slots.get(range)?.epoch ?? 0;
+  }
+
   apply(encoded: Reader): OperationResult {
     const operation = readOperation(encoded);
     // A change of members is an empty transaction.

@@ -11,6 +11,7 @@ import type { ReplicaState } from "../../hosts/runtime/node/request-stats.ts";
 import type { ClusterConfig } from "../../hosts/runtime/processes/config.ts";
 import { Links } from "./gateway/links.ts";
 import { Sessions } from "./gateway/sessions.ts";
+import { lostMove } from "./map-audit.ts";
 
 /** A node of the manager must respond within this many ms. */
 const reachTimeout = 5000;
@@ -58,16 +59,20 @@ export class RunningPartitions {
     this.#links.on("received", (node, message) => message.type === "state" && this.#states.set(node, message.state));
   }
 
-  /** Rejects with a `UsageError` if the manager does not reply. */
+  /** Rejects with a `UsageError` if the manager does not reply, or has lost a move. */
   async look(): Promise<PartitionsView> {
     const links = this.#links;
     const { nodes: managers } = links.layout.groups.at(-1)!;
     if (!(await links.untilResponsive(managers, reachTimeout)))
       throw new UsageError(`no node of the manager is reached: ${links.unreached(managers)}`);
-    const { version, ranges } = await this.#map();
     const registered = await Promise.all(links.replicas.map((node) => this.#get(nodeKey(node))));
     const isKnown = (node: NodeId): boolean => links.isResponsive(node) || links.dialErrors.has(node);
     for (let waited = 0; waited < stateTimeout && !links.replicas.every(isKnown); waited += 10) await sleep(10);
+    const reported = new Map(this.#states);
+    const map = await this.#map();
+    const lost = lostMove(links, reported, map);
+    if (lost !== null) throw new UsageError(lost);
+    const { version, ranges } = map;
     const starts = ["", ...this.#config.partitioning!.splits];
     return {
       version,

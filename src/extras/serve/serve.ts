@@ -24,6 +24,7 @@ import { HttpServer } from "./http/server.ts";
 import { addStreams } from "./http/streams.ts";
 import { addWrites } from "./http/writes.ts";
 import { LocalNodes } from "./local-nodes.ts";
+import { auditMap } from "./map-audit.ts";
 import { Traffic } from "./traffic.ts";
 
 /** If this service starts no replica, one must respond within this many ms. With discovery, they may start later. */
@@ -58,10 +59,11 @@ export const serve = async (
   nodes.on("discovery", (node, line) => hooks.log(`${nodeName(node, new Layout(shape))}: ${line}`));
   const links = new Links(config);
   const store = new Store(links, { protocol, homes: plan.starts, readBy, timeout, identifiesStore });
-  const traffic = new Traffic(store.ranges, (text) => {
+  const tell = (text: string): void => {
     monitor.note(text);
     hooks.log(text);
-  });
+  };
+  const traffic = new Traffic(store.ranges, tell);
   const monitor: ClusterMonitor = new ClusterMonitor(shape, {
     quorumsOf: (group) => (group === links.layout.manager ? managerQuorums! : quorums),
     processOf: (node) => {
@@ -112,6 +114,7 @@ export const serve = async (
     await started(plan, links, nodes, hooks, signal);
     changes.follow();
     store.sweep(signal);
+    if (links.layout.manager !== null) void auditMap(links, sessions, tell, signal);
     if (signal.aborted) return;
     etcd?.start();
     hooks.ready(url, etcdUrl);

@@ -20,6 +20,9 @@ import { KvMachine } from "../kv/machine.ts";
 import { decodeLatest, encodeLatest, serviceKey } from "./calls.ts";
 import { ServiceState } from "./state.ts";
 
+/** The gateways of etcd's API keep their addresses in this key, with ordinary operations. */
+export const rosterKey = "\0etcd/gateways";
+
 export const createServiceMachine = (): StateMachine => new ServiceMachine();
 
 /** Returns the part of a service machine that answers the queries of gateways. */
@@ -86,7 +89,7 @@ export class ServiceMachine implements StateMachine {
 
   /** The digest leaves out the service, because its clients keep writing while a run on the same cluster is checked. */
   digest(): string {
-    return this.kv.digest([serviceKey, etcdKey]);
+    return this.kv.digest([serviceKey, etcdKey, rosterKey]);
   }
 
   get snapshotFormat(): number {

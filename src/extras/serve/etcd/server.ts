@@ -4,7 +4,7 @@ import { Http2ServerResponse, type Http2Server, type IncomingHttpHeaders, type S
 import { setTimeout as sleep } from "node:timers/promises";
 import * as grpc from "@grpc/grpc-js";
 import { mebibyte } from "../../../sdk/core/option.ts";
-import type { EtcdListening } from "../plan/etcd-listening.ts";
+import { advertisedUrl, type EtcdListening } from "../plan/etcd-listening.ts";
 import { Cluster, type ClusterParts } from "./cluster.ts";
 import { etcdError, RpcError, tooManyRequests } from "./errors.ts";
 import { LeaseTimers } from "./leases.ts";
@@ -35,6 +35,9 @@ const cancellations = { streamResetBurst: 100_000, streamResetRate: 10_000 };
 /** This header carries the ID of an `OpenCall` through the library to the handler. */
 const callHeader = "paxbench-call";
 
+/** The streams that require a leader are checked at this interval, in ms. */
+const leaderCheckInterval = 250;
+
 const bidiPaths = new Set(methods.filter(({ kind }) => kind === "bidi").map(({ path }) => path));
 
 /** gRPC passes bytes both ways, so that sizes are known, and a backlog holds no objects. */
@@ -43,6 +46,9 @@ const asIs = (bytes: Buffer): Buffer => bytes;
 type Stream = grpc.ServerDuplexStream<Buffer, Buffer> | grpc.ServerWritableStream<Buffer, Buffer>;
 
 export class EtcdServer {
+  readonly #listening: EtcdListening;
+  readonly #timeout: number;
+  readonly #cluster: Cluster;
   readonly #port: Port;
   readonly #calls = new OpenCalls();
   readonly #services: Services;
@@ -56,17 +62,21 @@ export class EtcdServer {
   readonly #timers: LeaseTimers;
   readonly #stopped = new AbortController();
   readonly #outlets = new Set<Outlet>();
+  readonly #needingLeader = new Set<Outlet>();
   readonly #pacer = new Pacer();
   #pending = 0;
-  #url = "";
+  #leaderCheck: NodeJS.Timeout | undefined;
 
   /** A request is retried for `timeout` ms. `title` names the service and its protocol. */
   constructor(listening: EtcdListening, parts: ClusterParts, timeout: number, title: string) {
     const cluster = new Cluster(parts);
     const store = new EtcdStore(cluster, { quota: listening.quota, timeout });
+    this.#listening = listening;
+    this.#timeout = timeout;
+    this.#cluster = cluster;
     this.#timers = new LeaseTimers(store);
     store.on("replaced", () => this.#failStreams("leader changed"));
-    this.#services = servicesOf(store, cluster, this.#timers, () => this.#url, title);
+    this.#services = servicesOf(store, cluster, this.#timers, title);
     for (const method of methods) this.#register(method);
     // The library would print a line for each malformed header.
     grpc.setLogVerbosity(grpc.logVerbosity.NONE);
@@ -79,7 +89,12 @@ export class EtcdServer {
 
   /** Returns the URL. Rejects with a `UsageError`. */
   async listen(): Promise<string> {
-    return (this.#url = await this.#port.listen());
+    const url = await this.#port.listen();
+    void this.#cluster.join(advertisedUrl(this.#listening, url), this.#timeout, this.#stopped.signal);
+    this.#leaderCheck = setInterval(() => {
+      if (this.#cluster.isCutOff) for (const outlet of this.#needingLeader) outlet.fail(noLeader());
+    }, leaderCheckInterval);
+    return url;
   }
 
   /** Begins to time the leases. */
@@ -90,6 +105,7 @@ export class EtcdServer {
   /** Requests in progress get `timeout` ms. */
   async close(timeout: number): Promise<void> {
     this.#stopped.abort();
+    clearInterval(this.#leaderCheck);
     this.#failStreams("server stopped");
     const finished = new Promise((resolve) => this.#server.tryShutdown(resolve));
     await this.#port.close(Promise.race([finished, sleep(timeout, null, { ref: false })]));
@@ -138,6 +154,7 @@ export class EtcdServer {
   }
 
   async #respond(call: grpc.ServerUnaryCall<Buffer, Buffer>, open: OpenCall, method: Method): Promise<Buffer> {
+    if (this.#cluster.isCutOff && needsLeader(call)) throw noLeader();
     const { request } = call;
     const context = {
       bytes: request.length,
@@ -179,12 +196,17 @@ export class EtcdServer {
     const handler = this.#services.streams[method.name]!(outlet, ended.signal);
     const end = (): void => {
       if (!this.#outlets.delete(outlet)) return;
+      this.#needingLeader.delete(outlet);
       ended.abort(new RpcError("cancelled", "the stream has ended"));
       handler.close?.();
     };
     const take = (bytes: Buffer): Promise<void> =>
       open.handle(bytes, () => handler.request(method.decode(bytes))).catch((error: unknown) => outlet.fail(error));
     this.#outlets.add(outlet);
+    if (needsLeader(stream)) {
+      if (this.#cluster.isCutOff) return outlet.fail(noLeader());
+      this.#needingLeader.add(outlet);
+    }
     stream.on("cancelled", end);
     if ("request" in stream) return void take(stream.request);
     let isHalfClosed = false;
@@ -217,6 +239,11 @@ export class EtcdServer {
     });
   }
 }
+
+/** With this metadata, a client would rather turn to another endpoint than wait at one that is cut off. */
+const needsLeader = ({ metadata }: Pick<Stream, "metadata">): boolean => metadata.get("hasleader")[0] === "true";
+
+const noLeader = (): RpcError => etcdError("unavailable", "no leader");
 
 const signalOf = (call: grpc.ServerUnaryCall<Buffer, Buffer>): AbortSignal => {
   const controller = new AbortController();

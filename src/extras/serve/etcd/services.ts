@@ -49,7 +49,7 @@ const statusTimeout = 1000;
 const healthTimeout = 2000;
 const [listAlarms, activateAlarm, noSpace] = [0, 1, 1];
 
-export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTimers, url: () => string, implementation: string): Services => {
+export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTimers, implementation: string): Services => {
   const feed = new Feed(store);
   const elections = new Elections(store, feed);
   const header = (revision: number): Message => cluster.header(revision);
@@ -125,7 +125,11 @@ export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTime
         const sizes = { size: size + 1, sizeInUse: size + 1, quota: store.settings.quota };
         return { header: header(revision), version, implementation, ...sizes, ...led, index: position, applied: position, term: 1 };
       },
-      MemberList: () => Promise.resolve({ header: header(0), members: cluster.members(url()) }),
+      MemberList: async () => ({ header: header(0), members: await cluster.members() }),
+      async MemberRemove({ id }) {
+        await cluster.remove(Number(String(id)), store.settings.timeout);
+        return { header: header(0), members: await cluster.members() };
+      },
       // Clients that were given a user go on without one after this error.
       Authenticate: () => Promise.reject(etcdError("failedPrecondition", "authentication is not enabled")),
 

@@ -2,6 +2,7 @@
  * A node that holds replicas in real time, at most one of each group. It owns what they share: the runtime with its clock
  * and links, the timers, the journal, the meters and the agent. A request that names no group is for its first replica.
  */
+import { RangeTable } from "../../../cluster/engine/range-table.ts";
 import { agentInterval } from "../../../cluster/client/agent.ts";
 import { Learner } from "../../../cluster/client/learner.ts";
 import { DecodeError } from "../../../sdk/core/bytes.ts";
@@ -289,7 +290,9 @@ export class LiveNode implements NodeRole, ReplicaOwner {
     const groupStateOf = (group: GroupId) => {
       const replica = this.replicaOf(group);
       const all = Array.from({ length: isManager ? 0 : layout.ranges }, (_, range) => range);
-      return { ...stateOf(replica), group, ranges: all.filter((range) => replica.engine.machineOf(range)) };
+      const { machine } = replica.engine;
+      const epochs = machine instanceof RangeTable ? all.map((range) => machine.epochOf(range)) : [];
+      return { ...stateOf(replica), group, ranges: all.filter((range) => replica.engine.machineOf(range)), epochs };
     };
     return {
       ...stateOf(this.#first),
