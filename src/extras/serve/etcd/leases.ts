@@ -8,15 +8,21 @@ import type { EtcdStore } from "./store.ts";
 
 /** The gateway polls the leases at intervals of this many ms. */
 const pollInterval = 250;
-/** If a poll takes longer than this many ms, clients may have been unable to renew. All leases then get their whole TTL again. */
-const outage = 1000;
+/** If a poll takes longer than this many ms, clients may have been unable to renew. */
+const slowPoll = 1000;
 /** The timers of revoked leases are removed when there are this many timers, or twice as many as the last removal left. */
 const minSweep = 1000;
 
+interface Timer extends Lease {
+  /** This is in ms. */
+  deadline: number;
+  isExtended: boolean;
+}
+
 export class LeaseTimers {
   readonly #store: EtcdStore;
-  /** The deadlines are in ms. A revoked lease stays here until its deadline or the next sweep. */
-  readonly #timers = new Map<string, Lease & { deadline: number }>();
+  /** A revoked lease stays here until its deadline or the next sweep. */
+  readonly #timers = new Map<string, Timer>();
   #stamp = 0;
   #sweepAt = minSweep;
 
@@ -41,16 +47,31 @@ export class LeaseTimers {
         if (this.#timers.size >= this.#sweepAt) await this.#sweep();
         const { found } = await this.#store.query("leases", this.#stamp);
         const now = this.#store.env.now();
-        const renewed = now - polledAt > pollInterval + outage ? [...this.#timers.values(), ...found] : found;
+        if (now - polledAt > pollInterval + slowPoll) this.#extend(now, now - polledAt);
         polledAt = now;
-        for (const lease of renewed) this.#timers.set(lease.id, { ...lease, deadline: now + lease.ttl * 1000 });
+        for (const lease of found)
+          this.#timers.set(lease.id, { ...lease, deadline: now + lease.ttl * 1000, isExtended: false });
         for (const { stamp } of found) this.#stamp = Math.max(this.#stamp, stamp);
         await Promise.all(
           [...this.#timers.values()].filter(({ deadline }) => deadline <= now).map((lease) => this.#expire(lease)),
         );
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
+        for (const timer of this.#timers.values()) timer.isExtended = false;
       }
+    }
+  }
+
+  /**
+   * After a gap between polls, a client gets as long to renew as the gap has lasted, up to its TTL. Slow links make every poll look
+   * like an outage, so a lease is extended again only after a renewal or a failed poll.
+   */
+  #extend(now: number, gap: number): void {
+    for (const timer of this.#timers.values()) {
+      const deadline = now + Math.min(gap, timer.ttl * 1000);
+      if (timer.isExtended || deadline <= timer.deadline) continue;
+      timer.deadline = deadline;
+      timer.isExtended = true;
     }
   }
 

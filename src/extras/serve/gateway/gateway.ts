@@ -199,8 +199,22 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
   }
 
   /** Reads the latest cursor linearizably. Throws a `Refusal`. */
-  latest(timeout = this.#settings.timeout): Promise<Cursor> {
-    return this.admitted(() => this.#requireLatest(this.#home(), timeout, "try again later"));
+  latest(): Promise<Cursor> {
+    return this.admitted(() => this.#requireLatest(this.#home(), this.#settings.timeout, "try again later"));
+  }
+
+  /** Takes both steps of a linearizable read. Throws a `Refusal` unless they succeed within `timeout` ms. */
+  probe(timeout: number): Promise<void> {
+    const advice = "/v1/cluster shows the replicas";
+    const deadline = this.#env.now() + timeout;
+    return this.admitted(async () => {
+      const { revision, phases = 0, replica } = await this.#requireLatest(this.#home(), timeout, advice);
+      const question = { query: { type: "get", keys: [] }, atLeast: revision, phases, counts: false } as const;
+      const late = this.#env.sleep(Math.max(0, deadline - this.#env.now()));
+      if ((await Promise.race([this.ask(question, replica, deadline), late])) !== null) return;
+      const reason = `no replica has answered a read within ${timeout / 1000} s`;
+      throw new Refusal("unavailable", `${this.#where}${reason}; ${advice}`);
+    });
   }
 
   /**

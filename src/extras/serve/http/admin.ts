@@ -121,7 +121,7 @@ export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, 
   );
 
   // Health checks need no token, so concurrent ones share one read.
-  let probe: Promise<boolean> | null = null;
+  let probe: Promise<unknown> | null = null;
   api.add(
     {
       method: "get",
@@ -132,15 +132,11 @@ export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, 
       refusals: ["unavailable"],
     },
     async (c) => {
-      probe ??= Promise.all(store.ranges.map((gateway) => gateway.latest(probeTimeout)))
-        .then(
-          () => true,
-          () => false,
-        )
-        .finally(() => (probe = null));
-      if (await probe) return c.json({ healthy: true });
-      const message = `no quorum has answered within ${probeTimeout / 1000} s; /v1/cluster shows the replicas`;
-      throw new Refusal("unavailable", message, { healthy: false });
+      probe ??= Promise.all(store.ranges.map((gateway) => gateway.probe(probeTimeout))).finally(() => (probe = null));
+      await probe.catch((error: unknown) => {
+        throw error instanceof Refusal ? new Refusal("unavailable", error.message, { healthy: false }) : error;
+      });
+      return c.json({ healthy: true });
     },
   );
 };

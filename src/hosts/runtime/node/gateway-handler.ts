@@ -12,7 +12,6 @@ import type { Found, Query } from "../../../cluster/machines/service/state.ts";
 import type { Reply } from "../../../sdk/core/replies.ts";
 import type { ControlMessage } from "./control.ts";
 import { encodeMessage } from "./gateway-codec.ts";
-import type { NodeRuntime } from "./runtime.ts";
 import type { ReplicaState } from "./request-stats.ts";
 
 /** A replica that has not reached a query's revision says so after this time. */
@@ -55,6 +54,13 @@ export type ToGateway =
 
 type Waiting = (Question | EtcdQuestion) & { readonly gateway: number; readonly id: number; readonly since: Micros };
 
+/** This is the part of a `NodeRuntime` that the handler needs, which `fuzz` provides too. */
+interface GatewayLinks {
+  readonly now: Micros;
+  /** `length` counts the bytes that the gateway has not taken yet. */
+  frames(gateway: number): { readonly length: number; push(bytes: Uint8Array, length: number): void };
+}
+
 interface GatewayHost {
   /** The engines of the node's replicas. */
   readonly engines: readonly Engine[];
@@ -66,14 +72,14 @@ interface GatewayHost {
 }
 
 export class GatewayHandler {
-  readonly #runtime: NodeRuntime;
+  readonly #runtime: GatewayLinks;
   readonly #host: GatewayHost;
   /** The node number of each client's gateway. */
   readonly #gatewayOf = new Map<number, number>();
   readonly #present = new Set<number>();
   #waiting: Waiting[] = [];
 
-  constructor(runtime: NodeRuntime, host: GatewayHost) {
+  constructor(runtime: GatewayLinks, host: GatewayHost) {
     this.#runtime = runtime;
     this.#host = host;
   }
@@ -120,6 +126,7 @@ export class GatewayHandler {
    * Answers the queries that are ready or overdue. They need no timer, because gateways poll several times a second.
    */
   endTurn(): void {
+    if (this.#waiting.length === 0) return;
     const { now } = this.#runtime;
     this.#waiting = this.#waiting.filter((question) => {
       const { gateway, id, since } = question;
@@ -134,12 +141,18 @@ export class GatewayHandler {
     });
   }
 
+  /**
+   * Returns the node's latest copy of the range. A replica that is no member of its group never learns that the range has moved
+   * away, so its old copy may stay beside the owner's.
+   */
   #machineOf(range: RangeId): StateMachine | undefined {
+    let latest: StateMachine | undefined;
     for (const engine of this.#host.engines) {
       const machine = engine.machineOf(range);
-      if (machine !== undefined) return machine;
+      if (machine === undefined) continue;
+      if (latest === undefined || progressOf(machine) > progressOf(latest)) latest = machine;
     }
-    return undefined;
+    return latest;
   }
 
   #send(gateway: number, message: ToGateway): void {
@@ -147,6 +160,9 @@ export class GatewayHandler {
     this.#runtime.frames(gateway).push(bytes, bytes.length);
   }
 }
+
+/** All copies of a range are states of one history, in which neither number ever falls. */
+const progressOf = (machine: StateMachine): number => serviceOf(machine).revision + serviceOf(machine).phases;
 
 const hasReached = (machine: StateMachine, question: Question | EtcdQuestion): boolean => {
   if ("etcd" in question) {
