@@ -39,7 +39,7 @@ const paxbench = async (words: string) => {
 };
 const owners = async (words = "partitions") => (await paxbench(words)).ranges.map(({ partition }) => partition);
 
-it("journals of version 3 open with their keys and their map", async () => {
+it("journals of version 3 open with their keys and their map, and the loss of the map is noticed", async () => {
   cpSync(new URL("../released/partitions", import.meta.url), folder, { recursive: true });
   const [replica, manager] = await addresses(2);
   const stored = JSON.parse(readFileSync(join(folder, "cluster.yaml"), "utf8"));
@@ -48,6 +48,11 @@ it("journals of version 3 open with their keys and their map", async () => {
   const keys = await keysOf(await readCluster(file));
   expect(await Promise.all(["apple", "pear", "quince"].map(keys.get)).finally(keys.close)).toEqual(["1", "2", "3"]);
   expect(await owners()).toEqual([0, 0]);
+  await killAll();
+  rmSync(join(folder, "data/manager-0"), { recursive: true });
+  await start("replica 0", "manager 0");
+  const complaint = async () => (await runNode([launcher, "partitions", "--cluster", file], folder)).stderr;
+  await expect.poll(complaint, { timeout: 60_000 }).toContain("knows a later epoch of range 1 than the manager");
 });
 
 it("nothing is lost if all nodes are killed during a move, and again after it", { timeout: 240_000 }, async () => {

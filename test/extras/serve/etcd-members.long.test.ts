@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Metadata } from "@grpc/grpc-js";
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../../src/hosts/runtime/processes/ports.ts";
-import { folderWith } from "../../support/command.ts";
+import { folderWith } from "../../support/saved.ts";
 import { Service } from "../../support/service.ts";
 import { EtcdClient, etcdMethod } from "./etcd-client.ts";
 
