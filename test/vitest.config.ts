@@ -23,6 +23,8 @@ export default defineConfig(({ mode }) => ({
     include: filesOf(mode),
     env: {
       PAXBENCH_TEST_TIER: mode === "quick" ? "quick" : "long",
+      // Pilot runs and further load generators must not depend on the machine.
+      PAXBENCH_CORES: "1",
       // Tests start hundreds of threads and processes. Without the cache each strips and compiles the sources again.
       NODE_COMPILE_CACHE: fileURLToPath(new URL("../node_modules/.cache/paxbench-tests", import.meta.url)),
     },

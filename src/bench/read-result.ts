@@ -304,6 +304,8 @@ const run = z.looseObject({
       histograms: ofKinds(inFolder),
       history: inFolder.nullable(),
       diagram: inFolder.exactOptional(),
+      messages: inFolder.exactOptional(),
+      faults: inFolder.exactOptional(),
       stderr: z.array(inFolder).exactOptional(),
       timeline: inFolder.regex(/^[^/\\]+\.html$/, "allowed: a page in the result's folder").nullable(),
     })

@@ -28,6 +28,8 @@ export interface HarnessOptions {
   readonly jitter: number;
   readonly diskSync: number;
   readonly cores: number;
+  /** 0 leaves the choice to the command. */
+  readonly generators: number;
   readonly tuning: boolean;
   readonly transactions: boolean;
   /** These three are in ms; see `TransactionSettings`. */
@@ -48,6 +50,7 @@ const time = (value: number, max: number, doc: string): Option<number> => ({
 });
 
 export const maxOutstanding = 10_000;
+export const maxGenerators = 8;
 
 export const harnessOptions: Options<HarnessOptions> = {
   batch: wholeNumber(1024, 1, 65_536, "maximum requests per command; those that arrive together share one"),
@@ -75,6 +78,7 @@ export const harnessOptions: Options<HarnessOptions> = {
     1024,
     "sim, with --costs: cores that replicas, clients and checker share; 0: each replica has one of its own, clients are free",
   ),
+  generators: wholeNumber(0, 0, maxGenerators, "inproc, tcp: load generators; 0: several if one is the limit and cores are free"),
   tuning: flag(true, "live runs: nodes get V8 options and a scheduling policy that suit them; off uses the defaults"),
   transactions: flag(false, "use two-phase commit even if a sample of the workload has no transaction across ranges"),
   epsilon: time(0, 10_000, "clocks are within this of the true time, and each write waits out that uncertainty"),

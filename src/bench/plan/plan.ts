@@ -20,6 +20,7 @@ import { unnamedSites } from "../../cluster/network/topology.ts";
 import { compileLimit } from "../../hosts/runtime/coordinator/limits.ts";
 import { shapeOf } from "../../hosts/runtime/processes/config.ts";
 import { endpointsOf, isOwnOption, isProtocol, type SubjectUse } from "./subject.ts";
+import { refuseGenerators } from "./generators.ts";
 import { harnessOptions, type HarnessOptions } from "./harness-options.ts";
 import { fitted } from "./fit.ts";
 import { duration, longestTime, oneOf, wholeNumber } from "./flag-values.ts";
@@ -137,7 +138,9 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   const { areSpanned = false, ...partitioning } = ranges ?? {};
   const placed = ranges === undefined ? plan : { ...plan, partitioning: partitioning as Partitioning };
   const transactions = await transactionsOf(placed, ofHarness, load.module, areSpanned);
-  return transactions === undefined ? placed : { ...placed, transactions };
+  const whole = transactions === undefined ? placed : { ...placed, transactions };
+  refuseGenerators(whole);
+  return whole;
 };
 
 /** Loads the workload, or that of `--machine`. `refusal` is that of a host which takes no state machine. */

@@ -2,7 +2,7 @@
 import type { Micros } from "../../sdk/core/ids.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import { extraWarmupOf, type Plan, type PlannedRun } from "./planned.ts";
-import { reachesHarness } from "./precedence.ts";
+import { harnessName, reachesHarness } from "./precedence.ts";
 import { endpointsOf, isOwnOption, type PluginUse } from "./subject.ts";
 
 /**
@@ -57,6 +57,7 @@ export const replayOf = (plan: Plan, run: PlannedRun, took?: Micros): string => 
     if (!isOwn && Object.hasOwn(protocol.options, name) && !names.includes(qualified))
       flag("set", `${qualified}=${protocol.options[name]}`);
   }
+  if (run.generators !== undefined) flag("set", `${harnessName}.generators=${run.generators}`);
   return words.join(" ");
 };
 

@@ -89,6 +89,8 @@ export interface Environment {
   readonly cores: number;
   /** The cores of the whole machine, if known. */
   readonly machineCores?: number;
+  /** The number of load generators that the run started, if it is more than one. */
+  readonly generators?: number;
   /** The Linux scheduling policy of the processes that the run started. */
   readonly scheduling?: "batch" | "ordinary";
   /** V8 options of the nodes, separated by spaces. Absent in simulated runs and in older results. */

@@ -15,6 +15,7 @@ import { Interrupted } from "../../hosts/runtime/coordinator/coordinate.ts";
 import type { RunHooks, RunOutcome } from "../../hosts/runtime/coordinator/outcome.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import { programOf, type RunSettings, type Shared } from "../../hosts/runtime/node/settings.ts";
+import { generatorsOf } from "../plan/generators.ts";
 import type { CheckTask } from "./check-task.ts";
 import type { CheckedHistory, Host, Outcome, RunContext } from "./outcome.ts";
 import { traitorsOf } from "./traitors.ts";
@@ -168,7 +169,7 @@ const settingsOf = (plan: Plan, run: PlannedRun, faults: FaultModel): RunSetting
   protocol: run.protocol.url,
   workload: plan.cluster === null ? plan.workload.url : plan.workload.spec,
   machineUrl: machineOf(plan),
-  loads: plan.cluster?.config.loads.length ?? 1,
+  loads: plan.cluster?.config.loads.length ?? generatorsOf(plan, run),
   topology: plan.topology,
   history: historyOf(plan),
   endsWithSample: endsWithSample(plan),

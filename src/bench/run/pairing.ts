@@ -1,6 +1,7 @@
 /** Divides the jobs of a paired experiment into the groups that are up at the same time. */
 import { totalmem } from "node:os";
 import { createRandom, shuffled } from "../../sdk/core/random.ts";
+import { generatorsOf } from "../plan/generators.ts";
 import { historyOf, layoutOf, type Plan } from "../plan/planned.ts";
 import type { Job } from "./job.ts";
 
@@ -19,8 +20,8 @@ export const memoryLimit = (): number =>
   Math.min(4096 * mebibyte, totalmem() / 2, process.constrainedMemory() / 2 || Infinity);
 
 /** Estimates the memory of one cluster under load. */
-export const memoryOf = (plan: Plan): number =>
-  ((layoutOf(plan).nodes + 1) * (plan.transport === "tcp" ? 110 : 70) + (historyOf(plan) === true ? 800 : 0)) *
+export const memoryOf = (plan: Plan, generators = 1): number =>
+  ((layoutOf(plan).nodes + generators) * (plan.transport === "tcp" ? 110 : 70) + (historyOf(plan) === true ? 800 : 0)) *
   mebibyte;
 
 export const jobsIn = ({ baseline, others }: Comparison): Job[] => [baseline, ...others];
@@ -39,7 +40,8 @@ export const pairedGroups = (jobs: readonly Job[], limit = memoryLimit()): Compa
     const groups: Comparison[][] = [];
     let free = 0;
     for (const comparison of points.flatMap((point) => comparisonsOf(shuffled(point, random), limit))) {
-      const needed = jobsIn(comparison).length * memoryOf(comparison.baseline.plan);
+      const { plan, run } = comparison.baseline;
+      const needed = jobsIn(comparison).length * memoryOf(plan, generatorsOf(plan, run));
       if (needed > free) {
         groups.push([]);
         free = limit;
@@ -56,7 +58,7 @@ const comparisonsOf = (point: readonly Job[], limit: number): Comparison[] => {
   const protocol = plan.protocols[0]!;
   const own = point.find((job) => job.run.protocol === protocol);
   const others = point.filter((job) => job !== own);
-  const parts = Math.max(1, Math.ceil(others.length / Math.max(1, Math.floor(limit / memoryOf(plan)) - 1)));
+  const parts = Math.max(1, Math.ceil(others.length / Math.max(1, Math.floor(limit / memoryOf(plan, generatorsOf(plan, run))) - 1)));
   return Array.from({ length: parts }, (_, part) => ({
     baseline: own ?? { ...point[0]!, run: { ...run, protocol } },
     isReference: own === undefined || part > 0,

@@ -15,6 +15,7 @@ import { faultsOf } from "../result/faults.ts";
 import { limitOf } from "../result/limit.ts";
 import { livenessOf } from "../result/liveness.ts";
 import { cpuOf, ioOf, machineUsageOf, nodesOf } from "../result/nodes.ts";
+import { generatorsOf } from "../plan/generators.ts";
 import { replayOf } from "../plan/replay.ts";
 import { samplingOf } from "../result/sampling.ts";
 import { checkThresholds } from "../result/threshold.ts";
@@ -28,6 +29,7 @@ import { verdictsOf } from "./verdicts.ts";
 export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environment: Environment): RunResult => {
   const readBy = readByOfRun(plan, run);
   const { harness } = plan;
+  const generators = generatorsOf(plan, run);
   const { recorder, measured, failed, unknown, budgetEffect } = outcome;
   const { completed, reads, shared, messages, bytes, leaderChanges, longestStall } = recorder.counts;
   const perSecond = (count: number): number => (measured === 0 ? 0 : rounded((count * 1_000_000) / measured));
@@ -126,6 +128,7 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
       durability,
       ...(v8Options !== undefined && { v8Options }),
       ...(scheduling && { scheduling }),
+      ...(generators > 1 && { generators }),
     },
   };
   const simulatedMachine = plan.costs && sharedMachineOf(plan.costs, harness.cores);

@@ -35,7 +35,8 @@ const readPathsOf = (readBy: ReadKind, counts: Counts): Pick<Terms, "readPaths">
 
 /** Returns the options that a result lists. Those of an open loop have their own section. */
 export const optionsOf = ({ harness }: Plan, subject: SubjectUse): Values => {
-  const { arrivals: _, outstanding: __, ...listed } = harness;
+  const { arrivals: _, outstanding: __, generators, ...others } = harness;
+  const listed = { ...others, ...(generators > 0 && { generators }) };
   if (isProtocol(subject)) return { ...subject.options, ...listed, ...shadowingOptions(subject, harness) };
   const { requestTimeout, think, shift } = harness;
   return { requestTimeout, think, ...(shift > 0 && { shift }) };

@@ -31,6 +31,8 @@ export interface SweepPlan {
   readonly points: readonly SweepPoint[];
   /** If this is set, only that part of the runs is executed. */
   readonly shard?: Shard;
+  /** The number of load generators that was chosen before the first run, or absent for one. */
+  readonly generators?: number;
   /** The points that each round of `--refine` has added. It is absent without that flag. */
   readonly rounds?: readonly (readonly SweepPoint[])[];
 }

@@ -1,4 +1,4 @@
-import type { EarlierWrite } from "../../check/recorded-history.ts";
+import { lengthOf, type EarlierWrite } from "../../check/recorded-history.ts";
 import type { Micros } from "../../sdk/core/ids.ts";
 import type { KeyOperation, Operation, OperationResult } from "../../sdk/core/operation.ts";
 import { hashText } from "../../sdk/core/random.ts";
@@ -19,6 +19,19 @@ const bucketOf = (key: string): number => {
   if (length < 3) return hashText(key) % buckets;
   return (key.charCodeAt(length - 1) + 17 * key.charCodeAt(length - 2) + 289 * key.charCodeAt(length - 3)) % buckets;
 };
+
+/** This plain data has what one load generator knows of its last writes. */
+export interface WritesSummary {
+  /** See `LastWrites.of`. */
+  readonly keys: ReadonlyMap<string, readonly EarlierWrite[] | null>;
+  /** Any other key was not written, unless its hash has a bit of `mask`, or its bucket is 0 in `watched`. */
+  readonly mask: number;
+  readonly watched: Int32Array;
+  readonly spansKeys: boolean;
+}
+
+/** A summary must fit into a message, so writes beyond this many bytes count as unknown. Each takes some besides its value. */
+const [maxSummaryBytes, writeOverhead] = [2 ** 22, 128];
 
 interface Write extends EarlierWrite {
   readonly of: FollowedKey;
@@ -79,6 +92,7 @@ export class LastWrites {
   #watchedBeforeTail = this.#watched;
   /** No write has been skipped since this event. It is -1 before `beginTail`. */
   #tailFrom = -1;
+  readonly #others: WritesSummary[] = [];
   #mask = 0;
   #events = 0;
 
@@ -119,11 +133,40 @@ export class LastWrites {
 
   /** Returns the followed keys that the load has tried to write, in an order that does not depend on when it did. */
   get keys(): string[] {
-    return [...this.#keys.keys()].sort((a, b) => hashText(a) - hashText(b));
+    const all = new Set([this.#keys, ...this.#others.map(({ keys }) => keys)].flatMap((keys) => [...keys.keys()]));
+    return [...all].sort((a, b) => hashText(a) - hashText(b));
   }
 
   /** Returns unconditional writes of the key alone that allow the same final values as the load, or null if they are unknown. */
   of(key: string): EarlierWrite[] | null {
+    const parts = [this.#ownOf(key), ...this.#others.map((summary) => writesIn(summary, key))];
+    if (!parts.every((part) => part !== null)) return null;
+    const writes = parts.flat();
+    if (parts.some((part) => part.length === writes.length)) return writes;
+    // Generators share no clock, so their writes count as concurrent. Appends would then have too many orders to search.
+    if (writes.some(({ operation: { type } }) => type !== "put" && type !== "delete")) return null;
+    return writes.map((write) => ({ ...write, called: 0, calledAt: 0, returned: 1, returnedAt: 0 }));
+  }
+
+  summary(): WritesSummary {
+    const keys = new Map<string, EarlierWrite[] | null>();
+    let room = maxSummaryBytes;
+    for (const key of this.keys) {
+      const writes = this.#ownOf(key)?.map(({ client, operation, called, returned }) => ({ client, operation, called, calledAt: 0, returned, returnedAt: 0 }));
+      const bytes = writes?.reduce((sum, { operation }) => sum + lengthOf(operation) + writeOverhead, 0) ?? Infinity;
+      keys.set(key, bytes <= room ? writes! : null);
+      if (bytes <= room) room -= bytes;
+    }
+    return { keys, mask: this.#mask, watched: this.#watchedBeforeTail, spansKeys: this.spansKeys };
+  }
+
+  /** Includes the writes of another generator, which has no request open. */
+  add(summary: WritesSummary): void {
+    this.#others.push(summary);
+    this.spansKeys ||= summary.spansKeys;
+  }
+
+  #ownOf(key: string): EarlierWrite[] | null {
     const { writes, first, droppedAt, overwrittenAt } = this.#keys.get(key) ?? new FollowedKey();
     if (!this.#follows(key) || overwrittenAt <= droppedAt) return null;
     if (this.#watchedBeforeTail[bucketOf(key)] === 0 && (this.#tailFrom < 0 || overwrittenAt <= this.#tailFrom))
@@ -166,6 +209,12 @@ export class LastWrites {
     return followed;
   }
 }
+
+const writesIn = ({ keys, mask, watched }: WritesSummary, key: string): readonly EarlierWrite[] | null => {
+  const writes = keys.get(key);
+  if (writes !== undefined) return writes;
+  return (hashText(key) & mask) === 0 && watched[bucketOf(key)] !== 0 ? [] : null;
+};
 
 /** Returns what an operation that has succeeded did to one key. */
 const effectOn = (key: string, operation: Operation): Operation => {

@@ -214,6 +214,11 @@ export class Load implements ClientHost, OpenLoopHost {
     this.clients.forEach((client) => client.giveUp());
   }
 
+  /** Generators pool these for the final sample. Returns null if a write may still take effect. */
+  get lastWrites(): LastWrites | null {
+    return this.rejected > 0 || this.abandoned > 0 || this.#hasOrphans ? null : this.#lastWrites;
+  }
+
   /** Begins the final sample, once no request is open, and returns whether it has. It does so at most once. */
   beginSample(): boolean {
     const lastWrites = this.#lastWrites;
@@ -487,13 +492,9 @@ export class Load implements ClientHost, OpenLoopHost {
     return unicast !== undefined && mixBits(index + 1) < unicast * 2 ** 32;
   }
 
-  #isAt(site: number | undefined, index: number): boolean {
-    return site === undefined || this.siteOf(index) === site;
-  }
-
   #forEachAt(site: number | undefined, visit: (client: Client, index: number) => void): void {
     this.clients.forEach(({ lanes }, index) => {
-      if (this.#isAt(site, index)) for (const client of lanes) visit(client, index);
+      if (site === undefined || this.siteOf(index) === site) for (const client of lanes) visit(client, index);
     });
   }
 }

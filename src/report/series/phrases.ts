@@ -47,7 +47,7 @@ const wordings: Readonly<Record<ConditionName, Wording>> = {
     header: (runs) => {
       const { rates, arrivals } = openLoops(runs);
       const offered = rates.length === 0 ? "" : `${range(rates, figure)} ops/s, ${arrivals} arrivals, `;
-      return [`${offered}${counted(runs, "clientsPerSite", "client")} per site`];
+      return [`${offered}${counted(runs, "clientsPerSite", "client")} per site`, ...generators(runs)];
     },
     caption: (runs) => {
       const { rates, arrivals } = openLoops(runs);
@@ -55,13 +55,14 @@ const wordings: Readonly<Record<ConditionName, Wording>> = {
         ...(rates.length < runs.length ? ["closed loop"] : []),
         ...(rates.length > 0 ? [`open loop of ${span(rates)} ops/s (${arrivals} arrivals)`] : []),
       ];
-      return [`${countSpan(runs, "clientsPerSite", "client")} per site`, loops.join(" or ")];
+      return [`${countSpan(runs, "clientsPerSite", "client")} per site`, loops.join(" or "), ...generators(runs)];
     },
     brief: (runs) => {
       const { rates } = openLoops(runs);
       return [
         ...(rates.length < runs.length ? [`closed loop, ${countSpan(runs, "clientsPerSite", "client")} per site`] : []),
         ...(rates.length > 0 ? [`open loop, ${range(rates, number)} ops/s`] : []),
+        ...generators(runs),
       ];
     },
   },
@@ -85,6 +86,11 @@ const wordings: Readonly<Record<ConditionName, Wording>> = {
   terms: { caption: terms, brief: (runs) => terms(runs).filter((term) => !usualTerms.includes(term)) },
   computer: {}, // The report's table of conditions names it.
 };
+
+function generators(runs: Runs): string[] {
+  const counts = runs.map(({ environment }) => environment.generators ?? 1);
+  return counts.some((count) => count > 1) ? [`${range(counts)} load generators`] : [];
+}
 
 export function headerPhrases(runs: Runs): string[] {
   const phrases = conditionNames("workload").flatMap((name) => wordings[name].header?.(runs) ?? []);

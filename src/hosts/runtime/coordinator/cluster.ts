@@ -29,6 +29,8 @@ export interface Cluster {
   impose(from: ReplicaId, links: readonly LinkCondition[]): void;
   /** Tells the loads whether the cluster is free of faults from now on. */
   setHealthy(healthy: boolean): void;
+  /** Passes the last writes of a further load to the first one, if the cluster can have several. */
+  handOver?(lastWrites: string): void;
   /**
    * Sends an operator's request to a replica, which answers with reports. A cluster with fixed members leaves this out.
    */

@@ -370,6 +370,7 @@ class Coordinator implements ClusterListener {
         return void this.#endedByBudget.add(report.ends);
       case "drained":
         this.#drained++;
+        if (report.lastWrites !== undefined) this.#cluster.handOver!(report.lastWrites);
         return report.answered.forEach((requests, range) => this.#acknowledged(range, requests));
       case "map":
         if (report.map.version > this.#map.version) this.#map = report.map;

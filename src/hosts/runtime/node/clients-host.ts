@@ -1,8 +1,9 @@
 /** Hosts a load generator in real time: takes it through the phases of a run, and reports to the coordinator. */
+import { deserialize, serialize } from "node:v8";
 import { ReadChecker } from "../../../check/reads.ts";
 import { RecordedHistory, sampleLine } from "../../../check/recorded-history.ts";
 import { HistoryBudget, type BudgetedPhase } from "../../../cluster/client/history-budget.ts";
-import { tailOf } from "../../../cluster/client/last-writes.ts";
+import { tailOf, type WritesSummary } from "../../../cluster/client/last-writes.ts";
 import type { Learner } from "../../../cluster/client/learner.ts";
 import type { LoadHost } from "../../../cluster/client/load-host.ts";
 import { Load } from "../../../cluster/client/load.ts";
@@ -50,6 +51,11 @@ export class ClientsHost implements NodeRole, LoadHost {
   readonly #load: Load;
   readonly #history: RecordedHistory | undefined;
   readonly #sample: RecordedHistory | undefined;
+  /** The first load makes the final sample alone, so that it has one clock. It waits for the last writes of the others. */
+  readonly #handsOver: boolean;
+  #samples: boolean;
+  #awaitedLoads: number;
+  #answeredElsewhere = 0;
   readonly #budget: HistoryBudget | undefined;
   readonly #groups: number;
   readonly #ranges: number;
@@ -108,6 +114,9 @@ export class ClientsHost implements NodeRole, LoadHost {
     const { history, endsWithSample = false, budgetsHistory = false } = settings;
     if (history === true) this.#history = new RecordedHistory();
     if (history === "sample" || (history && endsWithSample)) this.#sample = new RecordedHistory();
+    this.#handsOver = this.#sample !== undefined && generator > 0;
+    this.#samples = generator === 0;
+    this.#awaitedLoads = this.#sample !== undefined && generator === 0 ? loads - 1 : 0;
     if (budgetsHistory) this.#budget = new HistoryBudget(this.#history!, settings, settings.faults !== null);
     this.#load = new Load(
       {
@@ -145,6 +154,14 @@ export class ClientsHost implements NodeRole, LoadHost {
     this.#recovery.changed(healthy ? this.now : Infinity);
   }
 
+  onHandover(lastWrites: string): void {
+    const [writes, answered] = deserialize(Buffer.from(lastWrites, "base64")) as [WritesSummary | null, number];
+    if (writes === null) this.#samples = false;
+    else this.#load.lastWrites?.add(writes);
+    this.#answeredElsewhere += answered;
+    this.#awaitedLoads--;
+  }
+
   enter(entered: Phase): void {
     const { now } = this;
     switch (entered) {
@@ -173,6 +190,9 @@ export class ClientsHost implements NodeRole, LoadHost {
         return;
       case phase.settle:
         if (this.#stopsAt < Infinity) this.#drain();
+        // Another load has not drained, so its writes may still take effect.
+        if (this.#awaitedLoads > 0) this.#samples = false;
+        this.#awaitedLoads = 0;
         return this.#load.giveUp();
       case phase.stop:
         return this.#finish();
@@ -216,10 +236,12 @@ export class ClientsHost implements NodeRole, LoadHost {
       load.beginTail();
     }
     if (this.#budget !== undefined) this.#followBudget(this.#budget);
-    if (!this.#draining || load.open > 0 || load.beginSample()) return;
+    if (!this.#draining || load.open > 0 || this.#awaitedLoads > 0) return;
+    if (this.#samples && load.beginSample()) return;
     this.#draining = false;
     const answered = Array.from({ length: this.#ranges }, (_, range) => load.acknowledgedBy(range));
-    this.#runtime.report({ type: "drained", answered });
+    const handover = this.#handsOver && { lastWrites: serialize([load.lastWrites?.summary() ?? null, load.answered]).toString("base64") };
+    this.#runtime.report({ type: "drained", answered, ...handover });
   }
 
   // --- For hosts of external systems, whose replies are not frames. ---
@@ -339,7 +361,7 @@ export class ClientsHost implements NodeRole, LoadHost {
 
   #finish(): void {
     const load = this.#load;
-    const sample = this.#sample === undefined ? "" : this.#sample.toJsonLines() + sampleLine(load.answered);
+    const sample = this.#sample === undefined || this.#handsOver ? "" : this.#sample.toJsonLines() + sampleLine(load.answered + this.#answeredElsewhere);
     this.#reportLines("history", this.#history?.toJsonLines() ?? sample);
     if (this.#history !== undefined) this.#reportLines("sample", sample);
     this.#runtime.report({

@@ -21,6 +21,8 @@ export type ControlMessage =
   | { readonly type: "delays"; readonly from: number; readonly links: readonly LinkCondition[] }
   /** Tells a load whether the cluster is free of faults from now on. */
   | { readonly type: "healthy"; readonly healthy: boolean }
+  /** Gives the first load the encoded `WritesSummary` of another one that has drained, for the final sample. */
+  | { readonly type: "handover"; readonly lastWrites: string }
   /** Asks the replica of `group`, by default the node's first, who the members are, and to change them unless `change` is null. */
   | { readonly type: "members"; readonly change: ConfChangeRequest | null; readonly group?: GroupId }
   /** Makes the node a traitor. Only a node that a run with traitors has started obeys. */

@@ -269,17 +269,28 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
   }
 
   /**
-   * This works only if all replies go into the same queue. A table never has a gateway's client or an operator,
+   * This works only if all replies to a load go into the same queue. A table never has a gateway's client or an operator,
    * because their numbers are too high for it.
    */
   respondAll(table: RequestTable, position: number | null): boolean {
-    const load = this.#nodeOfLoad(0);
-    const frames = this.#runtime.frames(load);
-    if (this.#loads > 1) return false;
-    for (let site = 1; site < this.#sites; site++) if (this.#runtime.frames(load, site) !== frames) return false;
-    if (table.count > 0) this.#work.replied();
-    for (let row = 0; row < table.count;) row = writeReplies(joinFrame(frames, this.#prefix), table, row, position);
+    for (let load = this.#nodeOfLoad(0); load < this.#nodeOfLoad(this.#loads); load++)
+      for (let site = 1; site < this.#sites; site++)
+        if (this.#runtime.frames(load, site) !== this.#runtime.frames(load)) return false;
+    const { count, clients } = table;
+    if (count > 0) this.#work.replied();
+    // The requests of one load arrive together, so they are neighbours in the table.
+    for (let row = 0; row < count;) {
+      const load = this.#loadOf(clients[row]!);
+      let end = this.#loads === 1 ? count : row + 1;
+      while (end < count && this.#loadOf(clients[end]!) === load) end++;
+      const frames = this.#runtime.frames(load);
+      while (row < end) row = writeReplies(joinFrame(frames, this.#prefix), table, row, position, end);
+    }
     return true;
+  }
+
+  #loadOf(client: number): number {
+    return this.#nodeOfLoad(loadOfClient(Math.floor(client / this.#ranges), this.#loads));
   }
 
   hintRoute(hint: RoutingHint): void {

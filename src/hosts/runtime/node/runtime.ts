@@ -51,6 +51,8 @@ export interface NodeRole {
   linked?(node: number, up: boolean): void;
   /** The cluster has a fault from now on, or no longer has one. */
   onHealth?(healthy: boolean): void;
+  /** See the control message `handover`. */
+  onHandover?(lastWrites: string): void;
   /**
    * An operator asks who the members are, and may request a change. Only nodes with replicas have this method and the
    * next four.

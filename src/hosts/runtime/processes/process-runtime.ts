@@ -238,6 +238,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     else if (message.type === "delays")
       (this.#shaping ?? this.#shape(this.#settings!)).delayRequests(message.from, message.links);
     else if (message.type === "healthy") this.#role?.onHealth?.(message.healthy);
+    else if (message.type === "handover") this.withRole((role) => role.onHandover?.(message.lastWrites));
     else if (message.type === "move") this.#role?.move?.(message.order);
     else if (message.type === "status") this.#role?.onStatusRequest?.();
     else if (message.type === "transfer" || message.type === "snapshot")

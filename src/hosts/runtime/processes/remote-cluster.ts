@@ -106,6 +106,10 @@ export class RemoteCluster implements Cluster, EndpointListener {
       this.#send(node, { type: "healthy", healthy });
   }
 
+  handOver(lastWrites: string): void {
+    this.#send(this.#layout.nodes, { type: "handover", lastWrites });
+  }
+
   ask(replica: ReplicaId, change: ConfChangeRequest, group: GroupId): void {
     this.#send(replica, { type: "members", change, group });
   }

@@ -64,7 +64,7 @@ export class Signals {
     return Atomics.load(this.#words, completedAt) >>> 0;
   }
 
-  set completed(requests: number) {
-    Atomics.store(this.#words, completedAt, requests);
+  addCompleted(requests: number): void {
+    Atomics.add(this.#words, completedAt, requests);
   }
 }

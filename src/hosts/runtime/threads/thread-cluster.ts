@@ -1,5 +1,5 @@
 /**
- * A cluster whose nodes run in worker threads, with rings in shared memory between them. One load holds all clients.
+ * A cluster whose nodes run in worker threads, with rings in shared memory between them.
  * There is at most one thread for each node and for each core, because more would spend most of their time on context
  * switches.
  */
@@ -29,15 +29,17 @@ export class ThreadCluster implements Cluster {
   /** The thread of each node. */
   readonly #threads: readonly number[];
   readonly #workers: readonly Worker[];
+  /** The nodes from this one on are loads. There is only one if the run has a scenario. */
+  readonly #firstLoad: number;
   readonly #tuning: boolean;
   #running: number;
 
   constructor(settings: RunSettings, listener: ClusterListener) {
     const layout = new Layout(settings);
-    const nodes = layout.nodes + 1;
+    const nodes = layout.nodes + settings.loads;
     const isLinked = (a: number, b: number): boolean =>
-      Math.max(a, b) < layout.nodes ? layout.areLinked(a, b) : a !== b;
-    const threads = threadsOf(layout.nodes, settings.apart);
+      Math.max(a, b) < layout.nodes ? layout.areLinked(a, b) : Math.min(a, b) < layout.nodes;
+    const threads = threadsOf(nodes, settings.apart);
     const signals = createSignals(new Set(threads).size);
     // `rings[from][to]` carries the frames of one link. A node has no link to itself.
     const rings = Array.from({ length: nodes }, (_, from) =>
@@ -47,6 +49,7 @@ export class ThreadCluster implements Cluster {
     const allKeys = settings.byzantine === true ? freshKeys(layout.nodes) : [];
     this.#signals = new Signals(signals);
     this.#threads = threads;
+    this.#firstLoad = layout.nodes;
     this.#tuning = settings.tuning !== false;
     this.#running = nodes;
     this.#workers = workersFor(threads, layout).map((worker, thread) => {
@@ -85,11 +88,15 @@ export class ThreadCluster implements Cluster {
 
   impose(from: ReplicaId, links: readonly LinkCondition[]): void {
     this.#send(from, { type: "conditions", links });
-    this.#send(this.#threads.length - 1, { type: "delays", from, links });
+    this.#send(this.#firstLoad, { type: "delays", from, links });
   }
 
   setHealthy(healthy: boolean): void {
-    this.#send(this.#threads.length - 1, { type: "healthy", healthy });
+    this.#send(this.#firstLoad, { type: "healthy", healthy });
+  }
+
+  handOver(lastWrites: string): void {
+    this.#send(this.#firstLoad, { type: "handover", lastWrites });
   }
 
   ask(replica: ReplicaId, change: ConfChangeRequest, group: GroupId): void {
@@ -109,7 +116,7 @@ export class ThreadCluster implements Cluster {
   }
 
   requestStatus(): void {
-    for (let replica = 0; replica < this.#threads.length - 1; replica++) this.#send(replica, { type: "status" });
+    for (let replica = 0; replica < this.#firstLoad; replica++) this.#send(replica, { type: "status" });
   }
 
   tellAll(message: SliceMessage): void {

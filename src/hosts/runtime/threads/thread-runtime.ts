@@ -55,6 +55,7 @@ export class ThreadRuntime implements NodeRuntime {
   /** This is null while no link is delayed or impaired. */
   #shaping: Shaping | null;
   #paused = false;
+  #completed = 0;
   /** Requests that arrive during a pause wait for its end, as they would in a stopped process's socket. */
   readonly #waiting: ControlMessage[] = [];
   /** This is true if there was any input since the last turn. Timers do not count. */
@@ -121,7 +122,8 @@ export class ThreadRuntime implements NodeRuntime {
   }
 
   progressed(completed: number): void {
-    this.#signals.completed = completed;
+    this.#signals.addCompleted(completed - this.#completed);
+    this.#completed = completed;
   }
 
   // --- For the thread. ---
@@ -155,6 +157,8 @@ export class ThreadRuntime implements NodeRuntime {
         return this.#role.betray!(message.treachery);
       case "healthy":
         return this.#role.onHealth?.(message.healthy);
+      case "handover":
+        return this.#role.onHandover?.(message.lastWrites);
       case "members":
         if (this.#paused) return; // The operator will try another replica.
         this.now = this.#clock.now;

@@ -16,6 +16,7 @@ import type { NodeKeys } from "../node/keys.ts";
 import { loadLearners } from "../node/learners.ts";
 import { machineAt, type RunSettings } from "../node/settings.ts";
 import { createNode } from "../node/wary-node.ts";
+import { loadAt } from "../nodes.ts";
 import { Signals } from "./signals.ts";
 import { ThreadClock } from "./thread-clock.ts";
 import { ThreadRuntime, type AddressedMessage, type Wiring } from "./thread-runtime.ts";
@@ -56,7 +57,7 @@ const roleOf = async (runtime: ThreadRuntime): Promise<NodeRole> =>
       )
     : new ClientsHost(
         runtime,
-        0,
+        loadAt(runtime.node, nodeCountOf(settings)),
         settings,
         await loadWorkload(settings.workload),
         inFrames(runtime),

@@ -5,9 +5,9 @@ import { Worker } from "node:worker_threads";
 import type { Layout } from "../../../cluster/group/layout.ts";
 
 /** Returns the thread of each node. Without `apart` there are no more threads than cores. */
-export const threadsOf = (replicas: number, apart: boolean): number[] => {
+export const threadsOf = (nodes: number, apart: boolean): number[] => {
   const count = apart ? Infinity : availableParallelism();
-  return Array.from({ length: replicas + 1 }, (_, node) => node % count);
+  return Array.from({ length: nodes }, (_, node) => node % count);
 };
 
 export const nodeNameIn = (node: number, layout: Layout): string =>

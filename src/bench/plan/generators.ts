@@ -1,0 +1,42 @@
+/** Says how many load generators a local run can have without losing a check. `bench/run/generators.ts` chooses among those. */
+import { UsageError } from "../../sdk/core/errors.ts";
+import { maxGenerators } from "./harness-options.ts";
+import { historyOf, type Plan, type PlannedRun } from "./planned.ts";
+import { isProtocol } from "./subject.ts";
+
+/** Returns what rules out further generators, or null. */
+export const obstacleOf = (plan: Plan): string | null => {
+  if (plan.transport === "sim") return "a simulation";
+  if (plan.cluster !== null) return "--cluster";
+  if (!plan.protocols.every(isProtocol)) return "another program";
+  // These are checked by the order in which one generator sees all replies.
+  if (historyOf(plan) === true) return "a whole history";
+  if (plan.transactions !== undefined) return "transactions";
+  if (plan.readBy !== "log") return `--read-by ${plan.readBy}`;
+  // Each generator would measure its own stalls, and have the bandwidth to itself.
+  if (plan.scenario !== null) return "a scenario";
+  return plan.topology?.mbps === undefined ? null : "limited bandwidth";
+};
+
+/**
+ * Returns the numbers of generators with which each has clients at all sites, and so can notice a stale replica. Clients go to
+ * generators and to sites in turn, so the two numbers must have no common divisor.
+ */
+export const generatorCounts = ({ clientsPerSite, replicas }: Plan): number[] =>
+  Array.from({ length: Math.min(clientsPerSite, maxGenerators) }, (_, index) => index + 1).filter(
+    (count) => gcd(count, replicas) === 1,
+  );
+
+const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b));
+
+export const generatorsOf = ({ harness }: Plan, run: PlannedRun): number => run.generators ?? (harness.generators || 1);
+
+/** Throws a `UsageError` if the plan cannot have the generators that it asks for. */
+export const refuseGenerators = (plan: Plan): void => {
+  const { generators } = plan.harness;
+  if (generators <= 1) return;
+  const [flag, obstacle, counts] = [`--set generators=${generators}`, obstacleOf(plan), generatorCounts(plan)];
+  if (obstacle !== null) throw new UsageError(`${flag}: not possible with ${obstacle}; allowed: 0 or 1`);
+  if (!counts.includes(generators))
+    throw new UsageError(`${flag}: each needs clients at all ${plan.replicas} sites; allowed: 0, ${counts.join(", ")}`);
+};

@@ -1,0 +1,29 @@
+/** Runs several load generators on however few cores. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { runDefaults } from "../../../src/bench/plan/flags.ts";
+import { SweepFolder } from "../../../src/bench/sweep/folder.ts";
+import { planSweep } from "../../../src/bench/sweep/plan.ts";
+import { launcher, runNode } from "../../support/command.ts";
+
+test("a resumed sweep keeps its generators, names them, and checks what all of them wrote", async () => {
+  const path = mkdtempSync(join(tmpdir(), "paxbench-generators-"));
+  onTestFinished(() => rmSync(path, { recursive: true }));
+  const given = { protocol: ["raft"], conflict: "0.3", clients: "50", duration: "300ms", warmup: "0s" };
+  const asked = { flags: { ...runDefaults, ...given }, typed: new Set(Object.keys(given)), vary: ["transport=inproc,tcp"] };
+  const folder = await SweepFolder.create(path, await planSweep(asked, path), [], path);
+  await folder.settleGenerators(async () => 2);
+  await SweepFolder.open(path).settleGenerators(async () => 4);
+
+  const { code, stdout } = await runNode([launcher, "sweep", "--resume", path, "--no-report"], path);
+  expect(stdout).toContain("2 load generators");
+  expect(code).toBe(0);
+  const expected = {
+    checks: { linearizable: true, ledger: true, durable: true },
+    work: { loads: [{}, {}] },
+    replay: expect.stringContaining("--set run.generators=2"),
+  };
+  expect(SweepFolder.open(path).results.result.runs).toMatchObject([expected, expected]);
+});
