@@ -138,6 +138,7 @@ export class RangeRouter implements RequestExecutor, RangeHost {
         },
       },
       progress,
+      ranges: count,
     });
     return { shard, observer };
   }

@@ -30,6 +30,8 @@ export class Sessions {
   /** Does the same for higher numbers. A run on a shared cluster numbers its clients far from all others. */
   readonly #sparse = new Map<number, number>();
   #count = 0;
+  /** The indexes below `#count` whose sessions have been forgotten. */
+  readonly #free: number[] = [];
   readonly #executed = new SequenceSets();
   /**
    * The result for each session's highest sequence number. Few results are needed again, so a `get` of a table leaves only
@@ -40,17 +42,19 @@ export class Sessions {
 
   /** Returns the index of the client's session, which it creates if necessary. */
   of(client: number): number {
-    const session = this.find(client);
-    if (session !== undefined) return session;
-    this.#count++;
-    this.#bounds.push(0, 0);
+    return this.find(client) ?? this.#create(client);
+  }
+
+  #create(client: number): number {
+    const session = this.#free.pop() ?? this.#count++;
+    if (this.#bounds.length < 2 * this.#count) this.#bounds.push(0, 0);
     if (client >= denseLimit) {
-      this.#sparse.set(client, this.#count);
+      this.#sparse.set(client, session + 1);
     } else {
       while (this.#dense.length <= client) this.#dense.push(0);
-      this.#dense[client] = this.#count;
+      this.#dense[client] = session + 1;
     }
-    return this.#count - 1;
+    return session;
   }
 
   /** Returns undefined if no request of the client has been executed. */
@@ -76,6 +80,30 @@ export class Sessions {
     return { ok: true, value: result.subarray(this.#bounds[2 * session], this.#bounds[2 * session + 1]) };
   }
 
+  /** Returns the latest request of each client with a high number. The next two methods take only such clients. */
+  latestOfSparse(): { client: number; sequence: number; result: OperationResult }[] {
+    return Array.from(this.#sparse, ([client, entry]) => ({
+      client,
+      sequence: this.#executed.highest(entry - 1),
+      result: this.#latestResult(entry - 1),
+    }));
+  }
+
+  replaceResult(client: number, result: OperationResult): void {
+    this.#results[this.find(client)!] = result;
+  }
+
+  /** Forgets the intervals of requests that end before `sequence`, and with the last of them the session. */
+  forgetBefore(client: number, sequence: number): void {
+    const session = this.find(client)!;
+    const kept = this.#executed.intervalsOf(session).filter((_, at, bounds) => bounds[at | 1]! >= sequence);
+    this.#executed.set(session, kept);
+    if (kept.length > 0) return;
+    this.#results[session] = done;
+    this.#sparse.delete(client);
+    this.#free.push(session);
+  }
+
   *#all(): Generator<readonly [client: number, session: number]> {
     for (const [client, entry] of this.#dense.entries()) if (entry > 0) yield [client, entry - 1];
     // The order must not depend on the order of execution, because all replicas encode a range that moves.
@@ -83,7 +111,7 @@ export class Sessions {
   }
 
   write(writer: Writer): void {
-    writer.uint(this.#count);
+    writer.uint(this.#count - this.#free.length);
     for (const [client, session] of this.#all()) {
       writer.uint(client);
       writeIntervals(writer, this.#executed.intervalsOf(session));
@@ -101,7 +129,7 @@ export class Sessions {
       const intervals = readIntervals(reader);
       this.#executed.set(session, intervals);
       reader.uint(); // The intervals already contain the highest sequence number.
-      this.#results[session] = readResult(reader);
+      this.#results[session] = resultToKeep(client, readResult(reader));
       executed.set(client, intervals);
     }
     return executed;

@@ -9,6 +9,7 @@ import { ordinaryRun, RequestTable } from "../../sdk/core/request-table.ts";
 import { readRequest, RequestHeader, type Request } from "../../sdk/core/request.ts";
 import type { Executed } from "../../sdk/core/sequence-sets.ts";
 import type { Contention } from "./contention.ts";
+import { Generations } from "./generations.ts";
 import type { EngineHost, ShardObserver } from "./host.ts";
 import type { AccessListener, StateMachine } from "./machine.ts";
 import { resultToKeep, Sessions } from "./sessions.ts";
@@ -23,7 +24,7 @@ export interface RequestExecutor {
   readAll(reader: Reader, path: ReadPath): void;
   /** Returns whether a write at this time or before may still be decided in the client's range. */
   isOpen(client: number, time: number): boolean;
-  /** Answers a retry from its session. Returns false if the request has not been executed. */
+  /** Answers a retry from its session. Returns false if the request has not been executed. One that has expired counts as executed. */
   answerRetry(client: number, sequence: number): boolean;
   hasExecuted(client: number, sequence: number): boolean;
   /** Returns the number of rows before the first one that has been executed. */
@@ -45,6 +46,8 @@ export interface ShardHost {
   /** This is null if the protocol orders all commands. */
   readonly contention: Pick<Contention, "accessed" | "accessedAll"> | null;
   readonly progress: Progress;
+  /** If the shard is a range, this is the number of ranges. */
+  readonly ranges?: number;
 }
 
 /** This is what the service writes before its first call, so such a snapshot fits machines with and without it. */
@@ -72,15 +75,17 @@ export class Shard implements RequestExecutor, AccessListener {
   readonly #contention: ShardHost["contention"];
   readonly #progress: Progress;
   readonly #sessions = new Sessions();
+  readonly #generations: Generations;
   /** The request that is being applied. */
   readonly #request = new RequestHeader();
 
-  constructor(machine: StateMachine, { replier, observer, contention, progress }: ShardHost) {
+  constructor(machine: StateMachine, { replier, observer, contention, progress, ranges = 1 }: ShardHost) {
     this.machine = machine;
     this.#replier = replier;
     this.observer = observer;
     this.#contention = contention;
     this.#progress = progress;
+    this.#generations = new Generations(this.#sessions, ranges);
   }
 
   // --- RequestExecutor ---
@@ -119,6 +124,10 @@ export class Shard implements RequestExecutor, AccessListener {
   }
 
   answerRetry(client: number, sequence: number): boolean {
+    if (this.#generations.hasExpired(client, sequence)) {
+      this.#replier.respond(client, sequence, this.#generations.expiry);
+      return true;
+    }
     const session = this.#sessions.find(client);
     if (session === undefined || !this.#sessions.executed(session, sequence)) return false;
     this.#reply(client, sequence, session);
@@ -127,6 +136,7 @@ export class Shard implements RequestExecutor, AccessListener {
   }
 
   hasExecuted(client: number, sequence: number): boolean {
+    if (this.#generations.hasExpired(client, sequence)) return true;
     const session = this.#sessions.find(client);
     return session !== undefined && this.#sessions.executed(session, sequence);
   }
@@ -171,18 +181,22 @@ export class Shard implements RequestExecutor, AccessListener {
 
   // --- Snapshots. The machine's own section precedes these. ---
 
-  /** Writes the machine's extension and the sessions. */
+  /** Writes the machine's extension, the sessions and their generation. */
   writeRest(writer: Writer): void {
     if (this.machine.extension === undefined) writer.raw(emptyExtension);
     else this.machine.extension.snapshot(writer);
     this.#sessions.write(writer);
+    this.#generations.write(writer);
   }
 
   /** Reads what `writeRest` wrote, and returns which requests have been executed. Throws a `DecodeError`. */
   installRest(reader: Reader, hasExtension = true): Executed {
     if (hasExtension) this.#installExtension(reader);
     // The sessions keep views of their results. They get a copy of their section, so that the snapshot can be freed.
-    return this.#sessions.replace(new Reader(reader.bytes.slice(reader.position, reader.end)));
+    const section = new Reader(reader.bytes.slice(reader.position, reader.end));
+    const executed = this.#sessions.replace(section);
+    this.#generations.install(section);
+    return executed;
   }
 
   // --- AccessListener ---
@@ -202,6 +216,7 @@ export class Shard implements RequestExecutor, AccessListener {
 
   #executeNext(reader: Reader, replies: boolean): void {
     const { client, sequence } = this.#request;
+    if (this.#generations.isGateway(client)) return this.#executeForGateway(reader, replies);
     const session = this.#sessions.of(client);
     const isNew = !this.#sessions.executed(session, sequence);
     if (isNew) this.#sessions.record(session, sequence, resultToKeep(client, this.machine.apply(reader, this)));
@@ -209,6 +224,20 @@ export class Shard implements RequestExecutor, AccessListener {
     if (!replies) return;
     const versions = isNew && this.#progress.reportsVersions ? this.machine.lastVersions() : noVersions;
     this.#reply(client, sequence, session, versions);
+  }
+
+  #executeForGateway(reader: Reader, replies: boolean): void {
+    const { client, sequence } = this.#request;
+    if (this.hasExecuted(client, sequence)) readOperation(reader);
+    else {
+      const result = this.#generations.apply(reader) ?? this.machine.apply(reader, this);
+      // A renewal may have ended its own generation.
+      if (!this.#generations.hasExpired(client, sequence))
+        this.#sessions.record(this.#sessions.of(client), sequence, resultToKeep(client, result));
+    }
+    if (!replies) return;
+    if (this.#generations.hasExpired(client, sequence)) this.#replier.respond(client, sequence, this.#generations.expiry);
+    else this.#reply(client, sequence, this.#sessions.of(client));
   }
 
   #reply(client: number, sequence: number, session: number, versions = noVersions): void {

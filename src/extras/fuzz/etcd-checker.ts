@@ -85,12 +85,15 @@ export class EtcdChecker {
   }
 
   #append(encoded: Uint8Array, responses: readonly Response[]): void {
-    const expected = decode(call, encoded).requests.map((request, index) => {
+    const { quota, requests } = decode(call, encoded);
+    const expected = requests.map((request, index) => {
       const stamp = request.type === "expire" ? this.model.now.leases.get(request.id)?.stamp : undefined;
       if (request.type === "expire" && stamp !== undefined)
         this.#coverage.reached(stamp === request.stamp ? "etcd lease expired" : "etcd lease renewed before its expiry");
-      const response = this.model.run(request);
-      this.#checkLock(request, responses[index]);
+      const response = this.model.run(request, quota);
+      if (response.type === "needsRoom") this.#coverage.reached("etcd response that needs more room");
+      if (response.type === "error" && response.name === "noSpace") this.#coverage.reached("etcd quota exceeded");
+      this.#checkLock(request.type === "bounded" ? request.operation : request, responses[index]);
       return response;
     });
     const position = this.#executed.length;
@@ -127,13 +130,14 @@ export class EtcdChecker {
   }
 
   #inspect(replica: Replica, watches: readonly Watch[]): void {
-    const { position, revision, compacted } = replica.status;
+    const { position, revision, compacted, size } = replica.status;
     const at = `at position ${position}, a replica has`;
     const moment = this.#executed[position]?.after;
     const leases = ask(replica, "leases", 0);
     this.#expect(`${at} the leases`, leases, moment && [...moment.leases.values()]);
     this.#expect(`${at} the revision and the compaction`, [revision, compacted], [moment?.revision, moment?.compacted]);
     if (moment === undefined || this.violation !== undefined) return;
+    this.#expect(`${at} the size`, size, this.model.sizeAt(moment));
     const keys = this.model.keysAt(revision, allKeys);
     const read = ask(replica, "read", rangeOf(allKeys));
     this.#expect(`${at} the keys`, read.type === "range" ? read.found : read, keys);

@@ -4,6 +4,7 @@ import type { Operation as Outer } from "../../sdk/core/operation.ts";
 import type { Random } from "../../sdk/core/random.ts";
 import {
   call,
+  callVersion,
   compareResults,
   compareTargets,
   etcdKey,
@@ -19,8 +20,8 @@ export const lockKeys: Span = { key: "lock/", end: "lock0" };
 export const spans: readonly Span[] = [allKeys, lockKeys, { key: "a", end: "" }, { key: "b", end: "d" }];
 
 const leaseIds = ["1", "2", "3"];
-/** No run reaches this quota. */
-const quota = 2 ** 30;
+/** Without a quota of their own, runs send calls of version 1 with this one, which they never reach. */
+const ampleQuota = 2 ** 30;
 
 export const rangeOf = (span: Span, revision = 0, target: "key" | "created" = "key"): Range => ({
   type: "range",
@@ -38,7 +39,7 @@ export const rangeOf = (span: Span, revision = 0, target: "key" | "created" = "k
 });
 
 /** `known` is the latest state of any replica. Other calls may come first, so an expiry races with keep-alives as it does in a gateway. */
-export const etcdOperationOf = (random: Random, known: Moment, value: Uint8Array): Outer => {
+export const etcdOperationOf = (random: Random, known: Moment, value: Uint8Array, quota?: number): Outer => {
   const pick = <T>(choices: readonly T[]): T => choices[random.below(choices.length)]!;
   const put = (key: string, lease: string): Operation => ({
     type: "put",
@@ -90,5 +91,9 @@ export const etcdOperationOf = (random: Random, known: Moment, value: Uint8Array
   // A gateway reads the status before each linearizable read.
   if (random.below(6) === 0) return { type: "get", key: etcdKey };
   const requests = Array.from({ length: 1 + random.below(5) }, requestOf);
-  return { type: "swap", key: etcdKey, value: encode(call, { quota, requests }) };
+  const bounded = (operation: Request): Request =>
+    operation.type === "txn" || "previous" in operation ? { type: "bounded", room: random.below(400), operation } : operation;
+  const drawn =
+    quota === undefined ? { quota: ampleQuota, requests } : { version: callVersion, quota, requests: requests.map(bounded) };
+  return { type: "swap", key: etcdKey, value: encode(call, drawn) };
 };

@@ -30,6 +30,11 @@ interface Draft {
   error?: ErrorName;
 }
 
+/** These many bytes are counted for a lease, and besides the key and value of a version that is stored or returned. */
+const [leaseBytes, versionBytes, returnedBytes] = [500, 300, 32];
+
+const noSpace: Response = { type: "error", name: "noSpace" };
+
 export class EtcdModel {
   now: Moment = { revision: 1, compacted: 0, leases: new Map() };
   /** These two are indexed by revision. */
@@ -54,7 +59,13 @@ export class EtcdModel {
       }));
   }
 
-  run(request: Request): Response {
+  /** Returns what the quota counts: the keys at the compaction, all later changes, and the leases. */
+  sizeAt({ revision, compacted, leases }: Moment): number {
+    const versions = [...this.#keys[compacted]!.values(), ...this.#changes.slice(compacted + 1, revision + 1).flat()];
+    return bytesOf(versions, versionBytes) + leaseBytes * leases.size;
+  }
+
+  run(request: Request, quota = Infinity): Response {
     const { revision, compacted, leases } = this.now;
     const lease = "id" in request ? leases.get(request.id) : undefined;
     switch (request.type) {
@@ -64,7 +75,10 @@ export class EtcdModel {
         this.now = { ...this.now, compacted: request.revision };
         return this.#done(0);
       case "grant":
-        return lease === undefined ? this.#renew(request) : { type: "error", name: "leaseExists" };
+        if (lease !== undefined) return { type: "error", name: "leaseExists" };
+        return this.sizeAt(this.now) + leaseBytes > quota ? noSpace : this.#renew(request);
+      case "disarm":
+        return this.#done(0);
       case "keepAlive":
         return lease === undefined ? this.#done(0) : this.#renew(lease);
       case "revoke":
@@ -73,8 +87,12 @@ export class EtcdModel {
         return lease?.stamp === request.stamp ? this.#end(lease) : this.#done(0);
       default: {
         const draft = this.#draft();
-        const response = this.#operate(request, draft);
+        const response = this.#operate(request.type === "bounded" ? request.operation : request, draft);
         if (draft.error !== undefined) return { type: "error", name: draft.error };
+        const bytes = bytesOf(returnedBy(response), returnedBytes);
+        if (request.type === "bounded" && bytes > request.room) return { type: "needsRoom", bytes };
+        const puts = draft.changes.some(({ version }) => version > 0);
+        if (puts && this.sizeAt(this.now) + bytesOf(draft.changes, versionBytes) > quota) return noSpace;
         this.#commit(draft);
         return response;
       }
@@ -154,6 +172,14 @@ export class EtcdModel {
     return { type: "done", revision: this.now.revision, ttl };
   }
 }
+
+const bytesOf = (versions: readonly KeyValue[], overhead: number): number =>
+  versions.reduce((sum, { key, value }) => sum + overhead + key.length + value.length, 0);
+
+const returnedBy = (response: OperationResponse): readonly KeyValue[] => {
+  if (response.type === "txn") return response.responses.flatMap(returnedBy);
+  return response.type === "range" ? response.found : [response.previous ?? []].flat();
+};
 
 /** All keys that are drawn begin with a letter. */
 export const allKeys: Span = { key: "a", end: "~" };

@@ -14,17 +14,18 @@ import type { EtcdModel } from "./etcd-model.ts";
 const rarity = 6;
 
 /**
- * Draws these two conditions, from a random stream that serves nothing else. `wanted` is `CaseLimits.service`. A protocol
+ * Draws these conditions, from a random stream that serves nothing else. `wanted` is `CaseLimits.service`. A protocol
  * with registers has no state machine.
  */
 export const serviceConditionsOf = (
   protocol: Protocol,
   random: Random,
   wanted: boolean | undefined,
-): Pick<Conditions, "service" | "etcd"> => {
+): Pick<Conditions, "service" | "etcd" | "etcdQuota"> => {
   const [isDrawn, service] = [random.below(rarity) === 0, pick(random, [0.1, 0.4, 0.4, 0.8])];
   const etcd = pick(random, [undefined, 0.3, 0.7]);
-  return (wanted ?? isDrawn) && !capabilitiesOf(protocol).registers ? { service, etcd } : {};
+  const etcdQuota = etcd && pick(random, [undefined, 3000, 6000]);
+  return (wanted ?? isDrawn) && !capabilitiesOf(protocol).registers ? { service, etcd, etcdQuota } : {};
 };
 
 const pick = <T>(random: Random, choices: readonly T[]): T => choices[random.below(choices.length)]!;
@@ -59,7 +60,7 @@ const conditionOf = (random: Random): Condition => {
 /** Returns the workload for one run, in which `share` of the operations go to the service. Calls of etcd's API are aimed with `model`. */
 export const withService = (
   workload: Workload,
-  { service: share, etcd }: Conditions,
+  { service: share, etcd, etcdQuota }: Conditions,
   seed: number,
   model: EtcdModel | undefined,
 ): Workload => {
@@ -94,7 +95,7 @@ export const withService = (
         if (random.unit() >= share)
           return operation.type === "scan" && operation.key <= serviceKey ? { ...operation, key: "\x01" } : operation;
         if (etcd !== undefined && random.unit() < etcd)
-          return etcdOperationOf(random, model!.now, uniqueValue(env.client, sequence, 1));
+          return etcdOperationOf(random, model!.now, uniqueValue(env.client, sequence, 1), etcdQuota);
         // A gateway reads the latest revision before each linearizable read.
         if (random.below(6) === 0) return { type: "get", key: serviceKey };
         return { type: "swap", key: serviceKey, value: encode(call, callOf(random, env.client, sequence)) };

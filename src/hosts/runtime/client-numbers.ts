@@ -9,8 +9,7 @@
  */
 import { randomInt } from "node:crypto";
 
-export const firstGatewayClient = 2 ** 49;
-export const firstOperator = 2 ** 50;
+export { firstGatewayClient, firstOperator } from "../../sdk/core/ranges.ts";
 
 /** A run has at most this many clients, which is as many as a ledger can tell apart. */
 export const maxClients = 2 ** 21;

@@ -23,5 +23,8 @@ export const rangeOf = (splits: readonly string[], key: string): RangeId => {
   return low;
 };
 
+/** The clients of gateways have the numbers from the first of these on, and operators those from the second. */
+export const [firstGatewayClient, firstOperator] = [2 ** 49, 2 ** 50];
+
 /** The clients with numbers from here on are the nodes' own agents, which register the nodes and move ranges. */
 export const firstAgent = 2 ** 51;

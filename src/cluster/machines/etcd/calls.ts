@@ -6,6 +6,7 @@
  * A key is a string with one character for each byte, so that `<` compares bytes. A lease is named by its ID in decimal
  * digits, because no number holds 64 bits.
  */
+import { DecodeError } from "../../../sdk/core/bytes.ts";
 import { bool, bytes, decode, encode, list, nullable, struct, text, uint, union } from "../../../sdk/core/codec.ts";
 import type { Codec, Infer } from "../../../sdk/core/codec.ts";
 import { mebibyte } from "../../../sdk/core/option.ts";
@@ -92,11 +93,34 @@ const request = union({
   keepAlive: { id: text },
   /** Revokes the lease unless it has been renewed since it got this stamp. */
   expire: { id: text, stamp: uint },
+  /** The operation has no effect if its response would have more than `room` bytes of keys and values. */
+  bounded: { room: uint, operation },
+  /** Ends the alarm of a full store. */
+  disarm: {},
 });
 export type Request = Infer<typeof request>;
 
 /** The store refuses to grow beyond `quota` bytes. The quota travels with the call, so that all replicas use the same one. */
-export const call = struct({ quota: uint, requests: list(request) });
+const unversionedCall = struct({ quota: uint, requests: list(request) });
+
+/** In version 1, the quota also counted the deletions that a compaction keeps for watches. */
+export const callVersion = 2;
+
+/** A call ends with its version, unless that is 1. It is executed by the rules of that version, so journals replay as they ran. */
+export const call: Codec<Infer<typeof unversionedCall> & { readonly version?: number }> = {
+  write(writer, value) {
+    unversionedCall.write(writer, value);
+    if (value.version !== undefined) writer.uint(value.version);
+  },
+  read(reader) {
+    const body = unversionedCall.read(reader);
+    if (reader.done) return body;
+    const version = reader.uint();
+    if (version > callVersion) throw new DecodeError(`an etcd call of version ${version}: known are 1 to ${callVersion}`);
+    return { ...body, version };
+  },
+  sample: (random) => ({ ...unversionedCall.sample(random), version: callVersion }),
+};
 
 /** These are the texts of etcd's errors, without their common prefix. */
 export const errors = {
@@ -136,6 +160,8 @@ const response = union({
   done: { revision: uint, ttl: uint },
   /** The request has had no effect. `name` is an `ErrorName`. */
   error: { name: text },
+  /** A bounded request has had no effect, because its response has this many bytes. */
+  needsRoom: { bytes: uint },
 });
 export type Response = Infer<typeof response>;
 

@@ -27,11 +27,12 @@ export const deletionOf = (key: string, modified: number): KeyValue => ({
 });
 
 export class Execution {
+  /** The size of the keys and values that have been returned so far. */
+  responseBytes = 0;
   readonly #store: Revisions;
   readonly #leases: { has(id: string): boolean };
   /** The revision before the operation. */
   readonly #before: number;
-  #responseBytes = 0;
 
   constructor(store: Revisions, leases: { has(id: string): boolean }) {
     this.#store = store;
@@ -123,8 +124,8 @@ export class Execution {
   }
 
   #returned(versions: KeyValue[]): KeyValue[] {
-    for (const { key, value } of versions) this.#responseBytes += bytesAroundKey + key.length + value.length;
-    if (this.#responseBytes > maxResponseBytes) throw new Failure("responseTooLarge");
+    for (const { key, value } of versions) this.responseBytes += bytesAroundKey + key.length + value.length;
+    if (this.responseBytes > maxResponseBytes) throw new Failure("responseTooLarge");
     return versions;
   }
 }

@@ -20,6 +20,8 @@ export class Revisions {
   /** The revisions before this one cannot be read. */
   compacted = 0;
   size = 0;
+  /** The part of `size` that no read sees. These changes of the revision `compacted` stay for watches until the next compaction. */
+  unreadableSize = 0;
   /** The changes of the next revision. Reads of that revision see them, although it may yet be rolled back. */
   pending: KeyValue[] = [];
   /** The versions of each key, in the order of their revisions. */
@@ -36,6 +38,7 @@ export class Revisions {
       for (const each of changes) this.add({ ...each, value: new Uint8Array(each.value) });
       this.commit();
     }
+    this.#measureUnreadable();
   }
 
   get revision(): number {
@@ -110,6 +113,12 @@ export class Revisions {
     }
     this.#log = this.#log.slice(dropped);
     this.compacted = revision;
+    this.#measureUnreadable();
+  }
+
+  #measureUnreadable(): void {
+    const unreadable = this.changesOf(this.compacted).filter((each) => this.at(each.key, this.compacted) !== each);
+    this.unreadableSize = unreadable.reduce((sum, each) => sum + sizeOf(each), 0);
   }
 
   get #firstLogged(): number {

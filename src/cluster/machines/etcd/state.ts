@@ -6,7 +6,7 @@ import type { Reader, Writer } from "../../../sdk/core/bytes.ts";
 import { checksumOf } from "../../../sdk/core/checksum.ts";
 import { bool, decode, encode, list, struct, text, uint, type Infer } from "../../../sdk/core/codec.ts";
 import { mebibyte } from "../../../sdk/core/option.ts";
-import { call, everything, isWithin, noLease, reply } from "./calls.ts";
+import { call, callVersion, everything, isWithin, noLease, reply } from "./calls.ts";
 import type { KeyValue, Operation, Request, Response, Span, Status } from "./calls.ts";
 import { deletionOf, Execution, Failure } from "./execution.ts";
 import { Revisions, sizeOf, storedRevisions } from "./revisions.ts";
@@ -64,6 +64,8 @@ export class EtcdState implements Queries {
   #position: number;
   #stamps: number;
   #isFull: boolean;
+  /** The version of the latest call. */
+  #version = callVersion;
   readonly #store: Revisions;
   readonly #leases = new Map<string, Lease & { readonly keys: Set<string> }>();
   /** The events of the revisions just before the compaction point. No command reads them, so snapshots leave them out. */
@@ -85,9 +87,15 @@ export class EtcdState implements Queries {
     return { position: this.#position, revision, compacted, size: this.#size, isFull: this.#isFull };
   }
 
+  /** The status after the latest call, with the size as that call has counted it. */
+  get statusAfterCall(): Status {
+    return { ...this.status, size: this.#countedSize };
+  }
+
   /** Executes an encoded `call`, and returns its encoded `reply`. */
   execute(encoded: Uint8Array): Uint8Array {
-    const { quota, requests } = decode(call, encoded);
+    const { quota, requests, version = 1 } = decode(call, encoded);
+    this.#version = version;
     const responses = requests.map((request) => this.#attempt(() => this.#run(request, quota)));
     return encode(reply, { position: ++this.#position, responses });
   }
@@ -177,14 +185,28 @@ export class EtcdState implements Queries {
       case "expire":
         if (this.#leases.get(request.id)?.stamp === request.stamp) this.#revoke(request.id);
         return this.#done(0);
-      default: {
-        const response = new Execution(store, this.#leases).run(request);
-        // Deletions always pass, because they are the way to make room.
-        if (store.pending.some(({ version }) => version > 0)) this.#requireSpace(quota);
-        this.#commit();
-        return response;
-      }
+      case "disarm":
+        this.#isFull = false;
+        return this.#done(0);
+      case "bounded":
+        return this.#operate(request.operation, quota, request.room);
+      default:
+        return this.#operate(request, quota, Infinity);
     }
+  }
+
+  #operate(operation: Operation, quota: number, room: number): Response {
+    const store = this.#store;
+    const execution = new Execution(store, this.#leases);
+    const response = execution.run(operation);
+    if (execution.responseBytes > room) {
+      store.rollBack();
+      return { type: "needsRoom", bytes: execution.responseBytes };
+    }
+    // Deletions always pass, because they are the way to make room.
+    if (store.pending.some(({ version }) => version > 0)) this.#requireSpace(quota);
+    this.#commit();
+    return response;
   }
 
   #compact(revision: number): void {
@@ -218,7 +240,7 @@ export class EtcdState implements Queries {
   }
 
   #requireSpace(quota: number): void {
-    if (this.#size <= quota) return;
+    if (this.#countedSize <= quota) return;
     this.#isFull = true;
     throw new Failure("noSpace");
   }
@@ -238,7 +260,11 @@ export class EtcdState implements Queries {
   }
 
   get #size(): number {
-    return this.#store.size + leaseSize * this.#leases.size;
+    return this.#store.size - this.#store.unreadableSize + leaseSize * this.#leases.size;
+  }
+
+  get #countedSize(): number {
+    return this.#size + (this.#version === 1 ? this.#store.unreadableSize : 0);
   }
 
   get #state(): Infer<typeof stored> {

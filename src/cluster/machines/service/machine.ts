@@ -113,7 +113,7 @@ export class ServiceMachine implements StateMachine {
     // Each format has the sections of the one before.
     this.kv.joinTransactions();
     const value = (this.etcd ??= new EtcdState()).execute(call);
-    this.kv.applyDecoded({ type: "put", key: etcdKey, value: encodeStatus(this.etcd.status) }, listener);
+    this.kv.applyDecoded({ type: "put", key: etcdKey, value: encodeStatus(this.etcd.statusAfterCall) }, listener);
     return { ok: true, value };
   }
 }

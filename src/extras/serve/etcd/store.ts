@@ -2,9 +2,10 @@
 import { EventEmitter } from "node:events";
 import { decode, encode } from "../../../sdk/core/codec.ts";
 import { mebibyte } from "../../../sdk/core/option.ts";
-import { call, decodeStatus, reply } from "../../../cluster/machines/etcd/calls.ts";
+import { call, callVersion, decodeStatus, reply } from "../../../cluster/machines/etcd/calls.ts";
 import type { ErrorName, Operation, Request, Response, Status } from "../../../cluster/machines/etcd/calls.ts";
 import type { Answer, Queries, Query } from "../../../cluster/machines/etcd/state.ts";
+import { Budget } from "../gateway/budget.ts";
 import { liveEnv, type GatewayEnv } from "../gateway/env.ts";
 import { storeError, timedOut, tooManyRequests } from "./errors.ts";
 
@@ -27,12 +28,17 @@ export interface StoreSettings {
   readonly timeout: number;
 }
 
-export type Answered<T extends Response["type"] = Exclude<Response["type"], "error">> = Response & { readonly type: T };
+export type Answered<T extends Response["type"] = Exclude<Response["type"], "error" | "needsRoom">> = Response & { readonly type: T };
 
 /** The store refuses a request while this many, or this many bytes of them, are in progress. */
 const [maxOpen, maxOpenBytes] = [10_000, 64 * mebibyte];
-/** A batch ends at this weight, which is the bytes of its requests and an allowance for those that return values. */
-const [maxWeight, readWeight] = [mebibyte, mebibyte / 16];
+/** A batch ends at this weight, which is the bytes of its requests and the room for their responses. */
+const maxWeight = mebibyte;
+/**
+ * Every replica builds the response to a write and keeps it for retries. So the writes in progress share this much room for the
+ * keys and values that they return, and each begins with a small part. A response that needs more than all of it is the only one.
+ */
+const [maxRoom, firstRoom] = [16 * mebibyte, 16 * 1024];
 /** The store waits this many ms before it asks the next replica. */
 const pause = 50;
 
@@ -50,6 +56,7 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
   #seen = 0;
   #batch: Queued[] = [];
   #weight = 0;
+  readonly #room = new Budget(maxRoom);
   #open = 0;
   #openBytes = 0;
   /** One read of the status is in progress at a time, and all later callers share the next one. */
@@ -78,15 +85,20 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
     }
   }
 
-  /** The requests of one turn of the event loop share a command. This is not refused when many are in progress. */
-  write(request: Request, bytes = 0): Promise<Response> {
-    const weight = bytes + weightOf(request) + 64;
-    if (this.#weight + weight > maxWeight) this.#flush();
-    if (this.#batch.length === 0) this.env.soon(() => this.#flush());
-    const settled = Promise.withResolvers<Response>();
-    this.#batch.push({ request, settled });
-    this.#weight += weight;
-    return settled.promise;
+  /** This is not refused when many are in progress, unless it returns values and finds no room for them in time. */
+  async write(request: Request, bytes = 0): Promise<Response> {
+    if (!returnsValues(request)) return this.#enqueue(request, bytes);
+    const deadline = this.env.now() + this.settings.timeout;
+    for (let room = firstRoom; ;) {
+      const bounded = { type: "bounded", room, operation: request } as const;
+      const response: Response = await this.#room.spend(Math.min(room, maxRoom), () => {
+        if (this.env.now() >= deadline) throw tooManyRequests();
+        return this.#enqueue(bounded, bytes + bounded.room);
+      });
+      if (response.type !== "needsRoom") return response;
+      // The response may grow until the next attempt.
+      room = Math.ceil(1.25 * response.bytes);
+    }
   }
 
   /** Reads the status linearizably. All callers that come while one read is under way share the next. */
@@ -137,13 +149,24 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
     return status;
   }
 
+  /** The requests of one turn of the event loop share a command. */
+  #enqueue(request: Request, bytes: number): Promise<Response> {
+    const weight = bytes + 64;
+    if (this.#weight + weight > maxWeight) this.#flush();
+    if (this.#batch.length === 0) this.env.soon(() => this.#flush());
+    const settled = Promise.withResolvers<Response>();
+    this.#batch.push({ request, settled });
+    this.#weight += weight;
+    return settled.promise;
+  }
+
   #flush(): void {
     const batch = this.#batch;
     if (batch.length === 0) return;
     this.#batch = [];
     this.#weight = 0;
     const { quota, timeout } = this.settings;
-    const encoded = encode(call, { quota, requests: batch.map(({ request }) => request) });
+    const encoded = encode(call, { version: callVersion, quota, requests: batch.map(({ request }) => request) });
     void this.#replicas.submit(encoded, this.env.now() + timeout).then((result) => {
       if (result === null) return batch.forEach(({ settled }) => settled.reject(timedOut()));
       const { position, responses } = decode(reply, result.value!);
@@ -158,10 +181,7 @@ const onlyReads = (request: Request): request is Operation =>
     ? request.success.every(onlyReads) && request.failure.every(onlyReads)
     : request.type === "range";
 
-/** A response with many keys may be as large as any, so its request gets a command of its own. */
-const weightOf = (request: Request): number => {
-  if (request.type === "txn")
-    return [...request.success, ...request.failure].reduce((sum, each) => sum + weightOf(each), 0);
-  if (request.type !== "range" && !("previous" in request && request.previous)) return 0;
-  return "end" in request && request.end !== "" ? maxWeight : readWeight;
-};
+const returnsValues = (request: Request): request is Operation =>
+  request.type === "txn"
+    ? request.success.some(returnsValues) || request.failure.some(returnsValues)
+    : request.type === "range" || ("previous" in request && request.previous);

@@ -1,33 +1,32 @@
 /** A weighted semaphore that starts work in the order of its arrival. */
 
 export class Budget {
-  readonly #waiting: { readonly cost: number; readonly begin: () => void }[] = [];
+  readonly #waiting: { readonly cost: () => number; readonly begin: (cost: number) => void }[] = [];
   #left: number;
 
   constructor(total: number) {
     this.#left = total;
   }
 
-  /** `cost` must not exceed the total. Work that costs nothing does not wait. */
-  async spend<T>(cost: number, work: () => Promise<T>): Promise<T> {
+  /** `cost` must not exceed the total. Work that costs nothing does not wait. A function gives the cost when the work is next in line. */
+  async spend<T>(cost: number | (() => number), work: () => Promise<T>): Promise<T> {
     if (cost === 0) return work();
-    await new Promise<void>((begin) => {
-      this.#waiting.push({ cost, begin });
+    const spent = await new Promise<number>((begin) => {
+      this.#waiting.push({ cost: typeof cost === "number" ? () => cost : cost, begin });
       this.#admit();
     });
     try {
       return await work();
     } finally {
-      this.#left += cost;
+      this.#left += spent;
       this.#admit();
     }
   }
 
   #admit(): void {
-    while ((this.#waiting[0]?.cost ?? Infinity) <= this.#left) {
-      const { cost, begin } = this.#waiting.shift()!;
+    for (let cost; (cost = this.#waiting[0]?.cost() ?? Infinity) <= this.#left;) {
       this.#left -= cost;
-      begin();
+      this.#waiting.shift()!.begin(cost);
     }
   }
 }

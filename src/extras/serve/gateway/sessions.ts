@@ -6,8 +6,9 @@ import { Client, noWorkload, type ClientHost } from "../../../cluster/client/cli
 import { askOrder, Route } from "../../../cluster/client/route.ts";
 import { Directory, RoutedClient, type View } from "../../../cluster/client/routed-client.ts";
 import { Session as Numbering, type ReadObserver } from "../../../cluster/client/session.ts";
+import { expiryIn, firstSequenceOf, isRenewal, release, valueBytesOf } from "../../../cluster/engine/generations.ts";
 import { millisecond, second, type Micros, type ReplicaId, type ReplicaSet } from "../../../sdk/core/ids.ts";
-import type { KeyResult, Operation, OperationResult } from "../../../sdk/core/operation.ts";
+import { isReadOnly, type KeyResult, type Operation, type OperationResult } from "../../../sdk/core/operation.ts";
 import type { RangeId } from "../../../sdk/core/ranges.ts";
 import type { ReadKind } from "../../../sdk/core/read-kind.ts";
 import type { Request } from "../../../sdk/core/request.ts";
@@ -16,13 +17,30 @@ import type { GroupId, NodeId } from "../../../cluster/group/spec.ts";
 import { firstGatewayClient, randomClientOffset } from "../../../hosts/runtime/client-numbers.ts";
 import type { ReplicaState } from "../../../hosts/runtime/node/request-stats.ts";
 import { nearestTo } from "../../../hosts/runtime/node/settings.ts";
-import type { Members } from "../../../sdk/core/replies.ts";
+import type { Members, Reply } from "../../../sdk/core/replies.ts";
 import { Agreeing } from "./agreeing.ts";
 import type { Cancel } from "./env.ts";
 import type { Links } from "./links.ts";
+import { generationLength, Renewals } from "./renewals.ts";
 
 /** A session tries the next replica after this time without a reply. */
 const attemptTimeout: Micros = second;
+/** Renewals and releases are retried for this many ms. */
+const upkeepTimeout = 60_000;
+/** Replicas are told at once to release a reply of more bytes than this. A shorter one stays until its session is used again or expires. */
+const maxKeptBytes = 4096;
+
+/** A range, or for the manager the number of ranges. */
+type ShardId = number;
+
+/** A session's latest request to the log of one shard. */
+interface Numbered {
+  /** The sequence number that the client has given it, and the one that replicas see, which includes a generation. */
+  readonly own: number;
+  sent: number;
+  /** The request, if it does no harm when it takes effect twice. */
+  readonly repeatable: Request | null;
+}
 
 export interface Answered<Result = KeyResult> {
   readonly result: Result;
@@ -33,6 +51,7 @@ export interface Answered<Result = KeyResult> {
 
 interface Session {
   readonly client: Client;
+  readonly latest: Map<ShardId, Numbered>;
   cancelTimer?: Cancel;
   /** The latest request to a Byzantine group, and the replies to it. */
   asked?: Pick<Request, "client" | "sequence"> & { readonly group: GroupId; readonly replies: Agreeing };
@@ -44,6 +63,8 @@ const isAsked = (
   { client, sequence }: Pick<Request, "client" | "sequence">,
   group: GroupId,
 ): boolean => asked?.client === client && asked.sequence === sequence && asked.group === group;
+
+const isRepeatable = (operation: Operation): boolean => isReadOnly(operation) || isRenewal(operation);
 
 export class Sessions implements ClientHost {
   /** The latest map that the manager has sent or reported. It is null before the first, and without partitions. */
@@ -65,16 +86,19 @@ export class Sessions implements ClientHost {
   /** This is null without partitions. */
   readonly #directory: Directory | null;
   readonly #maps: Agreeing;
+  readonly #generationLength: number;
+  readonly #renewals = new Map<ShardId, Renewals>();
   #answering = { replica: 0, group: 0 };
 
-  /** `witnesses` are those of a partition. */
-  constructor(links: Links, witnesses: ReplicaSet, readBy: ReadKind) {
+  /** `witnesses` are those of a partition. `generation` is the length of one, in ms. */
+  constructor(links: Links, witnesses: ReplicaSet, readBy: ReadKind, generation = generationLength) {
     const { layout, config } = links;
     const { groups, ranges, manager } = layout;
     const homes = groups[0]!.nodes;
     const observer = { by: readBy, hasReads: false, join: () => 0, began: () => {}, answered: () => {} };
     this.readObservers = Array.from({ length: ranges }, () => observer);
     this.#links = links;
+    this.#generationLength = generation;
     this.#members = groups.map(({ members }) => ({ members, changes: 0 }));
     this.#firstClient = Math.ceil((firstGatewayClient + randomClientOffset(links.env.below)) / ranges) * ranges;
     this.#directory = config.partitioning === undefined ? null : new Directory(config.partitioning.splits);
@@ -92,9 +116,10 @@ export class Sessions implements ClientHost {
     links.on("received", (node, message) => {
       if (message.type === "state") this.#learn(node, message.state);
       if (message.type !== "reply") return;
-      const { client, sequence, result, group } = message;
+      const { client, result, group } = message;
       const replica = this.#replicaOn(node, group);
-      const session = this.#sessions[Math.floor((client - this.#firstClient) / ranges)];
+      const index = Math.floor((client - this.#firstClient) / ranges);
+      const session = this.#sessions[index];
       if (session === undefined || replica < 0) return;
       if (
         links.traitorsAround(node) !== undefined &&
@@ -102,24 +127,23 @@ export class Sessions implements ClientHost {
       )
         return;
       this.#answering = { replica, group };
-      session.client.reply(sequence, result, this.#now, undefined, group, client % ranges);
+      this.#onReply(index, message);
     });
   }
 
   /**
-   * Submits an operation on one key of a range. Resolves to null if there is no reply by `deadline`, in ms. The operation may
+   * Submits an operation on one key of a range. Resolves to null if there is no reply by `deadline`, in ms, or if it has expired. The operation may
    * then have taken effect, or may do so later.
    */
-  submit(operation: Operation, home: ReplicaId, deadline: number, range: RangeId = 0): Promise<Answered | null> {
+  async submit(operation: Operation, home: ReplicaId, deadline: number, range: RangeId = 0): Promise<Answered | null> {
+    const renewals = this.#renewalsOf(range, home);
+    if (renewals.isOverdue && !isRepeatable(operation) && !(await renewals.untilRenewed(deadline))) return null;
     const idle = this.#idle[home]!;
     const session = idle.pop() ?? this.#newSession((number, index) => this.#clientOf(number, home, index));
-    const { client } = session;
-    return this.#run(session, idle, deadline, () =>
-      client instanceof RoutedClient ? client.submitTo(range, operation, this.#now) : client.submit(operation, this.#now),
-    );
+    return this.#run(session, idle, operation, deadline, range);
   }
 
-  /** Is like `submit`, for the manager's own keys. */
+  /** Is like `submit`, for a read of the manager's own keys. */
   submitToManager<Result = KeyResult>(operation: Operation, deadline: number): Promise<Answered<Result> | null> {
     const manager = this.#links.layout.manager!;
     const route = this.#routes[0]![manager]!;
@@ -132,7 +156,7 @@ export class Sessions implements ClientHost {
         client.session = new Numbering(number);
         return client;
       });
-    return this.#run(session, this.#idleOfManager, deadline, () => session.client.submit(operation, this.#now));
+    return this.#run(session, this.#idleOfManager, operation, deadline);
   }
 
   /** Returns the group that serves the range, as far as is known. */
@@ -150,11 +174,12 @@ export class Sessions implements ClientHost {
     return this.#links.isResponsive(this.#nodeOf(replica, group));
   }
 
-  send(to: ReplicaId, request: Request, index: number, group: GroupId): void {
+  send(to: ReplicaId, own: Request, index: number, group: GroupId): void {
     const links = this.#links;
+    const session = this.#sessions[index]!;
+    const request = own.read === undefined ? this.#withGeneration(own, session, group) : own;
     const traitors = links.traitorsAround(this.#nodeOf(to, group));
     if (traitors === undefined) return links.send(this.#nodeOf(to, group), { type: "request", group, request });
-    const session = this.#sessions[index]!;
     const { client, sequence } = request;
     if (!isAsked(session, request, group)) session.asked = { client, sequence, group, replies: new Agreeing(traitors) };
     for (const node of links.layout.groups[group]!.nodes) links.send(node, { type: "request", group, request });
@@ -178,11 +203,63 @@ export class Sessions implements ClientHost {
     _sent: Micros,
     index: number,
   ): void {
-    this.#sessions[index]!.settle!({ result, ...this.#answering });
+    this.#sessions[index]!.settle!(expiryIn(result) === null ? { result, ...this.#answering } : null);
   }
 
   failed(): void {
     // A client fails only after `giveUp`, and these clients are abandoned instead.
+  }
+
+  // --- Generations. ---
+
+  /** A shard is renewed from its first use on. A manager that does not order commands could not agree on generations. */
+  #renewalsOf(shard: ShardId, home: ReplicaId = 0): Renewals {
+    const known = this.#renewals.get(shard);
+    if (known !== undefined) return known;
+    const { env, layout, config } = this.#links;
+    const renewals = new Renewals(env, this.#generationLength);
+    this.#renewals.set(shard, renewals);
+    const isManager = shard === layout.ranges;
+    const submit = (renewal: Operation): Promise<Answered | null> => {
+      const deadline = env.now() + upkeepTimeout;
+      return isManager ? this.submitToManager(renewal, deadline) : this.submit(renewal, home, deadline, shard);
+    };
+    if (!isManager || config.manager!.orders !== false) env.soon(() => void renewals.run(submit));
+    return renewals;
+  }
+
+  #shardOf(client: number, group: GroupId): ShardId {
+    const { ranges, manager } = this.#links.layout;
+    return group === manager ? ranges : client % ranges;
+  }
+
+  /** All attempts at a request get the same number. */
+  #withGeneration(request: Request, { latest }: Session, group: GroupId): Request {
+    const { client, sequence: own, operation } = request;
+    const shard = this.#shardOf(client, group);
+    const before = latest.get(shard);
+    if (before?.own !== own) {
+      const sent = Math.max((before?.sent ?? -1) + 1, firstSequenceOf(this.#renewalsOf(shard).generation));
+      latest.set(shard, { own, sent, repeatable: isRepeatable(operation) ? request : null });
+    }
+    const sequence = latest.get(shard)!.sent;
+    return isRenewal(operation) ? { client, sequence, operation, exclusive: true } : { ...request, sequence };
+  }
+
+  #onReply(index: number, { client: number, sequence, result }: Reply): void {
+    const { replica, group } = this.#answering;
+    const { client, latest } = this.#sessions[index]!;
+    const shard = this.#shardOf(number, group);
+    // A read that bypasses the log has no generation.
+    if (sequence < 0) return client.reply(sequence, result, this.#now, undefined, group, shard);
+    const request = latest.get(shard);
+    if (request?.sent !== sequence) return;
+    const generation = result && expiryIn(result);
+    if (generation !== null) this.#renewalsOf(shard).reached(generation);
+    if (generation === null || request.repeatable === null)
+      return client.reply(request.own, result, this.#now, undefined, group, shard);
+    request.sent = Math.max(sequence + 1, firstSequenceOf(generation));
+    this.send(replica, request.repeatable, index, group);
   }
 
   // --- Helpers. ---
@@ -212,27 +289,32 @@ export class Sessions implements ClientHost {
   #run<Result>(
     session: Session,
     idle: Session[],
+    operation: Operation,
     deadline: number,
-    begin: () => void,
+    range: RangeId = 0,
   ): Promise<Answered<Result> | null> {
     return new Promise((resolve) => {
       const { env } = this.#links;
+      const { client } = session;
       const cancel = env.after(deadline - env.now(), () => {
-        session.client.abandon(this.#now);
+        client.abandon(this.#now);
         session.settle!(null);
       });
       session.settle = (answered) => {
         cancel();
-        idle.push(session);
+        const keptBytes = answered === null || client.session.sequence < 0 ? 0 : valueBytesOf(answered.result);
+        if (keptBytes <= maxKeptBytes || idle === this.#idleOfManager) idle.push(session);
+        else void this.#run(session, idle, release, env.now() + upkeepTimeout, range);
         resolve(answered as Answered<Result> | null);
       };
-      begin();
+      if (client instanceof RoutedClient) client.submitTo(range, operation, this.#now);
+      else client.submit(operation, this.#now);
     });
   }
 
   #newSession(create: (number: number, index: number) => Client): Session {
     const index = this.#sessions.length;
-    this.#sessions.push({ client: create(this.#firstClient + index * this.#links.layout.ranges, index) });
+    this.#sessions.push({ client: create(this.#firstClient + index * this.#links.layout.ranges, index), latest: new Map() });
     return this.#sessions[index]!;
   }
 
