@@ -1,4 +1,4 @@
-/** Mistakes in the state machine behind etcd's API: in leases (EL), in the history that watches read (EW), and in locks (EK). */
+/** Mistakes in the state machine behind etcd's API: in leases (EL), in the history that watches read (EW), in locks (EK), and in the quota (EQ). */
 import type { Mutant } from "./mutant.ts";
 
 const [state, revisions, execution] = ["state", "revisions", "execution"].map(
@@ -91,5 +91,21 @@ export const etcd: readonly Mutant[] = [
     execution,
     "orderOf(a[target], b[target])",
     "orderOf(a.modified, b.modified)",
+  ),
+  mutant("EQ-1", "the quota counts the deletions that a compaction keeps", state, "this.#version === 1", "true"),
+  mutant(
+    "EQ-2",
+    "those deletions count again after a snapshot",
+    revisions,
+    "    }\n    this.#measureUnreadable();",
+    "    }",
+  ),
+  mutant("EQ-3", "a full store refuses deletions", state, "({ version }) => version > 0", "() => true"),
+  mutant(
+    "EQ-4",
+    "a write takes effect although its response needs more room",
+    state,
+    "      store.rollBack();",
+    "      this.#commit();",
   ),
 ];

@@ -51,6 +51,8 @@ const conditions = fields({
   service: share,
   /** This share of the service's operations are those of etcd's API. */
   etcd: share,
+  /** Those calls have this quota in bytes, and little room for their responses. */
+  etcdQuota: whole,
   partitioning: allOf<Partitioning>({
     splits: z
       .array(z.string())

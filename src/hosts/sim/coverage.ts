@@ -38,6 +38,8 @@ const harnessStates = {
   "etcd lease expired": executes,
   "etcd lease renewed before its expiry": executes,
   "etcd lock passed on": executes,
+  "etcd quota exceeded": executes,
+  "etcd response that needs more room": executes,
   "etcd watch cancelled by a compaction": executes,
   "etcd watch resumed at another replica": executes,
   "etcd's state restored from a snapshot": ({ snapshots, registers }) => snapshots && !registers,

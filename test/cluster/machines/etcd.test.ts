@@ -4,20 +4,21 @@ import { expect, test } from "vitest";
 import { Reader, Writer } from "../../../src/sdk/core/bytes.ts";
 import { decode, encode } from "../../../src/sdk/core/codec.ts";
 import { writeOperation } from "../../../src/sdk/core/operation.ts";
-import { call, etcdKey, reply } from "../../../src/cluster/machines/etcd/calls.ts";
+import { call, callVersion, etcdKey, reply } from "../../../src/cluster/machines/etcd/calls.ts";
 import { etcdOf, ServiceMachine } from "../../../src/cluster/machines/service/machine.ts";
 import { seeds } from "../../support/tiers.ts";
 
 class Replica {
   machine = new ServiceMachine();
   quota = 2 ** 20;
+  version = callVersion;
 
   run(request) {
     const writer = new Writer();
     writeOperation(writer, {
       type: "swap",
       key: etcdKey,
-      value: encode(call, { quota: this.quota, requests: [request] }),
+      value: encode(call, { version: this.version, quota: this.quota, requests: [request] }),
     });
     const { value } = this.machine.apply(new Reader(writer.bytes, 0, writer.length), { accessed() {} });
     return decode(reply, value).responses[0];
@@ -126,4 +127,18 @@ test.each(seeds(3, 100))("snapshots change no answer, and compactions no later r
     expect(keysAt(restarted, past)).toEqual(states[past]);
   }
   expect(etcdOf(steady.machine).status.compacted).toBeGreaterThan(1);
+});
+
+test("deleting and compacting frees the quota, except for the calls in old journals", () => {
+  const replica = Object.assign(new Replica(), { quota: 1000, version: undefined });
+  for (const key of "abc") replica.run(put(key));
+  const { revision } = replica.run(remove("a", "z"));
+  replica.run({ type: "compact", revision });
+  replica.restart();
+  expect(replica.run(put("a"))).toEqual({ type: "error", name: "noSpace" });
+  replica.version = callVersion;
+  replica.run({ type: "disarm" });
+  expect(etcdOf(replica.machine).status).toMatchObject({ size: 0, isFull: false });
+  expect(replica.ask("events", { ...everything, first: revision }).events).toHaveLength(3);
+  expect(["a", "b", "c", "d"].map((key) => replica.run(put(key)).type)).toEqual(["put", "put", "put", "error"]);
 });

@@ -23,6 +23,8 @@ export interface StoreOptions extends Partial<Pick<GatewaySettings, "homes" | "i
   /** Each range retries a request for this many ms. */
   readonly timeout: number;
   readonly readBy?: ReadKind;
+  /** The length of a generation of sessions, in ms. `fuzz` shortens it. */
+  readonly generation?: number;
 }
 
 /** Without partitions, and for a request within one range, `after` may be a plain cursor. */
@@ -48,10 +50,11 @@ export class Store {
   readonly #timeout: number;
   readonly #env: GatewayEnv;
 
-  constructor(links: Links, { protocol, timeout, readBy = "log", homes = [], identifiesStore = true }: StoreOptions) {
+  constructor(links: Links, options: StoreOptions) {
+    const { protocol, timeout, readBy = "log", homes = [], identifiesStore = true, generation } = options;
     const { config, layout } = links;
     const witnesses = capabilitiesOf(protocol).witnesses(layout.groups[0]!.nodes.length, config.protocolOptions);
-    this.sessions = new Sessions(links, witnesses, readBy);
+    this.sessions = new Sessions(links, witnesses, readBy, generation);
     this.questions = new Questions(links);
     this.witnesses = witnesses;
     const transport = { links, sessions: this.sessions, questions: this.questions };
