@@ -108,11 +108,11 @@ export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTime
       async Alarm({ action }) {
         if (action === activateAlarm) throw new RpcError("unimplemented", "only the store raises alarms");
         const { revision, isFull } = await store.status();
-        return {
-          header: header(revision),
-          alarms: isFull && action === listAlarms ? [{ member: cluster.ownId, alarm: noSpace }] : [],
-        };
+        if (isFull && action !== listAlarms) await store.execute({ type: "disarm" });
+        return { header: header(revision), alarms: isFull ? [{ member: cluster.ownId, alarm: noSpace }] : [] };
       },
+      // A compaction has freed the memory already.
+      Defragment: () => Promise.resolve({}),
       async Status() {
         const latest = await Promise.race([
           store.status().catch(() => null),

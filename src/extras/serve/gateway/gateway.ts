@@ -37,6 +37,8 @@ const maxOpen = 2048;
  * for retries.
  */
 const maxAnswered = 32 * mebibyte;
+/** A command of a user's machine counts as the longest of the recent results, but at least as this many bytes. */
+const minResult = maxAnswered / 128;
 /** The gateway waits this many ms before it tries the next replica. */
 const pause = 50;
 /** A sequential read that can do without a quorum waits at most this many ms for one. */
@@ -98,6 +100,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
   #isRechecking = false;
   #open = 0;
   #turn = 0;
+  #expectedResult = minResult;
 
   constructor(range: RangeId, { links, sessions, questions }: Transport, settings: GatewaySettings) {
     super();
@@ -131,14 +134,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
       const before = this.#seen;
       const store = this.proposeIdentity();
       const operation = { type: "swap", key: serviceKey, value: encode(call, { ...asked, store }) } as const;
-      const answered = await this.#answers.spend(longestAnswerTo(asked), () => {
-        if (this.#env.now() >= deadline)
-          throw new Refusal(
-            "unavailable",
-            "earlier requests used up the timeout, and this one was not accepted; try again later",
-          );
-        return this.#sessions.submit(operation, home, deadline, this.#range);
-      });
+      const answered = await this.#answers.spend(longestAnswerTo(asked), () => this.#submitInTime(operation, home, deadline));
       if (answered === null) throw outcomeUnknown(this.noQuorum(this.#settings.timeout), asked.idempotency !== null);
       if (!answered.result.ok) return null;
       const outcome = decode(reply, answered.result.value!);
@@ -152,13 +148,28 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
   /** Submits a command of a user's machine, and returns its reply. Throws a `Refusal`. */
   callMachine(operation: Operation, replica?: ReplicaId): Promise<Uint8Array> {
     return this.admitted(async (deadline) => {
-      const answered = await this.#sessions.submit(operation, this.#home(replica), deadline);
+      const home = this.#home(replica);
+      const answered = await this.#answers.spend(
+        () => this.#expectedResult,
+        async () => {
+          const got = await this.#submitInTime(operation, home, deadline);
+          const bytes = Math.min(got?.result.value?.length ?? 0, maxAnswered);
+          this.#expectedResult = Math.max(minResult, bytes, Math.floor(0.95 * this.#expectedResult));
+          return got;
+        },
+      );
       if (answered !== null) return answered.result.value!;
       const reason = this.noQuorum(this.#settings.timeout);
       throw isReadOnly(operation)
         ? new Refusal("unavailable", `${reason}; try again later`)
         : new Refusal("outcome-unknown", `${reason}; the command may take effect or not`);
     });
+  }
+
+  /** Throws a `Refusal` if the request has waited beyond its deadline. */
+  #submitInTime(operation: Operation, home: ReplicaId, deadline: number): ReturnType<Sessions["submit"]> {
+    if (this.#links.env.now() < deadline) return this.#sessions.submit(operation, home, deadline, this.#range);
+    throw new Refusal("unavailable", "earlier requests used up the timeout, and this one was not accepted; try again later");
   }
 
   /** Sends a phase of a transaction whose part in this range is `part`. Returns null if there is no reply by `deadline`. */
