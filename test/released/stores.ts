@@ -50,10 +50,10 @@ const callEtcd = async (port: number, method: string, message: object) => {
  * Starts all nodes of the cluster in `folder` with the `Service` of some checkout. `send` takes the arguments of
  * `Service.ask`, or `["events", path, count]`, or `["etcd", method, message]`.
  */
-export const serve = async (Service, folder: string, withEtcd: boolean) => {
+export const serve = async (Service, folder: string, withEtcd: boolean, further: string[] = []) => {
   const port = await assignPorts(folder);
   const flags = ["--cluster", "cluster.yaml", "--id", "all", ...(withEtcd ? ["--etcd-listen", String(port)] : [])];
-  const service = await Service.start([...flags, "--timeout", "20s"], folder);
+  const service = await Service.start([...flags, ...further, "--timeout", "20s"], folder);
   const send = async ([method, path, body, headers]) => {
     if (method === "etcd") return callEtcd(port, path, body);
     if (method === "events") return service.events(path, body);

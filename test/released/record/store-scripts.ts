@@ -122,6 +122,21 @@ export const scripts = {
     },
   },
   etcd: { cluster: single, withEtcd: true, write: writeEtcd },
+  // Version 0.4.0 refuses the last put although the store is almost empty.
+  "full-etcd": {
+    cluster: single,
+    withEtcd: true,
+    flags: ["--etcd-quota", "1"],
+    async write({ send, keep }) {
+      const all = { key: btoa("\0"), end: btoa("\0") };
+      await send("etcd", "KV/Put", pair("k".repeat(600_000), ""));
+      await send("etcd", "KV/Compact", await send("etcd", "KV/DeleteRange", all));
+      await send("etcd", "KV/Put", pair("accepted", ""));
+      await send("etcd", "KV/Put", pair("refused", "v".repeat(600_000)));
+      await keep("etcd", "KV/Range", all);
+      await keep("GET", "/v1/kv?limit=1000");
+    },
+  },
   machine: {
     cluster: { ...single, machine: "./dice.mjs" },
     prepare: (folder: string) => writeFileSync(join(folder, "dice.mjs"), dice),

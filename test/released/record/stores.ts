@@ -29,9 +29,9 @@ const start = (folder: string, node: string) => {
   return () => (child.kill("SIGKILL"), once(child, "exit"));
 };
 
-const recordService = async (folder: string, { write, withEtcd = false }) => {
+const recordService = async (folder: string, { write, withEtcd = false, flags = [] }) => {
   const { Service } = await import(pathToFileURL(join(checkout, "test/support/service.ts")).href);
-  const { service, send } = await serve(Service, folder, withEtcd);
+  const { service, send } = await serve(Service, folder, withEtcd, flags);
   const told = [];
   const keep = async (...request) => {
     told.push({ request, response: await send(request) });

@@ -20,6 +20,7 @@ import {
 } from "../../../cluster/machines/service/calls.ts";
 import type { Call, Cursor, Latest, Reply } from "../../../cluster/machines/service/calls.ts";
 import type { Found, Query } from "../../../cluster/machines/service/state.ts";
+import { machineLimits } from "../../../cluster/machines/user/calls.ts";
 import type { Question } from "../../../hosts/runtime/node/gateway-handler.ts";
 import { Refusal } from "../refusal.ts";
 import { Budget } from "./budget.ts";
@@ -37,7 +38,7 @@ const maxOpen = 2048;
  * for retries.
  */
 const maxAnswered = 32 * mebibyte;
-/** A command of a user's machine counts as the longest of the recent results, but at least as this many bytes. */
+/** The result of a user's machine counts as at least this many bytes. */
 const minResult = maxAnswered / 128;
 /** The gateway waits this many ms before it tries the next replica. */
 const pause = 50;
@@ -100,7 +101,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
   #isRechecking = false;
   #open = 0;
   #turn = 0;
-  #expectedResult = minResult;
+  #expectedResult = machineLimits.resultBytes;
 
   constructor(range: RangeId, { links, sessions, questions }: Transport, settings: GatewaySettings) {
     super();
@@ -153,8 +154,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
         () => this.#expectedResult,
         async () => {
           const got = await this.#submitInTime(operation, home, deadline);
-          const bytes = Math.min(got?.result.value?.length ?? 0, maxAnswered);
-          this.#expectedResult = Math.max(minResult, bytes, Math.floor(0.95 * this.#expectedResult));
+          if (got !== null) this.#expectResultsLike(got.result.value!);
           return got;
         },
       );
@@ -166,9 +166,18 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
     });
   }
 
+  /**
+   * A machine's command cannot be undone if its result is too long, and the longest possible one would allow only four at a
+   * time. So the estimate begins there, and falls towards the real lengths while it makes commands wait.
+   */
+  #expectResultsLike({ length }: Uint8Array): void {
+    const factor = this.#open * this.#expectedResult > maxAnswered ? 0.8 : 1;
+    this.#expectedResult = Math.min(maxAnswered, Math.max(minResult, length, Math.floor(factor * this.#expectedResult)));
+  }
+
   /** Throws a `Refusal` if the request has waited beyond its deadline. */
   #submitInTime(operation: Operation, home: ReplicaId, deadline: number): ReturnType<Sessions["submit"]> {
-    if (this.#links.env.now() < deadline) return this.#sessions.submit(operation, home, deadline, this.#range);
+    if (this.#env.now() < deadline) return this.#sessions.submit(operation, home, deadline, this.#range);
     throw new Refusal("unavailable", "earlier requests used up the timeout, and this one was not accepted; try again later");
   }
 
