@@ -22,6 +22,7 @@ import { quorums } from "./quorums.ts";
 import { raft } from "./raft.ts";
 import { mutants as reads } from "./reads.ts";
 import { regressions } from "./regressions.ts";
+import { gateways } from "./gateways.ts";
 import { service } from "./service.ts";
 import { snapshots } from "./snapshots.ts";
 import { tempo } from "./tempo.ts";
@@ -37,6 +38,7 @@ export const mutants: readonly Mutant[] = [
   ...engine,
   ...batching,
   ...service,
+  ...gateways,
   ...etcd,
   ...partitions,
   ...transactions,

@@ -7,6 +7,7 @@ import type { Plan } from "../../bench/plan/planned.ts";
 import { loadProtocols, namedProtocols, withoutSettingsOf } from "../../bench/plan/protocols.ts";
 import type { KeptCase } from "../../extras/fuzz/case-file.ts";
 import { drawnSizes, modes, occasionalModes, type CaseLimits, type Mode } from "../../extras/fuzz/case.ts";
+import { allowsGateways } from "../../extras/fuzz/gateways/case.ts";
 import type { FuzzSettings } from "../../extras/fuzz/fuzz.ts";
 import { maxFuzzedPartitions } from "../../extras/fuzz/partitions.ts";
 import { limitsFor } from "../../extras/fuzz/sizes.ts";
@@ -201,6 +202,10 @@ const limitsOf = async (flags: Completed, plan: Plan): Promise<CaseLimits> => {
   if (limits.mode === "progress" && !allowsSteadyLoad(limits))
     throw new UsageError(
       "--mode progress: has a load of its own; allowed with up to 10 clients, and without partitions, transactions, --traitors, --duration and --commands",
+    );
+  if (limits.mode === "gateways" && !allowsGateways(limits))
+    throw new UsageError(
+      "--mode gateways: runs the service; allowed with a protocol that orders commands, and without --machine and local or snapshot reads",
     );
   return limits;
 };

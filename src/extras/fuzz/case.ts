@@ -19,8 +19,8 @@ import type { TransactionTimes } from "./transactions.ts";
  * In the mode `time`, simulated links, disks and clocks decide the next step. In `steps` it is drawn: see walked.ts.
  */
 export const modes = ["time", "steps"] as const;
-/** Only some seeds run in these, which simulate time too: see narrow.ts and steady.ts. */
-export const occasionalModes = ["narrow", "progress"] as const;
+/** Only some seeds run in these, which simulate time too: see narrow.ts, steady.ts and gateways/case.ts. */
+export const occasionalModes = ["narrow", "progress", "gateways"] as const;
 export type Mode = (typeof modes | typeof occasionalModes)[number];
 
 /** Overrides for what a seed draws. Flags set them, and shrinking tightens them. */

@@ -175,7 +175,7 @@ const ask = <K extends keyof Queries>(
   asked: Parameters<Queries[K]>[0],
 ): Answer<K>["found"] => (replica.answer({ name, asked } as Query) as Answer<K>).found;
 
-const isSame = (a: unknown, b: unknown): boolean => {
+export const isSame = (a: unknown, b: unknown): boolean => {
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b;
   if (a instanceof Uint8Array) return b instanceof Uint8Array && Buffer.compare(a, b) === 0;
   const names = Object.keys(a);

@@ -66,6 +66,7 @@ export const runKept = async (
 
 const modeOf = (kept: Kept): Mode => {
   if ("walk" in kept) return "steps";
+  if (kept.run.gateways !== undefined) return "gateways";
   return kept.run.steady !== undefined ? "progress" : kept.run.mbps !== undefined ? "narrow" : "time";
 };
 

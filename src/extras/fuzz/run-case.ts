@@ -74,6 +74,7 @@ export interface Subject {
 
 /** Limits each client's rate, so that a broken protocol which answers at once does not produce millions of commands. */
 const shortestTurn = 20 * millisecond;
+const turnBesideGateways = 400 * millisecond;
 
 /**
  * The checker gives up after a number of turns, not after a time, so that a seed has the same verdict on every machine.
@@ -85,9 +86,19 @@ const memory = 256 * 2 ** 20;
 /** Returns whether the case is one of the modes `narrow` and `progress`. */
 export const isStressed = ({ mbps, steady }: FuzzCase): boolean => mbps !== undefined || steady !== undefined;
 
-/** The same arguments always give the same outcome. */
-export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHooks = {}): CaseOutcome => {
-  const { mbps, steady } = fuzzCase;
+/** Runs a case without gateways. The same arguments always give the same outcome. */
+export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationHooks = {}): CaseOutcome => {
+  const run = prepareCase(subject, fuzzCase, hooks);
+  try {
+    return run.outcomeOf(simulate(run.settings, run.hooks));
+  } catch (error) {
+    return run.failureOf(error);
+  }
+};
+
+/** Returns what the simulator needs for a case, and the functions that check its result or its exception. */
+export const prepareCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHooks) => {
+  const { mbps, steady, gateways } = fuzzCase;
   const subject = steady === undefined ? given : { ...given, workload: steadyWorkload(steady), workloadOptions: {} };
   const { replicas, spares = 0, clients, commands, rttMs, jitter, sync, duration, seed, course, readBy } = fuzzCase;
   const { batch = 1, gather, pauses, shift = 0, interruption, service, partitioning } = fuzzCase;
@@ -97,7 +108,7 @@ export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHoo
   const drawn = toleratedIn(fuzzCase, protocol, options);
   const steps =
     readBy === "lease" ? drawn.map((step) => withinDrift(step, capabilitiesOf(protocol).drift(options))) : drawn;
-  const serviceHistory = service === undefined ? null : new ServiceHistory(coverage, readBy, seed);
+  const serviceHistory = (service ?? gateways) === undefined ? null : new ServiceHistory(coverage, readBy, seed);
   const history = serviceHistory ?? new RecordedHistory();
   const settings = {
     protocol,
@@ -129,7 +140,7 @@ export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHoo
     // A client that waits for a fault to pass also holds up those that want its locks.
     requestTimeout: fuzzCase.transactions === undefined ? 2 * second : second / 2,
     think: 0,
-    shortestTurn: steady?.interval ?? shortestTurn,
+    shortestTurn: steady?.interval ?? (gateways === undefined ? shortestTurn : turnBesideGateways),
     jitter,
     course,
     revision: fuzzCase.revision,
@@ -155,12 +166,7 @@ export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHoo
     const failures = all.filter((finding) => !remarks.includes(finding));
     return { findings: withMistakeFirst(subject, history, failures, seed), remarks };
   };
-  try {
-    const outcome = simulate(settings, {
-      ...(isStressed(fuzzCase) ? countingBytes(hooks, fuzzCase, checker) : hooks),
-      history,
-      coverage,
-    });
+  const outcomeOf = (outcome: SimulationOutcome): CaseOutcome => {
     const { violations, failed, unknown, settledAfter, faults, excluded, statuses, stalledGroup, moves } = outcome;
     countAbsentReads(history, coverage);
     const { findings, undecided } = historyFindings(subject, history, hooks.trace, fuzzCase);
@@ -203,7 +209,8 @@ export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHoo
       undecided: isLenient ? 0 : undecided,
       reached: coverage.counts,
     };
-  } catch (error) {
+  };
+  const failureOf = (error: unknown): CaseOutcome => {
     const detail = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     // A flood that is only a remark must not hide what went wrong before it.
     const findings: Finding[] =
@@ -222,7 +229,9 @@ export const runCase = (given: Subject, fuzzCase: FuzzCase, hooks: SimulationHoo
       undecided: 0,
       reached: coverage.counts,
     };
-  }
+  };
+  const counting = isStressed(fuzzCase) ? countingBytes(hooks, fuzzCase, checker) : hooks;
+  return { settings, hooks: { ...counting, history, coverage }, serviceHistory, outcomeOf, failureOf };
 };
 
 /** Adds hooks that feed the checker, and end the run before a protocol that keeps repeating long values fills the memory. */

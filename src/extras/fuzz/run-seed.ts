@@ -1,8 +1,15 @@
 /** Runs a seed in the mode that its limits name. */
-import type { CaseLimits } from "./case.ts";
+import type { SimulationHooks } from "../../hosts/sim/world.ts";
+import type { CaseLimits, FuzzCase } from "./case.ts";
 import { runCase, type CaseOutcome, type Subject } from "./run-case.ts";
 import { timedCaseOf } from "./timed.ts";
 import { walkSeed } from "./walked.ts";
 
-export const runSeed = (subject: Subject, seed: number, limits: CaseLimits): CaseOutcome =>
-  limits.mode === "steps" ? walkSeed(subject, seed, limits) : runCase(subject, timedCaseOf(subject, seed, limits));
+/** Only a case with gateways gives a promise. Their code is loaded when the first one needs it. */
+export const runTimed = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationHooks = {}): CaseOutcome | Promise<CaseOutcome> =>
+  fuzzCase.gateways === undefined
+    ? runCase(subject, fuzzCase, hooks)
+    : import("./gateways/run.ts").then(({ runWithGateways }) => runWithGateways(subject, fuzzCase, hooks));
+
+export const runSeed = (subject: Subject, seed: number, limits: CaseLimits): CaseOutcome | Promise<CaseOutcome> =>
+  limits.mode === "steps" ? walkSeed(subject, seed, limits) : runTimed(subject, timedCaseOf(subject, seed, limits));

@@ -11,6 +11,7 @@ import type { Interruption } from "../../hosts/sim/interruption.ts";
 import { latestRevision } from "../../hosts/sim/revisions.ts";
 import { fields } from "../../sdk/text/shaped.ts";
 import { step } from "../walk/step.ts";
+import { gatewayCount, gatewayFaultTypes } from "./gateways/case.ts";
 import type { Mix } from "./mix.ts";
 import { maxFuzzedPartitions } from "./partitions.ts";
 import type { SteadyLoad } from "./steady.ts";
@@ -98,6 +99,18 @@ export const timedCase = fields({
   mbps: count.positive().optional(),
   /** If this is set, it replaces the workload, and progress is checked while it goes on. */
   steady: allOf<SteadyLoad>({ valueBytes: whole.min(32).max(mebibyte), interval: whole.min(1) }).optional(),
+  /** If this is set, gateways run beside the workload's clients. Its times are in µs. */
+  gateways: fields({
+    api: z.enum(["rest", "etcd"]),
+    /** This is added to each trip between a gateway and a node. */
+    distance: whole,
+    timeout: whole.min(1),
+    /** Each gateway's time of day is this far ahead of the previous one's. */
+    skew: whole,
+    /** This is the length of a generation of sessions. */
+    generation: whole.min(1000),
+    faults: listOf(fields({ type: z.enum(gatewayFaultTypes), gateway: whole.lt(gatewayCount), at: whole, until: whole })),
+  }).optional(),
   /** The faults, followed by the steps that heal them. */
   steps: listOf(fields({ at: count, fault: fault })),
   // `SimulationSettings` describes the rest.

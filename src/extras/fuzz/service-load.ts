@@ -13,6 +13,8 @@ import type { EtcdModel } from "./etcd-model.ts";
 /** One run in this many has the service. */
 const rarity = 6;
 
+export const drawsService = (random: Random): boolean => random.below(rarity) === 0;
+
 /**
  * Draws these conditions, from a random stream that serves nothing else. `wanted` is `CaseLimits.service`. A protocol
  * with registers has no state machine.
@@ -22,7 +24,7 @@ export const serviceConditionsOf = (
   random: Random,
   wanted: boolean | undefined,
 ): Pick<Conditions, "service" | "etcd" | "etcdQuota"> => {
-  const [isDrawn, service] = [random.below(rarity) === 0, pick(random, [0.1, 0.4, 0.4, 0.8])];
+  const [isDrawn, service] = [drawsService(random), pick(random, [0.1, 0.4, 0.4, 0.8])];
   const etcd = pick(random, [undefined, 0.3, 0.7]);
   const etcdQuota = etcd && pick(random, [undefined, 3000, 6000]);
   return (wanted ?? isDrawn) && !capabilitiesOf(protocol).registers ? { service, etcd, etcdQuota } : {};

@@ -14,13 +14,13 @@ export interface Shrunk {
 type Draw = (limits: CaseLimits) => FuzzCase;
 
 /** Returns a finding only from the original checker, because another checker's would be another bug. */
-type Attempt = (fuzzCase: FuzzCase) => Finding | undefined;
+type Attempt = (fuzzCase: FuzzCase) => Finding | undefined | Promise<Finding | undefined>;
 
 /**
  * Tries fewer partitions, faults, clients, replicas and commands and a shorter load, as long as the same checker reports a
  * violation. `draw` returns the seed's case within the given limits.
  */
-export const shrink = (draw: Draw, given: CaseLimits, finding: Finding, attempt: Attempt): Shrunk => {
+export const shrink = async (draw: Draw, given: CaseLimits, finding: Finding, attempt: Attempt): Promise<Shrunk> => {
   const whole = draw(given);
   let best: Shrunk = {
     limits: {
@@ -30,18 +30,20 @@ export const shrink = (draw: Draw, given: CaseLimits, finding: Finding, attempt:
     fuzzCase: whole,
     finding,
   };
-  for (let next = firstThatFails(best, draw, attempt); next !== undefined; next = firstThatFails(best, draw, attempt))
+  for (;;) {
+    const next = await firstThatFails(best, draw, attempt);
+    if (next === undefined) return best;
     best = next;
-  return best;
+  }
 };
 
-const firstThatFails = (current: Shrunk, draw: Draw, attempt: Attempt): Shrunk | undefined => {
+const firstThatFails = async (current: Shrunk, draw: Draw, attempt: Attempt): Promise<Shrunk | undefined> => {
   for (const candidate of candidates(current)) {
     // A smaller cluster may have fewer faults, and `--faults` refuses an index that does not exist.
     const count = faultCountOf(current.fuzzCase.seed, candidate);
     const limits = { ...candidate, faults: candidate.faults!.filter((index) => index < count) };
     const fuzzCase = draw(limits);
-    const finding = attempt(fuzzCase);
+    const finding = await attempt(fuzzCase);
     if (finding !== undefined) return { limits, fuzzCase, finding };
   }
   return undefined;

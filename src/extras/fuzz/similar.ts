@@ -2,7 +2,8 @@
  * Searches runs that resemble a saved case. A protocol includes the library that it imports, so under another version
  * of paxbench it may send other messages, and miss the saved schedule although its bug is still there.
  */
-import { runCase, type CaseOutcome, type Subject } from "./run-case.ts";
+import type { CaseOutcome, Subject } from "./run-case.ts";
+import { runTimed } from "./run-seed.ts";
 import { limitsFor } from "./sizes.ts";
 import type { Kept } from "./task.ts";
 import { walkSeed } from "./walked.ts";
@@ -10,19 +11,19 @@ import { walkSeed } from "./walked.ts";
 const similarSeeds = 50;
 
 /** Returns the first similar run that fails the check `kind`. Another check would have found another bug. */
-export const similarFailure = (subject: Subject, kept: Kept, kind: string): Kept | null => {
+export const similarFailure = async (subject: Subject, kept: Kept, kind: string): Promise<Kept | null> => {
   for (let seed = 1; seed <= similarSeeds; seed++) {
-    const [similar, { findings }] = runSimilar(subject, kept, seed);
+    const [similar, { findings }] = await runSimilar(subject, kept, seed);
     if (findings.some((finding) => finding.kind === kind)) return similar;
   }
   return null;
 };
 
 /** A run in time keeps its faults. A walk's steps name messages, so it keeps only its cluster, options and kind of read. */
-const runSimilar = (subject: Subject, kept: Kept, seed: number): [Kept, CaseOutcome] => {
+const runSimilar = async (subject: Subject, kept: Kept, seed: number): Promise<[Kept, CaseOutcome]> => {
   if ("run" in kept) {
     const run = { ...kept.run, seed, course: undefined };
-    return [{ run }, runCase(subject, run)];
+    return [{ run }, await runTimed(subject, run)];
   }
   const { replicas, spares = 0, options, readBy = "log", partitioning, transactions, service } = kept.walk;
   const { protocol, typed = [] } = subject;

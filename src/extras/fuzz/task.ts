@@ -9,18 +9,19 @@ import { statesOf } from "../../hosts/sim/coverage.ts";
 import { latestRevision } from "../../hosts/sim/revisions.ts";
 import type { TracedRun } from "../../hosts/sim/trace.ts";
 import { modes, type CaseLimits, type FuzzCase } from "./case.ts";
+import { allowsGateways } from "./gateways/case.ts";
 import { statesFor } from "./machine.ts";
 import { hasPartitions, partitionsOf } from "./partitions.ts";
 import { RecordingTrace } from "./recording.ts";
 import { promisesProgress } from "./remarks.ts";
-import { runSeed } from "./run-seed.ts";
-import { isStressed, runCase, type CaseOutcome, type Finding, type Subject } from "./run-case.ts";
+import { runSeed, runTimed } from "./run-seed.ts";
+import { isStressed, type CaseOutcome, type Finding, type Subject } from "./run-case.ts";
 import type { Recording } from "./schema.ts";
 import { shrink } from "./shrink.ts";
 import { similarFailure } from "./similar.ts";
 import { allowsSteadyLoad } from "./steady.ts";
 import { remarksOf, tallyOf, type SeedRange } from "./tally.ts";
-import { timedCaseOf } from "./timed.ts";
+import { hasService, timedCaseOf } from "./timed.ts";
 import { addsTransactions, hasTransactions, partitionsWithTransactions } from "./transactions.ts";
 import { shrinkWalk, walkAgain, walkSeed, type WalkCase } from "./walked.ts";
 
@@ -95,7 +96,7 @@ export const trace = async ({ subject: spec, seed, limits, kept }: TraceTask): P
     return { ...outcome, seed, limits, run: taken.runOf(clients), kept: { walk: outcome.walk!, recording } };
   }
   const run = { ...given.run, revision };
-  const outcome = runCase({ ...subject, intercept }, given.run, {
+  const outcome = await runTimed({ ...subject, intercept }, given.run, {
     trace: taken,
     // Recorded delays would impose the queues of a faulty protocol on its fix.
     ...(!isStressed(run) && { course: (made) => void (run.course = made) }),
@@ -105,7 +106,7 @@ export const trace = async ({ subject: spec, seed, limits, kept }: TraceTask): P
 
 /** Traces a run that resembles `kept` and fails the check `kind`, if it finds one. */
 export const traceSimilar = async (task: TraceTask & { readonly kind: string }): Promise<Traced | null> => {
-  const kept = similarFailure(await subjectOf(task.subject), task.kept!, task.kind);
+  const kept = await similarFailure(await subjectOf(task.subject), task.kept!, task.kind);
   return kept && trace({ ...task, kept });
 };
 
@@ -135,13 +136,13 @@ export default async ({
     hasPartitions(given) || drawsPartitions(given),
     given.transactions !== undefined,
   );
-  const counted = (outcome: () => CaseOutcome): CaseOutcome => {
+  const counted = <T>(outcome: () => T): T => {
     Atomics.add(begun, 0, 1);
     return outcome();
   };
   /** Returns null if no checker has found anything. */
-  const failureOf = (seed: number, limits: CaseLimits, outcomes: CaseOutcome[]): Failure | null => {
-    const outcome = counted(() => runSeed(subject, seed, limits));
+  const failureOf = async (seed: number, limits: CaseLimits, outcomes: CaseOutcome[]): Promise<Failure | null> => {
+    const outcome = await counted(() => runSeed(subject, seed, limits));
     outcomes.push(outcome);
     const [first] = outcome.findings;
     if (first === undefined) return null;
@@ -155,25 +156,28 @@ export default async ({
         ...shrinkWalk(walk, first, (candidate) => sameOf(counted(() => walkAgain(subject, candidate)))),
       };
     const draw = (within: CaseLimits): FuzzCase => timedCaseOf(subject, seed, within);
-    const shrunk = shrink(draw, limits, first, (candidate) => sameOf(counted(() => runCase(subject, candidate))));
+    const shrunk = await shrink(draw, limits, first, async (candidate) => sameOf(await counted(() => runTimed(subject, candidate))));
     return { seed, finding: shrunk.finding, limits: shrunk.limits };
   };
-  return seeds.map((seed) => {
+  const ranges: SeedRange<Failure>[] = [];
+  for (const seed of seeds) {
     const outcomes: CaseOutcome[] = [];
     let failure: Failure | null = null;
     const runs = limitsOf(given, seed);
     for (const limits of runs) {
-      if (failure === null) failure = failureOf(seed, limits, outcomes);
+      if (failure === null) failure = await failureOf(seed, limits, outcomes);
       else Atomics.add(begun, 0, 1); // The watchdog finds a run by this count.
     }
     const remarks = outcomes.flatMap((outcome, run) => remarksOf(outcome, seed, runs[run]!.mode));
-    return { ...tallyOf(outcomes, statesFor(subject, states)), remarks, first: seed, failure, fatal: false };
-  });
+    ranges.push({ ...tallyOf(outcomes, statesFor(subject, states)), remarks, first: seed, failure, fatal: false });
+  }
+  return ranges;
 };
 
 /**
  * Returns the runs of a seed. Unless the limits say otherwise, it runs in both modes, some seeds again with partitions, and
- * others again with transactions. A few seeds also run in one of the occasional modes.
+ * others again with transactions. A few seeds also run in one of the occasional modes. If a seed has the service,
+ * `gateways` takes the place of `time`.
  */
 export const limitsOf = (given: CaseLimits, seed: number): CaseLimits[] => {
   if (given.mode === "progress") return [given];
@@ -181,7 +185,8 @@ export const limitsOf = (given: CaseLimits, seed: number): CaseLimits[] => {
   if (given.mode !== undefined) return runs;
   if (seed % occasion === 0) runs.push({ ...runs.at(-1), mode: "narrow" });
   if (seed % occasion === occasion - 1 && allowsSteadyLoad(given)) runs.push({ ...given, mode: "progress" });
-  return runs;
+  if (!allowsGateways(given) || !hasService(seed)) return runs;
+  return runs.map((run) => (run.mode === "time" && !hasTransactions(run) ? { ...run, mode: "gateways" } : run));
 };
 
 /** One seed in this many runs in each occasional mode. The number is odd, so that they meet partitions and transactions. */

@@ -7,28 +7,40 @@ import { createRandom, type Random } from "../../sdk/core/random.ts";
 import type { Interruption } from "../../hosts/sim/interruption.ts";
 import { caseOf, type CaseLimits, type FuzzCase } from "./case.ts";
 import { conditionsOf } from "./conditions.ts";
+import { gatewayFaultCount, gatewaysReadBy, withGateways } from "./gateways/case.ts";
 import { addedStepsOf, partitioned } from "./moves.ts";
 import { narrowed } from "./narrow.ts";
 import { hasPartitions } from "./partitions.ts";
 import type { Subject } from "./run-case.ts";
-import { serviceConditionsOf } from "./service-load.ts";
+import { drawsService, serviceConditionsOf } from "./service-load.ts";
 import { steadyCaseOf } from "./steady.ts";
 import { maxMisdeeds, withMisdeeds } from "./traitors.ts";
 import { hasTransactions, withTransactions } from "./transactions.ts";
 
 const variety = { options: 2 / 3, tries: 0.2, largerQuorums: 0.6, mix: 0.5, usualReads: 0.4 };
 
-/** The misdeeds of traitors have the last indexes among the faults, except for the slow replica of the mode `narrow`. */
+/** The misdeeds of traitors have the last indexes among the faults, except for those that the modes `narrow` and `gateways` add. */
 export const timedCaseOf = (subject: Subject, seed: number, limits: CaseLimits): FuzzCase => {
   if (limits.mode === "progress") return steadyCaseOf(subject, seed, limits);
   if (limits.mode === "narrow") {
     const hasSlowReplica = limits.faults?.includes(faultCountOf(seed, limits) - 1) !== false;
     return narrowed(subject, timedCaseOf(subject, seed, { ...limits, mode: "time" }), hasSlowReplica);
   }
+  if (limits.mode === "gateways") {
+    const inTime = { ...limits, mode: "time" } as const;
+    const [given, first] = [timedCaseOf(subject, seed, inTime), faultCountOf(seed, inTime)];
+    const readable = gatewaysReadBy(given.readBy) ? given : timedCaseOf(subject, seed, { ...inTime, readBy: "log" });
+    return withGateways(readable, (index) => limits.faults?.includes(first + index) !== false);
+  }
   const drawn = withoutTraitors(subject, seed, { ...limits, traitors: 0 });
   const count = faultCountOf(seed, { ...limits, traitors: 0 });
   return (limits.traitors ?? 0) === 0 ? drawn : withMisdeeds(subject, drawn, count, limits);
 };
+
+const serviceRandomOf = (seed: number): Random => createRandom(seed, "fuzz service");
+
+/** Returns whether the seed's runs in time have the service, unless limits or the protocol rule it out. */
+export const hasService = (seed: number): boolean => drawsService(serviceRandomOf(seed));
 
 const withoutTraitors = (subject: Subject, seed: number, limits: CaseLimits): FuzzCase => {
   const drawn = caseOf(seed, limits);
@@ -45,7 +57,7 @@ const withoutTraitors = (subject: Subject, seed: number, limits: CaseLimits): Fu
   const plain = {
     ...drawn,
     ...conditions,
-    ...serviceConditionsOf(subject.protocol, createRandom(seed, "fuzz service"), limits.service),
+    ...serviceConditionsOf(subject.protocol, serviceRandomOf(seed), limits.service),
     clients: limits.clients ?? (isCrowded ? crowd : drawn.clients),
     gather: conditions.batch === undefined ? undefined : gather,
     pauses,
@@ -70,6 +82,7 @@ const transacting = (subject: Subject, given: FuzzCase, limits: CaseLimits): Fuz
 /** Returns the number of faults that a seed draws. `CaseLimits.faults` refers to them by index. */
 export const faultCountOf = (seed: number, limits: CaseLimits): number => {
   if (limits.mode === "progress") return 1;
+  if (limits.mode === "gateways") return gatewayFaultCount + faultCountOf(seed, { ...limits, mode: "time" });
   if (limits.mode === "narrow") return 1 + faultCountOf(seed, { ...limits, mode: "time" });
   const whole = caseOf(seed, { ...limits, faults: undefined });
   const others = [interruptionOf(whole) !== undefined, hasTransactions(limits) && hasPartitions(limits)];

@@ -347,7 +347,7 @@ const fuzzCases = (
       const [[first], [remark]] = [findings, remarks];
       if (remark !== undefined) onRemark(`seed ${seed}, ${remark.kind}: ${remark.detail}`);
       if (first !== undefined) {
-        const { finding, limits: smallest } = shrink(draw, limits, first, attemptsAt(subject, first));
+        const { finding, limits: smallest } = await shrink(draw, limits, first, attemptsAt(subject, first));
         throw new Error(
           failureText(
             name,

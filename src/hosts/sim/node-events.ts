@@ -16,14 +16,16 @@ export const nodeEvent = {
   /** With `gather`, the collected requests are taken in, and are proposed a moment later. */
   gathered: 6,
   proposed: 7,
+  /** The payload is a function that gives the replica a message of a gateway. */
+  gateway: 8,
   // The remaining events concern all replicas of the node.
   /** The node's incarnation. */
-  synced: 8,
+  synced: 9,
   /** The peer, and 1 if the link is up. */
-  link: 9,
-  started: 10,
+  link: 10,
+  started: 11,
   /** The payload is an input for the node's agent. */
-  agent: 11,
+  agent: 12,
 } as const;
 
 const typeBits = 4;

@@ -22,7 +22,7 @@ import { Sender } from "./sender.ts";
 import { SimulatedAgent, type AgentInput } from "./simulated-agent.ts";
 import { SimulatedReplica } from "./simulated-replica.ts";
 import { Turn } from "./turn.ts";
-import type { World } from "./world.ts";
+import type { GatewayPort, World } from "./world.ts";
 
 export class SimulatedNode implements Actor {
   readonly id: NodeId;
@@ -43,12 +43,13 @@ export class SimulatedNode implements Actor {
   incarnation = 0;
   /** This is called before each message. If it returns true, a crash came first and the message is lost. */
   interrupts: ((sender: NodeId, type: number) => boolean) | null = null;
+  /** This is null without partitions. */
+  agent: Agent | null = null;
+  port: GatewayPort | null = null;
   readonly #world: World;
   readonly #inbox: Inbox;
   /** The link from each peer. */
   readonly #incoming: readonly (Link | undefined)[];
-  /** This is null without partitions. */
-  #agent: Agent | null = null;
   /** The crash that follows the step in which a replica becomes leader, and whether the current step is that one. */
   #crashAsLeader: (() => void) | null = null;
   #isCrashDue = false;
@@ -99,7 +100,7 @@ export class SimulatedNode implements Actor {
     this.up = true;
     this.#stepAll((replica, now) => replica.start(settings, now));
     if (this.up && this.turn !== null) this.#inbox.put(nodeEvent.started, 0, 0, null); // The start costs a turn.
-    if (this.up && layout.manager !== null) this.#agent = new SimulatedAgent(this.#world, this).agent;
+    if (this.up && layout.manager !== null) this.agent = new SimulatedAgent(this.#world, this).agent;
   }
 
   /** Gives the node's agent an input at that time, unless the node is down then. */
@@ -116,6 +117,8 @@ export class SimulatedNode implements Actor {
     this.disk.crash();
     this.#inbox.clear();
     this.turn?.abort();
+    this.port?.crashed();
+    this.port = null;
   }
 
   /** The work done so far, or null if work takes no time. */
@@ -219,7 +222,7 @@ export class SimulatedNode implements Actor {
   #take(kind: number, a: number, b: number, payload: unknown): void {
     const type = typeOfEvent(kind);
     if (type < nodeEvent.synced) return this.#step(this.byGroup[groupOfEvent(kind)]!, type, a, b, payload);
-    if (type === nodeEvent.agent) return (payload as AgentInput)(this.#agent!);
+    if (type === nodeEvent.agent) return (payload as AgentInput)(this.agent!);
     for (const replica of this.replicas) if (this.up) this.#step(replica, type, a, b, payload);
   }
 
@@ -254,6 +257,7 @@ export class SimulatedNode implements Actor {
   #endStep(replica: SimulatedReplica): void {
     replica.engine!.assertInvariants();
     replica.group.checks.assertedSteps++;
+    this.port?.stepped();
     if (this.turn !== null) return;
     if (this.#isCrashDue) return this.#crashAsLeader!();
     if (!this.journals) return;

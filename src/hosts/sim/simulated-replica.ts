@@ -14,7 +14,7 @@ import {
 import type { OperationResult } from "../../sdk/core/operation.ts";
 import type { Note, RoutingHint } from "../../sdk/core/protocol.ts";
 import { createRandom } from "../../sdk/core/random.ts";
-import { firstAgent } from "../../sdk/core/ranges.ts";
+import { firstAgent, firstGatewayClient } from "../../sdk/core/ranges.ts";
 import type { ReadKind, ResponseHeader } from "../../sdk/core/read-kind.ts";
 import { isEpoch, leaderHint } from "../../sdk/core/replies.ts";
 import type { Request } from "../../sdk/core/request.ts";
@@ -95,6 +95,9 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
         return this.#schedule(queue.now + (this.#world.settings.gather! >> 3), nodeEvent.proposed);
       case nodeEvent.proposed:
         return this.requests.propose(engine);
+      case nodeEvent.gateway:
+        (payload as () => void)();
+        return engine.propose();
       case nodeEvent.change:
         return engine.change(this.#operator, a, b as ReplicaSet, now);
       case nodeEvent.transfer:
@@ -120,8 +123,12 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
 
   sendReply(client: number, sequence: number, result: OperationResult | null, header?: ResponseHeader): void {
     if (client === this.#operator) this.#world.operators[this.group.id]!.replyFrom(this, sequence, result);
-    else if (client < firstAgent) this.#world.load.replyFrom(this, client, sequence, result, header);
-    else if (header?.vote === undefined) this.#replyToAgent(client, sequence, result); // Agents count no votes.
+    else if (client < firstGatewayClient) this.#world.load.replyFrom(this, client, sequence, result, header);
+    else if (header?.vote === undefined) {
+      // Gateways and agents count no votes.
+      if (client < firstAgent) this.node.port?.respond(this.group.id, { client, sequence, result });
+      else this.#replyToAgent(client, sequence, result);
+    }
   }
 
   // --- EngineHost ---

@@ -123,6 +123,18 @@ export const simulate = (settings: SimulationSettings, hooks: SimulationHooks = 
   }
 };
 
+/** A simulation whose caller does work of its own between events. It must have no warm-up, and must not be measured. */
+export interface SteppedSimulation {
+  readonly world: World;
+  /** Lets the next event happen. */
+  step(): void;
+  /** Runs the rest of the load, if any, and lets the cluster settle. */
+  finish(): SimulationOutcome;
+}
+
+export const beginSimulation = (settings: SimulationSettings, hooks: SimulationHooks): SteppedSimulation =>
+  new Simulation(settings, hooks).beginSteps();
+
 class Simulation implements World {
   readonly settings: SimulationSettings;
   readonly hooks: SimulationHooks;
@@ -173,7 +185,21 @@ class Simulation implements World {
   }
 
   run(): SimulationOutcome {
+    return this.#runFrom(this.#begin());
+  }
+
+  beginSteps(): SteppedSimulation {
+    const { queue, load, settings } = this;
     const begun = this.#begin();
+    queue.push(begun + settings.duration, { handle: () => load.generator.stop() }, 0);
+    const step = (): void => {
+      queue.run();
+      if (++this.#events % floodCheckInterval === 0) this.#watchForFloods(this.#events);
+    };
+    return { world: this, step, finish: () => this.#runFrom(begun) };
+  }
+
+  #runFrom(begun: Micros): SimulationOutcome {
     const warmedUp = this.#warmUp(begun);
     const opens = begun + warmedUp.took;
     const ends = opens + this.settings.duration;
@@ -188,7 +214,7 @@ class Simulation implements World {
     if (measured) this.recorder.close(closes);
     const usage = meter();
     this.#runUntil(ends);
-    const settledAfter = this.#drain(ends);
+    const settledAfter = this.#drain(Math.max(ends, this.queue.now));
     const { rejected: failed, open: unknown } = this.load.generator;
     this.#noteAcknowledgements();
     const { outcome: faults } = this.#faults;

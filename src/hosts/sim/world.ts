@@ -6,13 +6,14 @@ import type { Death } from "../../cluster/client/transactions/watcher.ts";
 import type { Writer } from "../../sdk/core/bytes.ts";
 import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
 import type { Protocol } from "../../sdk/core/protocol.ts";
+import type { Reply } from "../../sdk/core/replies.ts";
 import type { Workload } from "../../sdk/core/workload.ts";
 import type { GroupSteps } from "../../cluster/faults/group-steps.ts";
 import type { Moves } from "../../cluster/faults/moves.ts";
 import type { Recovery } from "../../cluster/faults/recovery.ts";
 import type { Scenario } from "../../cluster/faults/scenario.ts";
 import type { Layout } from "../../cluster/group/layout.ts";
-import type { NodeId } from "../../cluster/group/spec.ts";
+import type { GroupId, NodeId } from "../../cluster/group/spec.ts";
 import type { LeaderHistory } from "../../cluster/measure/leaders.ts";
 import type { Recorder } from "../../cluster/measure/recorder.ts";
 import type { Topology } from "../../cluster/network/topology.ts";
@@ -106,6 +107,14 @@ export interface SimulationHooks {
   course?(schedule: RecordedSchedule): void;
   /** A frame leaves for another node. */
   sent?(now: Micros, from: NodeId, to: NodeId, frame: Uint8Array): void;
+}
+
+/** Connects one incarnation of a node to the gateways of the service. */
+export interface GatewayPort {
+  respond(group: GroupId, reply: Reply): void;
+  /** A replica of the node has taken a step. */
+  stepped(): void;
+  crashed(): void;
 }
 
 /** The virtual time is `queue.now`. */

@@ -233,10 +233,10 @@ describe("checkers", () => {
 });
 
 describe("shrinking", () => {
-  it("ends with the least that still fails", () => {
+  it("ends with the least that still fails", async () => {
     const whole = caseOf(11, { replicas: 5, clients: 4 });
     const needed = whole.faults.length - 1;
-    const { limits, fuzzCase, finding } = shrink(
+    const { limits, fuzzCase, finding } = await shrink(
       (within) => caseOf(11, within),
       { replicas: 5, clients: 4 },
       { kind: "ledger", detail: "whole" },
@@ -250,8 +250,8 @@ describe("shrinking", () => {
     expect(caseOf(11, limits)).toEqual(fuzzCase);
   });
 
-  it("leaves each client as few commands and the load as little time as the failure needs", () => {
-    const { fuzzCase } = shrink(
+  it("leaves each client as few commands and the load as little time as the failure needs", async () => {
+    const { fuzzCase } = await shrink(
       (within) => caseOf(11, within),
       { replicas: 7, faults: [] },
       { kind: "ledger", detail: "whole" },
@@ -263,8 +263,8 @@ describe("shrinking", () => {
     expect(fuzzCase).toMatchObject({ replicas: 5, commands: 7, duration: 3 * second, clients: 1 });
   });
 
-  it("never keeps a case that passes", () => {
-    const { limits } = shrink(
+  it("never keeps a case that passes", async () => {
+    const { limits } = await shrink(
       (within) => caseOf(11, within),
       { duration: 8 * second },
       { kind: "ledger", detail: "only as it is" },

@@ -54,9 +54,9 @@ test("the layout is drawn unless it is given, and even the workload's three keys
   }
 });
 
-test("shrinking leads to two partitions on shared nodes, and to one move", () => {
+test("shrinking leads to two partitions on shared nodes, and to one move", async () => {
   const finding = { kind: "ledger", detail: "" } as const;
-  const { limits, fuzzCase } = shrink(draw, { partitions: 4, spread: true, managers: 5 }, finding, ({ steps }) =>
+  const { limits, fuzzCase } = await shrink(draw, { partitions: 4, spread: true, managers: 5 }, finding, ({ steps }) =>
     steps.some(({ fault }) => fault.type === "move") ? finding : undefined,
   );
   expect(fuzzCase.faults.map(({ fault }) => fault.type)).toEqual(["move"]);

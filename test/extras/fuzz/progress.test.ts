@@ -122,7 +122,7 @@ const attempt = (each: FuzzCase) => runCase(strict, each).findings.find(({ kind 
 
 test.runIf(isLong)("a failure shrinks, and its saved case replays it, but not for a fixed protocol", async () => {
   const draw = (within: CaseLimits) => timedCaseOf(strict, seed, within);
-  const shrunk = shrink(draw, limits, attempt(draw(limits))!, attempt);
+  const shrunk = await shrink(draw, limits, attempt(draw(limits))!, attempt);
   expect(shrunk.fuzzCase).toMatchObject({ replicas: 5, clients: 1 });
   const task = { subject: wasteful, seed, limits: shrunk.limits };
   const file = join(folder, "case.json");

@@ -54,7 +54,7 @@ test("times and the workload's options are drawn unless they are given", async (
   }
 });
 
-test("shrinking keeps the deaths of clients only if the failure needs them", () => {
+test("shrinking keeps the deaths of clients only if the failure needs them", async () => {
   const finding = { kind: "liveness", detail: "" } as const;
   const seed = firstSeeds(20).find((each) => timedCaseOf(raft, each, always).transactions.deaths > 0);
   const shrunk = (fails) =>
@@ -64,8 +64,8 @@ test("shrinking keeps the deaths of clients only if the failure needs them", () 
       finding,
       (each) => (each.partitioning && fails(each) ? finding : undefined),
     );
-  expect(shrunk(() => true).fuzzCase.transactions.deaths).toBe(0);
-  const { limits, fuzzCase } = shrunk(({ transactions }) => transactions.deaths > 0);
+  expect((await shrunk(() => true)).fuzzCase.transactions.deaths).toBe(0);
+  const { limits, fuzzCase } = await shrunk(({ transactions }) => transactions.deaths > 0);
   expect([fuzzCase.faults, limits.faults.length]).toEqual([[], 1]);
   expect(replayOf({ protocol: "raft", workload: "mixed", set: [] }, { seed, limits })).toContain("transactions=on");
 });

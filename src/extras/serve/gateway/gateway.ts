@@ -219,7 +219,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
   }
 
   /** Reads the latest cursor linearizably. Throws a `Refusal`. */
-  latest(): Promise<Cursor> {
+  latest(): Promise<Latest> {
     return this.admitted(() => this.#requireLatest(this.#home(), this.#settings.timeout, "try again later"));
   }
 

@@ -90,6 +90,11 @@ export class Store {
     if (this.ranges.length > 1) for (const range of this.ranges.keys()) void this.#transactions.sweep(range, signal);
   }
 
+  /** Throws a `Refusal` unless each range answers a linearizable read within `timeout` ms. */
+  async probe(timeout: number): Promise<void> {
+    await Promise.all(this.ranges.map((gateway) => gateway.probe(timeout)));
+  }
+
   /** A call within one range is a single command, unless it meets a lock. Throws a `Refusal`. */
   async call(asked: Call, replica?: ReplicaId): Promise<At<Outcome>> {
     const deadline = this.#env.now() + this.#timeout;

@@ -121,7 +121,7 @@ export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, 
   );
 
   // Health checks need no token, so concurrent ones share one read.
-  let probe: Promise<unknown> | null = null;
+  let probe: Promise<void> | null = null;
   api.add(
     {
       method: "get",
@@ -132,7 +132,7 @@ export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, 
       refusals: ["unavailable"],
     },
     async (c) => {
-      probe ??= Promise.all(store.ranges.map((gateway) => gateway.probe(probeTimeout))).finally(() => (probe = null));
+      probe ??= store.probe(probeTimeout).finally(() => (probe = null));
       await probe.catch((error: unknown) => {
         throw error instanceof Refusal ? new Refusal("unavailable", error.message, { healthy: false }) : error;
       });

@@ -1,0 +1,49 @@
+/**
+ * The mode `gateways` is a seed's run of the mode `time`, in which the service's requests pass through the gateways of
+ * `paxbench serve`. The workload's own clients go on beside them, at a lower rate.
+ */
+import { millisecond, second } from "../../../sdk/core/ids.ts";
+import { createRandom } from "../../../sdk/core/random.ts";
+import type { ReadKind } from "../../../sdk/core/read-kind.ts";
+import type { CaseLimits, FuzzCase } from "../case.ts";
+
+export type GatewaysCase = NonNullable<FuzzCase["gateways"]>;
+export type GatewayFault = GatewaysCase["faults"][number];
+
+export const gatewayCount = 2;
+export const gatewayFaultCount = 4;
+
+/**
+ * - `crash` ends a gateway, and a new one starts afterwards.
+ * - `disconnect` closes its connections.
+ * - `stall` holds back the messages on about half of its connections, so that requests arrive after their retries.
+ * - `backlog` makes the replicas see a full send buffer, so that they execute its requests and answer none of its questions.
+ */
+export const gatewayFaultTypes = ["crash", "disconnect", "stall", "backlog"] as const;
+
+export const gatewaysReadBy = (kind: ReadKind | undefined): boolean => kind !== "local" && kind !== "snapshot";
+
+export const allowsGateways = ({ service, readBy }: CaseLimits): boolean => service !== false && gatewaysReadBy(readBy);
+
+/** `keeps` says whether the limits keep the gateways' fault with that index. */
+export const withGateways = (given: FuzzCase, keeps: (index: number) => boolean): FuzzCase => {
+  const random = createRandom(given.seed, "fuzz gateways");
+  const pick = <T>(choices: readonly T[]): T => choices[random.below(choices.length)]!;
+  const end = given.duration - second;
+  const faults = Array.from({ length: gatewayFaultCount }, (): GatewayFault => {
+    const at = Math.floor(random.unit() * end);
+    const until = Math.min(end, at + random.below(pick([second, 5 * second])));
+    return { at, until, gateway: random.below(gatewayCount), type: pick(["crash", ...gatewayFaultTypes]) };
+  });
+  const distance = pick([0, 0, 0, 5, 350]) * millisecond;
+  const gateways = {
+    // etcd's API needs one order of all writes.
+    api: random.below(3) > 0 && given.partitioning === undefined ? ("etcd" as const) : ("rest" as const),
+    distance,
+    timeout: pick([3, 3, 10]) * second + 20 * distance,
+    skew: pick([0, 0, 100, 5000]) * millisecond,
+    generation: pick([200, 1000, 15_000, 15_000]) * millisecond,
+    faults: faults.filter((_, index) => keeps(index)),
+  };
+  return { ...given, service: 0, etcd: undefined, etcdQuota: undefined, gateways };
+};
