@@ -175,6 +175,14 @@ describe("a lock", () => {
   });
 });
 
+test("observers are refused when their copies of the leader's value are too large together", async () => {
+  const { a } = await newWorld();
+  const { signal } = new AbortController();
+  await a.elections.campaign("e", "1", new Uint8Array(2 ** 23), signal);
+  await a.elections.observe("e", signal).next();
+  await expect(a.elections.observe("e", signal).next()).rejects.toThrow("too many requests");
+});
+
 test("an observer of an election goes on after a compaction", async () => {
   const { a, b, write, unlock } = await newWorld();
   await b.lock("1").ended;
@@ -278,6 +286,22 @@ describe("a watch", () => {
     a.release();
     await Promise.all(asked);
     expect([watch.responses.at(-1), future.responses.length]).toEqual([{ header: 2, id: -1 }, 1]);
+  });
+
+  // Kubernetes infers this from the version 3.5.13.
+  test.each([
+    ["after the events that it has missed", "b", [[], [2], []]],
+    ["although it has never had an event", "~", [[], []]],
+  ])("that begins in the past is told the progress %s", async (_, key, expected) => {
+    const { a, write } = await newWorld();
+    await write(key, "~");
+    const { request, responses } = a.watch(2);
+    await request({ progress: {} });
+    expect(responses.map(({ events = [] }) => events.map(({ change }) => change.modified))).toEqual(expected);
+    expect(responses.at(-1)).toEqual({ header: 3, id: -1 });
+    await write("~");
+    await request({ progress: {} });
+    expect(responses.at(-1)).toEqual({ header: 4, id: -1 });
   });
 
   test("works after the store was lost, although another waits for a revision of the old one", async () => {

@@ -18,6 +18,12 @@ export const noLease = "0";
 /** One response has at most this many bytes of keys and values. The limit affects the outcome of calls, so journals depend on it. */
 export const maxResponseBytes = 64 * mebibyte;
 
+/**
+ * From version 2 of calls on, a request may visit this many keys, where each KiB of a key and its value counts as one more. That covers
+ * the largest store, but keeps a transaction of many scans from occupying all replicas for hours, and again at each replay.
+ */
+export const maxVisits = 4_000_000;
+
 /** One version of a key. A deletion has the `version` 0. */
 export const keyValue = struct({ key: text, value: bytes, created: uint, modified: uint, version: uint, lease: text });
 export type KeyValue = Infer<typeof keyValue>;
@@ -131,6 +137,7 @@ export const errors = {
   leaseNotFound: "requested lease not found",
   leaseExists: "lease already exists",
   responseTooLarge: "response is too large",
+  tooManyVisits: "request scans too many keys",
 } as const;
 export type ErrorName = keyof typeof errors;
 

@@ -2,7 +2,7 @@
  * Executes one operation of etcd's KV service (https://etcd.io/docs/v3.5/learning/api/). All its changes get one revision, and stay
  * pending until the caller commits them or rolls them back.
  */
-import { compareResults, compareTargets, maxResponseBytes, noLease, sortOrders, sortTargets } from "./calls.ts";
+import { compareResults, compareTargets, maxResponseBytes, maxVisits, noLease, sortOrders, sortTargets } from "./calls.ts";
 import type { Compare, ErrorName, KeyValue, Operation, OperationResponse, Range } from "./calls.ts";
 import type { Revisions } from "./revisions.ts";
 
@@ -33,11 +33,13 @@ export class Execution {
   readonly #leases: { has(id: string): boolean };
   /** The revision before the operation. */
   readonly #before: number;
+  #visitsLeft: number;
 
-  constructor(store: Revisions, leases: { has(id: string): boolean }) {
+  constructor(store: Revisions, leases: { has(id: string): boolean }, visits = maxVisits) {
     this.#store = store;
     this.#leases = leases;
     this.#before = store.revision;
+    this.#visitsLeft = visits;
   }
 
   /** Throws a `Failure`. */
@@ -48,7 +50,7 @@ export class Execution {
       case "put":
         return this.#put(operation);
       case "deleteRange": {
-        const found = [...this.#store.within(operation, this.#latest)];
+        const found = [...this.#store.within(operation, this.#latest, this.#visit)];
         for (const { key } of found) this.#store.add(deletionOf(key, this.#before + 1));
         const previous = operation.previous ? this.#returned(found) : [];
         return { type: "deleteRange", revision: this.#latest, deleted: found.length, previous };
@@ -76,7 +78,7 @@ export class Execution {
     const wanted = range.countOnly ? 0 : readsAll ? Infinity : limit + 1;
     const read: KeyValue[] = [];
     let count = 0;
-    for (const each of this.#store.within(range, revision || this.#latest)) if (count++ < wanted) read.push(each);
+    for (const each of this.#store.within(range, revision || this.#latest, this.#visit)) if (count++ < wanted) read.push(each);
     const passed = read.filter(
       ({ modified, created }) =>
         isBetween(modified, minModified, maxModified) && isBetween(created, minCreated, maxCreated),
@@ -114,7 +116,7 @@ export class Execution {
   /** Comparisons see the state before the request, also those of nested transactions. An absent key has no value. */
   #holds(compare: Compare): boolean {
     const [target, result] = [compareTargets[compare.target]!, compareResults[compare.result]!];
-    const found = [...this.#store.within(compare, this.#before)];
+    const found = [...this.#store.within(compare, this.#before, this.#visit)];
     if (found.length === 0 && target === "value") return false;
     return (found.length === 0 ? [deletionOf("", 0)] : found).every((each) => {
       const order =
@@ -122,6 +124,11 @@ export class Execution {
       return { equal: order === 0, notEqual: order !== 0, greater: order > 0, less: order < 0 }[result];
     });
   }
+
+  readonly #visit = (bytes: number): void => {
+    this.#visitsLeft -= 1 + Math.floor(bytes / 1024);
+    if (this.#visitsLeft < 0) throw new Failure("tooManyVisits");
+  };
 
   #returned(versions: KeyValue[]): KeyValue[] {
     for (const { key, value } of versions) this.responseBytes += bytesAroundKey + key.length + value.length;

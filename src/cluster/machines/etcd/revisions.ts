@@ -61,13 +61,14 @@ export class Revisions {
     return found?.version === 0 ? undefined : found;
   }
 
-  /** Yields the keys that were present at that revision, in ascending order. */
-  *within(span: Span, revision: number): Generator<KeyValue> {
+  /** Yields the keys that were present at that revision, in ascending order. `visit` also sees the absent keys on the way. */
+  *within(span: Span, revision: number, visit?: (bytes: number) => void): Generator<KeyValue> {
     const pageFrom = (first: string): string[] => (span.end === "" ? [first] : this.#index.from(first, pageSize));
     for (let page = pageFrom(span.key); ; page = pageFrom(`${page.at(-1)}\0`)) {
       for (const key of page) {
         if (!isWithin(span, key)) return;
         const found = this.at(key, revision);
+        visit?.(key.length + (found?.value.length ?? 0));
         if (found !== undefined) yield found;
       }
       if (page.length < pageSize) return;

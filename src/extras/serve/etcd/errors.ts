@@ -38,6 +38,7 @@ const codeOf: Readonly<Record<ErrorName, keyof typeof codes>> = {
   leaseNotFound: "notFound",
   leaseExists: "failedPrecondition",
   responseTooLarge: "resourceExhausted",
+  tooManyVisits: "resourceExhausted",
 };
 
 export const storeError = (name: ErrorName): RpcError => etcdError(codeOf[name], errors[name]);

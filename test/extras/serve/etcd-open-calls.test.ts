@@ -1,0 +1,65 @@
+/** The limits on the calls of etcd's port, on streams that the tests drive. */
+import { PassThrough } from "node:stream";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { OpenCalls } from "../../../src/extras/serve/etcd/open-calls.ts";
+
+const newPort = () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "setInterval", "clearInterval", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const calls = new OpenCalls({ calls: 8, requestBytes: 100_000, responseBytes: 100_000 });
+  const open = (session) => {
+    const stream = Object.assign(new PassThrough().on("error", () => {}), {
+      session,
+      respond: (headers) => (stream.refusal = decodeURI(headers["grpc-message"])),
+      close: () => stream.emit("close"),
+      receive: (bytes) => (stream.emit("data", Buffer.alloc(bytes)), stream),
+    });
+    return Object.assign(stream, { call: calls.find(calls.admit(stream, false)) });
+  };
+  return { calls, open, a: {}, b: {} };
+};
+
+const tooMany = "etcdserver: too many requests";
+
+test("a connection gets half of the calls that the others leave", () => {
+  const { open, a, b } = newPort();
+  const admitted = (session) => Array.from({ length: 10 }, () => open(session)).filter(({ call }) => call);
+  const first = admitted(a);
+  expect([first.length, admitted(b).length, open(b).refusal]).toEqual([4, 2, tooMany]);
+  for (const stream of first) stream.close();
+  expect(admitted(b)).toHaveLength(2);
+});
+
+test("a request counts from its first byte until it is handled, and small ones always pass", async () => {
+  const { open, a } = newPort();
+  const first = open(a).receive(49_005);
+  expect([first.refusal, open(a).receive(5000).refusal, open(a).receive(4000).refusal]).toEqual([undefined, tooMany, undefined]);
+  await first.call.handle(Buffer.alloc(49_000), async () => {});
+  expect(open(a).receive(40_000).refusal).toBeUndefined();
+});
+
+test("unread responses first make events wait, and then leave no room for large responses", async () => {
+  const { calls, open, a } = newPort();
+  const [slow, other, large] = [open(a).call, open(a).call, Buffer.alloc(30_000)];
+  const held = [slow.hold(large)];
+  const woken = vi.fn<() => void>();
+  void calls.roomFor(other).then(woken);
+  await vi.advanceTimersByTimeAsync(1000);
+  expect([woken.mock.calls.length, other.hasRoomFor(large)]).toEqual([0, true]);
+  held.push(slow.hold(large));
+  expect([other.hasRoomFor(large), other.hasRoomFor(Buffer.alloc(100))]).toEqual([false, true]);
+  for (const release of held) release();
+  await vi.advanceTimersByTimeAsync(1000);
+  expect([woken.mock.calls.length, other.hasRoomFor(large)]).toEqual([1, true]);
+});
+
+test("a call is reset only if it waits for its client, and room is short", () => {
+  const { open } = newPort();
+  const streams = [open({}).receive(30_000), open({}).receive(30_000), open({}), open({})];
+  void streams[0].call.handle(Buffer.alloc(0), () => new Promise(() => {}));
+  streams[2].call.hold(Buffer.alloc(30_000));
+  streams[3].call.hold(Buffer.alloc(5000));
+  const resetAfter = (ms) => (vi.advanceTimersByTime(ms), streams.map(({ destroyed }) => destroyed));
+  expect(resetAfter(14_000)).not.toContain(true);
+  expect(resetAfter(600_000)).toEqual([false, true, true, false]);
+});
