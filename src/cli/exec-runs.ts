@@ -90,7 +90,9 @@ export class NodeRuns {
   /** Returns a line for a failed run with restarts that the user has not asked for. The file may be just a log. */
   whyRestarted({ steps }: FaultyRun): string[] {
     if (this.#file === null || !steps.some(({ fault }) => fault.type === "restart")) return [];
-    return [`nodes are restarted because they write ${this.#file}; if they keep no state on disk, add --set restarts=false`];
+    return [
+      `nodes are restarted because they write ${this.#file}; if they keep no state on disk, add --set restarts=false`,
+    ];
   }
 
   /** Returns null if the run was interrupted. */

@@ -12,7 +12,12 @@ import { checkFailed } from "./show-results.ts";
 const stated = process.env["PAXBENCH_CORES"];
 const cores = stated ? wholeNumber("PAXBENCH_CORES", stated, 1, 4096) : usableCores();
 
-export const generatorsFor = (jobs: readonly Job[], folder: string, line: ProgressLine, signal: AbortSignal): Promise<number> => 
+export const generatorsFor = (
+  jobs: readonly Job[],
+  folder: string,
+  line: ProgressLine,
+  signal: AbortSignal,
+): Promise<number> =>
   chooseGenerators(jobs, cores, async (pilots) => {
     const results: RunResult[] = [];
     const hooks: ExperimentHooks = {

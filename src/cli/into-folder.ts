@@ -48,7 +48,9 @@ export const intoFolder = async (
     command.logToStderr(error.report);
     folder.writeResults();
     if (error.cause instanceof NodeFailure)
-      command.logToStderr(nodeFiles(folder.keepLogs(error.cause.logs), relative(process.cwd(), folder.path)).join("\n"));
+      command.logToStderr(
+        nodeFiles(folder.keepLogs(error.cause.logs), relative(process.cwd(), folder.path)).join("\n"),
+      );
   }
   line.clear();
 };

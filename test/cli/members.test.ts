@@ -155,7 +155,11 @@ describe("a mistake is one line", () => {
 
   it("arguments keep their order if one equals the value of a flag", async () => {
     const { replicas, ...cluster } = await clusterOf(3, 1, { partitions: 3 });
-    const file = written(folder, "order.yaml", { ...cluster, replicas: replicas.slice(1), manager: { replicas: [replicas[0]] } });
+    const file = written(folder, "order.yaml", {
+      ...cluster,
+      replicas: replicas.slice(1),
+      manager: { replicas: [replicas[0]] },
+    });
     const { stderr } = await paxbench("members", "--cluster", file, "--partition", "2", "replace", "2", "3");
     expect(stderr).toContain("members replace 2 3: allowed: replicas in 0..1");
   });

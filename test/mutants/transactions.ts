@@ -189,9 +189,16 @@ export const transactions: readonly Mutant[] = [
     "TX-18",
     "nobody removes the locks of a dead client",
     ["liveness"],
-    [{ file: coordinator, find: " || this.#isOverdue(other, now)", replace: "" }, { file: wait, find: " && !this.#isDead(since)", replace: "" }],
+    [
+      { file: coordinator, find: " || this.#isOverdue(other, now)", replace: "" },
+      { file: wait, find: " && !this.#isDead(since)", replace: "" },
+    ],
   ),
   mutant("TX-19", "a part keeps its vote although it has given way to an older transaction", inHistory, [
-    { file: coordinator, find: '"locked" ? undefined : reply', replace: '"locked" ? votes[ranges.indexOf(range)] : reply' },
+    {
+      file: coordinator,
+      find: '"locked" ? undefined : reply',
+      replace: '"locked" ? votes[ranges.indexOf(range)] : reply',
+    },
   ]),
 ];

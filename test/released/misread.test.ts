@@ -20,7 +20,10 @@ const withFreePorts = async (): Promise<string> => {
 
 test("its journals open with the unchanged file", async () => {
   const told = notices();
-  expect((await journalsIn(fixture)).config).toMatchObject({ name: "2024.1", partitioning: { splits: ["250", "500"] } });
+  expect((await journalsIn(fixture)).config).toMatchObject({
+    name: "2024.1",
+    partitioning: { splits: ["250", "500"] },
+  });
   expect(told).toEqual([expect.stringMatching(/00250 as 250.* keeps those values/)]);
 });
 

@@ -51,7 +51,10 @@ test("an automatic warm-up is extended likewise, and can be replayed", async () 
 });
 
 test("varied seeds meet the same moments as repeats", async () => {
-  const sweep = await planSweep({ flags: flagsOf(crash), typed: new Set(Object.keys(crash)), vary: ["seed=7,3,9,4,5"] }, ".");
+  const sweep = await planSweep(
+    { flags: flagsOf(crash), typed: new Set(Object.keys(crash)), vary: ["seed=7,3,9,4,5"] },
+    ".",
+  );
   const extras = sweepJobs(sweep).map(({ plan, run }) => extraWarmupOf(plan, run) / 1000);
   expect(extras).toEqual(omni.map(({ extraWarmupMs = 0 }) => extraWarmupMs));
 });

@@ -19,13 +19,18 @@ export const validate = (statement: Statement): void => {
   const needed = words
     .filter((word) => word.startsWith("?"))
     .reduce((highest, word) => (word === "?" ? highest + 1 : Math.max(highest, Number(word.slice(1)))), 0);
-  if (parameters.length < needed) throw new Error(`parameter ${parameters.length + 1} is missing; allowed: one value for each ?`);
+  if (parameters.length < needed)
+    throw new Error(`parameter ${parameters.length + 1} is missing; allowed: one value for each ?`);
   const unsafe = parameters.findIndex(isUnsafeInteger);
   if (unsafe >= 0)
-    throw new Error(`parameter ${unsafe + 1} is an integer beyond 2^53; allowed: its digits in quotes, with CAST(? AS INTEGER)`);
+    throw new Error(
+      `parameter ${unsafe + 1} is an integer beyond 2^53; allowed: its digits in quotes, with CAST(? AS INTEGER)`,
+    );
   const large = words.find((_, at) => overflows(words, at));
   if (large !== undefined)
-    throw new Error(`${large.slice(0, 40)} would be rounded; allowed: an integer of 64 bits, a text, or a number with a point`);
+    throw new Error(
+      `${large.slice(0, 40)} would be rounded; allowed: an integer of 64 bits, a text, or a number with a point`,
+    );
 };
 
 /** From 1e21 on, JSON has an exponent, so the number is taken for a REAL. */

@@ -69,7 +69,15 @@ export class EtcdMember implements Connection {
   }
 
   async status(): Promise<MemberStatus> {
-    const { header, version = "unknown", leader, raftTerm = 0, dbSize = 0, dbSizeQuota, implementation } = await this.rawStatus();
+    const {
+      header,
+      version = "unknown",
+      leader,
+      raftTerm = 0,
+      dbSize = 0,
+      dbSizeQuota,
+      implementation,
+    } = await this.rawStatus();
     const quota = (this.#quota ??= Number(dbSizeQuota) || (await this.#quotaInMetrics()));
     const space = { used: Number(dbSize), quota, freedBy: "etcdctl compact and etcdctl defrag" };
     // A negative quota means that there is none.

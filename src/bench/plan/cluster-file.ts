@@ -30,10 +30,12 @@ const address = z.string().transform((text, context): Address => {
 });
 
 /** Expands a number to a list of that length. */
-const counted = (max: number, listOf: (length: number) => unknown[]) => (given: unknown): unknown => {
-  const length = parseWhole(typedAs(given), 1, max);
-  return length === undefined ? given : listOf(length);
-};
+const counted =
+  (max: number, listOf: (length: number) => unknown[]) =>
+  (given: unknown): unknown => {
+    const length = parseWhole(typedAs(given), 1, max);
+    return length === undefined ? given : listOf(length);
+  };
 
 const partitionsAllowed = `allowed: a number in 1..${maxPartitions}, or a list of partitions`;
 

@@ -33,7 +33,9 @@ export const readingInUse = async (
   for (const isInUse of [hasJournal, isRunning]) {
     if (now !== null && (await isInUse(now))) return now;
     if (!(await isInUse(before))) continue;
-    notice(`${file}: this cluster began with a version that read ${changes}, and keeps those values; write them into the file`);
+    notice(
+      `${file}: this cluster began with a version that read ${changes}, and keeps those values; write them into the file`,
+    );
     return before;
   }
   if (now !== null)
@@ -51,7 +53,9 @@ const unlessRefused = (config: Promise<ClusterConfig>): Promise<ClusterConfig | 
 
 const changesOf = (written: unknown, former: unknown): string[] => {
   if (typeof written === "object" && written !== null)
-    return Object.entries(written).flatMap(([key, inner]) => changesOf(inner, (former as Record<string, unknown>)[key]));
+    return Object.entries(written).flatMap(([key, inner]) =>
+      changesOf(inner, (former as Record<string, unknown>)[key]),
+    );
   return written === former ? [] : [`${String(written)} as ${String(former)}`];
 };
 
@@ -64,4 +68,6 @@ const hasJournal = async (config: ClusterConfig): Promise<boolean> => {
 };
 
 const isRunning = async (config: ClusterConfig): Promise<boolean> =>
-  (await Promise.all(config.replicas.map((address, node) => probe(node, address, config, probeTimeout)))).includes(true);
+  (await Promise.all(config.replicas.map((address, node) => probe(node, address, config, probeTimeout)))).includes(
+    true,
+  );

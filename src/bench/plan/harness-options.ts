@@ -78,7 +78,12 @@ export const harnessOptions: Options<HarnessOptions> = {
     1024,
     "sim, with --costs: cores that replicas, clients and checker share; 0: each replica has one of its own, clients are free",
   ),
-  generators: wholeNumber(0, 0, maxGenerators, "inproc, tcp: load generators; 0: several if one is the limit and cores are free"),
+  generators: wholeNumber(
+    0,
+    0,
+    maxGenerators,
+    "inproc, tcp: load generators; 0: several if one is the limit and cores are free",
+  ),
   tuning: flag(true, "live runs: nodes get V8 options and a scheduling policy that suit them; off uses the defaults"),
   transactions: flag(false, "use two-phase commit even if a sample of the workload has no transaction across ranges"),
   epsilon: time(0, 10_000, "clocks are within this of the true time, and each write waits out that uncertainty"),

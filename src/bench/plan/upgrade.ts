@@ -81,13 +81,15 @@ export const askedFor = (plan: Plan): string => {
     setting.replace(/^(.*?)=(.*)$/, (_, key: string, text: string) => `${key}=${meaningOf(plan, key, text)}`),
   );
   const defaults: Readonly<Record<string, unknown>> = runDefaults;
-  const flags = Object.entries({ ...typed, set } satisfies RunFlags).map(([name, value]) => [name, typeof value === "string" ? meaningOf(plan, name, value) : value] as const).filter(
-    ([name, value]) =>
-      !["json", "chosen"].includes(name) &&
-      !isEmpty(value) &&
-      value !== defaults[name] &&
-      !(name === "warmup" && value === liveWarmup),
-  );
+  const flags = Object.entries({ ...typed, set } satisfies RunFlags)
+    .map(([name, value]) => [name, typeof value === "string" ? meaningOf(plan, name, value) : value] as const)
+    .filter(
+      ([name, value]) =>
+        !["json", "chosen"].includes(name) &&
+        !isEmpty(value) &&
+        value !== defaults[name] &&
+        !(name === "warmup" && value === liveWarmup),
+    );
   const plugins = protocols.filter((use) => builtInUrlOf("protocol", use) === undefined);
   const modules = [...plugins, workload].map(({ spec, name, url }) =>
     url.startsWith("file:") && /^(\.|\/|file:)/.test(spec) ? url : name,

@@ -84,9 +84,13 @@ export function unequalTuning(runs: readonly RunResult[]): string[] {
   const differs = (key: "scheduling" | "v8Options"): boolean =>
     transports.some((own) => distinct(own.flatMap(({ environment }) => environment[key] ?? [])).length > 1);
   // A point with few clients cannot use all generators of its sweep.
-  const chosen = runs.filter(({ simulated, external, nonDefault }) => !simulated && !external && !nonDefault?.["generators"]);
+  const chosen = runs.filter(
+    ({ simulated, external, nonDefault }) => !simulated && !external && !nonDefault?.["generators"],
+  );
   const loads = [...Map.groupBy(chosen, (run) => [run.transport, run.replicas, run.clientsPerSite].join()).values()];
-  const generatorsDiffer = loads.some((own) => distinct(own.map(({ environment }) => environment.generators)).length > 1);
+  const generatorsDiffer = loads.some(
+    (own) => distinct(own.map(({ environment }) => environment.generators)).length > 1,
+  );
   return [
     ...(generatorsDiffer ? ["the runs had different numbers of load generators"] : []),
     ...(differs("scheduling") ? ["some runs had batch scheduling and others did not"] : []),

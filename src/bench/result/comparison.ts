@@ -235,7 +235,8 @@ const compareMetrics = (
 
 const afterFaults = ({ name }: Metric, a: readonly RunResult[], b: readonly RunResult[]) => {
   // A site that wins every election on both sides favours neither.
-  const hasOneWinner = [a, b].every((runs) => winnersOf(runs).length === runs.length) && new Set(winnersOf([...a, ...b])).size === 1;
+  const hasOneWinner =
+    [a, b].every((runs) => winnersOf(runs).length === runs.length) && new Set(winnersOf([...a, ...b])).size === 1;
   const doubt = [a, b]
     .map((runs) => faultDoubtOf(runs, name === "longestStall"))
     .find((each) => each !== null && !(each === "sameWinner" && hasOneWinner));

@@ -61,7 +61,12 @@ const check = async (task: CheckTask, guarantee: Guarantee): Promise<CheckedHist
     transactions: (model: TransactionModel) => readTransactions(jsonLines, model),
   };
   const deadline = performance.now() + (of === null ? timeout : sampleTimeout);
-  const verdict = checkHistory(history, guarantee, { clock: () => performance.now(), deadline, memory }, { machine, callers });
+  const verdict = checkHistory(
+    history,
+    guarantee,
+    { clock: () => performance.now(), deadline, memory },
+    { machine, callers },
+  );
   const { examined, counts, witness, anomalies, exceptions = null } = verdict;
   const operations = of === null && witness === undefined ? [] : recorded!.operations;
   // A store with transactions is linearizable if and only if they are strictly serializable.

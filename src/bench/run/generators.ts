@@ -9,7 +9,11 @@ import type { Job } from "./job.ts";
 export type PilotRunner = (jobs: readonly Job[]) => Promise<readonly RunResult[] | null>;
 
 /** If the `cores` leave no room for a second generator, this runs nothing. */
-export const chooseGenerators = async (jobs: readonly Job[], cores: number, runPilots: PilotRunner): Promise<number> => {
+export const chooseGenerators = async (
+  jobs: readonly Job[],
+  cores: number,
+  runPilots: PilotRunner,
+): Promise<number> => {
   const live = jobs.filter(({ plan }) => plan.transport !== "sim");
   const plans = [...new Set(live.map(({ plan }) => plan))];
   if (plans.some((plan) => plan.harness.generators > 0 || obstacleOf(plan) !== null)) return 1;
@@ -36,7 +40,8 @@ export const withGenerators = <J extends Job>(jobs: readonly J[], chosen: number
     return generators === 1 ? job : { ...job, run: { ...job.run, generators } };
   });
 
-const countWithin = (plan: Plan, limit: number): number => generatorCounts(plan).findLast((count) => count <= limit) ?? 1;
+const countWithin = (plan: Plan, limit: number): number =>
+  generatorCounts(plan).findLast((count) => count <= limit) ?? 1;
 
 const loadOf = ({ plan }: Job): number => plan.openLoop?.rate ?? plan.clientsPerSite;
 
@@ -58,4 +63,5 @@ const pilotsOf = (jobs: readonly Job[]): Job[] =>
 const neededBy = ({ limit, work }: RunResult): number =>
   limit?.by === "generator" ? Math.max(2, work!.loads[0]!.cpu / Math.max(...work!.replicas.map(({ cpu }) => cpu))) : 1;
 
-const usedByOthers = ({ machine }: RunResult): number => (machine === null ? 0 : (machine.usedCores ?? 0) - machine.ownCores);
+const usedByOthers = ({ machine }: RunResult): number =>
+  machine === null ? 0 : (machine.usedCores ?? 0) - machine.ownCores;

@@ -124,7 +124,9 @@ const liveRunOf = (
     if (outcome.interrupted && !hasMeasured && outcome.violations.length === 0) throw new Interrupted();
     const sample = outcome.sample === "" ? null : { jsonLines: outcome.sample, callers };
     const history =
-      outcome.history === null ? null : await checkRecorded(plan, { jsonLines: outcome.history, callers }, sample, check);
+      outcome.history === null
+        ? null
+        : await checkRecorded(plan, { jsonLines: outcome.history, callers }, sample, check);
     return { ...outcome, history, replicasReported: false, work: null, machine: null, quota: outcome.machine.quota };
   };
   return { plan, run, scratch, signal, settings, hooks, checked };

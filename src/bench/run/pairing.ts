@@ -58,7 +58,10 @@ const comparisonsOf = (point: readonly Job[], limit: number): Comparison[] => {
   const protocol = plan.protocols[0]!;
   const own = point.find((job) => job.run.protocol === protocol);
   const others = point.filter((job) => job !== own);
-  const parts = Math.max(1, Math.ceil(others.length / Math.max(1, Math.floor(limit / memoryOf(plan, generatorsOf(plan, run))) - 1)));
+  const parts = Math.max(
+    1,
+    Math.ceil(others.length / Math.max(1, Math.floor(limit / memoryOf(plan, generatorsOf(plan, run))) - 1)),
+  );
   return Array.from({ length: parts }, (_, part) => ({
     baseline: own ?? { ...point[0]!, run: { ...run, protocol } },
     isReference: own === undefined || part > 0,

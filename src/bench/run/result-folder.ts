@@ -107,7 +107,12 @@ export class ResultFolder {
   }
 
   /** Writes the histograms and the history of run number `index`, and keeps the rest for `writeResults`. */
-  keep(index: number, result: RunResult, { recorder, history, programs }: Outcome, hasFailed = result.violations.length > 0): KeptRun {
+  keep(
+    index: number,
+    result: RunResult,
+    { recorder, history, programs }: Outcome,
+    hasFailed = result.violations.length > 0,
+  ): KeptRun {
     const histogramOf = (kind: LatencyKind): string => join("histograms", nameOf(index, result, `${kind}.hgrm`));
     const histograms = latencyKinds.map((kind) => ({ kind, text: distributionOf(recorder.latencies(kind)) }));
     // Derive the curves from the text, so that a later report shows the same.

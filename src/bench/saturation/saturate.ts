@@ -66,7 +66,12 @@ export const saturate = async (
       const { rate, extraWarmup } = next;
       const plan = allowingLatency(await planAt(flags, rate, cwd), latencyBoundOf(unloadedOf(taken, rate), rule));
       const attempt = taken.filter((step) => step.rate === rate).length;
-      jobs.push({ index: index++, plan, rate, run: { protocol, repeat: attempt, seed: plan.seed + attempt, extraWarmup } });
+      jobs.push({
+        index: index++,
+        plan,
+        rate,
+        run: { protocol, repeat: attempt, seed: plan.seed + attempt, extraWarmup },
+      });
     }
     if (jobs.length === 0) return true;
     const completed = await runJobs(jobs, (job, result, outcome) => {
@@ -113,7 +118,9 @@ const mustEnd = (steps: readonly Step[]): boolean =>
 
 /** Returns the run at the lowest rate that held, if that is below `rate`. */
 const unloadedOf = (steps: readonly Step[], rate: number): RunResult | null =>
-  counted(steps).filter((step) => step.held && step.rate < rate).toSorted((a, b) => a.rate - b.rate)[0]?.result ?? null;
+  counted(steps)
+    .filter((step) => step.held && step.rate < rate)
+    .toSorted((a, b) => a.rate - b.rate)[0]?.result ?? null;
 
 const kneeOf = (protocol: string, steps: readonly Step[], rule: Rule, search: Search): Knee => {
   const { held, broken } = boundsOf(counted(steps), search);

@@ -55,5 +55,7 @@ const campaignOf = (plan: SweepPlan): string =>
 /** Uses only base names, because the folder is untrusted input. Timelines are not copied but drawn again. */
 const filesOf = ({ result: { files } }: KeptRun): string[] => [
   ...Object.values(files!.histograms).map((file) => join("histograms", basename(file))),
-  ...[files!.history, files!.messages, files!.faults, ...(files!.stderr ?? [])].flatMap((file) => (file ? basename(file) : [])),
+  ...[files!.history, files!.messages, files!.faults, ...(files!.stderr ?? [])].flatMap((file) =>
+    file ? basename(file) : [],
+  ),
 ];

@@ -98,7 +98,11 @@ export const loadPlan = (spec: string): PlanFile => {
   return {
     name,
     summary,
-    run: Object.fromEntries(Object.entries(content.run).filter(([, value]) => value !== undefined).map(([key, value]) => [key, withPaths(key, value)])),
+    run: Object.fromEntries(
+      Object.entries(content.run)
+        .filter(([, value]) => value !== undefined)
+        .map(([key, value]) => [key, withPaths(key, value)]),
+    ),
     axes: Object.entries(varied).map(([key, texts]) => ({ key, texts: withPaths(key, texts) })),
     locationOf: (key) =>
       locationOf(

@@ -21,7 +21,10 @@ const builtInNames = new Map<string, () => readonly string[]>([
 /** Returns the value of a setting in the file `plan`, with any path in it as a flag would give it. */
 export const withPath = (plan: string, key: string, text: string): string => {
   if (key === "set")
-    return text.replace(/^(.*?)=(.*)$/, (_, name: string, value: string) => `${name}=${withPath(plan, optionOf(name), value)}`);
+    return text.replace(
+      /^(.*?)=(.*)$/,
+      (_, name: string, value: string) => `${name}=${withPath(plan, optionOf(name), value)}`,
+    );
   // A protocol may follow an alias, and a topology may precede the sites of its clients.
   const path = key === "protocol" ? /[^\s=,][^=,]*(?=,|$)/g : key === "topology" ? /^.+(?=@[^/]*$)|^.+/ : /^.+/;
   return text.replace(path, (typed) => besidePlan(plan, key.endsWith(".file") ? "file" : key, typed));

@@ -85,7 +85,9 @@ export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPl
 
 /** A name such as `01` labels its point as it was typed. */
 const variedOf = ({ varied, texts }: PointFlags, plan: Plan): Varied => {
-  const names = Object.entries(texts).filter(([key, text]) => text !== String(varied[key]) && takesAsName(plan, key, text));
+  const names = Object.entries(texts).filter(
+    ([key, text]) => text !== String(varied[key]) && takesAsName(plan, key, text),
+  );
   return { ...varied, ...Object.fromEntries(names) };
 };
 

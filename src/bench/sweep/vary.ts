@@ -117,7 +117,10 @@ const rangeOf = (text: string): readonly string[] | string | null => {
     return `allowed: ranges that rise, of at most ${inputLimits.runs} values`;
   // As in a shell, 01..12 keeps its zeros, because the values may be names.
   const width = decimals === 0 && from.startsWith("0") ? from.length : 0;
-  return Array.from({ length }, (_, index) => String((first + index * stride) / 10 ** decimals).padStart(width, "0") + unit);
+  return Array.from(
+    { length },
+    (_, index) => String((first + index * stride) / 10 ** decimals).padStart(width, "0") + unit,
+  );
 };
 
 /** A point's flags, and the values that distinguish it. */

@@ -7,7 +7,11 @@ import type { DescribedModel } from "./model.ts";
 import type { Placed, Witness } from "./witness.ts";
 
 /** Returns sentences that say which operation fits in no order, what contradicts it, and since when. */
-export const reasonOf = (witness: Witness<HistoryOperation>, model: DescribedModel<HistoryOperation>, callers?: Callers): string[] => {
+export const reasonOf = (
+  witness: Witness<HistoryOperation>,
+  model: DescribedModel<HistoryOperation>,
+  callers?: Callers,
+): string[] => {
   const { keys, exact, prefix, state, culprit } = witness;
   const name = `${describer(keys, model)(culprit)} (${locationOf(culprit, callers)})`;
   const last = beforeAnswer(culprit);
@@ -32,7 +36,8 @@ export const reasonOf = (witness: Witness<HistoryOperation>, model: DescribedMod
   ];
 };
 
-const locationOf = (operation: HistoryOperation, callers?: Callers): string => `${callerOf(operation, callers)}, lines ${lineSpan(operation)}`;
+const locationOf = (operation: HistoryOperation, callers?: Callers): string =>
+  `${callerOf(operation, callers)}, lines ${lineSpan(operation)}`;
 
 /** Says where in the order the culprit would have fitted, and why it cannot be there. */
 const sinceWhen = (

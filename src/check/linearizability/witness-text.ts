@@ -10,7 +10,11 @@ import type { Witness } from "./witness.ts";
 const shown = 10;
 
 /** Shows how far a valid order goes, how it ends, and what cannot follow. Operations are identified by their lines. */
-export const witnessText = (witness: Witness<HistoryOperation>, model: DescribedModel<HistoryOperation>, callers?: Callers): string => {
+export const witnessText = (
+  witness: Witness<HistoryOperation>,
+  model: DescribedModel<HistoryOperation>,
+  callers?: Callers,
+): string => {
   const { keys, prefix, state, culprit, cannotFollow, open, exact } = witness;
   const describe = describer(keys, model);
   const columns = (operation: HistoryOperation): string[] => [
@@ -31,14 +35,8 @@ export const witnessText = (witness: Witness<HistoryOperation>, model: Described
     `key ${name}: ${claim}`,
     section(end.length < prefix.length ? `order, the last ${end.length} of ${prefix.length}` : "order", placed),
     `state: ${model.describeState(state)}`,
-    section(
-      "cannot follow",
-      cannotFollow.map(columns),
-    ),
-    section(
-      "open at that line, could follow, but would not help",
-      open.map(columns),
-    ),
+    section("cannot follow", cannotFollow.map(columns)),
+    section("open at that line, could follow, but would not help", open.map(columns)),
   ]
     .filter((part) => part !== "")
     .join("\n\n");

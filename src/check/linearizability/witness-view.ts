@@ -51,7 +51,11 @@ export interface ViewedStep extends ViewedOperation {
   readonly state: string;
 }
 
-export const viewOf = (witness: Witness<HistoryOperation>, model: DescribedModel<HistoryOperation>, callers?: Callers): WitnessView => {
+export const viewOf = (
+  witness: Witness<HistoryOperation>,
+  model: DescribedModel<HistoryOperation>,
+  callers?: Callers,
+): WitnessView => {
   const { keys, exact, prefix, state, culprit, cannotFollow, open } = witness;
   const describe = describer(keys, model);
   const culpritStep = prefix.findIndex(({ operation }) => operation === culprit) + 1;

@@ -71,7 +71,9 @@ export default class Test extends Command {
     const seeds = isExec(spec) && metadata.flags["seeds"]?.setFromDefault === true ? 3 : seedsOf(flags.seeds);
     const options = Object.fromEntries(parseSettings(flags.set));
     const suite = isExec(spec)
-      ? await (await import("../exec-suite.ts")).nodeSuite(flags.protocol, flags.set, seeds, onRemark, onNote, flags.out)
+      ? await (
+          await import("../exec-suite.ts")
+        ).nodeSuite(flags.protocol, flags.set, seeds, onRemark, onNote, flags.out)
       : await (
           await import("../../extras/testing/suite.ts")
         ).protocolSuite(flags.protocol, { options, seeds, onRemark });
@@ -92,7 +94,13 @@ export default class Test extends Command {
       else if (remarks.length > 0) this.log(`! ${name}`);
       else if (!flags.quiet) this.log(note === undefined ? `✓ ${name}` : `✓ ${name}: ${note}`);
       for (const remark of remarks) this.log(`  ${remark}`);
-      cases.push({ name, passed: detail === null, detail, ...(remarks.length > 0 && { remarks }), ...(note !== undefined && { note }) });
+      cases.push({
+        name,
+        passed: detail === null,
+        detail,
+        ...(remarks.length > 0 && { remarks }),
+        ...(note !== undefined && { note }),
+      });
     }
     const failed = cases.filter(({ passed }) => !passed).length;
     const notRun = cases.filter(({ remarks }) => remarks?.[0]?.startsWith("not run")).length;

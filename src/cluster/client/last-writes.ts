@@ -152,7 +152,14 @@ export class LastWrites {
     const keys = new Map<string, EarlierWrite[] | null>();
     let room = maxSummaryBytes;
     for (const key of this.keys) {
-      const writes = this.#ownOf(key)?.map(({ client, operation, called, returned }) => ({ client, operation, called, calledAt: 0, returned, returnedAt: 0 }));
+      const writes = this.#ownOf(key)?.map(({ client, operation, called, returned }) => ({
+        client,
+        operation,
+        called,
+        calledAt: 0,
+        returned,
+        returnedAt: 0,
+      }));
       const bytes = writes?.reduce((sum, { operation }) => sum + lengthOf(operation) + writeOverhead, 0) ?? Infinity;
       keys.set(key, bytes <= room ? writes! : null);
       if (bytes <= room) room -= bytes;

@@ -69,7 +69,7 @@ export class Mover {
 
   *#complete(): Task {
     const range = this.#range;
-    for (let tried = 0; ; ) {
+    for (let tried = 0; ;) {
       const { owner, epoch, to, from } = (yield* this.#read()).map.ranges[range]!;
       if (to !== null) {
         // A copy fails only if the move is over, unless the manager has lost its journals. Repeating it would then never end.

@@ -29,7 +29,11 @@ const renewal = struct({ time: uint, seen: nullable(uint) });
 type Renewal = Infer<typeof renewal>;
 
 /** The request must be `exclusive`. Its result is the current generation. */
-export const renewalOf = (call: Renewal): Operation => ({ type: "swap", key: sessionsKey, value: encode(renewal, call) });
+export const renewalOf = (call: Renewal): Operation => ({
+  type: "swap",
+  key: sessionsKey,
+  value: encode(renewal, call),
+});
 
 export const isRenewal = (operation: Operation): boolean =>
   operation.type === "swap" && operation.key === sessionsKey && operation.value.length > 0;

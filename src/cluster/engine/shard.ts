@@ -236,7 +236,8 @@ export class Shard implements RequestExecutor, AccessListener {
         this.#sessions.record(this.#sessions.of(client), sequence, resultToKeep(client, result));
     }
     if (!replies) return;
-    if (this.#generations.hasExpired(client, sequence)) this.#replier.respond(client, sequence, this.#generations.expiry);
+    if (this.#generations.hasExpired(client, sequence))
+      this.#replier.respond(client, sequence, this.#generations.expiry);
     else this.#reply(client, sequence, this.#sessions.of(client));
   }
 

@@ -92,8 +92,12 @@ export const etcdOperationOf = (random: Random, known: Moment, value: Uint8Array
   if (random.below(6) === 0) return { type: "get", key: etcdKey };
   const requests = Array.from({ length: 1 + random.below(5) }, requestOf);
   const bounded = (operation: Request): Request =>
-    operation.type === "txn" || "previous" in operation ? { type: "bounded", room: random.below(400), operation } : operation;
+    operation.type === "txn" || "previous" in operation
+      ? { type: "bounded", room: random.below(400), operation }
+      : operation;
   const drawn =
-    quota === undefined ? { quota: ampleQuota, requests } : { version: callVersion, quota, requests: requests.map(bounded) };
+    quota === undefined
+      ? { quota: ampleQuota, requests }
+      : { version: callVersion, quota, requests: requests.map(bounded) };
   return { type: "swap", key: etcdKey, value: encode(call, drawn) };
 };

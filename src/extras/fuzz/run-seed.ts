@@ -6,7 +6,11 @@ import { timedCaseOf } from "./timed.ts";
 import { walkSeed } from "./walked.ts";
 
 /** Only a case with gateways gives a promise. Their code is loaded when the first one needs it. */
-export const runTimed = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationHooks = {}): CaseOutcome | Promise<CaseOutcome> =>
+export const runTimed = (
+  subject: Subject,
+  fuzzCase: FuzzCase,
+  hooks: SimulationHooks = {},
+): CaseOutcome | Promise<CaseOutcome> =>
   fuzzCase.gateways === undefined
     ? runCase(subject, fuzzCase, hooks)
     : import("./gateways/run.ts").then(({ runWithGateways }) => runWithGateways(subject, fuzzCase, hooks));

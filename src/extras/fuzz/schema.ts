@@ -109,7 +109,9 @@ export const timedCase = fields({
     skew: whole,
     /** This is the length of a generation of sessions. */
     generation: whole.min(1000),
-    faults: listOf(fields({ type: z.enum(gatewayFaultTypes), gateway: whole.lt(gatewayCount), at: whole, until: whole })),
+    faults: listOf(
+      fields({ type: z.enum(gatewayFaultTypes), gateway: whole.lt(gatewayCount), at: whole, until: whole }),
+    ),
   }).optional(),
   /** The faults, followed by the steps that heal them. */
   steps: listOf(fields({ at: count, fault: fault })),

@@ -14,5 +14,10 @@ export const sizesFor = (protocol: Protocol, options: object): number[] => {
 /** Returns the limits that follow from the protocol alone. */
 export const limitsFor = (protocol: Protocol, options: object): CaseLimits & { readonly sizes: readonly number[] } => {
   const { changesMembers, byzantine, registers } = capabilitiesOf(protocol);
-  return { sizes: sizesFor(protocol, options), changesMembers, ...(byzantine && { traitors: "tolerated" }), ...(registers && { service: false }) };
+  return {
+    sizes: sizesFor(protocol, options),
+    changesMembers,
+    ...(byzantine && { traitors: "tolerated" }),
+    ...(registers && { service: false }),
+  };
 };

@@ -156,7 +156,9 @@ export default async ({
         ...shrinkWalk(walk, first, (candidate) => sameOf(counted(() => walkAgain(subject, candidate)))),
       };
     const draw = (within: CaseLimits): FuzzCase => timedCaseOf(subject, seed, within);
-    const shrunk = await shrink(draw, limits, first, async (candidate) => sameOf(await counted(() => runTimed(subject, candidate))));
+    const shrunk = await shrink(draw, limits, first, async (candidate) =>
+      sameOf(await counted(() => runTimed(subject, candidate))),
+    );
     return { seed, finding: shrunk.finding, limits: shrunk.limits };
   };
   const ranges: SeedRange<Failure>[] = [];

@@ -85,7 +85,8 @@ const lastOfEachType = (messages: readonly LoggedMessage[]): LoggedMessage[] =>
     .slice(0, maxMessages / 2);
 
 /** Returns when the violation became visible. */
-export const failedAt = ({ cannotFollow: [culprit] }: WitnessView): Micros => (culprit!.returnedAt ?? culprit!.calledAt!) / 1000;
+export const failedAt = ({ cannotFollow: [culprit] }: WitnessView): Micros =>
+  (culprit!.returnedAt ?? culprit!.calledAt!) / 1000;
 
 /** `faults` count from the same moment as the log. Returns null if the log does not have that time. */
 export const diagramOf = (

@@ -37,11 +37,17 @@ export class ErrorLog {
   /** Returns the last lines, shortened, for an error message. Most runtimes print a long stack after the cause, so that is added. */
   get ending(): string[] {
     const text = Buffer.concat([...this.#head, ...this.#tail].slice(-4)).toString();
-    const lines = text.split("\n").filter((line) => line.trim() !== "").slice(-searchedLines);
+    const lines = text
+      .split("\n")
+      .filter((line) => line.trim() !== "")
+      .slice(-searchedLines);
     const cause = lines.findLastIndex((line) => likelyCause.test(line));
     const last = Math.max(0, lines.length - quotedLines);
     if (cause < 0 || cause >= last) return lines.slice(last).map(quote);
     // Rust has the message on the following line.
-    return lines.toSpliced(cause + 2, last - cause - 2, ...(last > cause + 2 ? ["…"] : [])).slice(cause).map(quote);
+    return lines
+      .toSpliced(cause + 2, last - cause - 2, ...(last > cause + 2 ? ["…"] : []))
+      .slice(cause)
+      .map(quote);
   }
 }

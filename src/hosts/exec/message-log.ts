@@ -53,7 +53,8 @@ export class MessageLog {
     this.#sites.set(from.name, from.site);
     if (sentAt < this.#span.from) this.#span.from = sentAt;
     if (at > this.#span.until) this.#span.until = at;
-    const content = line.length > maxLine ? `"beginning":${JSON.stringify(line.slice(0, maxLine))}` : `"message":${line.trimEnd()}`;
+    const content =
+      line.length > maxLine ? `"beginning":${JSON.stringify(line.slice(0, maxLine))}` : `"message":${line.trimEnd()}`;
     this.#text += `{"from":"${from.name}","to":"${to.name}","sentAt":${sentAt},"at":${at},"arrived":${hasArrived},${content}}\n`;
     if (this.#text.length >= blockLength) this.#flush();
   }
@@ -107,7 +108,8 @@ export class MessageLog {
   }
 
   #parse(text: string): LoggedMessage {
-    const [, from, to, sentAt, at, hasArrived, field, line] = /^\{"from":"(.*?)","to":"(.*?)","sentAt":(\d+),"at":(\d+),"arrived":(\w+),"(\w+)":(.*)\}$/s.exec(text)!;
+    const [, from, to, sentAt, at, hasArrived, field, line] =
+      /^\{"from":"(.*?)","to":"(.*?)","sentAt":(\d+),"at":(\d+),"arrived":(\w+),"(\w+)":(.*)\}$/s.exec(text)!;
     const party = (name: string): Party => ({ name, site: this.#sites.get(name) ?? 0 });
     return {
       from: party(from!),

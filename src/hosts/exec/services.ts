@@ -15,7 +15,8 @@ const services: Readonly<Record<string, (random: Random) => Service>> = {
   "lin-tso": () => {
     let next = 0;
     return {
-      call: (_, { type }) => (type === "ts" ? { type: "ts_ok", ts: next++ } : failure(errorCodes.notSupported, "allowed: ts")),
+      call: (_, { type }) =>
+        type === "ts" ? { type: "ts_ok", ts: next++ } : failure(errorCodes.notSupported, "allowed: ts"),
     };
   },
 };

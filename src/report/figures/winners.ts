@@ -185,7 +185,10 @@ function explanations(cells: readonly Cell[], { runs }: Setting, { paper }: Medi
     ...ifAny(({ margin }) => margin !== null, "Numbers compare the winners with the next best."),
     ...ifAny(({ excluded }) => excluded.length > 0, "* Overloaded or failed protocols are left out."),
     ...ifAny(({ limited }) => limited, "† Limited by the load generator."),
-    ...ifAny(({ kind, isUndecided }) => kind === "tie" && isUndecided, "~ Not decided: chance may explain the difference."),
+    ...ifAny(
+      ({ kind, isUndecided }) => kind === "tie" && isUndecided,
+      "~ Not decided: chance may explain the difference.",
+    ),
     ...ifAny(({ kind }) => kind === "unranked", "? Runs are missing, or too few to rank."),
     ...(paper && runs.some(({ simulated }) => simulated) ? ["Results are simulated."] : []),
   ];

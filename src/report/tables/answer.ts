@@ -69,7 +69,12 @@ function tally(metrics: readonly Metric[], points: readonly Point[], notes: read
   const rows = metrics.flatMap((metric) =>
     leads(metric, points, true)
       .toSorted((a, b) => b.points.length - a.points.length)
-      .map((lead, index) => [index === 0 ? metric.noun : "", `${lead.points.length} of ${points.length} points`, lead.who, lead.briefMargin]),
+      .map((lead, index) => [
+        index === 0 ? metric.noun : "",
+        `${lead.points.length} of ${points.length} points`,
+        lead.who,
+        lead.briefMargin,
+      ]),
   );
   const more = "the sentences have the details and the crossings";
   return { ...answerOf(["measure", "at", "ahead", "margin"], rows, [more, ...notes]), isSwept: true };

@@ -74,7 +74,8 @@ const steps = (runs: readonly RunResult[], knees: readonly Knee[]): string => {
         ...measured(run),
         ...(live ? [busiest(run, "load"), busiest(run, "replica")] : []),
         ...(limited ? [limitCell([run])] : []),
-        (broke === null ? "✓" : `${hadAccident(run) ? "?" : "✗"} ${broke}`) + (run.extraWarmupMs ? ` (after ${figure(run.warmupMs / 1000)} s of warm-up)` : ""),
+        (broke === null ? "✓" : `${hadAccident(run) ? "?" : "✗"} ${broke}`) +
+          (run.extraWarmupMs ? ` (after ${figure(run.warmupMs / 1000)} s of warm-up)` : ""),
       ]),
   );
   return table(header, rows, 2);

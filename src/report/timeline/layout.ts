@@ -56,7 +56,12 @@ export interface FaultBar {
 export interface Layout {
   readonly faults: readonly FaultBar[];
   readonly width: number;
-  readonly rows: readonly { readonly process: number; readonly name: string; readonly lanes: number; readonly bars: readonly Bar[] }[];
+  readonly rows: readonly {
+    readonly process: number;
+    readonly name: string;
+    readonly lanes: number;
+    readonly bars: readonly Bar[];
+  }[];
   readonly segments: readonly Segment[];
   /** The calls and returns in the order of lines, with their recorded times in ns. */
   readonly events: readonly { readonly line: number; readonly time: number | null; readonly x: number }[];

@@ -73,7 +73,13 @@ const maxRepliesBytes = 2 ** 15;
  * Writes the same bytes as `writeReply` would for the rows from `first` on, and returns the first row that is left. With a
  * `position`, each reply has a header.
  */
-export const writeReplies = (writer: Writer, table: RequestTable, first: number, position: number | null, count = table.count): number => {
+export const writeReplies = (
+  writer: Writer,
+  table: RequestTable,
+  first: number,
+  position: number | null,
+  count = table.count,
+): number => {
   const { bytes: requests, starts, sequenceEnds, gets, found, valueStarts, valueLengths, versions } = table;
   const bits = kind.answered | (position === null ? 0 : kind.header) | (table.bypassesLog ? kind.negative : 0);
   const full = writer.length + maxRepliesBytes;

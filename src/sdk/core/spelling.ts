@@ -29,7 +29,8 @@ export const parseNumber = (text: string): number | undefined => {
   return plain === "" || Number.isNaN(Number(plain)) ? undefined : Number(plain);
 };
 
-const significantDigits = (text: string): string => /[1-9](?:\d*[1-9])?/.exec(text.replaceAll(/e.*|\D/gi, ""))?.[0] ?? "";
+const significantDigits = (text: string): string =>
+  /[1-9](?:\d*[1-9])?/.exec(text.replaceAll(/e.*|\D/gi, ""))?.[0] ?? "";
 
 /**
  * Returns whether `number`, which was parsed from the decimal `text`, has lost any of its digits. A fraction may have more
@@ -62,7 +63,8 @@ export const parseList = (text: string): string[] => text.split(",").map((part) 
 
 /** Returns an error message if two items of a list look like one number, as in `1,024` or `0,05`, and otherwise null. */
 export const ambiguityIn = (items: readonly string[]): string | null => {
-  const [number] = /(?<=^|,|\.\.|:)[+-]?(?:[1-9]\d{0,2},0\d\d|\d,0\d+)(?!\d)/.exec(items.map((item) => item.trim()).join()) ?? [];
+  const [number] =
+    /(?<=^|,|\.\.|:)[+-]?(?:[1-9]\d{0,2},0\d\d|\d,0\d+)(?!\d)/.exec(items.map((item) => item.trim()).join()) ?? [];
   return number === undefined
     ? null
     : `${excerpt(number)} may be one number or two; allowed: commas only between values, and no leading zeros`;

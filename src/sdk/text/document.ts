@@ -44,7 +44,9 @@ export const asParsed: Reading = (value) => value;
 export const inOrder = <T>(entries: Iterable<readonly [string, T]>): Record<string, T> => {
   const map = new Map(entries);
   const [mapping, keys] = [Object.fromEntries(map), [...map.keys()]];
-  return Object.keys(mapping).every((key, at) => key === keys[at]) ? mapping : new Proxy(mapping, { ownKeys: () => keys });
+  return Object.keys(mapping).every((key, at) => key === keys[at])
+    ? mapping
+    : new Proxy(mapping, { ownKeys: () => keys });
 };
 
 /** `file` is only used in messages. Throws a `UsageError` for a syntax error. */
@@ -207,7 +209,8 @@ const parsedYaml = (text: string, reading: Reading): Parsed | SyntaxProblem => {
 
 /** Each use of an alias gets a copy, because two fields may read the same scalar as different types. */
 const withoutMaps = (value: unknown): unknown => {
-  if (value instanceof Map) return inOrder(Array.from(value, ([key, inner]) => [String(key), withoutMaps(inner)] as const));
+  if (value instanceof Map)
+    return inOrder(Array.from(value, ([key, inner]) => [String(key), withoutMaps(inner)] as const));
   return Array.isArray(value) ? value.map(withoutMaps) : value;
 };
 

@@ -26,7 +26,8 @@ export const utf16Of = (file: string, first: Buffer): "utf-16le" | "utf-16be" | 
   const other = noText.find(([magic]) => start.replace(/^BZh\d/, "BZh9").startsWith(magic));
   if (other !== undefined) throw new UsageError(`${file}: is ${other[1]}`);
   const order = byteOrderOf(start);
-  if (order === null && start.includes("\0")) throw new UsageError(`${file}: has zero bytes; allowed: text, in UTF-8 or UTF-16`);
+  if (order === null && start.includes("\0"))
+    throw new UsageError(`${file}: has zero bytes; allowed: text, in UTF-8 or UTF-16`);
   return order;
 };
 

@@ -3,7 +3,15 @@ import { z } from "zod";
 import { didYouMean } from "./did-you-mean.ts";
 import { UsageError } from "../core/errors.ts";
 import { inputLimits } from "../core/limits.ts";
-import { excerpt, onOneLine, parseBoolean, parseNumber, parseWhole, punctuationHint, spelled } from "../core/spelling.ts";
+import {
+  excerpt,
+  onOneLine,
+  parseBoolean,
+  parseNumber,
+  parseWhole,
+  punctuationHint,
+  spelled,
+} from "../core/spelling.ts";
 import { documentOf, type Document, type Path } from "./document.ts";
 import { readTyped } from "./file.ts";
 
@@ -101,9 +109,11 @@ const refuseInexactIntegers = (
   if (doubtful.length === 0) return;
   for (const { set } of doubtful) set(0.5);
   const integers = new Set(
-    shape.safeParse(content).error?.issues.flatMap((issue) =>
-      issue.code === "invalid_type" && issue.expected === "int" ? issue.path.join(".") : [],
-    ),
+    shape
+      .safeParse(content)
+      .error?.issues.flatMap((issue) =>
+        issue.code === "invalid_type" && issue.expected === "int" ? issue.path.join(".") : [],
+      ),
   );
   for (const { text, set } of doubtful) set(text);
   for (const { path, text } of doubtful)

@@ -53,7 +53,11 @@ test.each([
   ['{"sites": ["A", ?], "rttMs": [[0, 9], [9, 0]]}', (file) => readTopology(file).sites[1], String],
   ['{"A": {?: 9.0}}', (file) => readTopology(file).sites[1], String],
   ['[{"from": "A", "to": ?, "rtt": 9.0}]', (file) => readTopology(file).sites[1], String],
-  ['{"sites": ["A", "B"], "rttMs": [[0, 9], [9, 0]], "mbps": ?}', (file) => readTopology(file).mbps, within(1e-99, 1e99)],
+  [
+    '{"sites": ["A", "B"], "rttMs": [[0, 9], [9, 0]], "mbps": ?}',
+    (file) => readTopology(file).mbps,
+    within(1e-99, 1e99),
+  ],
   [step('"clock": {"replica": 0, "rate": ?}'), (file) => faultIn(file).rate, within(0.01, 100)],
   [step('"crash": ?'), (file) => faultIn(file).replica, (text) => parseWhole(text, 0, 2)],
   [step('"crash": {"replica": 0, "manager": ?}'), (file) => faultIn(file).manager, onlyTrue],
@@ -65,14 +69,24 @@ test.each([
     // A line of dashes makes YAML of what would be JSON.
     for (const content of [bare, `---\n${bare}`, quoted]) {
       writeFileSync(file, content);
-      expect(unlessRefused(() => read(file)), content).toEqual(asFlag(text));
+      expect(
+        unlessRefused(() => read(file)),
+        content,
+      ).toEqual(asFlag(text));
     }
   }
 });
 
 test("a number counts as rounded only if it loses digits", () => {
   const kept = ["0.10", "-0.0", "1e300", "9007199254740991", "0.10000000000000001", "1.0000076293945312", "4.9E-324"];
-  const lost = ["9007199254740993", "1152921504606846976", "90071992547409.93", "1.00000000000000000001", "1e400", "1e-400"];
+  const lost = [
+    "9007199254740993",
+    "1152921504606846976",
+    "90071992547409.93",
+    "1.00000000000000000001",
+    "1e400",
+    "1e-400",
+  ];
   expect([...kept, ...lost].filter((text) => isRounded(text, Number(text)))).toEqual(lost);
   expect(lost.filter((text) => parseWhole(text, 0, Infinity) !== undefined)).toEqual([]);
 });
@@ -81,7 +95,10 @@ test.each(["09: [0, 1, 2]\n11: [1, 0, 3]\n10: [2, 3, 0]", '{"09": [0, 1, 2], "11
   "rows with numbers for names keep their order: %j",
   (text) => {
     const { sites, rttMs } = readTopology(saved(text));
-    expect([sites, rttMs[0]]).toEqual([["09", "11", "10"], [0, 1, 2]]);
+    expect([sites, rttMs[0]]).toEqual([
+      ["09", "11", "10"],
+      [0, 1, 2],
+    ]);
   },
 );
 

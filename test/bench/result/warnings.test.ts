@@ -91,7 +91,11 @@ const cases: readonly (readonly [string, Partial<Parameters<typeof warningsOf>[0
     },
     [],
   ],
-  ["bursts of slow replies", { ...windows(bursts(1300)), latencyMs: { ...run(0).latencyMs, response: { ...noLatency, mean: 650 } } }, []],
+  [
+    "bursts of slow replies",
+    { ...windows(bursts(1300)), latencyMs: { ...run(0).latencyMs, response: { ...noLatency, mean: 650 } } },
+    [],
+  ],
   ["bursts that the latency does not explain", windows(bursts(1300)), ["dispersion"]],
   ["few answers: chance", windows(steady.map((_, i) => (i % 7 === 0 ? 1 : 0))), []],
   ["too few windows", windows([1, 100, 1]), []],

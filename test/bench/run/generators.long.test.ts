@@ -12,7 +12,11 @@ test("a resumed sweep keeps its generators, names them, and checks what all of t
   const path = mkdtempSync(join(tmpdir(), "paxbench-generators-"));
   onTestFinished(() => rmSync(path, { recursive: true }));
   const given = { protocol: ["raft"], conflict: "0.3", clients: "50", duration: "300ms", warmup: "0s" };
-  const asked = { flags: { ...runDefaults, ...given }, typed: new Set(Object.keys(given)), vary: ["transport=inproc,tcp"] };
+  const asked = {
+    flags: { ...runDefaults, ...given },
+    typed: new Set(Object.keys(given)),
+    vary: ["transport=inproc,tcp"],
+  };
   const folder = await SweepFolder.create(path, await planSweep(asked, path), [], path);
   await folder.settleGenerators(async () => 2);
   await SweepFolder.open(path).settleGenerators(async () => 4);

@@ -5,7 +5,8 @@ import { planOf } from "../../../src/bench/plan/plan.ts";
 import { jobsOf } from "../../../src/bench/run/experiment.ts";
 import { chooseGenerators, withGenerators } from "../../../src/bench/run/generators.ts";
 
-const jobsWith = async (flags = {}) => jobsOf(await planOf({ ...runDefaults, protocol: ["raft,epaxos"], ...flags }, process.cwd()));
+const jobsWith = async (flags = {}) =>
+  jobsOf(await planOf({ ...runDefaults, protocol: ["raft,epaxos"], ...flags }, process.cwd()));
 
 /** Raft's generator needs `ratio` times the CPU time of its leader, and EPaxos is limited by a replica. */
 const pilotsWith = (ratio, others = 0) =>

@@ -36,7 +36,12 @@ test.each([
   ["latency above a bound of its own", at(25), bound, "response.p99<20ms: 25 ms"],
   ["latency below it, however many times that of the lowest rate", at(19), bound, null],
   ["answers", at(1, { offeredOpsPerSec: 1100 }), knee, "90.9 % answered in time"],
-  ["a slight overload", at(1, {}, { throughputOpsPerSec: 970 }), knee, "a backlog built up, with 97 % answered in time"],
+  [
+    "a slight overload",
+    at(1, {}, { throughputOpsPerSec: 970 }),
+    knee,
+    "a backlog built up, with 97 % answered in time",
+  ],
   ["the same share of few arrivals", at(1, { arrived: 1000 }, { throughputOpsPerSec: 970 }), knee, null],
   ["a window that ends before a burst", at(1, {}, { timeline, throughputOpsPerSec: 900 }), knee, null],
   ["a stalled generator", at(1, { offeredOpsPerSec: 0, arrived: 0 }), knee, "only 0 % of the rate was offered"],

@@ -32,7 +32,8 @@ test.each([
     for (const write of pooled(type, own, others)) history.precede(write);
     history.called(0, { type: "get", key: "key" }, 1);
     history.returned(0, { ok: true, value: value && Buffer.from(value) }, 2);
-    if ((await check({ jsonLines: history.toJsonLines() + sampleLine(9) })).violations.length === 0) allowed.push(value);
+    if ((await check({ jsonLines: history.toJsonLines() + sampleLine(9) })).violations.length === 0)
+      allowed.push(value);
   }
   expect(allowed).toEqual(expected);
 });

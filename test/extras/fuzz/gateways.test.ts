@@ -14,25 +14,36 @@ import { isLong } from "../../support/tiers.ts";
 
 const raft = await loadSubject({ protocol: "raft" });
 const withGateways = (limits): number[] =>
-  Array.from({ length: 60 }, (_, seed) => seed).filter((seed) => limitsOf(limits, seed).some(({ mode }) => mode === "gateways"));
+  Array.from({ length: 60 }, (_, seed) => seed).filter((seed) =>
+    limitsOf(limits, seed).some(({ mode }) => mode === "gateways"),
+  );
 
 test("a campaign has gateways only in seeds with the service", async () => {
   const { protocol, options } = await loadSubject({ protocol: "abd" });
   expect(withGateways({})).not.toEqual([]);
   for (const seed of withGateways({})) expect(timedCaseOf(raft, seed, {}).service).toBeDefined();
-  for (const limits of [{ mode: "time" }, { readBy: "local" }, limitsFor(protocol, options)]) expect(withGateways(limits)).toEqual([]);
+  for (const limits of [{ mode: "time" }, { readBy: "local" }, limitsFor(protocol, options)])
+    expect(withGateways(limits)).toEqual([]);
 });
 
-test.runIf(isLong).each(listPlugins("protocol").filter((name) => name !== "abd"))("gateways pass on %s", async (protocol) => {
-  const subject = await loadSubject({ protocol });
-  const limits = { ...limitsFor(subject.protocol, subject.options), mode: "gateways" } as const;
-  for (const partitions of [1, 2]) expect((await runSeed(subject, 1, { ...limits, partitions })).findings).toEqual([]);
-});
+test.runIf(isLong).each(listPlugins("protocol").filter((name) => name !== "abd"))(
+  "gateways pass on %s",
+  async (protocol) => {
+    const subject = await loadSubject({ protocol });
+    const limits = { ...limitsFor(subject.protocol, subject.options), mode: "gateways" } as const;
+    for (const partitions of [1, 2])
+      expect((await runSeed(subject, 1, { ...limits, partitions })).findings).toEqual([]);
+  },
+);
 
 test.runIf(isLong).each([1, 2])("a saved case with %d partitions replays message for message", async (partitions) => {
   const folder = mkdtempSync(join(tmpdir(), "paxbench-gateways-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const subject = { ...raft, protocol: resolvePlugin("protocol", "raft", "."), workload: resolvePlugin("workload", "mixed", ".") };
+  const subject = {
+    ...raft,
+    protocol: resolvePlugin("protocol", "raft", "."),
+    workload: resolvePlugin("workload", "mixed", "."),
+  };
   const task = { subject, seed: 1, limits: { mode: "gateways", partitions } } as const;
   const first = await trace(task);
   const file = join(folder, "case.json");

@@ -60,7 +60,7 @@ export class Burst {
   }
 
   async run() {
-    for (let event; (event = this.#events.shift()); ) {
+    for (let event; (event = this.#events.shift());) {
       if (event.action === null) continue;
       this.now = event.at;
       event.action();

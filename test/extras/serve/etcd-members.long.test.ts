@@ -19,7 +19,10 @@ test("gateways list the same members, dead ones too, and one that is cut off say
     const replicas = [`${host}:${ports[3]}`, `127.0.0.1:${ports[4]}`];
     const file = join(folder, `${index}.yaml`);
     writeFileSync(file, JSON.stringify({ name: "lab", protocol: "raft", durability: "wal", replicas }));
-    const service = await Service.start(["--cluster", file, "--etcd-listen", `${ports[index]}`, "--timeout", "6s", ...args], folder);
+    const service = await Service.start(
+      ["--cluster", file, "--etcd-listen", `${ports[index]}`, "--timeout", "6s", ...args],
+      folder,
+    );
     const client = new EtcdClient(ports[index]);
     onTestFinished(() => (client.close(), service.stop()));
     return { service, client };
@@ -31,7 +34,8 @@ test("gateways list the same members, dead ones too, and one that is cut off say
   const third = await start(2, "127.0.0.1");
   const urls = ["127.0.0.1", "localhost", "127.0.0.1"].map((host, index) => `http://${host}:${ports[index]}`);
   const urlsAt = async (gateway) => (await listOf(gateway)).members.flatMap(({ clientUrls }) => clientUrls);
-  for (const gateway of [first, second, third]) await expect.poll(() => urlsAt(gateway), { timeout: 60_000 }).toEqual(urls);
+  for (const gateway of [first, second, third])
+    await expect.poll(() => urlsAt(gateway), { timeout: 60_000 }).toEqual(urls);
   const lists = await Promise.all([first, second, third].map(listOf));
   const ids = lists.map(({ header }) => header.member);
   for (const { header, members } of lists)
@@ -45,7 +49,10 @@ test("gateways list the same members, dead ones too, and one that is cut off say
   await expect(remove(ids[1])).rejects.toThrow("paxbench members");
 
   const watch = (metadata) => {
-    const stream = first.client.makeBidiStreamRequest(...etcdMethod("Watch/Watch"), Metadata.fromHttp2Headers(metadata));
+    const stream = first.client.makeBidiStreamRequest(
+      ...etcdMethod("Watch/Watch"),
+      Metadata.fromHttp2Headers(metadata),
+    );
     stream.write({ create: { key } });
     return { stream, failure: once(stream.resume(), "error").then(([{ details }]) => details) };
   };

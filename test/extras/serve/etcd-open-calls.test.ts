@@ -8,12 +8,15 @@ const newPort = () => {
   onTestFinished(() => void vi.useRealTimers());
   const calls = new OpenCalls({ calls: 8, requestBytes: 100_000, responseBytes: 100_000 });
   const open = (session) => {
-    const stream = Object.assign(new PassThrough().on("error", () => {}), {
-      session,
-      respond: (headers) => (stream.refusal = decodeURI(headers["grpc-message"])),
-      close: () => stream.emit("close"),
-      receive: (bytes) => (stream.emit("data", Buffer.alloc(bytes)), stream),
-    });
+    const stream = Object.assign(
+      new PassThrough().on("error", () => {}),
+      {
+        session,
+        respond: (headers) => (stream.refusal = decodeURI(headers["grpc-message"])),
+        close: () => stream.emit("close"),
+        receive: (bytes) => (stream.emit("data", Buffer.alloc(bytes)), stream),
+      },
+    );
     return Object.assign(stream, { call: calls.find(calls.admit(stream, false)) });
   };
   return { calls, open, a: {}, b: {} };
@@ -33,7 +36,11 @@ test("a connection gets half of the calls that the others leave", () => {
 test("a request counts from its first byte until it is handled, and small ones always pass", async () => {
   const { open, a } = newPort();
   const first = open(a).receive(49_005);
-  expect([first.refusal, open(a).receive(5000).refusal, open(a).receive(4000).refusal]).toEqual([undefined, tooMany, undefined]);
+  expect([first.refusal, open(a).receive(5000).refusal, open(a).receive(4000).refusal]).toEqual([
+    undefined,
+    tooMany,
+    undefined,
+  ]);
   await first.call.handle(Buffer.alloc(49_000), async () => {});
   expect(open(a).receive(40_000).refusal).toBeUndefined();
 });

@@ -38,16 +38,21 @@ const newGateway = () => {
   const { unary, streams } = servicesOf(store, cluster, { left: () => 1 }, "test");
   const send = async (method, bytes) => {
     const responses = [];
-    const respond = (message) => responses.push(definitionOf(method).resolvedResponseType.decode(method.encode(message)));
+    const respond = (message) =>
+      responses.push(definitionOf(method).resolvedResponseType.decode(method.encode(message)));
     const failed = Promise.withResolvers();
     const outlet = { send: respond, isBacklogged: false, drained: async () => {}, fail: failed.reject };
     // A lock may be taken, and an observer never ends.
     const left = new AbortController();
-    void turn().then(turn).then(turn).then(() => left.abort(new RpcError("cancelled", "cancelled")));
+    void turn()
+      .then(turn)
+      .then(turn)
+      .then(() => left.abort(new RpcError("cancelled", "cancelled")));
     const handler = streams[method.name]?.(outlet, left.signal);
     try {
       const request = method.decode(bytes);
-      if (handler === undefined) respond(await unary[method.name](request, { bytes: bytes.length, signal: left.signal }));
+      if (handler === undefined)
+        respond(await unary[method.name](request, { bytes: bytes.length, signal: left.signal }));
       else await Promise.race([handler.request(request).then(turn), failed.promise]);
       return responses;
     } catch (error) {
@@ -79,7 +84,10 @@ const messageOf = (random, { fieldsArray }, depth = 0) => {
   };
   const present = fieldsArray.filter(({ name }) => name === "key" || (depth < 7 && random.below(2) === 0));
   return Object.fromEntries(
-    present.map((field) => [field.name, field.repeated ? Array.from({ length: random.below(4) }, () => valueOf(field)) : valueOf(field)]),
+    present.map((field) => [
+      field.name,
+      field.repeated ? Array.from({ length: random.below(4) }, () => valueOf(field)) : valueOf(field),
+    ]),
   );
 };
 
@@ -107,10 +115,16 @@ test.each(seeds(1, 10))("seed %i: any bytes get a response or a refusal, and the
   const replayed = new EtcdState();
   for (const call of journal) replayed.execute(call);
   expect(replayed.digest()).toBe(state.digest());
-  expect([...outcomes]).toEqual(expect.arrayContaining(["Txn", "Put", "Watch", "Lock", "the message is not a valid Txn request"]));
+  expect([...outcomes]).toEqual(
+    expect.arrayContaining(["Txn", "Put", "Watch", "Lock", "the message is not a valid Txn request"]),
+  );
 });
 
-const field = (number, bytes) => protobuf.Writer.create().uint32(8 * number + 2).bytes(bytes).finish();
+const field = (number, bytes) =>
+  protobuf.Writer.create()
+    .uint32(8 * number + 2)
+    .bytes(bytes)
+    .finish();
 
 /** Encodes nested transactions of these widths, by hand because the library limits their depth. */
 const nested = (widths, operation) => {
@@ -145,7 +159,9 @@ test("a transaction that scans too much has no effect, unless it is replayed fro
   const counts = { txn: { success: Array.from({ length: 64 }, () => ({ range: { key, countOnly: true } })) } };
   await run({ put: { key, value: Buffer.alloc(2 ** 20) } });
   expect(await run(...Array(60).fill(counts))).toMatchObject([{ succeeded: true }]);
-  expect(await run({ put: { key: Buffer.from("l") } }, ...Array(61).fill(counts))).toBe("etcdserver: request scans too many keys");
+  expect(await run({ put: { key: Buffer.from("l") } }, ...Array(61).fill(counts))).toBe(
+    "etcdserver: request scans too many keys",
+  );
   expect(state.status.revision).toBe(2);
   state.execute(encode(callCodec, { ...decode(callCodec, journal.at(-1)), version: undefined }));
   expect(state.status.revision).toBe(3);

@@ -25,9 +25,13 @@ test("a mover stops if the owner in the manager's map does not have the range", 
   let stored = null;
   const answer = ({ type, value }) => {
     if (type !== "swap") return (stored = value ?? stored);
-    return encode(moveReply, decode(moveCall, value).type === "probe" ? { type: "loading", offset: 0 } : { type: "done" });
+    return encode(
+      moveReply,
+      decode(moveCall, value).type === "probe" ? { type: "loading", offset: 0 } : { type: "done" },
+    );
   };
   let step = task.next();
-  for (let calls = 0; calls < 20 && !step.done; calls++) step = task.next({ ok: true, value: answer(step.value.operation) });
+  for (let calls = 0; calls < 20 && !step.done; calls++)
+    step = task.next({ ok: true, value: answer(step.value.operation) });
   expect(step.done).toBe(true);
 });

@@ -115,15 +115,18 @@ test("gateways that come and go leave a bounded state, and late copies of their 
   expect(replica.count).toBe(20 * keptGenerations);
 });
 
-test.each([0, 1e11, -1e11])("sessions expire after a gateway whose clock is off by %i ms, and writes pass", async (skew) => {
-  const [wrong, right] = [new Gateway(skew), new Gateway()];
-  for (let round = 0; round < 2; round++, await pass(lifetime))
-    expect([await wrong.run(append, 50), await right.run(append)]).toEqual([50, 1]);
-  await wrong.run(append, 50);
-  wrong.connect(false);
-  await pass(lifetime);
-  expect(replica.sessions.length).toBeLessThan(200);
-});
+test.each([0, 1e11, -1e11])(
+  "sessions expire after a gateway whose clock is off by %i ms, and writes pass",
+  async (skew) => {
+    const [wrong, right] = [new Gateway(skew), new Gateway()];
+    for (let round = 0; round < 2; round++, await pass(lifetime))
+      expect([await wrong.run(append, 50), await right.run(append)]).toEqual([50, 1]);
+    await wrong.run(append, 50);
+    wrong.connect(false);
+    await pass(lifetime);
+    expect(replica.sessions.length).toBeLessThan(200);
+  },
+);
 
 test("after a long cut, the open write has an unknown outcome, and all other requests pass", async () => {
   const [cut, other] = [new Gateway(), new Gateway()];

@@ -14,7 +14,8 @@ const party = (name) => ({ name, site: Number(name[1]) % 2 });
 const logged = () => {
   const log = new MessageLog(join(tmpdir(), `paxbench-messages-${process.pid}`));
   onTestFinished(() => log.close());
-  const send = (at, src, dest, body) => log.add(party(src), party(dest), JSON.stringify({ src, dest, body }), at, at + 1, true);
+  const send = (at, src, dest, body) =>
+    log.add(party(src), party(dest), JSON.stringify({ src, dest, body }), at, at + 1, true);
   return { log, send };
 };
 
@@ -33,7 +34,10 @@ const staleRead = () => {
 
 test("the text and the timeline name clients as the nodes do, also after a timeout", async () => {
   const { violations, witness } = await staleRead();
-  for (const text of [violations[0].detail, timelinePage(witness, { source: "run", operations: 3, keys: 2, faults: [] })]) {
+  for (const text of [
+    violations[0].detail,
+    timelinePage(witness, { source: "run", operations: 3, keys: 2, faults: [] }),
+  ]) {
     expect(text).toContain("c1 via n0");
     expect(text).toContain("c2 via n1");
     expect(text).not.toMatch(/process \d/);
@@ -49,7 +53,9 @@ test("a diagram of many messages keeps the election, and the acknowledgement of 
     send(1015 + id, "n1", "n0", { type: "ack", id, in_reply_to: id });
   }
   const { events } = diagramOf(log, (await staleRead()).witness, 2, []);
-  const sent = events.filter(({ type }) => type === "sent").map(({ name, content }) => `${name} ${content.split(" ")[0]}`);
+  const sent = events
+    .filter(({ type }) => type === "sent")
+    .map(({ name, content }) => `${name} ${content.split(" ")[0]}`);
   expect(sent).toEqual(["vote ", "write key=1", "append id=50", "ack id=50", "append id=299", "ack id=299"]);
 });
 
@@ -57,7 +63,13 @@ test("the kept messages are JSON, also those that were cut short", () => {
   const { log, send } = logged();
   send(1, "n0", "n1", { type: "short" });
   send(2, "n0", "n1", { type: "long", text: '"'.repeat(20_000) });
-  expect(log.jsonLines(0).trim().split("\n").map((line) => JSON.parse(line))).toMatchObject([
+  expect(
+    log
+      .jsonLines(0)
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line)),
+  ).toMatchObject([
     { from: "n0", to: "n1", sentAt: 1, at: 2, arrived: true, message: { body: { type: "short" } } },
     { beginning: log.between(2, 2, 1)[0].line },
   ]);

@@ -223,7 +223,9 @@ test("nodes have not recovered while they serve reads alone", () => {
   const clients = new LinKvClients(new Numbering(), host);
   const write = (id, body) => {
     clients.send(0, { client: 0, sequence: id, operation: { type: "put", key: "1", value: Buffer.from("1") } }, 0);
-    clients.named("c1").take(JSON.stringify({ src: "n0", dest: "c1", body: { ...body, in_reply_to: id } }), { name: "n0" });
+    clients
+      .named("c1")
+      .take(JSON.stringify({ src: "n0", dest: "c1", body: { ...body, in_reply_to: id } }), { name: "n0" });
     return clients.writeSince(5);
   };
   expect([write(1, { type: "error", code: 13 }), write(2, { type: "write_ok" })]).toEqual([false, true]);
@@ -259,7 +261,9 @@ test.each([
   const host = { now: 0, load: { answered: () => {} }, send: () => {} };
   const clients = Object.assign(new LinKvClients(new Numbering(), host), { areSticky });
   clients.send(0, { client: 0, sequence: 0, operation: { type, key: "1", value: Buffer.from("1") } }, 0);
-  clients.named("c1").take('{"src":"n0","dest":"c1","body":{"type":"error","code":11,"in_reply_to":1}}', { name: "n0" });
+  clients
+    .named("c1")
+    .take('{"src":"n0","dest":"c1","body":{"type":"error","code":11,"in_reply_to":1}}', { name: "n0" });
   host.now = 100_000;
   expect(clients.isAvoided(0)).toBe(isAvoided);
 });

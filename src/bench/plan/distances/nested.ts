@@ -81,7 +81,8 @@ const rowsBySite = (
   locationOf: Document["locationOf"],
 ): Readonly<Record<string, Mapping>> | null => {
   const fields = Object.keys(rows[0]!);
-  const isLabel = (field: string): boolean => rows.every((row) => row[field] !== null && fields.includes(typedAs(row[field])));
+  const isLabel = (field: string): boolean =>
+    rows.every((row) => row[field] !== null && fields.includes(typedAs(row[field])));
   const label = fields.length > rows.length ? fields.find(isLabel) : undefined;
   const sites = fields.filter((field) => field !== label);
   const isOfDelays = sites.every((site) => rows.every((row) => typeof row[site] !== "string" || isDelay(row[site])));

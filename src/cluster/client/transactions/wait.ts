@@ -115,7 +115,8 @@ export class Wait {
 
   /** Returns the longest line that the latest poll has seen, or any if it has seen none. */
   get #longest(): readonly [RangeId, Line] {
-    const length = ([range, { ahead }]: readonly [RangeId, Line]): number => (this.#polled.includes(range) ? ahead : -1);
+    const length = ([range, { ahead }]: readonly [RangeId, Line]): number =>
+      this.#polled.includes(range) ? ahead : -1;
     return this.#lines.entries().reduce((a, b) => (length(b) > length(a) ? b : a));
   }
 }

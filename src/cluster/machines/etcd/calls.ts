@@ -122,7 +122,8 @@ export const call: Codec<Infer<typeof unversionedCall> & { readonly version?: nu
     const body = unversionedCall.read(reader);
     if (reader.done) return body;
     const version = reader.uint();
-    if (version > callVersion) throw new DecodeError(`an etcd call of version ${version}: known are 1 to ${callVersion}`);
+    if (version > callVersion)
+      throw new DecodeError(`an etcd call of version ${version}: known are 1 to ${callVersion}`);
     return { ...body, version };
   },
   sample: (random) => ({ ...unversionedCall.sample(random), version: callVersion }),

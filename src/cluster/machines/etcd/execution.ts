@@ -2,7 +2,15 @@
  * Executes one operation of etcd's KV service (https://etcd.io/docs/v3.5/learning/api/). All its changes get one revision, and stay
  * pending until the caller commits them or rolls them back.
  */
-import { compareResults, compareTargets, maxResponseBytes, maxVisits, noLease, sortOrders, sortTargets } from "./calls.ts";
+import {
+  compareResults,
+  compareTargets,
+  maxResponseBytes,
+  maxVisits,
+  noLease,
+  sortOrders,
+  sortTargets,
+} from "./calls.ts";
 import type { Compare, ErrorName, KeyValue, Operation, OperationResponse, Range } from "./calls.ts";
 import type { Revisions } from "./revisions.ts";
 
@@ -78,7 +86,8 @@ export class Execution {
     const wanted = range.countOnly ? 0 : readsAll ? Infinity : limit + 1;
     const read: KeyValue[] = [];
     let count = 0;
-    for (const each of this.#store.within(range, revision || this.#latest, this.#visit)) if (count++ < wanted) read.push(each);
+    for (const each of this.#store.within(range, revision || this.#latest, this.#visit))
+      if (count++ < wanted) read.push(each);
     const passed = read.filter(
       ({ modified, created }) =>
         isBetween(modified, minModified, maxModified) && isBetween(created, minCreated, maxCreated),

@@ -55,7 +55,8 @@ export class EtcdClients {
     for (const { change } of this.#model.events(allKeys, 1, this.#model.now)) {
       if (change.value.length === 0) continue;
       const earlier = revisions.get(textOf(change.value));
-      if (earlier !== undefined) return `one put of ${change.key} has made the revisions ${earlier} and ${change.modified}`;
+      if (earlier !== undefined)
+        return `one put of ${change.key} has made the revisions ${earlier} and ${change.modified}`;
       revisions.set(textOf(change.value), change.modified);
     }
     return undefined;
@@ -86,7 +87,8 @@ export class EtcdClients {
       if (request.type === "keepAlive") await clock.sleep(random.below(1200 * ttl));
       const promised = clock.now() + ttl * 1000;
       const response = await this.#execute(request);
-      if (response instanceof Error || response.type !== "done" || response.ttl === 0 || clock.now() >= promised) return;
+      if (response instanceof Error || response.type !== "done" || response.ttl === 0 || clock.now() >= promised)
+        return;
       clock.after(promised - clock.now(), () => {
         if (!this.#model.now.leases.has(id)) service.report("linearizable", `lease ${id} has ended before its TTL`);
       });
@@ -141,7 +143,10 @@ export class EtcdClients {
     const { revision } = response;
     this.#revision = Math.max(this.#revision, revision);
     if (revision < shown)
-      service.report("linearizable", `a ${request.type} got revision ${revision}, but ${shown} was shown before it began`);
+      service.report(
+        "linearizable",
+        `a ${request.type} got revision ${revision}, but ${shown} was shown before it began`,
+      );
     else if (!this.#fitsModel(request, response))
       service.report("linearizable", `a ${request.type} got a response that does not fit its revision ${revision}`);
     return response;

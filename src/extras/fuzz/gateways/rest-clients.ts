@@ -35,7 +35,10 @@ export class RestClients {
 
   constructor(service: SimulatedService) {
     this.#service = service;
-    this.#keys = ["", ...(service.world.settings.partitioning?.splits ?? [])].flatMap((first) => [`${first}!`, `${first}#`]);
+    this.#keys = ["", ...(service.world.settings.partitioning?.splits ?? [])].flatMap((first) => [
+      `${first}!`,
+      `${first}#`,
+    ]);
   }
 
   async run(): Promise<void> {
@@ -98,11 +101,15 @@ export class RestClients {
     const before = shown.get(key) ?? 0;
     const process = consistency === "linearizable" ? this.#called([readOf(key)]) : null;
     const replica = service.pick([undefined, service.random.below(service.world.settings.replicas)]);
-    const page = await service.request(({ store }) => store.read({ type: "get", keys: [key] }, { consistency, replica }), gateway);
+    const page = await service.request(
+      ({ store }) => store.read({ type: "get", keys: [key] }, { consistency, replica }),
+      gateway,
+    );
     if (page instanceof Error) return;
     if (process !== null) this.#returned(process, page.entries);
     const { revision } = page.entries[0]!;
-    if (revision < before) service.report("reads", `a gateway returned revision ${revision} of ${key} after revision ${before}`);
+    if (revision < before)
+      service.report("reads", `a gateway returned revision ${revision} of ${key} after revision ${before}`);
     shown.set(key, Math.max(revision, shown.get(key) ?? 0));
   }
 
@@ -114,7 +121,9 @@ export class RestClients {
       return (await service.until(read)).reduce((sum, { phases = 0 }) => sum + phases, 0);
     };
     const [before, keys] = [await count(), [this.#keys[0]!, this.#keys.at(-1)!]];
-    await Promise.all(Array.from({ length: burstSize }, () => this.#call(keys.map(this.#appendTo), false, service.gateways[0])));
+    await Promise.all(
+      Array.from({ length: burstSize }, () => this.#call(keys.map(this.#appendTo), false, service.gateways[0])),
+    );
     const commands = (await count()) - before;
     service.reached("burst of transactions");
     if (commands > maxPhases * burstSize)
@@ -136,7 +145,10 @@ export class RestClients {
     const service = this.#service;
     const waits = service.gateways.flatMap((gateway) =>
       gateway.store.ranges.map((_, range) =>
-        service.within(`range ${range} ${lack}`, service.until(() => service.request(() => holds(gateway, range), gateway))),
+        service.within(
+          `range ${range} ${lack}`,
+          service.until(() => service.request(() => holds(gateway, range), gateway)),
+        ),
       ),
     );
     return Promise.all(waits);
@@ -153,7 +165,11 @@ export class RestClients {
   async #allAnswer({ store }: SimulatedGateway, range: RangeId): Promise<boolean> {
     const { layout, nodes } = this.#service.world;
     const gateway = store.ranges[range]!;
-    const question = { query: { type: "get", keys: [] }, atLeast: (await gateway.latest()).revision, counts: false } as const;
+    const question = {
+      query: { type: "get", keys: [] },
+      atLeast: (await gateway.latest()).revision,
+      counts: false,
+    } as const;
     const group = store.sessions.ownerOf(range);
     const members = membersOf(store.sessions.membersOf(group)).filter(
       (member) => !hasReplica(store.witnesses, member) && nodes[layout.groups[group]!.nodes[member]!]!.up,

@@ -7,7 +7,11 @@ import { EtcdClients } from "./etcd-clients.ts";
 import { RestClients } from "./rest-clients.ts";
 import { SimulatedService } from "./service.ts";
 
-export const runWithGateways = async (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationHooks): Promise<CaseOutcome> => {
+export const runWithGateways = async (
+  subject: Subject,
+  fuzzCase: FuzzCase,
+  hooks: SimulationHooks,
+): Promise<CaseOutcome> => {
   const run = prepareCase(subject, fuzzCase, hooks);
   const settings = fuzzCase.gateways!;
   const isEtcd = settings.api === "etcd";
@@ -19,7 +23,8 @@ export const runWithGateways = async (subject: Subject, fuzzCase: FuzzCase, hook
     const outcome = run.outcomeOf(simulation.finish());
     const anomaly = clients.anomaly();
     const own: Finding[] = [...service.findings];
-    if (anomaly !== undefined) own.unshift({ kind: isEtcd ? "exactlyOnce" : "serializable", detail: `gateways: ${anomaly}` });
+    if (anomaly !== undefined)
+      own.unshift({ kind: isEtcd ? "exactlyOnce" : "serializable", detail: `gateways: ${anomaly}` });
     // A plug-in may be too slow for the gateways' timeouts.
     const remarks = own.filter(({ kind }) => kind === "progress" && subject.lenient === true);
     // What the gateways find may follow from a fault of the cluster, so that comes first.

@@ -66,7 +66,8 @@ export class SimulatedService {
 
   /** Ends the run, because later findings would follow from this one. */
   report(kind: Finding["kind"], detail: string): void {
-    if (!this.#isDone) this.findings.push({ kind, detail: `gateways, at ${this.world.queue.now / second} s: ${detail}` });
+    if (!this.#isDone)
+      this.findings.push({ kind, detail: `gateways, at ${this.world.queue.now / second} s: ${detail}` });
     this.#stop();
   }
 
@@ -107,7 +108,8 @@ export class SimulatedService {
   /** Reports `lack` if the work takes too long. */
   within<T>(lack: string, work: Promise<T>): Promise<T> {
     this.#lastError = "";
-    const late = (): void => this.report("progress", `${lack} after ${patience / 1000} s without faults${this.#lastError}`);
+    const late = (): void =>
+      this.report("progress", `${lack} after ${patience / 1000} s without faults${this.#lastError}`);
     return work.finally(this.clock.after(patience, late));
   }
 

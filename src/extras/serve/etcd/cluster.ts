@@ -128,7 +128,10 @@ export class Cluster implements Replicas {
 
   async submit(value: Uint8Array | null, deadline: number): ReturnType<Replicas["submit"]> {
     if (this.#joining !== null) await this.#joining;
-    return this.#submit(value === null ? { type: "get", key: etcdKey } : { type: "swap", key: etcdKey, value }, deadline);
+    return this.#submit(
+      value === null ? { type: "get", key: etcdKey } : { type: "swap", key: etcdKey, value },
+      deadline,
+    );
   }
 
   async ask(etcd: Query, { position = 0, revision = 0 }: AtLeast): Promise<Answer | null> {

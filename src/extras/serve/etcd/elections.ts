@@ -3,12 +3,7 @@
  * and the key that was created first wins. A contender waits only for the key just before its own, so a release wakes one.
  */
 import { mebibyte } from "../../../sdk/core/option.ts";
-import {
-  compareResults,
-  compareTargets,
-  sortOrders,
-  sortTargets,
-} from "../../../cluster/machines/etcd/calls.ts";
+import { compareResults, compareTargets, sortOrders, sortTargets } from "../../../cluster/machines/etcd/calls.ts";
 import type { Compare, KeyValue, Operation, Range, Span } from "../../../cluster/machines/etcd/calls.ts";
 import type { Event } from "../../../cluster/machines/etcd/state.ts";
 import { RpcError, tooManyRequests } from "./errors.ts";

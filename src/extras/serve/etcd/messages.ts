@@ -95,7 +95,10 @@ export const txnOf = (message: Message): Operation => {
 
 /** Counts the operations and comparisons of a transaction, at all levels. */
 export const partsIn = ({ compare, success, failure }: Message): number =>
-  [...success, ...failure].reduce((sum: number, { txn }: Message) => sum + 1 + (txn === null ? 0 : partsIn(txn)), compare.length);
+  [...success, ...failure].reduce(
+    (sum: number, { txn }: Message) => sum + 1 + (txn === null ? 0 : partsIn(txn)),
+    compare.length,
+  );
 
 /** A nested transaction may have as many operations as its parent leaves unused. */
 const nestedTxnOf = ({ compare, success, failure }: Message, room: number): Operation => {

@@ -84,7 +84,11 @@ export class EtcdServer {
     Object.assign(this.#server["commonServerOptions"], cancellations, { settings: { maxHeaderListSize } });
     const injector = this.#server.createConnectionInjector(grpc.ServerCredentials.createInsecure());
     for (const http2 of this.#server["http2Servers"].keys()) this.#guard(http2);
-    this.#port = new Port(listening, (socket) => injector.injectConnection(socket), (request, response) => void this.#servePage(request, response));
+    this.#port = new Port(
+      listening,
+      (socket) => injector.injectConnection(socket),
+      (request, response) => void this.#servePage(request, response),
+    );
   }
 
   /** Returns the URL. Rejects with a `UsageError`. */
@@ -120,19 +124,29 @@ export class EtcdServer {
   #guard(http2: Http2Server): void {
     const [serve] = http2.listeners("stream") as ((stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void)[];
     http2.removeAllListeners("stream").on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
-      const { ":path": url = "", ":method": method, "content-type": type = "", "grpc-encoding": encoding = "identity" } = headers;
+      const {
+        ":path": url = "",
+        ":method": method,
+        "content-type": type = "",
+        "grpc-encoding": encoding = "identity",
+      } = headers;
       stream.on("error", () => {}); // The stream then closes, which ends its call.
       if (stream.closed || stream.destroyed) return;
       // The size of a compressed request would say nothing about its memory.
-      if (encoding !== "identity") return refuse(stream, new RpcError("unimplemented", "grpc-encoding: allowed: identity"));
+      if (encoding !== "identity")
+        return refuse(stream, new RpcError("unimplemented", "grpc-encoding: allowed: identity"));
       const id = this.#calls.admit(stream, bidiPaths.has(url));
       if (id === null) return;
-      if (method === "POST" && type.startsWith("application/grpc")) serve!(stream, Object.assign(headers, { [callHeader]: id }));
+      if (method === "POST" && type.startsWith("application/grpc"))
+        serve!(stream, Object.assign(headers, { [callHeader]: id }));
       else void this.#servePage({ url }, new Http2ServerResponse(stream.resume()));
     });
   }
 
-  async #servePage({ url }: Pick<IncomingMessage, "url">, response: ServerResponse | Http2ServerResponse): Promise<void> {
+  async #servePage(
+    { url }: Pick<IncomingMessage, "url">,
+    response: ServerResponse | Http2ServerResponse,
+  ): Promise<void> {
     const { status, body } = await this.#services.page(url!.split("?")[0]!);
     response.statusCode = status;
     response.setHeader("Content-Type", "application/json");

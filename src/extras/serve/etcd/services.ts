@@ -49,7 +49,12 @@ const statusTimeout = 1000;
 const healthTimeout = 2000;
 const [listAlarms, activateAlarm, noSpace] = [0, 1, 1];
 
-export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTimers, implementation: string): Services => {
+export const servicesOf = (
+  store: EtcdStore,
+  cluster: Cluster,
+  timers: LeaseTimers,
+  implementation: string,
+): Services => {
   const feed = new Feed(store);
   const elections = new Elections(store, feed);
   const header = (revision: number): Message => cluster.header(revision);
@@ -80,7 +85,8 @@ export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTime
       Range: (request, { bytes }) => run(rangeOf(request), bytes, request["serializable"]),
       Put: (request, { bytes }) => run(putOf(request), bytes),
       DeleteRange: (request, { bytes }) => run(deleteRangeOf(request), bytes),
-      Txn: (request, { bytes }) => run(txnOf(request), bytes + bytesPerPart * partsIn(request), isSerializable(request)),
+      Txn: (request, { bytes }) =>
+        run(txnOf(request), bytes + bytesPerPart * partsIn(request), isSerializable(request)),
       Compact: async (request) => ({
         header: header((await store.execute({ type: "compact", revision: countOf(request["revision"]) })).revision),
       }),
@@ -123,7 +129,16 @@ export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTime
         const led = latest === null ? { errors: ["etcdserver: no leader"] } : { leader: cluster.leaderId };
         // etcdctl divides by the size.
         const sizes = { size: size + 1, sizeInUse: size + 1, quota: store.settings.quota };
-        return { header: header(revision), version, implementation, ...sizes, ...led, index: position, applied: position, term: 1 };
+        return {
+          header: header(revision),
+          version,
+          implementation,
+          ...sizes,
+          ...led,
+          index: position,
+          applied: position,
+          term: 1,
+        };
       },
       MemberList: async () => ({ header: header(0), members: await cluster.members() }),
       async MemberRemove({ id }) {
@@ -187,7 +202,10 @@ export const servicesOf = (store: EtcdStore, cluster: Cluster, timers: LeaseTime
         return { status: 404, body: { error: message, message, code: codes.unimplemented } };
       }
       const status = await Promise.race([
-        store.query("lease", { id: noLease, withKeys: false }).then((answer) => answer.status, () => null),
+        store.query("lease", { id: noLease, withKeys: false }).then(
+          (answer) => answer.status,
+          () => null,
+        ),
         sleep(healthTimeout, null, { ref: false }),
       ]);
       const reason = status === null ? "no linearizable read succeeds" : status.isFull ? "ALARM NOSPACE" : "";

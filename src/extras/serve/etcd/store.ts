@@ -28,7 +28,9 @@ export interface StoreSettings {
   readonly timeout: number;
 }
 
-export type Answered<T extends Response["type"] = Exclude<Response["type"], "error" | "needsRoom">> = Response & { readonly type: T };
+export type Answered<T extends Response["type"] = Exclude<Response["type"], "error" | "needsRoom">> = Response & {
+  readonly type: T;
+};
 
 /** The store refuses a request while this many, or this many bytes of them, are in progress. */
 const [maxOpen, maxOpenBytes] = [10_000, 64 * mebibyte];

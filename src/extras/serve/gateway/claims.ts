@@ -22,7 +22,16 @@ export const stateShapeOf = ({ groups, ranges }: Layout): z.ZodType => {
   const range = z.object({ epoch: whole, owner: group, to: group.nullable() });
   return replica.extend({
     // Its fields override the node's, so it may have no others.
-    groups: z.array(z.strictObject({ ...replica.shape, group, ranges: z.array(whole.lt(ranges)), epochs: z.array(whole).optional() })).optional(),
+    groups: z
+      .array(
+        z.strictObject({
+          ...replica.shape,
+          group,
+          ranges: z.array(whole.lt(ranges)),
+          epochs: z.array(whole).optional(),
+        }),
+      )
+      .optional(),
     map: z.object({ version: whole, ranges: z.array(range).length(ranges) }).optional(),
     reaches: replicas,
     handled: whole,

@@ -60,7 +60,10 @@ export class ServiceCoordinator {
     const prepareOf = ({ range, call: part, span = null }: Part, renewed: Ticket): Operation =>
       callOf(range, { type: "prepare", ticket: renewed, part: encode(call, part), span }).operation;
     try {
-      return { ticket, votes: repliesIn(parts, (yield* this.#waiter.prepare(ticket, parts, prepareOf)) as CallReply[]) };
+      return {
+        ticket,
+        votes: repliesIn(parts, (yield* this.#waiter.prepare(ticket, parts, prepareOf)) as CallReply[]),
+      };
     } catch (error) {
       this.unlock(ticket, parts);
       if (!(error instanceof Refusal)) throw error;

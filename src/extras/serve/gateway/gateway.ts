@@ -135,7 +135,9 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
       const before = this.#seen;
       const store = this.proposeIdentity();
       const operation = { type: "swap", key: serviceKey, value: encode(call, { ...asked, store }) } as const;
-      const answered = await this.#answers.spend(longestAnswerTo(asked), () => this.#submitInTime(operation, home, deadline));
+      const answered = await this.#answers.spend(longestAnswerTo(asked), () =>
+        this.#submitInTime(operation, home, deadline),
+      );
       if (answered === null) throw outcomeUnknown(this.noQuorum(this.#settings.timeout), asked.idempotency !== null);
       if (!answered.result.ok) return null;
       const outcome = decode(reply, answered.result.value!);
@@ -172,13 +174,19 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
    */
   #expectResultsLike({ length }: Uint8Array): void {
     const factor = this.#open * this.#expectedResult > maxAnswered ? 0.8 : 1;
-    this.#expectedResult = Math.min(maxAnswered, Math.max(minResult, length, Math.floor(factor * this.#expectedResult)));
+    this.#expectedResult = Math.min(
+      maxAnswered,
+      Math.max(minResult, length, Math.floor(factor * this.#expectedResult)),
+    );
   }
 
   /** Throws a `Refusal` if the request has waited beyond its deadline. */
   #submitInTime(operation: Operation, home: ReplicaId, deadline: number): ReturnType<Sessions["submit"]> {
     if (this.#env.now() < deadline) return this.#sessions.submit(operation, home, deadline, this.#range);
-    throw new Refusal("unavailable", "earlier requests used up the timeout, and this one was not accepted; try again later");
+    throw new Refusal(
+      "unavailable",
+      "earlier requests used up the timeout, and this one was not accepted; try again later",
+    );
   }
 
   /** Sends a phase of a transaction whose part in this range is `part`. Returns null if there is no reply by `deadline`. */

@@ -314,7 +314,10 @@ export class Sessions implements ClientHost {
 
   #newSession(create: (number: number, index: number) => Client): Session {
     const index = this.#sessions.length;
-    this.#sessions.push({ client: create(this.#firstClient + index * this.#links.layout.ranges, index), latest: new Map() });
+    this.#sessions.push({
+      client: create(this.#firstClient + index * this.#links.layout.ranges, index),
+      latest: new Map(),
+    });
     return this.#sessions[index]!;
   }
 

@@ -66,7 +66,12 @@ export class BodyBudget {
       arrived += length;
       if (arrived <= uncountedBytes) return;
       if (counted === 0)
-        timer = setTimeout(refuse, messageTimeout, policyViolation, `a message must arrive within ${messageTimeout / 1000} s`);
+        timer = setTimeout(
+          refuse,
+          messageTimeout,
+          policyViolation,
+          `a message must arrive within ${messageTimeout / 1000} s`,
+        );
       this.#used += arrived - counted;
       counted = arrived;
       if (this.#used > maxBytes) refuse(tryAgainLater, "too many large messages are in transit; try again later");

@@ -195,7 +195,13 @@ const serverSent = (c: Context, store: Store, subscribe: Subscribe): Response =>
     }
   });
 
-const overSocket = async (socket: WebSocket, store: Store, subscribe: Subscribe, publish: Publish, published: () => void): Promise<void> => {
+const overSocket = async (
+  socket: WebSocket,
+  store: Store,
+  subscribe: Subscribe,
+  publish: Publish,
+  published: () => void,
+): Promise<void> => {
   const left = new AbortController();
   socket.once("close", () => left.abort());
   /** Resolves when the operating system has accepted all messages. */

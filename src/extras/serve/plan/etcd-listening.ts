@@ -32,7 +32,9 @@ const [defaultQuota, maxQuota] = [256, 1024];
 export const etcdListeningOf = (flags: EtcdFlags, { secure }: Listening): EtcdListening | null => {
   const { "etcd-listen": listen, "etcd-client-ca": caFile, "etcd-quota": quota, "etcd-advertise": advertise } = flags;
   if (listen === undefined) {
-    const given = (["etcd-client-ca", "etcd-quota", "etcd-advertise"] as const).find((flag) => flags[flag] !== undefined);
+    const given = (["etcd-client-ca", "etcd-quota", "etcd-advertise"] as const).find(
+      (flag) => flags[flag] !== undefined,
+    );
     if (given === undefined) return null;
     throw new UsageError(`--${given}: allowed with --etcd-listen`);
   }
@@ -58,9 +60,15 @@ export const advertisedUrl = ({ advertise }: EtcdListening, bound: string): stri
 const isWildcard = (url: string): boolean => ["0.0.0.0", "[::]"].includes(URL.parse(url)?.hostname ?? "");
 
 const clientUrlOf = (typed: string): string => {
-  if (/^https?:\/\/(?:[\w.-]{1,253}|\[[\da-fA-F:.]+\]):[1-9]\d*\/?$/.test(typed) && URL.canParse(typed) && !isWildcard(typed))
+  if (
+    /^https?:\/\/(?:[\w.-]{1,253}|\[[\da-fA-F:.]+\]):[1-9]\d*\/?$/.test(typed) &&
+    URL.canParse(typed) &&
+    !isWildcard(typed)
+  )
     return typed.replace(/\/$/, "");
-  throw new UsageError(`--etcd-advertise ${typed}: clients cannot dial that; allowed: one URL such as https://db1:2379`);
+  throw new UsageError(
+    `--etcd-advertise ${typed}: clients cannot dial that; allowed: one URL such as https://db1:2379`,
+  );
 };
 
 const certificatesIn = (file: string): string => {

@@ -240,7 +240,9 @@ export class ClientsHost implements NodeRole, LoadHost {
     if (this.#samples && load.beginSample()) return;
     this.#draining = false;
     const answered = Array.from({ length: this.#ranges }, (_, range) => load.acknowledgedBy(range));
-    const handover = this.#handsOver && { lastWrites: serialize([load.lastWrites?.summary() ?? null, load.answered]).toString("base64") };
+    const handover = this.#handsOver && {
+      lastWrites: serialize([load.lastWrites?.summary() ?? null, load.answered]).toString("base64"),
+    };
     this.#runtime.report({ type: "drained", answered, ...handover });
   }
 
@@ -361,7 +363,10 @@ export class ClientsHost implements NodeRole, LoadHost {
 
   #finish(): void {
     const load = this.#load;
-    const sample = this.#sample === undefined || this.#handsOver ? "" : this.#sample.toJsonLines() + sampleLine(load.answered + this.#answeredElsewhere);
+    const sample =
+      this.#sample === undefined || this.#handsOver
+        ? ""
+        : this.#sample.toJsonLines() + sampleLine(load.answered + this.#answeredElsewhere);
     this.#reportLines("history", this.#history?.toJsonLines() ?? sample);
     if (this.#history !== undefined) this.#reportLines("sample", sample);
     this.#runtime.report({

@@ -41,7 +41,11 @@ type ProgressReport =
   /** See `HistoryBudget.ends`. */
   | { readonly type: "budget"; readonly ends: BudgetedPhase }
   /** No client has a request open. For each range, `answered` maps client numbers to their acknowledged requests. */
-  | { readonly type: "drained"; readonly answered: readonly ReadonlyMap<number, number>[]; readonly lastWrites?: string }
+  | {
+      readonly type: "drained";
+      readonly answered: readonly ReadonlyMap<number, number>[];
+      readonly lastWrites?: string;
+    }
   /** This is the reply to an operator's request. */
   | ({ readonly type: "answered" } & Reply)
   /** A node of the manager has seen a later map. */

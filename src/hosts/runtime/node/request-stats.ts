@@ -19,7 +19,11 @@ export interface GroupReplicaState extends Members {
 /** The state of a node, with that of its first replica. */
 export interface ReplicaState extends GroupReplicaState {
   /** With partitions, this has each replica of the node, the ranges that it serves, and the epoch that it knows of each range. */
-  readonly groups?: readonly (GroupReplicaState & { readonly group: GroupId; readonly ranges: readonly RangeId[]; readonly epochs?: readonly number[] })[];
+  readonly groups?: readonly (GroupReplicaState & {
+    readonly group: GroupId;
+    readonly ranges: readonly RangeId[];
+    readonly epochs?: readonly number[];
+  })[];
   /** A node of the manager adds the latest map that it has seen. */
   readonly map?: RangeMap;
   /** The replicas that its messages reach. */

@@ -40,7 +40,10 @@ test("the shell's tables survive a crash of the leader, and of everything", asyn
   expect(shell("CREATE INDEX i ON t (a); DROP INDEX i;")).toEqual([0, "ok\nok\n"]);
   const body = String.raw`{"sql": "SELECT ?, ?", "parameters": ["\" 9007199254740993", 1234567890123456789]}`;
   const rounded = await fetch(new URL("/v1/machine", service.url), { method: "POST", body });
-  expect([rounded.status, await rounded.text()]).toEqual([400, expect.stringContaining("1234567890123456789 would become")]);
+  expect([rounded.status, await rounded.text()]).toEqual([
+    400,
+    expect.stringContaining("1234567890123456789 would become"),
+  ]);
   const before = shell("SELECT * FROM t");
   expect(before[1]).toMatch(/^a \| b\nx;\ny \| -?\d+\n2 \| 20\d\d-.*\n$/);
   await service.step({ crash: "leader" });
