@@ -177,6 +177,6 @@ export const loadSettingsOf = (plan: Plan, run: PlannedRun): LoadSettings => ({
 
 /** Returns whether the plan takes this value of a flag or an option as a name, so that `01` is not `1`. */
 export const takesAsName = ({ topology, protocols, workload }: Plan, key: string, text: string): boolean => {
-  if (key === "leader" || key === "sites") return topology.sites.includes(text);
+  if (key === "leader" || key === "sites") return topology?.sites.includes(text) === true;
   return [...protocols, workload].some(({ options }) => options[key.split(".").at(-1)!] === text);
 };

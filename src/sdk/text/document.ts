@@ -35,7 +35,7 @@ export type Reading = (value: unknown, source: string) => unknown;
  * Only a field knows whether `007` or `1.10` is a number or a name. So a scalar stays text unless its value prints as it was
  * written, and `String` gives what the user wrote in either case.
  */
-const asWritten: Reading = (value, source) => (value === null || String(value as number) === source ? value : source);
+const asWritten: Reading = (value, source) => (String(value) === source || value === null ? value : source);
 
 /** This suits files that a program wrote, because it puts every text in quotes. */
 export const asParsed: Reading = (value) => value;

@@ -69,10 +69,7 @@ test.each([
     // A line of dashes makes YAML of what would be JSON.
     for (const content of [bare, `---\n${bare}`, quoted]) {
       writeFileSync(file, content);
-      expect(
-        unlessRefused(() => read(file)),
-        content,
-      ).toEqual(asFlag(text));
+      expect([content, unlessRefused(() => read(file))]).toEqual([content, asFlag(text)]);
     }
   }
 });

@@ -32,9 +32,10 @@ export interface Footprint {
 /** This matches the message of `canonical` about a value that JSON would lose. */
 export const notJson = /^(?:a [A-Z]\w*|NaN|-?Infinity) is not JSON$/;
 
-export function plain(this: Readonly<Record<string, unknown>>, key: string, part: unknown): unknown {
+/** `part` is what `toJSON` has made of the field's `original` value. */
+export function plain(part: unknown, original: unknown): unknown {
   // Vega-Lite gives all sets a `toJSON`, which has run by now. A result must not depend on whether the process has loaded it.
-  const kind = this[key] instanceof Set ? "Set" : Object.prototype.toString.call(part).slice(8, -1);
+  const kind = original instanceof Set ? "Set" : Object.prototype.toString.call(part).slice(8, -1);
   if (kind === "Object") return Object.fromEntries(Object.entries(part as object).sort(([a], [b]) => (a < b ? -1 : 1)));
   if (kind === "Number" ? Number.isFinite(part) : ["String", "Array", "Boolean", "Null", "Undefined"].includes(kind))
     return part;
@@ -42,11 +43,13 @@ export function plain(this: Readonly<Record<string, unknown>>, key: string, part
 }
 
 /** Returns JSON with sorted fields. Throws a `TypeError` for a part that JSON would silently lose. */
-export const canonical = (value: unknown, replacer = plain): string =>
-  JSON.stringify(value ?? null, replacer).replaceAll(
-    /[\u007f-\uffff]/g,
-    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
+export const canonical = (
+  value: unknown,
+  convert: (part: unknown, original: unknown, key: string) => unknown = plain,
+): string =>
+  JSON.stringify(value ?? null, function (this: Readonly<Record<string, unknown>>, key, part: unknown) {
+    return convert(part, this[key], key);
+  }).replaceAll(/[\u007f-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 export const bytesOf = (text: string): Uint8Array => encoder.encode(text);

@@ -8,12 +8,12 @@ import { bytesOf, canonical, messageOf, plain, textOf } from "./calls.ts";
  */
 const [asJson, asBytes, asTaggedJson] = [0, 1, 2];
 
-function tagged(this: Readonly<Record<string, unknown>>, key: string, part: unknown): unknown {
-  if (typeof part === "string" || part instanceof String) return `s${String(part)}`;
+function tagged(part: unknown, original: unknown, key: string): unknown {
+  if (Object.prototype.toString.call(part) === "[object String]") return `s${String(part)}`;
   if (typeof part === "bigint") return `b${part}`;
   if (typeof part === "number" && !Number.isFinite(part)) return `n${part}`;
   try {
-    return plain.call(this, key, part);
+    return plain(part, original);
   } catch (error) {
     throw key === "" ? error : new TypeError(`field "${excerpt(key)}": ${messageOf(error)}`);
   }
