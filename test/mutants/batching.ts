@@ -173,13 +173,4 @@ export const batching: readonly Mutant[] = [
     bound: 500,
     limits,
   },
-  {
-    id: "BA-14",
-    protocol: "raft",
-    what: "a get of a table returns a long value that a request outside a table has overwritten",
-    edits: [{ file: "src/cluster/machines/kv/cells.ts", find: "this.#recent?.forget(cell);", replace: "" }],
-    caughtBy: wrongData,
-    bound: 500,
-    limits,
-  },
 ];

@@ -181,7 +181,7 @@ export const matrix: { readonly [Check in CheckName]: Row<Check> } & Readonly<Re
     mutant: blunt(
       "the store ignores a long value for a key that is present",
       "src/cluster/machines/kv/cells.ts",
-      before("    this.#recent?.forget(cell);", "if (length > 100 && this.has(cell)) return;"),
+      before("    if (words[cell * wordsEach + 3] !== length) {", "if (length > 100 && this.has(cell)) return;"),
     ),
     run: "-p raft --workload ycsb --set records=30",
     fuzz: "-p raft --workload ycsb --set records=3 --partitions 1 --read-by log",
@@ -189,10 +189,15 @@ export const matrix: { readonly [Check in CheckName]: Row<Check> } & Readonly<Re
   staleValues: {
     check: "linearizable",
     mutant: blunt(
-      "a write leaves the old value in the cache of long values",
+      "the store keeps the long values that it returns, and never replaces them",
       "src/cluster/machines/kv/cells.ts",
-      ["this.#recent?.forget(cell);", ""],
-      ["this.#recent?.add(cell, bytes, valueStarts[row]!);", ";"],
+      before(
+        "    table.found[row] = copies.bytes;",
+        `if (length > shortValue) {
+          const first = ((this.kept ??= [])[cell] ??= [copies.bytes, table.valueStarts[row], length]);
+          return void ([table.found[row], table.valueStarts[row], table.valueLengths[row]] = first);
+        }`,
+      ),
     ),
     run: "-p raft --workload ycsb --set records=30",
     fuzz: "-p raft --workload ycsb --set records=3 --partitions 1 --read-by log --mode steps",

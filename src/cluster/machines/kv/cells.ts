@@ -8,7 +8,6 @@ import { BytePool } from "../../../sdk/core/byte-pool.ts";
 import { copyBytes, Reader, Writer } from "../../../sdk/core/bytes.ts";
 import { absent, type RequestTable } from "../../../sdk/core/request-table.ts";
 import { readText, writeText } from "../../../sdk/core/text.ts";
-import { RecentValues } from "./recent-values.ts";
 
 /**
  * A cell has five words: the key's hash, its offset in units of 8 bytes, the key's length, the value's length or
@@ -43,14 +42,6 @@ export const hashOf = (bytes: Uint8Array, start: number, end: number): number =>
 
 const wordAt = (bytes: Uint8Array, at: number): number =>
   bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
-
-/** Computes the same hash as `hashOf`, but faster, for a key of four bytes or more. */
-const hashOfWords = (view: DataView, start: number, end: number): number => {
-  const last = end - 4;
-  let hash = mixed(mixed(0, view.getInt32(start, true)), view.getInt32(Math.min(start + 4, last), true));
-  for (let i = start + 8; i < last; i += 4) hash = mixed(hash, view.getInt32(i, true));
-  return mixed(mixed(hash, view.getInt32(last, true)), 0);
-};
 
 /** Compares two ranges of four bytes or more, by the same words as `hashOf`. */
 const areEqual = (a: DataView, atA: number, b: DataView, atB: number, length: number): boolean => {
@@ -90,12 +81,8 @@ export class Cells {
   #bytes = new Uint8Array(1024);
   /** A view of `#bytes`, which is created on demand. */
   #view: DataView | null = null;
-  /** Stops V8 from removing the prefetching reads in `#guess`. */
-  prefetched = 0;
   #used = 0;
   readonly #key = new Writer();
-  /** The first long value that a table reads creates this. */
-  #recent: RecentValues | null = null;
 
   get count(): number {
     return this.#count;
@@ -160,7 +147,6 @@ export class Cells {
   put(cell: number, source: Uint8Array, start = 0, length = source.length): void {
     const words = this.#words;
     const key = words[cell * wordsEach + 2]!;
-    this.#recent?.forget(cell);
     if (words[cell * wordsEach + 3] !== length) {
       if (this.#sizeOf(cell) !== rounded(key + length)) this.#move(cell, rounded(key + length));
       words[cell * wordsEach + 3] = length;
@@ -177,7 +163,6 @@ export class Cells {
       if (gets[row] === 0) {
         this.put(cell, bytes, valueStarts[row], valueLengths[row]);
         this.written(cell);
-        if (valueLengths[row]! > shortValue) this.#recent?.add(cell, bytes, valueStarts[row]!);
       } else this.#enterValue(cell, table, row);
       versions[row] = this.versionOf(cell);
     }
@@ -244,11 +229,9 @@ export class Cells {
   /** Enters the cell's value into a row that is a `get`. */
   #enterValue(cell: number, table: RequestTable, row: number): void {
     const length = (table.valueLengths[row] = this.#words[cell * wordsEach + 3]!);
-    const recent = length > shortValue ? (this.#recent ??= new RecentValues()) : null;
-    if (length === absent || recent?.find(cell, table, row) === true) return;
-    const start = (table.valueStarts[row] = this.#copy(cell, length));
+    if (length === absent) return;
+    table.valueStarts[row] = this.#copy(cell, length);
     table.found[row] = copies.bytes;
-    recent?.add(cell, copies.bytes, start);
   }
 
   /** Copies the value, which has this length, into the pool, and returns its offset there. `room` more bytes follow it. */
@@ -263,22 +246,12 @@ export class Cells {
     return rounded(this.#words[cell * wordsEach + 2]! + (value === absent ? 0 : value));
   }
 
-  /**
-   * Enters the first cell with each key's hash, or -1, and brings those cells into the cache. Cache misses overlap in
-   * loops this short, so many different keys cost little more than one.
-   */
-  #guess({ bytes, view, keyStarts, keyEnds, cells, count }: RequestTable): void {
+  /** Enters the first cell with each key's hash, or -1. Cache misses overlap in loops this short. */
+  #guess({ bytes, keyStarts, keyEnds, cells, count }: RequestTable): void {
     const slots = this.#slots;
     const words = this.#words;
-    const own = this.#bytes;
     const mask = slots.length - 1;
-    for (let row = 0; row < count; row++) {
-      const start = keyStarts[row]!;
-      const end = keyEnds[row]!;
-      cells[row] = end - start < 4 ? hashOf(bytes, start, end) : hashOfWords(view, start, end);
-    }
-    let sum = 0;
-    for (let row = 0; row < count; row++) sum ^= words[Math.max(0, slots[cells[row]! & mask]! - 1) * wordsEach]!;
+    for (let row = 0; row < count; row++) cells[row] = hashOf(bytes, keyStarts[row]!, keyEnds[row]!);
     for (let row = 0; row < count; row++) {
       const hash = cells[row]!;
       let slot = hash & mask;
@@ -286,13 +259,11 @@ export class Cells {
       while (cell >= 0 && words[cell * wordsEach] !== hash) cell = slots[(slot = (slot + 1) & mask)]! - 1;
       cells[row] = cell;
     }
-    for (let row = 0; row < count; row++) sum ^= own[words[Math.max(0, cells[row]!) * wordsEach + 1]! * 8]!;
-    this.prefetched = sum;
   }
 
   /**
    * Does the work of `applyTable` from `first` on, as long as the guess is right, the value is short, and a put does not
-   * change its length. Returns the first row that is left.
+   * change its length. Returns the first row that is left. Without this, saturated replicas need 10 to 20 % more CPU time.
    */
   #applyGuessed(table: RequestTable, first: number): number {
     const { bytes, view, gets, keyStarts, keyEnds, valueStarts, valueLengths, found, cells, versions, count } = table;

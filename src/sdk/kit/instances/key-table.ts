@@ -45,8 +45,6 @@ export class KeyTable {
    * belong to one client.
    */
   readonly #lists: (readonly OpenList[])[] = [];
-  /** Stops V8 from removing the prefetching reads. */
-  prefetched = 0;
 
   constructor(log: InstanceLog) {
     this.#log = log;
@@ -73,17 +71,9 @@ export class KeyTable {
     return row;
   }
 
-  /** Returns the rows of many keys, and brings them into the cache. Cache misses overlap in loops this short. */
   allOf(keys: readonly Key[]): Row[] {
     const rows = zeros(keys.length) as Row[];
-    const slots = this.#slots;
-    let sum = 0;
-    for (let i = 0; i < keys.length; i++) sum ^= slots[(keys[i]! << 1) & (slots.length - 1)]!;
     for (let i = 0; i < keys.length; i++) rows[i] = this.of(keys[i]!);
-    const words = this.#words;
-    const last = this.#wordsEach - 1;
-    for (let i = 0; i < keys.length; i++) sum ^= words[rows[i]!]! ^ words[rows[i]! + last]!;
-    this.prefetched = sum;
     return rows;
   }
 
