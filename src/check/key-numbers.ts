@@ -1,13 +1,14 @@
 /** Interns keys as small integers, so that the checkers can keep their per-key data in flat arrays. */
 import { Reader, Writer } from "../sdk/core/bytes.ts";
-import { readText, skipText, writeText } from "../sdk/core/text.ts";
+import { mixBits } from "../sdk/core/random.ts";
+import { readText, writeText } from "../sdk/core/text.ts";
 
 /** A slot has two words: the key's hash, and the offset of its entry plus 1, which is 0 in a free slot. */
 const slotWords = 2;
+/** An entry has the key's number, the length of its UTF-8 encoding, and those bytes, four in each word. */
+const [numberAt, lengthAt, bytesAt] = [0, 1, 2];
 
-/** `readAll` looks up this many keys at a time. All tables of a thread share these lists of their hashes and offsets. */
-const blockKeys = 128;
-const [hashes, offsets] = [new Int32Array(blockKeys), new Int32Array(blockKeys + 1)];
+const wordsOf = (length: number): number => bytesAt + ((length + 3) >> 2);
 
 /**
  * Numbers keys from 0, in the order in which they appear. A `Map` of many strings would follow several pointers per
@@ -17,85 +18,81 @@ const [hashes, offsets] = [new Int32Array(blockKeys), new Int32Array(blockKeys +
 export class KeyNumbers {
   /** A hash table with linear probing, at most half full. */
   #slots = new Int32Array(16 * slotWords);
-  /** Each key in its wire encoding, followed by its number. */
-  readonly #entries = new Writer();
+  /** A lookup writes its key after the used entries, where it stays if it is new. */
+  #entries = new Int32Array(16);
+  #used = 0;
   /** The offset of each key's entry, by number. */
   readonly #starts: number[] = [];
-  readonly #key = new Writer();
-  readonly #reader = new Reader(this.#key.bytes);
-  /** Stops V8 from removing the prefetching reads. */
-  prefetched = 0;
 
   get count(): number {
     return this.#starts.length;
   }
 
   of(key: string): number {
-    const writer = this.#key.reset();
-    writeText(writer, key);
-    return this.#find(skipText(this.#readerAt(writer, 0)) | 0, writer.bytes, 0, writer.length);
-  }
-
-  /** Reads keys up to the reader's end, enters their numbers in `numbers`, and returns how many they are. May throw a `DecodeError`. */
-  readAll(reader: Reader, numbers: number[]): number {
-    let total = 0;
-    while (!reader.done) {
-      let count = 0;
-      for (offsets[0] = reader.position; count < blockKeys && !reader.done; offsets[++count] = reader.position)
-        hashes[count] = skipText(reader);
-      this.#prefetch(count);
-      for (let i = 0; i < count; i++)
-        numbers[total++] = this.#find(hashes[i]!, reader.bytes, offsets[i]!, offsets[i + 1]! - offsets[i]!);
+    const { length } = key;
+    const entries = this.#reserve(length);
+    const start = this.#used + bytesAt;
+    for (let i = 0, word = 0; i < length; i++) {
+      const code = key.charCodeAt(i);
+      if (code >= 128) return this.read(encoded(key));
+      entries[start + (i >> 2)] = word = (word << 8) | code;
     }
-    return total;
+    return this.#find(length);
   }
 
-  /** Brings the first slot of each hash, and its entry, into the cache. Cache misses overlap in loops this short. */
-  #prefetch(count: number): void {
-    const slots = this.#slots;
-    const entries = this.#entries.bytes;
-    const mask = slots.length - 1;
-    let sum = 0;
-    for (let i = 0; i < count; i++) sum ^= slots[(hashes[i]! << 1) & mask]!;
-    for (let i = 0; i < count; i++) sum ^= entries[slots[((hashes[i]! << 1) & mask) + 1]!]!;
-    this.prefetched = sum;
+  /** Reads a key in its wire encoding, and returns its number. May throw a `DecodeError`. */
+  read(reader: Reader): number {
+    const length = reader.uint();
+    const from = reader.skip(length);
+    const { bytes } = reader;
+    const entries = this.#reserve(length);
+    const start = this.#used + bytesAt;
+    for (let i = 0, word = 0; i < length; i++) entries[start + (i >> 2)] = word = (word << 8) | bytes[from + i]!;
+    return this.#find(length);
   }
 
-  #find(hash: number, bytes: Uint8Array, start: number, length: number): number {
+  keyOf(number: number): string {
+    const entry = this.#entries.subarray(this.#starts[number]);
+    const length = entry[lengthAt]!;
+    const writer = new Writer();
+    writer.uint(length);
+    // The last byte that a word has got is its lowest.
+    for (let i = 0; i < length; i++) writer.byte(entry[bytesAt + (i >> 2)]! >> (8 * (Math.min(i | 3, length - 1) - i)));
+    return readText(new Reader(writer.copy()));
+  }
+
+  /** Returns the entries, with room for a key of this length. */
+  #reserve(length: number): Int32Array {
+    const needed = this.#used + wordsOf(length);
+    if (needed <= this.#entries.length) return this.#entries;
+    const larger = new Int32Array(2 * needed);
+    larger.set(this.#entries);
+    return (this.#entries = larger);
+  }
+
+  /** Returns the number of the key whose bytes follow the used entries. */
+  #find(length: number): number {
+    const entries = this.#entries;
+    const own = this.#used;
+    const words = wordsOf(length);
+    let hash = (entries[own + lengthAt] = length);
+    for (let i = bytesAt; i < words; i++) hash = mixBits(hash ^ entries[own + i]!) | 0;
     const slots = this.#slots;
     const mask = slots.length - 1;
     let at = (hash << 1) & mask;
     for (; slots[at + 1] !== 0; at = (at + slotWords) & mask) {
-      const entry = slots[at + 1]! - 1;
-      if (slots[at] === hash && this.#begins(entry, bytes, start, length))
-        return this.#readerAt(this.#entries, entry + length).uint();
+      if (slots[at] !== hash) continue;
+      const other = slots[at + 1]! - 1;
+      let i = lengthAt;
+      while (i < words && entries[other + i] === entries[own + i]) i++;
+      if (i === words) return entries[other + numberAt]!;
     }
-    const number = this.#starts.push(this.#entries.length) - 1;
+    const number = (entries[own + numberAt] = this.#starts.push(own) - 1);
+    this.#used += words;
     slots[at] = hash;
-    slots[at + 1] = this.#entries.length + 1;
-    this.#entries.raw(bytes, length, start);
-    this.#entries.uint(number);
+    slots[at + 1] = own + 1;
     if (2 * slotWords * this.count > mask) this.#grow();
     return number;
-  }
-
-  keyOf(number: number): string {
-    return readText(this.#readerAt(this.#entries, this.#starts[number]!));
-  }
-
-  #readerAt({ bytes, length }: Writer, position: number): Reader {
-    const reader = this.#reader;
-    reader.bytes = bytes;
-    reader.position = position;
-    reader.end = length;
-    return reader;
-  }
-
-  /** An encoded key starts with its length, so it is never a prefix of another. */
-  #begins(entry: number, bytes: Uint8Array, start: number, length: number): boolean {
-    const own = this.#entries.bytes;
-    for (let i = 0; i < length; i++) if (own[entry + i] !== bytes[start + i]) return false;
-    return true;
   }
 
   #grow(): void {
@@ -111,3 +108,10 @@ export class KeyNumbers {
     }
   }
 }
+
+const scratch = new Writer();
+
+const encoded = (key: string): Reader => {
+  writeText(scratch.reset(), key);
+  return new Reader(scratch.bytes);
+};

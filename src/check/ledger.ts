@@ -171,17 +171,9 @@ export class Ledger {
     return this.#withOrder(this.#keys.of(key));
   }
 
-  /** Reads keys up to the reader's end, and returns their numbers. */
-  readKeys(reader: Reader): number[] {
-    const numbers: number[] = [];
-    this.#keys.readAll(reader, numbers);
-    while (this.#writes.keys < this.#keys.count) this.#writes.addKey();
-    return numbers;
-  }
-
-  /** Brings into the cache what `executedOn` will need for the first `count` of these keys. */
-  prefetch(keys: Int32Array, count: number): void {
-    this.#writes.prefetch(keys, count);
+  /** Does the same for a key in its wire encoding. */
+  readKey(reader: Reader): number {
+    return this.#withOrder(this.#keys.read(reader));
   }
 
   executedOn(

@@ -20,7 +20,7 @@ export class ReadChecker {
   readonly by: ReadKind;
   /** This is false until the first read, so a load without reads pays nothing. */
   hasReads: boolean;
-  readonly #violations: Violation[] = [];
+  readonly violations: Violation[] = [];
   /** The number of each client that has joined, by its index. */
   readonly #clients: number[] = [];
   readonly #linearizable = new LinearizableReads(({ key, client, version, other }) =>
@@ -45,14 +45,8 @@ export class ReadChecker {
     this.hasReads = by !== "log" && by !== "snapshot";
   }
 
-  get violations(): readonly Violation[] {
-    this.#linearizable.check();
-    return this.#violations;
-  }
-
   /** Returns the number of reads that there was something to compare with. A read of several keys counts for each. */
   get examined(): number {
-    this.#linearizable.check();
     return this.#linearizable.examined + this.#localReads;
   }
 
@@ -110,6 +104,6 @@ export class ReadChecker {
 
   /** Clients also report here what their workload finds wrong with a read. */
   violated(detail: string, check: Violation["check"] = "reads"): void {
-    if (this.#violations.length < maxViolations) this.#violations.push({ check, detail });
+    if (this.violations.length < maxViolations) this.violations.push({ check, detail });
   }
 }

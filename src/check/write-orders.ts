@@ -49,8 +49,6 @@ export class WriteOrders {
   #used = 1;
   /** Links are reused in a circle. Replicas then read them in rising order, however the keys are mixed. */
   #cursor = none;
-  /** Stops V8 from removing the prefetching reads. */
-  prefetched = 0;
 
   constructor(replicas: number) {
     this.#replicas = replicas;
@@ -71,17 +69,6 @@ export class WriteOrders {
       this.#rows = rows;
     }
     return this.#keys++;
-  }
-
-  /** Brings the rows of the first `length` keys, and their oldest links, into the cache. Cache misses overlap in loops this short. */
-  prefetch(keys: Int32Array, length: number): void {
-    const rows = this.#rows;
-    const links = this.#links;
-    const rowWords = this.#rowWords;
-    let sum = 0;
-    for (let i = 0; i < length; i++) sum ^= rows[keys[i]! * rowWords]! ^ rows[(keys[i]! + 1) * rowWords - 1]!;
-    for (let i = 0; i < length; i++) sum ^= links[rows[keys[i]! * rowWords + oldest]! >>> 0]!;
-    this.prefetched = sum;
   }
 
   /** Returns how many writes of the key the replica has executed. */

@@ -127,9 +127,6 @@ export class ExecutionLog {
   }
 }
 
-/** A reader enters this many records at a time. All readers share this list of their keys. */
-const blockKeys = new Int32Array(128);
-
 /** Enters one replica's executions into the ledger. */
 export class ExecutionReader {
   readonly #ledger: Ledger;
@@ -166,10 +163,9 @@ export class ExecutionReader {
   }
 
   #enter({ words, newNumbers, newKeys }: ExecutionChunk): void {
-    const numbers = this.#ledger.readKeys(new Reader(newKeys));
-    for (let i = 0; i < numbers.length; i++) this.#name(newNumbers[i]!, numbers[i]!);
-    for (let at = 0; at < words.length; at += wordsEach * blockKeys.length)
-      this.#enterBlock(words, at, Math.min(blockKeys.length, (words.length - at) / wordsEach));
+    const reader = new Reader(newKeys);
+    for (let i = 0; i < newNumbers.length; i++) this.#name(newNumbers[i]!, this.#ledger.readKey(reader));
+    this.#enterRecords(words);
   }
 
   #name(key: number, ledgerKey: number): void {
@@ -181,19 +177,16 @@ export class ExecutionReader {
     this.#ledgerKeys[key] = ledgerKey;
   }
 
-  /** Looks up all keys first, so that their cache misses overlap. */
-  #enterBlock(words: Uint32Array, start: number, count: number): void {
+  #enterRecords(words: Uint32Array): void {
     const ledger = this.#ledger;
     const ledgerKeys = this.#ledgerKeys;
-    for (let i = 0, at = start; i < count; i++, at += wordsEach)
-      blockKeys[i] = words[at] === scan ? 0 : ledgerKeys[words[at]! >>> 2]!;
-    ledger.prefetch(blockKeys, count);
-    for (let i = 0, at = start; i < count; i++, at += wordsEach) {
+    const replica = this.#replica;
+    for (let at = 0; at < words.length; at += wordsEach) {
       const head = words[at]!;
       const client = words[at + 1]!;
       const sequence = words[at + 2]!;
-      if (head === scan) ledger.scanned(this.#replica, client, sequence);
-      else ledger.executedOn(blockKeys[i]!, this.#replica, (head & 1) === 1, client, sequence, (head & 2) === 2);
+      if (head === scan) ledger.scanned(replica, client, sequence);
+      else ledger.executedOn(ledgerKeys[head >>> 2]!, replica, (head & 1) === 1, client, sequence, (head & 2) === 2);
     }
   }
 }
