@@ -11,6 +11,13 @@ export interface ArrivalSettings {
   readonly arrivals: ArrivalKind;
 }
 
+/** From this mean on, a Poisson distribution is close to a normal one. */
+const minSkipped = 100;
+
+/** Draws from the standard normal distribution (Box and Muller, 1958). */
+const normal = (random: Random): number =>
+  Math.sqrt(-2 * Math.log(1 - random.unit())) * Math.cos(2 * Math.PI * random.unit());
+
 /**
  * Draws when requests arrive, and at which client. One process serves all clients: a Poisson process whose arrivals go to
  * random clients is an independent Poisson process at each of them (Kingman, "Poisson Processes", 1993, 5.1). Fixed
@@ -53,6 +60,21 @@ export class Arrivals {
   take(): number {
     this.#advance();
     return this.#kind === "poisson" ? this.#random.below(this.#clients) : this.#turn++ % this.#clients;
+  }
+
+  /**
+   * Passes over the arrivals up to `now`, if there are many, and returns their number. Drawing each one only to drop it would take
+   * the CPU from an overloaded cluster.
+   */
+  skip(now: Micros): number {
+    const mean = (now - this.#exact) / this.#gap;
+    if (mean < minSkipped) return 0;
+    const isFixed = this.#kind === "fixed";
+    const further = isFixed ? Math.floor(mean) : Math.round(mean + Math.sqrt(mean) * normal(this.#random));
+    this.#exact = isFixed ? this.#exact + further * this.#gap : now; // A Poisson process has no memory.
+    this.#turn += 1 + further;
+    this.#advance();
+    return 1 + further;
   }
 
   #advance(): void {

@@ -396,14 +396,14 @@ export class Load implements ClientHost, OpenLoopHost {
     const { now } = this.#host;
     if (this.delay() > 0) {
       this.openLoop!.release(index);
-      return this.dropped();
+      return this.dropped(1);
     }
     this.#plan.recorder?.arrived(this.siteOf(index), now - due);
     this.#clientAt(index).sendNext(now, due);
   }
 
-  dropped(): void {
-    this.#plan.recorder?.dropped();
+  dropped(requests: number): void {
+    this.#plan.recorder?.dropped(requests);
   }
 
   // --- Helpers. ---

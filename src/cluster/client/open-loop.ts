@@ -14,8 +14,8 @@ export interface OpenLoopSettings extends ArrivalSettings {
 export interface OpenLoopHost {
   /** The idle or new session with this index is to send a request, which was due at that time. */
   arrived(index: number, due: Micros): void;
-  /** A request was not sent, because its client has `outstanding` requests open. */
-  dropped(): void;
+  /** These requests were not sent, because their clients have `outstanding` requests open. */
+  dropped(requests: number): void;
 }
 
 /** Session s of client c has the index s × `stride` + c. */
@@ -65,7 +65,8 @@ export class OpenLoop {
       const client = arrivals.take();
       const index = this.#idle[client]!.pop() ?? this.#newSession(client);
       if (index < 0) {
-        this.#host.dropped();
+        const isFull = this.open === this.#idle.length * this.#outstanding;
+        this.#host.dropped(isFull ? 1 + arrivals.skip(now) : 1);
         continue;
       }
       if (this.#awaited[client]! < 0) this.#awaited[client] = index;

@@ -197,10 +197,10 @@ export class Recorder {
     if (this.#open) this.counts[event]++;
   }
 
-  dropped(): void {
+  dropped(requests = 1): void {
     if (!this.#open) return;
-    this.counts.arrived++;
-    this.counts.dropped++;
+    this.counts.arrived += requests;
+    this.counts.dropped += requests;
   }
 
   /** Records what a closed-loop client would have measured, for a request that was pending during the window. */

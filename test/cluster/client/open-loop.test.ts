@@ -43,6 +43,23 @@ test("what arrives at a client with as many open requests as it may have is drop
   expect(take()).toEqual(["dropped", "0 at 5000"]);
 });
 
+test.each([
+  ["poisson", 1],
+  ["fixed", 0],
+])("a full loop counts the %s arrivals that it drops at once, with their mean and variance", (kind, dispersion) => {
+  const [counts, mean] = [[], 400];
+  let calls = 0;
+  const count = (requests) => void (calls++, (counts[counts.length - 1] += requests));
+  const arrivals = new Arrivals({ rate: 1000, arrivals: kind }, 1, 2, createRandom(1, ""));
+  const loop = new OpenLoop(arrivals, 2, 4, 1, { arrived: () => count(1), dropped: count });
+  loop.start(0);
+  while (counts.length < 10_000) loop.arrive(counts.push(0) * mean * 1000);
+  const average = (of) => counts.reduce((sum, each) => sum + of(each), 0) / counts.length;
+  expect(average((each) => each)).toBeCloseTo(mean, 0);
+  expect(average((each) => (each - mean) ** 2) / mean).toBeCloseTo(dispersion, 1);
+  expect(calls).toBeLessThan(2 * counts.length);
+});
+
 test("tells which requests a closed-loop client would have sent: none while it waits for an earlier one", () => {
   const { loop } = setUp(9);
   loop.arrive(5000); // client 0: at 1, 3 and 5 ms
