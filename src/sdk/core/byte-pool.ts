@@ -16,8 +16,14 @@ export class BytePool {
   view = new DataView(this.bytes.buffer);
   #buffer = this.bytes.buffer;
   #used = 0;
+  readonly #filler: number | undefined;
 
-  /** Returns the offset in `bytes` of a new part, which the caller must fill. */
+  /** With `filler`, all bytes of a new part have that value. */
+  constructor(filler?: number) {
+    this.#filler = filler;
+  }
+
+  /** Returns the offset in `bytes` of a new part, whose bytes are arbitrary without a filler. */
   allocate(length: number): number {
     if (this.#used + length > this.bytes.length) this.#renew(length);
     const start = this.#used;
@@ -32,6 +38,7 @@ export class BytePool {
 
   #renew(length: number): void {
     this.bytes = uncleared(Math.max(bufferBytes, length));
+    if (this.#filler !== undefined) this.bytes.fill(this.#filler);
     this.#buffer = this.bytes.buffer;
     this.view = new DataView(this.#buffer);
     this.#used = 0;

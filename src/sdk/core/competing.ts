@@ -32,9 +32,9 @@ export const competing = <W extends Pick<Workload, "create" | "competes">>(workl
     if (drawn.type === "get") return drawn;
     let guess = guesses.get(drawn.key);
     if (guess === undefined) guesses.set(drawn.key, (guess = { value: null, replaced: null, byCas: false }));
-    const operation =
+    const operation: KeyOperation =
       drawn.type === "cas" && drawn.expected !== null
-        ? { ...drawn, expected: expectedOf(guess) ?? drawn.expected }
+        ? { type: "cas", key: drawn.key, expected: expectedOf(guess) ?? drawn.expected, value: drawn.value }
         : drawn;
     if (operation.type === "cas" && !sameBytes(operation.expected, guess.value)) return operation;
     guess.replaced = guess.value;
@@ -45,7 +45,9 @@ export const competing = <W extends Pick<Workload, "create" | "competes">>(workl
 
   const aimed = (operation: Operation): Operation => {
     if (operation.type === "scan") return operation;
-    return operation.type === "txn" ? { ...operation, operations: operation.operations.map(onKey) } : onKey(operation);
+    if (operation.type !== "txn") return onKey(operation);
+    const operations = operation.operations.map(onKey);
+    return operations.every((each, i) => each === operation.operations[i]) ? operation : { ...operation, operations };
   };
 
   const create: Workload["create"] = (env, options) => {

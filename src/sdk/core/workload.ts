@@ -144,7 +144,9 @@ export const writeOf = (keys: readonly string[], value: Uint8Array): Operation =
 export const uniqueValue = (client: number, sequence: number, length: number): Uint8Array =>
   pooledValue(client, sequence, length).slice();
 
-const pool = new BytePool();
+const dot = 46;
+const zero = 48;
+const pool = new BytePool(dot);
 
 /**
  * Returns the same bytes as `uniqueValue`, in a buffer that other values share, which saves allocating one. A value that
@@ -156,17 +158,10 @@ export const pooledValue = (client: number, sequence: number, length: number): U
   const size = Math.max(length, digits);
   const start = pool.allocate(size);
   const { bytes } = pool;
-  // For a few bytes, a loop is faster than a call into the runtime.
-  if (size > 64) bytes.fill(dot, start + digits, start + size);
-  else for (let i = start + digits; i < start + size; i++) bytes[i] = dot;
   writeDigits(bytes, start + clientDigits, client);
-  bytes[start + clientDigits] = dot;
   writeDigits(bytes, start + digits, sequence);
   return pool.part(start, size);
 };
-
-const dot = 46;
-const zero = 48;
 
 const digitsOf = (number: number): number => {
   let digits = 1;
