@@ -1,5 +1,5 @@
 /**
- * Measures the workloads that people run, saturated and over TCP: `npm run bench -- basket [CLONE]`. CLONE is another checkout that
+ * Measures the workloads that people run: `npm run bench -- basket [CLONE]`. CLONE is another checkout that
  * has had its `npm ci`. Each round starts both anew and pairs them. `--only "zipf|YCSB A"` selects entries.
  */
 import { parseArgs } from "node:util";
@@ -33,10 +33,12 @@ const times = { warmupMs: msOf("warmup"), durationMs: msOf("duration") };
 /** The other checkout may be a release that stops recording when its history is full, and then exits with 3. */
 const historyTimes = { warmupMs: msOf("history-time"), durationMs: msOf("history-time") };
 
-/** Each load has 2,040 requests outstanding at three sites. */
+/** All loads but the default one run over TCP, with 2,040 requests outstanding at three sites. */
 const closedLoop = "--clients 680";
 const loads = {
+  default: { flags: "--conflict 0.3", transport: "inproc" },
   "conflict 0.3": { flags: `${closedLoop} --conflict 0.3` },
+  unbatched: { flags: `${closedLoop} --conflict 0.3 --set batch=1` },
   "half reads": { flags: `${closedLoop} --conflict 0.3 --set reads=0.5` },
   zipf: { flags: closedLoop, workload: "zipf" },
   mixed: { flags: closedLoop, workload: "mixed" },
@@ -59,6 +61,7 @@ if (entries.length === 0)
   throw new UsageError(`--only "${flags.only}": allowed: a part of ${all.map(({ name }) => `"${name}"`).join(", ")}`);
 
 const ratioOf = ([ours, theirs]: readonly Speed[]): number => ours!.opsPerSec / theirs!.opsPerSec;
+const harnessRatioOf = ([ours, theirs]: readonly Speed[]): number => ours!.harnessMicros / theirs!.harnessMicros;
 
 const random = createRandom(1, "turns");
 for (let round = 0; round < rounds; round++) {
@@ -79,15 +82,20 @@ console.table(
           "the other's": Math.round(median(results.map(([, theirs]) => theirs!.opsPerSec))),
           ratio: meanRatioText(results, ratioOf),
           "ratio of CPU/op": meanRatioText(results, ([ours, theirs]) => ours!.cpuMicros / theirs!.cpuMicros),
+          "of generator and checker": meanRatioText(results, harnessRatioOf),
         }),
-        "load generator's share of CPU": median(results.map(([ours]) => ours!.generatorShare)).toFixed(2),
+        "share of generator and checker": median(
+          results.map(([ours]) => ours!.harnessMicros / ours!.cpuMicros),
+        ).toFixed(2),
       },
     ]),
   ),
 );
 if (other === null) console.log("For ratios, name another checkout: npm run bench -- basket CLONE");
 else {
-  const byRound = Array.from({ length: rounds }, (_, round) => entries.map(({ results }) => ratioOf(results[round]!)));
-  const overall = meanRatioText(byRound, (ratios) => Math.exp(mean(ratios.map(Math.log))));
-  console.log(`geometric mean of ${entries.length} ratios: ${overall}`);
+  const byRound = Array.from({ length: rounds }, (_, round) => entries.map(({ results }) => results[round]!));
+  const overall = (of: typeof ratioOf): string =>
+    meanRatioText(byRound, (pairs) => Math.exp(mean(pairs.map((pair) => Math.log(of(pair))))));
+  console.log(`geometric mean of ${entries.length} ratios: ${overall(ratioOf)}`);
+  console.log(`the same for the CPU time of generator and checker: ${overall(harnessRatioOf)}`);
 }

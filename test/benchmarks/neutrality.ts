@@ -1,6 +1,6 @@
 /**
  * Whether the harness costs the same at every conflict rate: `npm run bench -- neutrality`. The protocols here ignore
- * conflicts, so their lowest throughput over all rates must be at least 0.9 of their highest. Exits with 1 if it is not.
+ * conflicts, so their lowest throughput over all rates must be at least 0.95 of their highest. Exits with 1 if it is not.
  *
  * Each protocol gets a paired sweep of its own, so that the clusters of all its rates fit into memory together.
  */
@@ -14,7 +14,7 @@ import { execute, ownCheckout } from "../support/checkouts.ts";
 import { cpuMicrosOf, ratioLegend, ratioText, roundsOf } from "../support/rounds.ts";
 
 const rates = [0, 0.02, 0.1, 0.3, 0.5, 1];
-const minRatio = 0.9;
+const minRatio = 0.95;
 
 const { values: flags } = parseArgs({
   options: {

@@ -1,5 +1,5 @@
 /**
- * Pairs runs of different checkouts over TCP. An older release cannot freeze, so all sides are stopped and continued with
+ * Pairs runs of different checkouts. An older release cannot freeze, so all sides are stopped and continued with
  * signals. Their clocks keep running, which spoils latencies. Only throughput and CPU time are therefore returned.
  */
 import { spawn } from "node:child_process";
@@ -19,10 +19,13 @@ import { cpuMicrosOf } from "./rounds.ts";
 
 /** A side waits for at most two turns of the other. With these, that is too short for an election or the warning `suspended`. */
 const turnMs = 25;
+/** A load generator creates this file, and waits until it is gone. */
+const readyFile = "ready";
 
 /** Times and rates count only a side's own turns. */
 export interface Load {
   readonly flags: string;
+  readonly transport?: string;
   readonly workload?: string;
   readonly rate?: number;
   readonly warmupMs: number;
@@ -31,9 +34,9 @@ export interface Load {
 
 export interface Speed {
   readonly opsPerSec: number;
-  /** This is the CPU time per operation of all nodes and the checker, and the load generator's share of it. */
+  /** This is the CPU time per operation of all nodes and the checker, and that of the load generator and the checker. */
   readonly cpuMicros: number;
-  readonly generatorShare: number;
+  readonly harnessMicros: number;
 }
 
 /** Starts each checkout once, and returns their speeds. Throws if a run fails. */
@@ -44,11 +47,11 @@ export const runPaired = async (checkouts: readonly string[], load: Load, random
   process.on("exit", removeAll);
   for (const signal of signals) process.on(signal, exitInterrupted);
   try {
-    for (const checkout of checkouts) sides.push(new Side(checkout, commandOf(load, checkouts.length), load.workload));
+    for (const checkout of checkouts) sides.push(new Side(checkout, commandOf(load, checkouts.length), load));
     while (!sides.every((side) => side.isReady || side.hasEnded)) await sleep(turnMs);
     // A side that has ended keeps its turns, so that the share of the others stays the same.
     const isOver = (): boolean => sides.every((side) => side.hasEnded);
-    for (const side of sides) side.signal("SIGSTOP");
+    for (const side of sides) side.hold();
     const tasks = sides.map((side) => (slices: Slices) => takeTurns(side, slices, isOver));
     await Promise.all(inSlices(tasks, random));
     return await Promise.all(sides.map(async (side) => speedOf(await side.result(), sides.length)));
@@ -61,8 +64,8 @@ export const runPaired = async (checkouts: readonly string[], load: Load, random
 
 const exitInterrupted = (): never => process.exit(130);
 
-const commandOf = ({ flags, rate, warmupMs, durationMs }: Load, sides: number): string =>
-  `run --transport tcp ${flags} --warmup ${Math.round(warmupMs * sides)}ms --duration ${Math.round(durationMs * sides)}ms` +
+const commandOf = ({ flags, transport = "tcp", rate, warmupMs, durationMs }: Load, sides: number): string =>
+  `run --transport ${transport} ${flags} --warmup ${Math.round(warmupMs * sides)}ms --duration ${Math.round(durationMs * sides)}ms` +
   (rate === undefined ? "" : ` --rate ${rate / sides}`);
 
 const takeTurns = async (side: Side, slices: Slices, isOver: () => boolean): Promise<void> => {
@@ -81,23 +84,24 @@ const takeTurns = async (side: Side, slices: Slices, isOver: () => boolean): Pro
 
 const speedOf = (run: RunResult, sides: number): Speed => {
   if (run.completed === 0 || run.lost.length > 0) throw new Error(`no replies, or a lost replica: ${run.replay}`);
-  const cpuMicros = cpuMicrosOf(run);
-  const generatorMicros = (run.work!.loads.reduce((sum, { cpuMs }) => sum + cpuMs, 0) * 1000) / run.completed;
-  return { opsPerSec: run.throughputOpsPerSec * sides, cpuMicros, generatorShare: generatorMicros / cpuMicros };
+  const { loads, judge: checker } = run.work!;
+  const harnessMicros = ([...loads, checker!].reduce((sum, { cpuMs }) => sum + cpuMs, 0) * 1000) / run.completed;
+  return { opsPerSec: run.throughputOpsPerSec * sides, cpuMicros: cpuMicrosOf(run), harnessMicros };
 };
 
 /**
  * Returns a module with the checkout's own workload, which holds the load generator until its first turn. Importing it is the
  * last step of a start, so the measured windows coincide even if one checkout starts faster.
  */
-const gateFor = (checkout: string, workload: string, readyFile: string): string => `
-import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+const gateFor = (checkout: string, workload: string): string => `
+import { existsSync, writeFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isMainThread } from "node:worker_threads";
 export { default } from ${JSON.stringify(pathToFileURL(join(checkout, "workloads", workload, "index.ts")))};
-if (process.send !== undefined) {
-  const continued = once(process, "SIGCONT");
-  writeFileSync(new URL("${readyFile}", import.meta.url), "");
-  await continued;
+if (process.send !== undefined || !isMainThread) {
+  const file = new URL("${readyFile}", import.meta.url);
+  writeFileSync(file, "");
+  while (existsSync(file)) await sleep(5);
 }`;
 
 /** One command, which forms a process group with its nodes. */
@@ -108,11 +112,11 @@ class Side {
   readonly #output: Promise<[stdout: string, stderr: string]>;
   #status: number | null | undefined;
 
-  constructor(checkout: string, command: string, workload = "conflict") {
+  constructor(checkout: string, command: string, { workload = "conflict", transport = "tcp" }: Load) {
     this.#command = `${checkout}: ${command}`;
-    this.#scratch = scratchWith({ "gate.mjs": gateFor(checkout, workload, "ready") });
+    this.#scratch = scratchWith({ "gate.mjs": gateFor(checkout, workload) });
     // Each side would choose its policy by how busy the other keeps the machine, so both inherit that of an idle one.
-    const endBatchWork = hasFewCores() ? workAsBatch() : null;
+    const endBatchWork = transport === "tcp" && hasFewCores() ? workAsBatch() : null;
     const child = spawn(process.execPath, argumentsOf(checkout, `${command} --workload ./gate.mjs`), {
       cwd: this.#scratch,
       stdio: ["ignore", "pipe", "pipe"],
@@ -130,7 +134,13 @@ class Side {
   }
 
   get isReady(): boolean {
-    return existsSync(join(this.#scratch, "ready"));
+    return existsSync(join(this.#scratch, readyFile));
+  }
+
+  /** Stops the command, and lets its load begin when it is continued. */
+  hold(): void {
+    this.signal("SIGSTOP");
+    rmSync(join(this.#scratch, readyFile), { force: true });
   }
 
   get hasEnded(): boolean {
