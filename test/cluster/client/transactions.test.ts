@@ -126,16 +126,18 @@ test("transactions that all want the same keys neither deadlock nor starve", () 
   expect(outcome.recorder.latencies("response").maxValue).toBeLessThan(2 * second);
 });
 
-test("transactions that wait in line for longer than the timeout commit as they do with a long one", () => {
-  const load = using(listAppend, { keys: "1", crossGroup: "1", listLength: "10000", readOnly: "0", reads: "0.1" }, 2);
-  const [short, long] = [second / 2, 60 * second].map((requestTimeout) => {
-    const settings = settingsFor(raft, { clientsPerSite: 6, warmup: 0, duration: 4 * second, requestTimeout });
-    return simulate({ ...settings, ...load }).recorder;
-  });
-  expect(short.latencies("response").mean).toBeGreaterThan(second / 2);
-  expect(short.counts.aborts ?? 0).toBeLessThanOrEqual(long.counts.aborts ?? 0);
-  expect(short.counts.commits).toBeGreaterThan(0.9 * long.counts.commits);
-});
+test.runIf(isLong)(
+  "transactions that wait in line for longer than the timeout commit as they do with a long one",
+  () => {
+    const load = using(listAppend, { keys: "1", crossGroup: "1", listLength: "10000", readOnly: "0", reads: "0.1" }, 2);
+    const [short, long] = [second, 60 * second].map((requestTimeout) => {
+      const settings = settingsFor(raft, { clientsPerSite: 10, warmup: 0, duration: 4 * second, requestTimeout });
+      return simulate({ ...settings, ...load }).recorder;
+    });
+    expect(short.latencies("response").mean).toBeGreaterThan(second);
+    expect(short.counts).toEqual(long.counts);
+  },
+);
 
 test.runIf(isLong)("a read whose versions have been dropped is refused, and begins again", () => {
   const transactions = { staleness: 100 * millisecond, versions: 150 * millisecond };

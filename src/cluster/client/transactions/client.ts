@@ -5,7 +5,7 @@
  * Snapshot reads rest on TrueTime (Corbett et al., Spanner, §4.1.2): a transaction's time is not before its beginning, and it
  * returns only once that time has passed. So the order of times respects real time, as long as clocks keep their promise.
  */
-import type { Micros } from "../../../sdk/core/ids.ts";
+import { second, type Micros } from "../../../sdk/core/ids.ts";
 import {
   isReadOnly,
   type Entry,
@@ -66,8 +66,10 @@ export class TransactionClient extends LanedClient {
     this.#load = load;
     this.#splits = seat.view?.directory.splits ?? [];
     const hasVersions = (this.#hasVersions = seat.host.readObservers?.[0]?.by === "snapshot");
+    // Renewals are commands, so a run would measure something else if a longer timeout made them rarer.
+    const renewal = Math.floor(Math.min(seat.timeout, second) / 3);
     this.#coordinator = new Coordinator(
-      { client: seat.number, timeout: seat.timeout, hasVersions, waitsInLine: seat.waitsInLine },
+      { client: seat.number, timeout: seat.timeout, renewal, hasVersions, waitsInLine: seat.waitsInLine },
       {
         ...load,
         get now() {

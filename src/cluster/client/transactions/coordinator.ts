@@ -14,7 +14,7 @@ import type { KeyOperation, Operation, OperationResult } from "../../../sdk/core
 import type { RangeId } from "../../../sdk/core/ranges.ts";
 import { encodeCall, isOlder, type CallReply, type Ticket } from "../../../sdk/core/transaction-calls.ts";
 import type { TransactionEvent } from "../../measure/transactions.ts";
-import { backoffAfter, Wait, type Blocker } from "./wait.ts";
+import { backoffAfter, Wait, type Blocker, type WaitSettings } from "./wait.ts";
 
 export interface Call {
   readonly range: RangeId;
@@ -46,11 +46,9 @@ export interface CoordinatorHost {
   counted(event: TransactionEvent): void;
 }
 
-export interface CoordinatorSettings {
+export interface CoordinatorSettings extends WaitSettings {
   /** No other coordinator of the cluster may have this number. */
   readonly client: number;
-  /** An attempt that has not renewed its ticket for this long is aborted whatever its age, because its client may be dead. */
-  readonly timeout: Micros;
   /** This is true if writes get a time, so that they can be read in the past. */
   readonly hasVersions: boolean;
   /** This is false only for saved fuzz cases. See `Behaviour.waitsInLine`. */
@@ -115,12 +113,11 @@ export class Coordinator {
     parts: readonly P[],
     prepareOf: (part: P, renewed: Ticket) => Operation,
   ): Task<(CallReply | undefined)[]> {
-    const { timeout, waitsInLine = true } = this.#settings;
     const host = this.#host;
     let calls = parts.map((part) => ({ range: part.range, operation: prepareOf(part, ticket) }));
-    if (!waitsInLine) return yield* this.send(calls, ticket);
+    if (this.#settings.waitsInLine === false) return yield* this.send(calls, ticket);
     const ranges = parts.map(({ range }) => range);
-    const wait = new Wait(ticket, ranges, timeout, host.now);
+    const wait = new Wait(ticket, ranges, this.#settings, host.now);
     const votes: (CallReply | undefined)[] = parts.map(() => undefined);
     for (let renewals = 1; ; renewals++) {
       const replies = yield calls;

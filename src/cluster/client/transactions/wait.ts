@@ -8,13 +8,18 @@ import { isOlder, type Holder, type Ticket } from "../../../sdk/core/transaction
 
 export type Blocker = Holder & { readonly range: RangeId };
 
+export interface WaitSettings {
+  /** An attempt that has not renewed its ticket for this long is aborted whatever its age, because its client may be dead. */
+  readonly timeout: Micros;
+  /** A waiting attempt renews its ticket in all its ranges at this interval, which is at most a third of the timeout. */
+  readonly renewal: Micros;
+}
+
 /** A client that is next in line sleeps for a quarter of the time that it has waited there, within these bounds. */
 const [minBackoff, maxBackoff] = [100, 50 * millisecond];
 
 export const backoffAfter = (waited: Micros): Micros => Math.min(Math.max(waited >> 2, minBackoff), maxBackoff);
 
-/** An attempt renews its ticket in all its ranges this many times per timeout. */
-const renewalsPerTimeout = 3;
 /** A transaction takes this many commands in a row: prepare, decide and resolve. */
 const roundsPerTurn = 3;
 /** A waiter that oversleeps holds up all behind it, so it sleeps for only this share of the time that it expects to wait. */
@@ -37,7 +42,7 @@ interface Line {
 export class Wait {
   readonly #ticket: Ticket;
   readonly #ranges: readonly RangeId[];
-  readonly #timeout: Micros;
+  readonly #settings: WaitSettings;
   readonly #began: Micros;
   /** The ranges in which the attempt is not prepared. */
   readonly #lines = new Map<RangeId, Line>();
@@ -48,10 +53,10 @@ export class Wait {
   #round: Micros = Infinity;
 
   /** The attempt has sent its first prepares to all `ranges` at `began`. */
-  constructor(ticket: Ticket, ranges: readonly RangeId[], timeout: Micros, began: Micros) {
+  constructor(ticket: Ticket, ranges: readonly RangeId[], settings: WaitSettings, began: Micros) {
     this.#ticket = ticket;
     this.#ranges = this.#polled = ranges;
-    this.#timeout = timeout;
+    this.#settings = settings;
     this.#began = this.#polledAt = this.#renewedAt = began;
   }
 
@@ -106,11 +111,11 @@ export class Wait {
 
   /** A timeout that is too short for two transactions on this network says nothing about the blocker. */
   #isDead(since: Micros): boolean {
-    return this.#polledAt - since >= Math.max(this.#timeout, 2 * roundsPerTurn * this.#round);
+    return this.#polledAt - since >= Math.max(this.#settings.timeout, 2 * roundsPerTurn * this.#round);
   }
 
   get #renewalDue(): Micros {
-    return this.#renewedAt + Math.floor(this.#timeout / renewalsPerTimeout);
+    return this.#renewedAt + this.#settings.renewal;
   }
 
   /** Returns the longest line that the latest poll has seen, or any if it has seen none. */

@@ -32,7 +32,7 @@ export class ServiceCoordinator {
   constructor(client: number, timeout: Micros, host: CoordinatorHost) {
     this.#client = client;
     this.#host = host;
-    this.#waiter = new Coordinator({ client, timeout, hasVersions: false }, host);
+    this.#waiter = new Coordinator({ client, timeout, renewal: Math.floor(timeout / 3), hasVersions: false }, host);
   }
 
   /** Throws a `Refusal`. */
@@ -57,8 +57,6 @@ export class ServiceCoordinator {
   /** Prepares the parts in a new attempt. Throws a `Refusal`. */
   *lock(parts: readonly Part[], began: Micros): Task<{ readonly ticket: Ticket; readonly votes: Replies }> {
     const ticket = { client: this.#client, attempt: ++this.#attempts, coordinator: parts[0]!.range, began };
-    const prepareOf = ({ range, call: part, span = null }: Part, renewed: Ticket): Operation =>
-      callOf(range, { type: "prepare", ticket: renewed, part: encode(call, part), span }).operation;
     try {
       return {
         ticket,
@@ -119,6 +117,9 @@ const callOf = (range: RangeId, phase: Phase): Call => ({
   range,
   operation: { type: "swap", key: serviceKey, value: encodePhase(phase) },
 });
+
+const prepareOf = ({ range, call: part, span }: Part, ticket: Ticket): Operation =>
+  callOf(range, { type: "prepare", ticket, part: encode(call, part), span: span ?? null }).operation;
 
 const resolves = (ticket: Ticket, commit: number | null, parts: readonly Part[]): Call[] =>
   parts.map(({ range }) => callOf(range, { type: "resolve", ...ticket, commit, isOwn: true }));
