@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { records as abdRecords } from "../../protocols/abd/messages.ts";
 import { decode } from "../../src/sdk/core/codec.ts";
 import { decodeMap, mapKey } from "../../src/cluster/group/range-map.ts";
-import { serviceOf } from "../../src/cluster/machines/service/machine.ts";
+import { etcdOf, serviceOf } from "../../src/cluster/machines/service/machine.ts";
 import { operationOf, replyIn, textOf } from "../../src/cluster/machines/user/calls.ts";
 import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
@@ -47,6 +47,7 @@ const stores = {
     plain: ["call 3", ...all("etcd", "put deleteRange txn compact grant revoke keepAlive expire")],
     compacted: ["snapshot 5"],
   },
+  "0.4.0/stores/full-etcd": { plain: all("etcd", "put deleteRange compact"), compacted: ["snapshot 5"] },
   "0.4.0/stores/machine": { plain: ["machine command"], compacted: ["snapshot 6"] },
   "0.4.0/stores/ranges": {
     plain: ["journal 3", ...all("move", "probe freeze fetch load drop"), ...all("phase", "prepare decide resolve")],
@@ -136,6 +137,13 @@ describe.each(["plain", "compacted"] as const)("%s", (form) => {
         expect(contentOf(machines)).toEqual(lastWrites(name));
     },
   );
+
+  it("full-etcd: the put that was refused stays refused, and the deleted key is outside the quota", async () => {
+    const name = "0.4.0/stores/full-etcd";
+    const [{ response }] = linesOf(name, "told.jsonl");
+    const { status } = etcdOf((await restored(name)).groups[0][0].machine);
+    expect(status).toMatchObject({ revision: response.revision, isFull: true, size: 300 + "accepted".length });
+  });
 
   it("ABD's registers have the acknowledged writes", async () => {
     const [record] = (await restored("0.4.0/stores/abd")).groups[0][0].compacted();

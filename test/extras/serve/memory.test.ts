@@ -18,6 +18,7 @@ const lifetime = (keptGenerations + 1) * generationLength;
 const pass = (time: number) => vi.advanceTimersByTimeAsync(time);
 const append = { type: "append", key: "count", value: Uint8Array.of(1) };
 const get = (key: string) => ({ type: "get", key });
+const put = (key, bytes) => ({ type: "put", key, value: new Uint8Array(bytes), lease: "0", previous: false });
 
 let random, gateways: Gateway[], replica: Replica;
 
@@ -56,13 +57,13 @@ class Replica {
 const envWith = (skew = 0) => ({
   now: () => Date.now(),
   timeOfDay: () => Date.now() + skew,
-  after(delay, action) {
+  after(delay, action: () => void) {
     const timer = setTimeout(action, delay);
     return () => clearTimeout(timer);
   },
   every: () => () => {},
   sleep: (delay) => new Promise((resolve) => setTimeout(resolve, delay)),
-  soon: (action) => setTimeout(action),
+  soon: (action: () => void) => setTimeout(action),
   below: (limit) => Math.floor(random.unit() * limit),
   connect: () => ({ dial() {} }),
 });
@@ -181,7 +182,6 @@ test("etcd's writes wait for room for their responses, and those that are refuse
     return { value };
   };
   const store = new EtcdStore({ submit }, { quota: 2 ** 30, timeout: 250 }, env);
-  const put = (key, bytes) => ({ type: "put", key, value: new Uint8Array(bytes), lease: "0", previous: false });
   void store.execute(put("long", mebibyte));
   const txn = { type: "txn", compare: [], success: [put("a", 0), rangeOf({ key: "long", end: "" })], failure: [] };
   const outcomes = Promise.allSettled(Array.from({ length: 30 }, () => store.execute(txn)));
