@@ -179,16 +179,18 @@ export default async ({
 /**
  * Returns the runs of a seed. Unless the limits say otherwise, it runs in both modes, some seeds again with partitions, and
  * others again with transactions. A few seeds also run in one of the occasional modes. If a seed has the service,
- * `gateways` takes the place of `time`.
+ * one run with gateways replaces those in both modes, because it costs about as much as they do together.
  */
 export const limitsOf = (given: CaseLimits, seed: number): CaseLimits[] => {
   if (given.mode === "progress") return [given];
-  const runs = variantsOf(given, seed);
-  if (given.mode !== undefined) return runs;
-  if (seed % occasion === 0) runs.push({ ...runs.at(-1), mode: "narrow" });
+  const variants = variantsOf(given, seed);
+  if (given.mode !== undefined) return variants;
+  const last = variants.at(-1)!;
+  const hasGateways = allowsGateways(given) && !hasTransactions(given) && hasService(seed);
+  const runs: CaseLimits[] = hasGateways ? [{ ...given, mode: "gateways", partitions: last.partitions }] : variants;
+  if (seed % occasion === 0) runs.push({ ...last, mode: "narrow" });
   if (seed % occasion === occasion - 1 && allowsSteadyLoad(given)) runs.push({ ...given, mode: "progress" });
-  if (!allowsGateways(given) || !hasService(seed)) return runs;
-  return runs.map((run) => (run.mode === "time" && !hasTransactions(run) ? { ...run, mode: "gateways" } : run));
+  return runs;
 };
 
 /** One seed in this many runs in each occasional mode. The number is odd, so that they meet partitions and transactions. */

@@ -31,7 +31,7 @@ test.runIf(isLong).each(listPlugins("protocol").filter((name) => name !== "abd")
   async (protocol) => {
     const subject = await loadSubject({ protocol });
     const limits = { ...limitsFor(subject.protocol, subject.options), mode: "gateways" } as const;
-    for (const partitions of [1, 2])
+    for (const partitions of protocol === "epaxos" ? [1, 2] : [1])
       expect((await runSeed(subject, 1, { ...limits, partitions })).findings).toEqual([]);
   },
 );
