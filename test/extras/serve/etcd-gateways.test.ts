@@ -175,7 +175,7 @@ describe("a lock", () => {
   });
 });
 
-test("observers are refused when their copies of the leader's value are too large together", async () => {
+test.runIf(isLong)("observers are refused when their copies of the leader's value are too large together", async () => {
   const { a } = await newWorld();
   const { signal } = new AbortController();
   await a.elections.campaign("e", "1", new Uint8Array(2 ** 23), signal);

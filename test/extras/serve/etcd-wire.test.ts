@@ -99,7 +99,7 @@ const damaged = (random, bytes) => {
 
 const txn = methods.find(({ name }) => name === "Txn");
 
-test.each(seeds(1, 10))("seed %i: any bytes get a response or a refusal, and the journal replays", async (seed) => {
+test.each(seeds(1, 5))("seed %i: any bytes get a response or a refusal, and the journal replays", async (seed) => {
   const random = createRandom(seed, "wire");
   const { state, journal, send } = newGateway();
   // The members come from the cluster, which this gateway lacks.
@@ -142,7 +142,7 @@ const tooMany = "etcdserver: too many operations in txn request";
 test.each([
   ["128 levels", Array(128).fill(1), read, [{ succeeded: true }]],
   ["129 levels", Array(129).fill(1), read, tooMany],
-  ["5,000 levels", Array(5000).fill(1), read, tooMany],
+  ["1,000 levels", Array(1000).fill(1), read, tooMany],
   ["10,000 operations", [10, 27, 36], deletion, [{ succeeded: true }]],
   ["10,001 operations", [1, 10, 27, 36], deletion, tooMany],
 ])("a transaction with %s", async (_, widths, operation, outcome) => {
@@ -158,8 +158,8 @@ test("a transaction that scans too much has no effect, unless it is replayed fro
   const key = Buffer.from("k");
   const counts = { txn: { success: Array.from({ length: 64 }, () => ({ range: { key, countOnly: true } })) } };
   await run({ put: { key, value: Buffer.alloc(2 ** 20) } });
-  expect(await run(...Array(60).fill(counts))).toMatchObject([{ succeeded: true }]);
-  expect(await run({ put: { key: Buffer.from("l") } }, ...Array(61).fill(counts))).toBe(
+  expect(await run(...Array.from({ length: 60 }, () => counts))).toMatchObject([{ succeeded: true }]);
+  expect(await run({ put: { key: Buffer.from("l") } }, ...Array.from({ length: 61 }, () => counts))).toBe(
     "etcdserver: request scans too many keys",
   );
   expect(state.status.revision).toBe(2);

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { listeningOf } from "../../../src/extras/serve/plan/listening.ts";
 import { cursorText, parseCursor } from "../../../src/extras/serve/gateway/cursor.ts";
+import { batchAsMessages, batchAsServerSent } from "../../../src/extras/serve/http/events.ts";
 import { HttpServer } from "../../../src/extras/serve/http/server.ts";
 
 test.each([0, 1, 2, 3, 1000, 10 ** 15 - 1])(
@@ -75,4 +76,36 @@ test.each([
   const socket = connect(Number(port), hostname);
   socket.write(`${line} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n${rest}\r\n`);
   expect(await textOf(socket)).toMatch(expected);
+});
+
+test("pipelined requests take turns, so each finds the room that the one before had", async () => {
+  const server = new HttpServer(listeningOf({}, 0));
+  server.api.add({ method: "put", path: "/k", role: null, bytes: true }, (c, { bytes }) => {
+    server.bodyBudget.take(c, 40 * 2 ** 20);
+    return c.body(bytes);
+  });
+  const { hostname, port } = new URL(await server.listen());
+  onTestFinished(() => server.close(0));
+  const socket = connect(Number(port), hostname);
+  const head = "PUT /k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n";
+  socket.write(`${head}\r\n<1>${head}\r\n<2>${head}Connection: close\r\n\r\n<3>`);
+  expect((await textOf(socket)).match(/<\d>/g)).toEqual(["<1>", "<2>", "<3>"]);
+});
+
+test.each([batchAsMessages, batchAsServerSent])("subscribers of several ranges share a large value (%#)", (encode) => {
+  const value = '"'.repeat(20_000);
+  const changes = [{ type: "put", revision: 1, key: '""', value: Buffer.from(value) }];
+  const position = new Map([0, 1].map((range) => [range, { revision: 0, store: 0 }]));
+  const [[a], [b]] = ["a", "b"].map((id) =>
+    encode({ range: 0, changes, position }, { ranges: [0, 1], textOf: () => id }),
+  );
+  expect(a[1]).toBe(b[1]);
+  expect(JSON.parse(/\{.*/.exec(b.join(""))[0])).toEqual({
+    type: "put",
+    range: 0,
+    revision: 1,
+    key: '""',
+    value,
+    id: "b",
+  });
 });

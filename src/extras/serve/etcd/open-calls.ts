@@ -60,6 +60,10 @@ class Share {
     return this.#pool.loadFor(this.#connection) >= 0.5;
   }
 
+  get isInTheWay(): boolean {
+    return this.amount > 0 && this.isCrowded;
+  }
+
   add(amount: number): void {
     this.amount += amount;
     this.#pool.add(this.#connection, amount);
@@ -192,8 +196,7 @@ export class OpenCall {
 
   /** A slow client keeps its call as long as nobody needs the room. After the reset, etcd's clients resume their watches. */
   endIfStalled(): void {
-    const isInTheWay = (share: Share): boolean => share.amount > 0 && share.isCrowded;
-    const waitsForClient = isInTheWay(this.#responses) || (this.#inProgress === 0 && isInTheWay(this.#requests));
+    const waitsForClient = this.#responses.isInTheWay || (this.#inProgress === 0 && this.#requests.isInTheWay);
     if (!waitsForClient || performance.now() - this.#since < messageTimeout) return;
     this.#end();
     this.#stream.destroy(new Error("the client has stalled"));

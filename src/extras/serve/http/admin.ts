@@ -20,6 +20,8 @@ import type { HttpServer } from "./server.ts";
 
 /** A quorum must answer a health check within this many ms. */
 const probeTimeout = 2000;
+/** Validating a step takes hundreds of times its size. */
+const maxStepBytes = 2 ** 16;
 
 const target = z.union([z.number().int().min(0), z.string()]).meta({
   id: "Replica",
@@ -102,7 +104,8 @@ export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, 
       status: 202,
       refusals: ["conflict", "too-large"],
     },
-    async (c, { query, body }) => {
+    async (c, { query, body, bytes }) => {
+      if (bytes.length > maxStepBytes) throw new Refusal("too-large", `a step has at most ${maxStepBytes} bytes`);
       const fault = query.manager ? ofManager! : ofPartition!;
       // `Controls` explains why a valid step is not possible.
       if (!fault.safeParse(body).success) requireOneOf(controls.allowed, body);
