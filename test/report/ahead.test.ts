@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { contenders, isAhead } from "../../src/report/findings/rank.ts";
-import { p50Measure, siteP50Measure } from "../../src/report/series/measures.ts";
+import { p50Measure, siteP50Measure, throughputMeasure } from "../../src/report/series/measures.ts";
 import { flagsOf } from "../support/flags.ts";
 import { simulatedResults } from "../support/simulated-result.ts";
 import { isLong, seeds } from "../support/tiers.ts";
@@ -30,6 +30,17 @@ test("a protocol is not ahead of itself where its median is beside a step", asyn
   const values = runs.map((one) => siteP50Measure.of(one));
   expect(Math.max(...values) / Math.min(...values)).toBeGreaterThan(1.1);
   for (const a of runs) for (const b of runs) expect(leads(siteP50Measure, a, b)).toBe(false);
+});
+
+test.each([
+  ["in lockstep", 1120, {}, false],
+  ["in lockstep", 1300, {}, true],
+  ["with pauses", 1120, { options: { think: 1 } }, true],
+  ["at idle replicas", 1120, { work: { replicas: [{ cpu: 0.2 }] } }, true],
+])("whether clients %s are ahead with %i against 1000 ops/s", (_, rate, changes, expected) => {
+  const busy = { costs: { micros: { inputs: 0 } }, work: { replicas: [{ cpu: 0.9 }] }, ...changes };
+  const pair = [rate, 1000].map((throughputOpsPerSec, id) => run(id, { ...busy, throughputOpsPerSec }));
+  expect(leads(throughputMeasure, ...pair)).toBe(expected);
 });
 
 test("a run that leaves requests unanswered can be behind in latency, but not ahead", () => {

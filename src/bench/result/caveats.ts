@@ -26,6 +26,24 @@ export const cannotSaturate = ({ simulated, costs, links, faults, varied = {} }:
   !faults?.injected.slow &&
   scalingKeys.some((key) => Object.hasOwn(varied, key));
 
+/**
+ * Simulated clients without pauses can travel in waves that no noise breaks up. Where a busy replica takes many inputs
+ * in a turn, the pattern of those waves decides its batches and its idle time, and so up to about a fifth of throughput.
+ */
+export const mayBeInLockstep = ({ costs, openLoop, options, work }: RunResult): boolean =>
+  !!costs &&
+  costs.micros.inputs !== 1 &&
+  !openLoop &&
+  !options["think"] &&
+  (work?.replicas ?? []).some(({ cpu }) => cpu > 0.5);
+
+export const lockstepNote = (series: readonly NamedRuns[]): string[] =>
+  noteOn(
+    series,
+    "clients may run in lockstep, which can move results by 20 % (--rate or --set think=1ms avoids it)",
+    mayBeInLockstep,
+  );
+
 /** Returns true for a live run of one of our protocols with V8 options and a scheduling policy that paxbench chose. */
 export const isTuned = ({ simulated, external, nonDefault }: RunResult): boolean =>
   !simulated && !external && nonDefault?.["tuning"] !== false;

@@ -4,6 +4,7 @@ import { accidentOf } from "../../bench/result/accidents.ts";
 import {
   cannotSaturate,
   execNotes,
+  lockstepNote,
   multicastNote,
   optionsNote,
   quorumNote,
@@ -31,7 +32,7 @@ export function caveats(setting: Setting, key: string | null): FindingGroup[] {
     ...simulated(points),
     ...baselines(points),
     ...tolerance(withoutBaselines(points)),
-    ...[traitorNotes, optionsNote, detectionNote, quorumNote, multicastNote, execNotes]
+    ...[traitorNotes, optionsNote, detectionNote, quorumNote, multicastNote, execNotes, lockstepNote]
       .flatMap((notesOf) => notesOf(namedSeries(setting)))
       .concat(unequalTuning(setting.runs))
       .map((note) => ({ text: `${capitalized(note)}.`, exact: "" })),

@@ -1,4 +1,5 @@
 /** The note below a section's title that explains which statistics its findings use, and what counts as a tie. */
+import { mayBeInLockstep } from "../../bench/result/caveats.ts";
 import { negligible } from "../../bench/result/metric.ts";
 import type { PairedRun } from "../../bench/result/paired-ratio.ts";
 import { percent } from "../../bench/result/percent.ts";
@@ -19,6 +20,7 @@ export function certainty(setting: Setting, key: string | null): string {
     most === 1
       ? `One run each, so there are no intervals; ${singleRule(setting, all)}.`
       : `Medians of ${least === most ? most : `${least} to ${most}`} runs [${spreadName(least)}]; ${repeatedRule(setting, all)}.`,
+    setting.runs.some(mayBeInLockstep) ? `Where clients may run in lockstep, a lead needs ${percent(shownByOne)}.` : "",
     least < enoughRepeats && setting.runs.some(({ sampling, pairing }) => sampling && !pairing)
       ? "A difference within the sampling error of the requests is also a tie, which a longer --duration may resolve."
       : "",

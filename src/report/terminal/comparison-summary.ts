@@ -3,7 +3,7 @@ import { electedText, faultDoubts } from "../findings/elections.ts";
 import { remedy, repeatFlag } from "../findings/single-runs.ts";
 import { distinct } from "../list.ts";
 import { virtualTime } from "../series/simulated.ts";
-import { caveatsOf, execNotes, optionsNote, type NamedRuns } from "../../bench/result/caveats.ts";
+import { caveatsOf, execNotes, lockstepNote, optionsNote, type NamedRuns } from "../../bench/result/caveats.ts";
 import {
   byPoint,
   siteMeans,
@@ -75,7 +75,7 @@ const pointText = ({ point, repeats, metrics, missing, differences }: PointCompa
     ...(isLimited
       ? [`${limitTitle}: ${sides.map(({ name, runs }) => `${limitCell(runs)} in ${name}`).join("; ")}`]
       : []),
-    ...caveatsOf(sides).map((line) => `! ${line}`),
+    ...[...caveatsOf(sides), ...lockstepNote(sides)].map((line) => `! ${line}`),
   ];
   return [
     prose(above.join("\n")),
