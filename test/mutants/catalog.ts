@@ -24,6 +24,7 @@ import { mutants as reads } from "./reads.ts";
 import { regressions } from "./regressions.ts";
 import { gateways } from "./gateways.ts";
 import { service } from "./service.ts";
+import { sessions } from "./sessions.ts";
 import { snapshots } from "./snapshots.ts";
 import { tempo } from "./tempo.ts";
 import { swiftpaxos } from "./swiftpaxos.ts";
@@ -39,6 +40,7 @@ export const mutants: readonly Mutant[] = [
   ...batching,
   ...service,
   ...gateways,
+  ...sessions,
   ...etcd,
   ...partitions,
   ...transactions,

@@ -7,10 +7,17 @@
  */
 import type { Reader, Writer } from "../../sdk/core/bytes.ts";
 import { decode, encode, nullable, struct, uint, type Infer } from "../../sdk/core/codec.ts";
-import { done, isSwapNext, readOperation, type Operation, type OperationResult } from "../../sdk/core/operation.ts";
+import {
+  done,
+  isSwapNext,
+  readOperation,
+  type KeyResult,
+  type Operation,
+  type OperationResult,
+} from "../../sdk/core/operation.ts";
 import { mebibyte } from "../../sdk/core/option.ts";
 import { firstGatewayClient, firstOperator } from "../../sdk/core/ranges.ts";
-import type { Sessions } from "./sessions.ts";
+import type { LatestRequest, Sessions } from "./sessions.ts";
 
 /** These limits affect the outcome of requests, so a journal replays correctly only under the same ones. */
 export const keptGenerations = 6;
@@ -45,7 +52,7 @@ export const release: Operation = { type: "swap", key: sessionsKey, value: new U
 export const expiryIn = (result: OperationResult): number | null =>
   "results" in result && !result.ok && result.results.length > 0 ? generationIn(result.results[0]!) : null;
 
-export const generationIn = ({ value }: { readonly value: Uint8Array | null }): number => decode(uint, value!);
+export const generationIn = ({ value }: KeyResult): number => decode(uint, value!);
 
 export const valueBytesOf = (result: OperationResult): number => ("value" in result ? (result.value?.length ?? 0) : 0);
 
@@ -68,6 +75,11 @@ export class Generations {
     return client >= this.#firstClient && client < this.#endOfClients;
   }
 
+  /** Returns the latest request of each of the gateways' sessions. */
+  latest(): LatestRequest[] {
+    return this.#sessions.latestOfSparse().filter(({ client }) => this.isGateway(client));
+  }
+
   /** Such a request may have taken effect, but never will from now on. */
   hasExpired(client: number, sequence: number): boolean {
     return this.isGateway(client) && sequence < this.#firstKept;
@@ -79,7 +91,7 @@ export class Generations {
   }
 
   /** Applies a renewal or a release. For any other operation it returns null, and does not move the reader. */
-  apply(reader: Reader): OperationResult | null {
+  apply(reader: Reader): KeyResult | null {
     if (!isSwapNext(reader)) return null;
     const start = reader.position;
     const { key, value } = readOperation(reader) as Operation & { readonly key: string; readonly value: Uint8Array };
@@ -105,7 +117,7 @@ export class Generations {
     return firstSequenceOf(this.#current + 1 - keptGenerations);
   }
 
-  #renew({ time, seen }: Renewal): OperationResult {
+  #renew({ time, seen }: Renewal): KeyResult {
     if (time > this.#time || seen === this.#current) {
       this.#current++;
       this.#time = time;
@@ -116,20 +128,16 @@ export class Generations {
   }
 
   #forgetExpired(): void {
-    for (const { client } of this.#latest()) this.#sessions.forgetBefore(client, this.#firstKept);
+    for (const { client } of this.latest()) this.#sessions.forgetBefore(client, this.#firstKept);
   }
 
   /** Each gateway begins with a renewal, so those that crash in quick succession cannot pile up their replies. */
   #dropOldestReplies(): void {
     const { expiry } = this;
     let bytes = 0;
-    for (const { client, result } of this.#latest().sort((a, b) => b.sequence - a.sequence || a.client - b.client)) {
+    for (const { client, result } of this.latest().sort((a, b) => b.sequence - a.sequence || a.client - b.client)) {
       if (bytes >= maxReplyBytes) this.#sessions.replaceResult(client, expiry);
       bytes += valueBytesOf(result);
     }
-  }
-
-  #latest(): ReturnType<Sessions["latestOfSparse"]> {
-    return this.#sessions.latestOfSparse().filter(({ client }) => this.isGateway(client));
   }
 }

@@ -12,6 +12,7 @@ import type { ReadKind, ResponseHeader } from "../../sdk/core/read-kind.ts";
 import type { RequestTable } from "../../sdk/core/request-table.ts";
 import type { Executed } from "../../sdk/core/sequence-sets.ts";
 import type { StateMachine } from "./machine.ts";
+import type { LatestRequest } from "./sessions.ts";
 
 export interface EngineHost {
   /** This is false if no record will ever be read. The engine then encodes none, and treats each as durable at once. */
@@ -69,6 +70,8 @@ export interface ShardObserver {
   scanned(client: number, sequence: number): void;
   /** A snapshot that covers these requests was installed. It comes from another replica or an earlier incarnation. */
   installed(executed: Executed): void;
+  /** This request was a renewal (generations.ts), and has left these sessions of gateways. */
+  renewed?(client: number, sequence: number, generation: number, kept: readonly LatestRequest[]): void;
   /** Only the fuzzer's hosts implement this. */
   reached?(state: EngineState): void;
 }

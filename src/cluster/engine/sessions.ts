@@ -21,6 +21,12 @@ export const resultToKeep = (client: number, result: OperationResult): Operation
     ? result
     : { ok: result.ok, value: result.value.slice() };
 
+export interface LatestRequest {
+  readonly client: number;
+  readonly sequence: number;
+  readonly result: OperationResult;
+}
+
 export class Sessions {
   /**
    * Maps a client to its session plus 1, or to 0 if it has none. A run usually has its cluster to itself, and numbers
@@ -81,7 +87,7 @@ export class Sessions {
   }
 
   /** Returns the latest request of each client with a high number. The next two methods take only such clients. */
-  latestOfSparse(): { client: number; sequence: number; result: OperationResult }[] {
+  latestOfSparse(): LatestRequest[] {
     return Array.from(this.#sparse, ([client, entry]) => ({
       client,
       sequence: this.#executed.highest(entry - 1),

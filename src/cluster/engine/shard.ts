@@ -9,7 +9,7 @@ import { ordinaryRun, RequestTable } from "../../sdk/core/request-table.ts";
 import { readRequest, RequestHeader, type Request } from "../../sdk/core/request.ts";
 import type { Executed } from "../../sdk/core/sequence-sets.ts";
 import type { Contention } from "./contention.ts";
-import { Generations } from "./generations.ts";
+import { generationIn, Generations } from "./generations.ts";
 import type { EngineHost, ShardObserver } from "./host.ts";
 import type { AccessListener, StateMachine } from "./machine.ts";
 import { resultToKeep, Sessions } from "./sessions.ts";
@@ -230,7 +230,9 @@ export class Shard implements RequestExecutor, AccessListener {
     const { client, sequence } = this.#request;
     if (this.hasExecuted(client, sequence)) readOperation(reader);
     else {
-      const result = this.#generations.apply(reader) ?? this.machine.apply(reader, this);
+      const own = this.#generations.apply(reader);
+      if (own?.value) this.observer.renewed?.(client, sequence, generationIn(own), this.#generations.latest());
+      const result = own ?? this.machine.apply(reader, this);
       // A renewal may have ended its own generation.
       if (!this.#generations.hasExpired(client, sequence))
         this.#sessions.record(this.#sessions.of(client), sequence, resultToKeep(client, result));

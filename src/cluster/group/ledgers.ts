@@ -4,6 +4,7 @@ import type { Tenures } from "../../check/tenures.ts";
 import type { Violation } from "../../check/violation.ts";
 import type { ReplicaId } from "../../sdk/core/ids.ts";
 import type { Tenure } from "../../sdk/core/ranges.ts";
+import { KeptSessions } from "./kept-sessions.ts";
 import type { GroupId } from "./spec.ts";
 
 /** Connects a partition's ledgers to those of the others. */
@@ -22,6 +23,7 @@ export class Ledgers {
   readonly own: Ledger;
   /** The violations that lie between tenures. */
   readonly ofMoves: Violation[] = [];
+  readonly keptSessions = new KeptSessions();
   readonly #replicas: number;
   readonly #restarts: boolean;
   readonly #partition: PartitionOf | undefined;

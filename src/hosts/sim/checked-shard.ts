@@ -5,6 +5,7 @@ import type { Tenure } from "../../sdk/core/ranges.ts";
 import type { Executed } from "../../sdk/core/sequence-sets.ts";
 import type { EngineState, RangeObserver } from "../../cluster/engine/host.ts";
 import type { StateMachine } from "../../cluster/engine/machine.ts";
+import type { LatestRequest } from "../../cluster/engine/sessions.ts";
 import type { Moves } from "../../cluster/faults/moves.ts";
 import type { Ledgers } from "../../cluster/group/ledgers.ts";
 import type { WorkCounter } from "../../cluster/measure/work.ts";
@@ -28,6 +29,7 @@ interface Owner {
   readonly self: ReplicaId;
   /** No ledger hears of a traitor. */
   readonly isTraitor: boolean;
+  violated(detail: string, check: "invariants"): void;
 }
 
 export class CheckedShard implements RangeObserver {
@@ -100,6 +102,13 @@ export class CheckedShard implements RangeObserver {
     if (this.#replica.isTraitor) return;
     this.#ledgers.released(this.#self, this.#tenure!, this.#stateWith(checksum));
     trace?.newViolations(clock.now, lane, this.#ledgers.ofMoves);
+  }
+
+  renewed(client: number, sequence: number, generation: number, kept: readonly LatestRequest[]): void {
+    if (this.#replica.isTraitor) return;
+    const renewal = `${client}.${sequence}${this.#tenure === null ? "" : ` of range ${this.#tenure.range}`}`;
+    const violation = this.#ledgers.keptSessions.renewed(renewal, generation, kept);
+    if (violation !== null) this.#replica.violated(violation, "invariants");
   }
 
   reached(state: EngineState): void {
