@@ -4,7 +4,7 @@
 // Every thread and process of paxbench that loads plug-ins imports this file. Do the same in a protocol's own tests:
 // `node --import paxbench/register --test`, or `node --import <clone>/bin/register.js --test` if paxbench is not
 // installed.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { registerHooks, stripTypeScriptTypes } from "node:module";
 import { fileURLToPath } from "node:url";
 
@@ -17,7 +17,9 @@ registerHooks({
     // Two copies of paxbench would not recognize each other's error classes.
     if (/^paxbench(\/|$)/.test(specifier)) return next(specifier, { ...context, parentURL: import.meta.url });
     const own = ownSource(specifier, context.parentURL);
-    return own === null ? next(specifier, context) : { url: own, format: "module-typescript", shortCircuit: true };
+    if (own !== null) return { url: own, format: "module-typescript", shortCircuit: true };
+    const bundle = installed ? bundleOf(specifier, context.parentURL) : undefined;
+    return bundle === undefined ? next(specifier, context) : { url: bundle.href, shortCircuit: true };
   },
   load(url, context, next) {
     // Node does not strip types below node_modules.
@@ -35,6 +37,12 @@ function ownSource(specifier, parentURL) {
   if (!parentURL?.startsWith(sources) || !/^\.\.?\/.*\.ts$/.test(specifier)) return null;
   const { href } = new URL(specifier, parentURL);
   return href.startsWith(sources) ? href : null;
+}
+
+/** Returns the file of vendor/build.js that stands for a library or a font, if one of our own modules asks for it. */
+function bundleOf(specifier, parentURL) {
+  if (!parentURL?.startsWith(home) || !parentURL.endsWith(".ts") || !/^[@\w][^:]*$/.test(specifier)) return undefined;
+  return [`${specifier}.js`, specifier].map((file) => new URL(`vendor/dist/${file}`, home)).find(existsSync);
 }
 
 /** `npm init` writes "type": "commonjs", and without a type Node guesses and prints a warning. */

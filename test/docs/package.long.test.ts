@@ -17,6 +17,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import lock from "../../package-lock.json" with { type: "json" };
+import vendor from "../../vendor/package.json" with { type: "json" };
+import { EtcdClient } from "../extras/serve/etcd-client.ts";
 import { codeBlocks } from "../support/code-blocks.ts";
 import { runNode } from "../support/command.ts";
 import { descendantsOf, isPaused, watchDescendants } from "../support/processes.ts";
@@ -26,7 +29,7 @@ const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-package-")));
 const project = join(folder, "project");
 const own = join(project, "node_modules/paxbench");
 const launcher = join(own, "bin/run.js");
-const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+const { exports, dependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const entryPoints = Object.keys(exports).map((path) => join("paxbench", path));
 const timeout = 60_000;
 const succeeded = { code: 0, stdout: "", stderr: "" };
@@ -53,7 +56,10 @@ beforeAll(() => {
   execFileSync("tar", ["-xzf", join(folder, packed.trim()), "-C", packages]);
   renameSync(join(packages, "package"), join(packages, "paxbench"));
   // What the package depends on lies above it, as if npm had put it there.
-  symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
+  for (const name of [...Object.keys(dependencies), "@types/node"]) {
+    mkdirSync(dirname(join(folder, "node_modules", name)), { recursive: true });
+    symlinkSync(join(root, "node_modules", name), join(folder, "node_modules", name));
+  }
 
   const files = Map.groupBy(
     ["guides/write-a-protocol.md", "histories.md", "other-programs.md", "experiments.md"].flatMap(codeBlocks),
@@ -82,6 +88,37 @@ const usual = {
   noEmit: true,
 };
 const bundled = { module: "esnext", moduleResolution: "bundler", target: "es2022", skipLibCheck: false };
+
+/** Returns the place in the lock file at which the package in `path` finds another. */
+const placeOf = (name: string, path: string): string => {
+  const place = join(path, "node_modules", name);
+  return place in lock.packages || path === "." ? place : placeOf(name, dirname(path));
+};
+
+it("takes at most 70 MB of disk with all that it depends on", () => {
+  const places = new Set(Object.keys(dependencies).map((name) => placeOf(name, ".")));
+  for (const place of places) {
+    const { dependencies, optionalDependencies, peerDependencies, peerDependenciesMeta } = lock.packages[place];
+    for (const name of Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies }))
+      if (!peerDependenciesMeta?.[name]?.optional && existsSync(join(root, placeOf(name, place)))) places.add(placeOf(name, place));
+  }
+  expect(places).toContain("node_modules/d3-array");
+  const total = execFileSync("du", ["-skc", own, ...places], { cwd: root, encoding: "utf8" }).trim().split("\n").at(-1);
+  expect(1024 * Number.parseInt(total)).toBeLessThanOrEqual(70e6);
+});
+
+it("has the licenses of what it bundles", () => {
+  const text = readFileSync(join(own, "vendor/dist/LICENSES.txt"), "utf8");
+  for (const library of Object.entries(vendor.dependencies)) expect(text).toContain(library.join(" "));
+  expect(text).toContain("SIL OPEN FONT LICENSE");
+});
+
+it("draws PDF figures with its bundles", async () => {
+  const run = "run -p raft --transport sim --warmup 0s --duration 100ms --clients 1 --no-report --out drawn";
+  for (const words of [run, "report drawn --paper"])
+    expect(await runNode([launcher, ...words.split(" ")], project)).toMatchObject({ code: 0, stderr: "" });
+  expect(readFileSync(globSync(join(project, "drawn/paper/**/*.pdf"))[0], "latin1")).toContain("+Inter-Regular");
+});
 
 it("has every file that its pages link to", () => {
   const pages = globSync("**/*.md", { cwd: own, exclude: ["node_modules/**"] });
@@ -149,6 +186,19 @@ it.runIf(process.platform === "linux").each([
   const survivors = watchDescendants(run.pid);
   run.kill(signal);
   await expect.poll(survivors, { timeout }).toEqual([]);
+});
+
+it("serves etcd's API, its metrics and its OpenAPI document with its bundles", async () => {
+  const service = started("serve -p raft --replicas 1 --spares 0 --listen 0 --etcd-listen 0 --data etcd".split(" "));
+  const [greeting] = await once(service.stdout.setEncoding("utf8"), "data");
+  const [, port, url] = /:(\d+): open (\S+)$/m.exec(greeting);
+  const client = new EtcdClient(port);
+  onTestFinished(() => client.close());
+  await client.call("KV/Put", { key: Buffer.from("a") });
+  expect(await client.call("KV/Range", { key: Buffer.from("a") })).toMatchObject({ count: 1 });
+  for (const path of ["metrics", "openapi.json"]) expect((await fetch(url + path)).status).toBe(200);
+  service.kill();
+  expect(await once(service, "close")).toEqual([0, null]);
 });
 
 /** Runs the command that the example's page gives for that. */

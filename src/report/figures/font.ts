@@ -1,9 +1,10 @@
 /** Loads the figures' font and measures text with it. */
-import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
 import { type Font, openSync } from "fontkit";
 import { codePointOf } from "../text.ts";
 
-const { resolve } = createRequire(import.meta.url);
+/** The npm package has only the files that vendor/build.js lists. */
+const resolve = (file: string): string => fileURLToPath(import.meta.resolve(file));
 const regular = resolve("@expo-google-fonts/inter/400Regular/Inter_400Regular.ttf");
 const semibold = resolve("@expo-google-fonts/inter/600SemiBold/Inter_600SemiBold.ttf");
 
