@@ -75,7 +75,7 @@ export class MessageLog {
   /** Returns the log as JSON Lines. If it is too long, this is the part that leads up to `failedAt`. */
   jsonLines(failedAt: Micros): string {
     this.#flush();
-    return [...this.#backwards(0, this.#bytes > maxReadBytes ? failedAt : Infinity)].reverse().join("");
+    return [...this.#backwards(0, this.#bytes > maxReadBytes ? failedAt : Infinity)].toReversed().join("");
   }
 
   close(): void {

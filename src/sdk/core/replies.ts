@@ -70,8 +70,8 @@ export const replyBytes = (reply: Reply): number => {
 const maxRepliesBytes = 2 ** 15;
 
 /**
- * Writes the same bytes as `writeReply` would for the rows from `first` on, and returns the first row that is left. With a
- * `position`, each reply has a header.
+ * Writes the same bytes as `writeReply` would for the rows from `first` up to `count`, and returns the first row that is left.
+ * With a `position`, each reply has a header.
  */
 export const writeReplies = (
   writer: Writer,

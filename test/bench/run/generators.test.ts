@@ -3,14 +3,14 @@ import { expect, test, vi } from "vitest";
 import { runDefaults } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { jobsOf } from "../../../src/bench/run/experiment.ts";
-import { chooseGenerators, withGenerators } from "../../../src/bench/run/generators.ts";
+import { chooseGenerators, withGenerators, type PilotRunner } from "../../../src/bench/run/generators.ts";
 
 const jobsWith = async (flags = {}) =>
   jobsOf(await planOf({ ...runDefaults, protocol: ["raft,epaxos"], ...flags }, process.cwd()));
 
 /** Raft's generator needs `ratio` times the CPU time of its leader, and EPaxos is limited by a replica. */
 const pilotsWith = (ratio, others = 0) =>
-  vi.fn(async (jobs) =>
+  vi.fn<PilotRunner>(async (jobs) =>
     jobs.map(({ run }) => ({
       limit: { by: ratio > 1 && run.protocol.name === "raft" ? "generator" : "replica" },
       work: { loads: [{ cpu: 1 }], replicas: [{ cpu: 0.01 }, { cpu: 1 / ratio }] },

@@ -182,7 +182,7 @@ describe.concurrent("fuzz and test", { timeout }, () => {
     ["logs", "a restart of all", /they write debug.log; .* --set restarts=false[^]*faults.jsonl/],
     ["correct", "an isolated follower", /✓ an isolated follower: the majority served/],
     ["unanimous", "an isolated follower", /! an isolated follower\n +the majority served no write/],
-  ])("test explains the node %s in the case of %s", async (mode, only, text) => {
+  ])("the output explains the node %s in the case of %s", async (mode, only, text) => {
     const folder = mkdtempSync(join(scratch, "run-"));
     expect((await runNode([launcher, "test", "-p", specOf(mode), "--only", only], folder)).stdout).toMatch(text);
   });
