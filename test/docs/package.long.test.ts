@@ -100,10 +100,14 @@ it("takes at most 70 MB of disk with all that it depends on", () => {
   for (const place of places) {
     const { dependencies, optionalDependencies, peerDependencies, peerDependenciesMeta } = lock.packages[place];
     for (const name of Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies }))
-      if (!peerDependenciesMeta?.[name]?.optional && existsSync(join(root, placeOf(name, place)))) places.add(placeOf(name, place));
+      if (!peerDependenciesMeta?.[name]?.optional && existsSync(join(root, placeOf(name, place))))
+        places.add(placeOf(name, place));
   }
   expect(places).toContain("node_modules/d3-array");
-  const total = execFileSync("du", ["-skc", own, ...places], { cwd: root, encoding: "utf8" }).trim().split("\n").at(-1);
+  const total = execFileSync("du", ["-skc", own, ...places], { cwd: root, encoding: "utf8" })
+    .trim()
+    .split("\n")
+    .at(-1);
   expect(1024 * Number.parseInt(total)).toBeLessThanOrEqual(70e6);
 });
 

@@ -13,7 +13,7 @@ test("a resumed sweep keeps its generators, names them, and checks what all of t
   onTestFinished(() => rmSync(path, { recursive: true }));
   const given = { protocol: ["raft"], conflict: "0.3", clients: "50", duration: "300ms", warmup: "0s" };
   const asked = {
-    flags: { ...runDefaults, ...given },
+    flags: { ...runDefaults, set: [], ...given },
     typed: new Set(Object.keys(given)),
     vary: ["transport=inproc,tcp"],
   };

@@ -6,7 +6,7 @@ import { jobsOf } from "../../../src/bench/run/experiment.ts";
 import { chooseGenerators, withGenerators, type PilotRunner } from "../../../src/bench/run/generators.ts";
 
 const jobsWith = async (flags = {}) =>
-  jobsOf(await planOf({ ...runDefaults, protocol: ["raft,epaxos"], ...flags }, process.cwd()));
+  jobsOf(await planOf({ ...runDefaults, set: [], protocol: ["raft,epaxos"], ...flags }, process.cwd()));
 
 /** Raft's generator needs `ratio` times the CPU time of its leader, and EPaxos is limited by a replica. */
 const pilotsWith = (ratio, others = 0) =>
