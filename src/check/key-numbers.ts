@@ -1,12 +1,16 @@
 /** Interns keys as small integers, so that the checkers can keep their per-key data in flat arrays. */
 import { Reader, Writer } from "../sdk/core/bytes.ts";
-import { mixBits } from "../sdk/core/random.ts";
 import { readText, writeText } from "../sdk/core/text.ts";
 
 /** A slot has two words: the key's hash, and the offset of its entry plus 1, which is 0 in a free slot. */
 const slotWords = 2;
 /** An entry has the key's number, the length of its UTF-8 encoding, and those bytes, four in each word. */
 const [numberAt, lengthAt, bytesAt] = [0, 1, 2];
+
+const mixed = (word: number): number => {
+  const product = Math.imul(word, 0x85ebca6b);
+  return product ^ (product >>> 15);
+};
 
 const wordsOf = (length: number): number => bytesAt + ((length + 3) >> 2);
 
@@ -76,7 +80,8 @@ export class KeyNumbers {
     const own = this.#used;
     const words = wordsOf(length);
     let hash = (entries[own + lengthAt] = length);
-    for (let i = bytesAt; i < words; i++) hash = mixBits(hash ^ entries[own + i]!) | 0;
+    for (let i = bytesAt; i < words; i++) hash = mixed(hash ^ entries[own + i]!);
+    hash = mixed(hash);
     const slots = this.#slots;
     const mask = slots.length - 1;
     let at = (hash << 1) & mask;

@@ -20,10 +20,11 @@ import {
 } from "../sdk/core/ids.ts";
 import { mixBits } from "../sdk/core/random.ts";
 import { SequenceSets, type Executed } from "../sdk/core/sequence-sets.ts";
+import { Accesses, accessKind } from "./accesses.ts";
 import { KeyNumbers } from "./key-numbers.ts";
-import { ReadPositions } from "./read-positions.ts";
+import { ReadPositions, type OtherPosition } from "./read-positions.ts";
 import type { Violation } from "./violation.ts";
-import { unknownPosition, WriteOrders, type Write } from "./write-orders.ts";
+import { unknownPosition, WriteOrders, type OtherWrite, type Write } from "./write-orders.ts";
 
 /** Packs a client and a sequence number into one number. Client numbers must be below 2^21. */
 const requestOf = (client: number, sequence: number): number => client * 2 ** 32 + sequence;
@@ -56,6 +57,9 @@ interface LedgerSettings {
   /** The ledgers of a range share what clients have had acknowledged. */
   readonly acknowledged?: Map<number, number>;
 }
+
+/** All ledgers of a thread share this table for single executions. */
+const single = new Accesses();
 
 export class Ledger {
   readonly violations: Violation[] = [];
@@ -184,9 +188,21 @@ export class Ledger {
     sequence: number,
     further: boolean,
   ): void {
-    if (!further && !this.#isFirst(replica, client, sequence)) this.#repeated(key, replica, client, sequence);
-    if (readOnly) this.#read(replica, key, client, sequence);
-    else this.#write(replica, key, client, sequence);
+    const kind = (readOnly ? accessKind.read : 0) | (further ? accessKind.further : 0);
+    this.executedAll(replica, single.only(key, kind, client, sequence));
+  }
+
+  executedAll(replica: ReplicaId, accesses: Accesses): void {
+    this.#checkOnce(replica, accesses);
+    const written = this.#written[replica] as Fingerprint | null;
+    if (written !== null)
+      for (let row = 0; row < accesses.count; row++)
+        if ((accesses.kinds[row]! & accessKind.read) === 0) addWrites(written, accesses.keys[row]!, 1);
+    const writes = this.#writes.advance(replica, accesses, this.#keepAll ? null : this.#gone);
+    for (const other of writes) this.#writeDiffers(replica, accesses, other);
+    if (accesses.readCount === 0) return;
+    const reads = this.#reads.compare(replica, accesses, (this.#everyone & ~this.#gone) as ReplicaSet, this.#keepAll);
+    for (const other of reads) this.#readDiffers(replica, accesses, other);
   }
 
   /**
@@ -254,7 +270,8 @@ export class Ledger {
   /** Records the execution of a scan, which reads all keys at once. */
   scanned(replica: ReplicaId, client: number, sequence: number): void {
     const request = requestOf(client, sequence);
-    if (!this.#isFirst(replica, client, sequence)) {
+    this.executions[replica]!++;
+    if (!this.#executed[replica]!.add(client, sequence)) {
       this.#violated("exactlyOnce", `replica ${replica} executed scan ${requestName(request)} twice`);
     }
     const written = (this.#written[replica] ??= this.#fingerprintOf(replica));
@@ -302,16 +319,19 @@ export class Ledger {
     return !this.#keepAll && (seenBy | this.#gone) === this.#everyone;
   }
 
-  #isFirst(replica: ReplicaId, client: number, sequence: number): boolean {
-    this.executions[replica]!++;
-    return this.#executed[replica]!.add(client, sequence);
-  }
-
-  #repeated(key: number, replica: ReplicaId, client: number, sequence: number): void {
-    this.#violated(
-      "exactlyOnce",
-      `key ${JSON.stringify(this.#keys.keyOf(key))}: replica ${replica} executed request ${client}.${sequence} twice`,
-    );
+  #checkOnce(replica: ReplicaId, accesses: Accesses): void {
+    const { count, kinds, clients, sequences } = accesses;
+    const executed = this.#executed[replica]!;
+    const { further } = accessKind;
+    let requests = 0;
+    for (let row = 0; row < count; row++) {
+      if ((kinds[row]! & further) !== 0) continue;
+      requests++;
+      if (executed.add(clients[row]!, sequences[row]! >>> 0)) continue;
+      const { key, request } = this.#namesAt(accesses, row);
+      this.#violated("exactlyOnce", `key ${key}: replica ${replica} executed request ${request} twice`);
+    }
+    this.executions[replica]! += requests;
   }
 
   #fingerprintOf(replica: ReplicaId): Fingerprint {
@@ -320,40 +340,28 @@ export class Ledger {
     return written;
   }
 
-  #write(replica: ReplicaId, key: number, client: number, sequence: number): void {
-    const written = this.#written[replica] as Fingerprint | null;
-    if (written !== null) addWrites(written, key, 1);
-    const other = this.#writes.advance(key, replica, client, sequence, this.#keepAll ? null : this.#gone);
-    // Without an order, most writes of a shared key differ, and formatting a message for each would slow the run.
-    if (other !== null && this.#reported.ledger !== maxViolations)
-      this.#diverged(replica, key, { client, sequence }, other);
-  }
-
-  #diverged(replica: ReplicaId, key: number, own: Pick<Write, "client" | "sequence">, other: Write): void {
+  #writeDiffers(replica: ReplicaId, accesses: Accesses, { row, write: other }: OtherWrite): void {
+    // Without an order, most accesses to a shared key differ, and formatting a message for each would slow the run.
+    if (this.#reported.ledger === maxViolations) return;
+    const { key, request } = this.#namesAt(accesses, row);
     this.#violated(
       "ledger",
-      `key ${JSON.stringify(this.#keys.keyOf(key))} position ${other.position}: replica ${replica} executed ${writeName(own)}, ` +
+      `key ${key} position ${other.position}: replica ${replica} executed ${request}, ` +
         `but replica ${other.by} executed ${writeName(other)} there before`,
     );
   }
 
-  #read(replica: ReplicaId, key: number, client: number, sequence: number): void {
-    const reads = this.#reads;
-    const position = this.#writes.position(key, replica);
-    if (position === unknownPosition) return;
-    const row = reads.find(key, client, sequence);
-    if (reads.isFree(row)) {
-      if (!hasReplica(this.#gone, replica)) reads.add(row, key, client, sequence, position, replica);
-      return;
-    }
-    if (reads.position(row) !== position >>> 0 && this.#reported.ledger !== maxViolations) {
-      this.#violated(
-        "ledger",
-        `key ${JSON.stringify(this.#keys.keyOf(key))}: replica ${replica} executed read ${client}.${sequence} after ${position} writes, ` +
-          `but replica ${reads.by(row)} after ${reads.position(row)}`,
-      );
-    }
-    if (this.#isPassed(reads.seenBy(row, replica))) reads.delete(row);
+  #readDiffers(replica: ReplicaId, accesses: Accesses, { row, own, position, by }: OtherPosition): void {
+    if (this.#reported.ledger === maxViolations) return;
+    const { key, request } = this.#namesAt(accesses, row);
+    this.#violated(
+      "ledger",
+      `key ${key}: replica ${replica} executed read ${request} after ${own} writes, but replica ${by} after ${position}`,
+    );
+  }
+
+  #namesAt({ keys, clients, sequences }: Accesses, row: number): { readonly key: string; readonly request: string } {
+    return { key: JSON.stringify(this.#keys.keyOf(keys[row]!)), request: `${clients[row]}.${sequences[row]! >>> 0}` };
   }
 
   #violated(check: Violation["check"], detail: string): void {

@@ -1,5 +1,6 @@
 /** The ledger's record of the order of each key's writes, and of how far each replica has executed it. */
 import { hasReplica, type ReplicaId, type ReplicaSet } from "../sdk/core/ids.ts";
+import { accessKind, type Accesses } from "./accesses.ts";
 
 /** A request that wrote a key. `by` is the replica that executed it first, for error messages. */
 export interface Write {
@@ -8,6 +9,12 @@ export interface Write {
   readonly by: ReplicaId;
   /** The number of earlier writes of the key. */
   readonly position: number;
+}
+
+/** Another replica has executed this write in place of the one in `row` of the accesses. */
+export interface OtherWrite {
+  readonly row: number;
+  readonly write: Write;
 }
 
 /** A link is one write. Its words are client × 32 + first replica, the sequence number, and the key's next link. */
@@ -23,7 +30,11 @@ const unused = 1;
  */
 const [oldest, dropped, count, replicaWords] = [0, 1, 2, 3];
 
+type Rows = Int32Array | Float64Array;
 const maxNarrow = 2 ** 31 - 1;
+
+const holds = (links: Int32Array, link: number, client: number, sequence: number): boolean =>
+  links[link + who]! >>> 5 === client && links[link + sequenceAt] === sequence;
 
 /** This many writes per key are retained for a replica that is down, because its last reports may still arrive. */
 const grace = 64;
@@ -42,10 +53,12 @@ export class WriteOrders {
   readonly #replicas: number;
   readonly #rowWords: number;
   /** The words have 32 bits until a position needs more, or is unknown. That halves the memory which most runs touch. */
-  #rows: Int32Array | Float64Array = new Int32Array(0);
+  #rows: Rows = new Int32Array(0);
   #keys = 0;
+  /** The number of accesses so far, which no position can exceed. */
+  #accesses = 0;
   /** At most three quarters of the links are in use. */
-  #links = new Uint32Array(16 * linkWords).fill(unused).fill(none, 0, linkWords);
+  #links = new Int32Array(16 * linkWords).fill(unused).fill(none, 0, linkWords);
   #used = 1;
   /** Links are reused in a circle. Replicas then read them in rising order, however the keys are mixed. */
   #cursor = none;
@@ -94,7 +107,7 @@ export class WriteOrders {
     const links = this.#links;
     let position = this.#rows[key * this.#rowWords + dropped]!;
     for (let link = this.#rows[key * this.#rowWords + oldest]!; link !== none; link = links[link + next]!) {
-      if (position >= from && matches(links[link + who]! >>> 5, links[link + sequenceAt]!))
+      if (position >= from && matches(links[link + who]! >>> 5, links[link + sequenceAt]! >>> 0))
         return this.#writeAt(link, position);
       position++;
     }
@@ -112,44 +125,67 @@ export class WriteOrders {
   }
 
   /**
-   * Records the request as the replica's next write of the key. Returns the write that another replica executed at that
-   * position, if it is a different one. Unless `gone` is null, drops the writes that no other replica needs any more.
+   * Records each write as the replica's next one of its key, and enters the positions of the reads. Returns the writes that
+   * another replica executed in place of these. Unless `gone` is null, drops the writes that no other replica needs any more.
    */
-  advance(key: number, replica: ReplicaId, client: number, sequence: number, gone: ReplicaSet | null): Write | null {
+  advance(replica: ReplicaId, accesses: Accesses, gone: ReplicaSet | null): OtherWrite[] {
+    const { count: length, keys, kinds, clients, sequences, readRows, readPositions } = accesses;
+    if ((this.#accesses += length) > maxNarrow) this.#widenRows();
+    while (4 * linkWords * (this.#used + length) > 3 * this.#links.length) this.#widen();
     const rows = this.#rows;
-    const row = key * this.#rowWords;
-    const own = row + replicaWords + 2 * replica;
-    const position = rows[own]!;
-    if (position === maxNarrow && this.#widenRows()) return this.advance(key, replica, client, sequence, gone);
-    const ahead = position - rows[row + dropped]!;
-    rows[own] = position + 1;
-    // The write may have been dropped if the replica is gone.
-    if (ahead < 0) {
-      if (position === unknownPosition && this.#holds(rows[row + oldest]!, client, sequence))
-        this.setPosition(key, replica, rows[row + dropped]! + 1);
-      return null;
+    const links = this.#links;
+    const rowWords = this.#rowWords;
+    const { read } = accessKind;
+    const differences: OtherWrite[] = [];
+    let reads = 0;
+    for (let i = 0; i < length; i++) {
+      const row = keys[i]! * rowWords;
+      const own = row + replicaWords + 2 * replica;
+      const position = rows[own]!;
+      if ((kinds[i]! & read) !== 0) {
+        readRows[reads] = i;
+        readPositions[reads] = position;
+        if (position >= 0) reads++;
+        continue;
+      }
+      const ahead = position - rows[row + dropped]!;
+      rows[own] = position + 1;
+      // The write may have been dropped if the replica is gone.
+      if (ahead < 0) {
+        if (position === unknownPosition && holds(links, rows[row + oldest]!, clients[i]!, sequences[i]!))
+          this.setPosition(keys[i]!, replica, rows[row + dropped]! + 1);
+        continue;
+      }
+      const last = rows[own + 1]! | 0;
+      let link = ahead === 0 ? rows[row + oldest]! | 0 : links[last + next]!;
+      const isNew = link === none;
+      if (isNew) {
+        link = this.#newLink(links, clients[i]! * 32 + replica, sequences[i]!);
+        if (ahead === 0) rows[row + oldest] = link;
+        else links[last + next] = link;
+        rows[row + count]!++;
+      } else if (!holds(links, link, clients[i]!, sequences[i]!))
+        differences.push({ row: i, write: this.#writeAt(link, position) });
+      rows[own + 1] = link;
+      // Links are freed when the order grows, and periodically while a replica catches up.
+      if (gone !== null && (isNew || (position & 63) === 63)) this.#dropPassed(rows, links, row, gone);
     }
-    const last = ahead === 0 ? none : rows[own + 1]! >>> 0;
-    const following = last === none ? rows[row + oldest]! >>> 0 : this.#links[last + next]!;
-    const link = following === none ? this.#append(row, last, client * 32 + replica, sequence) : following;
-    rows[own + 1] = link;
-    const other = this.#holds(link, client, sequence) ? null : this.#writeAt(link, position);
-    // Links are freed when the order grows, and periodically while a replica catches up.
-    if (gone !== null && (following === none || (position & 63) === 63)) this.#dropPassed(row, gone);
-    return other;
+    accesses.readCount = reads;
+    return differences;
   }
 
   /** Drops the links before that of the last write which every replica has executed. */
-  #dropPassed(row: number, gone: ReplicaSet): void {
-    const rows = this.#rows;
-    const links = this.#links;
-    let passed = rows[row + count]!;
-    for (let replica = 0; replica < this.#replicas; replica++) {
+  #dropPassed(rows: Rows, links: Int32Array, row: number, gone: ReplicaSet): void {
+    const writes = rows[row + count]!;
+    let passed = writes;
+    for (let replica = this.#replicas - 1; replica >= 0; replica--) {
       const position = rows[row + replicaWords + 2 * replica]!;
-      const counted = hasReplica(gone, replica) ? Math.max(position, rows[row + count]! - grace) : position;
-      if (counted < passed) passed = counted;
+      passed = Math.min(
+        passed,
+        gone !== 0 && hasReplica(gone, replica) ? Math.max(position, writes - grace) : position,
+      );
     }
-    for (let link = rows[row + oldest]! >>> 0; rows[row + dropped]! + 1 < passed;) {
+    for (let link = rows[row + oldest]! | 0; rows[row + dropped]! + 1 < passed;) {
       const following = links[link + next]!;
       rows[row + dropped]!++;
       links[link + next] = unused;
@@ -158,18 +194,13 @@ export class WriteOrders {
     }
   }
 
-  #holds(link: number, client: number, sequence: number): boolean {
-    return this.#links[link + who]! >>> 5 === client && this.#links[link + sequenceAt] === sequence;
-  }
-
   #writeAt(link: number, position: number): Write {
     const word = this.#links[link + who]!;
-    return { client: word >>> 5, sequence: this.#links[link + sequenceAt]!, by: word & 31, position };
+    return { client: word >>> 5, sequence: this.#links[link + sequenceAt]! >>> 0, by: word & 31, position };
   }
 
-  #append(row: number, last: number, word: number, sequence: number): number {
-    if (4 * linkWords * ++this.#used > 3 * this.#links.length) this.#widen();
-    const links = this.#links;
+  #newLink(links: Int32Array, word: number, sequence: number): number {
+    this.#used++;
     let link = this.#cursor;
     do link = link + linkWords === links.length ? linkWords : link + linkWords;
     while (links[link + next] !== unused);
@@ -177,21 +208,15 @@ export class WriteOrders {
     links[link + who] = word;
     links[link + sequenceAt] = sequence;
     links[link + next] = none;
-    if (last === none) this.#rows[row + oldest] = link;
-    else links[last + next] = link;
-    this.#rows[row + count]!++;
     return link;
   }
 
-  /** Returns false if they are wide already. */
-  #widenRows(): boolean {
-    if (this.#rows instanceof Float64Array) return false;
-    this.#rows = new Float64Array(this.#rows);
-    return true;
+  #widenRows(): void {
+    if (this.#rows instanceof Int32Array) this.#rows = new Float64Array(this.#rows);
   }
 
   #widen(): void {
-    const links = new Uint32Array(2 * this.#links.length).fill(unused);
+    const links = new Int32Array(2 * this.#links.length).fill(unused);
     links.set(this.#links);
     this.#links = links;
   }

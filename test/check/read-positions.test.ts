@@ -1,30 +1,34 @@
 import { createRandom } from "paxbench";
 import { expect, test } from "vitest";
+import { Accesses, accessKind } from "../../src/check/accesses.ts";
 import { ReadPositions } from "../../src/check/read-positions.ts";
 import { byTier } from "../support/tiers.ts";
+
+const accesses = Object.assign(new Accesses(), { readCount: 1 });
+
+const compare = (reads, replica, [key, client, sequence], position) => {
+  accesses.only(key, accessKind.read, client, sequence).readPositions[0] = position;
+  return reads.compare(replica, accesses, 0b111, false);
+};
 
 test.each([2, 3, 12])("reads are found as in a Map while they come and go, %i of each name", (names) => {
   const random = createRandom(names, "reads");
   const reads = new ReadPositions();
-  const model = new Map<string, [position: number, by: number]>();
+  const model = new Map();
   for (let step = 0; step < byTier(2000, 10_000); step++) {
-    const read = [random.below(names), random.below(names), 2 ** 32 - 1 - random.below(names)] as const;
-    const row = reads.find(...read);
-    expect(reads.isFree(row) ? undefined : [reads.position(row), reads.by(row)]).toEqual(model.get(read.join()));
-    if (reads.isFree(row)) {
-      reads.add(row, ...read, step, step % 31);
-      model.set(read.join(), [step, step % 31]);
-    } else {
-      reads.delete(row);
-      model.delete(read.join());
-    }
+    const read = [random.below(names), random.below(names), 2 ** 32 - 1 - random.below(names)];
+    const { position = step, by = step % 3, seen = 0 } = model.get(read.join()) ?? {};
+    expect(compare(reads, (by + seen) % 3, read, step)).toEqual(
+      seen === 0 ? [] : [{ row: 0, own: step, position, by }],
+    );
+    if (seen === 2) model.delete(read.join());
+    else model.set(read.join(), { position, by, seen: seen + 1 });
   }
 });
 
 test("a revision deletes reads, and changes who has the others behind them", () => {
   const reads = new ReadPositions();
-  for (const client of [1, 2]) reads.add(reads.find(0, client, 5), 0, client, 5, 9, 0);
-  reads.revise((seenBy, client) => (client === 1 ? null : ((seenBy | 0b100) as typeof seenBy)));
-  expect(reads.isFree(reads.find(0, 1, 5))).toBe(true);
-  expect(reads.seenBy(reads.find(0, 2, 5), 1)).toBe(0b111);
+  for (const client of [1, 2]) compare(reads, 0, [0, client, 5], 9);
+  reads.revise((seenBy, client) => (client === 1 ? null : seenBy | 0b100));
+  expect([1, 2, 2].map((client) => compare(reads, 1, [0, client, 5], 8).length)).toEqual([0, 1, 0]);
 });

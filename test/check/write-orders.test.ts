@@ -1,9 +1,14 @@
 import { createRandom, noReplicas, replicaSetOf } from "paxbench";
 import { expect, test } from "vitest";
+import { Accesses } from "../../src/check/accesses.ts";
 import { WriteOrders } from "../../src/check/write-orders.ts";
 import { byTier } from "../support/tiers.ts";
 
 const any = (): boolean => true;
+
+const accesses = new Accesses();
+const advance = (orders, key, replica, client, sequence, gone) =>
+  orders.advance(replica, accesses.only(key, 0, client, sequence), gone)[0]?.write ?? null;
 
 test.each(Array.from({ length: byTier(3, 20) }, (_, seed) => seed))(
   "finds what a list of each key's writes does: seed %i",
@@ -33,7 +38,8 @@ test.each(Array.from({ length: byTier(3, 20) }, (_, seed) => seed))(
       const wrong = isFirst ? -1 : random.below(20);
       if (wrong === 0 || wrong === 1) differences++;
       expect(
-        orders.advance(
+        advance(
+          orders,
           key,
           replica,
           wrong === 0 ? client ^ 1 : client,
@@ -54,16 +60,16 @@ test.each(Array.from({ length: byTier(3, 20) }, (_, seed) => seed))(
 test("keeps the last writes for a replica that is gone, and no more", () => {
   const orders = new WriteOrders(2);
   const key = orders.addKey();
-  for (let sequence = 0; sequence < 1000; sequence++) orders.advance(key, 0, 7, sequence, replicaSetOf([1]));
+  for (let sequence = 0; sequence < 1000; sequence++) advance(orders, key, 0, 7, sequence, replicaSetOf([1]));
   expect(orders.find(key, 0, any)!.position).toBe(935);
-  for (let sequence = 0; sequence < 990; sequence++) expect(orders.advance(key, 1, 7, sequence, null)).toBeNull();
-  expect(orders.advance(key, 1, 8, 0, null)).toEqual({ client: 7, sequence: 990, by: 0, position: 990 });
+  for (let sequence = 0; sequence < 990; sequence++) expect(advance(orders, key, 1, 7, sequence, null)).toBeNull();
+  expect(advance(orders, key, 1, 8, 0, null)).toEqual({ client: 7, sequence: 990, by: 0, position: 990 });
 });
 
 test("keeps all writes if replicas may execute them again", () => {
   const orders = new WriteOrders(1);
   const key = orders.addKey();
-  for (let sequence = 0; sequence < 100; sequence++) orders.advance(key, 0, 7, sequence, null);
+  for (let sequence = 0; sequence < 100; sequence++) advance(orders, key, 0, 7, sequence, null);
   orders.setPosition(key, 0, 0);
-  expect(orders.advance(key, 0, 7, 1, null)).toEqual({ client: 7, sequence: 0, by: 0, position: 0 });
+  expect(advance(orders, key, 0, 7, 1, null)).toEqual({ client: 7, sequence: 0, by: 0, position: 0 });
 });

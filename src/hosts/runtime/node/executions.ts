@@ -2,6 +2,7 @@
  * Carries what a replica executed to the coordinator's ledger. Each access to a key is one record of three words, so
  * checking costs the same at any conflict rate. Keys are named by their numbers in the replica's store.
  */
+import { Accesses } from "../../../check/accesses.ts";
 import type { Ledger } from "../../../check/ledger.ts";
 import { Reader, Writer } from "../../../sdk/core/bytes.ts";
 import type { ReplicaId } from "../../../sdk/core/ids.ts";
@@ -10,7 +11,7 @@ import type { Executed } from "../../../sdk/core/sequence-sets.ts";
 import { maxClients } from "../client-numbers.ts";
 
 export interface ExecutionChunk {
-  /** Each record is: key number × 4, plus 1 for a read, plus 2 for a further key of one request; client; sequence. */
+  /** Each record is: key number × 4, plus the bits of `accessKind`; client; sequence. */
   readonly words: Uint32Array<ArrayBuffer>;
   /** The numbers and the encodings of the keys that no earlier chunk has named. */
   readonly newNumbers: Uint32Array;
@@ -127,6 +128,9 @@ export class ExecutionLog {
   }
 }
 
+/** All readers share this table. */
+const accesses = new Accesses();
+
 /** Enters one replica's executions into the ledger. */
 export class ExecutionReader {
   readonly #ledger: Ledger;
@@ -165,7 +169,15 @@ export class ExecutionReader {
   #enter({ words, newNumbers, newKeys }: ExecutionChunk): void {
     const reader = new Reader(newKeys);
     for (let i = 0; i < newNumbers.length; i++) this.#name(newNumbers[i]!, this.#ledger.readKey(reader));
-    this.#enterRecords(words);
+    for (let at = 0; at < words.length;) {
+      if (words[at] === scan) {
+        this.#ledger.scanned(this.#replica, words[at + 1]!, words[at + 2]!);
+        at += wordsEach;
+      } else {
+        at = this.#fill(words, at);
+        this.#ledger.executedAll(this.#replica, accesses);
+      }
+    }
   }
 
   #name(key: number, ledgerKey: number): void {
@@ -177,16 +189,21 @@ export class ExecutionReader {
     this.#ledgerKeys[key] = ledgerKey;
   }
 
-  #enterRecords(words: Uint32Array): void {
-    const ledger = this.#ledger;
+  /** Fills the table with the records from `start` up to the next scan, and returns where it has stopped. */
+  #fill(words: Uint32Array, start: number): number {
+    const { keys, kinds, clients, sequences } = accesses;
     const ledgerKeys = this.#ledgerKeys;
-    const replica = this.#replica;
-    for (let at = 0; at < words.length; at += wordsEach) {
+    const end = Math.min(words.length, start + wordsEach * keys.length);
+    let at = start;
+    let row = 0;
+    for (; at < end && words[at] !== scan; at += wordsEach, row++) {
       const head = words[at]!;
-      const client = words[at + 1]!;
-      const sequence = words[at + 2]!;
-      if (head === scan) ledger.scanned(replica, client, sequence);
-      else ledger.executedOn(ledgerKeys[head >>> 2]!, replica, (head & 1) === 1, client, sequence, (head & 2) === 2);
+      keys[row] = ledgerKeys[head >>> 2]!;
+      kinds[row] = head & 3;
+      clients[row] = words[at + 1]!;
+      sequences[row] = words[at + 2]!;
     }
+    accesses.count = row;
+    return at;
   }
 }
