@@ -83,7 +83,7 @@ export class Client extends Session {
   readonly #source: OperationSource;
   protected readonly timeout: Micros;
   protected readonly host: ClientHost;
-  protected readonly index: number;
+  readonly index: number;
   readonly #think: Think | null;
   /** The requests that the client has begun, and those that were answered. */
   requests = 0;
@@ -91,11 +91,11 @@ export class Client extends Session {
   protected open: Request | null = null;
   /** The attempts at the open request that were not rejected. Each of them may have taken effect, or may yet. */
   protected outstanding = 0;
-  #shared = false;
-  /** The kind of the latest request, if its workload names one. */
+  /** These four describe the latest request. The first two are from its `Draw`. */
+  shared = false;
   kind: DrawKind | undefined;
-  #due: Micros = 0;
-  #sent: Micros = 0;
+  due: Micros = 0;
+  sent: Micros = 0;
   /** The replica that got the latest attempt. */
   #asked: ReplicaId = -1;
   /** That replica has rejected the attempt. It is alive, so the client does not avoid it afterwards. */
@@ -154,7 +154,8 @@ export class Client extends Session {
 
   /** Sends an operation that is not from the workload. No request may be open. */
   submit(operation: Operation, now: Micros): void {
-    this.#begin(operation, false, now, now);
+    this.#count(false, now, now);
+    this.begin(operation, now);
   }
 
   /** Begins no further request, but keeps trying the open one. */
@@ -179,15 +180,12 @@ export class Client extends Session {
     _group?: GroupId,
     _range?: RangeId,
   ): void {
-    const open = this.open;
-    const { session } = this;
-    if (open === null || sequence !== session.sequence) return;
-    if (result === null) return this.onRejection();
-    this.wasRejected = false;
-    this.open = null;
-    session.onReply(open, result, header);
-    if (this.route.hint !== null) this.route.served(open, now, this.timeout);
-    this.finish(open, result, now);
+    if (result === null) return this.awaits(sequence) ? this.onRejection() : undefined;
+    const request = this.accept(sequence);
+    if (request === null) return;
+    this.session.onReply(request, result, header);
+    this.updateRoute(request, now);
+    this.finish(request, result, now);
   }
 
   /** Drops the open request, whose outcome will never be known. */
@@ -195,7 +193,7 @@ export class Client extends Session {
     this.open = null;
     this.wasRejected = false;
     this.host.clearTimer(this.index);
-    if (this.#isClosedLoop) this.#continueLoop(now);
+    this.continueLoop(now);
   }
 
   /** The connection to this replica of `this.group` has broken, so a request that is open there moves on at once. */
@@ -229,17 +227,41 @@ export class Client extends Session {
     this.#send(this.open, next);
   }
 
-  // --- The steps of a request. ---
+  // --- The steps of a request. `ClientBatch` takes the public ones for many clients at a time. ---
+
+  /** Returns the workload's next operation, and starts its clock. */
+  draw(now: Micros, due: Micros): Operation {
+    const draw = drawFrom(this.#source, this.requests);
+    this.#count(draw.shared, now, due, draw.kind);
+    return draw.operation;
+  }
 
   protected begin(operation: Operation, now: Micros): void {
     this.host.began?.(operation, this.index);
-    this.open = this.session.request(operation);
+    this.openRequest(operation);
+    this.sendFirst(now);
+  }
+
+  openRequest(operation: Operation): Request {
+    this.outstanding = 0;
+    return (this.open = this.session.request(operation));
+  }
+
+  /** Returns the replica to which the caller must send the first attempt, or -1 if that needs `sendFirst`. */
+  askUsual(now: Micros): ReplicaId {
+    const replica = (this.#asked = this.route.usualReplica(this.open!, now));
+    if (replica >= 0) this.outstanding = 1;
+    return replica;
+  }
+
+  /** That replica is unreachable, so the caller has sent nothing. */
+  askAnother(now: Micros): void {
     this.outstanding = 0;
     this.sendFirst(now);
   }
 
   /** Sends the open request to the replica that the route prefers. */
-  protected sendFirst(now: Micros): void {
+  sendFirst(now: Micros): void {
     const route = this.route;
     const open = this.open!;
     if (route.preferred !== 0) route.failBack(now, this.timeout);
@@ -253,11 +275,38 @@ export class Client extends Session {
     this.host.send(to, request, this.index, this.group);
   }
 
+  awaits(sequence: number): boolean {
+    return this.open !== null && sequence === this.session.sequence;
+  }
+
+  /** Closes and returns the open request if it has this sequence number. Otherwise returns null. */
+  accept(sequence: number): Request | null {
+    if (!this.awaits(sequence)) return null;
+    const { open } = this;
+    this.wasRejected = false;
+    this.open = null;
+    return open;
+  }
+
+  updateRoute(request: Request, now: Micros): void {
+    if (this.route.hint !== null) this.route.served(request, now, this.timeout);
+  }
+
   protected finish(request: Request, result: OperationResult, now: Micros): void {
     this.answered++;
     this.host.clearTimer(this.index);
-    this.host.completed(request, result, now - this.#due, this.#shared, now - this.#sent, this.index);
-    if (this.#isClosedLoop) this.#continueLoop(now);
+    this.host.completed(request, result, now - this.due, this.shared, now - this.sent, this.index);
+    this.continueLoop(now);
+  }
+
+  get continuesAtOnce(): boolean {
+    return this.#isClosedLoop && this.#think === null && !this.#stopped;
+  }
+
+  continueLoop(now: Micros): void {
+    if (!this.#isClosedLoop || this.#stopped) return;
+    if (this.#think === null) this.#next(now, now);
+    else this.host.setTimer(this.#think(now), this.index);
   }
 
   protected onRejection(): void {
@@ -274,26 +323,19 @@ export class Client extends Session {
     return this.route.replicas.indexOf(this.#asked);
   }
 
-  #continueLoop(now: Micros): void {
-    if (this.#think === null) this.#next(now, now);
-    else if (!this.#stopped) this.host.setTimer(this.#think(now), this.index);
-  }
-
   #next(now: Micros, due: Micros): void {
     if (this.#stopped) return;
     const delay = this.#isClosedLoop ? (this.host.delay?.() ?? 0) : 0;
     if (delay > 0) return this.host.setTimer(delay, this.index);
-    const draw = drawFrom(this.#source, this.requests);
-    this.#begin(draw.operation, draw.shared, now, due, draw.kind);
+    this.begin(this.draw(now, due), now);
   }
 
-  #begin(operation: Operation, shared: boolean, now: Micros, due: Micros, kind?: DrawKind): void {
+  #count(shared: boolean, now: Micros, due: Micros, kind?: DrawKind): void {
     this.kind = kind;
     this.requests++;
-    this.#shared = shared;
-    this.#due = due;
-    this.#sent = now;
-    this.begin(operation, now);
+    this.shared = shared;
+    this.due = due;
+    this.sent = now;
   }
 
   /** Probes the replicas before this index of the route. A copy may take effect, so it counts as an attempt. */

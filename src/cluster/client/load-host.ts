@@ -80,6 +80,10 @@ export interface LoadHost extends Pick<ClientHost, "setTimer" | "clearTimer"> {
   /** Returns false if a request of this client to that node would certainly be lost. */
   reachable(node: NodeId, index: number): boolean;
   send(node: NodeId, group: GroupId, request: Request, index: number): void;
+  /** Does `setTimer` and `send` for clients of one site, in a cluster with one group. Only with this are there batches. */
+  readonly sendAll?:
+    | ((node: NodeId, requests: readonly Request[], indexes: Int32Array, timeout: Micros) => void)
+    | undefined;
   /** Returns what a client's clock shows, in µs. All clocks of a cluster must agree within epsilon. */
   clockOf(index: number): Micros;
   /** Lets the host lengthen a client's think times. */

@@ -1,5 +1,5 @@
 /**
- * The load generator of every host. It builds the clients from a workload, takes them through preparation, load and final
+ * The load generator of every host. It takes the clients through preparation, load and final
  * sample, and records their history and latencies. The host provides the clock, the timers and the way to the nodes.
  *
  * Clients are known by their index here. In an open loop each session is a `Client` of its own, with the index
@@ -7,43 +7,39 @@
  */
 import type { ReadChecker } from "../../check/reads.ts";
 import type { RecordedHistory } from "../../check/recorded-history.ts";
-import { competing } from "../../sdk/core/competing.ts";
 import type { Micros, ReplicaId, ReplicaSet } from "../../sdk/core/ids.ts";
 import type { Operation, OperationResult } from "../../sdk/core/operation.ts";
 import { createRandom, mixBits } from "../../sdk/core/random.ts";
 import { rangeOf, type RangeId } from "../../sdk/core/ranges.ts";
 import type { ResponseHeader } from "../../sdk/core/read-kind.ts";
 import type { Hint } from "../../sdk/core/replies.ts";
+import type { ReplyTable } from "../../sdk/core/reply-table.ts";
 import type { Request } from "../../sdk/core/request.ts";
-import type { OperationSource } from "../../sdk/core/workload.ts";
 import type { OpenRequest } from "../faults/range-liveness.ts";
 import { replicaOn, type GroupId, type NodeId } from "../group/spec.ts";
 import { Arrivals } from "./arrivals.ts";
 import { Backoff } from "./backoff.ts";
-import { Client, drawFrom, type ClientHost } from "./client.ts";
+import { ClientBatch, type BatchHost } from "./batch.ts";
+import { drawFrom, type Client } from "./client.ts";
+import { ClientFactory, type ClientOwner } from "./factory.ts";
 import { FinalSample } from "./final-sample.ts";
 import { LastWrites } from "./last-writes.ts";
 import type { Learner } from "./learner.ts";
 import type { LoadHost, LoadPlan } from "./load-host.ts";
-import { OpenLoop, shareable, type OpenLoopHost } from "./open-loop.ts";
-import { ownPart, prefixed, renamed } from "./prefixed.ts";
+import { OpenLoop, type OpenLoopHost } from "./open-loop.ts";
+import { ownPart, renamed } from "./prefixed.ts";
 import { Preparing, type Submit } from "./preparing.ts";
 import { stickyAt, type Sticky } from "./route.ts";
-import { Directory, RoutedClient, type View } from "./routed-client.ts";
+import { Directory, type RoutedClient } from "./routed-client.ts";
 import { Routes } from "./routes.ts";
-import { thinkOf } from "./think.ts";
 import type { TransactionClient } from "./transactions/client.ts";
-import { indexesWithTransactions, TransactionClients } from "./transactions/clients.ts";
-import { defaultTransactions } from "./transactions/settings.ts";
+import { indexesWithTransactions } from "./transactions/clients.ts";
 
-/** Closed-loop clients start within this time, so that they do not march in step. */
-const startSpread: Micros = 100_000;
-
-export class Load implements ClientHost, OpenLoopHost {
+export class Load implements ClientOwner, BatchHost, OpenLoopHost {
   /** Sessions of an open loop that were never needed are holes. */
   readonly clients: Client[] = [];
   /** For each client of a closed loop, the time from the beginning of the load at which the host should start it. */
-  readonly starts: Micros[] = [];
+  readonly starts: readonly Micros[];
   /** This is null in a closed loop. */
   readonly openLoop: OpenLoop | null;
   /** This is null if the workload needs nothing in the store before the load. */
@@ -65,28 +61,21 @@ export class Load implements ClientHost, OpenLoopHost {
   readonly #generators: number;
   readonly #firstClient: number;
   /** This is a multiple of the number of sites, so that all sessions of a client are at its site. */
-  readonly #stride: number;
+  readonly stride: number;
   /** The site of each index, and the nodes of each group. Every request needs both, so they are one load away. */
   readonly #sites: Uint16Array;
   readonly #nodes: readonly (readonly NodeId[])[];
   readonly #routes: Routes;
   readonly #backoff: Backoff | null;
   readonly #learners: readonly (Learner | null)[];
-  /**
-   * The source of each client's first session. It is a flat list, because further objects per client would lie between
-   * those that every request touches, and cause cache misses.
-   */
-  readonly #sources: OperationSource[] = [];
-  /** These two are null and empty without partitions. Each client has a view. */
+  readonly #factory: ClientFactory;
+  /** This is null without partitions. */
   readonly #directory: Directory | null;
-  readonly #views: View[] = [];
   readonly #ranges: number;
-  /** In an open loop, these return the source of each session of a client. */
-  readonly #sessionSources: ((session: number) => OperationSource)[] = [];
   /** With `commands`, how many operations of the load each client has completed. */
   readonly #operations: number[] = [];
-  /** This is null in a load without transactions. */
-  readonly #transactions: TransactionClients | null;
+  /** This is null if clients have further steps: ranges, transactions, votes, a limit, or timeouts that depend on the request. */
+  readonly #batch: ClientBatch | null;
   readonly #readsSnapshots: boolean;
   /** These are the histories that the clients' operations go into now. */
   readonly #histories: RecordedHistory[];
@@ -95,29 +84,22 @@ export class Load implements ClientHost, OpenLoopHost {
   #sample: FinalSample | null = null;
   /** This is true if an attempt at a write may still take effect although its client has a reply. */
   #hasOrphans = false;
-  #stopped = false;
+  isStopped = false;
 
   constructor(plan: LoadPlan, host: LoadHost) {
-    const workload = competing(plan.workload);
-    const { workloadOptions, groups, clients, sites, seed, openLoop, keyPrefix } = plan;
-    const { generator = 0, generators = 1, firstClient = 0, drawsStarts = true } = plan;
+    const { workload, workloadOptions, groups, clients, sites, seed, openLoop, keyPrefix } = plan;
+    const { generator = 0, generators = 1, firstClient = 0 } = plan;
     this.#plan = plan;
     this.#host = host;
     this.#generator = generator;
     this.#generators = generators;
     this.#firstClient = firstClient;
-    this.#stride = Math.ceil(clients / generators / sites.length) * sites.length;
-    const sessions = this.#stride * (openLoop?.outstanding ?? 1);
+    this.stride = Math.ceil(clients / generators / sites.length) * sites.length;
     this.#readsSnapshots = groups[0]!.reads.by === "snapshot";
-    const hasTransactions = plan.transactions !== undefined || workload.model !== undefined || this.#readsSnapshots;
-    this.#transactions = hasTransactions ? this.#transactionClients(sessions) : null;
-    this.capacity = hasTransactions ? indexesWithTransactions(sessions) : sessions;
-    this.#sites = new Uint16Array(this.capacity).map((_, index) => sites[this.numberOf(index) % sites.length]!);
     this.#nodes = groups.map(({ nodes }) => nodes);
     this.#learners = groups.map(({ learner }) => learner);
     this.#backoff = plan.slowestByte ? new Backoff(plan.slowestByte) : null;
     this.#histories = plan.history === undefined ? [] : [plan.history];
-    this.#lastWrites = plan.sample === undefined ? null : new LastWrites(this.capacity, host);
     this.#ranges = plan.layout.ranges;
     const splits = plan.partitioning?.splits;
     const directory = (this.#directory = splits === undefined ? null : new Directory(splits, keyPrefix));
@@ -125,25 +107,26 @@ export class Load implements ClientHost, OpenLoopHost {
     const stickyOf = (client: number): Sticky =>
       workload.stickyClients === true ? stickyAt(Math.floor(this.numberOf(client) / sites.length)) : "none";
     this.#routes = new Routes(plan, (client) => this.siteOf(client), stickyOf);
-    const own: number[] = [];
-    const ranges = directory && { partitions: directory.ranges };
-    for (let client = generator; client < clients; client += generators) {
-      const site = client % sites.length;
-      const random = createRandom(seed, `client ${client}`);
-      if (drawsStarts) this.starts.push(random.below(startSpread));
-      const drawn = workload.create({ client, clients, site, sites: sites.length, ...ranges, random }, workloadOptions);
-      const source = keyPrefix === undefined ? drawn : prefixed(drawn, keyPrefix);
-      if (directory !== null) this.#views.push(this.#viewOf(own.length, directory));
-      if (openLoop !== null) this.#sessionSources.push(shareable(source));
-      this.#sources.push(this.#sessionSources.at(-1)?.(0) ?? source);
-      if (openLoop === null) this.#clientAt(own.length);
-      own.push(client);
-    }
+    const { own, starts, transactions } = (this.#factory = new ClientFactory(
+      plan,
+      host,
+      this,
+      this.#routes,
+      directory,
+    ));
+    const sessions = this.stride * (openLoop?.outstanding ?? 1);
+    this.starts = starts;
+    this.capacity = transactions === null ? sessions : indexesWithTransactions(sessions);
+    this.#sites = new Uint16Array(this.capacity).map((_, index) => sites[this.numberOf(index) % sites.length]!);
+    this.#lastWrites = plan.sample === undefined ? null : new LastWrites(this.capacity, host);
+    const isPlain = (directory ?? transactions ?? groups[0]!.learner ?? this.#backoff ?? plan.commands) === undefined;
+    this.#batch = isPlain && host.sendAll !== undefined ? new ClientBatch(this, plan.recorder!) : null;
+    if (openLoop === null) for (const index of own.keys()) this.#clientAt(index);
     const preparation = workload.prepare?.(workloadOptions);
     this.preparation = preparation === undefined ? null : new Preparing(preparation, own, clients);
     const random = createRandom(seed, `arrivals ${generator}`);
     const arrivals = openLoop && new Arrivals(openLoop, own.length / clients, own.length, random);
-    this.openLoop = arrivals && new OpenLoop(arrivals, own.length, this.#stride, openLoop.outstanding, this);
+    this.openLoop = arrivals && new OpenLoop(arrivals, own.length, this.stride, openLoop.outstanding, this);
   }
 
   // --- Numbers and counts. ---
@@ -200,7 +183,7 @@ export class Load implements ClientHost, OpenLoopHost {
 
   /** Begins no further request. Clients keep trying the open ones. */
   stop(): void {
-    this.#stopped = true;
+    this.isStopped = true;
     this.openLoop?.stop();
     this.clients.forEach((client) => client.stop());
   }
@@ -229,8 +212,8 @@ export class Load implements ClientHost, OpenLoopHost {
     if (this.#histories.length === 0) return false;
     this.#lastWrites = null;
     for (const reads of this.readObservers) reads.sharePositions();
-    const draw = (index: number) => drawFrom(this.#sources[index]!, this.#clientAt(index).requests).operation;
-    const clients = { count: this.#sources.length, draw, submit: this.#submit };
+    const draw = (index: number) => drawFrom(this.#factory.sources[index]!, this.#clientAt(index).requests).operation;
+    const clients = { count: this.#factory.sources.length, draw, submit: this.#submit };
     this.#sample = new FinalSample(clients, lastWrites, history, this.#host);
     this.#sample.begin();
     return true;
@@ -265,6 +248,26 @@ export class Load implements ClientHost, OpenLoopHost {
     this.clients[index]!.reply(sequence, accepted.result, now, accepted.header, group, range);
   }
 
+  /** This is true while the host may use `replyAll`. */
+  get takesTables(): boolean {
+    if (this.#batch === null || this.isStopped || this.isPreparing) return false;
+    return !this.#routes.probes[0]!.some(({ areOpen }) => areOpen);
+  }
+
+  replyAll(node: NodeId, table: ReplyTable): void {
+    const accepted = this.#batch!.reply(table, this.#host.now);
+    this.answered += accepted;
+    if (accepted > 0) this.#plan.recovery?.completed(this.#host.now);
+    for (const { client, sequence, result, header } of table.others)
+      this.reply(node, 0, client, sequence, result, header);
+  }
+
+  /** Sends the requests of an open loop that are due. */
+  arrive(): void {
+    this.openLoop!.arrive(this.#host.now);
+    this.#batch?.sendArrived();
+  }
+
   disconnected(node: NodeId, site?: number): void {
     const { groups } = this.#plan;
     this.#forEachAt(site, (client) => client.disconnected(replicaOn(groups[client.group]!, node)));
@@ -279,7 +282,7 @@ export class Load implements ClientHost, OpenLoopHost {
     if (hint.isLeader === true && !this.followsLeader(group)) return;
     const replaced = this.#routes.setHint(group, hint, site);
     this.#forEachAt(site, (client, index) => {
-      if (replaced.has(index % this.#stride) && client.group === group) client.hintChanged(this.#host.now);
+      if (replaced.has(index % this.stride) && client.group === group) client.hintChanged(this.#host.now);
     });
   }
 
@@ -289,7 +292,7 @@ export class Load implements ClientHost, OpenLoopHost {
       this.#routes.membersChanged(group, members, changes);
       return this.#forEachAt(undefined, (client) => client.membersChanged());
     }
-    this.#routes.of(group, index % this.#stride).membersChanged(members, changes);
+    this.#routes.of(group, index % this.stride).membersChanged(members, changes);
     for (const client of this.clients[index]!.lanes) client.membersChanged();
   }
 
@@ -323,6 +326,10 @@ export class Load implements ClientHost, OpenLoopHost {
       if (this.#host.reachable(node, index)) this.#host.send(node, group, toAll, index);
   }
 
+  sendAll(to: ReplicaId, requests: readonly Request[], indexes: Int32Array): void {
+    this.#host.sendAll!(this.#nodes[0]![to]!, requests, indexes, this.#plan.requestTimeout);
+  }
+
   setTimer(delay: Micros, index: number): void {
     this.#host.setTimer(delay, index);
   }
@@ -333,7 +340,11 @@ export class Load implements ClientHost, OpenLoopHost {
 
   backoff(request: Request, attempts: number): Micros {
     if (this.#backoff === null) return 0;
-    return this.#backoff.delay(request, attempts, (this.openLoop?.open || this.#sources.length) * this.#generators);
+    return this.#backoff.delay(
+      request,
+      attempts,
+      (this.openLoop?.open || this.#factory.sources.length) * this.#generators,
+    );
   }
 
   delay(): Micros {
@@ -343,7 +354,11 @@ export class Load implements ClientHost, OpenLoopHost {
   began(operation: Operation, index: number): void {
     this.#lastWrites?.called(index, operation);
     if (this.#histories.length > 0) this.#recordCall(operation, index);
-    if (this.#readsSnapshots) this.#transactions!.keepClosing();
+    if (this.#readsSnapshots) this.#factory.transactions!.keepClosing();
+  }
+
+  get needsValues(): boolean {
+    return this.#histories.length > 0 || this.#host.returned !== undefined;
   }
 
   completedPart(request: Request, result: OperationResult, index: number): void {
@@ -399,7 +414,8 @@ export class Load implements ClientHost, OpenLoopHost {
       return this.dropped(1);
     }
     this.#plan.recorder?.arrived(this.siteOf(index), now - due);
-    this.#clientAt(index).sendNext(now, due);
+    if (this.#batch === null) this.#clientAt(index).sendNext(now, due);
+    else this.#batch.arrive(this.#clientAt(index), now, due);
   }
 
   dropped(requests: number): void {
@@ -426,51 +442,8 @@ export class Load implements ClientHost, OpenLoopHost {
     return operation.type === "scan" ? splits?.[rangeOf(splits, operation.key)] : undefined;
   }
 
-  #viewOf(client: number, directory: Directory): View {
-    return { directory, routes: { at: (group) => this.#routes.of(group, client) }, known: { map: null } };
-  }
-
   #clientAt(index: number): Client {
-    return (this.clients[index] ??= this.#createClient(index));
-  }
-
-  #createClient(index: number): Client {
-    const { sites, requestTimeout } = this.#plan;
-    const client = index % this.#stride;
-    const number = this.numberOf(index);
-    const source = this.#sessionSources[client]?.(Math.floor(index / this.#stride)) ?? this.#sources[client]!;
-    const usual = thinkOf(this.#plan, number, sites.length);
-    const think = this.#host.think === undefined ? usual : this.#host.think(usual);
-    if (this.#transactions !== null) return this.#transactions.create(index, source, think);
-    const first = this.#firstClient + number * this.#ranges;
-    return this.#directory === null
-      ? new Client(first, this.#routes.of(0, client), source, requestTimeout, this, index, think)
-      : new RoutedClient(first, this.#views[client]!, source, requestTimeout, this, index, think);
-  }
-
-  #transactionClients(sessions: number): TransactionClients {
-    const { transactions = defaultTransactions, requestTimeout: timeout, recorder, groups } = this.#plan;
-    const { watcher } = this.#host;
-    watcher?.opened(sessions);
-    return new TransactionClients(transactions, {
-      clients: this.clients,
-      sessions,
-      seatOf: (index) => ({
-        number: this.#firstClient + this.numberOf(index) * this.#ranges,
-        index,
-        route: this.#routes.of(0, index % this.#stride),
-        view: this.#views[index % this.#stride] ?? null,
-        timeout,
-        waitsInLine: this.#plan.waitsInLine,
-        host: this,
-        watcher,
-      }),
-      clockOf: (index) => this.#host.clockOf(index),
-      isStopped: () => this.#stopped || this.#plan.drawsStarts === false,
-      abandon: (index) => this.abandon(index),
-      counted: (event) => recorder?.counted(event),
-      violated: (detail) => groups[0]!.reads.violated(detail, "serializable"),
-    });
+    return (this.clients[index] ??= this.#factory.create(index));
   }
 
   readonly #submit: Submit = (index, operation) => this.#clientAt(index).submit(operation, this.#host.now);
@@ -481,7 +454,7 @@ export class Load implements ClientHost, OpenLoopHost {
   };
 
   #continuePreparation(index: number): void {
-    if (this.#stopped) return;
+    if (this.isStopped) return;
     if (this.#lastWrites !== null) this.#lastWrites.spansKeys = false; // The sample repeats only the load's operations.
     this.preparation!.answered(index, this.#submitPreparation);
     this.#host.prepared?.();

@@ -38,6 +38,7 @@ export class Route {
   readonly #order: readonly ReplicaId[];
   /** This lists those that are members, as far as the client knows, in the order in which they are tried. */
   replicas: readonly ReplicaId[];
+  hint: RoutingHint | null = null;
   /** This is the latest leader's hint, if the client asks the leader. */
   #leader: Hint | null = null;
   /** The number of the latest change of members that the client knows of. */
@@ -53,7 +54,6 @@ export class Route {
   #silentSince: Micros = 0;
   /** A request through the log has timed out. Reads beside it then prove nothing, because an isolated replica may serve them. */
   #needsLog = false;
-  hint: RoutingHint | null = null;
   /** The hint is ignored for a while after a replica that it names has timed out. */
   #ignoresHintUntil: Micros = 0;
   /** This says when the hint last got a second chance; see `served`. */
@@ -130,6 +130,13 @@ export class Route {
     if (now - this.#hintResumedAt < failbackTimeouts * timeout) return;
     this.#ignoresHintUntil = 0;
     this.#hintResumedAt = now;
+  }
+
+  /** Returns the replica that gets a new request, or -1 if the request may need a probe or the mark of a failover. */
+  usualReplica(request: Request, now: Micros): ReplicaId {
+    if (this.preferred !== 0) return -1;
+    const first = this.hint === null ? 0 : Math.max(0, this.hintedIndex(request, now));
+    return first > 0 && this.probes?.markFailedOver(request).failedOver === true ? -1 : this.replicas[first]!;
   }
 
   /** Returns the index in `replicas` at which a request begins if no hint names one. */

@@ -162,17 +162,28 @@ export class Recorder {
   }
 
   completed(site: number, latency: Micros, shared: boolean, now: Micros, isRead = false, kind?: DrawKind): void {
+    if (kind !== undefined) this.completedKind(site, latency, now, kind);
+    this.completedAll(site, latency, now, 1, shared ? 1 : 0, isRead ? 1 : 0);
+  }
+
+  /** Records requests with one latency, of which so many have used a shared key, and so many were reads. */
+  completedAll(site: number, latency: Micros, now: Micros, requests: number, shared: number, reads: number): void {
     if (!this.#open && now - latency >= this.#closed) return;
-    if (isRead) (this.#latencies.read[site] ??= new Latencies()).add(latency);
+    if (reads > 0) (this.#latencies.read[site] ??= new Latencies()).add(latency, reads);
+    if (!this.#open) return (this.#latencies.overdue[site] ??= new Latencies()).add(latency, requests);
+    (this.#latencies.response[site] ??= new Latencies()).add(latency, requests);
+    this.counts.completed += requests;
+    this.counts.reads += reads;
+    this.counts.shared += shared;
+    this.#answered(now, requests);
+  }
+
+  /** Records one of those again, for its kind. */
+  completedKind(site: number, latency: Micros, now: Micros, kind: DrawKind): void {
+    if (!this.#open && now - latency >= this.#closed) return;
     // A workload that was written without `kind` in mind may have a field of that name.
-    const index = kind === undefined ? -1 : drawKinds.indexOf(kind);
+    const index = drawKinds.indexOf(kind);
     if (index >= 0) (this.#byKind[index]![site] ??= new Latencies()).add(latency);
-    if (!this.#open) return (this.#latencies.overdue[site] ??= new Latencies()).add(latency);
-    (this.#latencies.response[site] ??= new Latencies()).add(latency);
-    this.counts.completed++;
-    if (isRead) this.counts.reads++;
-    if (shared) this.counts.shared++;
-    this.#answered(now, 1);
   }
 
   /** Records a request again, for the partition that has answered it. Late replies count for its latency only. */

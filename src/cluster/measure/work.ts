@@ -80,9 +80,9 @@ export class WorkCounter {
     return { ...this.#done };
   }
 
-  received(from: number, bytes: number): void {
+  received(from: number, bytes: number, messages = 1): void {
     this.#readFrom(from);
-    this.#done.receive++;
+    this.#done.receive += messages;
     this.#done.byteIn += bytes;
   }
 
@@ -92,9 +92,9 @@ export class WorkCounter {
     this.#done.byteIn += bytes;
   }
 
-  sent(to: number, bytes: number): void {
+  sent(to: number, bytes: number, messages = 1): void {
     this.#writeTo(to);
-    this.#done.send++;
+    this.#done.send += messages;
     this.#done.byteOut += bytes;
   }
 

@@ -108,7 +108,7 @@ export class SimulatedClient implements Actor {
         const { group, range, result, header } = payload as Reply;
         const { trace } = this.#world.hooks;
         trace?.replied(now, trace.laneOf(group, b), this.#numberAt(range), a);
-        return this.#world.load.generator.reply(b, group, this.#numberAt(range), a, result, header);
+        return this.#world.load.deliver(b, group, this.#numberAt(range), a, result, header);
       }
       case clientEvent.timer:
         if (this.#deadline > now) return; // The timer was cleared or moved while the event waited for its turn.

@@ -6,6 +6,9 @@ import type { Micros } from "../../sdk/core/ids.ts";
 import type { OperationResult } from "../../sdk/core/operation.ts";
 import type { ResponseHeader } from "../../sdk/core/read-kind.ts";
 import type { Hint } from "../../sdk/core/replies.ts";
+import { Reader, Writer } from "../../sdk/core/bytes.ts";
+import { writeReply } from "../../sdk/core/replies.ts";
+import { ReplyTable } from "../../sdk/core/reply-table.ts";
 import type { Request } from "../../sdk/core/request.ts";
 import type { GroupId, NodeId } from "../../cluster/group/spec.ts";
 import { clientSites, slowestByteOf } from "../../cluster/network/topology.ts";
@@ -18,9 +21,12 @@ import { TrueTime } from "./true-time.ts";
 import { WatchedTransactions } from "./watched-transactions.ts";
 import type { World } from "./world.ts";
 
+const [table, scratch] = [new ReplyTable(), new Writer()];
+
 export class SimulatedLoad implements Actor, LoadHost {
   readonly generator: Load;
   readonly watcher: WatchedTransactions | undefined;
+  readonly sendAll: LoadHost["sendAll"];
   readonly #world: World;
   readonly #sites: readonly number[];
   /** The actor of each of the generator's clients. It is created when it is first needed. */
@@ -41,6 +47,13 @@ export class SimulatedLoad implements Actor, LoadHost {
     const { trace, coverage } = hooks;
     if ((trace ?? coverage ?? settings.death) !== undefined)
       this.watcher = new WatchedTransactions({ clock: world.queue, trace, coverage }, settings.death);
+    // In an open loop, batches would change the order of requests that arrive together.
+    if (hooks.history !== undefined && settings.openLoop === null)
+      this.sendAll = (node, requests, indexes, timeout) =>
+        requests.forEach((request, i) => {
+          this.setTimer(timeout, indexes[i]!);
+          this.send(node, 0, request, indexes[i]!);
+        });
     this.generator = new Load(
       {
         ...settings,
@@ -75,6 +88,23 @@ export class SimulatedLoad implements Actor, LoadHost {
   ): void {
     const range = client % this.#world.layout.ranges;
     this.clientAt(this.generator.indexOf(client)).replyFrom(replica, range, sequence, result, header);
+  }
+
+  /** Under a history, some clients get their replies in tables, so that `fuzz` tests the path of live runs. The run stays the same. */
+  deliver(
+    node: NodeId,
+    group: GroupId,
+    client: number,
+    sequence: number,
+    result: OperationResult | null,
+    header?: ResponseHeader,
+  ): void {
+    const { generator } = this;
+    if (client % 4 !== 1 || !generator.takesTables)
+      return generator.reply(node, group, client, sequence, result, header);
+    writeReply(scratch.reset(), { client, sequence, result, header });
+    table.read(new Reader(scratch.copy()));
+    generator.replyAll(node, table);
   }
 
   /** Lets the load begin at that time. */
@@ -113,7 +143,7 @@ export class SimulatedLoad implements Actor, LoadHost {
   }
 
   take(): void {
-    this.generator.openLoop!.arrive(this.now);
+    this.generator.arrive();
     this.#awaitArrival();
   }
 

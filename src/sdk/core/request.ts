@@ -8,7 +8,16 @@
  */
 import { DecodeError, Reader, Writer } from "./bytes.ts";
 import type { Command } from "./command.ts";
-import { isGetNext, readOperation, skipOperation, writeOperation, type Operation, type Touched } from "./operation.ts";
+import {
+  getTag,
+  putTag,
+  isGetNext,
+  readOperation,
+  skipOperation,
+  writeOperation,
+  type Operation,
+  type Touched,
+} from "./operation.ts";
 import { readKinds, type ReadKind, type ReadPath } from "./read-kind.ts";
 
 /** Says how to answer a read that bypasses the log. */
@@ -59,6 +68,61 @@ export const writeRequest = (writer: Writer, request: Request): void => {
   else if (request.exclusive === true) writer.byte(exclusiveTag);
   else if (request.failedOver === true) writer.byte(failedOverTag);
   writeOperation(writer, operation);
+};
+
+/** Requests are cut into frames at this many bytes, because a receiver handles a frame only when all of it has arrived. */
+const maxRequestsBytes = 2 ** 15;
+/** A request with small numbers has at most this many bytes besides its key and its value. */
+const maxOverhead = 24;
+
+/** Writes the same bytes as `writeRequest` would for the requests from `first` on, and returns the first that is left. */
+export const writeRequests = (writer: Writer, requests: readonly Request[], first: number): number => {
+  const full = writer.length + maxRequestsBytes;
+  let next = first;
+  while ((next = writePlain(writer, requests, next, full)) < requests.length && writer.length < full)
+    writeRequest(writer, requests[next++]!);
+  return next;
+};
+
+/** Writes each `get` and `put` of a short ASCII key for which the buffer has room, and returns the first other request. */
+const writePlain = (writer: Writer, requests: readonly Request[], first: number, full: number): number => {
+  const { bytes } = writer;
+  const room = bytes.length - maxOverhead;
+  let start = writer.length;
+  let next = first;
+  for (; next < requests.length && start < full; next++) {
+    const { client, sequence, operation, read, wantsVersions, multicast, exclusive, failedOver } = requests[next]!;
+    const { type } = operation;
+    if ((type !== "get" && type !== "put") || (multicast ?? exclusive ?? failedOver) === true) break;
+    const { key } = operation;
+    const value = type === "put" ? operation.value : null;
+    const length = value === null ? 0 : value.length;
+    if (key.length >= 128 || start + key.length + length > room) break;
+    if (Math.max(client, Math.abs(sequence), read?.minPosition ?? 0) >= 2 ** 30) break;
+    let at = putUint(bytes, putUint(bytes, start, client), Math.abs(sequence));
+    if (read !== undefined) {
+      bytes[at] = optionsTag + readKinds.indexOf(read.by);
+      at = putUint(bytes, at + 1, read.minPosition);
+    } else if (wantsVersions === true) bytes[at++] = optionsTag;
+    bytes[at++] = value === null ? getTag : putTag;
+    bytes[at++] = key.length;
+    let ones = 0;
+    for (let i = 0; i < key.length; i++) ones |= bytes[at++] = key.charCodeAt(i);
+    if (ones >= 128) break;
+    if (value !== null) bytes.set(value, (at = putUint(bytes, at, length)));
+    start = at + length;
+  }
+  writer.length = start;
+  return next;
+};
+
+/** Writes a `uint` of at most 31 bits, and returns the offset after it. */
+const putUint = (bytes: Uint8Array, start: number, value: number): number => {
+  let at = start;
+  let rest = value;
+  for (; rest >= 128; rest >>= 7) bytes[at++] = rest | 128;
+  bytes[at] = rest;
+  return at + 1;
 };
 
 /** Throws a `DecodeError`. */

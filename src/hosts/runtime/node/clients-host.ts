@@ -9,6 +9,7 @@ import type { LoadHost } from "../../../cluster/client/load-host.ts";
 import { Load } from "../../../cluster/client/load.ts";
 import { Reader } from "../../../sdk/core/bytes.ts";
 import type { Micros } from "../../../sdk/core/ids.ts";
+import { ReplyTable } from "../../../sdk/core/reply-table.ts";
 import type { Request } from "../../../sdk/core/request.ts";
 import type { Workload } from "../../../sdk/core/workload.ts";
 import { Recovery } from "../../../cluster/faults/recovery.ts";
@@ -43,6 +44,7 @@ const historyPart = 2 ** 22;
 export class ClientsHost implements NodeRole, LoadHost {
   readonly timers: Due;
   readonly precise: boolean;
+  readonly sendAll: LoadHost["sendAll"];
   /** The latest members that a replica of the first group has reported. */
   members: Members;
   readonly #runtime: Omit<NodeRuntime, "frames">;
@@ -70,6 +72,7 @@ export class ClientsHost implements NodeRole, LoadHost {
   readonly #work: Meter;
   readonly #recovery = new Recovery();
   readonly #reader = new Reader(new Uint8Array(0));
+  readonly #table = new ReplyTable();
   #opened: Micros = 0;
   #measured: Micros = 0;
   /** This is the present phase, until the budget has ended it. */
@@ -107,6 +110,7 @@ export class ClientsHost implements NodeRole, LoadHost {
     this.#untrusted = new Map(untrusted.map((node) => [node, layout.groupsOn(node)]));
     this.#runtime = runtime;
     this.#send = send;
+    this.sendAll = send.all && this.#sendAll;
     this.#settings = settings;
     this.members = members;
     this.#recorder = new Recorder();
@@ -208,7 +212,12 @@ export class ClientsHost implements NodeRole, LoadHost {
     reader.position = hasPrefix ? start + 1 : start;
     reader.end = end;
     while (!reader.done) {
-      this.#work.received(from, 0); // The cost model gives replies no length, because most are short.
+      const replies = this.#load.takesTables ? this.#table.read(reader) : 0;
+      this.#work.received(from, 0, Math.max(1, replies)); // The cost model gives replies no length, because most are short.
+      if (replies > 0) {
+        this.#load.replyAll(from, this.#table);
+        continue;
+      }
       const reply = readReply(reader);
       if (reply === null) this.#onNotice(readNotice(reader), group);
       else this.answered(reply, group, from);
@@ -216,7 +225,7 @@ export class ClientsHost implements NodeRole, LoadHost {
   }
 
   timer(number: number): void {
-    if (number === arrival) return this.#load.openLoop!.arrive(this.now);
+    if (number === arrival) return this.#load.arrive();
     const client = this.#load.clients[number]!;
     if (this.#waiting.delete(number)) client.start(this.now);
     else client.timer(this.now);
@@ -301,6 +310,12 @@ export class ClientsHost implements NodeRole, LoadHost {
   }
 
   // --- Helpers. ---
+
+  readonly #sendAll: LoadHost["sendAll"] = (node, requests, indexes, timeout) => {
+    const deadline = this.now + timeout;
+    for (let i = 0; i < requests.length; i++) this.#timeouts.set(indexes[i]!, deadline);
+    this.#work.sent(node, this.#send.all!(node, requests, this.#load.siteOf(indexes[0]!)), requests.length);
+  };
 
   #start(now: Micros): void {
     const { isPreparing, openLoop } = this.#load;
