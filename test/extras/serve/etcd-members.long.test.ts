@@ -14,11 +14,14 @@ const listOf = ({ client }) => client.call("Cluster/MemberList", {});
 
 test("gateways list the same members, dead ones too, and one that is cut off says so", async () => {
   const folder = folderWith();
-  const ports = await freePorts(5);
+  const ports = await freePorts(6);
   const start = async (index, host, ...args) => {
     const replicas = [`${host}:${ports[3]}`, `127.0.0.1:${ports[4]}`];
     const file = join(folder, `${index}.yaml`);
-    writeFileSync(file, JSON.stringify({ name: "lab", protocol: "raft", durability: "wal", replicas }));
+    writeFileSync(
+      file,
+      JSON.stringify({ name: "lab", protocol: "raft", durability: "wal", replicas, loads: [`127.0.0.1:${ports[5]}`] }),
+    );
     const service = await Service.start(
       ["--cluster", file, "--etcd-listen", `${ports[index]}`, "--timeout", "6s", ...args],
       folder,
