@@ -26,7 +26,9 @@ interface Settings {
 const maxOperations = 3;
 const letterA = 97;
 
-const keyOf = (number: number): string => `k${decimal(number)}`;
+/** The first keys are kept, because each new string would be hashed again. */
+const firstKeys = Array.from({ length: 1000 }, (_, number) => `k${number}`);
+const keyOf = (number: number): string => (number < firstKeys.length ? firstKeys[number]! : `k${decimal(number)}`);
 
 class Source implements OperationSource {
   readonly #client: number;

@@ -39,15 +39,15 @@ export const leaderHint = (leader: ReplicaId, ballot: number): Hint => ({
 export const isEpoch = (ballot: unknown): ballot is number => Number.isSafeInteger(ballot) && (ballot as number) >= 0;
 
 /** These are the bits of the byte after client and sequence number. `negative` is the sign of the sequence number. */
-const kind = { answered: 1, members: 2, header: 4, negative: 8, routingHint: 16, vote: 32 } as const;
+export const replyBits = { answered: 1, members: 2, header: 4, negative: 8, routingHint: 16, vote: 32 } as const;
 
 export const writeReply = (writer: Writer, { client, sequence, result, header }: Reply): void => {
   writer.uint(client);
   writer.uint(Math.abs(sequence));
   writer.byte(
-    (result === null ? 0 : kind.answered) |
-      (header === undefined ? 0 : header.vote === undefined ? kind.header : kind.header | kind.vote) |
-      (sequence < 0 ? kind.negative : 0),
+    (result === null ? 0 : replyBits.answered) |
+      (header === undefined ? 0 : header.vote === undefined ? replyBits.header : replyBits.header | replyBits.vote) |
+      (sequence < 0 ? replyBits.negative : 0),
   );
   if (result !== null) writeResult(writer, result);
   if (header === undefined) return;
@@ -81,7 +81,8 @@ export const writeReplies = (
   count = table.count,
 ): number => {
   const { bytes: requests, starts, sequenceEnds, gets, found, valueStarts, valueLengths, versions } = table;
-  const bits = kind.answered | (position === null ? 0 : kind.header) | (table.bypassesLog ? kind.negative : 0);
+  const bits =
+    replyBits.answered | (position === null ? 0 : replyBits.header) | (table.bypassesLog ? replyBits.negative : 0);
   const full = writer.length + maxRepliesBytes;
   let row = first;
   for (; row < count && writer.length < full; row++) {
@@ -117,13 +118,13 @@ const readHeader = (reader: Reader, hasVote: boolean): ResponseHeader => {
 export const writeMembers = (writer: Writer, { members, changes }: Members): void => {
   writer.uint(members);
   writer.uint(changes);
-  writer.byte(kind.members);
+  writer.byte(replyBits.members);
 };
 
 export const writeRoutingHint = (writer: Writer, { epoch, writes, reads, copies, isLeader }: Hint): void => {
   writer.uint(epoch);
   writer.uint(writes);
-  writer.byte(kind.routingHint);
+  writer.byte(replyBits.routingHint);
   writer.uint(reads === null ? 0 : reads + 1);
   writer.uint(copies === undefined ? 0 : copies + 1);
   writer.byte(isLeader === true ? 1 : 0);
@@ -138,15 +139,15 @@ export const readReply = (reader: Reader): Reply | null => {
   const client = reader.uint();
   const sequence = reader.uint();
   const bits = reader.byte();
-  if (bits === kind.members || bits === kind.routingHint) {
+  if (bits === replyBits.members || bits === replyBits.routingHint) {
     reader.position = start;
     return null;
   }
   return {
     client,
-    sequence: bits & kind.negative ? -sequence : sequence,
-    result: bits & kind.answered ? readResult(reader) : null,
-    header: bits & kind.header ? readHeader(reader, (bits & kind.vote) !== 0) : undefined,
+    sequence: bits & replyBits.negative ? -sequence : sequence,
+    result: bits & replyBits.answered ? readResult(reader) : null,
+    header: bits & replyBits.header ? readHeader(reader, (bits & replyBits.vote) !== 0) : undefined,
   };
 };
 
@@ -167,7 +168,7 @@ export const validRepliesIn = (reader: Reader): Reply[] => {
 
 export const readNotice = (reader: Reader): Members | Hint => {
   const [first, second] = [reader.uint(), reader.uint()];
-  if (reader.byte() === kind.members) return { members: first as ReplicaSet, changes: second };
+  if (reader.byte() === replyBits.members) return { members: first as ReplicaSet, changes: second };
   const [reads, copies] = [reader.uint(), reader.uint()];
   return {
     epoch: first,

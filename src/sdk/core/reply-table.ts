@@ -2,7 +2,7 @@
 import type { Reader } from "./bytes.ts";
 import { done, type KeyResult } from "./operation.ts";
 import type { ResponseHeader } from "./read-kind.ts";
-import { readReply, type Reply } from "./replies.ts";
+import { readReply, replyBits, type Reply } from "./replies.ts";
 import { absent } from "./request-table.ts";
 
 /** The clients of this many rows fit into the L1 cache. */
@@ -10,7 +10,6 @@ export const maxReplies = 64;
 /** This is the position of a reply without a header. */
 const noHeader = -1;
 
-const replyBits = { answered: 1, header: 4, negative: 8 };
 const failed: KeyResult = { ok: false, value: null };
 const column = (): Int32Array => new Int32Array(maxReplies);
 
