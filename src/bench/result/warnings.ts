@@ -89,10 +89,10 @@ const rules = {
     const deviation = Math.sqrt(counts.reduce((sum, count) => sum + (count - mean) ** 2, 0) / (counts.length - 1));
     // With few replies, chance alone causes a deviation of √mean, if they are a Poisson process.
     if (mean === 0 || deviation <= dispersed * mean || deviation <= 3 * Math.sqrt(mean)) return null;
-    // Replies that come in bursts move between neighbouring intervals, but only as many as are open (Little's law).
+    // A burst of replies may fall into either of two intervals. It has up to twice the mean number of open requests.
     const intervalMs = Math.floor(timeline.completed.length / counts.length) * timeline.windowMs;
-    if (deviation <= (mean * latencyMs.response.mean) / intervalMs) return null;
-    return `noisy: throughput varied by ${wholePercent(deviation / mean)} during the run (rule: its standard deviation over ${counts.length} intervals is above ${wholePercent(dispersed)} of the mean, the number of open requests, and 3 times that of random arrivals)`;
+    if (deviation <= (2 * mean * latencyMs.response.mean) / intervalMs) return null;
+    return `noisy: throughput varied by ${wholePercent(deviation / mean)} during the run (rule: its standard deviation over ${counts.length} intervals is above ${wholePercent(dispersed)} of the mean, twice the open requests, and 3 times that of random arrivals)`;
   },
   machine: ({ machine }: Observed): string | null => {
     if (machine === null || machine.usedCores === null) return null;

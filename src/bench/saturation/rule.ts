@@ -39,11 +39,13 @@ export const brokenBy = (run: RunResult, unloaded: RunResult | null, { factor, t
   // A load generator that stalls offers less than the rate, by more than the chance of its arrivals explains.
   if (offered < minAnswered * rate - 4 * Math.sqrt((rate * 1000) / run.durationMs))
     return `only ${percent(offered / rate)} of the rate was offered`;
-  if (run.throughputOpsPerSec < minAnswered * offered && backlogOf(run) > 0)
+  // The requests that are open at either end of the window are a Poisson count, whose mean follows from Little's law.
+  const chance = 3 * Math.sqrt((2 * run.throughputOpsPerSec * run.latencyMs.response.mean) / 1000);
+  if (run.throughputOpsPerSec < minAnswered * offered && backlogOf(run) > chance)
     return `${percent(run.throughputOpsPerSec / offered)} answered in time`;
   if (dropped > maxDropped * arrived) return `${percent(dropped / arrived)} dropped`;
   // Any lasting overload ends in long queues. Even at full capacity, chance adds only about the root of the arrivals.
-  if (backlogOf(run) > Math.max(maxGrowth * arrived, 2 * Math.sqrt(arrived)))
+  if (backlogOf(run) > Math.max(chance, maxGrowth * arrived, 2 * Math.sqrt(arrived)))
     return `a backlog built up, with ${percent(run.throughputOpsPerSec / offered)} answered in time`;
   const missed = checkThresholds(thresholds, run).find(({ held }) => !held);
   if (missed !== undefined)

@@ -1,4 +1,5 @@
 import { expect, test, vi } from "vitest";
+import { sweepSummary } from "../../../src/report/terminal/sweep-summary.ts";
 import { summary } from "../../../src/report/terminal/summary.ts";
 import type { RunResult } from "../../../src/bench/result/result.ts";
 import { run, silent } from "../fixture.ts";
@@ -209,4 +210,12 @@ test("a commit latency above the response latency is explained, unless reads acc
   expect(summary([run(0, { latencyMs }), run(1)])).toMatch(/^protocol-0: commit p50 is above response p50, because/m);
   const byOperation = { read: response, write: commit };
   expect(summary([run(0, { latencyMs: { ...latencyMs, byOperation } })])).not.toContain("commit p50 is above");
+});
+
+test("a sweep's table has no ✓ for a run with an undecided check", () => {
+  const runs = [true, null].map((converged, clients) =>
+    run(0, { varied: { clients }, checks: { ...run(0).checks, converged } }),
+  );
+  const text = sweepSummary({ runs, sweep: { vary: [{ key: "clients", values: [0, 1] }] } });
+  expect(text.match(/[✓?]$/gm)).toEqual(["✓", "?"]);
 });
