@@ -2,10 +2,12 @@
 import { join } from "node:path";
 import { second } from "../sdk/core/ids.ts";
 import { drawnRun, faultless, fixedCases, type FaultyRun } from "../hosts/exec/faults.ts";
-import type { NodesOutcome } from "../hosts/exec/outcome.ts";
+import { nodeName } from "../hosts/exec/node.ts";
 import type { ConformanceCase } from "../extras/testing/suite.ts";
 import { quoted } from "../sdk/text/shell.ts";
-import { keepEvidence, NodeRuns } from "./exec-runs.ts";
+import { keepEvidence, NodeRuns, type Verdict } from "./exec-runs.ts";
+
+type Ended = NonNullable<Verdict["ended"]>;
 
 /** A case throws if it fails. Unlike a remark, a note is good news. Ctrl-C simply ends the process, and the nodes with it. */
 export const nodeSuite = async (
@@ -25,7 +27,7 @@ export const nodeSuite = async (
     name: string,
     run: FaultyRun,
     replay = `paxbench test ${typed} --only ${quoted(name)}`,
-  ): Promise<NodesOutcome> => {
+  ): Promise<Ended> => {
     if (misbehaviour !== null) throw new Error(`${name}: not run, because ${misbehaviour}`);
     const verdict = (await runs.run(run))!;
     const { finding, ended } = verdict;
@@ -33,7 +35,7 @@ export const nodeSuite = async (
       if (ended!.result.checks.linearizable === "unknown")
         throw new Error(`${name}: linearizability was not decided: ${ended!.outcome.history?.undecided}`);
       if (!ended!.outcome.programs!.haveRecovered) onRemark("the others did not serve after a node had crashed");
-      return ended!.outcome.programs!;
+      return ended!;
     }
     if (ended === null && run.steps.length === 0) misbehaviour = "a node has misbehaved without any fault";
     const path = join(folder, `${runs.name}-${name.replaceAll(" ", "-")}`);
@@ -44,11 +46,19 @@ export const nodeSuite = async (
     if (runs.restarts === undefined) await check(name, faultless(3));
     return runs.restarts!;
   };
-  const sayWhetherServed = ({ steps: [first], healedAt, losesNodes }: FaultyRun, nodes: NodesOutcome): void => {
-    const hasMajority = first !== undefined && !(first.fault.type === "crash" && first.fault.replica === "all");
-    if (!hasMajority || !nodes.haveRecovered) return;
-    if (nodes.haveServedInFault || losesNodes) onNote("the majority served during the fault");
-    else onRemark(`the majority served no write during the ${(healedAt - first.at) / second} s of the fault`);
+  const sayWhetherServed = ({ steps, replicas, healedAt, losesNodes }: FaultyRun, { result, outcome }: Ended): void => {
+    const { haveRecovered, writersInFault } = outcome.programs!;
+    const fault = result.faults?.events[0]?.fault;
+    if (fault === undefined || !haveRecovered) return;
+    // The leader is a guess, so the text names the nodes.
+    const hit: readonly unknown[] =
+      fault.type === "partition" ? fault.groups[0]! : "replica" in fault ? [fault.replica] : [];
+    if (hit.includes("all")) return;
+    const others = Array.from({ length: replicas }, (_, node) => node).filter((node) => !hit.includes(node));
+    const majority = `the majority (${others.map(nodeName).join(", ")})`;
+    if (losesNodes || others.some((node) => writersInFault.includes(node)))
+      onNote(`${majority} served during the fault`);
+    else onRemark(`${majority} served no write during the ${(healedAt - steps[0]!.at) / second} s of the fault`);
   };
 
   const fixed = fixedCases.map(({ name, run, needs }) => ({

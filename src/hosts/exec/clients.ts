@@ -38,8 +38,9 @@ export class LinKvClients {
   areSticky = false;
   readonly #byName = new Map<string, Caller>();
   readonly #byNumber = new Map<number, Caller>();
-  /** When the latest write was sent, and the latest one that has succeeded. */
-  readonly #wroteAt = { sent: -1, done: -1 };
+  /** When the latest write was sent, and for each node the latest one that has succeeded. */
+  #sentWriteAt: Micros = -1;
+  readonly #doneWriteAt: Micros[] = [];
   readonly #numbering: Numbering;
   readonly #host: CallHost;
 
@@ -54,12 +55,12 @@ export class LinKvClients {
 
   /** Returns false if writes were sent after `time`, and none of them has succeeded. */
   writeSince(time: Micros): boolean {
-    return this.#wroteAt.sent < time || this.#wroteAt.done >= time;
+    return this.#sentWriteAt < time || this.writersSince(time).length > 0;
   }
 
-  /** Returns when the latest write that has succeeded was sent, or -1. */
-  get lastWriteAt(): Micros {
-    return this.#wroteAt.done;
+  /** Returns the nodes that were asked for a write from `time` on, and have had it done. */
+  writersSince(time: Micros): ReplicaId[] {
+    return this.#doneWriteAt.flatMap((at, node) => (at >= time ? node : []));
   }
 
   callers(count: number): Callers {
@@ -78,7 +79,7 @@ export class LinKvClients {
     const fields = this.#fieldsOf(request.operation);
     if (fields === null) return this.#host.refused(unsupported(request.operation));
     caller.open = { request, to, at: this.#host.now };
-    if (request.operation.type === "put") this.#wroteAt.sent = this.#host.now;
+    if (request.operation.type === "put") this.#sentWriteAt = this.#host.now;
     this.#host.send(
       caller,
       to,
@@ -138,7 +139,7 @@ export class LinKvClients {
     caller.open = null;
     if (caller.repliers.at(-1)?.node !== node) caller.repliers.push({ since: now * 1000, node });
     const result = this.#resultOf(operation, body);
-    if (result !== null && operation.type === "put") this.#wroteAt.done = Math.max(this.#wroteAt.done, at);
+    if (result !== null && operation.type === "put") this.#doneWriteAt[to] = Math.max(this.#doneWriteAt[to] ?? 0, at);
     if (result !== null) return load.answered({ client, sequence, result });
     this.failures.add(to, now, quote(line), this.areSticky && operation.type !== "get" ? stickyBackoff : undefined);
     const { code } = body;

@@ -1,4 +1,5 @@
 /** Defines what a run of `exec:` has seen of its nodes besides their replies, however it ends. */
+import type { ReplicaId } from "../../sdk/core/ids.ts";
 import type { TracedRun } from "../sim/trace.ts";
 
 export interface NodeLogs {
@@ -11,8 +12,8 @@ export interface NodeLogs {
 export interface NodesOutcome extends NodeLogs {
   /** This names a file that some node has left in its folder, if there is one. */
   readonly file: string | null;
-  /** This is true if a write was sent after the first fault, and succeeded before the next heal or restart. */
-  readonly haveServedInFault: boolean;
+  /** These nodes were asked for a write after the first fault, which succeeded before the next heal or restart. */
+  readonly writersInFault: readonly ReplicaId[];
   /** See `ExecSetup.healedAfter`. This is true if replies came after that time. */
   readonly haveRecovered: boolean;
   /** This has the messages around a violation of linearizability, if there is one. */

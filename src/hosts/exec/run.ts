@@ -4,7 +4,7 @@ import type { Callers } from "../../check/linearizability/callers.ts";
 import type { WitnessView } from "../../check/linearizability/witness-view.ts";
 import type { FaultEvent } from "../../cluster/faults/bands.ts";
 import type { Fault } from "../../cluster/faults/scenario.ts";
-import type { Micros } from "../../sdk/core/ids.ts";
+import type { ReplicaId } from "../../sdk/core/ids.ts";
 import { coordinate } from "../runtime/coordinator/coordinate.ts";
 import type { RunHooks, RunOutcome } from "../runtime/coordinator/outcome.ts";
 import type { RunSettings } from "../runtime/node/settings.ts";
@@ -26,10 +26,11 @@ export const runNodes = async <T extends { readonly history: { readonly witness:
   const injected: FaultEvent[] = [];
   let cluster!: ExecCluster;
   /** This is set when the first fault ends. */
-  let lastWriteInFault: Micros | undefined;
+  let writersInFault: ReplicaId[] | undefined;
   const onFault = (fault: Fault): void => {
     injected.push({ at: cluster.clock(), fault });
-    if (fault.type === "heal" || fault.type === "restart") lastWriteInFault ??= cluster.clients.lastWriteAt;
+    if (fault.type === "heal" || fault.type === "restart")
+      writersInFault ??= cluster.clients.writersSince(injected[0]!.at);
     hooks.fault?.(fault);
   };
   const stderr = (): string[] => cluster.nodes.map(({ errors }) => errors.text);
@@ -61,7 +62,7 @@ export const runNodes = async <T extends { readonly history: { readonly witness:
       stderr: stderr(),
       trace: witness === null ? (mayFail ? trace() : null) : trace(failedAt(witness)),
       file: nodes.flatMap(({ files }) => files)[0] ?? null,
-      haveServedInFault: (lastWriteInFault ?? clients.lastWriteAt) > (injected[0]?.at ?? Infinity),
+      writersInFault: writersInFault ?? [],
       haveRecovered: isDone,
       diagram: witness && diagramOf(log, witness, settings.replicas, faults),
     };

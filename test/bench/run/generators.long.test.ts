@@ -21,9 +21,9 @@ test("a resumed sweep keeps its generators, names them, and checks what all of t
   await folder.settleGenerators(async () => 2);
   await SweepFolder.open(path).settleGenerators(async () => 4);
 
-  const { code, stdout } = await runNode([launcher, "sweep", "--resume", path, "--no-report"], path);
+  const { code, stdout, stderr } = await runNode([launcher, "sweep", "--resume", path, "--no-report"], path);
+  expect([code, stderr]).toEqual([0, ""]);
   expect(stdout).toContain("2 load generators");
-  expect(code).toBe(0);
   const expected = {
     checks: { linearizable: true, ledger: true, durable: true },
     work: { loads: [{}, {}] },

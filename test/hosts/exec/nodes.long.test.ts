@@ -180,8 +180,8 @@ describe.concurrent("fuzz and test", { timeout }, () => {
   test.each([
     ["exits", "three nodes", /standard error: .*n1.stderr.log/],
     ["logs", "a restart of all", /they write debug.log; .* --set restarts=false[^]*faults.jsonl/],
-    ["correct", "an isolated follower", /✓ an isolated follower: the majority served/],
-    ["unanimous", "an isolated follower", /! an isolated follower\n +the majority served no write/],
+    ["proxy lin-kv", "an isolated follower", /✓ an isolated follower: the majority \(n\d, n\d\) served/],
+    ["unanimous", "an isolated follower", /! an isolated follower\n +the majority .* served no write/],
   ])("the output explains the node %s in the case of %s", async (mode, only, text) => {
     const folder = mkdtempSync(join(scratch, "run-"));
     expect((await runNode([launcher, "test", "-p", specOf(mode), "--only", only], folder)).stdout).toMatch(text);
