@@ -41,8 +41,8 @@ export const gateways: readonly Mutant[] = [
   ]),
   inOneGroup("GW-4", "a full store stays full after its keys were deleted and compacted", "linearizable", [
     "src/cluster/machines/etcd/state.ts",
-    "this.#version === 1",
-    "true",
+    "(this.#version === 1",
+    "(true",
   ]),
   inPartitions("GW-5", "a gateway's transactions on the same keys all poll for their locks", "progress", [
     "src/extras/serve/gateway/transactions.ts",
@@ -59,7 +59,7 @@ export const gateways: readonly Mutant[] = [
     "this.#members[group] = { members, changes };",
     "",
   ]),
-  inOneGroup("GW-8", "all gateways use the same client numbers", "serializable", [
+  inOneGroup("GW-8", "all gateways use the same client numbers", "linearizable", [
     sessions,
     "randomClientOffset(links.env.below)",
     "0",

@@ -27,7 +27,7 @@ export const timedCaseOf = (subject: Subject, seed: number, limits: CaseLimits):
     return narrowed(subject, timedCaseOf(subject, seed, { ...limits, mode: "time" }), hasSlowReplica);
   }
   if (limits.mode === "gateways") {
-    const inTime = { ...limits, mode: "time" } as const;
+    const inTime = underGateways(seed, limits);
     const [given, first] = [timedCaseOf(subject, seed, inTime), faultCountOf(seed, inTime)];
     const readable = gatewaysReadBy(given.readBy) ? given : timedCaseOf(subject, seed, { ...inTime, readBy: "log" });
     return withGateways(readable, (index) => limits.faults?.includes(first + index) !== false);
@@ -36,6 +36,13 @@ export const timedCaseOf = (subject: Subject, seed: number, limits: CaseLimits):
   const count = faultCountOf(seed, { ...limits, traitors: 0 });
   return (limits.traitors ?? 0) === 0 ? drawn : withMisdeeds(subject, drawn, count, limits);
 };
+
+/** Most runs with gateways have shared nodes, because only those can hold two copies of a range. */
+const underGateways = (seed: number, limits: CaseLimits): CaseLimits => ({
+  ...limits,
+  mode: "time",
+  spread: limits.spread ?? seed % 5 === 0,
+});
 
 const serviceRandomOf = (seed: number): Random => createRandom(seed, "fuzz service");
 
@@ -82,7 +89,7 @@ const transacting = (subject: Subject, given: FuzzCase, limits: CaseLimits): Fuz
 /** Returns the number of faults that a seed draws. `CaseLimits.faults` refers to them by index. */
 export const faultCountOf = (seed: number, limits: CaseLimits): number => {
   if (limits.mode === "progress") return 1;
-  if (limits.mode === "gateways") return gatewayFaultCount + faultCountOf(seed, { ...limits, mode: "time" });
+  if (limits.mode === "gateways") return gatewayFaultCount + faultCountOf(seed, underGateways(seed, limits));
   if (limits.mode === "narrow") return 1 + faultCountOf(seed, { ...limits, mode: "time" });
   const whole = caseOf(seed, { ...limits, faults: undefined });
   const others = [interruptionOf(whole) !== undefined, hasTransactions(limits) && hasPartitions(limits)];

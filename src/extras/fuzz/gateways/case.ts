@@ -5,6 +5,7 @@
 import { millisecond, second } from "../../../sdk/core/ids.ts";
 import { createRandom } from "../../../sdk/core/random.ts";
 import type { ReadKind } from "../../../sdk/core/read-kind.ts";
+import { changesMembers, type Step } from "../../../cluster/faults/scenario.ts";
 import type { CaseLimits, FuzzCase } from "../case.ts";
 
 export type GatewaysCase = NonNullable<FuzzCase["gateways"]>;
@@ -35,15 +36,20 @@ export const withGateways = (given: FuzzCase, keeps: (index: number) => boolean)
     const until = Math.min(end, at + random.below(pick([second, 5 * second])));
     return { at, until, gateway: random.below(gatewayCount), type: pick(["crash", ...gatewayFaultTypes]) };
   });
-  const distance = pick([0, 0, 0, 5, 350]) * millisecond;
-  const gateways = {
-    // etcd's API needs one order of all writes.
-    api: random.below(3) > 0 && given.partitioning === undefined ? ("etcd" as const) : ("rest" as const),
+  // etcd's API needs one order of all writes.
+  const api = random.below(3) > 0 && given.partitioning === undefined ? "etcd" : "rest";
+  const distance = pick(api === "etcd" ? [0, 5, 350] : [0, 0, 0, 0, 0, 5, 5, 350]) * millisecond;
+  const gateways: GatewaysCase = {
+    api,
     distance,
     timeout: pick([3, 3, 10]) * second + 20 * distance,
     skew: pick([0, 0, 100, 5000]) * millisecond,
     generation: pick([200, 1000, 15_000, 15_000]) * millisecond,
     faults: faults.filter((_, index) => keeps(index)),
   };
-  return { ...given, service: 0, etcd: undefined, etcdQuota: undefined, gateways };
+  // Only one partition changes its members, so that ranges move to nodes which are no members of their former group.
+  const changing = given.steps.find(({ fault }) => changesMembers(fault))?.fault.partition;
+  const isKept = ({ fault }: Step): boolean => !changesMembers(fault) || fault.partition === changing;
+  const kept = { faults: given.faults.filter(isKept), steps: given.steps.filter(isKept) };
+  return { ...given, ...kept, service: 0, etcd: undefined, etcdQuota: undefined, gateways };
 };

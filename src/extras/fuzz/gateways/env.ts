@@ -22,14 +22,15 @@ interface Connection {
 }
 
 export class SimulatedEnv extends VirtualClock implements GatewayEnv, Connections {
-  /** Until this time, no replica answers a question. */
-  backlogUntil: Micros = 0;
+  /** This is called after each request that the gateway sends, so that a fault can fall between two. */
+  onRequest: (() => void) | null = null;
   readonly #world: World;
   readonly #index: number;
   readonly #settings: GatewaysCase;
   readonly #random: Random;
   readonly #connections = new Map<NodeId, Connection>();
   readonly #stalledUntil: Micros[] = [];
+  #backlogUntil: Micros = 0;
   #disconnectedUntil: Micros = 0;
   #listener!: EndpointListener;
 
@@ -51,8 +52,13 @@ export class SimulatedEnv extends VirtualClock implements GatewayEnv, Connection
         for (const { id } of this.#world.nodes) if (this.#random.below(2) === 0) this.#stalledUntil[id] = until;
         return;
       case "backlog":
-        this.backlogUntil = Math.max(this.backlogUntil, until);
+        this.#backlogUntil = Math.max(this.#backlogUntil, until);
     }
+  }
+
+  /** Holds back the messages on all connections for this long. */
+  stall(time: Micros): void {
+    for (const { id } of this.#world.nodes) this.#stalledUntil[id] = this.#world.queue.now + time;
   }
 
   // --- GatewayEnv ---
@@ -84,7 +90,13 @@ export class SimulatedEnv extends VirtualClock implements GatewayEnv, Connection
   }
 
   frames(node: NodeId): ReturnType<Connections["frames"]> {
-    return { push: (bytes) => this.#connections.get(node)?.send(decodeMessage(bytes) as GatewayMessage) };
+    return {
+      push: (bytes) => {
+        const message = decodeMessage(bytes) as GatewayMessage;
+        this.#connections.get(node)?.send(message);
+        if (message.type === "request") this.onRequest?.();
+      },
+    };
   }
 
   flush(): void {
@@ -107,7 +119,7 @@ export class SimulatedEnv extends VirtualClock implements GatewayEnv, Connection
     const { queue, nodes } = this.#world;
     const port = Port.of(this.#world, nodes[node]!);
     const [outward, inward] = [this.#pathTo(node), this.#pathTo(node)];
-    const isBacklogged = (): boolean => queue.now < this.backlogUntil;
+    const isBacklogged = (): boolean => queue.now < this.#backlogUntil;
     const onArrival = (action: () => void): void =>
       void this.after((inward() - queue.now) / millisecond, () => {
         if (this.#connections.get(node) === connection) action();

@@ -7,7 +7,7 @@ import { RecordedHistory } from "../../../check/recorded-history.ts";
 import { readTransactions } from "../../../check/serializability/reader.ts";
 import { anomalyText } from "../../../check/serializability/text.ts";
 import { invariant } from "../../../sdk/core/assert.ts";
-import { hasReplica, membersOf, millisecond } from "../../../sdk/core/ids.ts";
+import { hasReplica, membersOf, millisecond, second } from "../../../sdk/core/ids.ts";
 import type { RangeId } from "../../../sdk/core/ranges.ts";
 import type { Entry, Step } from "../../../cluster/machines/service/calls.ts";
 import { Refusal } from "../../serve/refusal.ts";
@@ -21,6 +21,8 @@ const clients = 3;
 const [burstRarity, burstSize] = [6, 20];
 /** A transaction on two ranges has five phases if it never waits. */
 const maxPhases = 10;
+/** From this timeout on, it takes too long to wait for the locks of a dead gateway. */
+const longTimeout = 5 * second;
 const encoder = new TextEncoder();
 
 export class RestClients {
@@ -44,6 +46,8 @@ export class RestClients {
   async run(): Promise<void> {
     const service = this.#service;
     await service.load(Array.from({ length: clients }, () => () => this.#turn()));
+    if (service.world.layout.ranges > 1 && service.settings.timeout < longTimeout)
+      await service.within("an interrupted commit is open", this.#interruptCommit());
     // No request may help here, because a watch needs the rest of a commit even if nobody asks for its keys.
     await this.#everywhere("has a transaction that nobody finishes", (gateway, range) => this.#isSwept(gateway, range));
     // After this write, no copy that a move has left behind is up to date.
@@ -62,17 +66,17 @@ export class RestClients {
     return first && anomalyText(first).trim();
   }
 
-  #turn(): Promise<unknown> {
+  /** A read right after a write often meets a replica that lags. */
+  async #turn(): Promise<void> {
     const service = this.#service;
     const { random } = service;
-    const kind = random.below(10);
-    if (kind === 0) return this.#probe();
-    if (kind < 5) return this.#read(service.pick(this.#keys), kind === 1 ? "sequential" : "linearizable");
+    const gateway = service.pick(service.gateways);
     const keys = Array.from({ length: 1 + random.below(3) }, () => service.pick(this.#keys));
-    return this.#call(
-      keys.map((key) => (random.below(3) === 0 ? readOf(key) : this.#appendTo(key))),
-      random.below(2) === 0,
-    );
+    const steps = keys.map((key) => (random.below(3) === 0 ? readOf(key) : this.#appendTo(key)));
+    const kind = random.below(3);
+    if (kind === 0) return this.#call(steps, true);
+    if (kind === 1) await this.#call(steps, false, gateway);
+    await this.#read(keys[0]!, service.pick(["linearizable", "sequential"] as const), gateway);
   }
 
   readonly #appendTo = (key: string): Access => ({ type: "append", key, value: encoder.encode(`${++this.#values} `) });
@@ -91,14 +95,12 @@ export class RestClients {
     if (outcome.repeated) service.reached("call answered from the idempotency cache");
     if (outcome.position.size > 1) service.reached("commit across ranges");
     this.#returned(process, outcome.results);
+    if (gateway !== undefined) this.#show(gateway, outcome.results);
   }
 
-  async #read(key: string, consistency: "linearizable" | "sequential"): Promise<void> {
+  async #read(key: string, consistency: "linearizable" | "sequential", gateway: SimulatedGateway): Promise<void> {
     const service = this.#service;
-    const gateway = service.pick(service.gateways);
-    const shown = this.#shown.get(gateway) ?? new Map<string, number>();
-    this.#shown.set(gateway, shown);
-    const before = shown.get(key) ?? 0;
+    const before = this.#shown.get(gateway)?.get(key) ?? 0;
     const process = consistency === "linearizable" ? this.#called([readOf(key)]) : null;
     const replica = service.pick([undefined, service.random.below(service.world.settings.replicas)]);
     const page = await service.request(
@@ -110,7 +112,13 @@ export class RestClients {
     const { revision } = page.entries[0]!;
     if (revision < before)
       service.report("reads", `a gateway returned revision ${revision} of ${key} after revision ${before}`);
-    shown.set(key, Math.max(revision, shown.get(key) ?? 0));
+    this.#show(gateway, page.entries);
+  }
+
+  #show(gateway: SimulatedGateway, entries: readonly Entry[]): void {
+    const shown = this.#shown.get(gateway) ?? new Map<string, number>();
+    for (const { key, revision } of entries) shown.set(key, Math.max(revision, shown.get(key) ?? 0));
+    this.#shown.set(gateway, shown);
   }
 
   /** Simultaneous transactions on the same keys must cost about as much as the same ones in turn. */
@@ -130,14 +138,28 @@ export class RestClients {
       service.report("progress", `${burstSize} simultaneous transactions have taken ${commands} commands`);
   }
 
-  /** This is what `/health` does. */
-  async #probe(): Promise<void> {
+  /** One gateway dies or stalls between two requests of a commit, and the other may then read some of its keys in turn. */
+  async #interruptCommit(): Promise<void> {
     const service = this.#service;
-    const gateway = service.pick(service.gateways);
-    const { backlogUntil } = gateway.env;
-    const result = await service.request(({ store }) => store.probe(service.settings.timeout / millisecond), gateway);
-    if (!(result instanceof Error) && service.world.queue.now < backlogUntil)
-      service.report("invariants", "a gateway is healthy although no replica answers its reads");
+    const { random, settings, world } = service;
+    const [victim, other] = [service.gateways[0]!, service.gateways[1]!];
+    const interrupted = Promise.withResolvers<void>();
+    // A commit sends a prepare to each range, a decision, and a resolve to each range.
+    let left = world.layout.ranges + service.pick([-1, 0, 0, 1, 2, 2]);
+    victim.env.onRequest = () => {
+      if (--left !== 0) return;
+      if (random.below(2) === 0) service.crash(0, 0);
+      else victim.env.stall(Math.floor(settings.timeout / 2));
+      service.reached("commit interrupted at its gateway");
+      interrupted.resolve();
+    };
+    const call = this.#call(this.#keys.map(this.#appendTo), false, victim);
+    await Promise.race([call, interrupted.promise]);
+    victim.env.onRequest = null;
+    await service.pause();
+    for (const key of this.#keys.slice(0, service.pick([0, 1, Infinity, Infinity])))
+      await this.#read(key, "linearizable", other);
+    await call;
   }
 
   /** Waits until the condition has held for each range at each gateway. */
@@ -165,9 +187,10 @@ export class RestClients {
   async #allAnswer({ store }: SimulatedGateway, range: RangeId): Promise<boolean> {
     const { layout, nodes } = this.#service.world;
     const gateway = store.ranges[range]!;
+    await gateway.probe(this.#service.settings.timeout / millisecond);
     const question = {
       query: { type: "get", keys: [] },
-      atLeast: (await gateway.latest()).revision,
+      atLeast: gateway.seen.revision,
       counts: false,
     } as const;
     const group = store.sessions.ownerOf(range);

@@ -1,5 +1,5 @@
 /** The gateways of a run with their faults, and what their clients share: time, random choices and findings. */
-import { millisecond, second } from "../../../sdk/core/ids.ts";
+import { millisecond, second, type Micros } from "../../../sdk/core/ids.ts";
 import { createRandom, type Random } from "../../../sdk/core/random.ts";
 import { thrown } from "../../../sdk/core/thrown.ts";
 import type { World } from "../../../hosts/sim/world.ts";
@@ -101,6 +101,11 @@ export class SimulatedService {
     await Promise.all([loops, ended.then(() => this.within("a request is open", loops))]);
   }
 
+  crash(index: number, down: Micros): void {
+    this.gateways[index]!.crash();
+    this.clock.after(down / millisecond, () => (this.gateways[index] = this.#start(index)));
+  }
+
   pause(): Promise<unknown> {
     return this.clock.sleep(1 + this.random.below(maxPause));
   }
@@ -131,8 +136,15 @@ export class SimulatedService {
     const gateway = this.gateways[index]!;
     if (!gateway.isUp) return;
     this.reached(`gateway with a ${type}`);
-    if (type !== "crash") return gateway.env.inject(type, this.world.queue.now + until - at);
-    gateway.crash();
-    this.clock.after((until - at) / millisecond, () => (this.gateways[index] = this.#start(index)));
+    if (type === "crash") return this.crash(index, until - at);
+    const end = this.world.queue.now + until - at;
+    gateway.env.inject(type, end);
+    if (type === "backlog") void this.#expectUnhealthy(gateway, end);
+  }
+
+  async #expectUnhealthy(gateway: SimulatedGateway, until: Micros): Promise<void> {
+    const result = await this.request(({ store }) => store.probe(this.settings.timeout / millisecond), gateway);
+    if (!(result instanceof Error) && this.world.queue.now < until)
+      this.report("invariants", "a gateway is healthy although no replica answers its reads");
   }
 }
