@@ -39,11 +39,11 @@ const significantDigits = (text: string): string =>
 export const isRounded = (text: string, number: number): boolean => {
   const digits = significantDigits(text);
   if (digits === significantDigits(String(number))) return false;
-  if (!/[.e]/i.test(text) || digits.length >= 100) return true;
+  if (!/[.e]/i.test(text) || digits.length > 80) return true;
   // C rounds a final 5 to the even digit, whereas JavaScript rounds it up.
   return (
     digits !== significantDigits(number.toPrecision(digits.length)) &&
-    `${digits}5` !== significantDigits(number.toPrecision(digits.length + 1))
+    `${digits}5` !== significantDigits(number.toPrecision(digits.length + 20))
   );
 };
 

@@ -14,7 +14,7 @@ import { planSweep, sweepOf } from "../../../src/bench/sweep/plan.ts";
 import { parseAxis } from "../../../src/bench/sweep/vary.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { folderWith, saved } from "../../support/saved.ts";
-import { isLong } from "../../support/tiers.ts";
+import { everyNth } from "../../support/tiers.ts";
 
 const known = "3 00250 4e00 2024.10 3074457345618258602 2.000 0x1F 1_000 .inf true True yes OFF".split(" ");
 
@@ -64,7 +64,9 @@ test.each([
   [step('"crashNewLeader": ?'), (file) => faultIn(file).type === "crashNewLeader", onlyTrue],
 ])("a value means the same as a flag, quoted and unquoted: %s", (template, read, asFlag) => {
   const file = saved("");
-  for (const text of [...known, ...Array.from({ length: isLong ? 60 : 5 }, (_, seed) => drawn(seed))]) {
+  // The schema of a scenario is built anew for each file, which is slow.
+  const length = template.includes("steps") ? 4 : 60;
+  for (const text of everyNth(5, [...known, ...Array.from({ length }, (_, seed) => drawn(seed))])) {
     const [bare, quoted] = [text, `"${text}"`].map((value) => template.replace("?", value));
     // A line of dashes makes YAML of what would be JSON.
     for (const content of [bare, `---\n${bare}`, quoted]) {

@@ -110,7 +110,7 @@ test.each([
   ["WITH c AS (SELECT 1) \ufeffDELETE FROM a", { writes: ["a"] }],
   ["ALTER TABLE a RENAME TO ignore", { writes: ["a", "ignore", "sqlite_master"] }],
   ["ALTER TABLE a RENAME TO z", { writes: ["a", "z", "sqlite_master"] }],
-])("the keys of %s", (statement, keys) => expect(sql.keys({ sql: statement })).toEqual(keys));
+])("the keys of %s", (statement, keys) => expect(sql.keys({ sql: statement, parameters: [1] })).toEqual(keys));
 
 describe("refused without an effect", () => {
   test.each([
