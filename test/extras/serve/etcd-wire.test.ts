@@ -166,3 +166,11 @@ test("a transaction that scans too much has no effect, unless it is replayed fro
   state.execute(encode(callCodec, { ...decode(callCodec, journal.at(-1)), version: undefined }));
   expect(state.status.revision).toBe(3);
 });
+
+test("a response cannot repeat a few keys without end", async () => {
+  const { send } = newGateway();
+  const success = Array.from({ length: 100 }, (_, index) => ({ put: { key: Buffer.from(`k${index}`) } }));
+  await send(txn, root.lookupType("TxnRequest").encode({ success }).finish());
+  const list = field(1, Buffer.concat([field(1, Buffer.from("k")), field(2, Buffer.from("l"))]));
+  expect(await send(txn, nested([45, 45], list))).toBe("etcdserver: response is too large");
+});

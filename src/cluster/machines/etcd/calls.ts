@@ -23,6 +23,8 @@ export const maxResponseBytes = 64 * mebibyte;
  * the largest store, but keeps a transaction of many scans from occupying all replicas for hours, and again at each replay.
  */
 export const maxVisits = 4_000_000;
+/** Its response may have this many keys more than the store has, because short keys take far more memory than their bytes. */
+export const maxRepeatedKeys = 200_000;
 
 /** One version of a key. A deletion has the `version` 0. */
 export const keyValue = struct({ key: text, value: bytes, created: uint, modified: uint, version: uint, lease: text });

@@ -5,6 +5,7 @@
 import {
   compareResults,
   compareTargets,
+  maxRepeatedKeys,
   maxResponseBytes,
   maxVisits,
   noLease,
@@ -42,12 +43,14 @@ export class Execution {
   /** The revision before the operation. */
   readonly #before: number;
   #visitsLeft: number;
+  #keysLeft: number;
 
-  constructor(store: Revisions, leases: { has(id: string): boolean }, visits = maxVisits) {
+  constructor(store: Revisions, leases: { has(id: string): boolean }, isLimited = true) {
     this.#store = store;
     this.#leases = leases;
     this.#before = store.revision;
-    this.#visitsLeft = visits;
+    this.#visitsLeft = isLimited ? maxVisits : Infinity;
+    this.#keysLeft = isLimited ? store.keyCount + maxRepeatedKeys : Infinity;
   }
 
   /** Throws a `Failure`. */
@@ -141,7 +144,8 @@ export class Execution {
 
   #returned(versions: KeyValue[]): KeyValue[] {
     for (const { key, value } of versions) this.responseBytes += bytesAroundKey + key.length + value.length;
-    if (this.responseBytes > maxResponseBytes) throw new Failure("responseTooLarge");
+    this.#keysLeft -= versions.length;
+    if (this.responseBytes > maxResponseBytes || this.#keysLeft < 0) throw new Failure("responseTooLarge");
     return versions;
   }
 }

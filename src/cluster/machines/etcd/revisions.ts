@@ -45,6 +45,11 @@ export class Revisions {
     return this.#firstLogged + this.#log.length - 1;
   }
 
+  /** This includes the deleted keys that have not been compacted. */
+  get keyCount(): number {
+    return this.#byKey.size;
+  }
+
   get stored(): Stored {
     const firsts = this.#index.from("", Infinity).map((key) => this.#byKey.get(key)![0]!);
     return {

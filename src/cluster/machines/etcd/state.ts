@@ -6,7 +6,7 @@ import type { Reader, Writer } from "../../../sdk/core/bytes.ts";
 import { checksumOf } from "../../../sdk/core/checksum.ts";
 import { bool, decode, encode, list, struct, text, uint, type Infer } from "../../../sdk/core/codec.ts";
 import { mebibyte } from "../../../sdk/core/option.ts";
-import { call, callVersion, everything, isWithin, maxVisits, noLease, reply } from "./calls.ts";
+import { call, callVersion, everything, isWithin, noLease, reply } from "./calls.ts";
 import type { KeyValue, Operation, Request, Response, Span, Status } from "./calls.ts";
 import { deletionOf, Execution, Failure } from "./execution.ts";
 import { Revisions, sizeOf, storedRevisions } from "./revisions.ts";
@@ -197,7 +197,7 @@ export class EtcdState implements Queries {
 
   #operate(operation: Operation, quota: number, room: number): Response {
     const store = this.#store;
-    const execution = new Execution(store, this.#leases, this.#version === 1 ? Infinity : maxVisits);
+    const execution = new Execution(store, this.#leases, this.#version > 1);
     const response = execution.run(operation);
     if (execution.responseBytes > room) {
       store.rollBack();

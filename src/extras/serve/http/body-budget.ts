@@ -16,6 +16,8 @@ const maxBytes = 64 * mebibyte;
 const [policyViolation, tryAgainLater] = [1008, 1013];
 /** A client's ping or pong has this many bytes before its data. */
 const controlHeaderBytes = 6;
+/** A message takes about this many bytes besides its own. */
+const bytesPerMessage = 200;
 
 /** Estimates the size of the entries in JSON, where a control character takes six bytes. */
 export const bytesIn = (entries: readonly Entry[]): number => {
@@ -49,36 +51,41 @@ export class BodyBudget {
    */
   meter(socket: WebSocket, connection: Duplex): () => void {
     let [arrived, counted] = [0, 0];
+    let hasMessages = false;
     let timer: NodeJS.Timeout | undefined;
     const release = (): void => {
       clearTimeout(timer);
       this.#used -= counted;
       arrived = counted = 0;
+      hasMessages = false;
     };
+    // Whole messages are published even if their client has left.
+    const releaseUnfinished = (): void => (hasMessages ? clearTimeout(timer) : release());
     const refuse = (code: number, reason: string): void => {
       // The closing handshake reads on, so the rest of the message must not reach the library.
       connection.removeAllListeners("data");
-      release();
+      socket.removeAllListeners("message");
+      releaseUnfinished();
       socket.close(code, reason);
       connection.end(() => socket.terminate());
     };
-    connection.prependListener("data", ({ length }: Buffer) => {
-      arrived += length;
+    const timeOut = (): void => refuse(policyViolation, `a message must arrive within ${messageTimeout / 1000} s`);
+    const count = (bytes: number): void => {
+      arrived += bytes;
       if (arrived <= uncountedBytes) return;
-      if (counted === 0)
-        timer = setTimeout(
-          refuse,
-          messageTimeout,
-          policyViolation,
-          `a message must arrive within ${messageTimeout / 1000} s`,
-        );
+      if (counted === 0 && !hasMessages) timer = setTimeout(timeOut, messageTimeout);
       this.#used += arrived - counted;
       counted = arrived;
-      if (this.#used > maxBytes) refuse(tryAgainLater, "too many large messages are in transit; try again later");
-    });
+      if (this.#used > maxBytes) refuse(tryAgainLater, "too many messages are in transit; try again later");
+    };
+    connection.prependListener("data", ({ length }: Buffer) => count(length));
     for (const event of ["ping", "pong"])
-      socket.on(event, ({ length }: Buffer) => (arrived -= controlHeaderBytes + length) <= 0 && release());
-    socket.on("message", () => clearTimeout(timer)).on("close", release);
+      socket.on(event, ({ length }: Buffer) => (arrived -= controlHeaderBytes + length) <= 0 && releaseUnfinished());
+    socket.on("close", releaseUnfinished).on("message", () => {
+      hasMessages = true;
+      clearTimeout(timer);
+      count(bytesPerMessage);
+    });
     return release;
   }
 }
