@@ -194,11 +194,22 @@ export const transactions: readonly Mutant[] = [
       { file: wait, find: " && !this.#isDead(since)", replace: "" },
     ],
   ),
-  mutant("TX-19", "a part keeps its vote although it has given way to an older transaction", inHistory, [
-    {
-      file: coordinator,
-      find: '"locked" ? undefined : reply',
-      replace: '"locked" ? votes[ranges.indexOf(range)] : reply',
+  {
+    id: "TX-19",
+    protocol: "raft",
+    what: "a part keeps its vote although it has given way to an older transaction",
+    edits: [
+      {
+        file: coordinator,
+        find: '"locked" ? undefined : reply',
+        replace: '"locked" ? votes[ranges.indexOf(range)] : reply',
+      },
+    ],
+    caughtBy: inHistory,
+    bound: null,
+    schedule: {
+      file: "test/extras/serve/coordinator.test.ts",
+      test: "a transaction does not commit while a renewed part has given way to an older one",
     },
-  ]),
+  },
 ];

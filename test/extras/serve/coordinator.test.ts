@@ -138,7 +138,8 @@ test.each(seeds(8, 60))("calls and reads get the answers of one store, whatever 
     let expected;
     const advance = (step) => {
       if (step.done) return done(step.value, expected);
-      if (typeof step.value === "number") return events.push(() => advance(task.next([])));
+      // A sleep lets some time pass, or most waiters would die of their many polls before any timeout.
+      if (typeof step.value === "number") return events.push(() => ((ranges.now += 30), advance(task.next([]))));
       const replies = [];
       const dies = random.below(25) === 0;
       if (dies) crashes++;
@@ -237,6 +238,19 @@ test("a listing that waits for a transaction keeps younger ones out of its keys"
   ranges.run(ranges.coordinator().lock([readingPart(0, { ...listing, to: "a3" })], 0), 1);
   expect(ranges.commit(callOf([put("a2"), put("b2")]), 3)).toBeUndefined();
   expect(ranges.commit(callOf([put("a3"), put("c1")]), 3).type).toBe("done");
+});
+
+test("a transaction does not commit while a renewed part has given way to an older one", () => {
+  const ranges = new Ranges();
+  const [holder, parts] = [ranges.coordinator(), split(callOf([put("b1")])).parts];
+  const { ticket } = ranges.run(holder.lock(parts, 0));
+  const task = ranges.coordinator().commit(split(callOf([put("a1"), put("b1")])), 2);
+  const round = (calls) => task.next(calls.map((each) => ranges.send(each))).value;
+  round(task.next().value);
+  ranges.run(ranges.coordinator().lock(split(callOf([put("a1")])).parts, 1), 1);
+  holder.unlock(ticket, parts);
+  ranges.now += 1000;
+  expect(round(task.next([]).value)).toBeTypeOf("number");
 });
 
 test("a retry has no effect while any range remembers its idempotency key", () => {
