@@ -7,14 +7,20 @@ import type { Micros } from "../../sdk/core/ids.ts";
  * This loads only one class, because the whole library, with WebAssembly and a compressor, takes a tenth of a run's
  * start.
  */
-const { default: Float64Histogram } = createRequire(import.meta.url)("hdr-histogram-js/dist/Float64Histogram.js") as {
-  readonly default: typeof Library.Float64Histogram;
+const { JsHistogram } = createRequire(import.meta.url)("hdr-histogram-js/dist/JsHistogram.js") as {
+  /** Of its abstract methods, only those for recording and reading are needed. */
+  readonly JsHistogram: typeof Library.Float64Histogram;
 };
 
 /** The largest latency that a histogram distinguishes: an hour, which is below 2³² µs. */
 export const ceiling: Micros = 3_600_000_000;
 
 const powersOfTwo = Array.from({ length: 33 }, (_, exponent) => 2 ** exponent);
+
+/** Counts are kept in pages, which are allocated on demand. A run has dozens of histograms, and each uses few of its 184 KiB. */
+const pageBits = 8;
+const pageMask = (1 << pageBits) - 1;
+const emptyPage = new Float64Array(1 << pageBits);
 
 /** The parts of the library's iterators that `skipEmptyBuckets` needs. */
 interface BucketIterator {
@@ -25,7 +31,7 @@ interface BucketIterator {
 
 /** The library's iterators stop at no empty bucket, but compute the values of thousands of them on the way. */
 function skipEmptyBuckets(this: BucketIterator): void {
-  while (this.histogram.getCountAtIndex(this.currentIndex + 1) === 0) this.currentIndex++;
+  this.currentIndex = this.histogram.nextIndex(this.currentIndex) - 1;
   (Object.getPrototypeOf(this) as BucketIterator).incrementSubBucket.call(this);
 }
 
@@ -33,11 +39,43 @@ function skipEmptyBuckets(this: BucketIterator): void {
  * Uses the library's buckets, but finds them without `Math.pow` and `Math.log2`. The library calls those several times
  * for every bucket that it passes, empty or not, which makes a summary four times slower.
  */
-class Histogram extends Float64Histogram {
+class Histogram extends JsHistogram {
+  readonly #pages: Float64Array[] = [];
+
   constructor() {
     super(1, ceiling, 3);
+    this.setTotalCount(0);
+    this.clearCounts();
     for (const iterator of [this.percentileIterator, this.recordedValuesIterator])
       (iterator as unknown as BucketIterator).incrementSubBucket = skipEmptyBuckets;
+  }
+
+  override getCountAtIndex(index: number): number {
+    return this.#pages[index >> pageBits]![index & pageMask]!;
+  }
+
+  override addToCountAtIndex(index: number, count: number): void {
+    const page = index >> pageBits;
+    if (this.#pages[page] === emptyPage) this.#pages[page] = emptyPage.slice();
+    this.#pages[page]![index & pageMask]! += count;
+  }
+
+  override clearCounts(): void {
+    for (let page = 0; page < this.countsArrayLength >> pageBits; page++) this.#pages[page] = emptyPage;
+  }
+
+  override incrementCountAtIndex(index: number): void {
+    this.addToCountAtIndex(index, 1);
+  }
+
+  /** Returns the index of the next bucket that is not empty, or `countsArrayLength`. */
+  nextIndex(after = -1): number {
+    for (let index = after + 1; index < this.countsArrayLength; index++) {
+      const page = this.#pages[index >> pageBits]!;
+      if (page === emptyPage) index |= pageMask;
+      else if (page[index & pageMask] !== 0) return index;
+    }
+    return this.countsArrayLength;
   }
 
   override getBucketIndex(value: number): number {
@@ -67,33 +105,25 @@ class Histogram extends Float64Histogram {
     this.minNonZeroValue = Math.min(this.minNonZeroValue, value || Infinity);
   }
 
-  /** Visits only the buckets between the smallest and the largest value, as does `add`. */
+  /** Visits only the buckets that are not empty, as does `add`. */
   override getValueAtPercentile(percentile: number): number {
     const exact = (Math.min(percentile, 100) / 100) * this.totalCount;
     // The library allows for a rounding error of one unit in the last place.
     let left = Math.max(1, Math.ceil(exact - 2 ** (Math.floor(Math.log2(exact)) - 52)));
     if (this.totalCount === 0) return 0;
-    let index = this.#firstIndex;
-    while ((left -= this.getCountAtIndex(index)) > 0) index++;
+    let index = this.nextIndex();
+    while ((left -= this.getCountAtIndex(index)) > 0) index = this.nextIndex(index);
     const value = this.valueFromIndex(index);
     return percentile === 0 ? value : this.highestEquivalentValue(value);
   }
 
   override add(other: Histogram): void {
     if (other.totalCount === 0) return;
-    const last = this.countsArrayIndex(other.maxValue);
-    for (let index = other.#firstIndex; index <= last; index++) {
-      const count = other.getCountAtIndex(index);
-      if (count > 0) this.addToCountAtIndex(index, count);
-    }
+    for (let index = other.nextIndex(); index < other.countsArrayLength; index = other.nextIndex(index))
+      this.addToCountAtIndex(index, other.getCountAtIndex(index));
     this.addToTotalCount(other.totalCount);
     this.maxValue = Math.max(this.maxValue, other.maxValue);
     this.minNonZeroValue = Math.min(this.minNonZeroValue, other.minNonZeroValue);
-  }
-
-  /** The histogram must not be empty. */
-  get #firstIndex(): number {
-    return this.getCountAtIndex(0) > 0 ? 0 : this.countsArrayIndex(this.minNonZeroValue);
   }
 }
 
@@ -110,11 +140,8 @@ export type Buckets = readonly number[];
 export const bucketsOf = (made: Library.Histogram): Buckets => {
   const histogram = made as Histogram;
   const buckets: number[] = [];
-  for (let index = 0, left = histogram.totalCount; left > 0; index++) {
-    const count = histogram.getCountAtIndex(index);
-    if (count > 0) buckets.push(histogram.highestEquivalentValue(histogram.valueFromIndex(index)), count);
-    left -= count;
-  }
+  for (let index = histogram.nextIndex(); index < histogram.countsArrayLength; index = histogram.nextIndex(index))
+    buckets.push(histogram.highestEquivalentValue(histogram.valueFromIndex(index)), histogram.getCountAtIndex(index));
   return buckets;
 };
 
