@@ -83,15 +83,22 @@ export interface FuzzOutcome extends Tally {
 
 const filename = fileURLToPath(new URL("./task.ts", import.meta.url));
 
-/** The number of seeds in one task, which then takes a few tenths of a second. */
-const chunk = 16;
+/** The number of seeds in one task. It is small, so that all threads finish together, and a failing campaign ends soon. */
+const chunk = 4;
+
+/**
+ * Returns the number of threads for a campaign. V8 compiles the code again for each, in the background, which keeps about
+ * another core busy at first. So threads that would get fewer than 16 seeds take at most half of the cores.
+ */
+export const threadsFor = (seeds: number, cores: number): number =>
+  Math.max(1, Math.min(cores, Math.ceil(seeds / 16)), Math.min(Math.floor(cores / 2), Math.ceil(seeds / chunk)));
 
 export const fuzz = async (
   { subject, firstSeed, seeds, limits, timeout, trace }: FuzzSettings,
   progress: (done: number, failures: number) => void,
   signal: AbortSignal,
 ): Promise<FuzzOutcome> => {
-  const pool = new Piscina({ filename, maxThreads: Math.min(availableParallelism(), Math.ceil(seeds / chunk) || 1) });
+  const pool = new Piscina({ filename, maxThreads: threadsFor(seeds, availableParallelism()) });
   const run = (task: FuzzTask): Promise<TaskOutcome> => runWithWatchdog(pool, task, timeout, signal);
   let ranges: SeedRange<Failure>[] = [];
   let failures: Failure[] = [];
