@@ -12,9 +12,9 @@ export function* decoded<R>(codec: Codec<R>, journal: Iterable<Uint8Array>): Gen
 }
 
 export function* encoded<R>(codec: Codec<R>, records: readonly R[]): Generator<Uint8Array> {
+  const writer = new Writer();
   for (const record of records) {
-    const writer = new Writer();
-    codec.write(writer, record);
-    yield writer.bytes.subarray(0, writer.length); // A snapshot may be too large to copy.
+    codec.write(writer.begin(), record);
+    yield writer.bytes.subarray(writer.start, writer.length); // A snapshot may be too large to copy.
   }
 }

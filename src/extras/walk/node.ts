@@ -27,12 +27,14 @@ export class WalkedNode {
   }
 
   get now(): Micros {
-    return this.#walk.now + this.#ahead;
+    const now = this.#walk.now + this.#ahead;
+    // A time that was computed from a deadline is a double. V8 would box all of a protocol's times, and compile it again.
+    return (now | 0) === now ? now | 0 : now;
   }
 
   /** The time until the node's next timer is due, or Infinity if none is set. */
   get wait(): Micros {
-    return Math.max(0, this.#nextToFire.deadline - this.now);
+    return Math.max(0, this.#nextToFire().deadline - this.now);
   }
 
   /** The largest number of records that one of its journals has not synced. */
@@ -68,7 +70,7 @@ export class WalkedNode {
   /** Fires the next timer. If it is not due yet, the node's clock jumps ahead. */
   fire(): void {
     this.#ahead += this.wait;
-    this.step(this.#nextToFire.group.id, (replica) => replica.fire());
+    this.step(this.#nextToFire().group.id, (replica) => replica.fire());
   }
 
   sync(records: number): void {
@@ -98,7 +100,7 @@ export class WalkedNode {
     for (const { group } of this.replicas) this.step(group.id, step);
   }
 
-  get #nextToFire(): WalkedReplica {
+  #nextToFire(): WalkedReplica {
     return this.replicas.reduce((a, b) => (b.deadline < a.deadline ? b : a));
   }
 }

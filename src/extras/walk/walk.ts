@@ -205,7 +205,10 @@ export class Walk {
    */
   advance(end: Micros, asleep: readonly NodeId[] = []): void {
     const awake = asleep.length === 0 ? this.nodes : this.nodes.filter(({ id }) => !asleep.includes(id));
-    const arrived = this.#take(({ from, to }) => !asleep.includes(from) && !asleep.includes(to));
+    const arrived =
+      asleep.length === 0
+        ? this.flights.splice(0)
+        : this.#take(({ from, to }) => !asleep.includes(from) && !asleep.includes(to));
     const isIdle =
       arrived.length === 0 && !this.agents.hasRequests(asleep) && awake.every(({ unsynced }) => unsynced === 0);
     const untilTimer = (): Micros =>
@@ -219,7 +222,7 @@ export class Walk {
     this.load.fireDueTimers();
     for (const flight of arrived) this.#deliver(flight);
     for (const node of awake) {
-      node.sync(Infinity);
+      if (node.unsynced > 0) node.sync(Infinity);
       if (node.wait === 0) node.fire();
     }
   }

@@ -9,8 +9,10 @@ export const checksumOf = (bytes: Uint8Array): number => {
   const end = bytes.length - (bytes.length % 4);
   let low = bytes.length | 0;
   let high = 0x9e3779b9 | 0;
+  let rest = 0;
+  for (let at = end; at < bytes.length; at++) rest = (rest << 8) | bytes[at]!;
   for (let at = 0; at <= end; at += 4) {
-    const word = at < end ? words.getInt32(at, true) : bytes.subarray(end).reduce((sum, byte) => (sum << 8) | byte, 0);
+    const word = at < end ? words.getInt32(at, true) : rest;
     low = Math.imul(low ^ word, 0x85ebca6b);
     low ^= low >>> 15;
     high = Math.imul(high + word, 0xc2b2ae35);

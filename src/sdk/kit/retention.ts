@@ -175,7 +175,7 @@ export class Retention {
 
   /** Returns how many of a log's first positions all members have executed. */
   executedByAll(log = 0): number {
-    return this.#byAll[log]!.lowestWithout(this.#nonMembers);
+    return this.#byAll[log]!.lowestWithout(this.#nonMembers());
   }
 
   /** The replicas that need a snapshot, because they lack dropped commands. */
@@ -187,7 +187,7 @@ export class Retention {
    * Returns how many of a log's first positions may be dropped. Replicas that are left behind do not hold this back.
    */
   compactableIndex(log = 0): number {
-    let count = this.#byAll[log]!.lowestWithout((this.#leftBehind | this.#nonMembers) as ReplicaSet);
+    let count = this.#byAll[log]!.lowestWithout((this.#leftBehind | this.#nonMembers()) as ReplicaSet);
     if (this.#sending.size > 0) for (const covered of this.#sending.values()) count = Math.min(count, covered[log]!);
     return (this.#dropped[log] = Math.max(this.#dropped[log]!, count));
   }
@@ -297,7 +297,7 @@ export class Retention {
   /**
    * The peers for which nothing is kept. This replica is never one of them: it keeps what it has not executed itself.
    */
-  get #nonMembers(): ReplicaSet {
+  #nonMembers(): ReplicaSet {
     return (this.#env.others & ~this.#members) as ReplicaSet;
   }
 

@@ -190,12 +190,8 @@ export class CatchUp {
     return lacked && this.#lacked ? peers.reduce((a, b) => (compactedCount(b) > compactedCount(a) ? b : a)) : null;
   }
 
-  onLearn(from: ReplicaId, question: MessageOf<"learn">): void {
-    for (const part of this.#answer(question)) this.#effects.send(from, part);
-  }
-
-  /** Yields the parts of a reply, with those of the requested commits that are known here. */
-  *#answer({ question, spans }: MessageOf<"learn">): Generator<MessageOf<"learned">> {
+  /** Replies, in parts, with those of the requested commits that are known here. */
+  onLearn(from: ReplicaId, { question, spans }: MessageOf<"learn">): void {
     const { committed, trimmed: forgotten } = this.#log;
     const known = this.#env.nearest.map((_, leader) => this.#log.last(leader));
     let commits: Committed[] = [];
@@ -206,7 +202,7 @@ export class CatchUp {
         const instance = this.#log.at(leader, number);
         if (!isCommitted(instance)) continue;
         if (commits.length === maxPartCommits || bytes - bytesSent >= maxPartBytes) {
-          yield { type: "learned", question, commits, committed, known, forgotten, last: false };
+          this.#effects.send(from, { type: "learned", question, commits, committed, known, forgotten, last: false });
           commits = [];
           bytesSent = bytes;
         }
@@ -215,7 +211,7 @@ export class CatchUp {
         bytes += byteSizeOf(command);
       }
     }
-    yield { type: "learned", question, commits, committed, known, forgotten, last: true };
+    this.#effects.send(from, { type: "learned", question, commits, committed, known, forgotten, last: true });
   }
 
   #isSilent(replica: ReplicaId): boolean {

@@ -125,10 +125,11 @@ export class KeyTable {
     const rows = Array.from({ length: this.#used / this.#wordsEach }, (_, index) => index * this.#wordsEach);
     // The rows are sorted by key, so that equal states have equal bytes.
     for (const row of rows.sort((a, b) => words[a + keyAt]! - words[b + keyAt]!)) {
-      const executed = [false, true].flatMap((readOnly) => {
+      const executed: number[] = [];
+      for (const readOnly of [false, true]) {
         const from = this.#latest(row as Row, readOnly) + this.#replicas;
-        return [...words.subarray(from, from + this.#replicas)];
-      });
+        for (let at = from; at < from + this.#replicas; at++) executed.push(words[at]!);
+      }
       if (executed.some((number) => number > 0))
         numbers.push(words[row + keyAt]! >>> 0, words[row + writeSeqAt]!, words[row + readSeqAt]!, ...executed);
     }

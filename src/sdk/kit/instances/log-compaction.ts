@@ -105,7 +105,7 @@ export class LogCompaction implements CompactableLog {
     this.drop();
     // Only one is proposed at a time. A scan interferes with them, and a steady stream could keep it from being
     // recovered.
-    if (this.#isWaiting) return;
+    if (this.#isWaiting()) return;
     // Another would free nothing before the decided ones are carried out, so this replica would propose one in each round
     // trip until it has caught up.
     if (!this.#isDone) return;
@@ -140,7 +140,7 @@ export class LogCompaction implements CompactableLog {
   }
 
   /** Whether the last compaction command proposed here, or a no-op that replaced it, has yet to be executed. */
-  get #isWaiting(): boolean {
+  #isWaiting(): boolean {
     const instance = this.#log.at(this.#self, this.#proposed);
     return instance !== undefined && instance.status !== "executed";
   }
@@ -150,7 +150,7 @@ export class LogCompaction implements CompactableLog {
     const { executed } = this.#log;
     for (let leader = 0; leader < executed.length; leader++)
       this.#log.trim(leader, this.retention.executedByAll(leader));
-    if (!this.#isWaiting) this.#droppedBytes = 0;
+    if (!this.#isWaiting()) this.#droppedBytes = 0;
     if (this.#isDone) return;
     // This is all or nothing. Otherwise two replicas could each drop something that the other lacks.
     if (!this.#decided.every((last, leader) => last <= executed[leader]!)) return;

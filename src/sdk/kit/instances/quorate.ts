@@ -87,8 +87,9 @@ export class Quorate {
     const { reachable } = this.#peers;
     let report = sizeOf(reachable) + 1 >= this.#quorum ? withReplica(noReplicas, self) : noReplicas;
     let reported = noReplicas;
-    for (const [peer, theirs] of this.#reports.entries()) {
+    for (let peer = 0; peer < this.#reports.length; peer++) {
       if (!hasReplica(reachable, peer)) continue;
+      const theirs = this.#reports[peer]!;
       if (hasReplica(theirs, peer)) report = withReplica(report, peer);
       reported = (reported | theirs) as ReplicaSet;
     }

@@ -89,24 +89,24 @@ export class QuorumSelector {
     if (now - this.#busyAt > maxRounds * this.#interval) return;
     const commitTime = meanOf(this.#samples);
     const withJitter = commitTime + deviationOf(this.#samples);
-    if (this.#replyTimes.rounds === 0 && !this.#hasSlowPeer) {
+    if (this.#replyTimes.rounds === 0 && !this.#hasSlowPeer()) {
       this.#baseline = Math.min(this.#baseline, withJitter);
       const isDue = commitTime > tolerance * this.#baseline || now - this.#checkedAt >= recheckAfter;
-      if (isBusy && isDue && this.#substitutes !== noReplicas) this.#probe();
+      if (isBusy && isDue && this.#substitutes() !== noReplicas) this.#probe();
       return;
     }
     this.#classify();
-    if (this.#hasSlowPeer) this.#probe();
-    else if (commitTime <= tolerance * this.#replyTimes.shortest(this.#substitutes)) this.#stopProbing(commitTime);
+    if (this.#hasSlowPeer()) this.#probe();
+    else if (commitTime <= tolerance * this.#replyTimes.shortest(this.#substitutes())) this.#stopProbing(commitTime);
     else if (this.#replyTimes.rounds === maxRounds) this.#stopProbing(withJitter);
     else this.#probe();
   }
 
-  get #hasSlowPeer(): boolean {
+  #hasSlowPeer(): boolean {
     return (this.#slow & this.#peers.reachable) !== 0;
   }
 
-  get #substitutes(): ReplicaSet {
+  #substitutes(): ReplicaSet {
     return (this.#peers.ready & ~this.fastest(this.#size)) as ReplicaSet;
   }
 

@@ -23,8 +23,19 @@ export const deviationOf = (times: readonly Micros[]): Micros => {
   return Math.sqrt(meanOf(times.map((time) => (time - mean) ** 2)));
 };
 
-const ascending = (times: readonly Micros[]): Micros[] => times.toSorted((a, b) => a - b);
-const upperQuartileOf = (times: readonly Micros[]): Micros => ascending(times)[Math.floor(0.75 * (times.length - 1))]!;
+/** Returns the time at this index in ascending order. For so few, counting is faster than sorting. */
+const rankedAt = (times: readonly Micros[], index: number): Micros => {
+  let least = Infinity;
+  for (let i = 0; i < times.length; i++) {
+    if (times[i]! >= least) continue;
+    let atMost = 0;
+    for (let j = 0; j < times.length; j++) if (times[j]! <= times[i]!) atMost++;
+    if (atMost > index) least = times[i]!;
+  }
+  return index < 0 ? Infinity : least;
+};
+
+const upperQuartileOf = (times: readonly Micros[]): Micros => rankedAt(times, Math.floor(0.75 * (times.length - 1)));
 const worstCaseOf = (times: readonly Micros[]): Micros => meanOf(times) + 3 * deviationOf(times);
 
 /** Records the reply times of probes, and compares each peer with the quorum that could do without it. */
@@ -57,8 +68,10 @@ export class ReplyTimes {
 
   /** Returns the shortest reply time among `peers`. There must be a round. */
   shortest(peers: ReplicaSet): Micros {
-    const timesOf = (peer: ReplicaId): Micros[] => this.#rounds.map(({ times }) => times[peer]!);
-    return Math.min(this.#env.now - this.#rounds[0]!.sentAt, ...membersOf(peers).flatMap(timesOf));
+    let shortest = this.#env.now - this.#rounds[0]!.sentAt;
+    for (const peer of membersOf(peers))
+      for (const { times } of this.#rounds) shortest = Math.min(shortest, times[peer]!);
+    return shortest;
   }
 
   /**
@@ -85,9 +98,13 @@ export class ReplyTimes {
   /** Returns the peer's times and those of a quorum without it, for the rounds in which that quorum has replied. */
   #compare(peer: ReplicaId, others: ReplicaSet, needed: number): { own: Micros[]; without: Micros[] } {
     const [own, without]: [Micros[], Micros[]] = [[], []];
+    const members = membersOf(others);
+    const times: Micros[] = [];
     for (const round of this.#rounds) {
-      const time = ascending(membersOf(others).map((other) => round.times[other]!))[needed - 1] ?? Infinity;
-      if (time === Infinity || !hasReplica(round.asked, peer)) continue;
+      if (!hasReplica(round.asked, peer)) continue;
+      for (let i = 0; i < members.length; i++) times[i] = round.times[members[i]!]!;
+      const time = rankedAt(times, needed - 1);
+      if (time === Infinity) continue;
       own.push(this.#timeOf(peer, round));
       without.push(time);
     }
