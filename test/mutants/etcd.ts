@@ -92,7 +92,7 @@ export const etcd: readonly Mutant[] = [
     "orderOf(a[target], b[target])",
     "orderOf(a.modified, b.modified)",
   ),
-  mutant("EQ-1", "the quota counts the deletions that a compaction keeps", state, "this.#version === 1", "true"),
+  mutant("EQ-1", "the quota counts the deletions that a compaction keeps", state, "(this.#version === 1", "(true"),
   mutant(
     "EQ-2",
     "those deletions count again after a snapshot",
