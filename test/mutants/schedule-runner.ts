@@ -25,6 +25,8 @@ const titleOf = (template: string, args: unknown[]): string =>
 
 const withEach = (declare: (title: string, body: Body) => void) =>
   Object.assign(declare, {
+    // A schedule is run by its name, whatever its tier.
+    runIf: () => declare,
     each: (rows: readonly unknown[]) => (template: string, body: Body) => {
       for (const args of rows.every(Array.isArray) ? rows : rows.map((row) => [row]))
         declare(titleOf(template, args), () => body(...args));

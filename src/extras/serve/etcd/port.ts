@@ -62,10 +62,9 @@ export class Port {
     return `${secure === null ? "http" : "https"}://${name}:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** Refuses new connections at once, and ends the others when `finished` resolves. */
-  async close(finished: Promise<unknown>): Promise<void> {
-    this.#server.close();
-    await finished;
+  /** Refuses new connections at once, and ends those that are still open when `overdue` resolves. */
+  async close(overdue: Promise<unknown>): Promise<void> {
+    await Promise.race([new Promise((resolve) => this.#server.close(resolve)), overdue]);
     for (const socket of this.#sockets) socket.destroy();
   }
 }

@@ -111,8 +111,9 @@ export class EtcdServer {
     this.#stopped.abort();
     clearInterval(this.#leaderCheck);
     this.#failStreams("server stopped");
-    const finished = new Promise((resolve) => this.#server.tryShutdown(resolve));
-    await this.#port.close(Promise.race([finished, sleep(timeout, null, { ref: false })]));
+    // With injected connections, the library calls back before their calls have ended.
+    this.#server.tryShutdown(() => {});
+    await this.#port.close(sleep(timeout, null, { ref: false }));
     this.#calls.close();
   }
 
