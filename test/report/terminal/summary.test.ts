@@ -213,7 +213,7 @@ test("a commit latency above the response latency is explained, unless reads acc
 });
 
 test("a sweep's table has no ✓ for a run with an undecided check", () => {
-  const runs = [true, null].map((converged, clients) =>
+  const runs = [true, "unknown"].map((converged, clients) =>
     run(0, { varied: { clients }, checks: { ...run(0).checks, converged } }),
   );
   const text = sweepSummary({ runs, sweep: { vary: [{ key: "clients", values: [0, 1] }] } });
