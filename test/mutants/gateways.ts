@@ -69,7 +69,7 @@ export const gateways: readonly Mutant[] = [
     "before?.own !== own",
     "true",
   ]),
-  inOneGroup("GW-10", "a replica answers before it has the revision of a read", "reads", [
+  inPartitions("GW-10", "a replica answers before it has the revision of a read", "reads", [
     handler,
     "revision >= question.atLeast && ",
     "",

@@ -7,7 +7,7 @@ import { RecordedHistory } from "../../../check/recorded-history.ts";
 import { readTransactions } from "../../../check/serializability/reader.ts";
 import { anomalyText } from "../../../check/serializability/text.ts";
 import { invariant } from "../../../sdk/core/assert.ts";
-import { hasReplica, membersOf, millisecond, second } from "../../../sdk/core/ids.ts";
+import { hasReplica, membersOf, millisecond, second, type ReplicaId } from "../../../sdk/core/ids.ts";
 import type { RangeId } from "../../../sdk/core/ranges.ts";
 import type { Entry, Step } from "../../../cluster/machines/service/calls.ts";
 import { Refusal } from "../../serve/refusal.ts";
@@ -66,7 +66,7 @@ export class RestClients {
     return first && anomalyText(first).trim();
   }
 
-  /** A read right after a write often meets a replica that lags. */
+  /** A sequential read goes to each replica, because few of them lag. */
   async #turn(): Promise<void> {
     const service = this.#service;
     const { random } = service;
@@ -76,7 +76,10 @@ export class RestClients {
     const kind = random.below(3);
     if (kind === 0) return this.#call(steps, true);
     if (kind === 1) await this.#call(steps, false, gateway);
-    await this.#read(keys[0]!, service.pick(["linearizable", "sequential"] as const), gateway);
+    const replicas = Array.from({ length: service.world.settings.replicas }, (_, replica) => replica);
+    if (random.below(2) === 0)
+      await this.#read(keys[0]!, "linearizable", gateway, service.pick([undefined, ...replicas]));
+    else await Promise.all(replicas.map((replica) => this.#read(keys[0]!, "sequential", gateway, replica)));
   }
 
   readonly #appendTo = (key: string): Access => ({ type: "append", key, value: encoder.encode(`${++this.#values} `) });
@@ -98,11 +101,15 @@ export class RestClients {
     if (gateway !== undefined) this.#show(gateway, outcome.results);
   }
 
-  async #read(key: string, consistency: "linearizable" | "sequential", gateway: SimulatedGateway): Promise<void> {
+  async #read(
+    key: string,
+    consistency: "linearizable" | "sequential",
+    gateway: SimulatedGateway,
+    replica?: ReplicaId,
+  ): Promise<void> {
     const service = this.#service;
     const before = this.#shown.get(gateway)?.get(key) ?? 0;
     const process = consistency === "linearizable" ? this.#called([readOf(key)]) : null;
-    const replica = service.pick([undefined, service.random.below(service.world.settings.replicas)]);
     const page = await service.request(
       ({ store }) => store.read({ type: "get", keys: [key] }, { consistency, replica }),
       gateway,
