@@ -11,7 +11,7 @@ import { launcher, runNode } from "../../support/command.ts";
 test("a resumed sweep keeps its generators, names them, and checks what all of them wrote", async () => {
   const path = mkdtempSync(join(tmpdir(), "paxbench-generators-"));
   onTestFinished(() => rmSync(path, { recursive: true }));
-  const given = { protocol: ["raft"], conflict: "0.3", clients: "50", duration: "300ms", warmup: "0s" };
+  const given = { protocol: ["raft"], conflict: "0.3", replicas: "1", duration: "300ms", warmup: "0s" };
   const asked = {
     flags: { ...runDefaults, set: [], ...given },
     typed: new Set(Object.keys(given)),
