@@ -9,6 +9,8 @@ import { decodeCall } from "../../src/sdk/core/transaction-calls.ts";
 import { moveCall, moveKey } from "../../src/cluster/engine/move-calls.ts";
 import { Layout } from "../../src/cluster/group/layout.ts";
 import { createEngine } from "../../src/cluster/group/replica.ts";
+import { isMerged } from "../../src/sdk/core/command.ts";
+import { partsOf } from "../../src/cluster/engine/turn.ts";
 import { call as etcdCall, etcdKey } from "../../src/cluster/machines/etcd/calls.ts";
 import { call as serviceCall, serviceKey } from "../../src/cluster/machines/service/calls.ts";
 import { createServiceMachine } from "../../src/cluster/machines/service/machine.ts";
@@ -36,6 +38,7 @@ export const journalsIn = async (folder: string) => {
 
 const operationsIn = (value) => {
   if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return [];
+  if ("payload" in value && isMerged(value.id)) return operationsIn([...partsOf(value)]);
   return "payload" in value && "keys" in value ? operationsOf(value) : Object.values(value).flatMap(operationsIn);
 };
 
