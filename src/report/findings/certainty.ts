@@ -22,7 +22,7 @@ export function certainty(setting: Setting, key: string | null): string {
       : `Medians of ${least === most ? most : `${least} to ${most}`} runs [${spreadName(least)}]; ${repeatedRule(setting, all)}.`,
     setting.runs.some(mayBeInLockstep) ? `Where clients may run in lockstep, a lead needs ${percent(shownByOne)}.` : "",
     least < enoughRepeats && setting.runs.some(({ sampling, pairing }) => sampling && !pairing)
-      ? "A difference within the sampling error of the requests is also a tie, which a longer --duration may resolve."
+      ? "A difference within the sampling error of the requests is not decided, and may need a longer --duration."
       : "",
     setting.runs.some(sitesDiffer)
       ? "The mean of sites averages each site's own mean or percentile, so every site has the same weight. Pooled latency and total throughput favour the sites that send the most requests."

@@ -165,9 +165,9 @@ function sectionOf(section: Section, drawings: Content["drawings"], protocols: H
   return html`<h2>${title}</h2>
 ${above}${protocols}
 <div class="figures">
-${first}<div class="prose">${groups.map(findingGroup)}<p class="small">${conditions}<br>${certainty}</p></div>
+${first}<div class="prose">${below}${groups.map(findingGroup)}<p class="small">${conditions}<br>${certainty}</p></div>
 </div>
-${below}<div class="figures">
+<div class="figures">
 ${others}</div>
 ${tables.map(tableWithTitle)}
 `;
