@@ -1,6 +1,8 @@
 import { EventEmitter } from "node:events";
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { EtcdStore } from "../../../src/extras/serve/etcd/store.ts";
+import { Questions } from "../../../src/extras/serve/gateway/questions.ts";
 import { Budget } from "../../../src/extras/serve/gateway/budget.ts";
 import { submit } from "../../../src/extras/serve/http/calls.ts";
 import { BodyBudget } from "../../../src/extras/serve/http/body-budget.ts";
@@ -31,4 +33,19 @@ test("unread answers to writes use up the budget for bodies, and a refusal says 
   expect([await ask("get"), await ask("get"), await ask("swap")]).toEqual(["done", "unavailable", "outcome-unknown"]);
   outgoing.emit("close");
   expect(await ask("swap")).toBe("done");
+});
+
+test("a query takes an answer that is late at every attempt", async () => {
+  const found = { status: { position: 1 } };
+  let [now, timeOut] = [0, null];
+  const env = { now: () => now, sleep: () => turn(), after: (_, action) => ((timeOut = action), () => {}) };
+  const send = (replica, { id }) => {
+    now += 2000;
+    timeOut();
+    setImmediate(() => links.emit("received", replica, { type: "found", id, found }));
+  };
+  const links = Object.assign(new EventEmitter(), { env, send, traitorsAround: () => undefined });
+  const questions = new Questions(links);
+  const store = new EtcdStore({ ask: (etcd, _, late) => questions.ask(0, { etcd }, late) }, { timeout: 10_000 }, env);
+  expect(await store.query("leases", 0, {})).toBe(found);
 });

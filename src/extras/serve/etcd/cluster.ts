@@ -5,7 +5,7 @@ import type { KeyOperation, KeyResult } from "../../../sdk/core/operation.ts";
 import { etcdKey } from "../../../cluster/machines/etcd/calls.ts";
 import type { Answer, Query } from "../../../cluster/machines/etcd/state.ts";
 import type { Links } from "../gateway/links.ts";
-import type { Questions } from "../gateway/questions.ts";
+import type { Late, Questions } from "../gateway/questions.ts";
 import type { Sessions } from "../gateway/sessions.ts";
 import { etcdError, RpcError, timedOut } from "./errors.ts";
 import type { Message } from "./messages.ts";
@@ -134,11 +134,11 @@ export class Cluster implements Replicas {
     );
   }
 
-  async ask(etcd: Query, { position = 0, revision = 0 }: AtLeast): Promise<Answer | null> {
+  async ask(etcd: Query, { position = 0, revision = 0 }: AtLeast, late?: Late): Promise<Answer | null> {
     const answering = this.#dataMembers.filter((member) => this.#parts.links.isResponsive(member));
     const replica = answering.find((member) => member >= this.#asked) ?? answering[0];
     if (replica === undefined) return null;
-    const answer = await this.#parts.questions.ask(replica, { etcd, position, revision });
+    const answer = await this.#parts.questions.ask(replica, { etcd, position, revision }, late);
     if (answer === null) this.#asked = replica + 1;
     return answer;
   }

@@ -7,6 +7,7 @@ import type { ErrorName, Operation, Request, Response, Status } from "../../../c
 import type { Answer, Queries, Query } from "../../../cluster/machines/etcd/state.ts";
 import { Budget } from "../gateway/budget.ts";
 import { liveEnv, type GatewayEnv } from "../gateway/env.ts";
+import type { Late } from "../gateway/questions.ts";
 import { storeError, timedOut, tooManyRequests } from "./errors.ts";
 
 /** The store reaches the replicas through these methods. Both resolve to null if there is no answer. */
@@ -14,7 +15,7 @@ export interface Replicas {
   /** Swaps the reserved key, or with null reads it linearizably. It tries until `deadline`, in ms. */
   submit(value: Uint8Array | null, deadline: number): Promise<{ readonly value: Uint8Array | null } | null>;
   /** Asks one replica, which waits a moment for that state. After a failure, the next call asks another one. */
-  ask(query: Query, atLeast: AtLeast): Promise<Answer | null>;
+  ask(query: Query, atLeast: AtLeast, late?: Late): Promise<Answer | null>;
 }
 
 export interface AtLeast {
@@ -122,13 +123,17 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
   ): Promise<Answer<K>> {
     const deadline = this.env.now() + this.settings.timeout;
     const { position } = atLeast === undefined ? await this.status() : { position: 0 };
+    // A very long answer is late at every attempt. Without it, the feed would ask for the same events for ever.
+    const late: Answer[] = [];
     for (;;) {
-      const answer = await this.#replicas.ask({ name, asked } as Query, atLeast ?? { position });
+      const answer =
+        late[0] ??
+        (await this.#replicas.ask({ name, asked } as Query, atLeast ?? { position }, (found) => (late[0] = found)));
       if (answer !== null) {
         this.#seen = Math.max(this.#seen, answer.status.position);
         return answer;
       }
-      if (this.env.now() >= deadline) throw timedOut();
+      if (late.length === 0 && this.env.now() >= deadline) throw timedOut();
       await this.env.sleep(pause);
     }
   }

@@ -11,6 +11,9 @@ const timeout = (2 * queryTimeout) / millisecond;
 /** Once all replicas but f have answered and no f+1 agree, the others get this many ms more. */
 const grace = 50;
 
+/** Takes an answer that arrives after the timeout. */
+export type Late = (answer: Answer) => void;
+
 export class Questions {
   readonly #links: Links;
   readonly #open = new Map<
@@ -33,13 +36,13 @@ export class Questions {
 
   /**
    * Resolves to null if the replica lags or does not reply. In a Byzantine group all replicas are asked, and it also resolves to
-   * null if no f+1 of them were in the same state.
+   * null if no f+1 of them were in the same state. `late` is called only in other groups.
    */
   ask(replica: ReplicaId, question: Question): Promise<Found | null>;
-  ask(replica: ReplicaId, question: EtcdQuestion): Promise<Answer | null>;
-  ask(replica: ReplicaId, question: Question | EtcdQuestion): Promise<Found | Answer | null> {
+  ask(replica: ReplicaId, question: EtcdQuestion, late?: Late): Promise<Answer | null>;
+  ask(replica: ReplicaId, question: Question | EtcdQuestion, late?: Late): Promise<Found | Answer | null> {
     const traitors = this.#links.traitorsAround(replica);
-    if (traitors === undefined) return this.#askOne(replica, question);
+    if (traitors === undefined) return this.#askOne(replica, question, late);
     const nodes = this.#links.layout.peersOf(replica);
     const answers = new Agreeing(traitors);
     return new Promise((resolve) => {
@@ -56,15 +59,22 @@ export class Questions {
     });
   }
 
-  #askOne(replica: ReplicaId, question: Question | EtcdQuestion): Promise<Found | Answer | null> {
+  #askOne(replica: ReplicaId, question: Question | EtcdQuestion, late?: Late): Promise<Found | Answer | null> {
     const id = this.#asked++;
     return new Promise((resolve) => {
+      let isLate = false;
       const settle = (found: Found | Answer | null): void => {
         cancel();
         this.#open.delete(id);
+        if (isLate && found !== null) late?.(found as Answer);
         resolve(found);
       };
-      const cancel = this.#links.env.after(timeout, () => settle(null));
+      const cancel = this.#links.env.after(timeout, () => {
+        isLate = true;
+        // Otherwise the question stays open until its answer comes or its link is lost.
+        if (late === undefined) this.#open.delete(id);
+        resolve(null);
+      });
       this.#open.set(id, { replica, settle });
       this.#links.send(replica, { type: "question", id, ...question });
     });
