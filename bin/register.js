@@ -42,7 +42,7 @@ function ownSource(specifier, parentURL) {
 /** Returns the file of vendor/build.js that stands for a library or a font, if one of our own modules asks for it. */
 function bundleOf(specifier, parentURL) {
   if (!parentURL?.startsWith(home) || !parentURL.endsWith(".ts") || !/^[@\w][^:]*$/.test(specifier)) return undefined;
-  return [`${specifier}.js`, specifier].map((file) => new URL(`vendor/dist/${file}`, home)).find(existsSync);
+  return [`${specifier}.js`, specifier].map((file) => new URL(`vendor/dist/${file}`, import.meta.url)).find(existsSync);
 }
 
 /** `npm init` writes "type": "commonjs", and without a type Node guesses and prints a warning. */

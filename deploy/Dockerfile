@@ -3,7 +3,6 @@ FROM node:24-slim
 WORKDIR /opt/paxbench
 COPY package.json package-lock.json .npmrc ./
 COPY bin bin
-COPY vendor/package.json vendor/
 RUN npm ci --omit=dev && npm cache clean --force
 COPY src src
 COPY protocols protocols

@@ -36,8 +36,9 @@ beforeAll(() => {
   const { files } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { files: string[] };
   mkdirSync(installed, { recursive: true });
   // The test of the npm package covers what `npm pack` builds, and may be rebuilding it right now.
-  const sources = files.filter((name) => name !== "types" && name !== "vendor");
-  for (const name of ["package.json", ...sources]) cpSync(join(root, name), join(installed, name), { recursive: true });
+  const built = ["types", "bin/vendor/dist"].map((name) => join(root, name));
+  for (const name of ["package.json", ...files])
+    cpSync(join(root, name), join(installed, name), { recursive: true, filter: (path) => !built.includes(path) });
   symlinkSync(join(root, "node_modules"), join(installed, "node_modules"));
   const synod = codeBlocks("guides/write-a-protocol.md").filter(({ file }) => file === "synod.ts");
   writeFileSync(join(folder, "synod.ts"), synod.map(({ text }) => text).join("\n"));

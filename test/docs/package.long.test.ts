@@ -18,7 +18,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import lock from "../../package-lock.json" with { type: "json" };
-import vendor from "../../vendor/package.json" with { type: "json" };
+import vendor from "../../bin/vendor/package.json" with { type: "json" };
 import { EtcdClient } from "../extras/serve/etcd-client.ts";
 import { codeBlocks } from "../support/code-blocks.ts";
 import { runNode } from "../support/command.ts";
@@ -112,7 +112,7 @@ it("takes at most 70 MB of disk with all that it depends on", () => {
 });
 
 it("has the licenses of what it bundles", () => {
-  const text = readFileSync(join(own, "vendor/dist/LICENSES.txt"), "utf8");
+  const text = readFileSync(join(own, "bin/vendor/dist/LICENSES.txt"), "utf8");
   for (const library of Object.entries(vendor.dependencies)) expect(text).toContain(library.join(" "));
   expect(text).toContain("SIL OPEN FONT LICENSE");
 });

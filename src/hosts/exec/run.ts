@@ -56,7 +56,7 @@ export const runNodes = async <T extends { readonly history: { readonly witness:
     const checked = await check(seen, clients.callers(load.capacity));
     const witness = checked.history?.witness ?? null;
     const faults = outcome.faults?.faultEvents.map(({ at, fault }) => ({ at: measuredFrom + at, fault })) ?? [];
-    // With faults, or under `fuzz` and `test`, liveness is judged later.
+    // With faults, or under `fuzz` and `test`, liveness is checked later.
     const mayFail = settings.faults !== null || setup.healedAfter !== undefined;
     const programs = {
       stderr: stderr(),
