@@ -12,12 +12,12 @@ type Edit = readonly [file: string, find: string, replace: string];
 
 const mutantWith =
   (partitions: number) =>
-  (id: string, what: string, caughtBy: Check, [file, find, replace]: Edit): Mutant => ({
+  (id: string, what: string, caughtBy: Check | Check[], [file, find, replace]: Edit): Mutant => ({
     id,
     protocol: "raft",
     what,
     edits: [{ file, find, replace }],
-    caughtBy: [caughtBy],
+    caughtBy: [caughtBy].flat(),
     bound: 500,
     limits: { mode: "gateways", partitions },
   });
@@ -59,16 +59,18 @@ export const gateways: readonly Mutant[] = [
     "this.#members[group] = { members, changes };",
     "",
   ]),
-  inOneGroup("GW-8", "all gateways use the same client numbers", "linearizable", [
-    sessions,
-    "randomClientOffset(links.env.below)",
-    "0",
-  ]),
-  inOneGroup("GW-9", "each attempt at a request gets a new sequence number", "exactlyOnce", [
-    sessions,
-    "before?.own !== own",
-    "true",
-  ]),
+  inOneGroup(
+    "GW-8",
+    "all gateways use the same client numbers",
+    ["linearizable", "serializable", "reads"],
+    [sessions, "randomClientOffset(links.env.below)", "0"],
+  ),
+  inOneGroup(
+    "GW-9",
+    "each attempt at a request gets a new sequence number",
+    ["exactlyOnce", "serializable"],
+    [sessions, "before?.own !== own", "true"],
+  ),
   inPartitions("GW-10", "a replica answers before it has the revision of a read", "reads", [
     handler,
     "revision >= question.atLeast && ",
@@ -79,11 +81,12 @@ export const gateways: readonly Mutant[] = [
     "found.attempts !== undefined &&",
     "false &&",
   ]),
-  inPartitions("GW-12", "a gateway applies a transaction that another one has aborted", "serializable", [
-    coordinator,
-    "resolves(ticket, decision.commit, parts)",
-    "resolves(ticket, verdict, parts)",
-  ]),
+  inPartitions(
+    "GW-12",
+    "a gateway applies a transaction that another one has aborted",
+    ["serializable", "progress"],
+    [coordinator, "resolves(ticket, decision.commit, parts)", "resolves(ticket, verdict, parts)"],
+  ),
   inPartitions("GW-13", "nobody finishes the transactions of a dead gateway", "progress", [
     store,
     "void this.#transactions.sweep(range, signal)",
