@@ -4,7 +4,7 @@ import { posix } from "node:path";
 /** These are the entries of src, and those of five of its folders. Each may import only those after it. */
 const orders: Readonly<Record<string, readonly string[]>> = {
   src: ["cli", "extras", "report", "bench", "hosts", "cluster", "check", "index.ts", "sdk"],
-  "src/extras": ["studies", "serve", "testing", "fuzz", "walk"],
+  "src/extras": ["studies", "testing", "fuzz", "serve", "walk"],
   "src/bench": ["api", "read-result.ts", "saturation", "sweep", "run", "plan", "result"],
   "src/hosts": ["exec", "external", "runtime", "sim", "supervisor", "transport", "storage", "plugins"],
   "src/cluster": ["client", "faults", "group", "machines", "engine", "network", "measure"],

@@ -179,7 +179,7 @@ export default async ({
 /**
  * Returns the runs of a seed. Unless the limits say otherwise, it runs in both modes, some seeds again with partitions, and
  * others again with transactions. A few seeds also run in one of the occasional modes. If a seed has the service,
- * one run with gateways replaces those in both modes, because it costs about as much as they do together.
+ * one run with gateways replaces all those in `time` and `steps` but the first walk, which keeps the seed's cost.
  */
 export const limitsOf = (given: CaseLimits, seed: number): CaseLimits[] => {
   if (given.mode === "progress") return [given];
@@ -187,7 +187,12 @@ export const limitsOf = (given: CaseLimits, seed: number): CaseLimits[] => {
   if (given.mode !== undefined) return variants;
   const last = variants.at(-1)!;
   const hasGateways = allowsGateways(given) && !hasTransactions(given) && hasService(seed);
-  const runs: CaseLimits[] = hasGateways ? [{ ...given, mode: "gateways", partitions: last.partitions }] : variants;
+  const runs: CaseLimits[] = hasGateways
+    ? [
+        { ...given, mode: "gateways", partitions: last.partitions },
+        { ...given, mode: "steps" },
+      ]
+    : variants;
   if (seed % occasion === 0) runs.push({ ...last, mode: "narrow" });
   if (seed % occasion === occasion - 1 && allowsSteadyLoad(given)) runs.push({ ...given, mode: "progress" });
   return runs;

@@ -9,7 +9,7 @@ import { VirtualClock } from "./clock.ts";
 import { SimulatedGateway } from "./gateway.ts";
 
 /** After the load, each thing that the clients wait for may take this many ms. */
-const patience = 60_000;
+const waitLimit = 60_000;
 /** A client waits up to this many ms between its requests. */
 const maxPause = 400;
 
@@ -114,8 +114,8 @@ export class SimulatedService {
   within<T>(lack: string, work: Promise<T>): Promise<T> {
     this.#lastError = "";
     const late = (): void =>
-      this.report("progress", `${lack} after ${patience / 1000} s without faults${this.#lastError}`);
-    return work.finally(this.clock.after(patience, late));
+      this.report("progress", `${lack} after ${waitLimit / 1000} s without faults${this.#lastError}`);
+    return work.finally(this.clock.after(waitLimit, late));
   }
 
   /** Repeats the attempt until its result is neither false nor an error. */
