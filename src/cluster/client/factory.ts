@@ -18,6 +18,7 @@ const startSpread: Micros = 100_000;
 
 /** This is what clients need of their load. */
 export interface ClientOwner extends ClientHost {
+  readonly now: Micros;
   readonly clients: Client[];
   readonly stride: number;
   readonly isStopped: boolean;

@@ -14,6 +14,7 @@ const seeds = Array.from({ length: byTier(12, 100) }, (_, seed) => seed);
 const oneOf = (random, ...choices) => choices[random.below(choices.length)];
 const numberOf = (random) => 2 ** oneOf(random, 1, 1, 7, 7, 14, 14, 21, 28, 30, 31, 40) - random.below(2);
 const valueOf = (random) => new Uint8Array(oneOf(random, 0, 1, 16, 127, 128)).fill(random.below(256));
+const ascending = (a, b) => (a < b ? -1 : 1);
 const textOf = (each) => JSON.stringify(each, (_, part) => (part instanceof Uint8Array ? part.join() : part));
 
 const operationOf = (random) => {
@@ -64,9 +65,10 @@ test.each(seeds)(
       const start = reader.position;
       single.push(textOf(readReply(reader)));
       const cut = new Reader(reader.bytes, start, reader.position - 1 - random.below(2));
-      if (single.length < 40) expect(() => table.read(cut)).toThrow(DecodeError);
+      if (single.length >= 40) continue;
+      expect(() => table.read(cut)).toThrow(DecodeError);
     }
-    expect([...rows, ...others].toSorted()).toEqual(single.toSorted());
+    expect([...rows, ...others].toSorted(ascending)).toEqual(single.toSorted(ascending));
     expect(rows.length).toBeGreaterThan(20);
   },
 );
