@@ -1,5 +1,6 @@
 /** `sweep --refine`: the report says where crossings are uncertain, and the sweep adds points there. */
 import { UsageError } from "../sdk/core/errors.ts";
+import { isGeneratorLimited } from "../bench/result/caveats.ts";
 import type { ResultFile } from "../bench/result/result.ts";
 import type { SweepFolder } from "../bench/sweep/folder.ts";
 import { sweepOf, type SweepPlan } from "../bench/sweep/plan.ts";
@@ -54,4 +55,7 @@ export const addPoints = async (command: Command, folder: SweepFolder): Promise<
 export const crossingSummary = (result: ResultFile): string =>
   crossingSentences(result)
     .map((sentence) => prose(sentence))
-    .join("\n") || "These runs show no crossing at which the best protocol changes.";
+    .join("\n") ||
+  prose(
+    `These runs show no crossing at which the best protocol changes.${result.runs.some(isGeneratorLimited) ? " Points that the load generator limited do not count." : ""}`,
+  );

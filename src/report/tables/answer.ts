@@ -76,7 +76,7 @@ function tally(metrics: readonly Metric[], points: readonly Point[], notes: read
         lead.briefMargin,
       ]),
   );
-  const more = '"The table in sentences" has the details and the crossings';
+  const more = '"The table in sentences" has the details';
   return { ...answerOf(["measure", "at", "ahead", "margin"], rows, [more, ...notes]), isSwept: true };
 }
 

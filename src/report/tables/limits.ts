@@ -14,8 +14,8 @@ const limitNames: Readonly<Record<Limit["by"], string>> = {
   latency: "nothing (latency-bound)",
 };
 
-/** Appends columns for each row's tolerated failures, limit, warnings and accidents. A column without content is left out. */
-export function withLimits(table: Table): Table {
+/** Appends columns for each row's tolerated failures, limit, warnings and accidents. A column without content is left out, unless it is `kept`. */
+export function withLimits(table: Table, kept?: string): Table {
   const runs = table.rows.map((row) => row.flatMap((cell) => cell.runs ?? []));
   const all: readonly (readonly [title: string, cells: readonly Cell[]])[] = [
     ["tolerated failures", differInTolerance(runs) ? runs.map((own) => textCell(toleranceOf(own))) : []],
@@ -23,7 +23,7 @@ export function withLimits(table: Table): Table {
     ["warnings", runs.map((own) => textCell(distinct(own.flatMap(rulesOf)).join(", ")))],
     ["accident", runs.map((own) => textCell(accidentsText(own)))],
   ];
-  const shown = all.filter(([, cells]) => cells.some((cell) => cell !== noCell));
+  const shown = all.filter(([title, cells]) => title === kept || cells.some((cell) => cell !== noCell));
   return {
     ...table,
     columns: [...table.columns, ...shown.map(([title]): Column => ({ ...plainColumn(title), added: true }))],
