@@ -3,6 +3,7 @@ import { stripVTControlCharacters } from "node:util";
 import type { CLIError } from "@oclif/core/errors";
 import { UsageError } from "../sdk/core/errors.ts";
 import { excerpt } from "../sdk/core/spelling.ts";
+import { outOfMemory } from "../sdk/core/thrown.ts";
 
 export const badUsage = 2;
 /** The exit code for a bug in paxbench: EX_SOFTWARE of sysexits(3). Code 1 would mean that a check failed. */
@@ -20,12 +21,8 @@ export function reportError(error: unknown): number {
     console.error(`paxbench: cannot write${error.path === undefined ? "" : ` ${error.path}`}: ${error.message}`);
     return notWritten;
   }
-  if ((error as NodeJS.ErrnoException | null)?.code === "ERR_WORKER_OUT_OF_MEMORY") {
-    const heap = Math.round(process.getBuiltinModule("node:v8").getHeapStatistics().heap_size_limit / 2 ** 20);
-    console.error(
-      `paxbench: out of memory; use a shorter --duration, fewer clients, or a larger heap: NODE_OPTIONS=--max-old-space-size=${2 * heap}`,
-    );
-  } else console.error(error);
+  const remedy = outOfMemory(error);
+  console.error(remedy === null ? error : `paxbench: ${remedy}`);
   return defect;
 }
 

@@ -14,7 +14,7 @@ import { hasJournalOf } from "../../hosts/storage/data-folder.ts";
 import { probe } from "../../hosts/transport/tcp/endpoint.ts";
 
 /** A node must answer within this many ms. */
-const probeTimeout = 2000;
+const probeTimeout = 5000;
 
 /**
  * Returns the configuration that this machine's journals have, or else the running nodes. Without either, the file means what

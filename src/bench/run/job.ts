@@ -1,5 +1,5 @@
 /** Defines one run of an experiment, and how its progress, its result or its failure is reported. */
-import { pluginFrames } from "../../sdk/core/thrown.ts";
+import { outOfMemory, pluginFrames } from "../../sdk/core/thrown.ts";
 import type { Quorums } from "../../cluster/faults/quorums.ts";
 import { replayOf } from "../plan/replay.ts";
 import type { RunResult } from "../result/result.ts";
@@ -33,7 +33,8 @@ export class RunFailure extends Error {
   readonly replay: string;
 
   constructor(plan: Plan, run: PlannedRun, cause: unknown) {
-    super(`${run.protocol.name}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    const message = outOfMemory(cause) ?? (cause instanceof Error ? cause.message : String(cause));
+    super(`${run.protocol.name}: ${message}`, { cause });
     this.replay = replayOf(plan, run);
   }
 
@@ -44,6 +45,7 @@ export class RunFailure extends Error {
 
   /** Returns the stack frames from the thread that failed, not from the one that passed the error on. */
   #frames(): string[] {
+    if (outOfMemory(this.cause) !== null) return [];
     let origin = this.cause;
     while (origin instanceof Error && origin.cause !== undefined) origin = origin.cause;
     const stack = origin instanceof Error ? (origin.stack ?? "") : "";

@@ -19,3 +19,11 @@ export const thrown = (error: unknown): string => {
   const location = /([^/\\(\s?]+)(?:\?\S*)?(:\d+):\d+\)?$/.exec(pluginFrames(error.stack ?? "")[0] ?? "");
   return `${error.name}: ${error.message}${location === null ? "" : ` (${location[1]}${location[2]})`}`;
 };
+
+/** Returns a message with a remedy if the error or one of its causes says that a thread's heap was full, and otherwise null. */
+export const outOfMemory = (error: unknown): string | null => {
+  if (!(error instanceof Error)) return null;
+  return "code" in error && error.code === "ERR_WORKER_OUT_OF_MEMORY"
+    ? "out of memory; use a shorter --duration, fewer clients, or a larger heap with NODE_OPTIONS=--max-old-space-size=MIB"
+    : outOfMemory(error.cause);
+};
