@@ -1,7 +1,8 @@
 /** A cluster keeps the values that a release has misread from its file. */
-import { spawnSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { readCluster } from "../../src/bench/plan/cluster-file.ts";
 import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
@@ -39,7 +40,9 @@ test.runIf(isLong)("a client without the journals reads all keys", async () => {
   const service = await Service.start(["--cluster", "cluster.yaml", "--id", "all"], folder);
   onTestFinished(() => service.stop());
   const keys = ["00100", "00300", "00600", "300", "600"];
-  const input = Buffer.from(`\ufeff# all keys\r\n${keys.map((key) => `GET ${key}\r\n`).join("")}`, "utf16le");
-  const { status, stdout } = spawnSync(process.execPath, [launcher, "client", "--cluster", saved(text)], { input });
-  expect([status, String(stdout)]).toEqual([0, keys.map((key) => `GET ${key} ${key}\n`).join("")]);
+  const input = Buffer.from(`\ufeff# all keys\r\n${keys.map((key) => `GET ${key}\r\n`).join("")}STOP\r\n`, "utf16le");
+  const client = promisify(execFile)(process.execPath, [launcher, "client", "--cluster", saved(text)]);
+  // The pipe stays open, so STOP must end the client.
+  client.child.stdin.write(input);
+  expect((await client).stdout).toBe(`${keys.map((key) => `GET ${key} ${key}\n`).join("")}STOP\n`);
 });

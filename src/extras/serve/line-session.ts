@@ -1,11 +1,11 @@
 /** Connects `paxbench client` to a running cluster, and replies to each line of its input. */
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { Readable, type Writable } from "node:stream";
+import type { Readable, Writable } from "node:stream";
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { Protocol } from "../../sdk/core/protocol.ts";
 import { excerpt } from "../../sdk/core/spelling.ts";
-import { decoded } from "../../sdk/text/encoding.ts";
+import { decoding } from "../../sdk/text/encoding.ts";
 import type { ClusterConfig } from "../../hosts/runtime/processes/config.ts";
 import { Links } from "./gateway/links.ts";
 import { Store } from "./gateway/store.ts";
@@ -30,13 +30,12 @@ export const runLines = async (
   terminal: Terminal,
 ): Promise<void> => {
   const links = new Links(config);
-  const input = Readable.from(decoded(terminal.input));
   try {
     const store = new Store(links, { protocol, timeout });
     if (!(await links.untilResponsive(links.replicas, reachTimeout)))
       throw new UsageError(`no node is reached: ${links.unreached(links.replicas)}`);
     let number = 0;
-    for await (const line of createInterface({ input, crlfDelay: Infinity })) {
+    for await (const line of createInterface({ input: terminal.input.pipe(decoding()), crlfDelay: Infinity })) {
       number++;
       let verb;
       try {
@@ -57,8 +56,6 @@ export const runLines = async (
     }
   } finally {
     links.close();
-    // The decoder may be waiting for input, and then fails when that is closed.
-    input.on("error", () => {});
     terminal.input.destroy();
   }
 };

@@ -1,5 +1,6 @@
 /** Detects a file's encoding and decodes its bytes. */
 import { isAscii, isUtf8 } from "node:buffer";
+import { Transform } from "node:stream";
 import { UsageError } from "../core/errors.ts";
 import { excerpt } from "../core/spelling.ts";
 import { notice } from "./notices.ts";
@@ -37,23 +38,26 @@ const byteOrderOf = (start: string): "utf-16le" | "utf-16be" | null => {
   return /^(?:\xfe\xff|(?:\0[^\0]){2})/.test(start) ? "utf-16be" : null;
 };
 
-/** Decodes UTF-8 or UTF-16 as it arrives. Invalid bytes become U+FFFD. */
-export async function* decoded(chunks: AsyncIterable<Buffer>): AsyncGenerator<string, void> {
+/** Returns a stream that decodes UTF-8 or UTF-16 as it arrives. Invalid bytes become U+FFFD. */
+export const decoding = (): Transform => {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   let waiting = Buffer.alloc(0);
   const decode = (stream: boolean): string => {
     decoder ??= new TextDecoder(byteOrderOf(waiting.toString("latin1", 0, 4)) ?? "utf-8");
-    return decoder.decode(waiting, { stream });
-  };
-  for await (const chunk of chunks) {
-    waiting = Buffer.concat([waiting, chunk]);
-    // A short line that is typed at a terminal needs its reply now.
-    if (decoder === undefined && waiting.length < 4 && !/^[ -~]+\n/.test(waiting.toString("latin1"))) continue;
-    yield decode(true);
+    const text = decoder.decode(waiting, { stream });
     waiting = Buffer.alloc(0);
-  }
-  yield decode(false);
-}
+    return text;
+  };
+  return new Transform({
+    transform(chunk: Buffer, _, done) {
+      waiting = Buffer.concat([waiting, chunk]);
+      // Four bytes show the encoding, but a shorter line that is typed at a terminal needs its reply now.
+      const isKnown = decoder !== undefined || waiting.length >= 4 || /^[ -~]+\n/.test(waiting.toString("latin1"));
+      done(null, isKnown ? decode(true) : undefined);
+    },
+    flush: (done) => done(null, decode(false)),
+  });
+};
 
 export const lineEnd = /\r\n|\r|\n/;
 
