@@ -73,7 +73,7 @@ export const protocolHost = (
       machine: nodes === "remote" ? null : outcome.machine,
       witnesses: program.witnesses,
       traitors: await traitorsOf(plan, run.protocol, outcome.treasonByGroup),
-      v8Options: v8OptionsOf(plan.harness.tuning, nodes === "processes"),
+      v8Options: v8OptionsOf({ tuning: plan.harness.tuning, untilSteady: plan.untilSteady }, nodes === "processes"),
     };
   },
 });

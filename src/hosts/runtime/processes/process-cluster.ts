@@ -7,9 +7,8 @@ import type { GroupId } from "../../../cluster/group/spec.ts";
 import type { Child } from "../../supervisor/child.ts";
 import { Supervisor } from "../../supervisor/supervisor.ts";
 import type { ClusterListener, Machines } from "../coordinator/cluster.ts";
-import { phase, type Phase } from "../node/phase.ts";
+import { phase } from "../node/phase.ts";
 import type { RunSettings } from "../node/settings.ts";
-import { limitBuffersLikeNodes } from "../tuning/v8.ts";
 import { disksOf, type Disks } from "./disks.ts";
 import { failedIo, refusedToStart, type ClusterConfig } from "./config.ts";
 import { startNode, type Launch } from "./node-process.ts";
@@ -47,13 +46,7 @@ export class ProcessCluster extends RemoteCluster implements Machines {
     return [...this.#supervisor.children.values()].filter((child) => !child.hasEnded).length;
   }
 
-  override enter(entered: Phase): void {
-    if (this.#tuning && entered === phase.start) limitBuffersLikeNodes(true);
-    super.enter(entered);
-  }
-
   override async terminate(): Promise<void> {
-    if (this.#tuning) limitBuffersLikeNodes(false);
     this.#ending = true;
     await super.terminate();
     await this.#supervisor.end();

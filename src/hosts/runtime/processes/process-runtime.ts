@@ -25,7 +25,7 @@ import { Shaping } from "../node/shaping.ts";
 import type { LinkCondition } from "../../../cluster/network/condition.ts";
 import { Alarm } from "../node/alarm.ts";
 import { nodeName } from "../nodes.ts";
-import { tuneCompiler } from "../tuning/v8.ts";
+import { compilesEarly, tuneCompiler } from "../tuning/v8.ts";
 import { addressesOf, coordinatorNode, operatorNode, shapeOf, type ClusterConfig } from "./config.ts";
 import { decodeControl, encodeReport, type NodeReport, type ProcessControl } from "./control.ts";
 import { KeepAlive, silenceLimit } from "./keep-alive.ts";
@@ -324,7 +324,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     if (!this.#attached || !this.#hasRoleForRun) return;
     while (this.#entered < this.#requested) {
       this.#entered = (this.#entered + 1) as Phase;
-      if (this.#entered === phase.start) tuneCompiler(this.#settings!.tuning !== false);
+      if (this.#entered === phase.start) tuneCompiler(compilesEarly(this.#settings!));
       if (this.#entered === phase.stop) tuneCompiler(false);
       this.#meter.enter(this.#entered);
       this.#profile?.enter(this.#entered);

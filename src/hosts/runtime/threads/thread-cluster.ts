@@ -18,7 +18,7 @@ import { phase, type Phase } from "../node/phase.ts";
 import type { ConfChangeRequest } from "../node/members.ts";
 import type { RunSettings } from "../node/settings.ts";
 import type { LinkCondition } from "../../../cluster/network/condition.ts";
-import { tuneCompiler } from "../tuning/v8.ts";
+import { compilesEarly, tuneCompiler } from "../tuning/v8.ts";
 import { createSignals, Signals } from "./signals.ts";
 import { nodeNameIn, threadsOf, workersFor } from "./workers.ts";
 import type { AddressedMessage, NodeReport, ThreadControl, Wiring } from "./thread-runtime.ts";
@@ -31,7 +31,7 @@ export class ThreadCluster implements Cluster {
   readonly #workers: readonly Worker[];
   /** The nodes from this one on are loads. There is only one if the run has a scenario. */
   readonly #firstLoad: number;
-  readonly #tuning: boolean;
+  readonly #compilesEarly: boolean;
   #running: number;
 
   constructor(settings: RunSettings, listener: ClusterListener) {
@@ -50,7 +50,7 @@ export class ThreadCluster implements Cluster {
     this.#signals = new Signals(signals);
     this.#threads = threads;
     this.#firstLoad = layout.nodes;
-    this.#tuning = settings.tuning !== false;
+    this.#compilesEarly = compilesEarly(settings);
     this.#running = nodes;
     this.#workers = workersFor(threads, layout).map((worker, thread) => {
       const hosted = threads.flatMap((its, node) => (its === thread ? [node] : []));
@@ -82,7 +82,7 @@ export class ThreadCluster implements Cluster {
   }
 
   enter(entered: Phase): void {
-    tuneCompiler(this.#tuning && entered > phase.boot && entered < phase.stop);
+    tuneCompiler(this.#compilesEarly && entered > phase.boot && entered < phase.stop);
     this.#signals.enter(entered);
   }
 
