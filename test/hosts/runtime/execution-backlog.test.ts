@@ -12,7 +12,7 @@ test("each reader gets all its records and keys in order, and a silent one holds
   const backlog = new ExecutionBacklog();
   const readers = [0, 1, 2].map(() => {
     const parts: ExecutionChunk[] = [];
-    return { parts, take: (part: unknown) => void parts.push(part as ExecutionChunk) };
+    return { parts, take: (part) => void parts.push({ ...part, words: part.words.slice() }) };
   });
   const wordsOf = ({ parts }: (typeof readers)[number]) => parts.flatMap(({ words }) => [...words]);
   backlog.add(readers[2]!, chunkOf(0, 10));

@@ -20,10 +20,21 @@ interface Queue {
 export class ExecutionBacklog {
   readonly #queues = new Map<Queue["reader"], Queue>();
   #parts = 0;
+  /** These are the buffers of chunks that have been entered. */
+  readonly #spare: ArrayBuffer[] = [];
 
+  /** Keeps a copy of the chunk's words. */
   add(reader: Queue["reader"], chunk: ExecutionChunk): void {
     if (!this.#queues.has(reader)) this.#queues.set(reader, { reader, parts: [], entered: 0 });
-    const parts = partsOf(chunk, partRecords);
+    const { length, byteLength } = chunk.words;
+    const spare = this.#spare.pop();
+    const words = new Uint32Array(
+      spare !== undefined && spare.byteLength >= byteLength ? spare : new ArrayBuffer(byteLength),
+      0,
+      length,
+    );
+    words.set(chunk.words);
+    const parts = partsOf({ ...chunk, words }, partRecords);
     this.#queues.get(reader)!.parts.push(...parts);
     this.#parts += parts.length;
     while (this.#parts > maxParts) this.#enterNext();
@@ -43,5 +54,6 @@ export class ExecutionBacklog {
     this.#parts--;
     next!.entered += part.words.length;
     next!.reader.take(part);
+    if (next!.parts[0]?.words.buffer !== part.words.buffer) this.#spare.push(part.words.buffer);
   }
 }

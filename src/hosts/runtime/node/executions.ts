@@ -145,8 +145,10 @@ export class ExecutionReader {
     this.#replica = replica;
   }
 
+  /** The caller may overwrite a chunk's words afterwards. */
   take(chunk: ExecutionChunk | Executed): void {
-    this.#held.push(chunk);
+    if ("words" in chunk && this.#held.length === 0) return this.#enter(chunk);
+    this.#held.push("words" in chunk ? { ...chunk, words: chunk.words.slice() } : chunk);
     this.release();
   }
 

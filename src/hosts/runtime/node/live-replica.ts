@@ -325,10 +325,10 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
   }
 
   opened(machine: StateMachine, tenure: Tenure | null): ShardReporter {
-    const shard = new ShardReporter(machine, tenure, this.#work, (report, transfer) => {
+    const shard = new ShardReporter(machine, tenure, this.#work, (report) => {
       if (report.type !== "executed") this.#reportedAt = -1;
       if (report.type === "released") this.#shards.delete(report.tenure.range);
-      this.#report(report, transfer);
+      this.#report(report);
     });
     this.#shards.get(tenure?.range ?? 0)?.flush();
     this.#shards.set(tenure?.range ?? 0, shard);
@@ -377,8 +377,8 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
     }
   }
 
-  #report(report: GroupReport, transfer?: readonly ArrayBuffer[]): void {
-    this.#runtime.report(this.group === 0 ? report : { ...report, group: this.group }, transfer);
+  #report(report: GroupReport): void {
+    this.#runtime.report(this.group === 0 ? report : { ...report, group: this.group });
   }
 
   #reportDrops(from: NodeId): void {

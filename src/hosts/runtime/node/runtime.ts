@@ -31,7 +31,7 @@ export interface NodeRuntime {
   isCut?(node: number): boolean;
   /** Returns the queue of frames to a node. `site` is that of the client that sends or receives them. */
   frames(to: number, site?: number): FrameQueue;
-  report(report: Report, transfer?: readonly ArrayBuffer[]): void;
+  report(report: Report): void;
   /** Publishes the number of requests answered so far, for the progress line. */
   progressed(completed: number): void;
 }

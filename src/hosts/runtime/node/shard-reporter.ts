@@ -9,7 +9,7 @@ import { maxClients } from "../client-numbers.ts";
 import { ExecutionLog } from "./executions.ts";
 import type { ShardReport } from "./reports.ts";
 
-type Report = (report: ShardReport, transfer?: readonly ArrayBuffer[]) => void;
+type Report = (report: ShardReport) => void;
 
 export class ShardReporter implements RangeObserver {
   readonly #machine: StateMachine;
@@ -87,7 +87,7 @@ export class ShardReporter implements RangeObserver {
 
   #newLog(): ExecutionLog {
     return new ExecutionLog(
-      (chunk) => this.#report({ type: "executed", chunk, ...this.#tenure }, [chunk.words.buffer]),
+      (chunk) => this.#report({ type: "executed", chunk, ...this.#tenure }),
       (writer, key) => this.#machine.writeKey(writer, key),
     );
   }

@@ -38,12 +38,30 @@ export type NodeReport =
   /** The node cannot take part in the run. */
   | { readonly type: "declined"; readonly reason: string };
 
-export const encodeReport = (report: NodeReport): Uint8Array => serialize(report);
+/** The words of executions travel as bytes, for which Node allocates no aligned copy. */
+export const encodeReport = (report: NodeReport): Uint8Array =>
+  serialize(
+    report.type === "executed" ? { ...report, chunk: { ...report.chunk, words: bytesOf(report.chunk.words) } } : report,
+  );
 
-/** Throws a `DecodeError`. */
+const bytesOf = (view: ArrayBufferView): Uint8Array => new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
+
+let aligned = new Uint8Array(0);
+
+/** The report refers to none of the bytes, but the next call overwrites the words of executions. Throws a `DecodeError`. */
 export const decodeReport = (bytes: Uint8Array): NodeReport => {
   try {
-    return deserialize(bytes) as NodeReport;
+    const report = deserialize(bytes) as NodeReport;
+    if (report.type !== "executed") return deserialize(new Uint8Array(bytes)) as NodeReport;
+    const { words, newNumbers, newKeys } = report.chunk;
+    if (words.byteLength > aligned.length) aligned = new Uint8Array(words.byteLength);
+    aligned.set(bytesOf(words));
+    const chunk = {
+      words: new Uint32Array(aligned.buffer, 0, words.byteLength / 4),
+      newNumbers: newNumbers.slice(),
+      newKeys: newKeys.slice(),
+    };
+    return { ...report, chunk };
   } catch {
     throw new DecodeError("a report that cannot be read");
   }

@@ -162,6 +162,9 @@ export class RemoteCluster implements Cluster, EndpointListener {
     if (this.phase > phase.boot) this.#send(node, { type: "enter", phase: this.phase });
   }
 
+  /** New buffers for all reports would make V8 mark the whole heap every few seconds. */
+  readonly copiesFrames = true;
+
   received(node: number, bytes: Uint8Array, start: number, end: number): void {
     const report = decodeReport(bytes.subarray(start, end));
     this.#keepAlive?.heard(node);

@@ -116,9 +116,12 @@ export class ThreadRuntime implements NodeRuntime {
     return this.#shaping?.frames(to, site) ?? this.#direct(to);
   }
 
-  /** The report is sent at once, although the thread does not return to its event loop. */
-  report(report: Report, transfer: readonly ArrayBuffer[] = []): void {
-    parentPort!.postMessage({ node: this.node, report } satisfies NodeReport, transfer);
+  /**
+   * The report is sent at once, although the thread does not return to its event loop. No buffer is transferred, because V8
+   * would from then on check each typed array of the thread for that.
+   */
+  report(report: Report): void {
+    parentPort!.postMessage({ node: this.node, report } satisfies NodeReport, []);
   }
 
   progressed(completed: number): void {

@@ -18,6 +18,8 @@ const closeTimeout = 2000;
 export interface ConnectionListener {
   /** If this throws a `DecodeError`, the connection is closed. */
   received: FrameHandler;
+  /** If this is true, the bytes of a frame may be overwritten once `received` has returned. */
+  readonly copiesFrames?: boolean | undefined;
   /** This is called once. `reason` is null after an orderly close. */
   closed(reason: string | null): void;
 }
@@ -110,6 +112,8 @@ export class Connection implements ByteSink {
   #take(chunk: Uint8Array): void {
     try {
       this.#splitter.push(chunk, this.#handle);
+      if (this.#listener.copiesFrames === true && !this.#splitter.incomplete && this.#socket instanceof PlainSocket)
+        this.#socket.rewind();
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       this.close(error.message);

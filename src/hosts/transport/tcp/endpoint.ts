@@ -46,6 +46,8 @@ export interface EndpointListener {
   linked(node: number, up: boolean): void;
   /** If this throws a `DecodeError`, the connection is closed. */
   received(node: number, bytes: Uint8Array, start: number, end: number): void;
+  /** See `ConnectionListener`. */
+  readonly copiesFrames?: boolean;
   /** Dialing `node` at this address has failed, and will be retried. */
   missed(node: number, address: Address, reason: string): void;
   /** Takes one line about a connection that was refused, or closed because of an error. */
@@ -286,6 +288,7 @@ export class Endpoint {
         }
         redial?.();
       },
+      copiesFrames: this.#listener.copiesFrames,
     };
     connection.welcome(listener);
     this.#listener.linked(node, true);

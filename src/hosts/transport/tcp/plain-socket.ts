@@ -17,8 +17,11 @@ interface WithHandle {
 const [bufferBytes, minRead] = [2 ** 18, 2 ** 14];
 
 export class PlainSocket extends Socket {
+  /** Lets later reads overwrite all that was read so far. */
+  readonly rewind: () => void;
+
   /**
-   * The system reads into memory that is never reused, so nothing has to be copied. A buffer lives as long as the node keeps
+   * The system reads into memory that only `rewind` reuses, so nothing has to be copied. A buffer lives as long as the node keeps
    * any command or message from it. Each socket has its own, or the commands that a replica keeps would pin the clients' bytes
    * between them.
    */
@@ -34,6 +37,7 @@ export class PlainSocket extends Socket {
       },
     };
     super({ handle, onread } as SocketConstructorOpts);
+    this.rewind = () => void (free = new Uint8Array(free.buffer));
   }
 
   /**
