@@ -35,7 +35,7 @@ export class LinearizableReads {
   #answers = 0;
   /** These two are indexed by client. */
   #open = new Float64Array(0);
-  readonly #further = new Map<number, Float64Array>();
+  readonly #further: Float64Array[] = [];
 
   constructor(found: (read: StaleRead) => void) {
     this.#found = found;
@@ -61,7 +61,7 @@ export class LinearizableReads {
     const keys = open[row + countAt]!;
     if (keys === 0 && "entries" in result) this.#onScanAnswer(client, result, versions, answers);
     for (let i = 0; i < keys && i < versions.length; i++) {
-      const words = i === 0 ? open : this.#further.get(client)!;
+      const words = i === 0 ? open : this.#further[client]!;
       const at = i === 0 ? row + keyAt : (i - 1) * keyWords;
       this.#onVersion(words[at]! | 0, client, versions[i]!, words, at + 1, answers);
     }
@@ -73,9 +73,9 @@ export class LinearizableReads {
     const count = (this.#open[row + countAt] = keys.length);
     if (count > 0) this.#note(keys[0]!, this.#open, row + keyAt);
     if (count < 2) return;
-    let further = this.#further.get(client);
+    let further = this.#further[client];
     if (further === undefined || further.length < (count - 1) * keyWords)
-      this.#further.set(client, (further = new Float64Array((count - 1) * keyWords)));
+      further = this.#further[client] = new Float64Array((count - 1) * keyWords);
     for (let i = 1; i < count; i++) this.#note(keys[i]!, further, (i - 1) * keyWords);
   }
 

@@ -34,8 +34,8 @@ class Source implements OperationSource {
   readonly #client: number;
   readonly #random: Random;
   readonly #settings: Settings;
-  /** The number and the value of each key that this client has written. */
-  readonly #lastWritten = new Map<number, Uint8Array>();
+  /** The value that this client has last written to each key, by its number. */
+  readonly #lastWritten: Uint8Array[] = [];
 
   constructor({ client, random }: ClientEnv, settings: Settings) {
     this.#client = client;
@@ -71,8 +71,8 @@ class Source implements OperationSource {
     const value = this.#valueOf(sequence, letter);
     if (kind === 2) return { type: "append", key, value };
     if (kind === 3) return { type: "cas", key, expected: null, value };
-    if (kind === 4) return { type: "cas", key, expected: this.#lastWritten.get(number) ?? null, value };
-    this.#lastWritten.set(number, value);
+    if (kind === 4) return { type: "cas", key, expected: this.#lastWritten[number] ?? null, value };
+    this.#lastWritten[number] = value;
     return { type: kind === 1 ? "swap" : "put", key, value };
   }
 

@@ -5,7 +5,7 @@
 import { sameBytes } from "./bytes.ts";
 import { isOperation, type KeyOperation, type Operation } from "./operation.ts";
 import { mixBits } from "./random.ts";
-import type { Workload } from "./workload.ts";
+import type { Draw, OperationSource, Workload } from "./workload.ts";
 
 /** Says what a key probably holds, and what it held before. Null means that it is absent, or that its value is unknown. */
 interface Guess {
@@ -50,20 +50,28 @@ export const competing = <W extends Pick<Workload, "create" | "competes">>(workl
     return operations.every((each, i) => each === operation.operations[i]) ? operation : { ...operation, operations };
   };
 
-  const create: Workload["create"] = (env, options) => {
-    const source = workload.create(env, options);
-    return {
-      next(sequence, slot) {
-        const draw = source.next(sequence, slot);
-        // The client reports an invalid draw.
-        if (!isOperation(draw?.operation)) return draw;
-        const operation = aimed(draw.operation);
-        return operation === draw.operation ? draw : { ...draw, operation };
-      },
-    };
-  };
+  const create: Workload["create"] = (env, options) => new AimedSource(workload.create(env, options), aimed);
   return { ...workload, competes: false, create };
 };
+
+/** This is a class, because a closure for each client would take three objects. */
+class AimedSource implements OperationSource {
+  readonly #source: OperationSource;
+  readonly #aimed: (operation: Operation) => Operation;
+
+  constructor(source: OperationSource, aimed: (operation: Operation) => Operation) {
+    this.#source = source;
+    this.#aimed = aimed;
+  }
+
+  next(sequence: number, slot?: number): Draw {
+    const draw = this.#source.next(sequence, slot);
+    // The client reports an invalid draw.
+    if (!isOperation(draw?.operation)) return draw;
+    const operation = this.#aimed(draw.operation);
+    return operation === draw.operation ? draw : { ...draw, operation };
+  }
+}
 
 const valueAfter = (operation: KeyOperation, before: Uint8Array | null): Uint8Array | null => {
   if (!("value" in operation)) return null;
