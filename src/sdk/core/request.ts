@@ -96,8 +96,9 @@ const writePlain = (writer: Writer, requests: readonly Request[], first: number,
     if ((type !== "get" && type !== "put") || (multicast ?? exclusive ?? failedOver) === true) break;
     const { key } = operation;
     const value = type === "put" ? operation.value : null;
-    const length = value === null ? 0 : value.length;
-    if (key.length >= 128 || start + key.length + length > room) break;
+    const length = type === "put" ? value!.length : 0;
+    // A key or a value of the wrong type may have no length, and then fails this test too.
+    if (!(key.length < 128 && start + key.length + length <= room)) break;
     if (Math.max(client, Math.abs(sequence), read?.minPosition ?? 0) >= 2 ** 30) break;
     let at = putUint(bytes, putUint(bytes, start, client), Math.abs(sequence));
     if (read !== undefined) {

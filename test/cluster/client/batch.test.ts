@@ -73,6 +73,18 @@ test.each(seeds)(
   },
 );
 
+const encode = (operation) => {
+  const writer = new Writer();
+  writeRequests(writer, [{ client: 0, sequence: 0, operation }], 0);
+  return writer.copy();
+};
+
+test("an operation with wrong types is not encoded as another one", () => {
+  expect(() => encode({ type: "put", key: "a", value: null })).toThrow(TypeError);
+  expect(() => encode({ type: "put", key: "a", value: 7 })).toThrow(RangeError);
+  expect(encode({ type: "get", key: 7 })).toEqual(encode({ type: "get", key: "7" }));
+});
+
 const workload = {
   options: {},
   create: ({ random }) => ({
