@@ -13,6 +13,8 @@ export const obstacleOf = (plan: Plan): string | null => {
   if (historyOf(plan) === true) return "a whole history";
   if (plan.transactions !== undefined) return "transactions";
   if (plan.readBy !== "log") return `--read-by ${plan.readBy}`;
+  const reader = plan.protocols.find(({ readBy = "log" }) => readBy !== "log");
+  if (reader !== undefined) return `the reads of ${reader.name}, which bypass the log`;
   // Each generator would measure its own stalls, and have the bandwidth to itself.
   if (plan.scenario !== null) return "a scenario";
   return plan.topology?.mbps === undefined ? null : "limited bandwidth";

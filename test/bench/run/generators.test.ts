@@ -39,6 +39,7 @@ test.each([
   [64, { transport: "sim" }],
   [64, { history: true }],
   [64, { "read-by": "index" }],
+  [64, { protocol: ["raft,craq"], workload: "ycsb" }],
   [64, { set: ["generators=1"] }],
 ])("%d cores and %j get one generator without a pilot run", async (cores, flags) => {
   const pilots = pilotsWith(3);
