@@ -166,9 +166,16 @@ export class RecordedHistory {
    */
   resolve(key: string, writes: readonly EarlierWrite[], value: Uint8Array | null): void {
     this.#prepend({ type: "get", key }, { ok: true, value: value?.slice() ?? null });
-    const shift = (this.#earliest -= 1 + Math.max(...writes.map(({ returned }) => returned)));
+    const events = writes.flatMap(({ called, returned }) => [called, returned]).sort((a, b) => b - a);
+    const moves = new Map(events.map((event) => [event, --this.#earliest]));
     for (const { called, returned, ...write } of writes)
-      this.precede({ ...write, called: called + shift, calledAt: 0, returned: returned + shift, returnedAt: 0 });
+      this.precede({
+        ...write,
+        called: moves.get(called)!,
+        calledAt: 0,
+        returned: moves.get(returned)!,
+        returnedAt: 0,
+      });
   }
 
   #endPending(client: number): void {

@@ -20,13 +20,29 @@ const bucketOf = (key: string): number => {
   return (key.charCodeAt(length - 1) + 17 * key.charCodeAt(length - 2) + 289 * key.charCodeAt(length - 3)) % buckets;
 };
 
-/** This plain data has what one load generator knows of its last writes. */
+/** The load generators of one machine use this to put their writes into one order. */
+export interface Pool {
+  /** Reads a clock that all of them share. */
+  time(): Micros;
+  numberOf(index: number): number;
+}
+
+/** In a pool, events are numbered by the time. Their order within a µs is arbitrary, but no round trip is that short. */
+const eventsPerMicro = 64;
+
+/** This is what one generator knows of a key; see `FollowedKey`. */
+interface KnownWrites {
+  readonly writes: readonly EarlierWrite[];
+  readonly droppedAt: number;
+  readonly overwrittenAt: number;
+}
+
+/** This plain data has what one generator knows of its last writes; see `LastWrites`. */
 export interface WritesSummary {
-  /** See `LastWrites.of`. */
-  readonly keys: ReadonlyMap<string, readonly EarlierWrite[] | null>;
-  /** Any other key was not written, unless its hash has a bit of `mask`, or its bucket is 0 in `watched`. */
+  readonly keys: ReadonlyMap<string, KnownWrites>;
   readonly mask: number;
   readonly watched: Int32Array;
+  readonly tailFrom: number;
   readonly spansKeys: boolean;
 }
 
@@ -83,6 +99,7 @@ export class LastWrites {
   /** This is set by each scan and each transaction. */
   spansKeys = false;
   readonly #clock: { readonly now: Micros };
+  readonly #pool: Pool | undefined;
   readonly #keys = new Map<string, FollowedKey>();
   /** These are the writes of followed keys in each client's open request. */
   readonly #open: (Write | null)[];
@@ -96,9 +113,10 @@ export class LastWrites {
   #mask = 0;
   #events = 0;
 
-  constructor(clients: number, clock: { readonly now: Micros }) {
+  constructor(clients: number, clock: { readonly now: Micros }, pool?: Pool) {
     this.#open = Array.from({ length: clients }, () => null);
     this.#clock = clock;
+    this.#pool = pool;
   }
 
   called(client: number, operation: Operation): void {
@@ -110,7 +128,7 @@ export class LastWrites {
 
   returned(client: number, result: OperationResult): void {
     for (let write = this.#open[client] as Write | null; write !== null && result.ok; write = write.next) {
-      write.returned = ++this.#events;
+      write.returned = this.#nextEvent();
       write.returnedAt = this.#clock.now;
       write.of.add(write);
     }
@@ -118,7 +136,7 @@ export class LastWrites {
 
   /** Skips no further write. `open` has each client's open operation, whose call may have been skipped. */
   beginTail(open: readonly (Operation | undefined)[]): void {
-    this.#tailFrom = this.#events;
+    this.#tailFrom = this.#nextEvent();
     // A flag that each write tests would make V8 discard the optimized code of the clients inside the measured window.
     this.#watchedBeforeTail = this.#watchedBeforeTail.slice();
     this.#watched.fill(2 ** 30 - 1);
@@ -139,46 +157,66 @@ export class LastWrites {
 
   /** Returns unconditional writes of the key alone that allow the same final values as the load, or null if they are unknown. */
   of(key: string): EarlierWrite[] | null {
-    const parts = [this.#ownOf(key), ...this.#others.map((summary) => writesIn(summary, key))];
-    if (!parts.every((part) => part !== null)) return null;
-    const writes = parts.flat();
-    if (parts.some((part) => part.length === writes.length)) return writes;
-    // Generators share no clock, so their writes count as concurrent. Appends would then have too many orders to search.
-    if (writes.some(({ operation: { type } }) => type !== "put" && type !== "delete")) return null;
-    return writes.map((write) => ({ ...write, called: 0, calledAt: 0, returned: 1, returnedAt: 0 }));
+    const own = this.#summaryWith(new Map([[key, this.#ownOf(key)]]));
+    const parts = [own, ...this.#others].map((summary) => writesIn(summary, key));
+    const overwrittenAt = Math.max(...parts.map((part) => part.overwrittenAt));
+    if (parts.some(({ droppedAt }) => overwrittenAt <= droppedAt)) return null;
+    return parts.flatMap(({ writes }) => writes).filter(({ returned }) => returned >= overwrittenAt);
   }
 
+  /** Its times are those of the pool's clock. */
   summary(): WritesSummary {
-    const keys = new Map<string, EarlierWrite[] | null>();
+    const keys = new Map<string, KnownWrites>();
+    const origin = this.#origin();
     let room = maxSummaryBytes;
     for (const key of this.keys) {
-      const writes = this.#ownOf(key)?.map(({ client, operation, called, returned }) => ({
-        client,
-        operation,
-        called,
-        calledAt: 0,
-        returned,
-        returnedAt: 0,
-      }));
-      const bytes = writes?.reduce((sum, { operation }) => sum + lengthOf(operation) + writeOverhead, 0) ?? Infinity;
-      keys.set(key, bytes <= room ? writes! : null);
+      const own = shifted(this.#ownOf(key), origin);
+      const bytes = own.writes.reduce((sum, { operation }) => sum + lengthOf(operation) + writeOverhead, 0);
+      keys.set(key, bytes <= room ? own : { ...own, writes: [], droppedAt: this.#events });
       if (bytes <= room) room -= bytes;
     }
-    return { keys, mask: this.#mask, watched: this.#watchedBeforeTail, spansKeys: this.spansKeys };
+    return this.#summaryWith(keys);
   }
 
   /** Includes the writes of another generator, which has no request open. */
   add(summary: WritesSummary): void {
-    this.#others.push(summary);
+    const origin = this.#origin();
+    const keys = new Map(Array.from(summary.keys, ([key, known]) => [key, shifted(known, -origin)]));
+    this.#others.push({ ...summary, keys });
     this.spansKeys ||= summary.spansKeys;
   }
 
-  #ownOf(key: string): EarlierWrite[] | null {
+  #summaryWith(keys: WritesSummary["keys"]): WritesSummary {
+    return {
+      keys,
+      mask: this.#mask,
+      watched: this.#watchedBeforeTail,
+      tailFrom: this.#tailFrom,
+      spansKeys: this.spansKeys,
+    };
+  }
+
+  #ownOf(key: string): KnownWrites {
     const { writes, first, droppedAt, overwrittenAt } = this.#keys.get(key) ?? new FollowedKey();
-    if (!this.#follows(key) || overwrittenAt <= droppedAt) return null;
-    if (this.#watchedBeforeTail[bucketOf(key)] === 0 && (this.#tailFrom < 0 || overwrittenAt <= this.#tailFrom))
-      return null;
-    return writes.slice(first).map((write) => ({ ...write, operation: effectOn(key, write.operation) }));
+    const plain = writes.slice(first).map(({ client, operation, called, calledAt, returned, returnedAt }) => ({
+      client: this.#pool?.numberOf(client) ?? client,
+      operation: effectOn(key, operation),
+      called,
+      calledAt,
+      returned,
+      returnedAt,
+    }));
+    return { writes: plain, droppedAt, overwrittenAt };
+  }
+
+  /** Returns about when this generator's clock began, on that of the pool. No verdict depends on it. */
+  #origin(): Micros {
+    return this.#pool!.time() - this.#clock.now;
+  }
+
+  #nextEvent(): number {
+    if (this.#pool === undefined) return ++this.#events;
+    return (this.#events = Math.max(this.#events + 1, this.#pool.time() * eventsPerMicro));
   }
 
   #follows(key: string): boolean {
@@ -201,7 +239,7 @@ export class LastWrites {
       if (write.of === of) return void (write.overwrites ||= overwrites);
     const write = { client, operation, called: 0, calledAt: 0, returned: 0, returnedAt: 0, of, overwrites, next };
     // V8 must not take these fields for constants, because `beginTail` changes them.
-    write.called = ++this.#events;
+    write.called = this.#nextEvent();
     write.calledAt = this.#clock.now;
     this.#open[client] = write;
   }
@@ -217,18 +255,31 @@ export class LastWrites {
   }
 }
 
-const writesIn = ({ keys, mask, watched }: WritesSummary, key: string): readonly EarlierWrite[] | null => {
-  const writes = keys.get(key);
-  if (writes !== undefined) return writes;
-  return (hashText(key) & mask) === 0 && watched[bucketOf(key)] !== 0 ? [] : null;
+/** Writes that the generator has skipped, or has not followed, count as dropped. */
+const writesIn = ({ keys, mask, watched, tailFrom }: WritesSummary, key: string): KnownWrites => {
+  const known: KnownWrites = keys.get(key) ?? new FollowedKey();
+  if ((hashText(key) & mask) !== 0) return { ...known, droppedAt: Infinity };
+  if (watched[bucketOf(key)] !== 0) return known;
+  return { ...known, droppedAt: tailFrom < 0 ? Infinity : Math.max(known.droppedAt, tailFrom) };
 };
 
-/** Returns what an operation that has succeeded did to one key. */
+const shifted = (known: KnownWrites, by: Micros): KnownWrites => ({
+  ...known,
+  writes: known.writes.map((write) => ({
+    ...write,
+    calledAt: Math.max(0, write.calledAt + by),
+    returnedAt: Math.max(0, write.returnedAt + by),
+  })),
+});
+
+/** Returns what an operation that has succeeded did to one key, as plain data even if the workload's objects are not. */
 const effectOn = (key: string, operation: Operation): Operation => {
   const operations = (operation.type === "txn" ? operation.operations : [operation as KeyOperation])
     .filter((each) => each.key === key && each.type !== "get")
     .map((each): KeyOperation =>
-      each.type === "cas" || each.type === "swap" ? { type: "put", key, value: each.value } : each,
+      each.type === "get" || each.type === "delete"
+        ? { type: each.type, key }
+        : { type: each.type === "append" ? "append" : "put", key, value: each.value },
     );
   return operations.length === 1 ? operations[0]! : { type: "txn", operations };
 };

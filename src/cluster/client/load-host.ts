@@ -52,6 +52,8 @@ export interface LoadPlan extends Pick<
   /** This generator's number, and how many there are. By default it is the only one. */
   readonly generator?: number;
   readonly generators?: number;
+  /** Several generators need this for a final sample; see `Pool.time`. */
+  readonly sharedTime?: (() => Micros) | undefined;
   /** On a cluster that also serves others, these keep the run's client numbers and keys apart from theirs. */
   readonly firstClient?: number | undefined;
   readonly keyPrefix?: string | undefined;

@@ -118,7 +118,8 @@ export class Load implements ClientOwner, BatchHost, OpenLoopHost {
     this.starts = starts;
     this.capacity = transactions === null ? sessions : indexesWithTransactions(sessions);
     this.#sites = new Uint16Array(this.capacity).map((_, index) => sites[this.numberOf(index) % sites.length]!);
-    this.#lastWrites = plan.sample === undefined ? null : new LastWrites(this.capacity, host);
+    const pool = plan.sharedTime && { time: plan.sharedTime, numberOf: (index: number) => this.numberOf(index) };
+    this.#lastWrites = plan.sample === undefined ? null : new LastWrites(this.capacity, host, pool);
     const isPlain = (directory ?? transactions ?? groups[0]!.learner ?? this.#backoff ?? plan.commands) === undefined;
     this.#batch = isPlain && host.sendAll !== undefined ? new ClientBatch(this, plan.recorder!) : null;
     if (openLoop === null) for (const index of own.keys()) this.#clientAt(index);

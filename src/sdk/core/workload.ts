@@ -87,7 +87,7 @@ export interface Workload<O = object> {
   readonly model?: "list-append" | "rw-register";
   /**
    * If this is true, the load generator chooses what each `cas` expects, unless that is an absent key. It takes the latest value
-   * that any client has sent for the key, or the one before it, so that many succeed and some compete for one value.
+   * that any of its clients has sent for the key, or the one before it, so that many succeed and some compete for one value.
    */
   readonly competes?: boolean;
   /** If this is true, some clients keep asking their first replica after a timeout. That finds bugs, but distorts a failover's figures. */

@@ -30,6 +30,7 @@ import {
   type Reply,
 } from "../../../sdk/core/replies.ts";
 import type { RequestSender } from "./request-sender.ts";
+import { machineTime } from "./clock.ts";
 import { membersAtFirst } from "./members.ts";
 import { Meter } from "./meter.ts";
 import { phase, type Phase } from "./phase.ts";
@@ -53,7 +54,7 @@ export class ClientsHost implements NodeRole, LoadHost {
   readonly #load: Load;
   readonly #history: RecordedHistory | undefined;
   readonly #sample: RecordedHistory | undefined;
-  /** The first load makes the final sample alone, so that it has one clock. It waits for the last writes of the others. */
+  /** The first load makes the final sample alone. It waits for the last writes of the others. */
   readonly #handsOver: boolean;
   #samples: boolean;
   #awaitedLoads: number;
@@ -135,6 +136,7 @@ export class ClientsHost implements NodeRole, LoadHost {
         nearest: (site) => nearestTo(site, settings),
         generator,
         generators: loads,
+        sharedTime: loads > 1 ? machineTime : undefined,
         probes: learners.length > 0,
         slowestByte: slowestByteOf(settings.topology),
         history: this.#history,

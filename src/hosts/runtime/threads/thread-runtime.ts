@@ -161,6 +161,7 @@ export class ThreadRuntime implements NodeRuntime {
       case "healthy":
         return this.#role.onHealth?.(message.healthy);
       case "handover":
+        this.now = this.#clock.now;
         return this.#role.onHandover?.(message.lastWrites);
       case "members":
         if (this.#paused) return; // The operator will try another replica.
