@@ -64,5 +64,5 @@ test("a node must write something in a whole run", () => {
 test("a wiped node has no files", () => {
   const { node } = started(initOk);
   node.wipe();
-  expect(node.hasFiles).toBe(false);
+  expect(node.files).toEqual([]);
 });

@@ -16,15 +16,15 @@ export interface Turn {
 
 export class Turns {
   readonly #env: GatewayEnv;
-  readonly #patience: number;
+  readonly #timeout: number;
   /** The running and the waiting transactions of each lock. */
   readonly #queues = new Map<string, Turn[]>();
   readonly #silent = new Set<RangeId>();
 
-  /** A range is silent once a call to it has taken `patience` ms, and until it answers one. */
-  constructor(env: GatewayEnv, patience: number) {
+  /** A range is silent once a call to it has taken `timeout` ms, and until it answers one. */
+  constructor(env: GatewayEnv, timeout: number) {
     this.#env = env;
-    this.#patience = patience;
+    this.#timeout = timeout;
   }
 
   /** Runs `work` after the earlier transactions that conflict with it. Resolves to null if they have not ended by `deadline`. */
@@ -59,7 +59,7 @@ export class Turns {
 
   /** Watches a call of a running transaction, which resolves to null if it is not answered. */
   async watch<T>(turn: Turn, range: RangeId, call: Promise<T | null>): Promise<T | null> {
-    const cancel = this.#env.after(this.#patience, () => {
+    const cancel = this.#env.after(this.#timeout, () => {
       const affected = this.#silent.has(range) ? [turn] : [...this.#queues.values()].flat();
       // To remove another's lock, a transaction may need a range in which it has no part.
       turn.needs.add(range);
