@@ -31,6 +31,8 @@ test("holds what was added and not deleted, in order, over many blocks", () => {
         if (step % 200 !== 0) continue;
         const [start, limit] = [draw(), random.below(1500)];
         expect(index.from(start, limit)).toEqual(fromNaive(keys, start, limit));
+        for (const end of [draw(), null])
+          expect(index.count(start, end)).toBe([...keys].filter((each) => each >= start && each < (end ?? "~")).length);
       }
       expect(index.from("", Infinity)).toEqual(fromNaive(keys, "", Infinity));
     }),

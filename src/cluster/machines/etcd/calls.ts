@@ -19,7 +19,7 @@ export const noLease = "0";
 export const maxResponseBytes = 64 * mebibyte;
 
 /**
- * From version 2 of calls on, a request may visit this many keys, where each KiB of a key and its value counts as one more. That covers
+ * From version 2 of calls on, a request may visit this many keys, where each KiB of a key or a compared value counts as one more. That covers
  * the largest store, but keeps a transaction of many scans from occupying all replicas for hours, and again at each replay.
  */
 export const maxVisits = 4_000_000;

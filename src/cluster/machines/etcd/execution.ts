@@ -55,6 +55,13 @@ export class Execution {
 
   /** Throws a `Failure`. */
   run(operation: Operation): OperationResponse {
+    // Reaching the limit by scanning would occupy each replica for seconds.
+    if (operation.type === "txn" && this.#store.visitsOf(operation) > this.#visitsLeft)
+      throw new Failure("tooManyVisits");
+    return this.#run(operation);
+  }
+
+  #run(operation: Operation): OperationResponse {
     switch (operation.type) {
       case "range":
         return this.#range(operation);
@@ -68,7 +75,7 @@ export class Execution {
       }
       case "txn": {
         const succeeded = operation.compare.every((each) => this.#holds(each));
-        const responses = (succeeded ? operation.success : operation.failure).map((each) => this.run(each));
+        const responses = (succeeded ? operation.success : operation.failure).map((each) => this.#run(each));
         return { type: "txn", revision: this.#latest, succeeded, responses };
       }
     }
@@ -95,6 +102,7 @@ export class Execution {
       ({ modified, created }) =>
         isBetween(modified, minModified, maxModified) && isBetween(created, minCreated, maxCreated),
     );
+    if (target === "value") this.#visitValues(passed, Infinity);
     if (target !== "key") passed.sort((a, b) => (order === "descend" ? -1 : 1) * orderOf(a[target], b[target]));
     else if (order === "descend") passed.reverse();
     const found = passed
@@ -129,6 +137,7 @@ export class Execution {
   #holds(compare: Compare): boolean {
     const [target, result] = [compareTargets[compare.target]!, compareResults[compare.result]!];
     const found = [...this.#store.within(compare, this.#before, this.#visit)];
+    if (target === "value") this.#visitValues(found, compare.value.length);
     if (found.length === 0 && target === "value") return false;
     return (found.length === 0 ? [deletionOf("", 0)] : found).every((each) => {
       const order =
@@ -137,10 +146,17 @@ export class Execution {
     });
   }
 
-  readonly #visit = (bytes: number): void => {
-    this.#visitsLeft -= 1 + Math.floor(bytes / 1024);
+  readonly #visit = (keyBytes: number): void => this.#spend(1 + Math.floor(keyBytes / 1024));
+
+  /** Counts values of which up to `longest` bytes are compared. */
+  #visitValues(versions: readonly KeyValue[], longest: number): void {
+    for (const { value } of versions) this.#spend(Math.floor(Math.min(value.length, longest) / 1024));
+  }
+
+  #spend(visits: number): void {
+    this.#visitsLeft -= visits;
     if (this.#visitsLeft < 0) throw new Failure("tooManyVisits");
-  };
+  }
 
   #returned(versions: KeyValue[]): KeyValue[] {
     for (const { key, value } of versions) this.responseBytes += bytesAroundKey + key.length + value.length;

@@ -1,7 +1,7 @@
 /** All versions of etcd's keys since the last compaction, by key for reads and by revision for watches. */
 import { list, struct, uint, type Infer } from "../../../sdk/core/codec.ts";
 import { KeyIndex } from "../kv/key-index.ts";
-import { isWithin, keyValue, type KeyValue, type Span } from "./calls.ts";
+import { isWithin, keyValue, type KeyValue, type Operation, type Span } from "./calls.ts";
 
 /** `base` has the versions from before `compacted` that are still readable, and `log` the changes of each later revision. */
 export const storedRevisions = struct({ compacted: uint, base: list(keyValue), log: list(list(keyValue)) });
@@ -73,11 +73,21 @@ export class Revisions {
       for (const key of page) {
         if (!isWithin(span, key)) return;
         const found = this.at(key, revision);
-        visit?.(key.length + (found?.value.length ?? 0));
+        visit?.(key.length);
         if (found !== undefined) yield found;
       }
       if (page.length < pageSize) return;
     }
+  }
+
+  /** Returns how many of the stored keys the operation visits if it takes its longer branches, without visiting them. */
+  visitsOf(operation: Operation): number {
+    const inSpan = ({ key, end }: Span): number => (end === "" ? 1 : this.#index.count(key, end === "\0" ? null : end));
+    if (operation.type !== "txn") return operation.type === "put" ? 0 : inSpan(operation);
+    const inBranch = (branch: readonly Operation[]): number =>
+      branch.reduce((sum, each) => sum + this.visitsOf(each), 0);
+    const { compare, success, failure } = operation;
+    return compare.reduce((sum, each) => sum + inSpan(each), Math.max(inBranch(success), inBranch(failure)));
   }
 
   /** The revision must exist, and must not be compacted. */

@@ -32,7 +32,7 @@ export interface Event {
   readonly previous: KeyValue | undefined;
 }
 
-const sizeOfEvents = (events: readonly Event[]): number =>
+export const sizeOfEvents = (events: readonly Event[]): number =>
   events.reduce((sum, { change, previous }) => sum + sizeOf(change) + (previous?.value.length ?? 0), 0);
 
 /** The reads that one replica answers from its own state, and their answers. */
@@ -110,6 +110,11 @@ export class EtcdState implements Queries {
 
   answer({ name, asked }: Query): Answer {
     return { status: this.status, found: this[name](asked as never) };
+  }
+
+  /** Returns about how many keys the answer has to visit. */
+  visitsOf({ name, asked }: Query): number {
+    return name === "read" ? this.#store.visitsOf(asked) : 0;
   }
 
   // --- Queries ---

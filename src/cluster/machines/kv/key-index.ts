@@ -48,6 +48,16 @@ export class KeyIndex {
     return keys;
   }
 
+  /** Counts the keys that are not below `start`, and below `end` unless that is null. */
+  count(start: string, end: string | null): number {
+    const blocks = this.#blocks;
+    if (blocks.length === 0 || (end !== null && end <= start)) return 0;
+    const [first, last] = [this.#blockOf(start), end === null ? blocks.length : this.#blockOf(end)];
+    let count = (end === null ? 0 : firstNotBelow(blocks[last]!, end)) - firstNotBelow(blocks[first]!, start);
+    for (let at = first; at < last; at++) count += blocks[at]!.length;
+    return count;
+  }
+
   /** Returns the only block that can contain `key`: the last one that does not begin above it, or else the first. */
   #blockOf(key: string): number {
     let low = 0;

@@ -32,7 +32,7 @@ export const serviceOf = (machine: StateMachine): Pick<ServiceState, "revision" 
 };
 
 /** A store that has had no call of etcd's API answers its queries as an empty one. */
-export const etcdOf = (machine: StateMachine): Pick<EtcdState, "status" | "answer"> => {
+export const etcdOf = (machine: StateMachine): Pick<EtcdState, "status" | "answer" | "visitsOf"> => {
   invariant(machine instanceof ServiceMachine, "gateways query only replicas that have the service machine");
   return machine.etcd ?? new EtcdState();
 };

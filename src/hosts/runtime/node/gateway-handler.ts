@@ -128,13 +128,21 @@ export class GatewayHandler {
   endTurn(): void {
     if (this.#waiting.length === 0) return;
     const { now } = this.#runtime;
+    let visited = 0;
+    const hasTimeFor = (machine: StateMachine, question: Waiting): boolean => {
+      const visits = "etcd" in question ? etcdOf(machine).visitsOf(question.etcd) : 0;
+      if (visits > shortScan && visited >= maxVisitsPerTurn) return false;
+      visited += visits;
+      return true;
+    };
     this.#waiting = this.#waiting.filter((question) => {
       const { gateway, id, since } = question;
       const machine = this.#machineOf("etcd" in question ? 0 : (question.range ?? 0));
       const isReady = machine !== undefined && hasReached(machine, question);
       if (!isReady && machine !== undefined && now - since < queryTimeout) return true;
       // Answers may be long, so a gateway that does not read them gets none and asks another replica.
-      const found = isReady && this.#runtime.frames(gateway).length < maxUnsent ? answerOf(machine, question) : null;
+      const hasRoom = isReady && this.#runtime.frames(gateway).length < maxUnsent;
+      const found = hasRoom && hasTimeFor(machine, question) ? answerOf(machine, question) : null;
       this.#send(gateway, { type: "found", id, found });
       if (found !== null && "counts" in question && question.counts) this.#host.handled(now - since);
       return false;
@@ -178,3 +186,5 @@ const answerOf = (machine: StateMachine, question: Question | EtcdQuestion): Fou
 
 /** A gateway gets no further answers while this many bytes wait for it. */
 const maxUnsent = 16 * 2 ** 20;
+/** Once a turn has visited the second number of keys, it declines scans above the first, so that the protocol goes on. */
+const [shortScan, maxVisitsPerTurn] = [500, 250_000];
