@@ -22,6 +22,11 @@ import type { HttpServer } from "./server.ts";
 const probeTimeout = 2000;
 /** Validating a step takes hundreds of times its size. */
 const maxStepBytes = 2 ** 16;
+/** An error message quotes the wrong value, and a very deep one would overflow the stack. */
+const maxStepDepth = 16;
+
+const isDeeperThan = (depth: number, value: unknown): boolean =>
+  value instanceof Object && (depth === 0 || Object.values(value).some((each) => isDeeperThan(depth - 1, each)));
 
 const target = z.union([z.number().int().min(0), z.string()]).meta({
   id: "Replica",
@@ -106,6 +111,7 @@ export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, 
     },
     async (c, { query, body, bytes }) => {
       if (bytes.length > maxStepBytes) throw new Refusal("too-large", `a step has at most ${maxStepBytes} bytes`);
+      if (isDeeperThan(maxStepDepth, body)) throw new Refusal("too-large", `a step has at most ${maxStepDepth} levels`);
       const fault = query.manager ? ofManager! : ofPartition!;
       // `Controls` explains why a valid step is not possible.
       if (!fault.safeParse(body).success) requireOneOf(controls.allowed, body);

@@ -18,7 +18,7 @@ import { createAdaptorServer, getRequestListener, type WebSocketServerLike } fro
 import type { MiddlewareHandler } from "hono";
 import { bodyLimit } from "hono/body-limit";
 import { secureHeaders } from "hono/secure-headers";
-import { WebSocketServer } from "ws";
+import { WebSocketServer, type WebSocket } from "ws";
 import { UsageError } from "../../../sdk/core/errors.ts";
 import { mebibyte } from "../../../sdk/core/option.ts";
 import { excerpt } from "../../../sdk/core/spelling.ts";
@@ -35,6 +35,8 @@ import { eventStream } from "./openapi.ts";
 const maxBody = mebibyte;
 /** At most this many requests wait for earlier ones on their connections. A connection that sends another is closed. */
 const maxPipelined = 10_000;
+/** At most this many pongs wait for a WebSocket's client. */
+const maxPongs = 32;
 /** A client that reads nothing for this many ms is disconnected. */
 export const stallTimeout = 60_000;
 
@@ -45,7 +47,7 @@ export class HttpServer {
   readonly bodyBudget = new BodyBudget();
   readonly #listening: Listening;
   readonly #server: Server;
-  readonly #sockets = new WebSocketServer({ noServer: true, maxPayload: serviceLimits.value });
+  readonly #sockets = new WebSocketServer({ noServer: true, maxPayload: serviceLimits.value, autoPong: false });
   readonly #queues = new WeakMap<Duplex, Set<ServerResponse>>();
   #pipelined = 0;
   #isClosing = false;
@@ -65,6 +67,7 @@ export class HttpServer {
     this.api.app.use(crossOrigin(listening.origins));
     this.api.app.use(lengthForHead);
     this.#limit();
+    this.#sockets.on("connection", answerPings);
     const serverOptions = {
       ...(secure && { ...secure, handshakeTimeout: headTimeout }),
       headersTimeout: headTimeout,
@@ -180,6 +183,22 @@ export class HttpServer {
     });
   }
 }
+
+/** Of the pings that find no room, only the latest is answered (RFC 6455, section 5.5.3). The library would queue all pongs. */
+const answerPings = (socket: WebSocket): void => {
+  let unsent = 0;
+  let latest: Buffer | null = null;
+  const answer = (ping: Buffer): void => {
+    latest = unsent < maxPongs ? null : ping;
+    if (latest !== null) return;
+    unsent++;
+    socket.pong(Buffer.from(ping), false, () => {
+      unsent--;
+      if (latest !== null) answer(latest);
+    });
+  };
+  socket.on("ping", answer);
+};
 
 /** Hono answers HEAD by dropping the body of GET, and with it the length. */
 const lengthForHead: MiddlewareHandler = async (c, next) => {
