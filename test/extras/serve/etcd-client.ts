@@ -22,9 +22,13 @@ export const etcdMethod = (
 };
 
 export class EtcdClient extends grpc.Client {
-  constructor(port) {
+  constructor(port, more = {}) {
     const options = { "grpc.max_reconnect_backoff_ms": 200, "grpc.initial_reconnect_backoff_ms": 100 };
-    super(`127.0.0.1:${port}`, grpc.credentials.createInsecure(), { ...options, "grpc.use_local_subchannel_pool": 1 });
+    super(`127.0.0.1:${port}`, grpc.credentials.createInsecure(), {
+      ...options,
+      ...more,
+      "grpc.use_local_subchannel_pool": 1,
+    });
   }
 
   call(name, message) {

@@ -59,7 +59,7 @@ class Gateway {
 
   watch(start, key = "a", end = "z") {
     const responses = [];
-    const outlet = { send: (each) => responses.push(each), isBacklogged: false, drained: () => turn(), fail() {} };
+    const outlet = { send: (each) => responses.push(each), takes: () => true, drained: () => turn(), fail() {} };
     const shared = {
       store: this.store,
       feed: this.feed,

@@ -2,8 +2,9 @@
 import { readFileSync } from "node:fs";
 import { setImmediate as turn, setTimeout as sleep } from "node:timers/promises";
 import protobuf from "protobufjs";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { call as callCodec, encodeStatus } from "../../../src/cluster/machines/etcd/calls.ts";
+import { Revisions } from "../../../src/cluster/machines/etcd/revisions.ts";
 import { EtcdState } from "../../../src/cluster/machines/etcd/state.ts";
 import { RpcError } from "../../../src/extras/serve/etcd/errors.ts";
 import { servicesOf } from "../../../src/extras/serve/etcd/services.ts";
@@ -41,7 +42,7 @@ const newGateway = () => {
     const respond = (message) =>
       responses.push(definitionOf(method).resolvedResponseType.decode(method.encode(message)));
     const failed = Promise.withResolvers();
-    const outlet = { send: respond, isBacklogged: false, drained: async () => {}, fail: failed.reject };
+    const outlet = { send: respond, takes: () => true, drained: async () => {}, fail: failed.reject };
     // A lock may be taken, and an observer never ends.
     const left = new AbortController();
     void turn()
@@ -156,15 +157,33 @@ test("a transaction that scans too much has no effect, unless it is replayed fro
   const type = root.lookupType("TxnRequest");
   const run = (...success) => send(txn, type.encode({ success }).finish());
   const key = Buffer.from("k");
-  const counts = { txn: { success: Array.from({ length: 64 }, () => ({ range: { key, countOnly: true } })) } };
+  const reads = (target) => ({
+    txn: { success: Array.from({ length: 64 }, () => ({ range: { key, keysOnly: true, target } })) },
+  });
+  const [byKey, byValue] = [reads(0), reads(4)];
   await run({ put: { key, value: Buffer.alloc(2 ** 20) } });
-  expect(await run(...Array.from({ length: 60 }, () => counts))).toMatchObject([{ succeeded: true }]);
-  expect(await run({ put: { key: Buffer.from("l") } }, ...Array.from({ length: 61 }, () => counts))).toBe(
+  expect(await run(...Array.from({ length: 64 }, () => byKey))).toMatchObject([{ succeeded: true }]);
+  expect(await run(...Array.from({ length: 60 }, () => byValue))).toMatchObject([{ succeeded: true }]);
+  expect(await run({ put: { key: Buffer.from("l") } }, ...Array.from({ length: 61 }, () => byValue))).toBe(
     "etcdserver: request scans too many keys",
   );
   expect(state.status.revision).toBe(2);
-  state.execute(encode(callCodec, { ...decode(callCodec, journal.at(-1)), version: undefined }));
+  const { quota, requests } = decode(callCodec, journal.at(-1));
+  state.execute(encode(callCodec, { quota, requests: [requests[0].operation] }));
   expect(state.status.revision).toBe(3);
+});
+
+test("a transaction of too many scans is refused before the first", async () => {
+  const { send } = newGateway();
+  for (const group of "abcde") {
+    const success = Array.from({ length: 120 }, (_, index) => ({ put: { key: Buffer.from(`k${group}${index}`) } }));
+    await send(txn, root.lookupType("TxnRequest").encode({ success }).finish());
+  }
+  const scans = vi.spyOn(Revisions.prototype, "within");
+  onTestFinished(() => scans.mockRestore());
+  const all = field(3, Buffer.concat([field(1, Buffer.from("k")), field(2, Buffer.from("l"))]));
+  expect(await send(txn, nested([20, 20, 20], all))).toBe("etcdserver: request scans too many keys");
+  expect(scans).not.toHaveBeenCalled();
 });
 
 test("a response cannot repeat a few keys without end", async () => {

@@ -6,6 +6,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
+import { compressionAlgorithms } from "@grpc/grpc-js";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import etcd from "../../../protocols/external/etcd/index.ts";
@@ -85,12 +86,37 @@ test("etcd's port says what it is, and what it lacks", async () => {
   expect(await page("/version")).toEqual([200, { etcdserver: "3.5.13", etcdcluster: "3.5.0" }]);
   expect(await page("/v3/kv/range")).toMatchObject([404, { error: expect.stringContaining("no JSON gateway") }]);
   await expect(client.call("Auth/Authenticate", {})).rejects.toThrow("etcdserver: authentication is not enabled");
-  const refusals = [];
-  await newConnection(refusals)("KV/Range", { key }, { headers: { "grpc-encoding": "gzip" } });
-  expect(refusals).toEqual(["grpc-encoding: allowed: identity"]);
   const member = etcd.connect(`127.0.0.1:${port}`, "");
   onTestFinished(() => member.close());
   expect((await member.status()).version).toBe("3.5.13 (paxbench serve: Raft)");
+});
+
+test.each(["deflate", "gzip"])("requests may be compressed with %s", async (name) => {
+  const compressing = new EtcdClient(port, { "grpc.default_compression_algorithm": compressionAlgorithms[name] });
+  onTestFinished(() => compressing.close());
+  await compressing.call("KV/Put", { key, value: Buffer.from(name) });
+  expect(String((await client.call("KV/Range", { key })).found[0].value)).toBe(name);
+  await expect(compressing.call("KV/Put", { key, value: Buffer.alloc(2 ** 24) })).rejects.toThrow("is too large");
+  expect(await compressing.stream("Lease/LeaseKeepAlive").end({ id: 7 }).toArray()).toMatchObject([{ id: 7 }]);
+});
+
+test("a call may have long headers", async () => {
+  const refusals = [];
+  await newConnection(refusals)("KV/Range", { key }, { headers: { token: "t".repeat(30_000) } });
+  expect(refusals).toEqual([]);
+});
+
+test("a burst of pings gets few pongs, and the latest one", async () => {
+  const socket = new WebSocket(`${service.url.replace("http", "ws")}/v1/watch?token=${token}`);
+  onTestFinished(() => socket.terminate());
+  const [[{ socket: connection }]] = await Promise.all([once(socket, "upgrade"), once(socket, "open")]);
+  const pongs = [];
+  socket.on("pong", (data) => pongs.push(Number(data)));
+  connection.cork();
+  for (let ping = 1; ping <= 1000; ping++) socket.ping(ping);
+  connection.uncork();
+  await eventually(() => expect(pongs.at(-1)).toBe(1000));
+  expect(pongs.length).toBeLessThan(500);
 });
 
 test("a campaign without a lease gets one", async () => {

@@ -39,6 +39,9 @@ export class Cluster implements Replicas {
   #ownId: number;
   /** Requests wait for this, so that a gateway that has answered one is listed at all others. */
   #joining: Promise<unknown> | null = null;
+  /** Lists of members share a read of the roster that has not begun yet, because each read takes a session. */
+  #listing: Promise<unknown> = Promise.resolve();
+  #nextListing: Promise<unknown> | null = null;
   /** When a quorum last answered, and after how long a silence the gateway is cut off, in ms. */
   #answeredAt = 0;
   #cutOffAfter = Infinity;
@@ -91,7 +94,10 @@ export class Cluster implements Replicas {
   /** Without a quorum, this returns the members that were last known. */
   async members(): Promise<Message[]> {
     const { links, sessions } = this.#parts;
-    await this.#roster.enter(this.#own, links.env.now() + rosterTimeout);
+    await (this.#nextListing ??= this.#listing.then(() => {
+      this.#nextListing = null;
+      return (this.#listing = this.#roster.enter(this.#own, links.env.now() + rosterTimeout));
+    }));
     const [members, gateways] = [membersOf(sessions.membersOf(0)), this.#gateways];
     const replicas = members.map((replica) => {
       const { host, port } = links.config.replicas[replica]!;

@@ -2,12 +2,19 @@
  * Bounds what clients can make a gateway hold: open calls, requests, and responses that wait to be read. It works on the calls' HTTP/2
  * streams, because the gRPC library shows neither a request that is still arriving nor a response that is still leaving.
  */
-import { constants, type ServerHttp2Stream } from "node:http2";
+import { constants, type Http2Session, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
+import { getHeapStatistics } from "node:v8";
 import { mebibyte } from "../../../sdk/core/option.ts";
 import { messageTimeout } from "../port-limits.ts";
 import { tooManyRequests, type RpcError } from "./errors.ts";
+import { unframe } from "./wire.ts";
 
-export const callLimits = { calls: 40_000, requestBytes: 128 * mebibyte, responseBytes: 256 * mebibyte };
+export const callLimits = {
+  // An open stream takes about 20 KB, so streams leave more than half of a small heap.
+  calls: Math.min(40_000, Math.floor(getHeapStatistics().heap_size_limit / 50_000)),
+  requestBytes: 128 * mebibyte,
+  responseBytes: 256 * mebibyte,
+};
 
 /** A call may always hold this many bytes, so that large messages do not crowd out small ones. */
 const smallBytes = 4096;
@@ -15,10 +22,38 @@ const smallBytes = 4096;
 const maxBacklog = mebibyte;
 /** A stream may queue many tiny requests, which take about this many times their size as objects. */
 const streamWeight = 32;
-/** gRPC puts a flag and a length before each message. */
-const prefixBytes = 5;
+/** A call keeps its headers, so it counts as one more for each this many bytes of them. */
+const headerBytesPerCall = 8192;
+/** A connection has made progress when it has carried this many more bytes. */
+const progressBytes = 2 ** 18;
+/** A message may wait this many ms behind others of a connection that makes progress. */
+const queueTimeout = 120_000;
+/** Reads wait for a client to make room until its connection has made no progress for this many ms. */
+const readerTimeout = 2000;
 /** Streams that wait for room go on in groups of this size, at this interval in ms, because each then fetches its events. */
 const [wokenTogether, wakeInterval] = [64, 10];
+
+/** Node does not show how much of one message has left, so only its connection tells a slow client from a stalled one. */
+class Connection {
+  readonly #session: Http2Session;
+  #carried = 0;
+  #progressAt = -Infinity;
+
+  constructor(session: Http2Session) {
+    this.#session = session;
+  }
+
+  /** Returns the ms since a call of this method last noticed progress. */
+  idleTime(): number {
+    if (this.#session.destroyed) return Infinity;
+    const { bytesRead, bytesWritten } = this.#session.socket;
+    if (bytesRead + bytesWritten >= this.#carried + progressBytes) {
+      this.#carried = bytesRead + bytesWritten;
+      this.#progressAt = performance.now();
+    }
+    return performance.now() - this.#progressAt;
+  }
+}
 
 /** A connection's own use counts twice against it. So it gets at most half of what the others leave, and cannot shut them out. */
 class Pool {
@@ -74,6 +109,7 @@ export class OpenCalls {
   readonly #calls: Pool;
   readonly #requests: Pool;
   readonly #responses: Pool;
+  readonly #connections = new WeakMap<Http2Session, Connection>();
   readonly #open = new Map<string, OpenCall>();
   readonly #waiting = new Map<() => void, OpenCall>();
   readonly #sweeper = setInterval(() => this.#open.forEach((call) => call.endIfStalled()), 1000).unref();
@@ -86,19 +122,23 @@ export class OpenCalls {
   }
 
   /** Counts the call until its stream closes, and returns its ID. Returns null if it has refused the call. */
-  admit(stream: ServerHttp2Stream, hasManyRequests: boolean): string | null {
-    const connection = stream.session!;
+  admit(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, hasManyRequests: boolean): string | null {
+    const session = stream.session!;
+    if (!this.#connections.has(session)) this.#connections.set(session, new Connection(session));
+    const connection = this.#connections.get(session)!;
     if (this.#calls.loadFor(connection) >= 1) {
       refuse(stream, tooManyRequests());
       return null;
     }
     const id = String(this.#admitted++);
     const [requests, responses] = [new Share(this.#requests, connection), new Share(this.#responses, connection)];
-    this.#open.set(id, new OpenCall(stream, hasManyRequests ? streamWeight : 1, requests, responses));
-    this.#calls.add(connection, 1);
+    const [weight, encoding] = [hasManyRequests ? streamWeight : 1, headers["grpc-encoding"] ?? "identity"];
+    this.#open.set(id, new OpenCall(stream, { connection, requests, responses, weight, encoding }));
+    const count = 1 + Math.floor(bytesIn(headers) / headerBytesPerCall);
+    this.#calls.add(connection, count);
     stream.on("close", () => {
       this.#open.delete(id);
-      this.#calls.add(connection, -1);
+      this.#calls.add(connection, -count);
     });
     return id;
   }
@@ -131,9 +171,24 @@ export class OpenCalls {
   }
 }
 
+const bytesIn = (headers: IncomingHttpHeaders): number =>
+  Object.keys(headers).reduce((sum, name) => sum + name.length + String(headers[name]).length, 0);
+
+interface CallParts {
+  readonly connection: Connection;
+  readonly requests: Share;
+  readonly responses: Share;
+  /** Each byte of a request counts this many times. */
+  readonly weight: number;
+  /** The compression of the requests. */
+  readonly encoding: unknown;
+}
+
 export class OpenCall {
   isOver = false;
   readonly #stream: ServerHttp2Stream;
+  readonly #connection: Connection;
+  readonly #encoding: unknown;
   readonly #weight: number;
   readonly #requests: Share;
   readonly #responses: Share;
@@ -143,8 +198,10 @@ export class OpenCall {
   #since = 0;
   readonly #waiting: (() => void)[] = [];
 
-  constructor(stream: ServerHttp2Stream, weight: number, requests: Share, responses: Share) {
+  constructor(stream: ServerHttp2Stream, { connection, requests, responses, weight, encoding }: CallParts) {
     this.#stream = stream;
+    this.#connection = connection;
+    this.#encoding = encoding;
     this.#weight = weight;
     this.#requests = requests;
     this.#responses = responses;
@@ -153,28 +210,45 @@ export class OpenCall {
     stream.on("close", () => this.#end());
   }
 
-  /** Events wait while this is true, which leaves the other half of the room to responses that cannot wait. */
+  /** Large events wait while this is true, which leaves the other half of the room to responses that cannot wait. */
   get isCrowded(): boolean {
     return !this.isOver && this.#responses.isCrowded;
   }
 
   /** The call's own client reads too slowly. */
   get isBacklogged(): boolean {
-    return this.#responses.amount >= (this.isCrowded ? 1 : maxBacklog);
+    return this.#responses.amount >= (this.isCrowded ? smallBytes : maxBacklog);
+  }
+
+  takesEvents(bytes: number): boolean {
+    return !this.isBacklogged && (bytes <= smallBytes || !this.isCrowded);
+  }
+
+  /** Returns false while the client is making room for a large response. Throws an `RpcError` if it would find none. */
+  isReadyForResponse(): boolean {
+    if (this.isCrowded && this.#connection.idleTime() < readerTimeout) return false;
+    if (this.isOver || this.#responses.isFull) throw tooManyRequests();
+    return true;
   }
 
   hasRoomFor(response: Buffer): boolean {
     return response.length <= smallBytes || !this.#responses.isFull;
   }
 
-  /** Keeps counting the request's bytes until `work` has ended. */
-  async handle<T>(request: Buffer, work: () => Promise<T>): Promise<T> {
+  /** Counts the request, with its size after decompression, until `work` has ended. */
+  async handle<T>(frame: Buffer, work: (request: Buffer) => Promise<T>): Promise<T> {
+    let counted = frame.length;
     this.#inProgress++;
     try {
-      return await work();
+      const request = unframe(frame, this.#encoding);
+      if (request.length > frame.length) {
+        counted += request.length;
+        if (!this.#fits(request.length)) throw tooManyRequests();
+      }
+      return await work(request);
     } finally {
       this.#inProgress--;
-      this.#add(this.#requests, -this.#weight * (prefixBytes + request.length));
+      this.#add(this.#requests, -this.#weight * counted);
     }
   }
 
@@ -196,15 +270,22 @@ export class OpenCall {
 
   /** A slow client keeps its call as long as nobody needs the room. After the reset, etcd's clients resume their watches. */
   endIfStalled(): void {
+    if (this.#requests.amount + this.#responses.amount === 0) return;
+    const timeout = this.#connection.idleTime() < messageTimeout ? queueTimeout : messageTimeout;
     const waitsForClient = this.#responses.isInTheWay || (this.#inProgress === 0 && this.#requests.isInTheWay);
-    if (!waitsForClient || performance.now() - this.#since < messageTimeout) return;
+    if (!waitsForClient || performance.now() - this.#since < timeout) return;
     this.#end();
     this.#stream.destroy(new Error("the client has stalled"));
   }
 
-  #received(bytes: number): void {
+  /** Counts further bytes of requests, and returns whether there was room for them. */
+  #fits(bytes: number): boolean {
     this.#add(this.#requests, this.#weight * bytes);
-    if (this.#requests.amount <= smallBytes || !this.#requests.isFull) return;
+    return this.#requests.amount <= smallBytes || !this.#requests.isFull;
+  }
+
+  #received(bytes: number): void {
+    if (this.#fits(bytes)) return;
     this.#end();
     refuse(this.#stream, tooManyRequests());
   }
@@ -227,7 +308,7 @@ export class OpenCall {
 }
 
 /** Ends a call without reading the rest of its request. */
-export const refuse = (stream: ServerHttp2Stream, { code, message }: RpcError): void => {
+const refuse = (stream: ServerHttp2Stream, { code, message }: RpcError): void => {
   if (stream.closed || stream.destroyed) return;
   // The status of a response that has begun belongs to the library. Clients report this code as an exhausted resource.
   if (stream.headersSent) return stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);

@@ -1,4 +1,5 @@
 /** Accepts the connections to etcd's port. As in etcd, the port serves both gRPC over HTTP/2 and a few pages over HTTP/1.1. */
+import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { createServer as createHttpServer, type RequestListener } from "node:http";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
@@ -12,7 +13,8 @@ const preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
 export class Port {
   readonly #listening: EtcdListening;
-  readonly #server: Server;
+  readonly #newServer: () => Server;
+  readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
 
   constructor(listening: EtcdListening, serveHttp2: (socket: Socket) => void, servePage: RequestListener) {
@@ -41,31 +43,42 @@ export class Port {
       socket.on("close", () => clearTimeout(timer));
     };
     this.#listening = listening;
-    this.#server = secure === null ? createServer(accept) : tlsServerOf(secure).on("secureConnection", accept);
-    this.#server.maxConnections = maxConnections;
-    this.#server.on("connection", (socket) => {
-      this.#sockets.add(socket);
-      socket.on("close", () => this.#sockets.delete(socket));
-    });
+    this.#newServer = () =>
+      secure === null ? createServer(accept) : tlsServerOf(secure).on("secureConnection", accept);
   }
 
   /** Returns the URL. Rejects with a `UsageError`. */
   async listen(): Promise<string> {
     const { host, port, secure } = this.#listening;
     const name = host.includes(":") ? `[${host}]` : host;
-    try {
-      await once(this.#server.listen({ host, port, backlog: 4096 }), "listening");
-    } catch (error) {
-      const reason = (error as Error).message.replace(/^listen /, "");
+    let [bound, reason] = [port, ""];
+    const note = ({ message }: Error): [] => {
+      reason = message.replace(/^listen /, "");
+      return [];
+    };
+    // A name such as localhost has several addresses, of which the machine may lack some.
+    for (const { address } of await lookup(host, { all: true }).catch(note))
+      await this.#listenAt(address, bound).then((chosen) => (bound = chosen), note);
+    if (this.#servers.length === 0)
       throw new UsageError(`--etcd-listen ${name}:${port}: ${reason}; allowed: a free port of this machine`);
-    }
-    return `${secure === null ? "http" : "https"}://${name}:${(this.#server.address() as AddressInfo).port}`;
+    return `${secure === null ? "http" : "https"}://${name}:${bound}`;
   }
 
   /** Refuses new connections at once, and ends those that are still open when `overdue` resolves. */
   async close(overdue: Promise<unknown>): Promise<void> {
-    await Promise.race([new Promise((resolve) => this.#server.close(resolve)), overdue]);
+    await Promise.race([Promise.all(this.#servers.map((server) => once(server.close(), "close"))), overdue]);
     for (const socket of this.#sockets) socket.destroy();
+  }
+
+  async #listenAt(host: string, port: number): Promise<number> {
+    const server = this.#newServer().on("connection", (socket) => {
+      this.#sockets.add(socket);
+      socket.on("close", () => this.#sockets.delete(socket));
+    });
+    server.maxConnections = maxConnections;
+    await once(server.listen({ host, port, backlog: 4096 }), "listening");
+    this.#servers.push(server);
+    return (server.address() as AddressInfo).port;
   }
 }
 

@@ -8,7 +8,7 @@ import { advertisedUrl, type EtcdListening } from "../plan/etcd-listening.ts";
 import { Cluster, type ClusterParts } from "./cluster.ts";
 import { etcdError, RpcError, tooManyRequests } from "./errors.ts";
 import { LeaseTimers } from "./leases.ts";
-import { OpenCalls, refuse, type OpenCall } from "./open-calls.ts";
+import { OpenCalls, type OpenCall } from "./open-calls.ts";
 import { Pacer } from "./pacer.ts";
 import { Port } from "./port.ts";
 import { servicesOf, type Services } from "./services.ts";
@@ -18,8 +18,6 @@ import { methods, type Method } from "./wire.ts";
 
 /** As in etcd, gRPC refuses a request above this size before it is read. */
 const maxMessageBytes = 2 * mebibyte;
-/** The headers of a call may have this size, as those of a REST request may. */
-const maxHeaderListSize = 2 ** 14;
 /**
  * A stream is not read while this many of its requests are pending. One is enough if the stream is backlogged, or if all streams
  * together have the second number in progress.
@@ -43,6 +41,10 @@ const bidiPaths = new Set(methods.filter(({ kind }) => kind === "bidi").map(({ p
 /** gRPC passes bytes both ways, so that sizes are known, and a backlog holds no objects. */
 const asIs = (bytes: Buffer): Buffer => bytes;
 
+/** The library would decompress all requests as they arrive, before they are counted. With this, handlers get whole frames. */
+const keepFrames: grpc.ServerInterceptor = (_, call) =>
+  Object.assign(call as grpc.ServerInterceptingCall, { decompressMessage: asIs });
+
 type Stream = grpc.ServerDuplexStream<Buffer, Buffer> | grpc.ServerWritableStream<Buffer, Buffer>;
 
 export class EtcdServer {
@@ -55,6 +57,7 @@ export class EtcdServer {
   readonly #server = new grpc.Server({
     "grpc.max_receive_message_length": maxMessageBytes,
     "grpc.enable_channelz": 0,
+    interceptors: [keepFrames],
     // These end the streams of clients that have vanished.
     "grpc.keepalive_time_ms": 60_000,
     "grpc.keepalive_timeout_ms": 20_000,
@@ -81,7 +84,7 @@ export class EtcdServer {
     // The library would print a line for each malformed header.
     grpc.setLogVerbosity(grpc.logVerbosity.NONE);
     // It has no public way to set these options, or to see a call before it does.
-    Object.assign(this.#server["commonServerOptions"], cancellations, { settings: { maxHeaderListSize } });
+    Object.assign(this.#server["commonServerOptions"], cancellations);
     const injector = this.#server.createConnectionInjector(grpc.ServerCredentials.createInsecure());
     for (const http2 of this.#server["http2Servers"].keys()) this.#guard(http2);
     this.#port = new Port(
@@ -125,18 +128,10 @@ export class EtcdServer {
   #guard(http2: Http2Server): void {
     const [serve] = http2.listeners("stream") as ((stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void)[];
     http2.removeAllListeners("stream").on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
-      const {
-        ":path": url = "",
-        ":method": method,
-        "content-type": type = "",
-        "grpc-encoding": encoding = "identity",
-      } = headers;
+      const { ":path": url = "", ":method": method, "content-type": type = "" } = headers;
       stream.on("error", () => {}); // The stream then closes, which ends its call.
       if (stream.closed || stream.destroyed) return;
-      // The size of a compressed request would say nothing about its memory.
-      if (encoding !== "identity")
-        return refuse(stream, new RpcError("unimplemented", "grpc-encoding: allowed: identity"));
-      const id = this.#calls.admit(stream, bidiPaths.has(url));
+      const id = this.#calls.admit(stream, headers, bidiPaths.has(url));
       if (id === null) return;
       if (method === "POST" && type.startsWith("application/grpc"))
         serve!(stream, Object.assign(headers, { [callHeader]: id }));
@@ -170,16 +165,18 @@ export class EtcdServer {
 
   async #respond(call: grpc.ServerUnaryCall<Buffer, Buffer>, open: OpenCall, method: Method): Promise<Buffer> {
     if (this.#cluster.isCutOff && needsLeader(call)) throw noLeader();
-    const { request } = call;
-    const context = {
-      bytes: request.length,
-      // Few methods need a signal, and one costs as much as decoding a request.
-      get signal() {
-        return signalOf(call);
-      },
-    };
     const handler = this.#services.unary[method.name]!;
-    const response = method.encode(await open.handle(request, () => handler(method.decode(request), context)));
+    const message = await open.handle(call.request, (request) =>
+      handler(method.decode(request), {
+        bytes: request.length,
+        isReady: () => open.isReadyForResponse(),
+        // Few methods need a signal, and one costs as much as decoding a request.
+        get signal() {
+          return signalOf(call);
+        },
+      }),
+    );
+    const response = method.encode(message);
     if (!open.hasRoomFor(response)) throw method.name === "Range" ? tooManyRequests() : responseDropped();
     open.hold(response);
     return response;
@@ -198,9 +195,7 @@ export class EtcdServer {
           outlet.fail(error);
         }
       },
-      get isBacklogged() {
-        return open.isBacklogged || open.isCrowded;
-      },
+      takes: (bytes) => open.takesEvents(bytes),
       drained: () => this.#calls.roomFor(open),
       fail: (error) => {
         const failure = rpcErrorOf(error);
@@ -215,8 +210,10 @@ export class EtcdServer {
       ended.abort(new RpcError("cancelled", "the stream has ended"));
       handler.close?.();
     };
-    const take = (bytes: Buffer): Promise<void> =>
-      open.handle(bytes, () => handler.request(method.decode(bytes))).catch((error: unknown) => outlet.fail(error));
+    const take = (frame: Buffer): Promise<void> =>
+      open
+        .handle(frame, (bytes) => handler.request(method.decode(bytes)))
+        .catch((error: unknown) => outlet.fail(error));
     this.#outlets.add(outlet);
     if (needsLeader(stream)) {
       if (this.#cluster.isCutOff) return outlet.fail(noLeader());
@@ -241,11 +238,11 @@ export class EtcdServer {
       pending--;
       settle();
     };
-    stream.on("data", (bytes: Buffer) => {
+    stream.on("data", (frame: Buffer) => {
       if (ended.signal.aborted) return;
       pending++;
       this.#pending++;
-      void take(bytes).then(finish);
+      void take(frame).then(finish);
       if (isBusy()) stream.pause();
     });
     stream.on("end", () => {

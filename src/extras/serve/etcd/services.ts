@@ -9,12 +9,13 @@ import { Feed } from "./feed.ts";
 import type { LeaseTimers } from "./leases.ts";
 import { bytesOf, countOf, deleteRangeOf, isSerializable, keyOf, keyValueMessage, putOf, rangeOf } from "./messages.ts";
 import { partsIn, responseMessage, txnOf, valueOf, type Message } from "./messages.ts";
-import type { EtcdStore } from "./store.ts";
+import type { EtcdStore, IsReady, Reading } from "./store.ts";
 import { WatchStream, type Outlet } from "./watch-stream.ts";
 
 export interface Call {
   /** The size of the request. */
   readonly bytes: number;
+  readonly isReady: IsReady;
   /** This aborts when the client has gone. */
   readonly signal: AbortSignal;
 }
@@ -60,8 +61,8 @@ export const servicesOf = (
   const header = (revision: number): Message => cluster.header(revision);
   const watching = { store, feed, header, used: { watches: 0, bytes: 0 } };
 
-  const run = async (operation: Operation, bytes: number, serializable = false): Promise<Message> => {
-    const response = await store.execute<OperationResponse["type"]>(operation, bytes, serializable);
+  const run = async (operation: Operation, bytes: number, reading?: Reading): Promise<Message> => {
+    const response = await store.execute<OperationResponse["type"]>(operation, bytes, reading);
     return responseMessage(response, header(response.revision));
   };
   const leaderMessage = ({ revision, found }: Leader): Message => ({
@@ -82,11 +83,15 @@ export const servicesOf = (
 
   return {
     unary: {
-      Range: (request, { bytes }) => run(rangeOf(request), bytes, request["serializable"]),
+      Range: (request, { bytes, isReady }) =>
+        run(rangeOf(request), bytes, { isSerializable: request["serializable"], isReady }),
       Put: (request, { bytes }) => run(putOf(request), bytes),
       DeleteRange: (request, { bytes }) => run(deleteRangeOf(request), bytes),
-      Txn: (request, { bytes }) =>
-        run(txnOf(request), bytes + bytesPerPart * partsIn(request), isSerializable(request)),
+      Txn: (request, { bytes, isReady }) =>
+        run(txnOf(request), bytes + bytesPerPart * partsIn(request), {
+          isSerializable: isSerializable(request),
+          isReady,
+        }),
       Compact: async (request) => ({
         header: header((await store.execute({ type: "compact", revision: countOf(request["revision"]) })).revision),
       }),

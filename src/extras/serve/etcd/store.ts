@@ -9,6 +9,7 @@ import { Budget } from "../gateway/budget.ts";
 import { liveEnv, type GatewayEnv } from "../gateway/env.ts";
 import type { Late } from "../gateway/questions.ts";
 import { storeError, timedOut, tooManyRequests } from "./errors.ts";
+import { ReadQueue } from "./read-queue.ts";
 
 /** The store reaches the replicas through these methods. Both resolve to null if there is no answer. */
 export interface Replicas {
@@ -21,6 +22,17 @@ export interface Replicas {
 export interface AtLeast {
   readonly position?: number;
   readonly revision?: number;
+}
+
+/**
+ * A replica declines queries while it has much to send. They are asked again only when this returns true, so that no answer is fetched
+ * for a client that cannot take it. It may throw an `RpcError`.
+ */
+export type IsReady = () => boolean;
+
+export interface Reading {
+  readonly isSerializable?: boolean;
+  readonly isReady?: IsReady;
 }
 
 export interface StoreSettings {
@@ -42,6 +54,8 @@ const maxWeight = mebibyte;
  * keys and values that they return, and each begins with a small part. A response that needs more than all of it is the only one.
  */
 const [maxRoom, firstRoom] = [16 * mebibyte, 16 * 1024];
+/** Reads whose requests are above the first size share the second. All at once would be late, and would then be sent again. */
+const [wideBytes, maxWideBytes] = [64 * 1024, 4 * mebibyte];
 /** The store waits this many ms before it asks the next replica. */
 const pause = 50;
 
@@ -60,6 +74,8 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
   #batch: Queued[] = [];
   #weight = 0;
   readonly #room = new Budget(maxRoom);
+  readonly #wideReads = new Budget(maxWideBytes);
+  readonly #reads: ReadQueue;
   #open = 0;
   #openBytes = 0;
   /** One read of the status is in progress at a time, and all later callers share the next one. */
@@ -71,15 +87,16 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
     this.#replicas = replicas;
     this.settings = settings;
     this.env = env;
+    this.#reads = new ReadQueue(env, settings.timeout);
   }
 
   /** `bytes` is the request's size. This and the other methods reject with an `RpcError`. */
-  async execute<T extends Answered["type"]>(request: Request, bytes = 0, isSerializable = false): Promise<Answered<T>> {
+  async execute<T extends Answered["type"]>(request: Request, bytes = 0, reading: Reading = {}): Promise<Answered<T>> {
     if (this.#open >= maxOpen || this.#openBytes + bytes > maxOpenBytes) throw tooManyRequests();
     this.#open++;
     this.#openBytes += bytes;
     try {
-      const response = await (onlyReads(request) ? this.#read(request, isSerializable) : this.write(request, bytes));
+      const response = await (onlyReads(request) ? this.#read(request, bytes, reading) : this.write(request, bytes));
       if (response.type === "error") throw storeError(response.name as ErrorName);
       return response as Answered<T>;
     } finally {
@@ -120,6 +137,7 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
     name: K,
     asked: Parameters<Queries[K]>[0],
     atLeast?: AtLeast,
+    isReady?: IsReady,
   ): Promise<Answer<K>> {
     const deadline = this.env.now() + this.settings.timeout;
     const { position } = atLeast === undefined ? await this.status() : { position: 0 };
@@ -133,14 +151,32 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
         this.#seen = Math.max(this.#seen, answer.status.position);
         return answer;
       }
+      while (late.length === 0 && isReady?.() === false) {
+        if (this.env.now() >= deadline) throw tooManyRequests();
+        await this.env.sleep(pause);
+      }
       if (late.length === 0 && this.env.now() >= deadline) throw timedOut();
       await this.env.sleep(pause);
     }
   }
 
   /** A serializable read needs no quorum, but returns nothing older than this gateway has shown. */
-  async #read(operation: Operation, isSerializable: boolean): Promise<Response> {
-    return (await this.query("read", operation, isSerializable ? { position: this.#seen } : undefined)).found;
+  #read(operation: Operation, bytes: number, { isSerializable = false, isReady }: Reading): Promise<Response> {
+    const read = (): Promise<Response> =>
+      this.#reads.run(async (requireChance) => {
+        const mayRetry = (): boolean => {
+          requireChance();
+          return isReady?.() ?? true;
+        };
+        return (await this.query("read", operation, isSerializable ? { position: this.#seen } : undefined, mayRetry))
+          .found;
+      });
+    if (bytes <= wideBytes) return read();
+    const deadline = this.env.now() + this.settings.timeout / 2;
+    return this.#wideReads.spend(Math.min(bytes, maxWideBytes), () => {
+      if (this.env.now() >= deadline) throw tooManyRequests();
+      return read();
+    });
   }
 
   async #readStatus(deadline: number): Promise<Status> {

@@ -2,17 +2,18 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { mebibyte } from "../../../sdk/core/option.ts";
 import type { Status } from "../../../cluster/machines/etcd/calls.ts";
-import type { Event } from "../../../cluster/machines/etcd/state.ts";
+import { sizeOfEvents, type Event } from "../../../cluster/machines/etcd/state.ts";
 import { tooManyRequests } from "./errors.ts";
 import type { Feed, Watcher } from "./feed.ts";
 import { countOf, keyOf, keyValueMessage, type Message } from "./messages.ts";
 import type { EtcdStore } from "./store.ts";
 
-/** The responses of a stream. `send` never blocks, so a sender must look at `isBacklogged` first. */
+/** The responses of a stream. `send` never blocks, so a sender must ask `takes` first. */
 export interface Outlet {
   send(message: Message): void;
-  readonly isBacklogged: boolean;
-  /** Resolves when it is no longer backlogged, or has ended. */
+  /** Returns whether there is room for events of about this size. */
+  takes(bytes: number): boolean;
+  /** Resolves when there is room for any events, or the stream has ended. */
   drained(): Promise<void>;
   /** Ends the stream. Anything but an `RpcError` is a defect. */
   fail(error: unknown): void;
@@ -112,7 +113,7 @@ export class WatchStream {
       notifies,
       isQuiet: true,
       take: (events, last) => {
-        if (this.#outlet.isBacklogged) return false;
+        if (!this.#outlet.takes(sizeOfEvents(events))) return false;
         const wanted = events.filter(({ change }) => (change.version > 0 ? puts : deletes));
         if (wanted.length > 0 && this.#watches.get(id) === watch) this.#send(watch, wanted, last, previous, fragments);
         return true;
@@ -198,7 +199,7 @@ export class WatchStream {
   #notify(): void {
     const { feed, header } = this.#shared;
     for (const watch of this.#watches.values()) {
-      const isDue = watch.notifies && watch.isQuiet && !this.#behind.has(watch) && !this.#outlet.isBacklogged;
+      const isDue = watch.notifies && watch.isQuiet && !this.#behind.has(watch) && this.#outlet.takes(0);
       // A watch that begins in the future must not be told an earlier revision, from which its client would resume.
       if (isDue && watch.next <= feed.revision + 1) this.#outlet.send({ header: header(feed.revision), id: watch.id });
       watch.isQuiet = true;

@@ -1,5 +1,6 @@
 /** The methods of api.proto, with their gRPC paths and the codecs of their messages. */
 import { readFileSync } from "node:fs";
+import { gunzipSync, inflateSync } from "node:zlib";
 import protobuf from "protobufjs";
 import { mebibyte } from "../../../sdk/core/option.ts";
 import { invalid, RpcError } from "./errors.ts";
@@ -16,6 +17,24 @@ export interface Method {
 
 /** This is the default of etcd's --max-request-bytes. */
 const maxRequestBytes = 1.5 * mebibyte;
+
+/** gRPC puts a flag for compression and a length before each message. */
+const prefixBytes = 5;
+
+/** Returns the message in a frame of gRPC. `encoding` is the call's compression. Throws an `RpcError`. */
+export const unframe = (frame: Buffer, encoding: unknown): Buffer => {
+  const message = frame.subarray(prefixBytes);
+  if (frame[0] !== 1 || encoding === "identity") return message;
+  if (encoding !== "gzip" && encoding !== "deflate")
+    throw new RpcError("unimplemented", "grpc-encoding: allowed: identity, deflate, gzip");
+  try {
+    // The copy frees the buffer of 16 KiB in which zlib returns a short message.
+    return Buffer.from((encoding === "gzip" ? gunzipSync : inflateSync)(message, { maxOutputLength: maxRequestBytes }));
+  } catch (error) {
+    if (error instanceof RangeError) throw invalid("request is too large");
+    throw new RpcError("internal", `the message is not valid ${encoding}`);
+  }
+};
 
 const packages: Readonly<Record<string, string>> = { Lock: "v3lockpb", Election: "v3electionpb" };
 
