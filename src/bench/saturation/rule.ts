@@ -20,6 +20,8 @@ const maxGrowth = 0.01;
 /** A knee needs a warm-up of this many times its response p99, up to `maxSettlingMs`. */
 const settlingLatencies = 10;
 const maxSettlingMs = 30_000;
+/** That warm-up may raise the mean latency by this factor. */
+const maxRise = 1.5;
 
 export const ruleText = ({ factor, thresholds }: Rule): string => {
   const latency =
@@ -63,6 +65,17 @@ export const brokenBy = (run: RunResult, unloaded: RunResult | null, { factor, t
  */
 export const missingWarmupOf = ({ latencyMs, warmupMs }: RunResult): Micros =>
   Math.max(0, Math.ceil(Math.min(settlingLatencies * latencyMs.response.p99, maxSettlingMs) - warmupMs)) * millisecond;
+
+/**
+ * Says whether a backlog built up during a longer warm-up than that of `shorter`, or returns null. The replies need not show
+ * it, because a leader whose send window is full forms batches, and then keeps up behind a standing queue.
+ */
+export const backlogSince = (shorter: RunResult, run: RunResult): string | null => {
+  const [before, after] = [shorter.latencyMs.response.mean, run.latencyMs.response.mean];
+  return after > maxRise * before
+    ? `a backlog built up, and mean latency rose from ${figure(before)} to ${figure(after)} ms`
+    : null;
+};
 
 /** Returns the response p99 in ms above which a step fails, or Infinity if `factor` does not apply. */
 export const latencyBoundOf = (unloaded: RunResult | null, { factor, thresholds }: Rule): number =>

@@ -11,7 +11,7 @@ import type { RunFlags } from "../plan/flags.ts";
 import { accidentsText, hadAccident } from "../result/accidents.ts";
 import type { Knee, RunResult } from "../result/result.ts";
 import { allowingLatency } from "./open-requests.ts";
-import { brokenBy, latencyBoundOf, missingWarmupOf, ruleText, type Rule } from "./rule.ts";
+import { backlogSince, brokenBy, latencyBoundOf, missingWarmupOf, ruleText, type Rule } from "./rule.ts";
 import { boundsOf, nextRate, type Search } from "./search.ts";
 
 interface PlannedStep {
@@ -77,9 +77,10 @@ export const saturate = async (
     const completed = await runJobs(jobs, (job, result, outcome) => {
       if (outcome.interrupted) return;
       const taken = steps.get(job.run.protocol.name)!;
+      const shorter = taken.find(({ rate, held }) => rate === job.rate && held)?.result;
       const broke = hadAccident(result)
         ? `not counted: ${accidentsText([result])}`
-        : brokenBy(result, unloadedOf(taken, job.rate), rule);
+        : (brokenBy(result, unloadedOf(taken, job.rate), rule) ?? (shorter ? backlogSince(shorter, result) : null));
       taken.push({ rate: job.rate, extraWarmup: job.run.extraWarmup!, held: broke === null, broke, result });
       kept(job, result, outcome, knees());
     });

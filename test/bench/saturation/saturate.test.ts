@@ -86,12 +86,19 @@ test("cut short, it has what it found", async () => {
   expect([completed, knees.map(({ rateOpsPerSec }) => rateOpsPerSec)]).toEqual([false, [1000, 1000]]);
 });
 
-test.each([false, true])("a knee must hold after ten times its p99 (failures are confirmed: %s)", async (confirms) => {
-  const latencyMs = { ...run(0).latencyMs, response: { ...noLatency, count: 100, p99: 600 } };
+test.each([
+  { confirms: false, keepsUp: false },
+  { confirms: true, keepsUp: false },
+  { confirms: false, keepsUp: true },
+  { confirms: true, keepsUp: true },
+])("a knee must hold after ten times its p99, without a standing queue: %j", async ({ confirms, keepsUp }) => {
   const runJobs = async (jobs, finished) => {
     for (const job of jobs) {
       const warmupMs = 500 + job.run.extraWarmup / 1000;
-      finished(job, measured(job.rate, warmupMs < 6000 ? 9600 : 7400, { warmupMs, latencyMs }), {});
+      const isOverloaded = warmupMs >= 6000 && job.rate > 7400;
+      const mean = isOverloaded && keepsUp ? 500 : 100;
+      const latencyMs = { ...run(0).latencyMs, response: { ...noLatency, count: 100, mean, p99: 600 } };
+      finished(job, measured(job.rate, isOverloaded && !keepsUp ? 7400 : 9600, { warmupMs, latencyMs }), {});
     }
     return true;
   };
