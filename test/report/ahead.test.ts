@@ -36,6 +36,7 @@ test.each([
   ["in lockstep", 1120, {}, false],
   ["in lockstep", 1300, {}, true],
   ["with pauses", 1120, { options: { think: 1 } }, true],
+  ["that are alone", 1120, { clientsPerSite: 1, clientSites: ["S7"] }, true],
   ["at idle replicas", 1120, { work: { replicas: [{ cpu: 0.2 }] } }, true],
 ])("whether clients %s are ahead with %i against 1000 ops/s", (_, rate, changes, expected) => {
   const busy = { costs: { micros: { inputs: 0 } }, work: { replicas: [{ cpu: 0.9 }] }, ...changes };

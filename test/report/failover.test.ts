@@ -73,6 +73,12 @@ test("compare gives no verdict that an election may have decided", () => {
   expect(throughputOf(omni, faster).verdict).toBe("better");
 });
 
+test("compare finds a regression in a few repeats that met the faults alike", () => {
+  const slower = omni.map((run) => ({ ...run, throughputOpsPerSec: run.throughputOpsPerSec / 2 }));
+  expect(throughputOf(omni.slice(2), slower.slice(2)).verdict).toBe("worse");
+  expect(throughputOf(omni.slice(2), slower.slice(0, 3)).doubt).toBe("tooFew");
+});
+
 test("one run with an election names no winner", () => {
   const [{ answer }] = reported(omni[0], epaxos[0]);
   expect(answer.columns.map(({ title }) => title)).not.toContain("ahead");

@@ -30,11 +30,20 @@ export const cannotSaturate = ({ simulated, costs, links, faults, varied = {} }:
  * Simulated clients without pauses can travel in waves that no noise breaks up. Where a busy replica takes many inputs
  * in a turn, the pattern of those waves decides its batches and its idle time, and so up to about a fifth of throughput.
  */
-export const mayBeInLockstep = ({ costs, openLoop, options, work }: RunResult): boolean =>
+export const mayBeInLockstep = ({
+  costs,
+  openLoop,
+  options,
+  work,
+  clientsPerSite,
+  clientSites,
+  sites,
+}: RunResult): boolean =>
   !!costs &&
   costs.micros.inputs !== 1 &&
   !openLoop &&
   !options["think"] &&
+  clientsPerSite * (clientSites ?? sites).length > 1 &&
   (work?.replicas ?? []).some(({ cpu }) => cpu > 0.5);
 
 export const lockstepNote = (series: readonly NamedRuns[]): string[] =>

@@ -233,7 +233,12 @@ const compareMetrics = (
   };
 };
 
+const faultHistoryOf = (runs: readonly RunResult[]): string =>
+  JSON.stringify(runs.map((run) => [run.protocol, run.seed, run.simulated && run.warmupMs, winnersOf([run])]));
+
 const afterFaults = ({ name }: Metric, a: readonly RunResult[], b: readonly RunResult[]) => {
+  // One protocol before and after a change may have met the faults at the same moments, and elected the same sites.
+  if (faultHistoryOf(a) === faultHistoryOf(b)) return null;
   // A site that wins every election on both sides favours neither.
   const hasOneWinner =
     [a, b].every((runs) => winnersOf(runs).length === runs.length) && new Set(winnersOf([...a, ...b])).size === 1;
