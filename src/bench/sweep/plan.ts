@@ -16,7 +16,7 @@ import { lacksSites } from "../plan/topology.ts";
 import { snapshotOptions } from "../plan/transactions.ts";
 import type { ResultFile, Varied } from "../result/result.ts";
 import { loadPlan, type PlanFile } from "./plan-file.ts";
-import { laterKeys, parseAxis, pointsOf, valueOf, variedFlags, type Axis, type PointFlags } from "./vary.ts";
+import { laterKeys, parseAxis, pointsOf, variedFlags, type Axis, type PointFlags } from "./vary.ts";
 
 /** One combination of the varied values. */
 export interface SweepPoint {
@@ -76,19 +76,34 @@ export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPl
     const expanded = pointsOf(flags, axes, shadowed);
     for (const point of expanded) {
       const plan = await planOfPoint(withoutIdle(point, expanded, shadowed), file, cwd);
-      planned.push({ varied: variedOf(point, plan), plan });
+      planned.push({ varied: variedOf(point, plan, typedAxes), plan });
     }
+    refuseEqualValues(expanded, planned);
     return planned;
   });
   return { name: file?.name ?? all.axes.map(({ key }) => key).join("-"), axes, points };
 };
 
-/** A name such as `01` labels its point as it was typed. */
-const variedOf = ({ varied, texts }: PointFlags, plan: Plan): Varied => {
-  const names = Object.entries(texts).filter(
-    ([key, text]) => text !== String(varied[key]) && takesAsName(plan, key, text),
-  );
-  return { ...varied, ...Object.fromEntries(names) };
+/** A name such as `01` labels its point as it was typed. A plan's `True` is `true`, as in the results of all versions. */
+const variedOf = ({ varied, texts }: PointFlags, plan: Plan, typedAxes: readonly Axis[]): Varied => {
+  const labelOf = (key: string, text: string): string | number => {
+    if (takesAsName(plan, key, text)) return text === String(varied[key]) ? varied[key]! : text;
+    const isInPlan = !typedAxes.some((axis) => axis.key === key);
+    return isInPlan && /^(?:true|false)$/i.test(text) ? text.toLowerCase() : varied[key]!;
+  };
+  return Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, labelOf(key, text)]));
+};
+
+/** Only the planned points show whether `1.1` and `1.10` are one number or two names. */
+const refuseEqualValues = (typed: readonly PointFlags[], points: readonly SweepPoint[]): void => {
+  const spellings = new Map<string, string>();
+  for (const [index, { varied }] of points.entries())
+    for (const [key, text] of Object.entries(typed[index]!.texts)) {
+      const value = `${key}=${varied[key]}`;
+      const earlier = spellings.get(value) ?? text;
+      if (earlier !== text) throw new UsageError(`${value} is given twice, as ${earlier} and ${text}`);
+      spellings.set(value, text);
+    }
 };
 
 const refuseRepeatedSeeds = (axes: readonly Axis[], flags: RunFlags): void => {
@@ -139,10 +154,7 @@ const shareOf = (jobs: readonly SweepJob[], { part, of }: Shard): SweepJob[] => 
 };
 
 export const sweepOf = ({ axes, points, shard }: SweepPlan): NonNullable<ResultFile["sweep"]> => ({
-  vary: axes.map(({ key, texts }) => {
-    const labels = new Set(points.map(({ varied }) => varied[key]));
-    return { key, values: texts.map((text) => (labels.has(text) ? text : valueOf(text))) };
-  }),
+  vary: axes.map(({ key }) => ({ key, values: [...new Set(points.map(({ varied }) => varied[key]!))] })),
   ...(shard && { shard: shardText(shard) }),
 });
 

@@ -91,8 +91,8 @@ export const valuesOf = (parts: readonly string[]): readonly string[] | string =
     if (typeof range === "string") return `range ${part}: ${range}`;
     if (values.push(...range) > inputLimits.runs) return `too many values; allowed: ${inputLimits.runs}`;
   }
-  const seen = new Set<string | number>();
-  const twice = values.find((value) => seen.size === seen.add(valueOf(value)).size);
+  const seen = new Set<string>();
+  const twice = values.find((value) => seen.size === seen.add(value).size);
   return twice === undefined ? values : `${twice} is given twice`;
 };
 
@@ -158,7 +158,7 @@ const isSpread = (text: string): boolean => {
 };
 
 /** Converts a value to a number if it is one, as `Varied` stores it. */
-export const valueOf = (text: string): string | number => {
+const valueOf = (text: string): string | number => {
   const number = parseNumber(text.replace(/\s?%$/, "e-2"));
   return Number.isFinite(number) ? number! : text;
 };

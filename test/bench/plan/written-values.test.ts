@@ -5,8 +5,10 @@ import { expect, test } from "vitest";
 import { UsageError } from "../../../src/sdk/core/errors.ts";
 import { createRandom } from "../../../src/sdk/core/random.ts";
 import { isRounded, parseBoolean, parseNumber, parseWhole } from "../../../src/sdk/core/spelling.ts";
+import { onNotice } from "../../../src/sdk/text/notices.ts";
 import { readClusterFile } from "../../../src/bench/plan/cluster-file.ts";
 import { readTopology } from "../../../src/bench/plan/distances/topology-file.ts";
+import { replicaNamed } from "../../../src/bench/plan/replica-name.ts";
 import { loadScenario } from "../../../src/bench/plan/scenario.ts";
 import { sweepAskedFor } from "../../../src/bench/sweep/folder.ts";
 import { loadPlan } from "../../../src/bench/sweep/plan-file.ts";
@@ -118,6 +120,25 @@ test("a plan finds its files beside it, and labels points with the names of site
   const sweep = await planned(join(folder, "plan.yaml"));
   expect(sweepOf(sweep).vary).toEqual([{ key: "leader", values: ["01", "02"] }]);
   expect(sweep.points[0].plan.scenario).toMatchObject({ name: "1.10", steps: [{ at: 0, fault: { replica: 0 } }] });
+});
+
+const valuesVaried = async (axis) => {
+  const topology = saved("sites: [1.1, 1.10]\nrttMs: [[0, 9], [9, 0]]");
+  const plan = saved(`name: p\nrun: { protocol: raft, topology: ${topology} }\nvary: { ${axis} }`);
+  return sweepOf(await planned(plan)).vary[0].values;
+};
+
+test("two spellings are two names, but one number or boolean", async () => {
+  expect(await valuesVaried("leader: [1.1, 1.10]")).toEqual([1.1, "1.10"]);
+  expect(await valuesVaried("thrifty: [True, FALSE]")).toEqual(["true", "false"]);
+  await expect(valuesVaried("conflict: [0.1, 0.10]")).rejects.toThrow("conflict=0.1 is given twice, as 0.1 and 0.10");
+});
+
+test("a replica's number that resembles another site gets a notice", () => {
+  const notices = [];
+  onNotice((text) => notices.push(text));
+  expect(["1", "01", "0"].map((text) => replicaNamed(text, ["01", "02"]))).toEqual([1, 0, 0]);
+  expect(notices[0]).toBe("1 is taken for the replica of that number, which is at 02, not for the site 01");
 });
 
 const askedWith = async (share, batch) =>
