@@ -7,6 +7,7 @@ import { deletionOf, Elections } from "../../../src/extras/serve/etcd/elections.
 import { RpcError } from "../../../src/extras/serve/etcd/errors.ts";
 import { Feed } from "../../../src/extras/serve/etcd/feed.ts";
 import { LeaseTimers } from "../../../src/extras/serve/etcd/leases.ts";
+import { servicesOf } from "../../../src/extras/serve/etcd/services.ts";
 import { EtcdStore } from "../../../src/extras/serve/etcd/store.ts";
 import { WatchStream } from "../../../src/extras/serve/etcd/watch-stream.ts";
 import { isLong } from "../../support/tiers.ts";
@@ -25,7 +26,7 @@ class Gateway {
   held = null;
   refused = 0;
 
-  constructor(world) {
+  constructor(world, quota = 2 ** 30) {
     const submit = async (call) => {
       if (this.isCut) return (this.refused++, null);
       const status = encodeStatus(world.state.status);
@@ -36,7 +37,7 @@ class Gateway {
       while (!this.isCut && world.state.status.revision < revision) await sleep(1);
       return this.isCut ? (this.refused++, null) : world.state.answer(query);
     };
-    this.store = new EtcdStore({ submit, ask }, { quota: 2 ** 30, timeout: 60_000 });
+    this.store = new EtcdStore({ submit, ask }, { quota, timeout: 60_000 });
     this.feed = new Feed(this.store);
     this.elections = new Elections(this.store, this.feed);
     onTestFinished(() => void (this.isCut = true));
@@ -330,4 +331,19 @@ test.runIf(isLong)("a gateway forgets the timers of revoked leases", async () =>
   // Without a timer, the answer comes from the given TTL.
   await until(() => timers.left({ id: "10", ttl: 1, stamp: 4 }) === 0);
   expect(timers.left({ id: "1", ttl: 1, stamp: 1 })).toBeGreaterThan(0);
+});
+
+test("a full store raises an alarm and fails the health check, until a client disarms it", async () => {
+  const { store } = new Gateway({ state: new EtcdState() }, 100);
+  const services = servicesOf(store, { header() {} });
+  const [list, disarm] = [0, 2];
+  const alarmsAndHealth = async (action) => [
+    (await services.unary.Alarm({ action })).alarms.length,
+    (await services.page("/health")).status,
+  ];
+  await expect(store.execute(put("a"))).rejects.toThrow("database space exceeded");
+  await services.unary.Defragment({});
+  expect(await alarmsAndHealth(list)).toEqual([1, 503]);
+  expect(await alarmsAndHealth(disarm)).toEqual([1, 200]);
+  expect(await alarmsAndHealth(list)).toEqual([0, 200]);
 });
