@@ -277,9 +277,9 @@ const effectOn = (key: string, operation: Operation): Operation => {
   const operations = (operation.type === "txn" ? operation.operations : [operation as KeyOperation])
     .filter((each) => each.key === key && each.type !== "get")
     .map((each): KeyOperation =>
-      each.type === "get" || each.type === "delete"
-        ? { type: each.type, key }
-        : { type: each.type === "append" ? "append" : "put", key, value: each.value },
+      each.type !== "delete" && "value" in each
+        ? { type: each.type === "append" ? "append" : "put", key, value: each.value }
+        : { type: "delete", key },
     );
   return operations.length === 1 ? operations[0]! : { type: "txn", operations };
 };
