@@ -137,7 +137,7 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
     name: K,
     asked: Parameters<Queries[K]>[0],
     atLeast?: AtLeast,
-    isReady?: IsReady,
+    isReady: IsReady = () => true,
   ): Promise<Answer<K>> {
     const deadline = this.env.now() + this.settings.timeout;
     const { position } = atLeast === undefined ? await this.status() : { position: 0 };
@@ -151,7 +151,7 @@ export class EtcdStore extends EventEmitter<{ replaced: [] }> {
         this.#seen = Math.max(this.#seen, answer.status.position);
         return answer;
       }
-      while (late.length === 0 && isReady?.() === false) {
+      while (late.length === 0 && !isReady()) {
         if (this.env.now() >= deadline) throw tooManyRequests();
         await this.env.sleep(pause);
       }
