@@ -11,6 +11,7 @@ import {
   partsOf,
   type ExecutionChunk,
 } from "../../../../src/hosts/runtime/node/executions.ts";
+import { decodeReport, encodeReport } from "../../../../src/hosts/runtime/processes/control.ts";
 
 /** A log and keys per replica, all into one ledger; `chunks` counts what crossed. */
 const connect = (
@@ -183,4 +184,25 @@ test("no chunk, and no part of one, begins in the middle of a request", () => {
   expect([chunks.length, parts.length > 30]).toEqual([3, true]);
   expect(parts.filter(({ words }) => (words[0]! & 2) !== 0)).toEqual([]);
   expect(parts.reduce((sum, { words }) => sum + words.length / 3, 0)).toBe(widths.reduce((sum, keys) => sum + keys));
+});
+
+test("executions that wait behind a snapshot survive the reuse of their frame and of their words", () => {
+  const ledger = new Ledger(2, { restarts: false });
+  const readers = [0, 1].map((replica) => new ExecutionReader(ledger, replica));
+  const report = (replica, sequences) => {
+    const { logs, cells, chunks } = connect(1);
+    for (const sequence of sequences) logs[0].add(cells[0].of("x"), false, 7, sequence);
+    logs[0].flush();
+    const frame = encodeReport({ type: "executed", chunk: chunks[0] });
+    const { chunk } = decodeReport(frame);
+    frame.fill(0);
+    readers[replica].take(chunk);
+  };
+  readers[1].take(new Map([[7, [0, 0]]]));
+  report(1, [2, 3]);
+  report(0, [0, 1]);
+  readers[1].release();
+  expect(ledger.violations.map(({ detail }) => detail)).toEqual([
+    'key "x" position 1: replica 1 executed 7.2, but replica 0 executed 7.1 there before',
+  ]);
 });
