@@ -27,6 +27,9 @@ const putOf = (key: string, value: string, lease = noLease): Operation => ({
   keepsLease: false,
 });
 
+/** A request can expire before it times out if the timeout is as long as this many generations. */
+const minGenerations = 40;
+
 const isFull = (result: unknown): boolean => result instanceof Error && result.message.endsWith(errors.noSpace);
 
 export class EtcdClients {
@@ -47,6 +50,8 @@ export class EtcdClients {
     await service.load([() => this.#write(), () => this.#read(), () => this.#holdLease()]);
     await service.within("requests fail", this.#awaitExpiry());
     await service.within("a full store cannot be emptied", this.#fillAndEmpty());
+    if (service.settings.timeout > minGenerations * service.settings.generation)
+      await service.within("a write that was cut off is open", this.#outliveSession());
   }
 
   /** Returns the first put that has taken effect twice. */
@@ -70,6 +75,15 @@ export class EtcdClients {
       return this.#execute(putOf(service.pick(["a", "b", "c"]), value, service.pick([noLease, String(this.#leases)])));
     });
     if ((await Promise.all(puts)).some(isFull)) await this.#empty();
+  }
+
+  /** A put loses its reply, and is retried only after the replicas have forgotten it. Drawn faults seldom last that long. */
+  async #outliveSession(): Promise<void> {
+    const service = this.#service;
+    const gateway = service.gateways[0]!;
+    const until = service.world.queue.now + Math.floor(service.settings.timeout / 2);
+    service.clock.after(1, () => gateway.env.inject("disconnect", until));
+    await service.request(({ etcd }) => etcd.execute(putOf("a", String(++this.#values), noLease)), gateway);
   }
 
   #read(): Promise<Answered | Error> {
