@@ -63,8 +63,11 @@ export const brokenBy = (run: RunResult, unloaded: RunResult | null, { factor, t
  * Returns how much longer a step would have to warm up to show that its rate can be sustained. Queues and send windows
  * take many round trips to settle. Until then, replies to the requests that piled up at the start can hide an overload.
  */
-export const missingWarmupOf = ({ latencyMs, warmupMs }: RunResult): Micros =>
-  Math.max(0, Math.ceil(Math.min(settlingLatencies * latencyMs.response.p99, maxSettlingMs) - warmupMs)) * millisecond;
+export const missingWarmupOf = ({ latencyMs, warmupMs }: RunResult): Micros => {
+  const missingMs = Math.ceil(Math.min(settlingLatencies * latencyMs.response.p99, maxSettlingMs) - warmupMs);
+  // A step with nearly the same warm-up shows nothing new, and only gives a burst of arrivals a second chance to fail it.
+  return missingMs > warmupMs / 4 ? missingMs * millisecond : 0;
+};
 
 /**
  * Says whether a backlog built up during a longer warm-up than that of `shorter`, or returns null. The replies need not show
