@@ -103,7 +103,7 @@ const kneeStep = (steps: readonly Step[], search: Search): Step | undefined => {
   return steps.findLast((step) => step.rate === held && step.held);
 };
 
-/** Of the steps at one rate, only those with the longest warm-up count. */
+/** Returns the steps that have the longest warm-up at their rate. */
 const counted = (steps: readonly Step[]): Step[] =>
   measured(steps).filter(
     (step, _, all) => !all.some(({ rate, extraWarmup }) => rate === step.rate && extraWarmup > step.extraWarmup),

@@ -30,7 +30,7 @@ export const withPath = (plan: string, key: string, text: string): string => {
   return text.replace(path, (typed) => besidePlan(plan, key.endsWith(".file") ? "file" : key, typed));
 };
 
-/** Of all options, only `file` is known to be a path before its workload is loaded. */
+/** Only the option `file` is known to be a path before its workload is loaded. */
 const optionOf = (name: string): string => (/(?:^|\.)file$/.test(name) ? "file" : "");
 
 /** The working directory comes first, because plans for versions up to 0.4.0 rely on it. */

@@ -8,7 +8,7 @@ import type { Micros } from "../../sdk/core/ids.ts";
  * start.
  */
 const { JsHistogram } = createRequire(import.meta.url)("hdr-histogram-js/dist/JsHistogram.js") as {
-  /** Of its abstract methods, only those for recording and reading are needed. */
+  /** Only the abstract methods for recording and reading are needed. */
   readonly JsHistogram: typeof Library.Float64Histogram;
 };
 

@@ -17,7 +17,7 @@ const redialInterval = 200;
 const firstDay = Date.UTC(2030, 0);
 
 interface Connection {
-  /** Null closes it, after the messages that were sent before. */
+  /** Sending null closes the connection once the earlier messages have arrived. */
   send(message: GatewayMessage | null): void;
 }
 
