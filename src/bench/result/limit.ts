@@ -42,14 +42,14 @@ export interface Setup extends CpuSetup {
 const full = 0.9;
 /** Above this utilization, or this share of a client's cycle, twice the clients add less than about a third. */
 const [nearlyFull, maxCycleLength] = [0.7, 2 / 3];
-/** From here up to those bounds, twice the clients may add much or little, so no limit is named. */
+/** From here up to those bounds, twice the clients may add much or little, so the limit is unknown. */
 const [doubtfulUse, doubtfulCycleLength] = [0.6, 0.5];
 /** The share of its offered load that an open loop must answer. */
 export const answeredOfOffered = 0.95;
 /** Bytes per second that nearly fill the slowest link that a cluster is likely to have, 100 Mbit/s. */
 const mayFillLink = 10e6;
 
-/** Returns the bottleneck of a run, or null if the measurements do not identify one. */
+/** Returns the bottleneck of a run, or null if it may lie outside of what was measured. */
 export const limitOf = (run: Observed, setup: Setup): Limit | null => {
   if (run.completed === 0) return null;
   if (run.external) return outsideLimit(run);
@@ -69,19 +69,25 @@ export const limitOf = (run: Observed, setup: Setup): Limit | null => {
   // The bandwidth between the machines of a cluster is unknown.
   const maxBytes = Math.max(...(run.work?.replicas ?? []).map(({ done }) => done.byteOut));
   if (!run.simulated && run.machine === null && maxBytes >= (mayFillLink * run.durationMs) / 1000) return null;
-  if (!hasHeadroom(run, setup, pressure)) return null;
+  const doubt = doubtOf(run, setup, pressure);
+  if (doubt !== null) return { by: "unknown", detail: doubt };
   return { by: "latency", detail: `${headroomOf(run)}; ${adviceFor(run, setup)}` };
 };
 
-/** Returns whether twice the load would give clearly more throughput. */
-const hasHeadroom = (run: Observed, { clientLink = 0 }: Setup, { utilization, delay }: CpuPressure): boolean => {
+/** Returns why twice the load might not give clearly more throughput, or null if it would. */
+const doubtOf = (run: Observed, { clientLink = 0 }: Setup, { utilization, delay }: CpuPressure): string | null => {
   const { openLoop, transactions } = run;
+  if (transactions && (dominates("lockWaits", transactions) || dominates("aborts", transactions)))
+    return "many transactions conflicted, so more clients may not raise the commits";
+  // Clients that drop requests wait for replies, as in a closed loop.
+  const isOpen = openLoop?.dropped === 0;
+  if (isOpen && !keptUp(run)) return "requests piled up, although no measured resource was saturated";
   const link = Math.max(clientLink, busiestLink(run)?.utilization ?? 0);
-  if (transactions && (dominates("lockWaits", transactions) || dominates("aborts", transactions))) return false;
-  // Clients that drop requests wait for replies, as in a closed loop. If others fall behind, requests have piled up.
-  if (openLoop?.dropped === 0) return keptUp(run) && Math.max(utilization, link) < nearlyFull;
-  // A batch takes its time on the CPUs and on the link one after the other.
-  return delay < doubtfulCycleLength && Math.max(utilization, delay + link) < doubtfulUse;
+  // In a closed loop, a batch takes its time on the CPUs and on the link one after the other.
+  const hasHeadroom = isOpen
+    ? Math.max(utilization, link) < nearlyFull
+    : delay < doubtfulCycleLength && Math.max(utilization, delay + link) < doubtfulUse;
+  return hasHeadroom ? null : "a CPU or a link was close to saturation, so more load may add much or little";
 };
 
 type Load = Pick<Observed, "openLoop" | "throughputOpsPerSec" | "timeline">;

@@ -53,8 +53,11 @@ export interface LinkResult {
   readonly utilization: number;
 }
 
-/** What bounded the throughput of a run. `latency` means that no resource was saturated. */
-export const limitKinds = ["generator", "replica", "disk", "network", "latency"] as const;
+/**
+ * What bounded the throughput of a run. `latency` means that no resource was saturated, and `unknown` that more load may
+ * add much or little.
+ */
+export const limitKinds = ["generator", "replica", "disk", "network", "latency", "unknown"] as const;
 
 export interface Limit {
   readonly by: (typeof limitKinds)[number];

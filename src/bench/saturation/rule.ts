@@ -90,7 +90,7 @@ export const clientLimitOf = (run: RunResult): string | null => {
   const { arrived, dropped, outstanding } = run.openLoop!;
   if (dropped <= maxDropped * arrived) return null;
   const reached = `clients reached their limit of ${outstanding} open requests (--set outstanding)`;
-  if (!run.limit) return `${reached}, so the protocol may not have been saturated`;
+  if (!run.limit || run.limit.by === "unknown") return `${reached}, so the protocol may not have been saturated`;
   return run.limit.by === "latency" ? `${reached}, and the protocol was not saturated` : null;
 };
 

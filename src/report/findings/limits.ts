@@ -11,6 +11,7 @@ const bottlenecks: Readonly<Record<Limit["by"], string>> = {
   disk: "the disk",
   network: "the network",
   latency: "none (nothing was saturated)",
+  unknown: "unknown",
 };
 
 /** Older results have no limit, but they warn about the generator. */

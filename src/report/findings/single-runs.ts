@@ -9,7 +9,7 @@ import type { Measure } from "../series/measures.ts";
 const farMs = 5;
 
 const noise: readonly WarningRule[] = ["unsteady", "dispersion", "machine", "stolen"];
-const machineLimits: readonly Limit["by"][] = ["replica", "generator", "disk"];
+const machineLimits: readonly Limit["by"][] = ["replica", "generator", "disk", "unknown"];
 
 /** Says why runs cannot be ranked, and what to do about it. */
 export interface Doubt {

@@ -12,6 +12,7 @@ const limitNames: Readonly<Record<Limit["by"], string>> = {
   disk: "disk",
   network: "network",
   latency: "nothing (latency-bound)",
+  unknown: "unknown",
 };
 
 /** Appends columns for each row's tolerated failures, limit, warnings and accidents. A column without content is left out, unless it is `kept`. */

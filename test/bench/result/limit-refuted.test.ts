@@ -20,10 +20,10 @@ test("twice the load helps if latency is the limit, and otherwise relief does", 
   for (const seed of seeds(5, 30, [3033])) {
     const { loaded, remove } = drawnCluster(seed);
     const run = await measured(loaded());
-    const by = run.limit?.by;
+    const by = run.limit.by;
     verdicts.push(by);
     if (by === "latency") expectGain(run, await measured(loaded({ load: 2 }))).toBeGreaterThan(1.25);
-    else if (by !== undefined) {
+    else if (by !== "unknown") {
       const doubled = await measured(loaded({ load: 2 }));
       expectGain(run, doubled).toBeLessThan(1.5);
       // Relief shows only if there is load to use it.
@@ -32,7 +32,7 @@ test("twice the load helps if latency is the limit, and otherwise relief does", 
     remove();
   }
   // Saying nothing could not be refuted.
-  expect(verdicts.filter(Boolean).length).toBeGreaterThanOrEqual(0.7 * verdicts.length);
+  expect(verdicts.filter((by) => by !== "unknown").length).toBeGreaterThanOrEqual(0.7 * verdicts.length);
   expect(verdicts).toEqual(expect.arrayContaining(["latency", "replica", ...byTier([], ["network"])]));
 });
 

@@ -71,7 +71,7 @@ describe("a run", () => {
     const { commits, aborts, retries } = contended.transactions;
     expect(commits + aborts - retries).toBe(contended.completed);
     expect(rulesOf(contended)).toContain("aborts");
-    expect(contended.limit).toBeNull();
+    expect(contended.limit).toEqual({ by: "unknown", detail: expect.stringContaining("conflicted") });
   });
 
   test("counts neither reads nor failed transfers as write commits", () => {
