@@ -126,6 +126,7 @@ export const loadProtocol = async (url: string): Promise<Protocol> =>
     probes: optional(listOf(text)),
     quorumSize: optional(method),
     learn: optional(method),
+    byzantineFaults: optional(method),
     failureDetection: optional(method),
     alwaysFast: optional(method),
     closedForm: optional(method),
@@ -259,10 +260,13 @@ export const loadDefault = async (
   try {
     module = (await imported(url)) as typeof module;
   } catch (error) {
-    throw new UsageError(`cannot load ${kind} ${where}: ${reasonOf(error, where)}`);
+    const isProgram = kind === "protocol" && isObject(error) && error["code"] === "ERR_UNKNOWN_FILE_EXTENSION";
+    const hint = isProgram ? '; allowed: TypeScript, JavaScript, or "exec:COMMAND" for another language' : "";
+    throw new UsageError(`cannot load ${kind} ${where}: ${reasonOf(error, where)}${hint}`);
   }
   const found = module.default;
-  if (found === undefined) throw new UsageError(`${where} has no default export: a ${kind} is one`);
+  if (found === undefined)
+    throw new UsageError(`${where} has no default export; allowed: a module that exports its ${kind} as the default`);
   for (const [name, { allowed, holds }] of Object.entries(shape)) {
     if (isObject(found) && holds(found[name])) continue;
     throw new UsageError(`the default export of ${where} is not a valid ${kind}: "${name}" has to be ${allowed}`);

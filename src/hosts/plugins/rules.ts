@@ -61,7 +61,7 @@ export const options: Rule = {
 };
 
 export const listOf = ({ allowed, holds }: Rule): Rule => ({
-  allowed: `a list, each of it ${allowed}`,
+  allowed: `a list in which each item is ${allowed}`,
   holds: (value) => Array.isArray(value) && value.every(holds),
 });
 export const optional = ({ allowed, holds }: Rule): Rule => ({

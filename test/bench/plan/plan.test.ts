@@ -354,7 +354,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "a module without default export",
       { protocol: [file("empty.ts", "export const x = 1;")] },
-      /empty\.ts has no default export: a protocol is one$/,
+      /empty\.ts has no default export; allowed: a module that exports its protocol as the default$/,
     ],
   ];
   it.each(cases)("%s", async (_, given, message) => {

@@ -149,7 +149,11 @@ describe("paxbench fuzz ends with 2 and one line for a module that", () => {
       `setTimeout(() => { throw new TypeError("late"); }); ${stranger({})}`,
       /^paxbench: a plug-in threw .*: TypeError: late \(.*\.mjs:1:\d+\)+$/,
     ],
-    ["exports nothing", "export const protocol = 1;", /has no default export: a protocol is one$/],
+    [
+      "exports nothing",
+      "export const protocol = 1;",
+      /has no default export; allowed: a module that exports its protocol as the default$/,
+    ],
     [
       "lacks create",
       stranger({ more: "create: undefined," }),
@@ -163,12 +167,12 @@ describe("paxbench fuzz ends with 2 and one line for a module that", () => {
     [
       "has timers that are no names",
       stranger({ more: "timers: [1]," }),
-      /is not a valid protocol: "timers" has to be a list, each of it a line of text$/,
+      /is not a valid protocol: "timers" has to be a list in which each item is a line of text$/,
     ],
     [
       "excludes what is no fault",
       stranger({ more: "excludes: ['lossy']," }),
-      /is not a valid protocol: "excludes" has to be a list, each of it loss, /,
+      /is not a valid protocol: "excludes" has to be a list in which each item is loss, /,
     ],
     [
       "has a name that is a way out of the results",

@@ -58,6 +58,9 @@ const files: Readonly<Record<string, string>> = {
   "throws-text.js": "throw 'just text';",
   "missing-import.js": "import './gone.js'; export default 1;",
   "no-default.js": "export const a = 1;",
+  "node.py": "print(1)",
+  "constant-f.js": `import primary from "${new URL("../runtime/fixtures/primary.ts", import.meta.url).href}";
+    export default { ...primary, byzantineFaults: 1 };`,
   "number.js": "export default 7;",
   "bad-option.js": workload("bad-option").replace("options: {}", "options: { a: 5 }"),
   "proto-option.js": workload("proto-option").replace(
@@ -110,6 +113,13 @@ describe("resolvePlugin", () => {
     expect(resolving).toThrow(message);
   });
 
+  test.each([
+    ["node.py", '"exec:COMMAND" for another language'],
+    ["constant-f.js", '"byzantineFaults" has to be a function'],
+  ])("refuses the protocol %s", async (path, message) => {
+    await expect(loadProtocol(urlOf(path))).rejects.toThrow(message);
+  });
+
   test("does not take a workload for a protocol", () => {
     expect(() => resolvePlugin("protocol", "conflict", outside)).toThrow('unknown protocol "conflict"');
   });
@@ -146,7 +156,10 @@ describe("loading", () => {
     ["throws.js", /^cannot load workload .*throws\.js: TypeError: first line$/],
     ["throws-text.js", /^cannot load workload .*throws-text\.js: just text$/],
     ["missing-import.js", /^cannot load workload .*missing-import\.js: Error: Cannot find module .*gone\.js/],
-    ["no-default.js", /no-default\.js has no default export: a workload is one$/],
+    [
+      "no-default.js",
+      /no-default\.js has no default export; allowed: a module that exports its workload as the default$/,
+    ],
     ["number.js", /^the default export of .*number\.js is not a valid workload: "name" has to be a line of text$/],
     [
       "bad-option.js",
@@ -161,6 +174,13 @@ describe("loading", () => {
     const loading = loadWorkload(urlOf(path));
     await expect(loading).rejects.toThrow(UsageError);
     await expect(loading).rejects.toThrow(message);
+  });
+
+  test.each([
+    ["node.py", '"exec:COMMAND" for another language'],
+    ["constant-f.js", '"byzantineFaults" has to be a function'],
+  ])("refuses the protocol %s", async (path, message) => {
+    await expect(loadProtocol(urlOf(path))).rejects.toThrow(message);
   });
 
   test("does not take a workload for a protocol, nor the other way round", async () => {
