@@ -72,7 +72,7 @@ test("a history that does not: prefix, state, and what cannot follow", async () 
   expect(out.replace(/\d+\.\d s/, "0.0 s")).toMatchInlineSnapshot(`
     "not linearizable: 3 operations on 1 key, 0.0 s
 
-    key "x": up to line 5 there is an order; none has what returned on line 6
+    key "x": up to line 5 there is a valid order, but none explains the reply on line 6
 
     order:
       line 1–2  process 0  write 1  → 1
@@ -123,7 +123,7 @@ test("what began without anything that joins its keys is explained all the same"
   const { code, out } = await check(history);
   expect([code, out]).toEqual([
     1,
-    expect.stringContaining("up to line 5 there is an order; none has what returned on line 6"),
+    expect.stringContaining("up to line 5 there is a valid order, but none explains the reply on line 6"),
   ]);
 });
 
@@ -220,7 +220,7 @@ test("a transaction that saw half of another: both keys, as text and as JSON", a
   );
   const { code, out } = await check(torn);
   expect(code).toBe(1);
-  expect(out).toContain('key "x", "y": up to line 2 there is an order; none has what returned on line 3');
+  expect(out).toContain('key "x", "y": up to line 2 there is a valid order, but none explains the reply on line 3');
   expect(out).toContain('line 2–3  process 1  txn: "x" read → 1, "y" read → absent');
   expect(JSON.parse((await check(torn, "--json")).out)).toMatchObject({
     keys: 2,

@@ -21,7 +21,7 @@ export const reasonOf = (
       `The order shown, up to ${last}, is the longest found in time; whether a longer one exists was not decided.`,
     ];
   }
-  const claim = `${name} has no place: an order exists for what returned up to ${last}, but none that takes this in.`;
+  const claim = `${name} has no place: up to ${last} there is a valid order, but none includes this operation.`;
   const index = prefix.findIndex(({ operation }) => operation === culprit);
   if (index < 0) {
     const lost = missing(witness, model, callers);

@@ -29,7 +29,7 @@ export const witnessText = (
   ]);
   const name = keys.map((key) => JSON.stringify(key)).join(", ");
   const claim = exact
-    ? `up to ${beforeAnswer(culprit)} there is an order; none has what returned on line ${answerLine(culprit)}`
+    ? `up to ${beforeAnswer(culprit)} there is a valid order, but none explains the reply on line ${answerLine(culprit)}`
     : `no order; one that goes up to ${beforeAnswer(culprit)} is the longest found in time`;
   return [
     `key ${name}: ${claim}`,
