@@ -137,7 +137,8 @@ export interface Turn {
 }
 
 /**
- * Sends messages to replicas. A link delivers its messages in order as long as it stays up.
+ * Sends messages to replicas. A link delivers its messages in order as long as it stays up, unless one of the
+ * `faultKinds` is injected. `fuzz` injects all that are not in `Protocol.excludes`.
  *
  * A replica may send to itself. Such a message arrives in a later step without being encoded, so do not modify a
  * message after sending it.
