@@ -4,8 +4,8 @@
 // Every thread and process of paxbench that loads plug-ins imports this file. Do the same in a protocol's own tests:
 // `node --import paxbench/register --test`, or `node --import <clone>/bin/register.js --test` if paxbench is not
 // installed.
-import { existsSync, readFileSync } from "node:fs";
-import { registerHooks, stripTypeScriptTypes } from "node:module";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { getCompileCacheDir, registerHooks, stripTypeScriptTypes } from "node:module";
 import { fileURLToPath } from "node:url";
 
 const home = new URL("../", import.meta.url).href;
@@ -24,7 +24,7 @@ registerHooks({
   load(url, context, next) {
     // Node does not strip types below node_modules.
     if (installed && url.startsWith(home) && url.endsWith(".ts"))
-      return { format: "module", source: withoutTypes(textOf(url)), shortCircuit: true };
+      return { format: "module", source: cachedWithoutTypes(textOf(url)), shortCircuit: true };
     return next(url, isMistakenForCommonJs(url, context.format) ? { ...context, format: formatOf(url) } : context);
   },
 });
@@ -53,6 +53,30 @@ function isMistakenForCommonJs(url, format) {
     (format ?? "commonjs").startsWith("commonjs") &&
     /^(?:import|export)\b(?!\s*[(.])/m.test(textOf(url))
   );
+}
+
+/**
+ * Node caches only what it has stripped itself, so each thread and process would parse all sources again. An entry begins
+ * with a digest of the rest, because another process may be writing it.
+ */
+function cachedWithoutTypes(source) {
+  const folder = getCompileCacheDir();
+  if (!folder) return withoutTypes(source);
+  const { hash } = process.getBuiltinModule("node:crypto");
+  const file = `${folder}/paxbench-${hash("sha256", source)}`;
+  try {
+    const [, digest, cached] = /^(\w+)\n(.*)/s.exec(readFileSync(file, "utf8")) ?? [];
+    if (digest && digest === hash("sha256", cached)) return cached;
+  } catch {
+    // There is no entry yet.
+  }
+  const stripped = withoutTypes(source);
+  try {
+    writeFileSync(file, `${hash("sha256", stripped)}\n${stripped}`);
+  } catch {
+    // A cache that cannot be written only costs time.
+  }
+  return stripped;
 }
 
 /** Node would print an ExperimentalWarning about a function that the user's program has not called. */

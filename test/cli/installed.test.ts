@@ -1,18 +1,20 @@
 /** paxbench as a package among others: below node_modules, where Node strips no types of its own accord. */
 import {
   cpSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
   realpathSync,
   rmSync,
   symlinkSync,
+  truncateSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { codeBlocks } from "../support/code-blocks.ts";
 import { runNode } from "../support/command.ts";
 import { byTier, isLong } from "../support/tiers.ts";
@@ -63,6 +65,19 @@ describe("an installed paxbench", () => {
     const { code, stdout, stderr } = await runNode([join(installed, "bin/run.js"), ...words.split(" ")], folder);
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toMatch(output);
+  });
+
+  it("caches its sources without their types, and replaces damaged entries", async () => {
+    vi.stubEnv("NODE_COMPILE_CACHE", join(folder, "cache"));
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const help = () => runNode([join(installed, "bin/run.js"), "--help"], folder);
+    const first = await help();
+    const entries = globSync(join(folder, "cache/*/paxbench-*"));
+    expect([first.code, entries.length > 1]).toEqual([0, true]);
+    const texts = entries.map((entry) => readFileSync(entry, "utf8"));
+    entries.forEach((entry, index) => truncateSync(entry, 50 * index));
+    expect(await help()).toEqual(first);
+    expect(entries.map((entry) => readFileSync(entry, "utf8"))).toEqual(texts);
   });
 
   it.runIf(isLong).each([
