@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { FakeEtcd, serve, type Mood } from "../hosts/external/etcd/fake-etcd.ts";
 import { launcher, runNode } from "../support/command.ts";
+import { withLongerWindows } from "../support/windows.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-external-")));
 const path = process.env["PATH"]!;
@@ -88,10 +89,13 @@ describe.skipIf(process.platform !== "linux")("a program that is taken for etcd"
   });
 
   it("is started, stands in the table as external, and leaves nothing behind", async () => {
-    const { code, stdout, stderr } = await runNode(
-      [launcher, ..."run -p etcd --replicas 1 --clients 1 --warmup 0s --duration 200ms --out own".split(" ")],
-      folder,
-    );
+    const run = (duration: string) => {
+      rmSync(join(folder, "own"), { recursive: true, force: true });
+      const words = `run -p etcd --replicas 1 --clients 1 --warmup 0s --duration ${duration} --out own`;
+      return runNode([launcher, ...words.split(" ")], folder);
+    };
+    const isServed = () => JSON.parse(readFileSync(join(folder, "own/result.json"), "utf8")).runs[0].completed > 0;
+    const { code, stdout, stderr } = await withLongerWindows(200, run, (ended) => ended.code !== 0 || isServed());
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toMatch(/^etcd 3\.4\.99 \(external, fsync\): seen by its clients alone$/m);
     expect(stdout).toMatch(

@@ -16,8 +16,11 @@ const unchanged = { id: "unchanged", edits: [] };
 const network = "--topology even-20ms --replicas 3";
 const minOperations = 30;
 const maxSeeds = 200;
-/** In a live run the operating system decides whether a race occurs. A simulated one must fail at once. */
-const liveAttempts = 4;
+/**
+ * A simulated run must fail at once. In a live run the operating system decides whether a race occurs, and some occur only
+ * once in dozens of operations. So each further attempt is longer by one of these factors.
+ */
+const liveRetries = [3, 9, 27];
 
 const withFiles = <T>(mutant: Row["mutant"], use: (paxbench: Terminal) => Promise<T>): Promise<T> =>
   withTerminal(mutant, (paxbench, folder) => {
@@ -32,11 +35,11 @@ const json = async <T>(paxbench: Terminal, line: string) => {
 };
 
 /** A busy machine completes few operations in a given time, so a run that passes with too few is repeated for longer. */
-const run = async (paxbench: Terminal, flags: string) => {
-  for (let ms = 500; ; ms *= 3) {
+const run = async (paxbench: Terminal, flags: string, factor = 1) => {
+  for (let ms = 500 * factor; ; ms *= 3) {
     const line = `run ${flags} --warmup 0s --duration ${ms}ms --no-report`;
     const { code, runs } = await json<ResultFile>(paxbench, line);
-    if (code === 1 || runs[0]!.completed >= minOperations || ms > 20_000) return { ...runs[0]!, code, line };
+    if (code === 1 || runs[0]!.completed >= minOperations * factor || ms > 20_000) return { ...runs[0]!, code, line };
   }
 };
 
@@ -90,8 +93,8 @@ test.concurrent.each(Object.entries<Row>(matrix))(
       const { check, detail = /./, except = {} } = row;
       for (const flags of runsOf(row)) {
         let result = await run(paxbench, flags);
-        for (let left = liveAttempts - 1; left > 0 && !result.simulated && result.checks[check] !== false; left--)
-          result = await run(paxbench, flags);
+        for (const factor of liveRetries)
+          if (!result.simulated && result.checks[check] !== false) result = await run(paxbench, flags, factor);
         const { code, line, checks, examined, violations } = result;
         expect([code, checks[check], examined![check]], `paxbench ${line}`).toEqual([1, false, undefined]);
         expect(violations, `paxbench ${line}`).toContainEqual({ check, detail: expect.stringMatching(detail) });

@@ -7,6 +7,7 @@ import { afterAll, expect, test } from "vitest";
 import { launcher, runNode } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
 import { isLong } from "../support/tiers.ts";
+import { withLongerWindows } from "../support/windows.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-reads-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -37,8 +38,11 @@ test.runIf(isLong)("a live run without a history finds a protocol that reads its
 const create = (env, effects, options) => Object.assign(sound.create(env, effects, options), { onRead: (read) => effects.read(read) });
 export default { ...sound, name: "hasty", create };`,
   );
-  const { code, stdout } = await paxbench(
-    "run -p ./hasty.mjs --topology even-20ms --workload mixed --read-by index --warmup 0s --duration 1500ms --json --no-report",
+  const run = "run -p ./hasty.mjs --topology even-20ms --workload mixed --read-by index --warmup 0s --json --no-report";
+  const { code, stdout } = await withLongerWindows(
+    1500,
+    (duration) => paxbench(`${run} --duration ${duration}`),
+    (ended) => ended.code !== 0,
   );
   expect([code, runOf(stdout).checks.reads]).toEqual([1, false]);
 });

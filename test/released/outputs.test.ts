@@ -5,6 +5,7 @@ import { launcher } from "../support/command.ts";
 import { isLong } from "../support/tiers.ts";
 import { examples, outputsOf, type Shape } from "./outputs.ts";
 import { runCommand } from "../support/terminal.ts";
+import { withLongerWindows } from "../support/windows.ts";
 
 const releases = ["0.2.0", "0.3.0", "0.4.0"].map((release) => ({
   release,
@@ -21,11 +22,11 @@ it("the examples are those that were recorded", () => {
   expect(Object.keys(examples)).toEqual(Object.keys(releases.at(-1).recorded));
 });
 
-it.each(Object.keys(examples).filter((name) => isLong || !examples[name].slow))("%s", async (name) => {
+const missingFrom = async (name: string, words: string): Promise<string[]> => {
   // Simulated runs share a process, which loads the report once. For several other commands this is the test of a new process.
-  const isSimulated = examples[name].words.includes("--transport sim");
-  const today = await outputsOf(launcher, examples[name], isSimulated ? runCommand : undefined);
-  const missing = releases.flatMap(({ release, recorded: { [name]: outputs = {} } }) =>
+  const isSimulated = words.includes("--transport sim");
+  const today = await outputsOf(launcher, { words }, isSimulated ? runCommand : undefined);
+  return releases.flatMap(({ release, recorded: { [name]: outputs = {} } }) =>
     Object.entries(outputs).flatMap(([file, shape]) => {
       const present = new Set(namesIn(today[file]));
       return namesIn(shape === "as stdout" ? outputs.stdout : shape)
@@ -33,5 +34,14 @@ it.each(Object.keys(examples).filter((name) => isLong || !examples[name].slow))(
         .map((key) => `${release} ${file}: ${key}`);
     }),
   );
+};
+
+it.each(Object.keys(examples).filter((name) => isLong || !examples[name].slow))("%s", async (name) => {
+  const { words } = examples[name];
+  const lasting = (duration: string) => missingFrom(name, words.replace("300ms", duration));
+  // Some keys, such as those of `limit`, need replies in the measured window.
+  const missing = await (name === "live run"
+    ? withLongerWindows(300, lasting, ({ length }) => length === 0)
+    : missingFrom(name, words));
   expect(missing).toEqual([]);
 });

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { run } from "paxbench/run";
 import { afterAll, expect, test } from "vitest";
 import { isLong } from "../../support/tiers.ts";
+import { withLongerWindows } from "../../support/windows.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-serializable-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -74,14 +75,22 @@ test.each(isLong ? ["sim", "inproc"] : ["sim"])("stale reads find all loaded rec
       prepare: () => ({ count: 1, operation: () => ({ type: "put", key: "k", value: new Uint8Array(1) }) }) };`,
   );
   const set = { staleness: "1500ms", think: "10ms" };
-  const { violations, transactions } = await runWith({ workload, transport, partitions: 1, readBy: "snapshot", set });
+  const { violations, transactions } = await withLongerWindows(
+    1000,
+    (duration) => runWith({ workload, transport, duration, partitions: 1, readBy: "snapshot", set }),
+    (result) => result.violations.length > 0 || result.transactions?.audits > 0,
+  );
   expect(violations).toEqual([]);
   expect(transactions.audits).toBeGreaterThan(0);
 });
 
 test.runIf(isLong).each(["inproc", "tcp"])("holds in a live run with the transport %s", async (transport) => {
-  const live = { transport, topology: undefined, duration: "2s", readBy: "snapshot" };
-  const { checks, transactions } = await runWith({ ...live, workload: "bank", set: { crossGroup: 0.5, audits: 0.1 } });
+  const live = { transport, topology: undefined, readBy: "snapshot" };
+  const { checks, transactions } = await withLongerWindows(
+    2000,
+    (duration) => runWith({ ...live, duration, workload: "bank", set: { crossGroup: 0.5, audits: 0.1 } }),
+    (result) => result.violations.length > 0 || result.transactions?.crossGroup > 0,
+  );
   expect(checks).toMatchObject({ serializable: true, ledger: true, converged: true, durable: true });
   expect(transactions.crossGroup).toBeGreaterThan(0);
 });
