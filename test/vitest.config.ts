@@ -2,6 +2,7 @@ import { globSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
+import { backgroundRank, backgroundTimeout } from "./support/background.ts";
 import { isInLongTier, SlowFirst } from "./support/sequencer.ts";
 import { slowestFiles } from "./support/slowest-files.ts";
 import { quickOptions } from "./support/v8-options.ts";
@@ -13,6 +14,8 @@ const filesOf = (mode: string): string[] => {
   if (mode === "programs") return ["test/programs/*.test.ts"];
   const all = ["test/**/*.test.ts", "!test/programs/**"];
   if (mode === "long") return longFiles();
+  if (mode === "background") return longFiles().filter((file) => backgroundRank(file) >= 0);
+  if (mode === "foreground") return longFiles().filter((file) => backgroundRank(file) < 0);
   if (mode !== "quick") return all;
   const left = process.env["PAXBENCH_TEST_LONG_FOLLOWS"] === undefined ? ["**/*.long.test.ts"] : longFiles();
   return [...all, ...left.map((file) => `!${file}`)];
@@ -33,8 +36,8 @@ export default defineConfig(({ mode }) => ({
     reporters: ["default", slowestFiles],
     setupFiles: ["test/equality.ts"],
     // Only against what hangs: a busy machine may take its time.
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
+    testTimeout: mode === "background" ? backgroundTimeout : 120_000,
+    hookTimeout: mode === "background" ? backgroundTimeout : 120_000,
     // Files of tests take turns in a worker: one of its own would load and compile all sources anew, a third of the CPU
     // time.
     isolate: false,

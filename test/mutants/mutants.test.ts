@@ -11,13 +11,14 @@ import * as multipaxos from "./multipaxos.ts";
 import { small, smallSync, smallWindow } from "./omnipaxos.ts";
 import * as raft from "./raft.ts";
 import { page, withTable } from "./table.ts";
+import { backgroundTimeout } from "../support/background.ts";
 import { byTier, isLong } from "../support/tiers.ts";
 
 const byId = (id: string): Mutant => mutants.find((mutant) => mutant.id === id)!;
 const hunted = mutants.filter(({ bound }) => bound !== null);
 const scripted = mutants.filter(({ schedule }) => schedule !== undefined);
 /** This only guards against hanging. A recorded seed takes about a second, but a search may take minutes. */
-const timeout = 900_000;
+const timeout = backgroundTimeout;
 
 describe("the catalog", () => {
   test.each(mutants)("$id: $what: its texts are where it wants to change them", (mutant) => {

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { backgroundRank } from "./background.ts";
 
 const isLongOnly = (file: string): boolean => file.endsWith(".long.test.ts");
 
@@ -12,6 +13,8 @@ export const isInLongTier = (file: string): boolean =>
  */
 export class SlowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    if (this.ctx.config.mode === "background")
+      return files.toSorted((a, b) => backgroundRank(a.moduleId) - backgroundRank(b.moduleId));
     const {
       long = [],
       both = [],

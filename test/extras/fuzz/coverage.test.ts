@@ -9,6 +9,7 @@ import { sumOf, tallyOf } from "../../../src/extras/fuzz/tally.ts";
 import { loadProtocol, loadWorkload, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
 import { statesOf } from "../../../src/hosts/sim/coverage.ts";
 import { simulateProtocol } from "../../../src/extras/testing/simulation.ts";
+import { backgroundTimeout } from "../../support/background.ts";
 import { isLong } from "../../support/tiers.ts";
 import { goals, reach } from "./coverage.ts";
 
@@ -76,5 +77,5 @@ test.runIf(isLong).each(goals)(
   async (goal) => {
     expect((await reach(goal)).missed).toEqual([]);
   },
-  1_800_000,
+  backgroundTimeout,
 );

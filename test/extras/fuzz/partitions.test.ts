@@ -17,6 +17,7 @@ import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../..
 import { spacetimePage } from "../../../src/report/spacetime/page.ts";
 import { statesOf } from "../../../src/hosts/sim/coverage.ts";
 import { Trace } from "../../../src/hosts/sim/trace.ts";
+import { backgroundTimeout } from "../../support/background.ts";
 import { isLong } from "../../support/tiers.ts";
 
 const workloadUrl = resolvePlugin("workload", "mixed", ".");
@@ -108,5 +109,5 @@ test.runIf(isLong).each(listPlugins("protocol"))(
     }
     expect([...missing]).toEqual([]);
   },
-  300_000,
+  backgroundTimeout,
 );

@@ -16,6 +16,7 @@ import { timedCaseOf } from "../../../src/extras/fuzz/timed.ts";
 import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
 import { spacetimePage } from "../../../src/report/spacetime/page.ts";
 import { statesOf } from "../../../src/hosts/sim/coverage.ts";
+import { backgroundTimeout } from "../../support/background.ts";
 import { everyNth, isLong } from "../../support/tiers.ts";
 
 const subjectOf = async (name: string, workloadName = "mixed") => {
@@ -110,7 +111,7 @@ test.runIf(isLong).each(modes)(
     }
     expect([...missing]).toEqual([]);
   },
-  300_000,
+  backgroundTimeout,
 );
 
 test.runIf(isLong).each(listPlugins("protocol"))(
@@ -124,5 +125,5 @@ test.runIf(isLong).each(listPlugins("protocol"))(
         expect(runSeed(subject, index + 1, each).findings, `${workload}, mode ${each.mode}`).toEqual([]);
     }
   },
-  300_000,
+  backgroundTimeout,
 );
