@@ -19,14 +19,15 @@ describe("members of its own", () => {
   test("lose no answer with 20 MB under way, and take no flag from a variable", async () => {
     vi.stubEnv("ETCD_INITIAL_CLUSTER_STATE", "existing");
     onTestFinished(() => void vi.unstubAllEnvs());
-    const words = "-p etcd --replicas 1 --clients 200 --set valueBytes=100000 --set requestTimeout=60000 --duration 3s";
+    const words =
+      "-p etcd --replicas 1 --clients 200 --set valueBytes=100000 --set requestTimeout=60000 --duration 3s --no-report";
     expect(await runsOf(words)).toMatchObject([{ unknown: 0, failed: 0 }]);
   });
 
   test.runIf(process.platform === "linux")("are not said to sync where that does nothing, nor are ours", async () => {
     const out = mkdtempSync("/dev/shm/paxbench-");
     onTestFinished(() => rmSync(out, { recursive: true }));
-    const runs = await runsOf(`-p raft,etcd --replicas 1 --durability fsync --duration 500ms --out ${out}`);
+    const runs = await runsOf(`-p raft,etcd --replicas 1 --durability fsync --duration 500ms --no-report --out ${out}`);
     expect(runs.map(({ environment }) => environment.durability)).toEqual(["wal", "wal"]);
     expect(runs[1]!.title).toMatch(/external, wal/);
   });
@@ -69,7 +70,7 @@ describe("a shared cluster", () => {
   test("that compacts all the time has converged, and the result says what remains", async () => {
     const { at } = await shared(3, "--auto-compaction-mode=periodic", "--auto-compaction-retention=200ms");
     const [result] = await runsOf(
-      `${at} --workload ycsb --set mix=f --set records=100 --clients 2 --duration 2s --history`,
+      `${at} --workload ycsb --set mix=f --set records=100 --clients 2 --duration 2s --history --no-report`,
     );
     expect(result).toMatchObject({ checks: sound, environment: { durability: "unknown" } });
     expect(result!.warnings.map(({ rule }) => rule)).toContain("remains");

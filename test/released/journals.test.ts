@@ -168,7 +168,7 @@ describe("journals of paxbench 0.2.0", () => {
           "run",
           "--cluster",
           file,
-          ..."--duration 300ms --warmup 0s --clients 2 --out served-result".split(" "),
+          ..."--duration 300ms --warmup 0s --clients 2 --no-report --out served-result".split(" "),
         ],
         folder,
       );

@@ -21,7 +21,8 @@ it.runIf(isLong)("a run is reported, and compared with one of today", async () =
   expect((await paxbench("report run")).code).toBe(0);
   expect(existsSync(join(folder, "run/plots/latency-cdf.svg"))).toBe(true);
   expect(
-    (await paxbench("run -p epaxos --transport sim --clients 1 --duration 100ms --warmup 0s --out today")).code,
+    (await paxbench("run -p epaxos --transport sim --clients 1 --duration 100ms --warmup 0s --no-report --out today"))
+      .code,
   ).toBe(0);
   const { code, stdout } = await paxbench("compare run today --json");
   expect([code, (JSON.parse(stdout) as { schema: string }).schema]).toEqual([0, "paxbench.comparison/1"]);
