@@ -79,8 +79,11 @@ const accents: ReadonlyMap<string, string> = new Map(
   ]),
 );
 
-/** A word may be broken after this many characters, so that a long name or path cannot run into the margin. */
-const longestWord = 20;
+/**
+ * A line may break between these parts of a word, so that a long name or path cannot run into the margin. Each has up to
+ * 20 characters, and ends at a separator if it has one.
+ */
+const wordParts = /.{1,20}$|.{0,19}[-=/_]|.{20}/gu;
 
 export function inLatex(text: string): string {
   return text
@@ -89,7 +92,7 @@ export function inLatex(text: string): string {
     .replaceAll(/(?<=\d) (?=%|(?:m?s|[KM]iB)\b)/g, "\u00a0")
     .split(" ")
     .map((word) =>
-      Array.from(word, (sign, i) => (i > 0 && i % longestWord === 0 ? "\\allowbreak{}" : "") + escaped(sign)).join(""),
+      (word.match(wordParts) ?? []).map((part) => Array.from(part, escaped).join("")).join("\\allowbreak{}"),
     )
     .join(" ")
     .replaceAll(/(?<!\{-?)-(?=-)/g, "-{}");

@@ -57,6 +57,8 @@ test.each([
   ["--set a–b [c]", "-{}-set a{--}b {[}c{]}"],
   ["São µs ω\n\nΔ", String.raw`S\~{a}o \ensuremath{\mu}s \ensuremath{\omega} \ensuremath{\Delta}`],
   ["日", String.raw`\allowbreak{}(U+65E5)`],
+  ["scenario=leader-crash:", String.raw`scenario=leader-\allowbreak{}crash:`],
+  ["abcdefghijklmnopqrstuvwxyz", String.raw`abcdefghijklmnopqrst\allowbreak{}uvwxyz`],
 ])("%j is escaped", (text, latex) => expect(inLatex(text)).toBe(latex));
 
 const tolerant = (id, toleratedFailures) => run(id, { toleratedFailures });
