@@ -1,5 +1,6 @@
 /** Bisection on curves whose crossings are known. */
 import { expect, test } from "vitest";
+import { toSvg } from "../../src/report/figures/draw.ts";
 import { crossingSentences, nextPoints } from "../../src/report/findings/refinement.ts";
 import { resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 
@@ -52,4 +53,11 @@ test("added points join the lines, but get no tick and no panel", () => {
   expect(specOf("throughput")).toContain(`"x":${added[0]},`);
   expect(specOf("throughput")).toContain('"values":[0,0.5,1]');
   expect(new Set(specOf("latency-by-site").match(/conflict rate \d+ %/g)).size).toBe(3);
+});
+
+test("added points have no white outline, which would erase the lines where they cross", async () => {
+  const { result } = refined("conflict", [0, 0.5, 1], (x) => (x < 0.33 ? 20_000 : 5000));
+  const [{ figures }] = sectionsOf(sourceOf(result, []));
+  const svg = await toSvg(figures.find(({ name }) => name === "throughput-by-conflict").spec);
+  expect(svg).not.toContain('stroke="white"');
 });

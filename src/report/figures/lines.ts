@@ -20,6 +20,7 @@ const widest = 34;
 /** A line is flat up to this slope. */
 const flat = 0.15;
 const markWidth = 7.5;
+const innermostWidth = 6;
 
 /**
  * Gives the marks that would cover each other a horizontal offset `dx` in px, which sets them side by side. Their
@@ -62,7 +63,7 @@ export function nested<T extends object>(
   const widths = new Map(
     clustersOf(places).flatMap((cluster) =>
       cluster.map((place, i) => {
-        const width = 6 + (cluster.length - 1 - i) * Math.min(4, 8 / (cluster.length - 1));
+        const width = innermostWidth + (cluster.length - 1 - i) * Math.min(4, 8 / (cluster.length - 1));
         return [place, { width: tenths(width) }] as const;
       }),
     ),
@@ -111,7 +112,8 @@ export function markLayer(series: readonly Series[], legend: Legend, tip?: Retur
       color: { ...seriesColour(series), legend },
       shape: seriesStyle(series, "shape"),
       size: { value: { expr: `pow(datum.width || ${markWidth}, 2)` } },
-      stroke: { value: { expr: "datum.width ? 'white' : null" } },
+      // An outline separates nested marks. Around smaller dots that lie close together, it would erase the line.
+      stroke: { value: { expr: `datum.width >= ${innermostWidth} ? 'white' : null` } },
       strokeWidth: { value: 0.6 },
     },
   };
