@@ -68,6 +68,7 @@ export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPl
   const explicit = new Set([...given.typed, ...Object.keys(file?.run ?? {})]);
   refuseTooMany(axes, withFittingDefaults(all.flags, explicit));
   const fixed = new Set([...explicit, ...axes.map(({ key }) => key).filter((key) => !shadowed.includes(key))]);
+  const typedKeys = [...given.typed, ...typedAxes.map(({ key }) => key), ...given.flags.set.map(keyOf)];
   const points = await withNeededFlags(withProtocols(all), fixed, async (needed) => {
     const ofPoints = pointsOf(needed, axes, shadowed).map((point) => point.flags);
     const flags = withFittingDefaults(needed, explicit, ofPoints);
@@ -75,7 +76,7 @@ export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPl
     const planned: SweepPoint[] = [];
     const expanded = pointsOf(flags, axes, shadowed);
     for (const point of expanded) {
-      const plan = await planOfPoint(withoutIdle(point, expanded, shadowed), file, cwd);
+      const plan = await planOfPoint(withoutIdle(point, expanded, shadowed), file, typedKeys, cwd);
       planned.push({ varied: variedOf(point, plan, typedAxes), plan });
     }
     refuseEqualValues(expanded, planned);
@@ -283,7 +284,12 @@ const refuseTooMany = (axes: readonly Axis[], { repeat }: RunFlags): void => {
 };
 
 /** Plans one point. An error names the point and, if the cause is in the plan file, its location. */
-const planOfPoint = async ({ flags, varied, texts }: PointFlags, file: PlanFile | null, cwd: string): Promise<Plan> => {
+const planOfPoint = async (
+  { flags, varied, texts }: PointFlags,
+  file: PlanFile | null,
+  typedKeys: readonly string[],
+  cwd: string,
+): Promise<Plan> => {
   try {
     const plan = await planOf(flags, cwd);
     // A point that is labelled with a kind of read must have no run with another.
@@ -294,7 +300,8 @@ const planOfPoint = async ({ flags, varied, texts }: PointFlags, file: PlanFile 
     const point = Object.entries(texts)
       .map(([key, value]) => `${key}=${value}`)
       .join(" ");
-    const location = file === null ? [] : [file.locationOf(culprit(error.message, file))];
+    const isInFile = file !== null && culprit(error.message, typedKeys) === undefined;
+    const location = isInFile ? [file.locationOf(culprit(error.message, keysIn(file)))] : [];
     const where = [...location, ...(point === "" ? [] : [`point ${point}`])];
     error.message = [...where, rewordUnknownKey(error.message, varied)].join(": ");
     throw error;
@@ -317,12 +324,14 @@ const errorPrefixes = (key: string): string[] => [
   `cannot load ${key} `,
 ];
 
-/** Returns the file's key that an error is about, as in `--key value: …`, `--set key: …` or `owner: key=value: …`. */
-const culprit = (message: string, { axes, run }: PlanFile): string | undefined => {
-  const keys = [...axes.map(({ key }) => key), ...Object.keys(run), ...(run.set ?? []).map(keyOf)].filter(
-    (key) => key !== "set",
-  );
-  return keys.find(
-    (key) => errorPrefixes(key).some((start) => message.startsWith(start)) || message.includes(`: ${key}=`),
-  );
-};
+/** Returns the key that an error is about, as in `--key value: …`, `--set key: …` or `owner: key=value: …`. */
+const culprit = (message: string, keys: readonly string[]): string | undefined =>
+  keys
+    .filter((key) => key !== "set")
+    .find((key) => errorPrefixes(key).some((start) => message.startsWith(start)) || message.includes(`: ${key}=`));
+
+const keysIn = ({ axes, run }: PlanFile): string[] => [
+  ...axes.map(({ key }) => key),
+  ...Object.keys(run),
+  ...(run.set ?? []).map(keyOf),
+];

@@ -198,6 +198,14 @@ describe("a mistake is told in one line, before anything runs", () => {
     await expect(planned([], {}, file(text))).rejects.toThrow(complaint);
   });
 
+  it.each([
+    [["conflict=10"], {}, /^point conflict=10: --conflict 10: /],
+    [[], { sites: "a,b,c" }, /^point conflict=0: --sites a,b,c: /],
+    [[], { set: ["batch=many"] }, /^point conflict=0: run: batch=many: /],
+  ])("on the command line, without blaming the plan: %j %j", async (vary, typed, complaint) => {
+    await expect(planned(vary, typed, "conflict-rate")).rejects.toThrow(complaint);
+  });
+
   it("seeds that vary and are repeated, too", async () => {
     await expect(planned(["seed=1..3"], { repeat: "2" })).rejects.toThrow(
       /^--repeat 2: each repeat takes the next seed, /,
