@@ -1,7 +1,7 @@
 /** One service, and what curl does to it. */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
 import { request as requestSecurely } from "node:https";
 import { connect } from "node:net";
@@ -289,7 +289,8 @@ test("the description names each operation once, and has the steps that this ser
   expect(schema.anyOf.flatMap(({ required }) => required)).toEqual((await service.cluster()).steps);
 });
 
-test.runIf(isLong)("a run on its cluster is checked while its clients go on", async () => {
+test.runIf(isLong)("a run on its cluster is checked while its clients go on, also at a starting replica", async () => {
+  await service.step({ crash: 2 });
   const run = runNode(
     [
       launcher,
@@ -304,12 +305,20 @@ test.runIf(isLong)("a run on its cluster is checked while its clients go on", as
       "200",
       "--json",
       "--no-report",
+      "--out",
+      "beside",
     ],
     folder,
   );
+  // The run is waiting by then, so it attaches as soon as the replica listens.
+  await until(() => existsSync(join(folder, "beside")));
+  await service.step({ restart: 2 });
   while ((await Promise.race([run, ask("POST", "/v1/increment/beside")])).code === undefined);
   const { code, stdout } = await run;
-  expect([code, JSON.parse(stdout).runs[0].checks]).toMatchObject([0, { ledger: true, converged: true }]);
+  expect([code, JSON.parse(stdout).runs[0].checks]).toMatchObject([
+    0,
+    { ledger: true, converged: true, durable: true },
+  ]);
 });
 
 test.each(

@@ -92,8 +92,10 @@ export const serveReplica = async (
     mayBetray: isBetrayable || lies,
   };
   const own = createNode(runtime, self, settings, protocols, journal);
+  // A run may have attached while the node waited, also to a node that `serve` has started.
+  const run = runtime.settings?.shared ?? null;
   // A node that no run has started serves many runs, and what it executes before one attaches belongs to none of them.
-  if (!(startedByRun in process.env)) own.attach(runtime.settings?.shared ?? noRun);
+  if (run !== null || !(startedByRun in process.env)) own.attach(run ?? noRun);
   node = own;
   runtime.open(own, () => {
     own.start();
