@@ -3,6 +3,7 @@
  */
 export const didYouMean = (word: string, names: readonly string[]): string => {
   const typed = word.slice(0, 100).toLowerCase();
+  if (typed !== "" && names.includes(`${word}s`)) return ` (did you mean ${word}s?)`;
   // The word may name a family. The shortest member is last, because the user would have typed a few more letters.
   const family = names.filter((name) => name.toLowerCase().endsWith(typed)).sort((a, b) => b.length - a.length);
   if (typed.length > 3 && [2, 3].includes(family.length) && family.at(-1)!.length > typed.length)

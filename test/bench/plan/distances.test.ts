@@ -108,6 +108,13 @@ test.each([
   expect(readTopology(saved(text))).toMatchObject({ sites: names, rttMs: matrix }),
 );
 
+test("the output of ping is refused with a format to use instead", () => {
+  const reply = "64 bytes from 10.0.0.2: icmp_seq=1 ttl=64 time=15.1 ms\n";
+  const output = `PING b (10.0.0.2) 56(84) bytes of data.\n${reply}${reply}\n--- b ping statistics ---\n`;
+  expect(() => readTopology(saved(output, "a.txt"))).toThrow(/the output of ping .* "Oslo Paris 32.5ms"/);
+  expect(readTopology(saved("Oslo Paris 32.5ms", "a.txt")).rttMs[0]).toEqual([0, 32.5]);
+});
+
 test("a folder of ping files has the averages; one file alone is a row", () => {
   const folder = folderWith({ "a.dat": "0.1/0.2/0.3/0.0:a\n39/40/43/0.8:b\n", "b.dat": "39/41/43/0.8:a\n" });
   expect(readTopology(folder)).toMatchObject({

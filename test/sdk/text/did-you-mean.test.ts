@@ -13,6 +13,10 @@ test.each([
   expect(didYouMean(word, ["epaxos", "multipaxos", "omnipaxos", "raft"])).toBe(` (did you mean ${name}?)`);
 });
 
+test("a word's plural goes before another name that is as close", () => {
+  expect(didYouMean("read", ["lead", "reads"])).toBe(" (did you mean reads?)");
+});
+
 test("a word that ends several names suggests them all", () => {
   expect(didYouMean("Paxos", ["epaxos", "multipaxos", "omnipaxos", "raft"])).toBe(
     " (did you mean multipaxos, omnipaxos or epaxos?)",

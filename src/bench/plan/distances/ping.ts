@@ -10,6 +10,14 @@ const ping = /^ *[\d.]+\/([\d.]+)\/[\d.]+\/[\d.]+(?: ?ms)? *:(.+)$/m;
 
 export const isPingFile = (text: string): boolean => ping.test(text);
 
+/** Throws a `UsageError` if the text is what `ping` prints, which would otherwise be refused as broken YAML. */
+export const refusePingOutput = (file: string, text: string): void => {
+  if (!/^--- \S+ ping6? statistics ---/m.test(text)) return;
+  throw new UsageError(
+    `${file}: the output of ping does not say which site sent it; allowed: a line for each pair of sites, such as "Oslo Paris 32.5ms"`,
+  );
+};
+
 const pingsIn = (folder: string): string[] => readdirSync(folder).filter((name) => /^[^.].*\.dat$/i.test(name));
 
 /** Returns the folder of a ping file, since one file is only one row of the matrix. May throw a `UsageError`. */

@@ -12,7 +12,7 @@ import { fields, nameField, numeric, shaped } from "../../../sdk/text/shaped.ts"
 import { noHints, type Hints } from "./hints.ts";
 import { Measured, someOf } from "./measured.ts";
 import { isTable, readLists, readNested } from "./nested.ts";
-import { folderOfPings, isPingFile, readPings } from "./ping.ts";
+import { folderOfPings, isPingFile, readPings, refusePingOutput } from "./ping.ts";
 import { readTable } from "./table.ts";
 
 const matrixFields = ["rttMs", "rttUs", "oneWayMs", "oneWayUs"] as const;
@@ -70,6 +70,7 @@ export const readTopology = (path: string, hints: Hints = noHints): TopologyFile
 const readFile = (path: string, beginning: Beginning, hints: Hints): TopologyFile => {
   const { text, rest } = beginning;
   if (isPingFile(text)) return readTopology(folderOfPings(path), hints);
+  refusePingOutput(path, text);
   if (!isDocument(path, text)) return readForeign(path, hints, (measured) => readTable(path, beginning, measured));
   const document = documentOf(path, withBlanksFilled(rest?.whole() ?? text));
   return isOwn(document, hints)
