@@ -72,10 +72,10 @@ const rounded = (length: number): number => (length + 7) & ~7;
 
 export class Cells {
   /**
-   * The slots of a hash table with linear probing, at most half full. A slot has a cell's number plus 1, or 0 if it is
-   * free.
+   * The slots of a hash table with linear probing, at most a quarter full, because each further probe reads another
+   * cell. A slot has a cell's number plus 1, or 0 if it is free.
    */
-  #slots = new Int32Array(32);
+  #slots = new Int32Array(64);
   #words = new Int32Array(16 * wordsEach);
   #count = 0;
   #bytes = new Uint8Array(1024);
