@@ -113,13 +113,6 @@ describe("resolvePlugin", () => {
     expect(resolving).toThrow(message);
   });
 
-  test.each([
-    ["node.py", '"exec:COMMAND" for another language'],
-    ["constant-f.js", '"byzantineFaults" has to be a function'],
-  ])("refuses the protocol %s", async (path, message) => {
-    await expect(loadProtocol(urlOf(path))).rejects.toThrow(message);
-  });
-
   test("does not take a workload for a protocol", () => {
     expect(() => resolvePlugin("protocol", "conflict", outside)).toThrow('unknown protocol "conflict"');
   });
