@@ -19,6 +19,8 @@ export interface RunFlags {
   readonly rate?: string | undefined;
   /** The default is `inproc`, or `tcp` with an external system. */
   readonly transport?: string | undefined;
+  /** A share of a core, or `auto`. */
+  readonly "replica-cpu"?: string | undefined;
   readonly endpoints?: string | undefined;
   readonly topology?: string | undefined;
   /** True if the delays in the topology's file are one-way. */

@@ -54,6 +54,8 @@ export interface Plan {
   readonly healedAfter?: Micros;
   /** The CPU costs in a simulation, or null if work takes no time. */
   readonly costs: CostFile | null;
+  /** The speed of each replica's core, as a share of the real one. This is absent without `--replica-cpu`. */
+  readonly replicaCpu?: number;
   readonly durability: Durability;
   readonly readBy: ReadKind;
   /** If this is true, everything that clients see is recorded and checked. */

@@ -177,6 +177,7 @@ const settingsOf = (plan: Plan, run: PlannedRun, faults: FaultModel): RunSetting
   endsWithSample: endsWithSample(plan),
   budgetsHistory: plan.history,
   apart: plan.apart,
+  replicaCpu: plan.replicaCpu,
   tuning: plan.harness.tuning,
   profile: profilePrefix(plan, run),
   shared: plan.cluster === null ? null : sharedBy(plan.cluster.config.loads.length, layoutOf(plan).ranges),

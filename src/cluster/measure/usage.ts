@@ -12,6 +12,8 @@ export interface Usage {
   readonly process: Micros;
   /** The pauses of the thread for garbage collection. */
   readonly pauses: { readonly count: number; readonly total: Micros; readonly longest: Micros };
+  /** The time by which a slowed node fell behind its slow core, because it had to wait for a real one. */
+  readonly denied?: Micros;
   /** This is absent if the node runs an older version. */
   readonly disk?: DiskTime;
 }

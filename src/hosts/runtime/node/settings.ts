@@ -81,6 +81,8 @@ export interface RunSettings extends ReplicaSettings, LoadSettings, Omit<GroupPr
   readonly budgetsHistory?: boolean;
   /** If this is true, each node gets its own thread even if there are fewer cores. */
   readonly apart: boolean;
+  /** If this is set, each node with replicas works at this share of a core's speed; see `SlowCore`. */
+  readonly replicaCpu?: number | undefined;
   /** If false, the nodes get none of the options of `runtime/tuning`. */
   readonly tuning?: boolean;
   /** The path and the beginning of the file names of CPU profiles, or null for none. */
