@@ -176,6 +176,7 @@ const run = z.looseObject({
     .looseObject({ name: label, source: line, micros: unchecked<NonNullable<RunResult["costs"]>["micros"]>() })
     .nullable()
     .default(null),
+  replicaCpu: z.number().positive().max(1).nullable().exactOptional(),
   topology: label.nullable(),
   replicas: count,
   leader: label,

@@ -13,6 +13,8 @@ interface SharedFlags {
   "read-by": "log" | "index" | "lease" | "quorum" | "local" | "snapshot";
   durability: "none" | "wal" | "fsync";
   transport: "inproc" | "tcp" | "sim";
+  /** Slows each replica to this share of a core: a number up to 1, a text such as "1/8", or "auto". */
+  "replica-cpu": number | string;
   /** A built-in name or a file. */
   topology: string;
   /** Says that the delays in the topology's file are one-way. */

@@ -25,9 +25,10 @@ import { closedLoopOptions, harnessOptions, type HarnessOptions } from "./harnes
 import { fitted } from "./fit.ts";
 import { duration, longestTime, oneOf, wholeNumber } from "./flag-values.ts";
 import { refusalOf, refuseFaults, type Refusal } from "./hosts.ts";
-import { transports, type Plan, type RunningCluster, type Transport } from "./planned.ts";
+import { layoutOf, transports, type Plan, type RunningCluster, type Transport } from "./planned.ts";
 import { refuseFixedMembers, refuseNoMembers, refuseUnorderedMoves } from "./member-steps.ts";
 import { refuseUnpairable } from "./paired.ts";
+import { replicaCpuOf } from "./replica-cpu.ts";
 import { readByOf, readersOf } from "./read-by.ts";
 import { lan, liveWarmup, NeedsFlags, topologyHints, type RunFlags } from "./flags.ts";
 import { parseThreshold } from "../result/threshold.ts";
@@ -49,9 +50,10 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     throw new UsageError("--discovery: allowed with --cluster");
   const cluster = flags.cluster === undefined ? null : await runningCluster(flags, resolve(cwd, flags.cluster));
   const { systems, ours } = await systemsOf(flags, namedProtocols(flags.protocol, cwd), cwd);
+  const cpu = flags["replica-cpu"];
   const transport = oneOf(
     "--transport",
-    cluster !== null ? "tcp" : (flags.transport ?? (systems.length === 0 ? "inproc" : "tcp")),
+    cluster !== null ? "tcp" : (flags.transport ?? (systems.length === 0 && cpu === undefined ? "inproc" : "tcp")),
     transports,
   );
   const asked = flags.replicas === undefined ? null : wholeNumber("--replicas", flags.replicas, 1, maxReplicas);
@@ -141,7 +143,8 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   const transactions = await transactionsOf(placed, ofHarness, load.module, areSpanned);
   const whole = transactions === undefined ? placed : { ...placed, transactions };
   refuseGenerators(whole);
-  return allowingFailover(whole);
+  if (cpu === undefined) return allowingFailover(whole);
+  return allowingFailover({ ...whole, replicaCpu: replicaCpuOf(cpu, layoutOf(whole).nodes, harness.generators || 1) });
 };
 
 /** Loads the workload, or that of `--machine`. `refusal` is that of a host which takes no state machine. */

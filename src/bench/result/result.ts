@@ -285,6 +285,8 @@ export interface RunResult extends Verdicts {
   readonly simulated: boolean;
   /** The simulated CPU costs in µs, and their source. It is null without costs, and in live runs. */
   readonly costs: { readonly name: string; readonly source: string; readonly micros: Costs } | null;
+  /** The share of a core that each replica had. It is null without `--replica-cpu`, and absent in older results. */
+  readonly replicaCpu?: number | null;
   readonly topology: string | null;
   /** For a topology from a file, a digest of its delays and sites, because a file can change under its name. */
   readonly distances?: string;

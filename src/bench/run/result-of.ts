@@ -71,6 +71,7 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
       source: plan.costs.source,
       micros: costsOf(plan.costs, run.protocol, plan.durability),
     },
+    replicaCpu: plan.replicaCpu ?? null,
     topology: plan.topology?.name ?? null,
     ...distancesOf(plan),
     ...namedSitesOf(plan),

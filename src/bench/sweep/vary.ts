@@ -25,6 +25,7 @@ export const variedFlags = [
   "clients",
   "rate",
   "transport",
+  "replica-cpu",
   "topology",
   "sites",
   "leader",
