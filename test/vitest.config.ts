@@ -50,8 +50,6 @@ export default defineConfig(({ mode }) => ({
     tags: [{ name: "simulation", timeout: 1_200_000 }],
     provide: { isQuick: mode === "quick" },
     env: {
-      // Pilot runs and further load generators must not depend on the machine.
-      PAXBENCH_CORES: "1",
       // Tests start hundreds of threads and processes. Without the cache each strips and compiles the sources again.
       NODE_COMPILE_CACHE: fileURLToPath(new URL("../node_modules/.cache/paxbench-tests", import.meta.url)),
     },

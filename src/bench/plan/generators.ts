@@ -1,11 +1,11 @@
-/** Says how many load generators a local run can have without losing a check. `bench/run/generators.ts` chooses among those. */
+/** Says how many load generators a local run can have without losing a check. */
 import { UsageError } from "../../sdk/core/errors.ts";
 import { maxGenerators } from "./harness-options.ts";
 import { historyOf, type Plan, type PlannedRun } from "./planned.ts";
 import { isProtocol } from "./subject.ts";
 
 /** Returns what rules out further generators, or null. */
-export const obstacleOf = (plan: Plan): string | null => {
+const obstacleOf = (plan: Plan): string | null => {
   if (plan.transport === "sim") return "a simulation";
   if (plan.cluster !== null) return "--cluster";
   if (!plan.protocols.every(isProtocol)) return "another program";
@@ -24,10 +24,10 @@ export const obstacleOf = (plan: Plan): string | null => {
  * Returns the numbers of generators with which each has clients at all sites, and so can notice a stale replica. Clients go to
  * generators and to sites in turn, so the two numbers must have no common divisor.
  */
-export const generatorCounts = ({ clientsPerSite, replicas }: Plan): number[] =>
-  Array.from({ length: Math.min(clientsPerSite, maxGenerators) }, (_, index) => index + 1).filter(
-    (count) => gcd(count, replicas) === 1,
-  );
+export const generatorCounts = (plan: Plan): number[] => {
+  const length = obstacleOf(plan) === null ? Math.min(plan.clientsPerSite, maxGenerators) : 1;
+  return Array.from({ length }, (_, index) => index + 1).filter((count) => gcd(count, plan.replicas) === 1);
+};
 
 const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b));
 

@@ -28,7 +28,7 @@ export interface HarnessOptions {
   readonly jitter: number;
   readonly diskSync: number;
   readonly cores: number;
-  /** 0 leaves the choice to the command. */
+  /** 0 means 1. */
   readonly generators: number;
   readonly tuning: boolean;
   readonly transactions: boolean;
@@ -84,7 +84,7 @@ export const harnessOptions: Options<HarnessOptions> = {
     0,
     0,
     maxGenerators,
-    "inproc, tcp: load generators; 0: several if one is the limit and cores are free",
+    "inproc, tcp: load generators, each with its own copy of the workload; 0 means 1",
   ),
   tuning: flag(true, "live runs: nodes get V8 options and a scheduling policy that suit them; off uses the defaults"),
   transactions: flag(false, "use two-phase commit even if a sample of the workload has no transaction across ranges"),

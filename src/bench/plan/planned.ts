@@ -88,7 +88,7 @@ export interface RunningCluster {
 export interface PlannedRun {
   readonly protocol: SubjectUse;
   readonly repeat: number;
-  /** This is set if the command has chosen several load generators. */
+  /** See `SweepPlan.generators`. */
   readonly generators?: number;
   readonly seed: number;
   /** The run warms up for this much longer than the plan says. By default, that is the `faultDelayOf` its repeat. */

@@ -92,15 +92,6 @@ export class SweepFolder {
     return new SweepFolder(ResultFolder.reopen(resolve(folder), sweepOf(plan)), { ...plan, points, ...added });
   }
 
-  /** Stores the number of load generators, unless runs have fixed it. Shards keep one, because their machines could not agree. */
-  async settleGenerators(choose: () => Promise<number>): Promise<void> {
-    if (this.kept.size > 0 || this.plan.shard !== undefined || this.plan.generators !== undefined) return;
-    const generators = await choose();
-    if (generators === 1) return;
-    this.plan = { ...this.plan, generators };
-    this.results.write(sweepFile, sealed(this.plan));
-  }
-
   /** Marks the sweep as one that refines its crossings. If there are `points`, their runs become the waiting ones. */
   refine(points: readonly SweepPoint[]): void {
     this.plan = { ...this.plan, rounds: [...(this.plan.rounds ?? []), ...(points.length > 0 ? [points] : [])] };

@@ -17,6 +17,7 @@ import { snapshotOptions } from "../plan/transactions.ts";
 import type { ResultFile, Varied } from "../result/result.ts";
 import { loadPlan, type PlanFile } from "./plan-file.ts";
 import { laterKeys, parseAxis, pointsOf, variedFlags, type Axis, type PointFlags } from "./vary.ts";
+import { generatorCounts } from "../plan/generators.ts";
 import { closedLoopOptions } from "../plan/harness-options.ts";
 
 /** One combination of the varied values. */
@@ -32,7 +33,7 @@ export interface SweepPlan {
   readonly points: readonly SweepPoint[];
   /** If this is set, only that part of the runs is executed. */
   readonly shard?: Shard;
-  /** The number of load generators that was chosen before the first run, or absent for one. */
+  /** Release 0.5.0 could choose several load generators itself. The remaining runs of such a sweep must get them too. */
   readonly generators?: number;
   /** The points that each round of `--refine` has added. It is absent without that flag. */
   readonly rounds?: readonly (readonly SweepPoint[])[];
@@ -126,9 +127,12 @@ const refuseRepeatedSeeds = (axes: readonly Axis[], flags: RunFlags): void => {
 /**
  * Returns the jobs in running order. Each repeat visits all points, so drift in the machine's speed affects all alike.
  */
-export const sweepJobs = ({ points, shard, rounds = [] }: SweepPlan): SweepJob[] => {
+export const sweepJobs = ({ points, shard, rounds = [], generators = 1 }: SweepPlan): SweepJob[] => {
   const added = rounds.flatMap(byRepeat).map((job) => ({ ...job, refined: true as const }));
-  const jobs = [...byRepeat(points), ...added].map((job, index) => ({ ...job, index }));
+  const jobs = [...byRepeat(points), ...added].map((job, index) => {
+    const count = generatorCounts(job.plan).findLast((each) => each <= generators)!;
+    return { ...job, index, ...(count > 1 && { run: { ...job.run, generators: count } }) };
+  });
   return shard === undefined ? jobs : shareOf(jobs, shard);
 };
 

@@ -8,7 +8,7 @@ import { SweepFolder } from "../../../src/bench/sweep/folder.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { launcher, runNode } from "../../support/command.ts";
 
-test("a resumed sweep keeps its generators, names them, and checks what all of them wrote", async () => {
+test("a resumed sweep of 0.5.0 keeps its generators, names them, and checks what all of them wrote", async () => {
   const path = mkdtempSync(join(tmpdir(), "paxbench-generators-"));
   onTestFinished(() => rmSync(path, { recursive: true }));
   const given = { protocol: ["raft"], conflict: "0.3", replicas: "1", duration: "300ms", warmup: "0s" };
@@ -17,9 +17,7 @@ test("a resumed sweep keeps its generators, names them, and checks what all of t
     typed: new Set(Object.keys(given)),
     vary: ["transport=inproc,tcp"],
   };
-  const folder = await SweepFolder.create(path, await planSweep(asked, path), [], path);
-  await folder.settleGenerators(async () => 2);
-  await SweepFolder.open(path).settleGenerators(async () => 4);
+  await SweepFolder.create(path, { ...(await planSweep(asked, path)), generators: 2 }, [], path);
 
   const { code, stdout, stderr } = await runNode([launcher, "sweep", "--resume", path, "--no-report"], path);
   expect([code, stderr]).toEqual([0, ""]);

@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import { runDefaults } from "../../../src/bench/plan/flags.ts";
+import { generatorsOf } from "../../../src/bench/plan/generators.ts";
+import { planOf } from "../../../src/bench/plan/plan.ts";
+import { sweepJobs } from "../../../src/bench/sweep/plan.ts";
+
+const planWith = (flags) => planOf({ ...runDefaults, set: [], protocol: ["raft"], ...flags }, process.cwd());
+
+test("a sweep of 0.5.0 keeps its generators at the points that can have them", async () => {
+  const plans = await Promise.all([{ clients: "1" }, { clients: "3" }, {}, { transport: "sim" }].map(planWith));
+  const jobs = sweepJobs({ points: plans.map((plan) => ({ plan, varied: {} })), generators: 4 });
+  expect(jobs.map(({ plan, run }) => generatorsOf(plan, run))).toEqual([1, 2, 4, 1]);
+});
+
+test.each([
+  [{ set: ["generators=3"] }, "each needs clients at all 3 sites; allowed: 0, 1, 2, 4, 5, 7, 8"],
+  [{ set: ["generators=2"], history: true }, "not possible with a whole history"],
+  [{ set: ["generators=2"], "read-by": "index" }, "not possible with --read-by index"],
+  [{ set: ["generators=2"], protocol: ["craq"], workload: "ycsb" }, "not possible with the reads of craq"],
+])("%j is refused", async (flags, reason) => {
+  await expect(planWith(flags)).rejects.toThrow(reason);
+});
