@@ -55,7 +55,7 @@ const ofClients = ["requestTimeout", "think", "shift", "arrivals", "outstanding"
 export const hostLimits: Readonly<Record<HostKind, HostLimits>> = {
   sim: { name: "sim", faults: "all", refuses: {} },
   threads: { name: "inproc", faults: ofEngine, refuses: {} },
-  processes: { name: "tcp", faults: ["crash", "damage", "restart", ...ofEngine], refuses: {} },
+  processes: { name: "tcp", faults: ["crash", "damage", "restart", ...ofEngine, "slow"], refuses: {} },
   cluster: { name: "a running cluster", faults: [], refuses: {} },
   external: {
     name: "an external system",
@@ -115,7 +115,9 @@ const neededFor = (
   { transport, protocols }: Pick<Plan, "transport" | "protocols">,
 ): NeededFlags => {
   if (refusedStep(scenario, hostLimits.processes, true) !== null) return { transport: "sim" };
-  if (transport !== "tcp") return { transport: "tcp" };
+  // Released commands with a step `slow` and no transport are simulated.
+  if (transport !== "tcp")
+    return { transport: scenario.steps.some(({ fault }) => fault.type === "slow") ? "sim" : "tcp" };
   return { durability: protocols.some(({ external }) => external?.durability === "fsync") ? "fsync" : "wal" };
 };
 

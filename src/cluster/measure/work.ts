@@ -106,6 +106,10 @@ export class WorkCounter {
     this.#done.execute += requests;
   }
 
+  get inputs(): number {
+    return this.#done.receive + this.#done.request;
+  }
+
   persisted(bytes: number): void {
     if (!this.#persisted) this.#done.sync++;
     this.#persisted = true;

@@ -11,6 +11,7 @@ import type { SliceMessage } from "../node/control.ts";
 import type { ConfChangeRequest } from "../node/members.ts";
 import type { Phase } from "../node/phase.ts";
 import type { Report } from "../node/reports.ts";
+import type { Speed } from "../node/slow-core.ts";
 import type { LinkCondition } from "../../../cluster/network/condition.ts";
 
 /** Lets the coordinator control the nodes of a run. They are numbered as in hosts/runtime/nodes.ts. */
@@ -41,6 +42,8 @@ export interface Cluster {
   move?(node: number, order: MoveOrder): void;
   /** Makes a node misbehave in this way, also after a restart, if the cluster supports that. */
   betray?(node: number, treachery: Treachery): void;
+  /** Changes the speed of a node, also after a restart, if the cluster supports that. */
+  setSpeed?(node: number, change: Partial<Speed>): void;
   /** Asks each replica for a `state` report, if the cluster supports that. */
   requestStatus?(): void;
   /** Freezes or thaws all nodes, if the cluster supports that. */

@@ -21,7 +21,15 @@ import { nodeName, nodesIn } from "../nodes.ts";
 import type { Cluster, ClusterListener } from "./cluster.ts";
 import { compilerRule, ThreadMeter, watchCompiler } from "./compiler-watch.ts";
 import { GroupMonitor } from "./group-monitor.ts";
-import { compileLimit, drainLimit, interruptedDrainLimit, progressLimit, startLimit, stopLimit } from "./limits.ts";
+import {
+  compileLimit,
+  drainLimit,
+  interruptedDrainLimit,
+  progressLimit,
+  slowWarmup,
+  startLimit,
+  stopLimit,
+} from "./limits.ts";
 import { LiveFaults } from "./live-faults.ts";
 import { Measurements } from "./measurements.ts";
 import { LiveOperator } from "./operator.ts";
@@ -190,12 +198,14 @@ class Coordinator implements ClusterListener {
     this.#enter("drain", phase.drain);
     const usage = this.#clock.closeWindow();
     this.#faults?.end();
+    this.#setShare(1);
     await this.#clock.nextSlice(phase.drain);
     return { warmedUp, ...usage };
   }
 
   async #warmUp(): Promise<WarmedUp> {
-    const { loads, warmup, untilSteady, afterSteady = 0, shared } = this.#settings;
+    const { loads, warmup, untilSteady, afterSteady = 0, shared, replicaCpu = 1 } = this.#settings;
+    const lastPart = Math.min(warmup, afterSteady + (replicaCpu < 1 ? slowWarmup : 0));
     const began = this.#clock.now;
     const meter = untilSteady && shared === null ? new ThreadMeter() : undefined;
     const isCompiled = meter === undefined ? null : watchCompiler(began, meter.read);
@@ -209,8 +219,9 @@ class Coordinator implements ClusterListener {
     };
     const isCutShort = (): boolean => this.#endedByBudget.has("warm-up");
     const mustEnd = (): boolean => isCutShort() || this.#isAborted();
-    await this.#clock.run(phase.warmUp, () => steady() || mustEnd(), warmup - afterSteady, meter);
-    if (afterSteady > 0) await this.#clock.run(phase.warmUp, mustEnd, afterSteady);
+    await this.#clock.run(phase.warmUp, () => steady() || mustEnd(), warmup - lastPart, meter);
+    this.#setShare(replicaCpu);
+    if (lastPart > 0) await this.#clock.run(phase.warmUp, mustEnd, lastPart);
     const took = untilSteady || isCutShort() ? this.#clock.now - began : warmup;
     if (untilSteady === "jit" && hasCompiled) return { took, transient: took, rule: compilerRule };
     return { took, transient: isLevel() ? Math.max(...this.#transients) : null };
@@ -466,6 +477,11 @@ class Coordinator implements ClusterListener {
     this.#stage = stage;
     this.#stageBegan = this.#clock.now;
     this.#cluster.enter(entered);
+  }
+
+  #setShare(share: number): void {
+    if ((this.#settings.replicaCpu ?? 1) === 1) return;
+    for (let node = 0; node < this.#layout.nodes; node++) this.#cluster.setSpeed!(node, { share });
   }
 
   #freezeMembers(): void {

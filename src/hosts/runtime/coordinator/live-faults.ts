@@ -45,7 +45,7 @@ export interface LiveFaultsOutcome extends StepsOutcome {
   readonly faultEvents: readonly FaultEvent[];
 }
 
-type Faultable = Pick<Cluster, "impose" | "setHealthy" | "machines" | "maintain" | "move" | "betray">;
+type Faultable = Pick<Cluster, "impose" | "setHealthy" | "machines" | "maintain" | "move" | "betray" | "setSpeed">;
 
 interface Pause {
   readonly until: Micros;
@@ -70,6 +70,7 @@ export class LiveFaults implements FaultHost, GroupStepsHost, MovesHost {
   /** The nodes that were restarted and have not connected yet. */
   readonly #starting = new Set<NodeId>();
   readonly #paused = new Map<NodeId, Pause>();
+  readonly #slow = new Set<NodeId>();
   /** The conditions of the impaired links, by sender and then by receiver. */
   readonly #conditions: readonly Map<NodeId, Condition>[];
   /** When each node last reported its progress. */
@@ -216,7 +217,7 @@ export class LiveFaults implements FaultHost, GroupStepsHost, MovesHost {
   // --- FaultHost ---
 
   get healthy(): boolean {
-    return this.#paused.size === 0 && this.#conditions.every((links) => links.size === 0);
+    return this.#paused.size + this.#slow.size === 0 && this.#conditions.every((links) => links.size === 0);
   }
 
   move(range: number, to: number): void {
@@ -258,6 +259,7 @@ export class LiveFaults implements FaultHost, GroupStepsHost, MovesHost {
   }
 
   injectAt(node: NodeId, fault: MachineFault): void {
+    if (fault.type === "slow") return this.#slowDown(node, fault.each);
     if (fault.type !== "pause") throw new Error(`no ${fault.type} in real time`);
     if (!this.isUp(node)) return;
     const until = this.now + fault.for;
@@ -274,6 +276,7 @@ export class LiveFaults implements FaultHost, GroupStepsHost, MovesHost {
 
   healMachines(nodes: readonly NodeId[]): void {
     for (const node of this.#paused.keys()) if (nodes.includes(node)) this.#resume(node);
+    for (const node of this.#slow) if (nodes.includes(node)) this.#slowDown(node, 0);
   }
 
   impair(from: NodeId, to: NodeId, change: Partial<Condition>): void {
@@ -307,6 +310,12 @@ export class LiveFaults implements FaultHost, GroupStepsHost, MovesHost {
     this.#starting.delete(node);
     this.#down.add(node);
     for (const group of this.layout.groupsOn(node)) this.groups[group]!.crashed(firstOn(this, node).replica);
+  }
+
+  #slowDown(node: NodeId, each: Micros): void {
+    if (each > 0) this.#slow.add(node);
+    else this.#slow.delete(node);
+    this.#cluster.setSpeed!(node, { each });
   }
 
   #resume(node: NodeId): void {

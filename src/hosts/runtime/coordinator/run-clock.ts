@@ -62,16 +62,16 @@ export class RunClock {
   async run(phase: Phase, isOver: () => boolean, length: Micros, meter?: ThreadMeter): Promise<void> {
     if (this.#slices === undefined) return void (await this.#waiter.until(isOver, length));
     const began = this.now;
+    // A slice that ended late shortens the next one, so that all clusters finish in the same round.
+    const leftUntil = (due: Micros): Micros => Math.max(0, began + Math.min(due, length) - this.now);
     for (let due = sliceLength; ; due += sliceLength) {
-      // A slice that ended late shortens the next one, so that all clusters finish in the same round.
-      const left = Math.max(0, began + Math.min(due, length) - this.now);
-      if ((await this.#waiter.until(isOver, left)) || due >= length) return;
-      await this.nextSlice(phase, meter);
+      if ((await this.#waiter.until(isOver, leftUntil(due))) || due >= length) return;
+      await this.nextSlice(phase, meter, leftUntil(due + sliceLength));
     }
   }
 
   /** In a paired run, freezes the cluster until it gets a slice for this phase. */
-  async nextSlice(phase: Phase, meter?: ThreadMeter): Promise<void> {
+  async nextSlice(phase: Phase, meter?: ThreadMeter, length = sliceLength): Promise<void> {
     if (this.#slices === undefined) return;
     this.#cluster.tellAll!({ type: "freeze" });
     await this.#untilFrozen(this.#frozen);
@@ -86,7 +86,7 @@ export class RunClock {
     if (usage !== undefined) this.openWindow(usage);
     this.#frozen.clear();
     this.#skipped += machineTime() - this.#frozenAt;
-    this.#cluster.tellAll!({ type: "thaw", skipped: this.#skipped });
+    this.#cluster.tellAll!({ type: "thaw", skipped: this.#skipped, length });
   }
 
   openWindow(before?: WindowUsage): void {

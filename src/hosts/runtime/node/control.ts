@@ -11,8 +11,8 @@ import type { ConfChangeRequest } from "./members.ts";
 export type SliceMessage =
   /** The node reports `frozen`, and then handles no input and no timer. */
   | { readonly type: "freeze" }
-  /** The node goes on. See `NodeClock.skipped`. */
-  | { readonly type: "thaw"; readonly skipped: Micros };
+  /** The node goes on for a slice of about this `length`. See `NodeClock.skipped`. */
+  | { readonly type: "thaw"; readonly skipped: Micros; readonly length: Micros };
 
 export type ControlMessage =
   /** Sets the conditions of these outgoing links. All others stay as they are. */

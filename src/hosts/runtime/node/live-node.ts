@@ -137,6 +137,10 @@ export class LiveNode implements NodeRole, ReplicaOwner {
 
   // --- NodeRole ---
 
+  get inputs(): number {
+    return this.work.inputs;
+  }
+
   enter(entered: Phase): void {
     const { now } = this.runtime;
     switch (entered) {

@@ -43,6 +43,8 @@ export interface NodeRole {
    * role needs that to measure from the time at which they were due.
    */
   readonly precise?: boolean;
+  /** A node with replicas has received this many messages and requests. */
+  readonly inputs?: number;
   /** This is called for every phase, in order. */
   enter(phase: Phase): void;
   receive(from: number, bytes: Uint8Array, start: number, end: number): void;

@@ -18,6 +18,7 @@ interface Pause {
 export class UsageMeter {
   readonly #cpu: () => Micros;
   readonly #idle: () => Micros;
+  readonly #denied: () => Micros;
   readonly #ownProcess: boolean;
   readonly #clock: Pick<NodeClock, "skipped">;
   readonly #observer = new PerformanceObserver((list) => this.#collected(list.getEntries()));
@@ -26,7 +27,14 @@ export class UsageMeter {
   #closed: Reading;
 
   /** `cpu` and `idle` return totals: the node's CPU time, and the time for which its thread had nothing to do. */
-  constructor(cpu: () => Micros, idle: () => Micros, ownProcess: boolean, clock = { skipped: 0 }) {
+  constructor(
+    cpu: () => Micros,
+    idle: () => Micros,
+    ownProcess: boolean,
+    clock = { skipped: 0 },
+    denied = (): Micros => 0,
+  ) {
+    this.#denied = denied;
     this.#clock = clock;
     this.#cpu = cpu;
     this.#idle = idle;
@@ -63,6 +71,7 @@ export class UsageMeter {
       cpu: closed.cpu - opened.cpu,
       busy: Math.min(window, Math.max(0, elapsed - (closed.idle - opened.idle))),
       process: closed.process - opened.process,
+      ...(closed.denied > opened.denied && { denied: closed.denied - opened.denied }),
       pauses: {
         count: pauses.length,
         total: pauses.reduce((sum, duration) => sum + duration, 0),
@@ -83,6 +92,7 @@ export class UsageMeter {
       at: performance.now() * 1000,
       skipped: this.#clock.skipped,
       idle: this.#idle(),
+      denied: this.#denied(),
       cpu: this.#cpu(),
       process: whole.user + whole.system,
       disk: diskTime(),
@@ -94,6 +104,7 @@ interface Reading {
   readonly at: Micros;
   readonly skipped: Micros;
   readonly idle: Micros;
+  readonly denied: Micros;
   readonly cpu: Micros;
   readonly process: Micros;
   readonly disk: DiskTime;

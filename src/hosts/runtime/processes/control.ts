@@ -8,6 +8,7 @@ import type { ControlMessage, SliceMessage } from "../node/control.ts";
 import type { Phase } from "../node/phase.ts";
 import type { Report } from "../node/reports.ts";
 import type { RunSettings } from "../node/settings.ts";
+import type { Speed } from "../node/slow-core.ts";
 
 export type ProcessControl =
   | ControlMessage
@@ -15,6 +16,7 @@ export type ProcessControl =
   /** Begins a run. A node takes part in one run at a time. */
   | { readonly type: "attach"; readonly settings: RunSettings }
   | { readonly type: "enter"; readonly phase: Phase }
+  | ({ readonly type: "speed" } & Speed)
   /** This is a keep-alive, which the node answers. */
   | { readonly type: "alive" };
 

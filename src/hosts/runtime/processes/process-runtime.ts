@@ -22,6 +22,7 @@ import { NodeProfile } from "../node/profile.ts";
 import { isShardReport, type Report } from "../node/reports.ts";
 import type { ReplicaSettings, RunSettings } from "../node/settings.ts";
 import { Shaping } from "../node/shaping.ts";
+import { realCoreOf, SlowCore, type Speed } from "../node/slow-core.ts";
 import type { LinkCondition } from "../../../cluster/network/condition.ts";
 import { Alarm } from "../node/alarm.ts";
 import { nodeName } from "../nodes.ts";
@@ -48,8 +49,14 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   #role: NodeRole | null = null;
   /** The inputs that arrived before the node had a role. */
   readonly #inputs: (() => void)[] = [];
-  /** While the node is frozen, this has the inputs that wait for it. Otherwise it is null. */
-  #frozen: (() => void)[] | null = null;
+  /** While the node is frozen or a slow turn is unfinished, this has the inputs that wait. Otherwise it is null. */
+  #waiting: (() => void)[] | null = null;
+  #isFrozen = false;
+  #sliceEnd: Micros = Infinity;
+  /** This is null until the node is first slowed down. */
+  #core: SlowCore | null = null;
+  /** This continues a slow turn whose output has not left yet. */
+  #unfinished: NodeJS.Immediate | null = null;
   #inTurn = false;
   /** The buffer of the latest read. All frames in it arrived at the same time. */
   #lastRead: Uint8Array | null = null;
@@ -74,7 +81,13 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   #keepsShaping = false;
   /** This is null if no profile was requested. */
   #profile: NodeProfile | null = null;
-  readonly #meter = new UsageMeter(threadCpu, () => performance.eventLoopUtilization().idle * 1000, true, this.#clock);
+  readonly #meter = new UsageMeter(
+    () => this.cpu,
+    () => performance.eventLoopUtilization().idle * 1000,
+    true,
+    this.#clock,
+    () => this.#core?.denied ?? 0,
+  );
   /** This serves deadlines that need more precision than Node's timers have. */
   #preciseAlarm: Alarm | null = null;
 
@@ -116,7 +129,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   // --- NodeRuntime ---
 
   get cpu(): Micros {
-    return threadCpu();
+    return threadCpu() - (this.#core?.overhead ?? 0);
   }
 
   get scenario(): boolean {
@@ -190,7 +203,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
 
   /** Runs `step` in the current turn, or in a new one. */
   turn(step: () => void): void {
-    if (this.#frozen !== null) return void this.#frozen.push(step);
+    if (this.#waiting !== null) return void this.#waiting.push(step);
     this.#beginTurn();
     step();
   }
@@ -212,7 +225,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   }
 
   received(node: number, bytes: Uint8Array, start: number, end: number): void {
-    if (this.#frozen !== null && node !== this.#coordinator) return this.#keepFrame(node, bytes, start, end);
+    if (this.#waiting !== null && node !== this.#coordinator) return this.#keepFrame(node, bytes, start, end);
     // The process may have been stopped since its turn began, and a lease may have expired. No input may be newer than
     // `now`.
     if (this.#inTurn && bytes !== this.#lastRead) this.now = this.#clock.now;
@@ -235,7 +248,8 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     if (!this.#attached) return;
     if (message.type === "enter") this.#enter(message.phase);
     else if (message.type === "freeze") setImmediate(this.#freeze);
-    else if (message.type === "thaw") this.#thaw(message.skipped);
+    else if (message.type === "thaw") this.#thaw(message.skipped, message.length);
+    else if (message.type === "speed") this.withRole((role) => this.#setSpeed(message, role));
     else if (message.type === "conditions") this.#impose(message.links);
     else if (message.type === "delays")
       (this.#shaping ?? this.#shape(this.#settings!)).delayRequests(message.from, message.links);
@@ -299,21 +313,36 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     this.#impose(message.links);
   }
 
-  /** This runs after the present turn has ended. */
+  #setSpeed(speed: Speed, role: NodeRole): void {
+    (this.#core ??= new SlowCore(realCoreOf(this.#clock))).setSpeed(speed, role.inputs ?? 0);
+  }
+
+  /** This runs after the work of the present turn. A slow turn keeps its output, and goes on in the next slice. */
   readonly #freeze = (): void => {
-    this.#frozen = [];
+    this.#isFrozen = true;
+    this.#waiting ??= [];
     this.#send({ type: "frozen", at: machineTime() });
+    if (this.#unfinished === null) return;
+    clearImmediate(this.#unfinished);
+    this.endpoint.flushTo(this.#coordinator);
   };
 
   #keepFrame(node: number, bytes: Uint8Array, start: number, end: number): void {
     this.turn(() => this.received(node, bytes, start, end));
   }
 
-  #thaw(skipped: Micros): void {
-    const inputs = this.#frozen ?? [];
-    this.#frozen = null;
+  #thaw(skipped: Micros, length: Micros): void {
+    this.#isFrozen = false;
     this.#clock.skipped = skipped;
     this.now = this.#clock.now;
+    this.#sliceEnd = this.now + length;
+    if (this.#unfinished === null) this.#takeWaiting();
+    else this.#unfinished = setImmediate(this.#finishTurn);
+  }
+
+  #takeWaiting(): void {
+    const inputs = this.#waiting ?? [];
+    this.#waiting = null;
     for (const input of inputs) input();
   }
 
@@ -373,7 +402,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   }
 
   readonly #endTurn = (): void => {
-    if (this.#frozen !== null) {
+    if (this.#isFrozen) {
       this.endpoint.flush();
       this.#inTurn = false;
       return;
@@ -383,7 +412,18 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
       if (role.precise === true) this.now = this.#clock.now;
       role.timers.fire(this.now, (timer) => role.timer(timer));
       role.endTurn();
+      if (this.#core?.isSlow === true) this.#core.charge(role.inputs ?? 0);
     }
+    this.#finishTurn();
+  };
+
+  readonly #finishTurn = (): void => {
+    if (this.#core?.isSlow === true && !this.#core.finish(this.#sliceEnd)) {
+      this.#waiting ??= [];
+      this.#unfinished = setImmediate(this.#finishTurn);
+      return;
+    }
+    const role = this.#role;
     this.#shaping?.flush(this.#clock.now, this.#direct, (to, reason) => this.endpoint.lose(to, reason));
     this.endpoint.flush();
     this.#inTurn = false;
@@ -391,6 +431,10 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     const precise = role?.precise === true;
     this.#setPreciseAlarm(Math.min(precise ? due : Infinity, this.#shaping?.next ?? Infinity));
     if (!precise) this.#setAlarm(due);
+    if (this.#unfinished === null) return;
+    this.#unfinished = null;
+    this.#beginTurn();
+    this.#takeWaiting();
   };
 
   #setPreciseAlarm(at: Micros): void {

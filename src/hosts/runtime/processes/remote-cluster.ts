@@ -16,6 +16,7 @@ import type { SliceMessage } from "../node/control.ts";
 import type { ConfChangeRequest } from "../node/members.ts";
 import { phase, type Phase } from "../node/phase.ts";
 import type { RunSettings } from "../node/settings.ts";
+import { fullSpeed, type Speed } from "../node/slow-core.ts";
 import type { LinkCondition } from "../../../cluster/network/condition.ts";
 import { nodeName } from "../nodes.ts";
 import { addressesOf, coordinatorNode, type ClusterConfig } from "./config.ts";
@@ -37,6 +38,7 @@ export class RemoteCluster implements Cluster, EndpointListener {
   /** The conditions of each node's links, by receiver. They are kept because a restarted node needs them again. */
   readonly #conditions: readonly Map<ReplicaId, LinkCondition>[];
   readonly #treacheries = new Map<number, Treachery>();
+  readonly #speeds = new Map<number, Speed>();
   /** The nodes that have sent their last report, or that the run goes on without. They get no more control messages. */
   readonly #finished = new Set<number>();
   /** The address of each node that has not been reached, and the reason. */
@@ -129,6 +131,12 @@ export class RemoteCluster implements Cluster, EndpointListener {
     this.#send(node, { type: "betray", treachery });
   }
 
+  setSpeed(node: number, change: Partial<Speed>): void {
+    const speed = { ...(this.#speeds.get(node) ?? fullSpeed), ...change };
+    this.#speeds.set(node, speed);
+    this.#send(node, { type: "speed", ...speed });
+  }
+
   requestStatus(): void {
     for (let replica = 0; replica < this.#layout.nodes; replica++) this.#send(replica, { type: "status" });
   }
@@ -161,6 +169,7 @@ export class RemoteCluster implements Cluster, EndpointListener {
     const conditions = this.#conditions[node]!;
     if (conditions.size > 0) this.#send(node, { type: "conditions", links: [...conditions.values()] });
     if (this.#treacheries.has(node)) this.betray(node, this.#treacheries.get(node)!);
+    if (this.#speeds.has(node)) this.setSpeed(node, {});
     if (this.phase > phase.boot) this.#send(node, { type: "enter", phase: this.phase });
   }
 

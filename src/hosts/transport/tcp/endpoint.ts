@@ -175,6 +175,10 @@ export class Endpoint {
     }
   }
 
+  flushTo(node: number): void {
+    this.#links[node]?.flush();
+  }
+
   /** Closes the connection to `node`, which will be made again. A `reason` is logged. */
   lose(node: number, reason: string | null): void {
     this.#links[node]?.close(reason);
