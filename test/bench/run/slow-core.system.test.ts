@@ -1,0 +1,35 @@
+/** A busy machine only lowers the number of replies, so these upper bounds hold on any machine. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { launcher, runNode } from "../../support/command.ts";
+import { knownMicros } from "../../support/known-cost.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "paxbench-slow-core-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const expectAtLeast = async (msPerRequest, flags) => {
+  const words = `run ${flags} --replicas 1 --clients 4 --warmup 300ms --duration 1s --json --no-report`;
+  const { code, stdout, stderr } = await runNode([launcher, ...words.split(" ")], folder);
+  expect(code, stderr).toBe(0);
+  for (const { completed, measuredMs } of JSON.parse(stdout).runs) {
+    expect(completed).toBeGreaterThan(0);
+    // The work for the first replies may precede the window.
+    expect(completed).toBeLessThanOrEqual(measuredMs / msPerRequest + 12);
+  }
+};
+
+it("a replica gets no more than its share, although its turns span the slices of a paired run", async () => {
+  const plugin = join(import.meta.dirname, "../../support/known-cost.ts");
+  const flags = `-p a=${plugin},b=${plugin} --set batch=1 --replica-cpu 0.05 --paired --repeat 2`;
+  await expectAtLeast(knownMicros / 1000 / 0.05, flags);
+});
+
+it("the step slow adds its time to each request over TCP", async () => {
+  writeFileSync(
+    join(folder, "slow.yaml"),
+    "name: slow\nsteps:\n  - { at: warmup, slow: { replica: 0, each: 10ms } }\n",
+  );
+  await expectAtLeast(10, "-p raft --transport tcp --scenario slow.yaml");
+});
