@@ -15,14 +15,15 @@ export interface Prediction {
 const meanOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value) / values.length;
 
 /** A transaction across groups has two of them, and all pairs are equally likely. */
-export const predictionOf = async (plan: Plan, { url, options }: SubjectUse): Promise<Prediction> => {
+export const predictionOf = async (plan: Plan, use: SubjectUse): Promise<Prediction> => {
+  const { url, options } = use;
   const protocol = await loadProtocol(url);
   const { groups, ranges } = layoutOf(plan);
   const share = Number(plan.workload.options["crossGroup"] ?? 0);
   const withWait = (ms: number): number => Math.max(ms, 2 * plan.harness.epsilon);
   const bySite = clientSites(plan.topology!, plan.replicas).map((site) => {
     const commands = groups.slice(0, ranges).map(({ initialLeader: leader }) => {
-      const spread = { ...spreadOf(plan), leader };
+      const spread = { ...spreadOf(plan, use), leader };
       return (clientTrip(spread, site) + protocol.closedForm!(distancesFrom(spread, site), options).log) / 1000;
     });
     const within = meanOf(commands.map(withWait));

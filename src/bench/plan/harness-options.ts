@@ -63,7 +63,7 @@ export const harnessOptions: Options<HarnessOptions> = {
   ask: oneOf(
     "nearest",
     ["nearest", "leader"],
-    "the replica that clients ask first: the nearest, or the current leader",
+    "the replica that clients ask first: the nearest, or the current leader; NAME.ask sets it for one protocol",
   ),
   arrivals: oneOf("poisson", arrivalKinds, "with --rate: the gaps between requests are exponential or constant"),
   outstanding: wholeNumber(

@@ -19,6 +19,7 @@ import type { Partitioning } from "../../cluster/group/layout.ts";
 import { unnamedSites } from "../../cluster/network/topology.ts";
 import { compileLimit } from "../../hosts/runtime/coordinator/limits.ts";
 import { shapeOf } from "../../hosts/runtime/processes/config.ts";
+import { askForPlacement, askKeyOf, withAsk } from "./ask.ts";
 import { endpointsOf, isOwnOption, isProtocol, type SubjectUse } from "./subject.ts";
 import { refuseGenerators } from "./generators.ts";
 import { closedLoopOptions, harnessOptions, type HarnessOptions } from "./harness-options.ts";
@@ -80,12 +81,14 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
       `--set timeoutScale=${timeoutScale}: ${cluster?.file ?? systems[0]!.name} has timeouts of its own; allowed for protocols that the run starts`,
     );
   const own = [...loaded.map((each) => withOptions(each, modules, settings, replicas, timeoutScale)), ...systems];
-  const protocols = cluster === null ? own : [await declared(await protocolOf(cluster.config), replicas)];
+  const subjects = cluster === null ? own : [await declared(await protocolOf(cluster.config), replicas)];
+  const protocols = subjects.map((use) => withAsk(use, settings));
   const harness = {
     ...parseOptions(harnessName, harnessOptions, withTimeoutScale("clients", harnessOptions, ofHarness, timeoutScale)),
     ...(cluster !== null && { batch: cluster.config.batch }),
   };
   const unclaimed = new Map([...settings].filter(([name]) => workload.properties?.includes(name) !== true));
+  for (const use of protocols) if (use.ask !== undefined) unclaimed.delete(askKeyOf(use));
   const hasConflict = [...own, workload].some(({ options }) => Object.hasOwn(options, "conflict"));
   if (flags.conflict !== undefined && unclaimed.has("conflict") && !hasConflict)
     throw new UsageError(
@@ -117,7 +120,8 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     replicas,
     spares,
     initialLeader:
-      cluster?.config.initialLeader ?? leaderOf(flags.leader, sites.slice(0, replicas), topology, harness.ask),
+      cluster?.config.initialLeader ??
+      leaderOf(flags.leader, sites.slice(0, replicas), topology, askForPlacement(harness, protocols)),
     clientsPerSite,
     openLoop,
     ...warmupOf(flags.warmup),

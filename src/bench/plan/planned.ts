@@ -9,6 +9,7 @@ import { Layout, type Partitioning } from "../../cluster/group/layout.ts";
 import type { Spread } from "../../cluster/network/closed-forms.ts";
 import type { Topology } from "../../cluster/network/topology.ts";
 import type { ClusterConfig } from "../../hosts/runtime/processes/config.ts";
+import { askOf } from "./ask.ts";
 import type { CostFile } from "./cost-file.ts";
 import type { PluginUse, SubjectUse } from "./subject.ts";
 import type { HarnessOptions } from "./harness-options.ts";
@@ -138,11 +139,11 @@ export const machineOf = ({ typed, workload }: Plan): string | undefined =>
 export const layoutOf = (plan: Plan): Layout => new Layout({ ...plan, replicas: plan.replicas + plan.spares });
 
 /** The plan must have a topology. */
-export const spreadOf = ({ topology, replicas, initialLeader: leader, harness }: Plan): Spread => ({
+export const spreadOf = ({ topology, replicas, initialLeader: leader, harness }: Plan, use: SubjectUse): Spread => ({
   topology: topology!,
   replicas,
   leader,
-  ask: harness.ask,
+  ask: askOf(harness, use),
 });
 
 /** Returns the path prefix of a run's CPU profiles, or null if none are taken. */
@@ -161,7 +162,7 @@ export const loadSettingsOf = (plan: Plan, run: PlannedRun): LoadSettings => ({
   partitioning: plan.partitioning,
   transactions: plan.transactions,
   clientsPerSite: plan.clientsPerSite,
-  ask: plan.harness.ask,
+  ask: askOf(plan.harness, run.protocol),
   readBy: readByOfRun(plan, run),
   openLoop: plan.openLoop,
   seed: run.seed,

@@ -15,6 +15,7 @@ import {
 } from "../../hosts/plugins/modules.ts";
 import { protocolSets, setNames } from "../../hosts/plugins/protocol-sets.ts";
 import { notice } from "../../sdk/text/notices.ts";
+import { askKeyOf } from "./ask.ts";
 import { harnessOptions } from "./harness-options.ts";
 import { hasOption, overriddenOptions, without, type Loaded, type Settings } from "./precedence.ts";
 import { declaredBy, isOwnOption, useOf, type SubjectUse } from "./subject.ts";
@@ -101,7 +102,9 @@ export const withoutSettingsOf = (
   set.filter((setting) => {
     const key = setting.split("=", 1)[0]!.trim();
     const takes = (each: Loaded | LoadedProtocol): boolean =>
-      hasOption(each, key) || ("name" in each && isOwnOption({ name: each.name, options: each.module.options }, key));
+      hasOption(each, key) ||
+      ("name" in each &&
+        (key === askKeyOf(each) || isOwnOption({ name: each.name, options: each.module.options }, key)));
     return !absent.some(takes) || present.some(takes) || Object.hasOwn(harnessOptions, key);
   });
 

@@ -1,6 +1,7 @@
 /** Builds the command that repeats one run of a plan. Every result stores it. */
 import type { Micros } from "../../sdk/core/ids.ts";
 import { quoted } from "../../sdk/text/shell.ts";
+import { askForPlacement, askKeyOf, askOf } from "./ask.ts";
 import { extraWarmupOf, type Plan, type PlannedRun } from "./planned.ts";
 import { harnessName, reachesHarness } from "./precedence.ts";
 import { endpointsOf, isOwnOption, type PluginUse } from "./subject.ts";
@@ -14,7 +15,13 @@ export const replayOf = (plan: Plan, run: PlannedRun, took?: Micros): string => 
   const { protocol, seed } = run;
   const extra = extraWarmupOf(plan, run);
   const warmup = plan.untilSteady ? took : plan.warmup + extra;
-  const typed = extra === 0 || warmup === undefined ? plan.typed : { ...plan.typed, warmup: `${warmup / 1000}ms` };
+  // Without the other protocols, `--leader best` might choose another site.
+  const isPlacedForOthers = askOf(plan.harness, protocol) !== askForPlacement(plan.harness, protocols);
+  const typed = {
+    ...plan.typed,
+    ...(extra !== 0 && warmup !== undefined && { warmup: `${warmup / 1000}ms` }),
+    ...(isPlacedForOthers && { leader: plan.sites[plan.initialLeader]! }),
+  };
   const words = ["paxbench", "run"];
   const flag = (name: string, value: string | undefined): void => {
     if (value !== undefined) words.push(`--${name}`, quoted(value));
@@ -50,7 +57,7 @@ export const replayOf = (plan: Plan, run: PlannedRun, took?: Micros): string => 
   if (typed.history === true) words.push("--history");
   const names = typed.set.map((setting) => setting.split("=", 1)[0]!.trim());
   for (const [index, name] of names.entries()) {
-    const isOwn = takes(protocol, name) || isOwnOption(protocol, name);
+    const isOwn = takes(protocol, name) || isOwnOption(protocol, name) || name === askKeyOf(protocol);
     if (!isOwn && !takes(workload, name) && !reachesHarness(name, protocols, workload)) continue;
     flag("set", typed.set[index]);
     // Without the other plug-ins in the command, the protocol might take a setting that is meant for the workload.

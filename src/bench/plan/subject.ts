@@ -5,6 +5,7 @@ import { formerValuesOf, parseOptions, type Option, type Options, type OptionVal
 import type { FailureDetection, Protocol } from "../../sdk/core/protocol.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";
 import { sourceDigest } from "../../hosts/plugins/source-digest.ts";
+import type { HarnessOptions } from "./harness-options.ts";
 
 /** A protocol or a workload with its options. It names the module by URL, so that any thread can load it. */
 export interface PluginUse {
@@ -41,6 +42,8 @@ export interface SubjectUse extends PluginUse {
   readonly registers?: true;
   /** The protocol's default kind of read, if the user chose none and the workload reads. */
   readonly readBy?: ReadKind;
+  /** This is set by `--set NAME.ask`, and replaces the option of the harness. */
+  readonly ask?: HarnessOptions["ask"];
   /** See `RunResult.toleratedFailures`. */
   readonly toleratedFailures?: number | null;
   /** See `RunResult.multicast`. */

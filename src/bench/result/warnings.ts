@@ -53,6 +53,21 @@ const ordered = named({
     advice: "--read-by had no reads to act on; add --set reads=0.9",
     caveat: "the workload made no reads",
   },
+  ask: {
+    // Clients that send to all replicas, or that the protocol directs to its copies, ignore the option.
+    detail: ({ options, checks, leaders = [], multicast, copies, replicas, completed, protocol }) =>
+      options["ask"] !== "leader" ||
+      checks.leaders !== "unknown" ||
+      leaders.length > 0 ||
+      multicast ||
+      copies ||
+      replicas === 1 ||
+      completed === 0
+        ? null
+        : `the protocol reported no leader, so ask=leader sent all its clients to one replica; --set ${protocol}.ask=nearest spreads them (rule: ask=leader, and no leader)`,
+    advice: "no leader, yet all clients asked one replica; set NAME.ask",
+    caveat: "no leader, yet all clients asked one replica",
+  },
   generator: {
     detail: (run) =>
       run.limit?.by === "generator"

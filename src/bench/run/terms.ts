@@ -5,6 +5,7 @@ import type { OptionValue } from "../../sdk/core/option.ts";
 import { readKinds, type ReadKind } from "../../sdk/core/read-kind.ts";
 import { isFailure } from "../../cluster/faults/scenario.ts";
 import type { Counts } from "../../cluster/measure/recorder.ts";
+import { askOf } from "../plan/ask.ts";
 import { harnessOptions } from "../plan/harness-options.ts";
 import { limitsOf } from "../plan/hosts.ts";
 import { readByOfRun, type Plan, type PlannedRun } from "../plan/planned.ts";
@@ -36,7 +37,7 @@ const readPathsOf = (readBy: ReadKind, counts: Counts): Pick<Terms, "readPaths">
 /** Returns the options that a result lists. Those of an open loop have their own section. */
 export const optionsOf = ({ harness }: Plan, subject: SubjectUse): Values => {
   const { arrivals: _, outstanding: __, generators, ...others } = harness;
-  const listed = { ...others, ...(generators > 0 && { generators }) };
+  const listed = { ...others, ask: askOf(harness, subject), ...(generators > 0 && { generators }) };
   if (isProtocol(subject)) return { ...subject.options, ...listed, ...shadowingOptions(subject, harness) };
   const { requestTimeout, think, shift } = harness;
   return { requestTimeout, think, ...(shift > 0 && { shift }) };
@@ -47,7 +48,8 @@ export const optionsOf = ({ harness }: Plan, subject: SubjectUse): Values => {
  * prefix only if protocol, workload and harness have different values under it.
  */
 export const nonDefaultOf = (plan: Plan, protocol: SubjectUse): Values => {
-  const { workload, harness } = plan;
+  const { workload } = plan;
+  const harness = { ...plan.harness, ask: askOf(plan.harness, protocol) };
   const only: readonly string[] | undefined = limitsOf(plan, protocol).harness;
   const inForce = Object.entries(harness).filter(([name]) => only?.includes(name) ?? true);
   const owners: readonly { prefix: string; options: Values; defaults?: Values }[] = [

@@ -177,7 +177,7 @@ const narrowed = (plan: Plan, use: SubjectUse, initialLeader: number, readBy: Re
 });
 
 const theoryOf = (plan: Plan, protocol: Protocol): Latency => {
-  const spread = spreadOf(plan);
+  const spread = spreadOf(plan, plan.protocols[0]!);
   const readBy = plan.readBy as RankedKind;
   const { conflict, reads } = plan.workload.options as Record<"conflict" | "reads", number>;
   const sites = clientSites(spread.topology, plan.replicas).map((site) => {

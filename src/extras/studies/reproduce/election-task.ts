@@ -2,6 +2,7 @@
  * Simulates many elections with one setting, as a task in a worker pool. Its input and output cross threads, so they
  * are plain data.
  */
+import { askOf } from "../../../bench/plan/ask.ts";
 import { millisecond, second, type Micros } from "../../../sdk/core/ids.ts";
 import { createRandom } from "../../../sdk/core/random.ts";
 import type { Step } from "../../../cluster/faults/scenario.ts";
@@ -60,7 +61,7 @@ export default async ({ plan, run, rttMs, limitMs, seeds }: ElectionTask): Promi
         replicas,
         initialLeader,
         clientsPerSite: plan.clientsPerSite,
-        ask: harness.ask,
+        ask: askOf(harness, run.protocol),
         commands: 40,
         seed,
         warmup: 0,

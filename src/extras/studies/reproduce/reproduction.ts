@@ -371,7 +371,7 @@ const statisticOf = (values: readonly number[], statistic: "median" | "mean" | "
 const theoryOf = ({ series: { theory, measure }, point, works: [work], protocol }: PlannedPoint): number | null => {
   if (theory === undefined || measure.kind !== "latency" || work?.kind !== "run") return null;
   const { plan, run } = work.job;
-  const spread = spreadOf(plan);
+  const spread = spreadOf(plan, run.protocol);
   const sites = clientSites(spread.topology, plan.replicas).map((site) => {
     const trip = measure.of === "response" ? clientTrip(spread, site) : 0;
     const form = protocol.closedForm!(distancesFrom(spread, site), run.protocol.options);
