@@ -141,6 +141,7 @@ const node = z.looseObject({
   node: label,
   cpu: count.nullable(),
   busy: count,
+  denied: count.exactOptional(),
   pauses: z.looseObject({ count, totalMs: count, longestMs: count }),
 });
 

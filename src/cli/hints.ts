@@ -16,6 +16,7 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   rate: ["qps", "rps", "throughput"],
   duration: ["d", "t", "time"],
   repeat: ["count", "iterations", "runs"],
+  "replica-cpu": ["cpu", "cpus", "slowdown"],
   sites: ["regions"],
   scenario: ["faults", "nemesis"],
   out: ["o", "output"],

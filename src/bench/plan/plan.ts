@@ -26,10 +26,10 @@ import { closedLoopOptions, harnessOptions, type HarnessOptions } from "./harnes
 import { fitted } from "./fit.ts";
 import { duration, longestTime, oneOf, wholeNumber } from "./flag-values.ts";
 import { refusalOf, refuseFaults, type Refusal } from "./hosts.ts";
-import { layoutOf, transports, type Plan, type RunningCluster, type Transport } from "./planned.ts";
+import { transports, type Plan, type RunningCluster, type Transport } from "./planned.ts";
 import { refuseFixedMembers, refuseNoMembers, refuseUnorderedMoves } from "./member-steps.ts";
 import { refuseUnpairable } from "./paired.ts";
-import { replicaCpuOf } from "./replica-cpu.ts";
+import { nodesOf, refuseUnslowable, replicaCpuOf, timeoutScaleFor } from "./replica-cpu.ts";
 import { readByOf, readersOf } from "./read-by.ts";
 import { lan, liveWarmup, NeedsFlags, topologyHints, type RunFlags } from "./flags.ts";
 import { parseThreshold } from "../result/threshold.ts";
@@ -57,6 +57,7 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     cluster !== null ? "tcp" : (flags.transport ?? (systems.length === 0 && cpu === undefined ? "inproc" : "tcp")),
     transports,
   );
+  if (cpu !== undefined) refuseUnslowable(cpu, transport, systems);
   const asked = flags.replicas === undefined ? null : wholeNumber("--replicas", flags.replicas, 1, maxReplicas);
   const spares =
     cluster?.config.spares ??
@@ -75,16 +76,25 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   const workload = await workloadOf(load, modules, settings, cwd);
   const owners = [...loaded.map(({ name, url, module }) => ({ name, url, options: module.options })), ...systems];
   const ofHarness = harnessSettings(settings, owners, workload);
-  const { timeoutScale } = parseOptions(harnessName, harnessOptions, ofHarness);
+  const scenario = flags.scenario === undefined ? null : await scenarioOf(flags, replicaSites, replicas);
+  const set = parseOptions(harnessName, harnessOptions, ofHarness);
+  const replicaCpu =
+    cpu === undefined ? undefined : replicaCpuOf(cpu, await nodesOf(flags, replicas, spares), set.generators || 1);
+  const timeoutScale = ofHarness.has("timeoutScale") ? set.timeoutScale : timeoutScaleFor(replicaCpu ?? 1, scenario);
   if (timeoutScale !== 1 && (cluster !== null || systems.length > 0))
     throw new UsageError(
       `--set timeoutScale=${timeoutScale}: ${cluster?.file ?? systems[0]!.name} has timeouts of its own; allowed for protocols that the run starts`,
     );
-  const own = [...loaded.map((each) => withOptions(each, modules, settings, replicas, timeoutScale)), ...systems];
+  const scaledBy = ofHarness.has("timeoutScale") ? "--set" : `--replica-cpu ${cpu}, which implies --set`;
+  const own = [
+    ...loaded.map((each) => withOptions(each, modules, settings, replicas, timeoutScale, scaledBy)),
+    ...systems,
+  ];
   const subjects = cluster === null ? own : [await declared(await protocolOf(cluster.config), replicas)];
   const protocols = subjects.map((use) => withAsk(use, settings));
   const harness = {
     ...parseOptions(harnessName, harnessOptions, withTimeoutScale("clients", harnessOptions, ofHarness, timeoutScale)),
+    timeoutScale,
     ...(cluster !== null && { batch: cluster.config.batch }),
   };
   const unclaimed = new Map([...settings].filter(([name]) => workload.properties?.includes(name) !== true));
@@ -101,7 +111,6 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   const openLoop = openLoopOf(flags.rate, harness, ofHarness, (topology?.clients?.length ?? replicas) * clientsPerSite);
   const repeats = wholeNumber("--repeat", flags.repeat, 1, inputLimits.repeats);
   if (flags.paired === true) refuseUnpairable({ typed: flags, transport, cluster, protocols, topology, repeats });
-  const scenario = flags.scenario === undefined ? null : await scenarioOf(flags, replicaSites, replicas);
   await refuseFixedMembers(protocols, scenario, spares);
   if (scenario !== null) refuseNoMembers(scenario, replicas);
   if (scenario !== null) refuseUnorderedMoves(protocols, scenario);
@@ -111,7 +120,9 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   await refuseUnfit(systems, workload);
   const readers = await readersOf(flags["read-by"], protocols);
   const plan = {
-    typed: flags,
+    // Points that a sweep adds later are planned from these flags, and must not choose another share.
+    typed: replicaCpu === undefined ? flags : { ...flags, "replica-cpu": String(replicaCpu) },
+    ...(replicaCpu !== undefined && { replicaCpu }),
     protocols: await fitted(protocols, workload, flags["read-by"] === undefined ? null : readers),
     workload,
     transport,
@@ -147,8 +158,7 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   const transactions = await transactionsOf(placed, ofHarness, load.module, areSpanned);
   const whole = transactions === undefined ? placed : { ...placed, transactions };
   refuseGenerators(whole);
-  if (cpu === undefined) return allowingFailover(whole);
-  return allowingFailover({ ...whole, replicaCpu: replicaCpuOf(cpu, layoutOf(whole).nodes, harness.generators || 1) });
+  return allowingFailover(whole);
 };
 
 /** Loads the workload, or that of `--machine`. `refusal` is that of a host which takes no state machine. */
@@ -203,6 +213,7 @@ const runningCluster = async (flags: RunFlags, file: string): Promise<RunningClu
     ["manager-replicas", flags["manager-replicas"] !== undefined],
     ["leader", flags.leader !== "0"],
     ["transport", flags.transport !== undefined && flags.transport !== "tcp"],
+    ["replica-cpu", flags["replica-cpu"] !== undefined],
     ["durability", flags.durability !== "none"],
     ["topology", flags.topology !== undefined],
     ["sites", flags.sites !== undefined],

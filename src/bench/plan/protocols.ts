@@ -115,12 +115,14 @@ export const withOptions = (
   settings: Settings,
   replicas: number,
   timeoutScale: number,
+  scaledBy?: string,
 ): SubjectUse => {
   const { alias, spec, url, name, module, impliedBy } = protocol;
   const overridden = overriddenOptions("protocol", protocol, all, settings, impliedBy !== null);
-  const own = withTimeoutScale(name, module.options, settingsFor(name, without(settings, overridden)), timeoutScale);
+  const typed = settingsFor(name, without(settings, overridden));
+  const own = withTimeoutScale(name, module.options, typed, timeoutScale, scaledBy);
   const use = useOf(spec, url, alias === null ? module : { name, title: name, options: module.options }, own);
-  const scaled = scaledTimers(module, replicas, use.options, own);
+  const scaled = scaledTimers(module, replicas, use.options, typed);
   const options = { ...use.options, ...scaled };
   validateOptions(module, replicas, options);
   for (const [timer, value] of Object.entries(scaled))

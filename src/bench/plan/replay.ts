@@ -33,6 +33,7 @@ export const replayOf = (plan: Plan, run: PlannedRun, took?: Micros): string => 
   flag("seed", String(seed));
   for (const name of [
     "transport",
+    "replica-cpu",
     "topology",
     "topology-fields",
     "sites",
@@ -47,7 +48,6 @@ export const replayOf = (plan: Plan, run: PlannedRun, took?: Micros): string => 
     "conflict",
   ] as const)
     flag(name, typed[name]);
-  flag("replica-cpu", plan.replicaCpu?.toString());
   for (const name of ["duration", "warmup", "scenario", "costs"] as const) flag(name, typed[name]);
   if ((protocol.readBy ?? readBy) === readBy) flag("read-by", typed["read-by"]);
   if (typed.cluster === undefined) flag("durability", typed.durability); // otherwise the cluster file sets it

@@ -1,9 +1,15 @@
 /** Plans `--replica-cpu`, which slows each replica down until all of them fit into the machine's cores. */
+import type { Scenario } from "../../cluster/faults/scenario.ts";
 import { usableCores } from "../../hosts/runtime/coordinator/machine.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseNumber, punctuationHint, spelled } from "../../sdk/core/spelling.ts";
+import type { RunFlags } from "./flags.ts";
+import type { Transport } from "./planned.ts";
+import type { SubjectUse } from "./subject.ts";
 
 const smallestShare = 0.01;
+
+export const isAutomatic = (text = ""): boolean => spelled(text, ["auto"]) !== undefined;
 
 /** Parses 0.125, 12.5% or 1/8. */
 const parseShare = (text: string): number => {
@@ -27,7 +33,7 @@ const automaticShare = (nodes: number, generators: number, cores: number): numbe
 /** Returns the share of each of the `nodes` that hold replicas. Throws a `UsageError`. */
 export const replicaCpuOf = (text: string, nodes: number, generators: number, cores = usableCores()): number => {
   const flag = `--replica-cpu ${text}`;
-  const share = spelled(text, ["auto"]) ? automaticShare(nodes, generators, cores) : parseShare(text);
+  const share = isAutomatic(text) ? automaticShare(nodes, generators, cores) : parseShare(text);
   if (!(share >= smallestShare && share <= 1))
     throw new UsageError(
       `${flag}: allowed: auto, or a share of a core in ${smallestShare}..1, such as 0.125, 12.5% or 1/8${punctuationHint(text)}`,
@@ -40,3 +46,30 @@ export const replicaCpuOf = (text: string, nodes: number, generators: number, co
     );
   return share;
 };
+
+/** Counts the nodes from the flags, because a plan has its layout only after the timeouts, which depend on the share. */
+export const nodesOf = async (flags: RunFlags, members: number, spares: number): Promise<number> => {
+  const groups = (await import("./partitions.ts")).partitionFlagsOf(flags, members);
+  return (members + spares) * (groups?.spread ? groups.count : 1) + (groups?.managers ?? 0);
+};
+
+/** Throws a `UsageError` unless each replica is a process of ours that can measure its CPU time. */
+export const refuseUnslowable = (text: string, transport: Transport, [system]: readonly SubjectUse[]): void => {
+  const reason = [
+    system !== undefined && `${system.name} is another program; allowed with protocols of paxbench`,
+    transport === "sim" && "a simulated replica's speed is set by --costs; allowed with --transport tcp",
+    transport === "inproc" && "replicas in threads cannot be slowed; allowed with --transport tcp",
+    process.threadCpuUsage === undefined &&
+      `Node ${process.versions.node} cannot measure a thread's CPU time; allowed with Node 22.19, 24 or later`,
+  ].find(Boolean);
+  if (reason) throw new UsageError(`--replica-cpu ${text}: ${reason}`);
+};
+
+/**
+ * Timeouts stretch with the work, so that slowness alone causes no elections or retries. But a scenario's steps come in real
+ * time, and a crashed leader would be back before anyone missed it.
+ */
+export const timeoutScaleFor = (share: number, scenario: Scenario | null): number =>
+  scenario?.steps.some(({ fault }) => fault.type !== "slow" && fault.type !== "heal")
+    ? 1
+    : Number((1 / share).toPrecision(2));

@@ -23,13 +23,16 @@ export const withTimeoutScale = (
   options: object,
   settings: ReadonlyMap<string, string>,
   scale: number,
+  scaledBy = "--set",
 ): ReadonlyMap<string, string> => {
   if (scale === 1) return settings;
   const unset = timersOf(options).filter(([name]) => !settings.has(name));
   const scaled = unset.map(([name, timer]) => {
     const text = scaledText(timer, scale);
     if (timer.parse(text) !== undefined) return [name, text] as const;
-    throw new UsageError(`--set timeoutScale=${scale}: gives ${owner} ${name}=${text}; allowed: ${timer.allowed}`);
+    throw new UsageError(
+      `${scaledBy} timeoutScale=${scale}: gives ${owner} ${name}=${text}; allowed: ${timer.allowed}`,
+    );
   });
   return new Map([...settings, ...scaled]);
 };

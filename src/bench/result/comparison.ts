@@ -95,7 +95,7 @@ export const compareResults = (a: readonly RunResult[], b: readonly RunResult[],
 /** The conditions that change with a setting although the user has changed only that. */
 const dependents: Readonly<Record<string, RegExp>> = {
   protocol: /^(?:leader|readBy)$/,
-  transport: /^(?:topology|distances|leader|costs)$/,
+  transport: /^(?:topology|distances|leader|costs|replica-cpu)$/,
   topology: /^(?:distances|sites|leader|(?:manager-)?replicas)$/,
   distances: /^(?:sites|leader|(?:manager-)?replicas)$/,
   sites: /^(?:leader|(?:manager-)?replicas)$/,

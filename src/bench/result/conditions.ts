@@ -94,12 +94,17 @@ const list = {
     point: (part, { durationMs }) => [part("durationMs") && `${durationMs / 1000} s`],
   },
   terms: {
-    values: (run) => ({ durability: run.environment.durability, "read-by": readByIn(run) }),
-    key: ({ readBy = "log", external, environment: { durability } }) => ({
+    values: (run) => ({
+      durability: run.environment.durability,
+      "read-by": readByIn(run),
+      "replica-cpu": run.replicaCpu,
+    }),
+    key: ({ readBy = "log", external, replicaCpu, environment: { durability } }) => ({
       readBy: readBy === "log" || (external && readBy !== "local") ? null : readBy,
       durability: durability === "none" ? null : durability,
+      "replica-cpu": replicaCpu,
     }),
-    point: (part) => [part("readBy", "read by "), part("durability")],
+    point: (part) => [part("readBy", "read by "), part("durability"), part("replica-cpu", "", " CPU per replica")],
   },
   // Virtual time is the same on any computer, and `compare` also serves to compare two computers.
   computer: {

@@ -4,10 +4,11 @@
  */
 import type { Work, WorkKind } from "../../cluster/measure/work.ts";
 import type { Costs } from "../../hosts/sim/costs.ts";
+import type { Micros } from "../../sdk/core/ids.ts";
 import { nodeNameIn } from "./partitions.ts";
 import type { CpuTime, RunResult } from "./result.ts";
 
-type Observed = Pick<RunResult, "transport" | "costs" | "nodes" | "durationMs" | "partitioning"> & {
+type Observed = Pick<RunResult, "transport" | "costs" | "replicaCpu" | "nodes" | "durationMs" | "partitioning"> & {
   readonly work: NonNullable<RunResult["work"]>;
 };
 
@@ -30,8 +31,12 @@ export interface CpuPressure {
   readonly delay: number;
 }
 
-/** A simulated replica has `costs` of its own if a scenario has slowed it down. */
-type Node = CpuTime & { readonly done: Work; readonly costs?: Costs };
+/** If a scenario has slowed a replica down, a simulated one has `costs` of its own, and a live one waits for `each` input. */
+type Node = CpuTime & { readonly done: Work; readonly costs?: Costs; readonly each?: Micros };
+
+/** Converts a replica's use of a real core into that of its own, which `--replica-cpu` makes slower. */
+export const ofOwnCore = (cpu: number, { replicaCpu }: Pick<RunResult, "replicaCpu">): number =>
+  cpu / (replicaCpu ?? 1);
 
 /**
  * A request waits for about this many mean turns of a node. It passes the node twice, finds a turn in progress each
@@ -43,7 +48,7 @@ const turnsWaited = 8;
 export const cpuPressureOf = (run: Observed, { cores, batch, loadCosts }: CpuSetup, cycleMs: number): CpuPressure => {
   const { work, nodes, costs, durationMs } = run;
   const described = (node: Node, name: string, share: number) => {
-    const busy = nodes?.find((each) => each.node === name)?.busy ?? node.cpu;
+    const busy = nodes?.find((each) => each.node === name)?.busy ?? ofOwnCore(node.cpu, run);
     const turnsPerCycle = (node.done.turn * cycleMs) / durationMs;
     return { cpu: node.cpu, busy, share, waited: busy * Math.min(1, turnsWaited / turnsPerCycle) };
   };
@@ -52,7 +57,11 @@ export const cpuPressureOf = (run: Observed, { cores, batch, loadCosts }: CpuSet
     if (node.cpuMs === 0 || node.done.turn === 0) return 0;
     const unbatched = isReplica && commandsGrow ? unbatchedShare(node, work.replicas) : 1;
     if (simulated !== null) return simulatedShare(node, node.costs ?? simulated, unbatched);
-    return liveShare(node, run.transport === "inproc" ? turnInThreads : turnOverTcp, isReplica);
+    const share = liveShare(node, run.transport === "inproc" ? turnInThreads : turnOverTcp, isReplica);
+    const [own, { each = 0, done }] = [ofOwnCore(node.cpuMs, run) * 1000, node];
+    return (
+      (own * share + each * (done.request + unbatched * done.receive)) / (own + each * (done.request + done.receive))
+    );
   };
   const replicas = work.replicas.map((node) =>
     described(node, nodeNameIn(run, node.replica), shareOf(node, costs && costs.micros, true)),

@@ -14,7 +14,16 @@ import { hadNoise } from "./warnings.ts";
 /** A series with a flaw may look better than it is, so it can be behind another but never ahead. */
 type Flaw = "shedLoad" | "failedCheck";
 
-export type Reason = Flaw | FaultDoubt | "accident" | "singleRun" | "noise" | "lockstep" | "offered" | "outage";
+export type Reason =
+  | Flaw
+  | FaultDoubt
+  | "accident"
+  | "singleRun"
+  | "noise"
+  | "lockstep"
+  | "slowCores"
+  | "offered"
+  | "outage";
 
 export type Lead = (
   | { readonly kind: "ahead" | "behind" | "level"; readonly reason?: never }
@@ -44,6 +53,10 @@ export interface Sample {
 export const notable = 0.05;
 /** Single live runs show no smaller difference, even if distances decide their results. Lockstep needs at least as much. */
 export const shownByOne = 0.2;
+/** Slowed replicas model machines of their own only within this error; see docs/accuracy.md. */
+export const slowCoreError = 0.15;
+
+export const hadSlowCores = ({ replicaCpu }: RunResult): boolean => (replicaCpu ?? 1) < 1;
 
 export function sampleOf(measure: Metric, runs: readonly RunResult[]): Sample {
   const answered = runs.map(withAnswersOnly).filter((run) => measure.of(run) !== null);
@@ -95,6 +108,7 @@ export function leadOf(
   if (isOffered(a.measure, runs)) return undecided("offered");
   if (!isShown) return undecided("noise");
   if (difference < shownByOne && runs.some(mayBeInLockstep)) return undecided("lockstep");
+  if (difference < slowCoreError && runs.some(hadSlowCores)) return undecided("slowCores");
   return { kind: better === a ? "ahead" : "behind", ratio, interval };
 }
 

@@ -1,5 +1,5 @@
 /** Determines what limited the throughput of a run. docs/results.md explains the verdicts. */
-import { cpuPressureOf, type CpuPressure, type CpuSetup } from "./cpu-pressure.ts";
+import { cpuPressureOf, ofOwnCore, type CpuPressure, type CpuSetup } from "./cpu-pressure.ts";
 import { nodeNameIn } from "./partitions.ts";
 import { wholePercent } from "./percent.ts";
 import type { Limit, LinkResult, RunResult } from "./result.ts";
@@ -14,6 +14,7 @@ type Observed = Pick<
   | "simulated"
   | "transport"
   | "costs"
+  | "replicaCpu"
   | "work"
   | "nodes"
   | "machine"
@@ -56,7 +57,14 @@ export const limitOf = (run: Observed, setup: Setup): Limit | null => {
   if (run.external) return outsideLimit(run);
   if (run.work === null && !run.simulated) return null;
   const cycleMs = run.latencyMs.response.mean + (run.openLoop === null ? setup.thinkMs : 0);
-  const pressure = run.work ? cpuPressureOf({ ...run, work: run.work }, setup, cycleMs) : { utilization: 0, delay: 0 };
+  // The step `slow` keeps a live replica busy without using a CPU, so only its CPU time counts here.
+  const slowed = run.faults?.events.flatMap(({ fault }) =>
+    fault.type === "slow" ? nodeNameIn(run, Number(fault.replica)) : [],
+  );
+  const nodes = run.nodes && run.nodes.filter(({ node }) => !slowed?.includes(node));
+  const pressure = run.work
+    ? cpuPressureOf({ ...run, nodes, work: run.work }, setup, cycleMs)
+    : { utilization: 0, delay: 0 };
   const limit =
     networkLimit(run) ??
     clientLinkLimit(run, setup) ??
@@ -163,7 +171,7 @@ const networkLimit = (run: Observed): Limit | null => {
 const blockedWrites = (run: Observed): Limit | null => {
   const { disks = [], work, environment } = run;
   const disk = highest(disks, ({ busy }) => busy);
-  const cpu = work?.replicas.find(({ replica }) => replica === disk?.replica)?.cpu ?? 1;
+  const cpu = ofOwnCore(work?.replicas.find(({ replica }) => replica === disk?.replica)?.cpu ?? 1, run);
   if (environment.durability !== "wal" || disk === undefined || disk.busy < nearlyFull || cpu > disk.busy / 2)
     return null;
   return {
@@ -175,6 +183,9 @@ const blockedWrites = (run: Observed): Limit | null => {
 const isSaturated = (run: Observed, { utilization, delay }: CpuPressure): boolean =>
   keptUp(run) ? utilization >= full : utilization >= nearlyFull || delay >= maxCycleLength;
 
+const useText = (cpu: number, run: Observed): string =>
+  `${wholePercent(ofOwnCore(cpu, run))} of ${run.replicaCpu ? `its share (${run.replicaCpu} CPU)` : "a core"}`;
+
 const cpuLimit = (run: Observed, setup: Setup, pressure: CpuPressure): Limit | null => {
   const { work } = run;
   const replica = highest(work?.replicas ?? [], ({ cpu }) => cpu);
@@ -182,19 +193,21 @@ const cpuLimit = (run: Observed, setup: Setup, pressure: CpuPressure): Limit | n
 
   // Nodes that wait for a core or share a thread are all busy, so CPU time decides between them.
   const nodes = work.replicas.length + work.loads.length;
-  const isShared = setup.cores < nodes;
+  const isShared = setup.cores < work.replicas.length * (run.replicaCpu ?? 1) + work.loads.length;
   const load = Math.max(0, ...work.loads.map(({ cpu }) => cpu)) + (isShared ? (work.judge?.cpu ?? 0) : 0);
   const generator = isShared ? "the load generator and the checker" : "the load generator";
   const shared = sharingOf(run, nodes, setup.cores);
-  if (load > replica.cpu) {
-    const detail = `${generator} used ${wholePercent(load)} of a core, the busiest replica ${wholePercent(replica.cpu)}${shared}`;
+  const used = ofOwnCore(replica.cpu, run);
+  if (load > used) {
+    const detail = `${generator} used ${wholePercent(load)} of a core, the busiest replica ${run.replicaCpu ? useText(replica.cpu, run) : wholePercent(used)}${shared}`;
     return { by: "generator", detail };
   }
-  const others = work.loads.length === 0 ? "" : `, ${generator} ${wholePercent(load)}`;
-  const inTurn = shared === "" && replica.cpu < nearlyFull ? "; the nodes work on the same batches in turn" : "";
+  const others =
+    work.loads.length === 0 ? "" : `, ${generator} ${wholePercent(load)}${run.replicaCpu ? " of a core" : ""}`;
+  const inTurn = shared === "" && used < nearlyFull ? "; the nodes work on the same batches in turn" : "";
   return {
     by: "replica",
-    detail: `${nodeNameIn(run, replica.replica)} used ${wholePercent(replica.cpu)} of a core${others}${shared}${inTurn}`,
+    detail: `${nodeNameIn(run, replica.replica)} used ${useText(replica.cpu, run)}${others}${shared}${inTurn}`,
   };
 };
 
@@ -206,30 +219,29 @@ const slowLeaderLimit = (run: Observed, setup: Setup, cycleMs: number): Limit | 
   const { work, costs, faults, leaders, durationMs } = run;
   // The final heal has the time of the last event in the window, which is slightly before its end.
   const [event, ...others] = faults?.events.filter(({ atMs }) => atMs < 0.98 * durationMs) ?? [];
-  if (!work || !costs || event?.fault.type !== "slow" || event.atMs > 0 || others.length > 0) return null;
+  const startMs = run.simulated ? 0 : 0.05 * durationMs; // A live step is always slightly late.
+  if (!work || event?.fault.type !== "slow" || event.atMs > startMs || others.length > 0) return null;
   const { replica, each } = event.fault;
   const leader = work.replicas.find((node) => node.replica === replica);
   if (leader === undefined || leaders?.length !== 1 || leaders[0]!.replica !== replica) return null;
-  const cpuMs = leader.cpuMs + (each * (leader.done.receive + leader.done.request)) / 1000;
-  const slowed = {
-    ...leader,
-    cpuMs,
-    cpu: Math.min(1, cpuMs / durationMs),
-    costs: { ...costs.micros, receive: costs.micros.receive + each },
-  };
+  const cpuMs = ofOwnCore(leader.cpuMs, run) + (each * (leader.done.receive + leader.done.request)) / 1000;
+  const cpu = Math.min(1, cpuMs / durationMs);
+  const slowed = costs
+    ? { ...leader, cpuMs, cpu, costs: { ...costs.micros, receive: costs.micros.receive + each } }
+    : { ...leader, each };
   const replicas = work.replicas.map((node) => (node === leader ? slowed : node));
   if (!isSaturated(run, cpuPressureOf({ ...run, work: { ...work, replicas } }, setup, cycleMs))) return null;
   return {
     by: "replica",
-    detail: `${nodeNameIn(run, leader.replica)}, which the scenario slowed down, was busy ${wholePercent(slowed.cpu)} of the time`,
+    detail: `${nodeNameIn(run, leader.replica)}, which the scenario slowed down, was busy ${wholePercent(cpu)} of the time`,
   };
 };
 
 /** Explains why a node that used little of a core can be the limit. Empty if the nodes had enough cores. */
-const sharingOf = ({ machine }: Observed, nodes: number, cores: number): string => {
+const sharingOf = ({ machine, replicaCpu }: Observed, nodes: number, cores: number): string => {
   const others = machine === null ? 0 : (machine.usedCores ?? 0) - machine.ownCores + (machine.stolenCores ?? 0);
   const isContended = others > cores / 4;
-  if (cores >= nodes && !isContended) return "";
+  if ((cores >= nodes || replicaCpu) && !isContended) return "";
   return `; ${nodes} nodes share ${cores} ${cores === 1 ? "core" : "cores"}${isContended ? " with other programs" : ""}`;
 };
 
@@ -256,11 +268,11 @@ const headroomOf = (run: Observed): string => {
   if (link !== undefined && isBypassed(link, run))
     return `${linkName(link, run)} was overloaded, but most requests did not wait for it`;
   const replica = highest(run.work?.replicas ?? [], ({ cpu }) => cpu);
-  const batches = (replica?.cpu ?? 0) >= nearlyFull ? " on batches that can still grow" : "";
+  const batches = ofOwnCore(replica?.cpu ?? 0, run) >= nearlyFull ? " on batches that can still grow" : "";
   const cpu =
     replica === undefined
       ? "work takes no CPU time without --costs"
-      : `${nodeNameIn(run, replica.replica)} used ${wholePercent(replica.cpu)} of a core${batches}`;
+      : `${nodeNameIn(run, replica.replica)} used ${useText(replica.cpu, run)}${batches}`;
   const network =
     link === undefined ? "" : `, the busiest link used ${wholePercent(link.utilization)} of its bandwidth`;
   return `nothing was saturated (${cpu}${network})`;

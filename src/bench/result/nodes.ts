@@ -13,13 +13,14 @@ import type { CpuPerOperation, MachineResult, NodeResult, RunResult } from "./re
 export const nodesOf = (usage: readonly (Usage | null)[], layout: Layout, measured: Micros): NodeResult[] =>
   usage.flatMap((each, node) => {
     if (each === null) return [];
-    const { cpu, busy, pauses } = each;
+    const { cpu, busy, denied, pauses } = each;
     const window = Math.max(each.window, measured);
     return [
       {
         node: nodeName(node, layout),
         cpu: Number.isFinite(cpu) ? share(cpu, window) : null,
         busy: share(busy, window),
+        ...(denied !== undefined && { denied: share(denied, window) }),
         pauses: { count: pauses.count, totalMs: pauses.total / 1000, longestMs: pauses.longest / 1000 },
       },
     ];

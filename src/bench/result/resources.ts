@@ -18,8 +18,10 @@ export interface NodeResult {
   readonly node: string;
   /** The fraction of the window in which it ran on a core. It is null before Node 22.19. */
   readonly cpu: number | null;
-  /** The fraction of the window in which it had work to do, whether running or waiting for a core. */
+  /** The fraction of the window in which it had work to do, whether running, slowed down or waiting for a core. */
   readonly busy: number;
+  /** For a slowed replica, the fraction of the window that it lost because it could not run when it was due. */
+  readonly denied?: number;
   /** The pauses for garbage collection. */
   readonly pauses: { readonly count: number; readonly totalMs: number; readonly longestMs: number };
 }

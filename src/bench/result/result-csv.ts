@@ -95,6 +95,7 @@ const laterColumns: readonly string[] = [
   ].map((key) => `transactions.${key}`),
   "scenario",
   "longestWaitMs",
+  "replicaCpu",
 ];
 
 /** Returns the text of `runs.csv`. Each key in `varied` gets a column `vary.<key>`. */
@@ -112,6 +113,7 @@ const rowsOf = (run: RunResult): Row[] => {
     transport: run.transport,
     simulated: String(run.simulated),
     costs: run.costs?.name,
+    replicaCpu: run.replicaCpu,
     topology: run.topology,
     replicas: run.replicas,
     replicaSites: run.replicaSites?.join("+"),

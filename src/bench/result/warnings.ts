@@ -8,6 +8,7 @@ import { accidentRules } from "./accidents.ts";
 import { byChance, mean, sum, variance } from "./interval.ts";
 import { answeredOfOffered, isBehind } from "./limit.ts";
 import { maintenanceText } from "./maintenance.ts";
+import { nodeNameIn } from "./partitions.ts";
 import { wholePercent } from "./percent.ts";
 import type { RunResult, Warning } from "./result.ts";
 import { starvation } from "./starved.ts";
@@ -198,6 +199,18 @@ const ordered = named({
     caveat: "other virtual machines",
     effect: "noise",
   },
+  share: {
+    detail: (run) => {
+      const lost = Math.max(0, ...(run.work?.replicas ?? []).map(({ replica }) => deniedTo(replica, run)));
+      return !run.replicaCpu || lost <= deniedShare
+        ? null
+        : `noisy: a replica did not get its ${run.replicaCpu} of a core, and lost ${wholePercent(lost)} of the time waiting for a real one; lower --replica-cpu, or use an idle machine (rule: more than ${wholePercent(deniedShare)})`;
+    },
+    advice: "replicas did not get their share; lower --replica-cpu",
+    caveat: "replicas did not get their share of a core",
+    effect: "noise",
+    symptomOf: ["accident"],
+  },
   disk: {
     detail: ({ isUnsynced }) =>
       isUnsynced === true
@@ -369,6 +382,13 @@ export const ruleNamed = (name: string): Omit<Rule, "detail"> =>
 export const hadNoise = (run: RunResult): boolean =>
   run.warnings.some(({ rule }) => ruleNamed(rule).effect === "noise");
 
+/** A replica also falls behind while a scenario pauses it, and while it writes a journal without syncs in its own thread. */
+const deniedTo = (replica: number, run: Measured): number => {
+  if (run.faults?.events.some(({ fault }) => fault.type === "pause" && fault.replica === replica)) return 0;
+  const disk = run.disks?.find((each) => each.replica === replica && run.environment.durability === "wal");
+  return (run.nodes?.find(({ node }) => node === nodeNameIn(run, replica))?.denied ?? 0) - (disk?.busy ?? 0);
+};
+
 const hadFaults = ({ faults }: Measured): boolean => faults !== null && faults.events.length > 0;
 
 const generatorRemedy = ({ simulated, exec, external }: Measured): [brief: string, full: string] => {
@@ -403,6 +423,7 @@ const othersCores = 0.25;
 /** Programs on free cores take no time from the run, but many of them compete for its caches and memory. */
 const othersShare = 0.1;
 const stolenShare = 0.05;
+const deniedShare = 0.05;
 /** A machine that pauses for a moment causes one or two elections. */
 const elections = 3;
 /** In ms. */

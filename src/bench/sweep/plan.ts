@@ -10,6 +10,7 @@ import { runDefaults, withFittingDefaults, withNeededFlags, type RunFlags } from
 import { harnessName, hasOption, type Loaded } from "../plan/precedence.ts";
 import { loadProtocols, namedProtocols, withoutSettingsOf, type LoadedProtocol } from "../plan/protocols.ts";
 import { readByOf } from "../plan/read-by.ts";
+import { isAutomatic } from "../plan/replica-cpu.ts";
 import { leaderPlaces } from "../plan/leader.ts";
 import { siteList } from "../plan/sites.ts";
 import { lacksSites } from "../plan/topology.ts";
@@ -77,21 +78,36 @@ export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPl
     const ofPoints = pointsOf(needed, axes, shadowed).map((point) => point.flags);
     const flags = withFittingDefaults(needed, explicit, ofPoints);
     refuseRepeatedSeeds(axes, flags);
-    const planned: SweepPoint[] = [];
     const expanded = pointsOf(flags, axes, shadowed);
-    for (const point of expanded) {
-      const plan = await planOfPoint(withoutIdle(point, expanded, shadowed), file, typedKeys, cwd);
-      planned.push({ varied: variedOf(point, plan, typedAxes), plan });
-    }
+    const plans = await withOneShare(expanded, (point) =>
+      planOfPoint(withoutIdle(point, expanded, shadowed), file, typedKeys, cwd),
+    );
+    const planned = plans.map((plan, index) => ({ varied: variedOf(expanded[index]!, plan, typedAxes), plan }));
     refuseEqualValues(expanded, planned);
     return planned;
   });
   return { name: file?.name ?? all.axes.map(({ key }) => key).join("-"), axes, points };
 };
 
+/** Plans the points. All those with `--replica-cpu auto` get the share of the largest cluster, so that they compare. */
+const withOneShare = async (
+  points: readonly PointFlags[],
+  plan: (point: PointFlags) => Promise<Plan>,
+): Promise<Plan[]> => {
+  const plans: Plan[] = [];
+  for (const point of points) plans.push(await plan(point));
+  const automatic = [...points.entries()].filter(([, { flags }]) => isAutomatic(flags["replica-cpu"]));
+  const share = automatic.reduce((least, [index]) => Math.min(least, plans[index]!.replicaCpu!), 1);
+  for (const [index, point] of automatic)
+    if (plans[index]!.replicaCpu !== share)
+      plans[index] = await plan({ ...point, flags: { ...point.flags, "replica-cpu": String(share) } });
+  return plans;
+};
+
 /** A name such as `01` labels its point as it was typed. A plan's `True` is `true`, as in the results of all versions. */
-const variedOf = ({ varied, texts }: PointFlags, plan: Plan, typedAxes: readonly Axis[]): Varied => {
+const variedOf = ({ flags, varied, texts }: PointFlags, plan: Plan, typedAxes: readonly Axis[]): Varied => {
   const labelOf = (key: string, text: string): string | number => {
+    if (key === "replica-cpu" && flags[key] === text) return plan.replicaCpu!;
     if (takesAsName(plan, key, text)) return text === String(varied[key]) ? varied[key]! : text;
     const isInPlan = !typedAxes.some((axis) => axis.key === key);
     return isInPlan && /^(?:true|false)$/i.test(text) ? text.toLowerCase() : varied[key]!;

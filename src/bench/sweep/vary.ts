@@ -42,7 +42,7 @@ export const variedFlags = [
 const readByKeys = ["read-by", "readBy"];
 
 /** These flags came after the first release, so a plug-in's option of the same name takes precedence. */
-export const laterKeys = [...readByKeys, "sites", "partitions", "spread", "manager-replicas"];
+export const laterKeys = [...readByKeys, "sites", "partitions", "spread", "manager-replicas", "replica-cpu"];
 
 /** The flags that have one value for the whole sweep. */
 const fixed: readonly string[] = [

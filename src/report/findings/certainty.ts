@@ -1,6 +1,6 @@
 /** The note below a section's title that explains which statistics its findings use, and what counts as a tie. */
 import { mayBeInLockstep } from "../../bench/result/caveats.ts";
-import { notable, shownByOne } from "../../bench/result/lead.ts";
+import { hadSlowCores, notable, shownByOne, slowCoreError } from "../../bench/result/lead.ts";
 import { negligible } from "../../bench/result/metric.ts";
 import type { PairedRun } from "../../bench/result/paired-ratio.ts";
 import { percent } from "../../bench/result/percent.ts";
@@ -22,6 +22,7 @@ export function certainty(setting: Setting, key: string | null): string {
       ? `One run each, so there are no intervals; ${singleRule(setting, all)}.`
       : `Medians of ${range(counts)} runs [${spreadName(least)}]; ${repeatedRule(setting)}.`,
     setting.runs.some(mayBeInLockstep) ? `In lockstep a lead needs ${percent(shownByOne)}, yet may be false.` : "",
+    setting.runs.some(hadSlowCores) ? `With slowed replicas a lead needs ${percent(slowCoreError)}.` : "",
     least === 1 && setting.runs.some(({ sampling, pairing }) => sampling && !pairing)
       ? "A difference within the sampling error of the requests is not decided, and may need a longer --duration."
       : "",

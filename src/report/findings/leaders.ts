@@ -132,11 +132,13 @@ function details(measure: Measure, own: readonly Standing[], isBrief: boolean): 
   const aside = rankings.flatMap(({ unplaced }) =>
     unplaced.map(({ name, flaw, runs }) => `${name} is ${doubtFor(flaw!, runs).verdict}`),
   );
-  const waves = rankings.some(({ leaders }) => reasonsAmong(leaders).includes("lockstep"));
+  const margins = rankings
+    .flatMap(({ leaders }) => reasonsAmong(leaders))
+    .filter((reason) => reason === "lockstep" || reason === "slowCores");
   return [
     ...(isBrief && ahead.length > 0 ? [] : notes),
     ...ahead,
-    ...(waves ? [doubtFor("lockstep", []).verdict] : []),
+    ...distinct(margins).map((reason) => doubtFor(reason, []).verdict),
     ...distinct(aside),
   ];
 }

@@ -1,5 +1,6 @@
 /** Says in words why a comparison is undecided, and what to do about it. */
-import { farMs, type Reason } from "../../bench/result/lead.ts";
+import { farMs, type Reason, slowCoreError } from "../../bench/result/lead.ts";
+import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 
 export interface Doubt {
@@ -30,6 +31,10 @@ export function doubtFor(reason: Reason, runs: readonly RunResult[]): Doubt {
       "compare at a load that all protocols serve",
     ],
     singleRun: ["too noisy to rank from single runs", `run with ${remedy(runs)}`],
+    slowCores: [
+      `within the ${percent(slowCoreError)} error of --replica-cpu`,
+      "only a real core for each replica can decide",
+    ],
     tooFew: ["too few runs to rank after a fault", `run with ${repeatFlag}`],
   };
   return { verdict: texts[reason][0], remedy: texts[reason][1] };

@@ -1,6 +1,6 @@
 /**
- * Names the kind of read and the durability, which appear above every table and figure because they most often make a
- * comparison unfair.
+ * Names the kind of read, the durability and the replicas' CPU, which appear above every table and figure because
+ * they most often make a comparison unfair.
  */
 import { readByIn, type RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
@@ -19,5 +19,11 @@ export function terms(runs: readonly RunResult[]): string[] {
   return [
     `read by ${[...distinct(usual), ...unusual].join(", ")}`,
     `durability ${distinct(runs.map((run) => run.environment.durability)).join(", ")}`,
+    ...replicaCpus(runs),
   ];
+}
+
+export function replicaCpus(runs: readonly RunResult[]): string[] {
+  const shares = distinct(runs.map(({ replicaCpu }) => replicaCpu ?? "unlimited"));
+  return runs.some(({ replicaCpu }) => replicaCpu) ? [`${shares.join(" or ")} CPU per replica`] : [];
 }

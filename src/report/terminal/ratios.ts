@@ -15,7 +15,7 @@ import {
 } from "../findings/paired.ts";
 import type { Entry } from "../findings/points.ts";
 import { contenders, doubtOf } from "../findings/rank.ts";
-import { doubtText } from "../findings/reasons.ts";
+import { doubtFor, doubtText } from "../findings/reasons.ts";
 import { latencies, type Metric, throughput } from "../findings/metrics.ts";
 import { distinct } from "../list.ts";
 import { table } from "./table.ts";
@@ -37,8 +37,11 @@ export const ratios = (keys: readonly string[], points: readonly Point[], form: 
   if (form === "brief" && !showsStarts) {
     const titles = pairedMeasures.map((measure) => `${nounOf(measure, first.runs)} [95 % CI]`);
     const cells = rows.map((row) => [...row.values, row.name, ...pairedMeasures.map((one) => briefCell(one, row))]);
+    // An interval that excludes 1 would otherwise seem to contradict its verdict.
+    const isClose = rows.some((row) => pairedMeasures.some((one) => leadOver(one, row)?.reason === "slowCores"));
     return [
       table([...keys, `÷ ${first.runs[0]!.pairing!.baseline}`, ...titles], cells, keys.length + 1),
+      ...(isClose ? [`unclear: ${doubtFor("slowCores", []).verdict}`] : []),
       ...whyUnranked(points),
     ];
   }

@@ -117,3 +117,35 @@ describe("the limit of a run", () => {
     expect(limit(link(0.96))?.detail).toBe("the link from replica 0 to replica 2 was 96 % utilized");
   });
 });
+
+describe("the limit of slowed live replicas", () => {
+  test("compares a replica with its share", () => {
+    const measured = live(2000, 400, { replica: 0.31, load: 0.5 });
+    expect(limit(measured)?.by).toBe("generator");
+    expect(limit({ ...measured, replicaCpu: 0.32 })).toEqual({
+      by: "replica",
+      detail: "replica 1 used 97 % of its share (0.32 CPU), the load generator 50 % of a core",
+    });
+  });
+
+  test("is the leader if the step slow keeps it busy, and never the idle generator", () => {
+    const measured = live(100, 170, { replica: 0.05, load: 0.1 });
+    const { work } = measured;
+    const replicas = work!.replicas.map((one) => ({
+      ...one,
+      cpu: 0.05,
+      cpuMs: 500,
+      done: { ...one.done, request: 170_000 },
+    }));
+    const ledBy = (replica: number) =>
+      limit({
+        ...measured,
+        work: { ...work!, replicas },
+        nodes: [busy("replica 0", 0.95)],
+        leaders: [{ atMs: 0, replica, site: "a" }],
+        faults: { ...crash.faults!, events: [{ atMs: 3, fault: { type: "slow", replica: 0, each: 50 } }] },
+      });
+    expect(ledBy(0)?.detail).toBe("replica 0, which the scenario slowed down, was busy 90 % of the time");
+    expect(ledBy(1)).toBeNull();
+  });
+});

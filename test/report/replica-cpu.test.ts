@@ -1,0 +1,52 @@
+import { expect, test } from "vitest";
+import { byPoint } from "../../src/bench/result/comparison.ts";
+import { leadOf, sampleOf, slowCoreError } from "../../src/bench/result/lead.ts";
+import { csvOf } from "../../src/bench/result/result-csv.ts";
+import { warningsOf } from "../../src/bench/result/warnings.ts";
+import { throughputMeasure } from "../../src/report/series/measures.ts";
+import { captionPhrases } from "../../src/report/series/phrases.ts";
+import { header } from "../../src/report/terminal/header.ts";
+import { simulation } from "../support/kinds.ts";
+import { resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
+
+const at = (replicaCpu, changes = {}) => run(0, { simulated: false, transport: "tcp", replicaCpu, ...changes });
+
+test("outputs state the share", () => {
+  expect(header([at(0.125)])).toContain("0.125 CPU per replica");
+  expect(captionPhrases([at(0.125)])).toContain("0.125 CPU per replica");
+  expect(csvOf([at(0.125)], [])).toMatch(/,replicaCpu\b.*,0\.125\b/s);
+});
+
+test("different shares are never pooled, and an older result has none", simulation, () => {
+  const runs = [0.1, 0.2, null, undefined].map((share) => at(share));
+  expect(byPoint(runs, []).size).toBe(3);
+  expect(sectionsOf(sourceOf(resultOf(...runs), []))).toHaveLength(3);
+});
+
+test.each([
+  [0.2, 1.01 - slowCoreError, "slowCores"],
+  [0.2, 0.99 - slowCoreError, "behind"],
+  [1, 1.01 - slowCoreError, "behind"],
+])("at a share of %d, a paired ratio of %d is %s", (share, ratio, verdict) => {
+  const sample = sampleOf(throughputMeasure, [at(share)]);
+  const { kind, reason } = leadOf(sample, { ...sample }, 0, { ratio, low: ratio, high: ratio });
+  expect(reason ?? kind).toBe(verdict);
+});
+
+const paused = (replica) => ({ faults: { events: [{ atMs: 0, fault: { type: "pause", replica } }] } });
+
+test.each([
+  [0.1, {}, true],
+  [0.04, {}, false],
+  [0.1, paused(0), false],
+  [0.1, paused(1), true],
+  [0.1, { environment: { durability: "wal" }, disks: [{ replica: 0, busy: 0.08 }] }, false],
+])("a replica that lost %d of its time, with %j, causes a warning: %s", (denied, changes, warns) => {
+  const measured = at(0.2, {
+    nodes: [{ node: "replica 0", denied }],
+    work: { replicas: [{ replica: 0 }] },
+    ...changes,
+  });
+  const warnings = warningsOf({ ...measured, profiled: false, undecided: null, lagging: false });
+  expect(warnings.some(({ rule }) => rule === "share")).toBe(warns);
+});
