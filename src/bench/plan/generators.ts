@@ -1,7 +1,8 @@
 /** Says how many load generators a local run can have without losing a check. */
 import { UsageError } from "../../sdk/core/errors.ts";
 import { maxGenerators } from "./harness-options.ts";
-import { historyOf, type Plan, type PlannedRun } from "./planned.ts";
+import { historyOf, layoutOf, type Plan, type PlannedRun } from "./planned.ts";
+import { automaticShare, smallestShare } from "./replica-cpu.ts";
 import { isProtocol } from "./subject.ts";
 
 /** Returns what rules out further generators, or null. */
@@ -41,4 +42,17 @@ export const refuseGenerators = (plan: Plan): void => {
   if (obstacle !== null) throw new UsageError(`${flag}: not possible with ${obstacle}; allowed: 0 or 1`);
   if (!counts.includes(generators))
     throw new UsageError(`${flag}: each needs clients at all ${plan.replicas} sites; allowed: 0, ${counts.join(", ")}`);
+};
+
+/** Returns the flags that can relieve the generator of this live run, and that its command would accept. */
+export const generatorRemediesOf = (plan: Plan, run: PlannedRun, cores: number): string[] => {
+  if (plan.cluster !== null || !plan.protocols.every(isProtocol)) return [];
+  const [generators, share] = [generatorsOf(plan, run), plan.replicaCpu ?? 1];
+  const more = generatorCounts(plan).find((count) => count > generators);
+  const isAutoSlower = share === 1 && automaticShare(layoutOf(plan).nodes, generators, cores) < 1;
+  const slower = isAutoSlower ? "auto" : Math.max(smallestShare, Number((share / 2).toFixed(2)));
+  return [
+    ...(share > smallestShare ? [`--replica-cpu ${slower}${plan.transport === "tcp" ? "" : " over tcp"}`] : []),
+    ...(more === undefined ? [] : [`--set generators=${more} if cores are free`]),
+  ];
 };

@@ -7,7 +7,7 @@ import type { RunFlags } from "./flags.ts";
 import type { Transport } from "./planned.ts";
 import type { SubjectUse } from "./subject.ts";
 
-const smallestShare = 0.01;
+export const smallestShare = 0.01;
 
 export const isAutomatic = (text = ""): boolean => spelled(text, ["auto"]) !== undefined;
 
@@ -24,7 +24,7 @@ const parseShare = (text: string): number => {
 const roundedDown = (share: number, steps: number): number => Math.floor(share * steps + 1e-9) / steps;
 
 /** The generator and the checker together cost up to three busy replicas, and a fifth of the machine stays free for bursts. */
-const automaticShare = (nodes: number, generators: number, cores: number): number => {
+export const automaticShare = (nodes: number, generators: number, cores: number): number => {
   if (nodes + generators + 1 <= cores) return 1;
   const share = Math.min(1, (0.8 * cores) / (nodes + 3));
   return Math.max(smallestShare, roundedDown(share, share < 0.2 ? 100 : 20));

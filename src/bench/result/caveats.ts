@@ -185,6 +185,14 @@ export function multicastNote(series: readonly NamedRuns[]): string[] {
   ];
 }
 
+/** A counter that all clients share, for example, then gives each of its values several times. */
+export const generatorsNote = (series: readonly NamedRuns[]): string[] =>
+  noteOn(
+    series,
+    "each load generator has its own copy of the workload, so any state that clients share is split",
+    ({ work }) => (work?.loads.length ?? 1) > 1,
+  );
+
 /** Returns one note if leaders that could ask only a quorum meet a protocol with a fast path, and messages cost time. */
 export function quorumNote(series: readonly NamedRuns[]): string[] {
   const runs = series.flatMap((one) => one.runs).filter(({ simulated, costs, links }) => !simulated || costs || links);

@@ -72,9 +72,14 @@ const ordered = named({
   generator: {
     detail: (run) =>
       run.limit?.by === "generator"
-        ? `the load generator limited this run, so the protocol was not saturated: ${run.limit.detail}; ${generatorRemedy(run)[1]} (rule: the run's limit is the generator)`
+        ? `the load generator limited this run, so the protocol was not saturated: ${run.limit.detail}; ${generatorRemedy(run, run.generatorRemedies)[1]} (rule: the run's limit is the generator)`
         : null,
-    advice: (run) => `the load generator was the limit; ${generatorRemedy(run)[0]}`,
+    advice: (run): string => {
+      // Only the plan knew which flags can work, and the detail has kept them.
+      const { detail } = run.warnings.find(({ rule }): boolean => rule === "generator")!;
+      const flags = detail.match(/--replica-cpu [\w.]+|--set generators/g) ?? [];
+      return `${flags.length > 1 ? "generator-bound" : "the load generator was the limit"}; ${generatorRemedy(run, flags)[0]}`;
+    },
     symptomOf: ["accident", "ramp"],
   },
   behind: {
@@ -391,7 +396,10 @@ const deniedTo = (replica: number, run: Measured): number => {
 
 const hadFaults = ({ faults }: Measured): boolean => faults !== null && faults.events.length > 0;
 
-const generatorRemedy = ({ simulated, exec, external }: Measured): [brief: string, full: string] => {
+const generatorRemedy = (
+  { simulated, exec, external }: Measured,
+  flags: readonly string[] = [],
+): [brief: string, full: string] => {
   if (simulated) return ["use --set cores=0", "--set cores=0 makes clients free"];
   if (exec)
     return [
@@ -399,6 +407,7 @@ const generatorRemedy = ({ simulated, exec, external }: Measured): [brief: strin
       "the same thread carries the nodes' messages, so use fewer clients, or a topology with distances",
     ];
   if (external) return ["give it its own machine", "run paxbench on a fast machine of its own, with --endpoints"];
+  if (flags.length > 0) return [`use ${flags.join(" or ")}`, `use ${flags.join(", or ")}`];
   return [
     "add more with --cluster",
     "compare CPU/op, or use --cluster with more load generators on cores of their own",
@@ -434,6 +443,7 @@ type Measured = Omit<RunResult, "warnings" | "thresholds">;
 type Observed = Measured & {
   readonly accidents?: readonly Warning[];
   readonly profiled: boolean;
+  readonly generatorRemedies?: readonly string[];
   readonly isUnsynced?: boolean;
   readonly requestTimeoutMs?: number;
   /** This is the largest share of a link's bandwidth that a live load's requests needed. */

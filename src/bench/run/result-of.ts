@@ -15,7 +15,7 @@ import { limitOf } from "../result/limit.ts";
 import { livenessOf } from "../result/liveness.ts";
 import { longestWait } from "../result/metric.ts";
 import { cpuOf, ioOf, machineUsageOf, nodesOf } from "../result/nodes.ts";
-import { generatorsOf } from "../plan/generators.ts";
+import { generatorRemediesOf, generatorsOf } from "../plan/generators.ts";
 import { replayOf } from "../plan/replay.ts";
 import { samplingOf } from "../result/sampling.ts";
 import { checkThresholds } from "../result/threshold.ts";
@@ -173,6 +173,7 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
       // On narrow links clients wait longer, so a slow reply does not prove a timeout.
       requestTimeoutMs: plan.topology?.mbps && recorder.counts.repeated === 0 ? Infinity : harness.requestTimeout,
       requestShare: (outcome.io?.requests ?? []).reduce((most, { time }) => Math.max(most, time / measured), 0),
+      generatorRemedies: generatorRemediesOf(plan, run, environment.cores),
       loadMoves: harness.shift > 0,
       outside,
       profiled: plan.profiles !== null,

@@ -33,13 +33,29 @@ export class Arrivals {
   #exact = 0;
   #next: Micros = Infinity;
   #turn = 0;
+  /** With several generators, this moves each client's fixed arrivals to its turn among the clients of all. */
+  readonly #offsets: readonly number[] | null;
 
-  /** These `clients` get this `share` of the run's rate. */
-  constructor({ rate, arrivals }: ArrivalSettings, share: number, clients: number, random: Random) {
+  /** These `clients` get this `share` of the run's rate. They are every `generators`-th client, from `generator` on. */
+  constructor(
+    { rate, arrivals }: ArrivalSettings,
+    share: number,
+    clients: number,
+    random: Random,
+    generator = 0,
+    generators = 1,
+  ) {
     this.#kind = arrivals;
     this.#clients = clients;
     this.#random = random;
     this.#gap = 1_000_000 / (rate * share);
+    this.#offsets =
+      arrivals === "fixed" && generators > 1
+        ? Array.from(
+            { length: clients },
+            (_, own) => ((own * generators + generator + 1) * share - (own + 1)) * this.#gap,
+          )
+        : null;
   }
 
   /** When the next request arrives. This is Infinity before `start` and after `stop`. */
@@ -47,9 +63,11 @@ export class Arrivals {
     return this.#next;
   }
 
-  start(now: Micros): void {
-    this.#exact = now;
+  /** Generators start at different moments, so they join one schedule by a clock that they have in common. */
+  start(now: Micros, commonTime = (): Micros => now): void {
+    this.#exact = this.#offsets === null ? now : now - (commonTime() % (this.#gap * this.#clients));
     this.#advance();
+    while (this.#next < now) this.take();
   }
 
   stop(): void {
@@ -58,8 +76,9 @@ export class Arrivals {
 
   /** Returns the client of the next arrival, and draws the one after it. */
   take(): number {
+    const turn = this.#turn++;
     this.#advance();
-    return this.#kind === "poisson" ? this.#random.below(this.#clients) : this.#turn++ % this.#clients;
+    return this.#kind === "poisson" ? this.#random.below(this.#clients) : turn % this.#clients;
   }
 
   /**
@@ -79,6 +98,6 @@ export class Arrivals {
 
   #advance(): void {
     this.#exact += this.#kind === "poisson" ? -Math.log(1 - this.#random.unit()) * this.#gap : this.#gap;
-    this.#next = Math.round(this.#exact);
+    this.#next = Math.round(this.#exact + (this.#offsets?.[this.#turn % this.#clients] ?? 0));
   }
 }

@@ -132,7 +132,8 @@ export class Load implements ClientOwner, BatchHost, OpenLoopHost {
     const preparation = workload.prepare?.(workloadOptions);
     this.preparation = preparation === undefined ? null : new Preparing(preparation, own, clients);
     const random = createRandom(seed, `arrivals ${generator}`);
-    const arrivals = openLoop && new Arrivals(openLoop, own.length / clients, own.length, random);
+    const arrivals =
+      openLoop && new Arrivals(openLoop, own.length / clients, own.length, random, generator, generators);
     this.openLoop =
       arrivals && new OpenLoop(arrivals, own.length, this.stride, openLoop.outstanding, this, openLoop.overloaded);
   }

@@ -74,8 +74,8 @@ export class OpenLoop {
     return this.#arrivals.next;
   }
 
-  start(now: Micros): void {
-    this.#arrivals.start(now);
+  start(now: Micros, commonTime?: () => Micros): void {
+    this.#arrivals.start(now, commonTime);
   }
 
   stop(): void {

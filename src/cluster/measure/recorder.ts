@@ -9,6 +9,7 @@ import type { ReadKind } from "../../sdk/core/read-kind.ts";
 import type { Hint } from "../../sdk/core/replies.ts";
 import { drawKinds, type DrawKind } from "../../sdk/core/workload.ts";
 import { Latencies, merged, recordedKinds, sumOf, type LatencyKind, type RecordedKind } from "./latency.ts";
+import { addSilence, commonSilences, longestSilence, noSilences, type Silences } from "./silences.ts";
 import { noTransactions, type TransactionCounts, type TransactionEvent } from "./transactions.ts";
 
 /** Reads that asked for a path outside the log, by the path that they took. Replicas count them. */
@@ -87,6 +88,8 @@ export class Recorder {
   readonly timeline: number[] = [];
   /** For each of those windows, the longest time without a reply to any client that ended in it. */
   readonly stalls: Micros[] = [];
+  /** A load generator sets this if it is one of several. */
+  silences: Silences | undefined;
   /** The same as `timeline`, for each partition. */
   readonly partitionTimelines: number[][] = [];
   /** The requests of each site that were dropped or never answered. */
@@ -315,14 +318,19 @@ export class Recorder {
       this.timeByCopies.set(copies, Math.max(this.timeByCopies.get(copies) ?? 0, time));
     const { longestStall, ...sums } = other.counts;
     for (const [name, value] of Object.entries(sums)) this.counts[name as keyof typeof sums] += value;
-    this.counts.longestStall = Math.max(this.counts.longestStall, longestStall);
     // A replica's recorder sees no replies, so it has no stalls.
     if (longestStall === 0) return;
+    const common = this.silences && other.silences && commonSilences(this.silences, other.silences);
+    this.silences = common ?? other.silences;
+    this.counts.longestStall = common
+      ? Math.min(this.counts.longestStall, longestStall, longestSilence(common))
+      : Math.max(this.counts.longestStall, longestStall);
     for (const [window, stall] of other.stalls.entries())
       this.stalls[window] = Math.max(this.stalls[window] ?? 0, stall);
   }
 
   #clear(): void {
+    this.silences &&= noSilences();
     for (const name of Object.keys(this.counts)) this.counts[name as keyof Counts] = 0;
     for (const map of [this.commandSizes, this.timeByCopies]) map.clear();
     for (const list of [this.timeline, this.stalls, this.unanswered, ...this.partitionTimelines]) list?.splice(0);
@@ -350,6 +358,7 @@ export class Recorder {
     }
     this.timeline[window]! += requests;
     const stall = now - this.#lastReply;
+    if (this.silences !== undefined) addSilence(this.silences, this.#lastReply - this.#opened, now - this.#opened);
     this.#lastReply = now;
     if (stall <= this.stalls[window]!) return;
     this.stalls[window] = stall;

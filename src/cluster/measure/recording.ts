@@ -2,6 +2,7 @@
 import { addBuckets, bucketsOf, type Buckets } from "./histograms.ts";
 import { recordedKinds, type RecordedKind } from "./latency.ts";
 import { Recorder, type Counts } from "./recorder.ts";
+import type { Silences } from "./silences.ts";
 
 /** Histograms are stored as buckets, because objects with methods cannot be cloned. */
 export interface Recording {
@@ -9,6 +10,7 @@ export interface Recording {
   readonly timeline: readonly number[];
   readonly partitionTimelines: readonly (readonly number[])[];
   readonly stalls: readonly number[];
+  readonly silences?: Silences;
   /** The nodes of earlier versions do not send this. */
   readonly unanswered?: readonly number[];
   readonly commandSizes: ReadonlyMap<number, number>;
@@ -21,6 +23,7 @@ export const recordingOf = (recorder: Recorder): Recording => ({
   timeline: recorder.timeline,
   partitionTimelines: Array.from(recorder.partitionTimelines, (timeline: number[] | undefined) => timeline ?? []),
   stalls: recorder.stalls,
+  ...(recorder.silences && { silences: recorder.silences }),
   unanswered: recorder.unanswered,
   commandSizes: recorder.commandSizes,
   timeByCopies: recorder.timeByCopies,
@@ -38,6 +41,7 @@ export const recorderOf = ({
   timeline,
   partitionTimelines,
   stalls,
+  silences,
   unanswered = [],
   commandSizes,
   timeByCopies,
@@ -49,6 +53,7 @@ export const recorderOf = ({
   recorder.partitionTimelines.push(...partitionTimelines.map((each) => [...each]));
   recorder.unanswered.push(...unanswered);
   recorder.stalls.push(...stalls);
+  recorder.silences = silences;
   for (const [requests, commands] of commandSizes) recorder.commandSizes.set(requests, commands);
   for (const [copies, time] of timeByCopies) recorder.timeByCopies.set(copies, time);
   for (const { kind, site, buckets } of histograms) addBuckets(recorder.histogram(kind, site), buckets);

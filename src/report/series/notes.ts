@@ -2,6 +2,7 @@
 import {
   caveatsOf,
   execNotes,
+  generatorsNote,
   multicastNote,
   type NamedRuns,
   optionsNote,
@@ -37,7 +38,7 @@ export function termNotes(series: readonly NamedRuns[]): string[] {
 }
 
 export const unequalTerms = (series: readonly NamedRuns[]): string[] =>
-  [traitorNotes, optionsNote, detectionNote, messageNotes].flatMap((notesOf) => notesOf(series));
+  [traitorNotes, optionsNote, detectionNote, generatorsNote, messageNotes].flatMap((notesOf) => notesOf(series));
 
 /** Returns the ways in which the series' messages take unequal routes or have unequal costs. */
 export function messageNotes(series: readonly NamedRuns[]): string[] {

@@ -8,7 +8,14 @@ import { virtualTime } from "../series/simulated.ts";
 import { terms } from "../series/terms.ts";
 import { unlikeOptions } from "../series/unlike-options.ts";
 import { lines } from "../text.ts";
-import { clientsNote, execNotes, multicastNote, optionsNote, routingNotes } from "../../bench/result/caveats.ts";
+import {
+  clientsNote,
+  execNotes,
+  generatorsNote,
+  multicastNote,
+  optionsNote,
+  routingNotes,
+} from "../../bench/result/caveats.ts";
 import { detectionNote } from "../../bench/result/failure-detection.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { traitorNotes } from "../../bench/result/traitors.ts";
@@ -32,8 +39,8 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
     ),
     ...unlike.map((line) => `options differ: ${line}`),
     ...toleranceLine(runs),
-    ...[traitorNotes, detectionNote, multicastNote, routingNotes, execNotes, clientsNote].flatMap((notesOf) =>
-      notesOf(byProtocol(runs)),
+    ...[traitorNotes, detectionNote, multicastNote, routingNotes, execNotes, generatorsNote, clientsNote].flatMap(
+      (notesOf) => notesOf(byProtocol(runs)),
     ),
     ...virtualTime(runs),
     ...pairingNote(runs),

@@ -106,7 +106,7 @@ export const defineWorkload = <O>(workload: Workload<O>): Workload<O> => workloa
 
 /**
  * Returns a function that calls `derive` only once for the options of a run. What all clients share stays in the CPU's cache,
- * while a copy for each of them would not.
+ * while a copy for each of them would not. Each load generator calls it once, so use `ClientEnv.client` to make keys unique.
  */
 export const oncePerRun = <O extends object, T>(derive: (options: O) => T): ((options: O) => T) => {
   const derived = new WeakMap<O, T>();

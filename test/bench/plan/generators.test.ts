@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
 import { runDefaults } from "../../../src/bench/plan/flags.ts";
-import { generatorsOf } from "../../../src/bench/plan/generators.ts";
+import { generatorRemediesOf, generatorsOf } from "../../../src/bench/plan/generators.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
+import { runsOf } from "../../../src/bench/plan/planned.ts";
+import { rules } from "../../../src/bench/result/warnings.ts";
 import { sweepJobs } from "../../../src/bench/sweep/plan.ts";
 
 const planWith = (flags) => planOf({ ...runDefaults, set: [], protocol: ["raft"], ...flags }, process.cwd());
@@ -19,4 +21,18 @@ test.each([
   [{ set: ["generators=2"], protocol: ["craq"], workload: "ycsb" }, "not possible with the reads of craq"],
 ])("%j is refused", async (flags, reason) => {
   await expect(planWith(flags)).rejects.toThrow(reason);
+});
+
+test.each([
+  [2, {}, "use --replica-cpu auto or --set generators"],
+  [2, { history: true }, "use --replica-cpu auto"],
+  [2, { set: ["generators=8"] }, "use --replica-cpu auto"],
+  [64, {}, "use --replica-cpu 0.5 or --set generators"],
+  [2, { transport: "tcp", "replica-cpu": "0.1", clients: "1" }, "use --replica-cpu 0.05"],
+  [2, { transport: "tcp", "replica-cpu": "0.01", clients: "1" }, "add more with --cluster"],
+])("on %i cores with %j, a busy generator advises %s", async (cores, flags, expected) => {
+  const plan = await planWith(flags);
+  const generatorRemedies = generatorRemediesOf(plan, runsOf(plan)[0], cores);
+  const detail = rules.generator.detail({ limit: { by: "generator", detail: "busy" }, generatorRemedies });
+  expect(rules.generator.advice({ warnings: [{ rule: "generator", detail }] }).split("; ")[1]).toBe(expected);
 });

@@ -22,6 +22,7 @@ test("a resumed sweep of 0.5.0 keeps its generators, names them, and checks what
   const { code, stdout, stderr } = await runNode([launcher, "sweep", "--resume", path, "--no-report"], path);
   expect([code, stderr]).toEqual([0, ""]);
   expect(stdout).toContain("2 load generators");
+  expect(stdout).toContain("its own copy of the workload");
   const expected = {
     checks: { linearizable: true, ledger: true, durable: true },
     work: { loads: [{}, {}] },

@@ -86,3 +86,17 @@ test("nothing arrives before the start and after the end", () => {
   arrivals.stop();
   expect(arrivals.next).toBe(Infinity);
 });
+
+test.each([8, 9, 11])("fixed arrivals at %i clients are evenly spaced over four generators that start apart", (all) => {
+  const seen = [0, 1, 2, 3].flatMap((generator) => {
+    const own = Math.ceil((all - generator) / 4);
+    const arrivals = new Arrivals({ rate, arrivals: "fixed" }, own / all, own, createRandom(1, ""), generator, 4);
+    const [start, behind] = [50_000 + 1700 * generator, 333 * generator];
+    arrivals.start(start - behind, () => start);
+    expect(arrivals.next).toBeGreaterThanOrEqual(start - behind);
+    return Array.from({ length: 30 }, () => [arrivals.next + behind, arrivals.take() * 4 + generator]);
+  });
+  expect(seen.filter(([at]) => at > 60_000 && at <= 100_000).sort(([a], [b]) => a - b)).toEqual(
+    Array.from({ length: 40 }, (_, index) => [61_000 + 1000 * index, (60 + index) % all]),
+  );
+});

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { noSilences } from "../../../src/cluster/measure/silences.ts";
 import { createRandom } from "../../../src/sdk/core/random.ts";
 import { latencyKinds, summarize } from "../../../src/cluster/measure/latency.ts";
 import { Recorder } from "../../../src/cluster/measure/recorder.ts";
@@ -52,4 +53,26 @@ test("a recorder that crosses threads is the same recorder, and merges as if it 
     }
     expect(everythingIn(indirect), `seed ${seed}`).toEqual(everythingIn(direct));
   }
+});
+
+test.each([
+  { replies: 100, pause: 0, expected: 100 },
+  { replies: 40_000, pause: 5000, expected: 5100 },
+])("several generators stall only while none gets a reply: %j", ({ replies, pause, expected }) => {
+  const sum = new Recorder();
+  for (let generator = 0; generator < 4; generator++) {
+    const recorder = new Recorder();
+    recorder.silences = noSilences();
+    recorder.open(0);
+    recorder.completed(0, 1, false, 900_000);
+    const opened = 1_000_000 * (1 + generator);
+    recorder.open(opened);
+    for (let reply = generator; reply < replies; reply += 4)
+      recorder.completed(0, 1, false, opened + 100 * reply + (reply > 50 ? pause : 0));
+    recorder.close(opened + 100 * replies + pause);
+    expect(recorder.silences.spans.length).toBeLessThan(9000);
+    sum.add(recorderOf(recordingOf(recorder)));
+    sum.add(new Recorder());
+  }
+  expect(sum.counts.longestStall).toBe(expected);
 });

@@ -16,6 +16,7 @@ import { Recovery } from "../../../cluster/faults/recovery.ts";
 import { Layout } from "../../../cluster/group/layout.ts";
 import type { GroupId, NodeId } from "../../../cluster/group/spec.ts";
 import { Recorder } from "../../../cluster/measure/recorder.ts";
+import { noSilences } from "../../../cluster/measure/silences.ts";
 import { recordingOf } from "../../../cluster/measure/recording.ts";
 import { SteadyWatch } from "../../../cluster/measure/steady.ts";
 import { slowestByteOf } from "../../../cluster/network/topology.ts";
@@ -115,6 +116,7 @@ export class ClientsHost implements NodeRole, LoadHost {
     this.#settings = settings;
     this.members = members;
     this.#recorder = new Recorder();
+    if (loads > 1) this.#recorder.silences = noSilences();
     this.#work = new Meter(layout.nodes, runtime);
     const { history, endsWithSample = false, budgetsHistory = false } = settings;
     if (history === true) this.#history = new RecordedHistory();
@@ -322,7 +324,7 @@ export class ClientsHost implements NodeRole, LoadHost {
   #start(now: Micros): void {
     const { isPreparing, openLoop } = this.#load;
     if (isPreparing) return; // The run was interrupted while the store was being filled.
-    if (openLoop !== null) return openLoop.start(now);
+    if (openLoop !== null) return openLoop.start(now, () => this.clockOf());
     // Clients that start in the order in which they lie in memory are answered in that order, which lets the CPU prefetch.
     const starts = this.#load.starts.toSorted((a, b) => a - b);
     for (const [index, start] of starts.entries()) {
