@@ -1,17 +1,26 @@
-/** The process of a node that a run has started with `directLaunchOf`. */
-import { once } from "node:events";
+/** The process of a node that a run has started with `directLaunchOf`. It may hold the nodes of later runs too; see `KeptNodes`. */
+import { on } from "node:events";
 import { deserialize } from "node:v8";
 import { readNodeKeys } from "../bench/plan/key-files.ts";
 import type { DirectStart } from "../hosts/runtime/processes/node-process.ts";
+import type { ProcessRuntime } from "../hosts/runtime/processes/process-runtime.ts";
 import { serving } from "./serving.ts";
 
-export const serveDirectly = async (): Promise<void> => {
-  const [message] = (await once(process, "message")) as [string];
-  const { config, node } = deserialize(Buffer.from(message, "base64")) as DirectStart;
+export const serveDirectly = (): Promise<void> =>
+  serving(async (fail) => {
+    let runtime: ProcessRuntime | null = null;
+    for await (const [message] of on(process, "message")) {
+      const start = deserialize(Buffer.from(message as string, "base64")) as DirectStart | null;
+      runtime?.close();
+      runtime = start && (await serve(start, fail));
+    }
+  });
+
+const serve = async ({ config, node }: DirectStart, fail: (error: Error) => void): Promise<ProcessRuntime> => {
   if (node >= config.replicas.length) {
     const { serveLoad } = await import("../hosts/runtime/processes/load.ts");
-    return serving(() => serveLoad(config, node - config.replicas.length));
+    return serveLoad(config, node - config.replicas.length);
   }
   const { serveReplica } = await import("../hosts/runtime/processes/replica.ts");
-  return serving((fail) => serveReplica(config, node, fail, { keys: config.keys && readNodeKeys(config.keys, node) }));
+  return serveReplica(config, node, fail, { keys: config.keys && readNodeKeys(config.keys, node) });
 };

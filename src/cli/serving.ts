@@ -17,7 +17,7 @@ const unusable: ReadonlySet<string> = new Set(["EADDRINUSE", "EADDRNOTAVAIL", "E
  * does that with a one-line message. `leave` runs before an orderly exit.
  */
 export const serving = async (
-  serve: (fail: (error: Error) => void) => Promise<void>,
+  serve: (fail: (error: Error) => void) => Promise<unknown>,
   leave?: () => Promise<void>,
 ): Promise<void> => {
   const stop = (): void => (leave === undefined ? process.exit(0) : void leave().finally(() => process.exit(0)));

@@ -2,7 +2,7 @@
 import { byChance, mean, sum } from "./interval.ts";
 import type { RunResult } from "./result.ts";
 
-type Observed = Pick<RunResult, "timeline" | "latencyMs" | "faults" | "warmupMs" | "simulated">;
+type Observed = Pick<RunResult, "timeline" | "latencyMs" | "faults" | "warmupMs" | "simulated" | "steady">;
 
 export interface Rise {
   /** For how long, from the start of the measured window, throughput was low. */
@@ -62,7 +62,7 @@ const slowRise = (counts: readonly number[], run: Observed, least: number): Rise
 
   // Closed-loop clients get their replies in bursts, so any span may lack as many replies as there are open requests.
   const open = (later * latency) / size;
-  const chance = !run.simulated && run.warmupMs < coldMs ? coldChance : usualChance;
+  const chance = !run.simulated && !run.steady?.found && run.warmupMs < coldMs ? coldChance : usualChance;
   // A machine's noise is in proportion to throughput, and it drifts, so a longer span does not average it out.
   const highest = Math.min(highestLevel, Math.exp((-chance * noiseOf(blocks.slice(half))) / later));
   const isLow = (length: number): boolean => {

@@ -34,7 +34,7 @@ import {
 import { v8OptionsOf } from "../../hosts/runtime/tuning/v8.ts";
 
 /** This run is ready to start. */
-export interface LiveRun extends Pick<RunContext, "scratch" | "signal"> {
+export interface LiveRun extends Pick<RunContext, "scratch" | "signal" | "kept"> {
   readonly plan: Plan;
   readonly run: PlannedRun;
   readonly settings: RunSettings;
@@ -95,7 +95,7 @@ export const systemHost = (
 const liveRunOf = (
   plan: Plan,
   run: PlannedRun,
-  { scratch, progress, signal, watch, slices }: RunContext,
+  { scratch, progress, signal, watch, slices, kept }: RunContext,
   settings: RunSettings,
   quorums?: Quorums,
 ): LiveRun => {
@@ -129,7 +129,7 @@ const liveRunOf = (
         : await checkRecorded(plan, { jsonLines: outcome.history, callers }, sample, check);
     return { ...outcome, history, replicasReported: false, work: null, machine: null, quota: outcome.machine.quota };
   };
-  return { plan, run, scratch, signal, settings, hooks, checked };
+  return { plan, run, scratch, signal, kept, settings, hooks, checked };
 };
 
 /** Returns a function that formats the recent throughput, as in ", 18,922 ops/s". It updates about once per second. */

@@ -9,6 +9,7 @@ import type { Environment, RunResult } from "../result/result.ts";
 import type { FaultsOutcome } from "../result/faults.ts";
 import type { NodesOutcome } from "../../hosts/exec/outcome.ts";
 import type { RunHooks, RunOutcome } from "../../hosts/runtime/coordinator/outcome.ts";
+import type { KeptNodes } from "../../hosts/runtime/processes/kept-nodes.ts";
 import type { Quorums } from "../../cluster/faults/quorums.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";
 
@@ -26,6 +27,7 @@ export interface RunContext {
   /** This is called when a live run of a protocol begins, and returns the hooks that follow that run. */
   readonly watch?: ((quorums: Quorums) => RunHooks) | undefined;
   readonly slices?: RunHooks["slices"];
+  readonly kept?: KeptNodes | undefined;
 }
 
 type Measured = "lateness" | "work" | "usage" | "machine";

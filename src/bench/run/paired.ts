@@ -12,6 +12,7 @@ import { inScratch } from "./live.ts";
 import type { Outcome } from "./outcome.ts";
 import { jobsIn, pairedGroups } from "./pairing.ts";
 import { resultOf } from "./result-of.ts";
+import { WarmClusters } from "./warm-clusters.ts";
 
 /** See `runExperiment`. */
 export const runAllPaired = async (
@@ -24,34 +25,39 @@ export const runAllPaired = async (
 ): Promise<boolean> => {
   const groups = pairedGroups(jobs);
   const refuted = new Set<string>();
-  for (const [number, group] of groups.entries()) {
-    const members = group.flatMap(jobsIn);
-    const kept = group.flatMap((each) => (each.isReference ? each.others : jobsIn(each)));
-    const onProgress: JobProgress = (job, doing, share) => {
-      if (kept.includes(job))
-        progress(job, `${members.length} clusters: ${doing} (${number + 1} of ${groups.length})`, share);
-    };
-    const finished = await runGroup(members, scratch, onProgress, signal);
-    const runs = [...finished];
-    for (const comparison of group) {
-      const compared = runs.splice(0, jobsIn(comparison).length);
-      for (const run of compared.slice(comparison.isReference ? 1 : 0)) {
-        if (run === null) continue;
-        // An interrupted run may have had very few slices, and one more or less than its baseline.
-        const baseline = run.outcome.interrupted ? undefined : compared[0]?.result;
-        const pairing = pairingOf(run.result, baseline, comparison.baseline.run.protocol.name, members.length);
-        await hooks.finished(run.job, { ...run.result, pairing }, run.outcome);
-        if (run.result.violations.length > 0) refuted.add(run.result.protocol);
+  const warm = new WarmClusters();
+  try {
+    for (const [number, group] of groups.entries()) {
+      const members = group.flatMap(jobsIn);
+      const kept = group.flatMap((each) => (each.isReference ? each.others : jobsIn(each)));
+      const onProgress: JobProgress = (job, doing, share) => {
+        if (kept.includes(job))
+          progress(job, `${members.length} clusters: ${doing} (${number + 1} of ${groups.length})`, share);
+      };
+      const finished = await runGroup(members, scratch, onProgress, signal, warm);
+      const runs = [...finished];
+      for (const comparison of group) {
+        const compared = runs.splice(0, jobsIn(comparison).length);
+        for (const run of compared.slice(comparison.isReference ? 1 : 0)) {
+          if (run === null) continue;
+          // An interrupted run may have had very few slices, and one more or less than its baseline.
+          const baseline = run.outcome.interrupted ? undefined : compared[0]?.result;
+          const pairing = pairingOf(run.result, baseline, comparison.baseline.run.protocol.name, members.length);
+          await hooks.finished(run.job, { ...run.result, pairing }, run.outcome);
+          if (run.result.violations.length > 0) refuted.add(run.result.protocol);
+        }
       }
+      // A reference has no place among the results, so it ends the experiment if it alone has found a violation.
+      for (const { job, result } of finished.filter((run) => run !== null)) {
+        const [violation] = refuted.has(result.protocol) ? [] : result.violations;
+        if (violation !== undefined) throw new RunFailure(job.plan, job.run, `${violation.check}: ${violation.detail}`);
+      }
+      if (signal.aborted) return false;
     }
-    // A reference has no place among the results, so it ends the experiment if it alone has found a violation.
-    for (const { job, result } of finished.filter((run) => run !== null)) {
-      const [violation] = refuted.has(result.protocol) ? [] : result.violations;
-      if (violation !== undefined) throw new RunFailure(job.plan, job.run, `${violation.check}: ${violation.detail}`);
-    }
-    if (signal.aborted) return false;
+    return true;
+  } finally {
+    await warm.end();
   }
-  return true;
 };
 
 interface Finished {
@@ -66,7 +72,9 @@ export const runTogether = async (
   scratch: string,
   progress: JobProgress,
   interrupt: AbortSignal,
+  warm?: WarmClusters,
 ): Promise<(Finished | null)[]> => {
+  const kept = await warm?.keepFor(jobs);
   const failure = new AbortController();
   const tasks = jobs.map((job, index) => async (slices: Slices): Promise<Finished | null> => {
     const { plan, run } = job;
@@ -75,7 +83,7 @@ export const runTogether = async (
     const environment = environmentNow(plan.durability);
     try {
       const context = { scratch: join(scratch, String(index)), signal, progress: progress.bind(null, job), slices };
-      const outcome = await runOn(await hostOf(plan, run), job, context);
+      const outcome = await runOn(await hostOf(plan, run), job, { ...context, kept: kept?.[index] });
       return { job, result: resultOf(plan, run, outcome, environment), outcome };
     } catch (error) {
       if (!(error instanceof Interrupted)) failure.abort(error);

@@ -4,6 +4,7 @@ import { createRandom, shuffled } from "../../sdk/core/random.ts";
 import { generatorsOf } from "../plan/generators.ts";
 import { historyOf, layoutOf, type Plan } from "../plan/planned.ts";
 import type { Job } from "./job.ts";
+import { clusterKeyOf } from "./warm-clusters.ts";
 
 /** Runs of one point and repeat, which are compared with the first protocol. */
 export interface Comparison {
@@ -31,26 +32,45 @@ const groupKeyOf = ({ plan, run }: Job): string => [run.repeat, plan.transport, 
 
 /**
  * All runs of a repeat form one group if they fit into `limit` bytes. Otherwise each repeat combines other points, so that
- * the machine's drift widens the spread of a curve instead of bending it.
+ * the machine's drift widens the spread of a curve instead of bending it. Points that can use the same processes go
+ * into consecutive groups.
  */
 export const pairedGroups = (jobs: readonly Job[], limit = memoryLimit()): Comparison[][] =>
   [...Map.groupBy(jobs, groupKeyOf).values()].flatMap((ofRepeat) => {
-    const random = createRandom(ofRepeat[0]!.run.seed, "groups");
-    const points = shuffled([...Map.groupBy(ofRepeat, ({ plan }) => plan).values()], random);
-    const groups: Comparison[][] = [];
+    const { seed } = ofRepeat[0]!.run;
+    const points = shuffled([...Map.groupBy(ofRepeat, ({ plan }) => plan).values()], createRandom(seed, "groups"));
+    // All points divide their protocols alike, or they could not use the same processes.
+    const comparisons = points.flatMap((point) => comparisonsOf(shuffled(point, createRandom(seed, "parts")), limit));
+    const groups: Comparison[][][] = [];
     let free = 0;
-    for (const comparison of points.flatMap((point) => comparisonsOf(shuffled(point, random), limit))) {
+    for (const curve of curvesOf(comparisons)) {
+      const comparison = curve[0]!;
       const { plan, run } = comparison.baseline;
       const needed = jobsIn(comparison).length * memoryOf(plan, generatorsOf(plan, run));
       if (needed > free) {
         groups.push([]);
         free = limit;
       }
-      groups.at(-1)!.push(comparison);
+      groups.at(-1)!.push(curve);
       free -= needed;
     }
-    return groups;
+    return groups.flatMap((curves) =>
+      Array.from({ length: Math.max(...curves.map(({ length }) => length)) }, (_, step) =>
+        curves.flatMap((curve) => curve[step] ?? []),
+      ),
+    );
   });
+
+/** Collects the comparisons that can use the same processes. The highest load comes first, because it warms them up fastest. */
+const curvesOf = (comparisons: readonly Comparison[]): Comparison[][] => {
+  const keyOf = (one: Comparison) => (clusterKeyOf(one.baseline) === null ? one : jobsIn(one).map(clusterKeyOf).join());
+  return [...Map.groupBy(comparisons, keyOf).values()].map((curve) => {
+    const highest = curve.toSorted((a, b) => loadOf(b) - loadOf(a) || a.baseline.index - b.baseline.index)[0]!;
+    return [highest, ...curve.filter((one) => one !== highest)];
+  });
+};
+
+const loadOf = ({ baseline: { plan } }: Comparison): number => plan.openLoop?.rate ?? plan.clientsPerSite;
 
 /** If a point has more protocols than fit, the first one runs beside each part of them. */
 const comparisonsOf = (point: readonly Job[], limit: number): Comparison[] => {

@@ -8,7 +8,15 @@ import { choosesBatch, schedulingNow, workAsBatch } from "../../hosts/runtime/tu
 import { configOf, nodesInFile } from "../plan/cluster-config.ts";
 import { inScratch, type LiveRun } from "./live.ts";
 
-export const inProcesses = async ({ plan, run, settings, scratch, hooks, signal }: LiveRun): Promise<RunOutcome> => {
+export const inProcesses = async ({
+  plan,
+  run,
+  settings,
+  scratch,
+  hooks,
+  signal,
+  kept,
+}: LiveRun): Promise<RunOutcome> => {
   const layout = layoutOf(plan);
   const addresses = (await freePorts(layout.nodes + settings.loads)).map((port) => ({ host: "127.0.0.1", port }));
   const { manager, ...nodes } = nodesInFile(layout, plan.partitioning, addresses);
@@ -38,7 +46,7 @@ export const inProcesses = async ({ plan, run, settings, scratch, hooks, signal 
     const [config, gains] = await Promise.all([configOf(cluster, join(scratch, "cluster")), gaining]);
     const endBatchWork = gains ? workAsBatch() : null;
     const scheduling = endBatchWork ? "batch" : schedulingNow();
-    const outcome = await runInProcesses(config, settings, hooks, signal).finally(endBatchWork);
+    const outcome = await runInProcesses(config, settings, hooks, signal, kept).finally(endBatchWork);
     return { ...outcome, scheduling };
   });
 };

@@ -1,5 +1,5 @@
 name: client-scaling
-summary: "throughput as clients are added, on five sites, simulated; nothing saturates without CPU costs: see client-saturation"
+summary: "throughput as clients are added, on five sites, simulated; nothing saturates without CPU costs: see capacity and client-saturation"
 run:
   protocol: all
   transport: sim

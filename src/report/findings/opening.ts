@@ -1,4 +1,5 @@
 /** The sentences that open a section. They put the ranking into words, and decide nothing. */
+import { capacities } from "./capacity.ts";
 import { leads, type Winners } from "./leaders.ts";
 import { meanLatencies, medianLatencies, type Metric, outageOf, percentiles, ratesOf, throughput } from "./metrics.ts";
 import { pairedFindings } from "./paired.ts";
@@ -17,6 +18,8 @@ const subjects = (outage: Metric): [RegExp, readonly Metric[]][] => [
 
 /** Begins with the metric of the `figure`. If there is room, the metrics that have one winner at all points follow. */
 export function opening(points: readonly Point[], figure = ""): string[] {
+  const saturated = capacities(points);
+  if (saturated.length > 0 && saturated.length <= most.sentences) return saturated;
   const runs = runsAt(points);
   const shown = subjects(outageOf(runs)).find(([name]) => name.test(figure))?.[1] ?? medianLatencies;
   const rates = runs.every(({ openLoop }) => openLoop) ? [] : ratesOf(runs).slice(-1);

@@ -1,5 +1,8 @@
 /** Formats the terminal output of `sweep`: one row per point and protocol, then warnings and violations. */
 import { type ResultFile, type RunResult } from "../../bench/result/result.ts";
+import { capacities } from "../findings/capacity.ts";
+import { withoutBaselines } from "../findings/points.ts";
+import { panelName } from "../series/sweep-points.ts";
 import { operationMeasures, outageMeasureOf } from "../series/measures.ts";
 import { comparedKeys, sweepCells } from "../series/sweep.ts";
 import { checksThat, checkTitle, isBaseline, isConclusive } from "../verdict.ts";
@@ -62,13 +65,20 @@ export const sweepSummary = (result: ResultFile, form: Form = "full"): string =>
     (!isBrief || verdict(result.runs, form) !== "✓") && ["checks", (own) => verdict(own, form)],
   ]);
   const points = [...Map.groupBy(cells, ({ varied }) => JSON.stringify(varied)).values()].map((own) => ({
+    varied: own[0]!.varied,
     values: keys.map((key) => String(own[0]!.varied[key])),
     entries: own.map(({ runs, code }) => ({ name: nameOf(runs[0]!) + (code && ` at ${code}`), runs })),
   }));
+  const byClients = points
+    .flatMap(({ varied: { clients: x, ...others }, entries }) =>
+      typeof x === "number" ? { key: "clients", x, panel: panelName(others), entries } : [],
+    )
+    .sort((a, b) => a.x - b.x);
   return [
     headerOf(result.runs, mediansLine(rows, form), form),
     shown,
     ...ratios(keys, points, form),
+    ...paragraph(capacities(withoutBaselines(byClients)).map((text) => prose(text))),
     ...(isBrief
       ? [[...briefVerdict(result.runs), ...briefWarnings(result.runs)].join("\n")]
       : [...paragraph(reasons(result.runs)), ...sweepWarnings(result.runs)]),

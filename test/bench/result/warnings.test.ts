@@ -145,6 +145,13 @@ describe("the warning about the warm-up", () => {
     expect(warmUpWarning(rising(30))).toMatch(/in the first 2\.5 s it was 52 % of its later level; use --warmup 6s /);
   });
 
+  test("needs the usual evidence after a short warm-up of compiled code", () => {
+    const noisy = windows([70, 70, 100, 100, 100, 85, 115, 85, 115, 100].map((count) => 1000 * count));
+    const short = { ...noisy, latencyMs: run(0, { baseMs: 1 }).latencyMs, simulated: false, warmupMs: 400 };
+    expect(warmUpWarning(short)).toContain("still rising");
+    expect(warmUpWarning({ ...short, steady: { found: true } })).toBeUndefined();
+  });
+
   test("names auto if the rise goes on, and a time if auto has ended too early", () => {
     expect(warmUpWarning(rising(100))).toContain("--warmup auto");
     const auto = { found: true, transientMs: 0, limitMs: 30_000, rule: "" };

@@ -1,10 +1,11 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, expect, it } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
+import { jobsOf, runExperiment } from "../../../src/bench/run/experiment.ts";
 import { hostOf } from "../../../src/bench/run/host.ts";
 import { phase } from "../../../src/hosts/runtime/node/phase.ts";
 import { launcher, runNode } from "../../support/command.ts";
@@ -68,4 +69,34 @@ it("a paired sweep checks each run, names its points, and pairs a run that it re
   expect(resumed.runs.toSpliced(1, 1)).toEqual(first.runs.toSpliced(1, 1));
   expect(resumed.runs[1].pairing).toMatchObject({ clusters: 2, ratios: { throughput: expect.any(Number) } });
   expect(readdirSync(join(folder, "sweep")).filter((name) => name.startsWith("cluster"))).toEqual([]);
+});
+
+it("runs in kept processes are checked one by one, and a failure ends the processes", async () => {
+  const [file, log] = [join(folder, "tiring.mjs"), join(folder, "pids")];
+  writeFileSync(
+    file,
+    `import { appendFileSync } from "node:fs";
+    import raft from "${new URL("../../../protocols/raft/index.ts", import.meta.url).href}";
+    let runs = 0;
+    const create = (...args) => {
+      if (!process.argv.includes("--node-of-run")) return raft.create(...args);
+      appendFileSync(${JSON.stringify(log)}, process.pid + " ");
+      if (++runs === 3) process.exit(7);
+      return raft.create(...args);
+    };
+    export default { ...raft, name: "tiring", create };`,
+  );
+  const flags = { protocol: [file], transport: "tcp", paired: true, repeat: "2", warmup: "jit", duration: "300ms" };
+  const plan = await planOf(flagsOf({ ...flags, set: ["think=5", "reads=0.5", "tuning=off"] }), ".");
+  const jobs = [1, 2, 3].map((clientsPerSite) => jobsOf({ ...plan, clientsPerSite, warmup: 100_000 })[0]);
+  const results = [];
+  const hooks = { finished: (_, result) => void results.push(result) };
+  await expect(runExperiment(jobs, join(folder, "kept"), hooks, new AbortController().signal)).rejects.toThrow(
+    "exit code 7",
+  );
+  const sound = { checks: { ledger: true, linearizable: true, converged: true } };
+  expect(results).toMatchObject([sound, sound]);
+  const pids = new Set(readFileSync(log, "utf8").trim().split(" "));
+  expect(pids.size).toBe(plan.replicas);
+  for (const pid of pids) expect(() => process.kill(Number(pid), 0)).toThrow("ESRCH");
 });

@@ -10,6 +10,7 @@ import { meanRatio } from "../../../src/bench/result/interval.ts";
 import { inScratch } from "../../../src/bench/run/live.ts";
 import { runAllPaired } from "../../../src/bench/run/paired.ts";
 import { jobsIn, pairedGroups } from "../../../src/bench/run/pairing.ts";
+import { WarmClusters } from "../../../src/bench/run/warm-clusters.ts";
 import { SweepFolder } from "../../../src/bench/sweep/folder.ts";
 import { planSweep, sweepJobs } from "../../../src/bench/sweep/plan.ts";
 import { ThreadMeter, watchCompiler } from "../../../src/hosts/runtime/coordinator/compiler-watch.ts";
@@ -86,6 +87,45 @@ describe("groups", async () => {
     const mixed = sweepJobs(await sweepOf(paired, "transport=inproc,tcp", "tuning=on,off"));
     expect(pairedGroups(mixed, 2 ** 40).map(({ length }) => length)).toEqual(Array(4 * 5).fill(1));
   });
+
+  const overTcp = async (flags, ...vary) => {
+    const given = { ...paired, transport: "tcp", ...flags };
+    return sweepJobs(await planSweep({ flags: given, typed: new Set(["repeat", ...Object.keys(flags)]), vary }, "."));
+  };
+
+  it.each([1, 2 ** 31, 2 ** 40])(
+    "within %i bytes start processes only for the highest load of a curve",
+    async (limit) => {
+      const all = await overTcp({}, "clients=1,9,3", "valueBytes=1,2", "conflict=0,1");
+      const groups = pairedGroups(all, limit);
+      const [warm, users] = [new WarmClusters(), new Map()];
+      for (const members of groups.map((group) => group.flatMap(jobsIn))) {
+        const kept = await warm.keepFor(members);
+        expect(new Set(kept).size).toBe(members.length);
+        for (const [
+          i,
+          {
+            run: { protocol, repeat },
+            varied,
+          },
+        ] of members.entries()) {
+          const user = [protocol.name, repeat, varied.conflict, 9];
+          if (!users.has(kept[i])) users.set(kept[i], user.with(3, varied.clients));
+          expect(users.get(kept[i])).toEqual(user);
+        }
+      }
+      expect(groups.flat().flatMap((each) => (each.isReference ? each.others : jobsIn(each)))).toHaveLength(all.length);
+    },
+  );
+
+  it.each([{ warmup: "1s" }, { durability: "wal" }, { transport: "inproc" }])(
+    "keep no processes with %j",
+    async (flags) => {
+      const all = await overTcp(flags, "clients=1,2");
+      expect(pairedGroups(all, 2 ** 40)).toHaveLength(2);
+      expect(await new WarmClusters().keepFor([all[0]])).toEqual([undefined]);
+    },
+  );
 
   it("are not split between shards", () => {
     const share = sweepJobs({ ...sweep, shard: { part: 2, of: 100 } });

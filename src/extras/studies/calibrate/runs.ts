@@ -6,6 +6,7 @@ import { jobsOf, runExperiment } from "../../../bench/run/experiment.ts";
 import { RunFailure, type ExperimentHooks, type Job, type JobProgress } from "../../../bench/run/job.ts";
 import { runTogether } from "../../../bench/run/paired.ts";
 import { jobsIn, memoryLimit, memoryOf, pairedGroups } from "../../../bench/run/pairing.ts";
+import { WarmClusters } from "../../../bench/run/warm-clusters.ts";
 import { UsageError } from "../../../sdk/core/errors.ts";
 import type { CalibrationPoint, CalibrationRun } from "./calibration.ts";
 
@@ -28,17 +29,22 @@ export const runPoints = async (
     group.flatMap((each) => (each.isReference ? each.others : jobsIn(each))),
   );
   const measured: { result: RunResult; referenceCpu: number }[] = [];
-  for (const [number, group] of groups.entries()) {
-    const members = [reference, ...group];
-    const onProgress: JobProgress = (_, doing, share) =>
-      progress(
-        `${members.length} clusters: ${doing} (${number + 1} of ${groups.length})`,
-        (number + share) / groups.length,
-      );
-    const results = await withoutAccident(() => runGroup(members, scratch, onProgress, signal), signal);
-    if (results === null) return null;
-    const referenceCpu = cpuPerOperation(results.shift()!);
-    for (const { index } of group) measured[index] = { result: results.shift()!, referenceCpu };
+  const warm = new WarmClusters();
+  try {
+    for (const [number, group] of groups.entries()) {
+      const members = [reference, ...group];
+      const onProgress: JobProgress = (_, doing, share) =>
+        progress(
+          `${members.length} clusters: ${doing} (${number + 1} of ${groups.length})`,
+          (number + share) / groups.length,
+        );
+      const results = await withoutAccident(() => runGroup(members, scratch, onProgress, signal, warm), signal);
+      if (results === null) return null;
+      const referenceCpu = cpuPerOperation(results.shift()!);
+      for (const { index } of group) measured[index] = { result: results.shift()!, referenceCpu };
+    }
+  } finally {
+    await warm.end();
   }
   // A very short reference may have no reply or no CPU time. Its group is then taken as it is.
   const usual = mean(measured.map(({ referenceCpu }) => referenceCpu).filter((cpu) => cpu > 0));

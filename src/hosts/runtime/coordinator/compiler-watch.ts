@@ -6,11 +6,14 @@ import { readdirSync } from "node:fs";
 import { millisecond, type Micros } from "../../../sdk/core/ids.ts";
 import { linux } from "./machine.ts";
 
-const [interval, intervals] = [200 * millisecond, 3];
+const interval = 200 * millisecond;
+/** In warm processes, V8 only replaces the code that depended on the earlier nodes, and it begins with that at once. */
+const intervalsOf = (isWarm: boolean): number => (isWarm ? 1 : 3);
 /** The same threads also collect garbage, so they are never quite idle. */
 const [maxShare, negligibleCores] = [0.15, 0.03];
 
-export const compilerRule = `after at least 2 s, V8's background threads have used at most ${maxShare * 100} % of the run's CPU time in the last ${(intervals * interval) / millisecond} ms`;
+export const compilerRule = (isWarm: boolean): string =>
+  `${isWarm ? "in processes that an earlier run has warmed up" : "after at least 2 s"}, V8's background threads have used at most ${maxShare * 100} % of the run's CPU time in the last ${(intervalsOf(isWarm) * interval) / millisecond} ms`;
 
 /** Represents the CPU time so far of V8's background threads, and of all threads. */
 export interface ThreadTimes {
@@ -66,12 +69,16 @@ export class ThreadMeter {
 }
 
 /** Returns a function that says whether the compiler is idle at a given time, or null if that cannot be observed. */
-export const watchCompiler = (began: Micros, read: () => ThreadTimes): ((now: Micros) => boolean) | null => {
+export const watchCompiler = (
+  began: Micros,
+  read: () => ThreadTimes,
+  isWarm = false,
+): ((now: Micros) => boolean) | null => {
   const samples = [{ at: began, ...read() }];
   if (samples[0]!.background === 0) return null;
   return (now) => {
     if (now - samples.at(-1)!.at >= interval) samples.push({ at: now, ...read() });
-    const [first, last] = [samples.at(-1 - intervals), samples.at(-1)!];
+    const [first, last] = [samples.at(-1 - intervalsOf(isWarm)), samples.at(-1)!];
     if (first === undefined) return false;
     const allowed = Math.max(maxShare * (last.all - first.all), negligibleCores * (last.at - first.at));
     return last.background - first.background <= allowed;

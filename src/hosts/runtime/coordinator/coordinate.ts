@@ -204,17 +204,17 @@ class Coordinator implements ClusterListener {
   }
 
   async #warmUp(): Promise<WarmedUp> {
-    const { loads, warmup, untilSteady, afterSteady = 0, shared, replicaCpu = 1 } = this.#settings;
-    const lastPart = Math.min(warmup, afterSteady + (replicaCpu < 1 ? slowWarmup : 0));
+    const { loads, warmup, untilSteady, afterSteady = 0, shared, replicaCpu = 1, isWarm = false } = this.#settings;
+    const lastPart = Math.min(warmup, afterSteady + (replicaCpu < 1 ? slowWarmup(isWarm) : 0));
     const began = this.#clock.now;
     const meter = untilSteady && shared === null ? new ThreadMeter() : undefined;
-    const isCompiled = meter === undefined ? null : watchCompiler(began, meter.read);
+    const isCompiled = meter === undefined ? null : watchCompiler(began, meter.read, isWarm);
     const isLevel = (): boolean => this.#transients.length === loads;
     let hasCompiled = false;
     const steady = (): boolean => {
       if (isCompiled === null) return isLevel();
       const { now } = this.#clock;
-      hasCompiled ||= isCompiled(now) && now - began >= shortestWarmup;
+      hasCompiled ||= isCompiled(now) && (isWarm || now - began >= shortestWarmup);
       return untilSteady === "jit" ? hasCompiled : isLevel() && (hasCompiled || now - began >= compileLimit);
     };
     const isCutShort = (): boolean => this.#endedByBudget.has("warm-up");
@@ -223,7 +223,7 @@ class Coordinator implements ClusterListener {
     this.#setShare(replicaCpu);
     if (lastPart > 0) await this.#clock.run(phase.warmUp, mustEnd, lastPart);
     const took = untilSteady || isCutShort() ? this.#clock.now - began : warmup;
-    if (untilSteady === "jit" && hasCompiled) return { took, transient: took, rule: compilerRule };
+    if (untilSteady === "jit" && hasCompiled) return { took, transient: took, rule: compilerRule(isWarm) };
     return { took, transient: isLevel() ? Math.max(...this.#transients) : null };
   }
 

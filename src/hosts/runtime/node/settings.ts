@@ -83,6 +83,8 @@ export interface RunSettings extends ReplicaSettings, LoadSettings, Omit<GroupPr
   readonly apart: boolean;
   /** If this is set, each node with replicas works at this share of a core's speed; see `SlowCore`. */
   readonly replicaCpu?: number | undefined;
+  /** This is true if the processes have served an earlier run, so that most of their code is compiled. */
+  readonly isWarm?: boolean | undefined;
   /** If false, the nodes get none of the options of `runtime/tuning`. */
   readonly tuning?: boolean;
   /** The path and the beginning of the file names of CPU profiles, or null for none. */

@@ -7,8 +7,8 @@ import type { RunSettings } from "../node/settings.ts";
 import type { ClusterConfig } from "./config.ts";
 import { ProcessRuntime } from "./process-runtime.ts";
 
-/** Serves as load `number` until the process ends. Rejects if it cannot listen. */
-export const serveLoad = async (config: ClusterConfig, number: number): Promise<void> => {
+/** Serves as load `number` until its runtime is closed. Rejects if it cannot listen. */
+export const serveLoad = async (config: ClusterConfig, number: number): Promise<ProcessRuntime> => {
   const replicas = config.replicas.map((_, replica) => replica);
   let host: ClientsHost | null = null;
   /** The settings of the attached run. Another run may attach before this one's workload is loaded. */
@@ -39,4 +39,5 @@ export const serveLoad = async (config: ClusterConfig, number: number): Promise<
   });
   await runtime.endpoint.listen();
   runtime.endpoint.dial(replicas);
+  return runtime;
 };

@@ -56,7 +56,11 @@ export const launchOf = (file: string, config: ClusterConfig, node: number, flag
 /** This many lines from the end of a node's stderr are shown when it fails. */
 const tailLines = 20;
 
-type Ended = (code: number | null, signal: string | null, tail: readonly string[]) => void;
+export type Ended = (code: number | null, signal: string | null, tail: readonly string[]) => void;
+
+/** Null ends the process's present node. Errors are ignored, because the end of a process is reported anyway. */
+export const sendStart = (child: Child, start: DirectStart | null): void =>
+  void child.process.send(serialize(start).toString("base64"), () => {});
 
 /** Calls `ended` once the node has exited and all its output has arrived. */
 export const startNode = ({ file, args, mayBetray, direct }: Launch, ended: Ended, tuning = true): Child => {
@@ -66,8 +70,7 @@ export const startNode = ({ file, args, mayBetray, direct }: Launch, ended: Ende
     env: { ...process.env, [startedByRun]: mayBetray === true ? withTraitors : "1" },
   });
   const node = new Child(child, "own");
-  // A node that ends before it has read this is reported below.
-  if (direct !== undefined) child.send(serialize(direct).toString("base64"), () => {});
+  if (direct !== undefined) sendStart(node, direct);
   let tail: string[] = [];
   child.stderr!.setEncoding("utf8").on("data", (text: string) => {
     tail = [...tail, ...text.trimEnd().split("\n")].slice(-tailLines);

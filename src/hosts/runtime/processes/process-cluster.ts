@@ -11,6 +11,7 @@ import { phase } from "../node/phase.ts";
 import type { RunSettings } from "../node/settings.ts";
 import { disksOf, type Disks } from "./disks.ts";
 import { failedIo, refusedToStart, type ClusterConfig } from "./config.ts";
+import type { KeptNodes } from "./kept-nodes.ts";
 import { startNode, type Launch } from "./node-process.ts";
 import { RemoteCluster } from "./remote-cluster.ts";
 
@@ -22,6 +23,8 @@ export class ProcessCluster extends RemoteCluster implements Machines {
   readonly #replicas: number;
   readonly #tuning: boolean;
   readonly #supervisor: Supervisor;
+  /** If this is set, the processes outlive a run that has finished. */
+  readonly #kept: KeptNodes | undefined;
   /** The nodes that were killed or have stopped by themselves, and have not connected again. */
   readonly #killed = new Set<number>();
   readonly #linked = new Set<number>();
@@ -33,23 +36,32 @@ export class ProcessCluster extends RemoteCluster implements Machines {
   readonly #lostRecords = new Set<GroupId>();
   #ending = false;
 
-  constructor(settings: RunSettings, config: ClusterConfig, launches: readonly Launch[], listener: ClusterListener) {
+  constructor(
+    settings: RunSettings,
+    config: ClusterConfig,
+    launches: readonly Launch[],
+    listener: ClusterListener,
+    kept?: KeptNodes,
+  ) {
     super(settings, config, listener, startLimit + launches.length * startLimitEach);
     this.#replicas = config.replicas.length;
     this.#tuning = settings.tuning !== false;
+    this.#kept = kept;
     this.#disks = disksOf(settings, config);
     const mayBetray = hasTraitors(settings.faults?.steps);
     this.#supervisor = new Supervisor(launches.keys(), (node) => this.#start(node, { ...launches[node]!, mayBetray }));
   }
 
   override get running(): number {
+    if (this.#kept !== undefined) return super.running;
     return [...this.#supervisor.children.values()].filter((child) => !child.hasEnded).length;
   }
 
   override async terminate(): Promise<void> {
     this.#ending = true;
     await super.terminate();
-    await this.#supervisor.end();
+    if (this.#kept !== undefined && this.running === 0) this.#kept.release();
+    else await this.#supervisor.end();
   }
 
   // --- Machines ---
@@ -107,7 +119,8 @@ export class ProcessCluster extends RemoteCluster implements Machines {
   }
 
   protected override finished(node: number): void {
-    this.#supervisor.children.get(node)!.process.disconnect();
+    if (this.#kept !== undefined) super.finished(node);
+    else this.#supervisor.children.get(node)!.process.disconnect();
   }
 
   protected override unlinked(node: number): void {
@@ -142,7 +155,7 @@ export class ProcessCluster extends RemoteCluster implements Machines {
       else if (!wanted) this.listener.failed(name, ended(code, signal, tail));
       this.listener.changed();
     };
-    const child = startNode(launch, end, this.#tuning);
+    const child = this.#kept?.start(node, launch, end, this.#tuning) ?? startNode(launch, end, this.#tuning);
     child.process.on("error", (error) => this.listener.failed(name, error));
     return child;
   }

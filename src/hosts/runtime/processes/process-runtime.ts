@@ -126,6 +126,14 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     for (let waited = 0; waited < peerTimeout && !complete(); waited += 5) await sleep(5);
   }
 
+  /** Ends the node after its run, in a process that goes on. */
+  close(): void {
+    this.#isFrozen = true;
+    this.endpoint.close();
+    clearTimeout(this.#alarm ?? undefined);
+    void this.#preciseAlarm?.close();
+  }
+
   // --- NodeRuntime ---
 
   get cpu(): Micros {

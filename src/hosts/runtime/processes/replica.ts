@@ -29,7 +29,7 @@ interface Extras {
 }
 
 /**
- * Serves as node `self` until the process ends. Resolves when the node takes requests, and rejects if it cannot listen
+ * Serves as node `self` until its runtime is closed. Resolves when the node takes requests, and rejects if it cannot listen
  * or cannot open its journal. Calls `fail` if it cannot write the journal later.
  */
 export const serveReplica = async (
@@ -37,7 +37,7 @@ export const serveReplica = async (
   self: NodeId,
   fail: (error: Error) => void,
   { keys, registrant, lies = false }: Extras = {},
-): Promise<void> => {
+): Promise<ProcessRuntime> => {
   const config = asJournaled(given, [self]);
   const { replicas, loads, durability } = config;
   const shape = shapeOf(config);
@@ -106,4 +106,5 @@ export const serveReplica = async (
   });
   if (lies) runtime.withRole((role) => role.betray!({ ...noTreachery, lies: 1 }));
   registrant?.started(own);
+  return runtime;
 };

@@ -1,0 +1,24 @@
+name: capacity
+summary: "the highest throughput of four protocols, with small and large values: live, as if each replica had its own machine"
+run:
+  protocol: [multipaxos, raft, omnipaxos, epaxos]
+  transport: tcp
+  replicas: 5
+  replica-cpu: auto
+  paired: true
+  repeat: 3
+  duration: 1s
+  conflict: 0.02
+  set:
+    # With batches, small values would need thousands of clients to pass the knee, and large ones would then wait for most of a run.
+    batch: 1
+    # Like EPaxos, the leaders ask only a quorum, and no request is forwarded.
+    multipaxos.thrifty: true
+    raft.thrifty: true
+    omnipaxos.thrifty: true
+    multipaxos.ask: leader
+    raft.ask: leader
+    omnipaxos.ask: leader
+vary:
+  clients: [1, 8, 32, 128]
+  valueBytes: [16, 4096]

@@ -1,0 +1,47 @@
+import { expect, test } from "vitest";
+import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
+import { simulation } from "../support/kinds.ts";
+import { resultOf, sectionsOf, sourceOf } from "./fixture.ts";
+import { around, pairedRuns } from "./live-runs.ts";
+
+const vary = [
+  { key: "clients", values: [8, 1] },
+  { key: "valueBytes", values: [16, 4096] },
+];
+
+/** Protocol 1 is ahead only with many clients and large values. */
+const sweepLimited = (by) => {
+  const runs = vary[0].values.flatMap((clients) =>
+    vary[1].values.flatMap((valueBytes) =>
+      pairedRuns([around(clients === 8 && valueBytes === 4096 ? 1.5 : 0.8)], {
+        varied: { clients, valueBytes },
+        replicaCpu: 0.25,
+        limit: { by: clients === 8 ? by : "latency", detail: "" },
+        work: { replicas: [32, 128].map((part, replica) => ({ replica, cpu: clients / part })), loads: [] },
+      }),
+    ),
+  );
+  return { ...resultOf(...runs), sweep: { vary } };
+};
+
+test("the report and the terminal name the winner at the end of each curve", simulation, () => {
+  const result = sweepLimited("replica");
+  const [{ opening, figures }] = sectionsOf(sourceOf(result, []));
+  const answers = [
+    /8 clients per site with valueBytes 16: (protocol-0|Protocol A) .*25 % above/,
+    /8 clients per site with valueBytes 4096: (protocol-1|Protocol B) .*50 % above/,
+  ];
+  expect(opening).toEqual(answers.map((answer) => expect.stringMatching(answer)));
+  for (const answer of answers) expect(sweepSummary(result, "brief")).toMatch(answer);
+  expect(figures.slice(0, 2).map(({ name }) => name)).toEqual([
+    "latency-over-throughput-by-clients",
+    "replica-cpu-by-clients",
+  ]);
+  expect(new Set(figures[1].spec.data.values.map(({ x, median }) => `${x}: ${median}`))).toEqual(
+    new Set(["replica 0: 100", "replica 1: 25"]),
+  );
+});
+
+test("curves that no replica has limited show no capacity", () => {
+  expect(sweepSummary(sweepLimited("generator"), "brief")).not.toContain("Highest throughput");
+});
