@@ -4,6 +4,7 @@ import { parseSettings } from "../../sdk/core/option.ts";
 import { harnessOptions, maxOutstanding } from "./harness-options.ts";
 import { layoutOf, type Plan } from "./planned.ts";
 import { harnessName, harnessSettings } from "./precedence.ts";
+import { timeoutScaleFor } from "./replica-cpu.ts";
 
 /** These bound the memory of all clients. A live cluster must also work an overload off before the checks time out. */
 const [maxOpen, maxLiveOverload] = [2 ** 17, 2 ** 14];
@@ -27,7 +28,11 @@ const timeoutsPerFailover = 2;
 export const allowingFailover = (plan: Plan): Plan => {
   const { requestTimeout, outstanding: raisedFrom } = plan.harness;
   const timeout = Math.max(requestTimeout, harnessOptions.requestTimeout.default);
-  const outstanding = limitFor(plan, timeoutsPerFailover * timeout, maxOpen);
+  // Replicas that kept up with a warm-up at full speed may then serve only their share of the rate. Unless a failure is due,
+  // their backlog must therefore be small enough to be answered in half of the timeout.
+  const { replicaCpu = 1, scenario } = plan;
+  const timeouts = timeoutScaleFor(replicaCpu, scenario) > 1 ? replicaCpu / 4 : timeoutsPerFailover;
+  const outstanding = limitFor(plan, timeouts * timeout, maxOpen);
   if (outstanding === null || outstanding === raisedFrom) return plan;
   // A request takes up to about three round trips without any queue.
   const usual = limitFor(plan, 1.5 * Math.max(0, ...(plan.topology?.rttMs.flat() ?? [])), maxOpen)!;

@@ -253,6 +253,8 @@ const syncLimit = (run: Observed, cycleMs: number): Limit | null => {
   const { disks = [], sites, replicas, environment } = run;
   const disk = disks.toSorted((a, b) => a.syncMs - b.syncMs)[Math.floor(disks.length / 2)];
   if (environment.durability !== "fsync" || disk === undefined || keptUp(run)) return null;
+  // A slowed replica sees the end of a sync only after its turn, so the syncs of a busy one seem long.
+  if ((run.replicaCpu ?? 1) < 1 && run.work?.replicas.some(({ cpu }) => ofOwnCore(cpu, run) >= nearlyFull)) return null;
   const roundTripMs = sites.reduce((sum, { floorMs }) => sum + (floorMs ?? 0), 0) / sites.length;
   // A request waits for two to four syncs in a protocol with quorums, and for up to two at each replica of a chain.
   if (2 * disk.syncMs <= roundTripMs || (2 * replicas + 1) * disk.syncMs < cycleMs) return null;

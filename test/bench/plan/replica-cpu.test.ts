@@ -64,3 +64,8 @@ test("auto is one share for a whole sweep, and replays give the number", async (
 test("varied shares are numbers", async () => {
   expect((await pointsOf("replica-cpu=1/16,10%")).map(({ varied }) => varied["replica-cpu"])).toEqual([0.0625, 0.1]);
 });
+
+test("a backlog that builds up after the fast warm-up is answered before clients retry", async () => {
+  const { openLoop, harness } = await planWith({ rate: "9000" });
+  expect((30 * openLoop!.outstanding) / (9000 * 0.1)).toBeLessThan(harness.requestTimeout / 1000);
+});

@@ -128,6 +128,12 @@ describe("the limit of slowed live replicas", () => {
     });
   });
 
+  test("is not the disk if long turns delay the ends of syncs", () => {
+    const measured = { ...live(40_000, 1, { replica: 0.3, load: 0.1 }), ...disks("fsync", 5, 5, 5) };
+    expect(limit({ ...measured, replicaCpu: 0.6 })?.by).toBe("disk");
+    expect(limit({ ...measured, replicaCpu: 0.32 })?.by).toBe("latency");
+  });
+
   test("is the leader if the step slow keeps it busy, and never the idle generator", () => {
     const measured = live(100, 170, { replica: 0.05, load: 0.1 });
     const { work } = measured;
