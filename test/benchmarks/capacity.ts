@@ -64,11 +64,11 @@ const parts: Record<string, () => void> = {
   known() {
     const plugin = join(ownCheckout, "test/support/known-cost.ts");
     const load = "--replicas 5 --clients 10 --conflict 0 --set batch=1";
-    const rounds = paired(`run -p one=${plugin},all=${plugin} --set one.ask=leader ${load} --replica-cpu ${share}`);
+    const rounds = paired(`run -p one=${plugin},five=${plugin} --set one.ask=leader ${load} --replica-cpu ${share}`);
     const closedForm = (share * 1e6) / knownMicros;
     const reached = meanRatio(rounds.map((round) => throughputIn(round, "one") / closedForm));
     show("a known cost at one replica ÷ its closed form", reached, 0.85, 1.15);
-    show("spread over five replicas ÷ at one", meanRatio(ratiosOf(rounds, "all", "one")), 3, 5);
+    show("spread over five replicas ÷ at one", meanRatio(ratiosOf(rounds, "five", "one")), 3, 5);
   },
   real() {
     const load = "--replicas 1 --clients 400 --set batch=1";

@@ -96,7 +96,10 @@ export const refusalOf = (plan: Where & Pick<Plan, "protocols">, feature: Featur
   })[0];
 
 /** Throws a `UsageError` that names the first step that some host cannot perform, and says what is allowed. */
-export const refuseFaults = (plan: Where & Pick<Plan, "protocols" | "durability">, scenario: Scenario): void => {
+export const refuseFaults = (
+  plan: Where & Pick<Plan, "protocols" | "durability" | "typed">,
+  scenario: Scenario,
+): void => {
   const flag = `--scenario ${scenario.name}`;
   // Systems come first, because no other flag lifts their limits. They keep their data whatever `--durability` says.
   for (const subject of plan.protocols.filter((each) => !isProtocol(each))) {
@@ -104,6 +107,9 @@ export const refuseFaults = (plan: Where & Pick<Plan, "protocols" | "durability"
     if (step !== null) throw new UsageError(`${flag}: ${step}`);
   }
   for (const subject of plan.protocols.filter(isProtocol)) {
+    // Released commands with the step `slow` are simulated, so it is live only if the user has asked for TCP.
+    if (plan.typed.chosen?.includes("--transport tcp") && scenario.steps.some(({ fault }) => fault.type === "slow"))
+      throw new NeedsFlags(`${flag}: slows a replica; allowed with --transport sim or tcp`, { transport: "sim" }, flag);
     const step = refusedStep(scenario, limitsOf(plan, subject), plan.durability !== "none");
     if (step !== null) throw new NeedsFlags(`${flag}: ${step}`, neededFor(scenario, plan), flag);
   }
@@ -115,9 +121,7 @@ const neededFor = (
   { transport, protocols }: Pick<Plan, "transport" | "protocols">,
 ): NeededFlags => {
   if (refusedStep(scenario, hostLimits.processes, true) !== null) return { transport: "sim" };
-  // Released commands with a step `slow` and no transport are simulated.
-  if (transport !== "tcp")
-    return { transport: scenario.steps.some(({ fault }) => fault.type === "slow") ? "sim" : "tcp" };
+  if (transport !== "tcp") return { transport: "tcp" };
   return { durability: protocols.some(({ external }) => external?.durability === "fsync") ? "fsync" : "wal" };
 };
 

@@ -116,7 +116,7 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   if (scenario !== null) refuseUnorderedMoves(protocols, scenario);
   const length = duration("--duration", flags.duration, millisecond);
   if (scenario !== null) refuseTooLate(scenario, length);
-  if (scenario !== null) refuseFaults({ transport, cluster, protocols, durability }, scenario);
+  if (scenario !== null) refuseFaults({ typed: flags, transport, cluster, protocols, durability }, scenario);
   await refuseUnfit(systems, workload);
   const readers = await readersOf(flags["read-by"], protocols);
   const plan = {
