@@ -2,12 +2,17 @@
 import { cryptoKinds, noCosts, type Costs } from "../../hosts/sim/costs.ts";
 import type { MachineSettings } from "../../hosts/sim/shared-machine.ts";
 import type { Durability } from "../../hosts/runtime/node/settings.ts";
+import type { CostsUsed } from "../result/result.ts";
 import type { SubjectUse } from "./subject.ts";
 
 export interface CostFile {
   readonly name: string;
   /** Where the numbers come from. */
   readonly source: string;
+  /** True if the numbers describe another implementation than ours. */
+  readonly borrowed?: boolean;
+  /** True if `calibrate` wrote the file. It has then measured exactly the entries of `protocols`. */
+  readonly calibrated?: true;
   /** The costs of every protocol. A kind of work that is not listed is free. */
   readonly costs: Partial<Costs>;
   /** Overrides for single protocols. */
@@ -26,16 +31,28 @@ export const usualCostKinds = [
 ] as CostKind[];
 export const costKinds: readonly CostKind[] = [...usualCostKinds, "query", "update"];
 
-/** Looks a protocol up by its alias, and then by its own name. Without durability, journal work is free. */
-export const costsOf = (
-  file: CostFile,
-  { name, aliasOf = name }: Pick<SubjectUse, "name" | "aliasOf">,
-  durability: Durability,
-): Costs => ({
+type Named = Pick<SubjectUse, "name" | "aliasOf">;
+
+/** Looks a protocol up by its alias, and then by its own name. */
+export const ownCostsOf = (
+  { protocols }: Pick<CostFile, "protocols">,
+  { name, aliasOf = name }: Named,
+): Partial<Costs> | undefined => protocols[name] ?? protocols[aliasOf];
+
+/** Without durability, journal work is free. */
+export const costsOf = (file: CostFile, protocol: Named, durability: Durability): Costs => ({
   ...noCosts,
   ...file.costs,
-  ...(file.protocols[name] ?? file.protocols[aliasOf]),
+  ...ownCostsOf(file, protocol),
   ...(durability === "none" ? { record: 0, sync: 0 } : {}),
+});
+
+export const costsUsed = (file: CostFile, protocol: Named, durability: Durability): CostsUsed => ({
+  name: file.name,
+  source: file.source,
+  micros: costsOf(file, protocol, durability),
+  ...(file.borrowed && { borrowed: true }),
+  ...(file.calibrated && ownCostsOf(file, protocol) === undefined && { unmeasured: true }),
 });
 
 /**

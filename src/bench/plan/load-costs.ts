@@ -4,7 +4,7 @@ import { excerpt } from "../../sdk/core/spelling.ts";
 import { listPlugins } from "../../hosts/plugins/modules.ts";
 import { notice } from "../../sdk/text/notices.ts";
 import type { SubjectUse } from "./subject.ts";
-import { costKinds, type CostFile } from "./cost-file.ts";
+import { costKinds, ownCostsOf, type CostFile } from "./cost-file.ts";
 import { builtIn, fileOf } from "./catalog.ts";
 import { fields, nameField, readShaped } from "../../sdk/text/shaped.ts";
 
@@ -26,6 +26,7 @@ const text = z.string({ error: "allowed: a text" }).min(1, { error: "allowed: a 
 const shape = fields({
   name: nameField,
   source: text,
+  borrowed: z.boolean({ error: "allowed: true or false" }).exactOptional(),
   costs,
   protocols: z.record(z.string(), costs, { error: "is not a mapping of protocols to costs" }).default({}),
   load: costs.default({}),
@@ -40,16 +41,14 @@ export const costNames = (): string[] => [...builtIn("costs").keys()];
 
 /** Loads a built-in profile by name, or a file, for a run of these protocols. May throw a `UsageError`. */
 export const loadCosts = (spec: string, protocols: readonly Pick<SubjectUse, "name" | "aliasOf">[] = []): CostFile => {
-  const { calibration: _, checker, ...file } = readShaped(fileOf("--costs", spec, builtIn("costs")), shape);
+  const { calibration, checker, ...file } = readShaped(fileOf("--costs", spec, builtIn("costs")), shape);
   // An unknown entry may be for a plug-in or an alias of another run, so it is no error.
   const known = [...listPlugins("protocol"), ...protocols.flatMap(({ name, aliasOf = name }) => [name, aliasOf])];
   const unknown = Object.keys(file.protocols).filter((name) => !known.includes(name));
-  const lacking = protocols.filter(
-    ({ name, aliasOf = name }) => !(name in file.protocols || aliasOf in file.protocols),
-  );
+  const lacking = protocols.filter((protocol) => ownCostsOf(file, protocol) === undefined);
   if (unknown.length > 0 && lacking.length > 0)
     notice(
       `${spec}: protocols has no entry for ${lacking.map(({ name }) => name).join(", ")}, so the general costs apply; not used: ${excerpt(unknown.join(", "), 100)}`,
     );
-  return { ...file, judge: { ...file.judge, ...checker } };
+  return { ...file, judge: { ...file.judge, ...checker }, ...(calibration !== undefined && { calibrated: true }) };
 };

@@ -105,7 +105,9 @@ export const askedFor = (plan: Plan): string => {
   const modules = [...plugins, workload].map(({ spec, name, url }) =>
     url.startsWith("file:") && /^(\.|\/|file:)/.test(spec) ? url : name,
   );
-  return JSON.stringify([flags.sort(([a], [b]) => (a < b ? -1 : 1)), modules, topology, scenario, costs]);
+  // Older plans lack these marks, which change no number.
+  const prices = costs && { ...costs, borrowed: undefined, calibrated: undefined };
+  return JSON.stringify([flags.sort(([a], [b]) => (a < b ? -1 : 1)), modules, topology, scenario, prices]);
 };
 
 /** `0.10` asks for the same as `0.1`, which is how versions up to 0.4.0 stored it from a plan file. */

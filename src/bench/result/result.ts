@@ -284,7 +284,7 @@ export interface RunResult extends Verdicts {
   /** True if all times in this result are virtual. */
   readonly simulated: boolean;
   /** The simulated CPU costs in µs, and their source. It is null without costs, and in live runs. */
-  readonly costs: { readonly name: string; readonly source: string; readonly micros: Costs } | null;
+  readonly costs: CostsUsed | null;
   /** The share of a core that each replica had. It is null without `--replica-cpu`, and absent in older results. */
   readonly replicaCpu?: number | null;
   readonly topology: string | null;
@@ -506,3 +506,15 @@ export const readByIn = ({ readBy, external }: RunResult): ReadKind => readBy ??
 /** Omits flags that are off, so that results from before a workload had such a flag count as the same load. */
 export const parametersOf = (workload: RunResult["workload"]) =>
   Object.fromEntries(Object.entries(workload).filter(([key, value]) => key !== "name" && value !== false));
+
+/** What a result records about its costs. */
+export interface CostsUsed {
+  readonly name: string;
+  readonly source: string;
+  readonly micros: Costs;
+  /** The costs describe another implementation. */
+  readonly borrowed?: true;
+  /** The calibration left this protocol out, so it has the mean costs of the others. */
+  readonly unmeasured?: true;
+}
+

@@ -5,7 +5,7 @@ import { summarize } from "../../cluster/measure/latency.ts";
 import { steadyRule } from "../../cluster/measure/steady.ts";
 import { timelineWindow, type Recorder } from "../../cluster/measure/recorder.ts";
 import { clientSites, nearestMajority } from "../../cluster/network/topology.ts";
-import { costsOf, sharedMachineOf } from "../plan/cost-file.ts";
+import { costsUsed, sharedMachineOf } from "../plan/cost-file.ts";
 import { labelsOf } from "../plan/systems.ts";
 import { extraWarmupOf, layoutOf, readByOfRun, type PlannedRun, type Plan } from "../plan/planned.ts";
 import type { Environment, Latencies, OpenLoopResult, RunResult, SiteResult } from "../result/result.ts";
@@ -66,11 +66,7 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
     ...labelsOf(run.protocol, durability),
     transport: plan.transport,
     simulated: plan.transport === "sim",
-    costs: plan.costs && {
-      name: plan.costs.name,
-      source: plan.costs.source,
-      micros: costsOf(plan.costs, run.protocol, plan.durability),
-    },
+    costs: plan.costs && costsUsed(plan.costs, run.protocol, plan.durability),
     replicaCpu: plan.replicaCpu ?? null,
     topology: plan.topology?.name ?? null,
     ...distancesOf(plan),

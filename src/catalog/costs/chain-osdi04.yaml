@@ -1,4 +1,5 @@
 name: chain-osdi04
+borrowed: true
 source: >-
   R. van Renesse, F. Schneider: Chain Replication, OSDI 2004, §5.1: a query takes 5 ms, an update 50 ms at the head and 20 ms at
   each other server

@@ -1,4 +1,5 @@
 name: even-serial
+borrowed: true
 source: >-
   A. Charapko, Paxos Performance Model (github.com/acharapko/ppm), its sample values for Paxos on a 980 Mbit/s network, for every
   protocol: a message is serialised in 1 µs and deserialised in 25 µs, one at a time and without batching

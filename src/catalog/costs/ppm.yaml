@@ -1,4 +1,5 @@
 name: ppm
+borrowed: true
 source: >-
   A. Charapko, Paxos Performance Model (github.com/acharapko/ppm), its sample values for a 980 Mbit/s network: Paxos
   serialises a message in 1 µs and deserialises one in 25 µs, EPaxos in 2 and 50 µs

@@ -6,6 +6,7 @@ import type { CostFile } from "../../bench/plan/cost-file.ts";
 import type { RunFlags } from "../../bench/plan/flags.ts";
 import { blamesDisk } from "../../bench/result/accidents.ts";
 import { environmentNow } from "../../bench/result/environment.ts";
+import { warned } from "../../bench/result/warning-rules.ts";
 import { RunFailure } from "../../bench/run/job.ts";
 import { writableFolder } from "../../bench/run/result-folder.ts";
 import { type Calibrated, planCalibration, twinsOf, calibrate } from "../../extras/studies/calibrate/calibration.ts";
@@ -21,11 +22,13 @@ import { notWritten } from "../errors.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { bar, ProgressLine } from "../progress.ts";
 import { checkFailed, interrupted } from "../show-results.ts";
-import { comparisonOf, costTable, ratiosText, showFit, type PointComparison } from "./summary.ts";
+import { comparisonOf, costTable, ratiosText, shareNote, showFit, type PointComparison } from "./summary.ts";
 
 export interface CalibrateResult {
   readonly schema: "paxbench.calibration/1";
   readonly file: string;
+  /** The share of a core that each replica had, live and simulated. It is null if all shared the cores. */
+  readonly replicaCpu: number | null;
   readonly costs: CostFile;
   readonly errors: Calibrated["errors"];
   readonly points: readonly PointComparison[];
@@ -40,11 +43,11 @@ interface CalibrateFlags extends RunFlags {
 
 /** Returns null if a run failed or was interrupted. */
 export const measureCosts = async (command: Command, flags: CalibrateFlags): Promise<CalibrateResult | null> => {
-  const { out = `costs-${flags.transport}.yaml`, clients, quiet, ...given } = flags;
+  const { out = `costs-${flags.transport}.yaml`, clients, quiet, paired: _, ...given } = flags;
   if (existsSync(out)) throw new UsageError(`--out ${out}: the file exists; allowed: a new file`);
   const points = await planCalibration({ ...given, clients: "1" }, loadsOf(clients), process.cwd());
   writableFolder("--out", dirname(resolve(out))); // fail now, not after minutes of measuring
-  const { protocols, transport, replicas, durability } = points[0]!.plan;
+  const { protocols, transport, replicas, durability, replicaCpu = null } = points[0]!.plan;
   const environment = environmentNow(durability);
   const scratch = mkdtempSync(join(tmpdir(), "paxbench-calibrate-"));
   const line = new ProgressLine({ quiet });
@@ -58,29 +61,30 @@ export const measureCosts = async (command: Command, flags: CalibrateFlags): Pro
       command.logToStderr("paxbench: interrupted: nothing is written, because the costs need all loads");
       return null;
     }
-    const source = `measured by paxbench calibrate on ${new Date().toISOString().slice(0, 10)}: ${transport}, ${replicas} replicas, durability ${durability}, ${environment.cpu} with ${environment.cores} cores, Node ${environment.node}`;
+    const source = `measured by paxbench calibrate on ${new Date().toISOString().slice(0, 10)}: ${transport}, ${replicas} replicas, durability ${durability}, ${environment.cpu} with ${environment.cores} cores, Node ${environment.node}${replicaCpu === null ? "" : `; ${shareNote(replicaCpu)}`}`;
     const calibrated = calibrate(runs, measureCrypto(), basename(out, extname(out)), source);
-    writeCosts(out, calibrated, {
-      command: ["paxbench", "calibrate", ...command.argv].map(quoted).join(" "),
-      environment,
-    });
-    const twins = await simulatePoints(
-      twinsOf(points, calibrated.file, Math.ceil(environment.cores)),
-      scratch,
-      show,
-      signal,
-    );
+    let [compared, ratios]: [PointComparison[], RatioComparison[]] = [[], []];
+    try {
+      const planned = twinsOf(points, calibrated.file, Math.ceil(environment.cores));
+      const twins = await simulatePoints(planned, scratch, show, signal);
+      if (twins !== null) [compared, ratios] = [comparisonOf(runs, twins), compareRatios(runs, twins)];
+    } finally {
+      // A simulation that fails must not lose minutes of measuring.
+      const typed = ["paxbench", "calibrate", ...command.argv].map(quoted).join(" ");
+      writeCosts(out, calibrated, { command: typed, environment, replicaCpu, ratios });
+    }
     line.clear();
-    const compared = twins === null ? [] : comparisonOf(runs, twins);
-    const ratios = twins === null ? [] : compareRatios(runs, twins);
     const names = protocols.map(({ name }) => name);
     command.log(costTable(calibrated.file, names));
-    showFit(command, calibrated.errors, compared, environment);
+    showFit(command, calibrated.errors, compared, environment, replicaCpu);
+    const denied = runs.filter(({ result }) => warned(result, "share")).length;
+    if (denied > 0) command.log(`! replicas did not get their share in ${denied} of ${runs.length} runs; lower --replica-cpu`);
     if (ratios.length > 0) command.log(`\n${ratiosText(ratios)}`);
     command.log(`\nwritten: ${out}; paxbench run --transport sim --costs ${quoted(out)} …`);
     return {
       schema: "paxbench.calibration/1",
       file: out,
+      replicaCpu,
       costs: calibrated.file,
       errors: calibrated.errors,
       points: compared,
@@ -90,7 +94,9 @@ export const measureCosts = async (command: Command, flags: CalibrateFlags): Pro
     if (!(error instanceof RunFailure)) throw error;
     process.exitCode = blamesDisk(error.message) ? notWritten : checkFailed;
     line.clear();
-    command.logToStderr(`paxbench: ${error.message}: nothing is written\nreplay: ${error.replay}`);
+    command.logToStderr(
+      `paxbench: ${error.message}: ${existsSync(out) ? `${out} is written, but not tested` : "nothing is written"}\nreplay: ${error.replay}`,
+    );
     return null;
   } finally {
     line.clear();

@@ -3,7 +3,7 @@ import { type CostFile, usualCostKinds } from "../../bench/plan/cost-file.ts";
 import { alignedPercent, wholePercent } from "../../bench/result/percent.ts";
 import type { Environment, RunResult } from "../../bench/result/result.ts";
 import type { Calibrated, CalibrationRun } from "../../extras/studies/calibrate/calibration.ts";
-import type { RatioComparison } from "../../extras/studies/calibrate/validation.ts";
+import { gapOf, type RatioComparison } from "../../extras/studies/calibrate/validation.ts";
 import { figure, table } from "../../report/terminal/table.ts";
 import type { Command } from "../command.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
@@ -24,12 +24,17 @@ export interface PointComparison {
   readonly slowdown: number;
 }
 
+export const shareNote = (share: number): string =>
+  `real CPU times at --replica-cpu ${share}${share < 1 ? ", which --costs charges to cores of full speed" : ""}`;
+
 export const showFit = (
   command: Command,
   errors: Calibrated["errors"],
   points: readonly PointComparison[],
   { load, cores }: Environment,
+  replicaCpu: number | null,
 ): void => {
+  if (replicaCpu !== null) command.log(`these are ${shareNote(replicaCpu)}`);
   command.log(
     `\nfitted to ${errors.samples} CPU times, with a median error of ${alignedPercent(errors.median)} and a maximum of ${alignedPercent(errors.most)}\n`,
   );
@@ -39,8 +44,10 @@ export const showFit = (
     );
   }
   if (points.length === 0) return;
+  const machine =
+    replicaCpu === null ? `${cores} cores for all nodes` : `a core for each replica, at ${replicaCpu} of full speed`;
   command.log(
-    `the same loads, measured and simulated with ${cores} cores for all nodes${load > cores / 2 ? `; this machine had other work (load average ${load}), which slows live runs` : ""}`,
+    `the same loads, measured and simulated with ${machine}${load > cores / 2 ? `; this machine had other work (load average ${load}), which slows live runs` : ""}`,
   );
   const header = [
     "",
@@ -66,20 +73,18 @@ export const showFit = (
         ...sideBySide(throughputOpsPerSec),
         helpers === null ? "–" : `+${alignedPercent(helpers)}`,
         slowdown.toFixed(2),
-        ratio(throughputOpsPerSec, (1 + (helpers ?? 0)) * slowdown),
+        ratio(throughputOpsPerSec, (replicaCpu === null ? 1 + (helpers ?? 0) : 1) * slowdown),
         ...sideBySide(responseP50Ms),
       ]),
     ),
   );
   command.log(
-    "helpers: extra CPU time of garbage collection and compilation, which is not simulated\ndrift: the CPU time of a reference run over its mean; adjusted: the ratio without both",
+    `helpers: extra CPU time of garbage collection and compilation, which is not simulated\ndrift: the CPU time of a reference run over its mean; adjusted: the ratio without ${replicaCpu === null ? "both" : "drift"}`,
   );
 };
 
 /** A simulated ratio that is further than this from the live one is reported as a gap. */
 const tolerance = 0.15;
-
-const gapOf = ({ live, simulated }: RatioComparison): number => simulated / live.ratio - 1;
 
 /** Lists the ratios to the first protocol, and any other that has a gap. */
 export const ratiosText = (ratios: readonly RatioComparison[]): string => {

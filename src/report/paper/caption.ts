@@ -27,7 +27,8 @@ export function aboutSetting(setting: Setting): string[] {
 export function origin(runs: readonly RunResult[]): string[] {
   const live = runs.filter(({ simulated }) => !simulated);
   const machines = distinct(live.map(({ environment: { cpu, cores } }) => `${cpu} (${cores} cores)`));
-  const work = runs.some(({ costs }) => costs) ? "CPU costs are modelled" : "work takes no CPU time";
+  const whose = runs.some(({ costs }) => costs?.borrowed) ? " on another implementation" : "";
+  const work = runs.some(({ costs }) => costs) ? `CPU costs are modelled${whose}` : "work takes no CPU time";
   return [
     ...(live.length === runs.length
       ? []

@@ -1,10 +1,28 @@
 /** The notes that mark results as simulated, and name their CPU costs. */
-import type { RunResult } from "../../bench/result/result.ts";
+import type { CostsUsed, RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 
-/** Returns, for example, "CPU costs ppm", or nothing if no run had costs. */
+/** Older results do not mark borrowed costs, so a run that does stands for its file. */
+function costsIn(runs: readonly RunResult[]): CostsUsed[] {
+  const files = Map.groupBy(
+    runs.flatMap((run) => run.costs ?? []),
+    ({ name, source }) => `${name}: ${source}`,
+  );
+  return [...files.values()].map((uses) => uses.find(({ borrowed }) => borrowed) ?? uses[0]!);
+}
+
+/** Names the costs of a run, and says whose they are if they are not those of its own code. */
+function costsName({ name, borrowed }: CostsUsed, runs: readonly RunResult[]): string {
+  if (borrowed) return `${name} (of another implementation)`;
+  const unmeasured = runs.filter((run) => run.costs?.name === name && run.costs.unmeasured).map(({ title }) => title);
+  return unmeasured.length === 0
+    ? name
+    : `${name} (estimated from other protocols for ${distinct(unmeasured).join(", ")})`;
+}
+
+/** Returns, for example, "CPU costs mine", or nothing if no run had costs. */
 export function costs(runs: readonly RunResult[]): string[] {
-  const names = distinct(runs.flatMap((run) => (run.costs ? [run.costs.name] : [])));
+  const names = distinct(costsIn(runs).map((used) => costsName(used, runs)));
   const free = runs.some((run) => run.simulated && !run.costs) ? ["none"] : [];
   return names.length === 0 ? [] : [`CPU costs ${[...names, ...free].join(" or ")}`];
 }
@@ -12,8 +30,6 @@ export function costs(runs: readonly RunResult[]): string[] {
 /** Returns what a reader must know about simulated numbers, or nothing if no run is simulated. */
 export function virtualTime(runs: readonly RunResult[]): string[] {
   if (!runs.some((run) => run.simulated)) return [];
-  const sources = distinct(
-    runs.flatMap((run) => (run.costs ? [`CPU costs ${run.costs.name}: ${run.costs.source}`] : [])),
-  );
+  const sources = costsIn(runs).map((used) => `CPU costs ${costsName(used, runs)}: ${used.source}`);
   return ["simulated: all times are virtual", ...sources];
 }

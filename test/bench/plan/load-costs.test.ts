@@ -8,15 +8,19 @@ import { notices, saved } from "../../support/saved.ts";
 /** Returns the numbers that `pattern` finds in a file's account of its source, which results show to users. */
 const quoted = (source: string, pattern: RegExp): number[] => pattern.exec(source)!.slice(1).map(Number);
 
-test.each(costNames())("%s cites a source, and has the same costs of cryptography as the others", (name) => {
-  const { sign, verify, digest, byteDigested } = loadCosts("even").costs;
-  expect(Math.min(sign, verify, digest, byteDigested)).toBeGreaterThan(0);
-  expect(loadCosts(name)).toMatchObject({
-    name,
-    source: expect.stringMatching(/github\.com|\b20\d\d\b/),
-    costs: { sign, verify, digest, byteDigested },
-  });
-});
+test.each(costNames().filter((name) => !loadCosts(name).calibrated))(
+  "%s is marked as borrowed, cites a source, and has the same costs of cryptography as the others",
+  (name) => {
+    const { sign, verify, digest, byteDigested } = loadCosts("even").costs;
+    expect(Math.min(sign, verify, digest, byteDigested)).toBeGreaterThan(0);
+    expect(loadCosts(name)).toMatchObject({
+      name,
+      borrowed: true,
+      source: expect.stringMatching(/github\.com|\b20\d\d\b/),
+      costs: { sign, verify, digest, byteDigested },
+    });
+  },
+);
 
 test.each(["even", "even-serial", "ppm"])("the costs of %s follow from the source that it quotes", (name) => {
   const { source, costs } = loadCosts(name);

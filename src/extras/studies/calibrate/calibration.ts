@@ -15,7 +15,7 @@ import { fitCosts, significant, type Fit, type Fitted, type Sample } from "./fit
 /** One load of the calibration. */
 export interface CalibrationPoint {
   readonly clients: number;
-  /** The setting that differs from the user's, such as "batch=1", or "" for none. */
+  /** The settings that differ from the user's, such as "batch=1", or "" for none. */
   readonly other: string;
   readonly plan: Plan;
   /** Such a point is left out of the fit, and tests it. */
@@ -31,7 +31,9 @@ export interface CalibrationRun {
 }
 
 /** These settings, and more replicas, vary the mix of work, so that each kind of work matters in some run. */
-const variants: readonly string[] = ["batch=1", "valueBytes=1024", "conflict=0.3"];
+const variants = [["batch=1"], ["valueBytes=1024"], ["conflict=0.3"]];
+/** With a core for each replica, the messages and bytes of the busiest one decide, so these are also tested outside the fit. */
+const ownCoreVariants = [["batch=1"], ["valueBytes=4096"], ["batch=1", "valueBytes=4096"], ["conflict=0.3"]];
 
 /** A held-out load is started at least this often, so that its ratios have an interval. */
 const heldOutStarts = 3;
@@ -56,7 +58,7 @@ export const planCalibration = async (
     isHeldOut,
   });
   const plain = await Promise.all(clients.map((count) => point(count, "", {})));
-  const { workload, protocols, harness, repeats } = plain[0]!.plan;
+  const { workload, protocols, harness, repeats, replicaCpu } = plain[0]!.plan;
   if (process.threadCpuUsage === undefined)
     throw new UsageError(
       `calibrate needs the CPU time of threads, which Node ${process.version} does not report; allowed: 22.19 or newer`,
@@ -65,48 +67,55 @@ export const planCalibration = async (
     throw new UsageError(
       "--protocol: the work of an external system cannot be counted; allowed: protocols of paxbench",
     );
-  const optional = variants.filter((setting) => {
+  const hasOwnCores = replicaCpu !== undefined;
+  const isOpen = (setting: string): boolean => {
     const [name] = setting.split("=") as [string];
     return (
       (name in workload.options || name in harness) &&
       !flags.set.some((given) => given.startsWith(`${name}=`)) &&
       !(name === "conflict" && flags.conflict !== undefined)
     );
-  });
+  };
+  const optional = (hasOwnCores ? ownCoreVariants : variants).filter((set) => set.every(isOpen));
   const loads = clients.slice(-2);
-  const varied = optional.flatMap((setting) =>
-    loads.map((count) => point(count, setting, { set: [...flags.set, setting] })),
+  const varied = optional.flatMap((set) =>
+    loads.map((count) => point(count, set.join(), { set: [...flags.set, ...set] })),
   );
   const volatile =
     flags.durability === "none" ? [] : loads.map((count) => point(count, "durability=none", { durability: "none" }));
-  const wider = flags.replicas === undefined ? loads.map((count) => point(count, "replicas=5", { replicas: "5" })) : [];
-  // One load lies between those of the fit, and one beyond them. A single protocol has no ratio to test.
+  // A share is chosen for one size of cluster.
+  const wider =
+    flags.replicas === undefined && !hasOwnCores
+      ? loads.map((count) => point(count, "replicas=5", { replicas: "5" }))
+      : [];
+  // These loads lie between those of the fit, or beyond them. A single protocol has no ratio to test.
   const [lower, highest] = [loads[0]!, loads.at(-1)!];
-  const heldOut = (protocols.length === 1 ? [] : [Math.round(Math.sqrt(lower * highest)), 2 * highest])
-    .filter((count) => !clients.includes(count))
-    .map((count) => {
-      const set = count < highest && optional.includes("conflict=0.3") ? ["conflict=0.1"] : [];
-      return point(
-        count,
-        set.join(),
-        { set: [...flags.set, ...set], repeat: String(Math.max(repeats, heldOutStarts)) },
-        true,
-      );
-    });
+  const between = Math.round(Math.sqrt(lower * highest));
+  const mixes = hasOwnCores && optional.length > 0 ? optional : [["conflict=0.1"].filter(isOpen)];
+  const tests = [...mixes.map((set) => ({ count: between, set })), { count: 2 * highest, set: [] }];
+  const repeat = String(Math.max(repeats, heldOutStarts));
+  const heldOut = tests
+    .filter(({ count }) => protocols.length > 1 && !clients.includes(count))
+    .map(({ count, set }) => point(count, set.join(), { set: [...flags.set, ...set], repeat }, true));
   return [...plain, ...(await Promise.all([...varied, ...wider, ...volatile, ...heldOut]))];
 };
 
-/** Returns the same points as simulations in which all nodes share a machine with `cores` cores. */
-export const twinsOf = (points: readonly CalibrationPoint[], costs: CostFile, cores: number): CalibrationPoint[] =>
+/** Returns the same points as simulations. All nodes share `cores` cores, unless each live replica had a slow one of its own. */
+export const twinsOf = (points: readonly CalibrationPoint[], file: CostFile, cores: number): CalibrationPoint[] =>
   points.map((point) => {
-    const { replicas, sites } = point.plan;
-    const topology = { ...evenTopology(sites.length, 0), name: "one machine", replicas };
-    const harness = { ...point.plan.harness, cores };
-    return {
-      ...point,
-      plan: { ...point.plan, transport: "sim", topology, costs, harness, ...twinTimes },
-    };
+    const { replicaCpu, ...plan } = point.plan;
+    const topology = { ...evenTopology(plan.sites.length, 0), name: "one machine", replicas: plan.replicas };
+    const harness = { ...plan.harness, cores: replicaCpu === undefined ? cores : 0 };
+    const costs = slowedTo(replicaCpu ?? 1, file);
+    return { ...point, plan: { ...plan, transport: "sim", topology, costs, harness, ...twinTimes } };
   });
+
+const slowedTo = (share: number, file: CostFile): CostFile => {
+  const slowed = (costs: Fitted): Fitted =>
+    Object.fromEntries(Object.entries(costs).map(([kind, micros]) => [kind, micros / share]));
+  const protocols = Object.entries(file.protocols).map(([name, costs]) => [name, slowed(costs)] as const);
+  return { ...file, costs: slowed(file.costs), protocols: Object.fromEntries(protocols) };
+};
 
 /** In µs. A simulation reaches a stable result sooner than a live run. */
 const twinTimes = { warmup: 100_000, untilSteady: false, duration: 400_000 };

@@ -13,7 +13,7 @@ import type { CalibrationPoint, CalibrationRun } from "./calibration.ts";
 type Progress = NonNullable<ExperimentHooks["progress"]>;
 
 /**
- * Runs all points in paired groups. They do not fit into memory at once, so every group also has the same reference run, whose
+ * Runs all points in paired groups. They do not fit into memory at once, so the groups also have the same reference run, whose
  * CPU time shows how the machine has drifted between groups. Returns null if `signal` interrupted them.
  */
 export const runPoints = async (
@@ -32,7 +32,8 @@ export const runPoints = async (
   const warm = new WarmClusters();
   try {
     for (const [number, group] of groups.entries()) {
-      const members = [reference, ...group];
+      const hasReference = group.some((job) => driftMatters(job, group, reference.plan.repeats));
+      const members = hasReference ? [reference, ...group] : group;
       const onProgress: JobProgress = (_, doing, share) =>
         progress(
           `${members.length} clusters: ${doing} (${number + 1} of ${groups.length})`,
@@ -40,7 +41,7 @@ export const runPoints = async (
         );
       const results = await withoutAccident(() => runGroup(members, scratch, onProgress, signal, warm), signal);
       if (results === null) return null;
-      const referenceCpu = cpuPerOperation(results.shift()!);
+      const referenceCpu = hasReference ? cpuPerOperation(results.shift()!) : 0;
       for (const { index } of group) measured[index] = { result: results.shift()!, referenceCpu };
     }
   } finally {
@@ -54,6 +55,10 @@ export const runPoints = async (
     slowdown: referenceCpu > 0 ? referenceCpu / usual : 1,
   }));
 };
+
+/** The further starts of a held-out load give only ratios, from which the drift cancels if all protocols are in one group. */
+const driftMatters = ({ plan, run }: Job, group: readonly Job[], fittedRepeats: number): boolean =>
+  run.repeat < fittedRepeats || group.filter((job) => job.plan === plan).length < plan.protocols.length;
 
 /** Returns the results in the order of `runPoints`, or null if `signal` interrupted them. */
 export const simulatePoints = async (

@@ -13,6 +13,8 @@ export interface RatioComparison {
   readonly simulated: number;
 }
 
+export const gapOf = ({ live, simulated }: RatioComparison): number => simulated / live.ratio - 1;
+
 /** Returns a comparison for each held-out load and each pair of protocols. `twins` has the simulation of each run. */
 export const compareRatios = (runs: readonly CalibrationRun[], twins: readonly RunResult[]): RatioComparison[] => {
   const heldOut = runs

@@ -5,22 +5,26 @@ import { UsageError } from "../../../sdk/core/errors.ts";
 import type { CostFile } from "../../../bench/plan/cost-file.ts";
 import type { Environment } from "../../../bench/result/result.ts";
 import type { Calibrated } from "./calibration.ts";
+import { gapOf, type RatioComparison } from "./validation.ts";
 
 /** How the costs were measured. */
 export interface Provenance {
   readonly command: string;
   readonly environment: Environment;
+  readonly replicaCpu: number | null;
+  readonly ratios: readonly RatioComparison[];
 }
 
 /** Throws a `UsageError` if the file exists or cannot be written. */
-export const writeCosts = (path: string, { file, errors }: Calibrated, { command, environment }: Provenance): void => {
+export const writeCosts = (path: string, { file, errors }: Calibrated, { ratios, ...how }: Provenance): void => {
+  const gaps = ratios.map((each) => rounded(Math.abs(gapOf(each)))).sort((a, b) => a - b);
   const content: CostFile & { readonly calibration: unknown } = {
     ...file,
     calibration: {
-      command,
-      environment,
+      ...how,
       samples: errors.samples,
       cpuOffBy: { median: rounded(errors.median), most: rounded(errors.most) },
+      ...(gaps.length > 0 && { ratiosOffBy: { median: gaps[gaps.length >> 1], most: Math.max(...gaps) } }),
     },
   };
   const document = new Document(content);

@@ -62,6 +62,13 @@ describe("loads", () => {
     ]);
   });
 
+  test("on slow cores have one share, and large values both inside and outside the fit", async () => {
+    const points = await pointsFor({ "replica-cpu": "auto", protocol: ["raft", "epaxos"] });
+    expect(new Set(points.map(({ plan }) => `${plan.replicas} ${plan.replicaCpu}`)).size).toBe(1);
+    const large = points.filter(({ plan }) => plan.workload.options.valueBytes === 4096 && plan.harness.batch === 1);
+    expect(large.map(({ clients, isHeldOut }) => `${clients} ${isHeldOut}`)).toEqual(["1 false", "8 false", "3 true"]);
+  });
+
   test("virtual time has none", async () => {
     await expect(pointsFor({ transport: "sim" })).rejects.toThrow(
       /^--transport sim: a simulation has no CPU time to measure; allowed: inproc, tcp$/,
@@ -126,9 +133,12 @@ test("costs of replicas, clients and checker come from what each did and the tim
   });
   const path = join(folder, "lab.yaml");
   const { environment } = run(0);
-  writeCosts(path, calibrated, { command: "paxbench calibrate", environment });
-  expect(loadCosts(path)).toEqual(calibrated.file);
-  expect(readFileSync(path, "utf8")).toContain("command: paxbench calibrate");
+  const ratios = [1.4, 2.2, 2].map((simulated) => ({ live: { ratio: 2 }, simulated }));
+  writeCosts(path, calibrated, { command: "paxbench calibrate", environment, replicaCpu: 0.2, ratios });
+  expect(loadCosts(path)).toEqual({ ...calibrated.file, calibrated: true });
+  expect(readFileSync(path, "utf8")).toMatch(
+    /command: paxbench calibrate\n.*replicaCpu: 0.2\n.*ratiosOffBy: { median: 0.1, most: 0.3 }/s,
+  );
 });
 
 const errorOf = (some) => calibrate(some, crypto, "lab", "measured in a test").errors.most;
@@ -183,9 +193,9 @@ test("nothing that is there already is written over", async () => {
   const path = join(folder, "precious.yaml");
   writeFileSync(path, "mine");
   const calibrated = calibrate(await measured(), crypto, "lab", "measured in a test");
-  expect(() => writeCosts(path, calibrated, { command: "", environment: run(0).environment })).toThrow(
-    /^--out .*precious\.yaml: cannot be written \(EEXIST\); allowed: a new file$/,
-  );
+  expect(() =>
+    writeCosts(path, calibrated, { command: "", environment: run(0).environment, replicaCpu: null, ratios: [] }),
+  ).toThrow(/^--out .*precious\.yaml: cannot be written \(EEXIST\); allowed: a new file$/);
   expect([existsSync(path), readFileSync(path, "utf8")]).toEqual([true, "mine"]);
 });
 
@@ -205,5 +215,14 @@ test("a twin is the same load in virtual time, on a machine of as many cores", a
         [0, 0, 0],
       ],
     },
+  });
+});
+
+test("the twin of slowed replicas has a core for each, which is as slow", async () => {
+  const { file } = calibrate(await measured(), crypto, "lab", "measured in a test");
+  const [{ plan }] = twinsOf(await pointsFor({ "replica-cpu": "1/8" }), file, 2);
+  expect(plan).toMatchObject({
+    harness: { cores: 0 },
+    costs: { costs: { turn: 80, sign: 320 }, protocols: { raft: { request: 16 } } },
   });
 });
