@@ -517,4 +517,3 @@ export interface CostsUsed {
   /** The calibration left this protocol out, so it has the mean costs of the others. */
   readonly unmeasured?: true;
 }
-

@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, extname, join, resolve } from "node:path";
 import type { CostFile } from "../../bench/plan/cost-file.ts";
+import { wholeNumber } from "../../bench/plan/flag-values.ts";
 import type { RunFlags } from "../../bench/plan/flags.ts";
 import { blamesDisk } from "../../bench/result/accidents.ts";
 import { environmentNow } from "../../bench/result/environment.ts";
@@ -15,6 +16,7 @@ import { runPoints, simulatePoints } from "../../extras/studies/calibrate/runs.t
 import { compareRatios, type RatioComparison } from "../../extras/studies/calibrate/validation.ts";
 import { writeCosts } from "../../extras/studies/calibrate/write-costs.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
+import { inputLimits } from "../../sdk/core/limits.ts";
 import { ambiguityIn, parseWhole, parseList } from "../../sdk/core/spelling.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import type { Command } from "../command.ts";
@@ -38,14 +40,16 @@ export interface CalibrateResult {
 interface CalibrateFlags extends RunFlags {
   readonly transport: string;
   readonly out: string | undefined;
+  readonly "test-repeat": string;
   readonly quiet: boolean;
 }
 
 /** Returns null if a run failed or was interrupted. */
 export const measureCosts = async (command: Command, flags: CalibrateFlags): Promise<CalibrateResult | null> => {
-  const { out = `costs-${flags.transport}.yaml`, clients, quiet, paired: _, ...given } = flags;
+  const { out = `costs-${flags.transport}.yaml`, clients, quiet, paired: _, "test-repeat": tests, ...given } = flags;
   if (existsSync(out)) throw new UsageError(`--out ${out}: the file exists; allowed: a new file`);
-  const points = await planCalibration({ ...given, clients: "1" }, loadsOf(clients), process.cwd());
+  const starts = wholeNumber("--test-repeat", tests, 1, inputLimits.repeats);
+  const points = await planCalibration({ ...given, clients: "1" }, loadsOf(clients), process.cwd(), starts);
   writableFolder("--out", dirname(resolve(out))); // fail now, not after minutes of measuring
   const { protocols, transport, replicas, durability, replicaCpu = null } = points[0]!.plan;
   const environment = environmentNow(durability);
@@ -78,7 +82,8 @@ export const measureCosts = async (command: Command, flags: CalibrateFlags): Pro
     command.log(costTable(calibrated.file, names));
     showFit(command, calibrated.errors, compared, environment, replicaCpu);
     const denied = runs.filter(({ result }) => warned(result, "share")).length;
-    if (denied > 0) command.log(`! replicas did not get their share in ${denied} of ${runs.length} runs; lower --replica-cpu`);
+    if (denied > 0)
+      command.log(`! replicas did not get their share in ${denied} of ${runs.length} runs; lower --replica-cpu`);
     if (ratios.length > 0) command.log(`\n${ratiosText(ratios)}`);
     command.log(`\nwritten: ${out}; paxbench run --transport sim --costs ${quoted(out)} …`);
     return {

@@ -90,23 +90,24 @@ const tolerance = 0.15;
 export const ratiosText = (ratios: readonly RatioComparison[]): string => {
   // A run without replies gives no number, which must not count as agreement.
   const gaps = ratios.filter((each) => !(Math.abs(gapOf(each)) <= tolerance));
+  const hasIntervals = ratios.some(({ live }) => !Number.isNaN(live.low));
   const rows = ratios
     .filter((each) => each.baseline === ratios[0]!.baseline || gaps.includes(each))
     .map((each) => [
       `${each.protocol} / ${each.baseline}`,
       String(each.clientsPerSite),
       each.other,
-      `${each.live.ratio.toFixed(2)} [${each.live.low.toFixed(2)}, ${each.live.high.toFixed(2)}]`,
+      each.live.ratio.toFixed(2) + (hasIntervals ? ` [${each.live.low.toFixed(2)}, ${each.live.high.toFixed(2)}]` : ""),
       each.simulated.toFixed(2),
       gaps.includes(each) ? `${gapOf(each) > 0 ? "+" : ""}${wholePercent(gapOf(each))}` : "",
     ]);
   const certain = gaps.filter(({ live, simulated }) => simulated < live.low || simulated > live.high);
   return [
     "ratios of throughput on loads outside the fit",
-    table(["", "clients", "", "live [95 % interval]", "simulated", "gap"], rows),
+    table(["", "clients", "", hasIntervals ? "live [95 % interval]" : "live, one start", "simulated", "gap"], rows),
     gaps.length === 0
       ? `every simulated ratio between two protocols is within ${wholePercent(tolerance)} of the live one`
-      : `a gap of more than ${wholePercent(tolerance)} remains in ${gaps.length} of ${ratios.length} ratios, ${certain.length} of them outside the live interval; confirm such comparisons with run --paired`,
+      : `a gap of more than ${wholePercent(tolerance)} remains in ${gaps.length} of ${ratios.length} ratios${hasIntervals ? `, ${certain.length} of them outside the live interval` : ""}; confirm such comparisons with run --paired`,
   ].join("\n");
 };
 

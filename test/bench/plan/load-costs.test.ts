@@ -60,3 +60,17 @@ test("an unknown entry beside a protocol that has none is reported", () => {
   loadCosts(file, [{ name: "raft" }]);
   expect(told).toEqual(["file: protocols has no entry for raft, so the general costs apply; not used: rafft"]);
 });
+
+test("measured is a calibration of the four main protocols on slowed replicas, in which bytes have a cost", () => {
+  const { name, source, calibrated, costs, protocols } = loadCosts("measured");
+  expect([name, calibrated, ...Object.keys(protocols)]).toEqual([
+    "measured",
+    true,
+    "epaxos",
+    "multipaxos",
+    "omnipaxos",
+    "raft",
+  ]);
+  expect(source).toMatch(/5 replicas.*--replica-cpu/);
+  expect(costs.byteIn + costs.byteOut).toBeGreaterThan(0);
+});

@@ -136,7 +136,7 @@ test.each([
 });
 
 test("calibration repeats a run once, and then gives up", async () => {
-  const [point] = await planCalibration(flagsOf({ transport: "inproc" }), [1], ".");
+  const [point] = await planCalibration(flagsOf({ transport: "inproc" }), [1], ".", 3);
   const attempts = ["suspended", null, "throttled", "throttled"];
   const runJobs = async ([reference, job]) => [
     { job: reference, result: live(0) },

@@ -35,14 +35,15 @@ const variants = [["batch=1"], ["valueBytes=1024"], ["conflict=0.3"]];
 /** With a core for each replica, the messages and bytes of the busiest one decide, so these are also tested outside the fit. */
 const ownCoreVariants = [["batch=1"], ["valueBytes=4096"], ["batch=1", "valueBytes=4096"], ["conflict=0.3"]];
 
-/** A held-out load is started at least this often, so that its ratios have an interval. */
-const heldOutStarts = 3;
-
-/** Plans the points. `clients` has the client counts in ascending order. Throws a `UsageError` for unsuitable flags. */
+/**
+ * Plans the points. `clients` has the client counts in ascending order. A held-out load is started at least
+ * `heldOutStarts` times. Throws a `UsageError` for unsuitable flags.
+ */
 export const planCalibration = async (
   flags: RunFlags,
   clients: readonly number[],
   cwd: string,
+  heldOutStarts: number,
 ): Promise<CalibrationPoint[]> => {
   if (flags.transport === "sim")
     throw new UsageError("--transport sim: a simulation has no CPU time to measure; allowed: inproc, tcp");

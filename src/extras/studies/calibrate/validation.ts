@@ -9,6 +9,7 @@ export interface RatioComparison {
   readonly baseline: string;
   readonly clientsPerSite: number;
   readonly other: string;
+  /** After a single start the bounds are NaN here, and null in JSON. */
   readonly live: Ratio;
   readonly simulated: number;
 }
@@ -29,8 +30,10 @@ export const compareRatios = (runs: readonly CalibrationRun[], twins: readonly R
     const protocols = [...Map.groupBy(ofPoint, ({ protocol }) => protocol)];
     return protocols.flatMap(([baseline, theirs], place) =>
       protocols.slice(place + 1).map(([protocol, starts]) => {
-        const ratioOf = (kind: "live" | "simulated"): Ratio =>
-          meanRatio(starts.map((start, repeat) => start[kind] / theirs[repeat]![kind]));
+        const ratioOf = (kind: "live" | "simulated"): Ratio => {
+          const ratios = starts.map((start, repeat) => start[kind] / theirs[repeat]![kind]);
+          return ratios.length > 1 ? meanRatio(ratios) : { ratio: ratios[0]!, low: NaN, high: NaN };
+        };
         return {
           protocol,
           baseline,

@@ -23,7 +23,7 @@ const folder = mkdtempSync(join(tmpdir(), "paxbench-calibrate-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const pointsFor = async (more: object = {}, clients: readonly number[] = [1, 8]) =>
-  planCalibration(flagsOf({ transport: "tcp", ...more }), clients, folder);
+  planCalibration(flagsOf({ transport: "tcp", ...more }), clients, folder, 3);
 const named = async (more: object = {}) =>
   (await pointsFor(more)).map(({ clients, other }) => `${clients} ${other}`.trim());
 
@@ -225,4 +225,12 @@ test("the twin of slowed replicas has a core for each, which is as slow", async 
     harness: { cores: 0 },
     costs: { costs: { turn: 80, sign: 320 }, protocols: { raft: { request: 16 } } },
   });
+});
+
+test("a single start shows its gap, and claims no interval", () => {
+  const point = { clients: 2, other: "", isHeldOut: true };
+  const runs = ["a", "b"].map((protocol) => ({ point, slowdown: 1, result: { protocol, throughputOpsPerSec: 10 } }));
+  const text = ratiosText(compareRatios(runs, [{ throughputOpsPerSec: 10 }, { throughputOpsPerSec: 15 }]));
+  expect(text).toMatch(/b \/ a +2 +1.00 +1.50 +\+50 %/);
+  expect(text).not.toContain("interval");
 });
