@@ -61,16 +61,20 @@ export const pairedGroups = (jobs: readonly Job[], limit = memoryLimit()): Compa
     );
   });
 
-/** Collects the comparisons that can use the same processes. The highest load comes first, because it warms them up fastest. */
+/**
+ * Collects the comparisons that can use the same processes. The highest load comes first, so that their code is compiled and
+ * their memory has grown during the one long warm-up.
+ */
 const curvesOf = (comparisons: readonly Comparison[]): Comparison[][] => {
   const keyOf = (one: Comparison) => (clusterKeyOf(one.baseline) === null ? one : jobsIn(one).map(clusterKeyOf).join());
   return [...Map.groupBy(comparisons, keyOf).values()].map((curve) => {
-    const highest = curve.toSorted((a, b) => loadOf(b) - loadOf(a) || a.baseline.index - b.baseline.index)[0]!;
+    const highest = curve.toSorted((a, b) => loadOf(b) - loadOf(a))[0]!;
     return [highest, ...curve.filter((one) => one !== highest)];
   });
 };
 
-const loadOf = ({ baseline: { plan } }: Comparison): number => plan.openLoop?.rate ?? plan.clientsPerSite;
+const loadOf = ({ baseline: { plan } }: Comparison): number =>
+  (plan.openLoop?.rate ?? plan.clientsPerSite) * (Number(plan.workload.options["valueBytes"]) || 1);
 
 /** If a point has more protocols than fit, the first one runs beside each part of them. */
 const comparisonsOf = (point: readonly Job[], limit: number): Comparison[] => {

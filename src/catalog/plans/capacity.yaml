@@ -12,13 +12,10 @@ run:
   set:
     # With batches, small values would need thousands of clients to pass the knee, and large ones would then wait for most of a run.
     batch: 1
-    # Like EPaxos, the leaders ask only a quorum, and no request is forwarded.
+    # Like EPaxos, the leaders ask only a quorum. All clients ask the nearest replica, which saves a leader work.
     multipaxos.thrifty: true
     raft.thrifty: true
     omnipaxos.thrifty: true
-    multipaxos.ask: leader
-    raft.ask: leader
-    omnipaxos.ask: leader
 vary:
   clients: [1, 8, 32, 128]
   valueBytes: [16, 4096]

@@ -2,8 +2,9 @@
 import type { TopLevelSpec } from "vega-lite";
 import { loadKeys } from "../../bench/result/caveats.ts";
 import { nodeNameIn } from "../../bench/result/partitions.ts";
-import { byPanel, pointsOf, withoutAccidents } from "../findings/points.ts";
+import { byPanel, pointsOf, runsAt, withoutAccidents } from "../findings/points.ts";
 import { distinct } from "../list.ts";
+import { withRuns } from "../series/excerpt.ts";
 import type { Setting } from "../series/setting.ts";
 import { spread } from "../series/spread.ts";
 import { panelName } from "../series/sweep-points.ts";
@@ -55,5 +56,7 @@ export function replicaCpu(key: string | null, setting: Setting, medium: Medium)
   };
   const { body, parts } = groupedBars(bars, chart, medium);
   const notes = boundsNote(Math.max(...bars.map(({ runs }) => runs)));
-  return { ...body, ...frame("CPU use by replica", setting, medium, { notes, parts }) };
+  const drawn = new Set(runsAt(points));
+  const shown = withRuns(setting, (run) => drawn.has(run));
+  return { ...body, ...frame("CPU use by replica", shown, medium, { notes, parts }) };
 }

@@ -109,8 +109,8 @@ describe("groups", async () => {
             varied,
           },
         ] of members.entries()) {
-          const user = [protocol.name, repeat, varied.conflict, 9];
-          if (!users.has(kept[i])) users.set(kept[i], user.with(3, varied.clients));
+          const user = [protocol.name, repeat, varied.conflict, [9, 2]];
+          if (!users.has(kept[i])) users.set(kept[i], user.with(3, [varied.clients, varied.valueBytes]));
           expect(users.get(kept[i])).toEqual(user);
         }
       }
