@@ -1,5 +1,5 @@
 /** Divides the jobs of a paired experiment into the groups that are up at the same time. */
-import { totalmem } from "node:os";
+import { usableMemory } from "../../hosts/runtime/coordinator/machine.ts";
 import { createRandom, shuffled } from "../../sdk/core/random.ts";
 import { generatorsOf } from "../plan/generators.ts";
 import { historyOf, layoutOf, type Plan } from "../plan/planned.ts";
@@ -17,8 +17,7 @@ export interface Comparison {
 const mebibyte = 2 ** 20;
 
 /** The limit does not depend on what is free, so that a command forms the same groups each time. */
-export const memoryLimit = (): number =>
-  Math.min(4096 * mebibyte, totalmem() / 2, process.constrainedMemory() / 2 || Infinity);
+export const memoryLimit = (): number => Math.min(4096 * mebibyte, usableMemory() / 2);
 
 /** Estimates the memory of one cluster under load. */
 export const memoryOf = (plan: Plan, generators = 1): number =>

@@ -1,6 +1,6 @@
 /** Finds out how many cores this process may use, and measures how busy they are. */
 import { readFileSync, statfsSync } from "node:fs";
-import { availableParallelism, cpus } from "node:os";
+import { availableParallelism, cpus, totalmem } from "node:os";
 import { dirname, join } from "node:path";
 import type { MachineUsage } from "../../../cluster/measure/usage.ts";
 
@@ -74,6 +74,9 @@ const timesOf = (kernel: Kernel): { readonly used: number; readonly stolen: numb
 /** Returns the number of usable cores, which may be a fraction under a container's limit. */
 export const usableCores = (kernel = linux): number =>
   Math.min(limitOf(kernel), timesOf(kernel).length || availableParallelism());
+
+/** Returns the bytes of the machine's memory, or the container's limit if that is lower. */
+export const usableMemory = (): number => Math.min(totalmem(), process.constrainedMemory() || Infinity);
 
 /** Returns a function that gives the machine's usage since this call. */
 export const machineMeter = (kernel = linux): (() => MachineUsage) => {
