@@ -50,3 +50,20 @@ test.each([
   const warnings = warningsOf({ ...measured, profiled: false, undecided: null, lagging: false });
   expect(warnings.some(({ rule }) => rule === "share")).toBe(warns);
 });
+
+test.each([
+  ["replica", "other", 0.8, "costs"],
+  ["replica", "other", 0.75, "behind"],
+  ["latency", "other", 0.8, "behind"],
+  ["replica", "own", 0.8, "behind"],
+])(
+  "with costs that are off by 0.3 and the limit %s, a ratio to the %s protocol of %d is %s",
+  (by, name, ratio, verdict) => {
+    const of = (protocol) =>
+      sampleOf(throughputMeasure, [
+        { ...at(null), protocol, costs: { offBy: 0.3, micros: { inputs: 1 } }, limit: { by } },
+      ]);
+    const { kind, reason } = leadOf(of("own"), of(name), 0, { ratio, low: ratio, high: ratio });
+    expect(reason ?? kind).toBe(verdict);
+  },
+);

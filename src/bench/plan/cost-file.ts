@@ -13,6 +13,8 @@ export interface CostFile {
   readonly borrowed?: boolean;
   /** True if `calibrate` wrote the file. It has then measured exactly the entries of `protocols`. */
   readonly calibrated?: true;
+  /** See `CostsUsed.offBy`. */
+  readonly offBy?: number;
   /** The costs of every protocol. A kind of work that is not listed is free. */
   readonly costs: Partial<Costs>;
   /** Overrides for single protocols. */
@@ -51,6 +53,7 @@ export const costsUsed = (file: CostFile, protocol: Named, durability: Durabilit
   name: file.name,
   source: file.source,
   micros: costsOf(file, protocol, durability),
+  ...(file.offBy !== undefined && { offBy: file.offBy }),
   ...(file.borrowed && { borrowed: true }),
   ...(file.calibrated && ownCostsOf(file, protocol) === undefined && { unmeasured: true }),
 });

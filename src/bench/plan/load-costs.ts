@@ -37,6 +37,8 @@ const shape = fields({
   calibration: z.unknown().optional(),
 });
 
+const tested = z.object({ ratiosOffBy: z.object({ most: z.number().positive() }) });
+
 export const costNames = (): string[] => [...builtIn("costs").keys()];
 
 /** Loads a built-in profile by name, or a file, for a run of these protocols. May throw a `UsageError`. */
@@ -50,5 +52,11 @@ export const loadCosts = (spec: string, protocols: readonly Pick<SubjectUse, "na
     notice(
       `${spec}: protocols has no entry for ${lacking.map(({ name }) => name).join(", ")}, so the general costs apply; not used: ${excerpt(unknown.join(", "), 100)}`,
     );
-  return { ...file, judge: { ...file.judge, ...checker }, ...(calibration !== undefined && { calibrated: true }) };
+  const offBy = tested.safeParse(calibration).data?.ratiosOffBy.most;
+  return {
+    ...file,
+    judge: { ...file.judge, ...checker },
+    ...(calibration !== undefined && { calibrated: true }),
+    ...(offBy !== undefined && { offBy }),
+  };
 };

@@ -22,6 +22,7 @@ export type Reason =
   | "noise"
   | "lockstep"
   | "slowCores"
+  | "costs"
   | "offered"
   | "outage";
 
@@ -54,9 +55,15 @@ export const notable = 0.05;
 /** Single live runs show no smaller difference, even if distances decide their results. Lockstep needs at least as much. */
 export const shownByOne = 0.2;
 /** Slowed replicas model machines of their own only within this error; see docs/accuracy.md. */
-export const slowCoreError = 0.15;
+export const slowCoreError = 0.2;
 
 export const hadSlowCores = ({ replicaCpu }: RunResult): boolean => (replicaCpu ?? 1) < 1;
+
+/** Calibrated costs rank saturated protocols only as well as they matched the live runs. */
+export const errorOfCosts = (runs: readonly RunResult[]): number =>
+  runs.some(({ protocol }) => protocol !== runs[0]!.protocol)
+    ? Math.max(...runs.map(({ costs, limit }) => (limit?.by === "replica" ? (costs?.offBy ?? 0) : 0)))
+    : 0;
 
 export function sampleOf(measure: Metric, runs: readonly RunResult[]): Sample {
   const answered = runs.map(withAnswersOnly).filter((run) => measure.of(run) !== null);
@@ -109,6 +116,7 @@ export function leadOf(
   if (!isShown) return undecided("noise");
   if (difference < shownByOne && runs.some(mayBeInLockstep)) return undecided("lockstep");
   if (difference < slowCoreError && runs.some(hadSlowCores)) return undecided("slowCores");
+  if (Math.max(ratio, 1 / ratio) - 1 < errorOfCosts(runs)) return undecided("costs");
   return { kind: better === a ? "ahead" : "behind", ratio, interval };
 }
 

@@ -514,6 +514,8 @@ export interface CostsUsed {
   readonly micros: Costs;
   /** The costs describe another implementation. */
   readonly borrowed?: true;
+  /** The largest relative error of a simulated ratio between two protocols that the calibration found. */
+  readonly offBy?: number;
   /** The calibration left this protocol out, so it has the mean costs of the others. */
   readonly unmeasured?: true;
 }

@@ -134,11 +134,12 @@ function details(measure: Measure, own: readonly Standing[], isBrief: boolean): 
   );
   const margins = rankings
     .flatMap(({ leaders }) => reasonsAmong(leaders))
-    .filter((reason) => reason === "lockstep" || reason === "slowCores");
+    .filter((reason) => ["lockstep", "slowCores", "costs"].includes(reason));
+  const ofLeaders = rankings.flatMap(({ leaders }) => leaders.flatMap(({ runs }) => runs));
   return [
     ...(isBrief && ahead.length > 0 ? [] : notes),
     ...ahead,
-    ...distinct(margins).map((reason) => doubtFor(reason, []).verdict),
+    ...distinct(margins).map((reason) => doubtFor(reason, ofLeaders).verdict),
     ...distinct(aside),
   ];
 }

@@ -1,5 +1,5 @@
 /** Says in words why a comparison is undecided, and what to do about it. */
-import { farMs, type Reason, slowCoreError } from "../../bench/result/lead.ts";
+import { errorOfCosts, farMs, type Reason, slowCoreError } from "../../bench/result/lead.ts";
 import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 
@@ -13,6 +13,10 @@ const repeatFlag = "--repeat 5";
 export function doubtFor(reason: Reason, runs: readonly RunResult[]): Doubt {
   const texts: Record<Reason, [string, string]> = {
     accident: ["not ranked, as every run of one side had an accident", "remove its cause and run again"],
+    costs: [
+      `their order is within the ${percent(errorOfCosts(runs))} error of the costs`,
+      "run with --replica-cpu auto",
+    ],
     failedCheck: ["not ranked, as a check failed", "an incorrect protocol may well be faster"],
     outage: ["not ranked, as a mean over an election depends on the run's length", "compare the longest waits"],
     lockstep: ["clients in lockstep can cause a difference of this size", "run with --set think=1ms or --rate"],
@@ -32,7 +36,7 @@ export function doubtFor(reason: Reason, runs: readonly RunResult[]): Doubt {
     ],
     singleRun: ["too noisy to rank from single runs", `run with ${remedy(runs)}`],
     slowCores: [
-      `within the ${percent(slowCoreError)} error of --replica-cpu`,
+      `their order is within the ${percent(slowCoreError)} error of --replica-cpu`,
       "only a real core for each replica can decide",
     ],
     tooFew: ["too few runs to rank after a fault", `run with ${repeatFlag}`],
