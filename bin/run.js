@@ -1,11 +1,11 @@
 #!/usr/bin/env node
-// The launcher of paxbench. The sources are TypeScript, which Node runs directly since 22.18 and 23.6. An older Node
-// restarts the command under a newer one, so this file uses only JavaScript that old versions understand. Node does not
-// strip types below node_modules, so there every thread needs the hooks of register.js, which only Node's options can
-// pass on.
+// The launcher of paxbench. Plug-ins and a clone's sources are TypeScript, which Node runs directly since 22.18 and 23.6.
+// An older Node restarts the command under a newer one, so this file uses only JavaScript that old versions understand.
 import { spawn } from "node:child_process";
-import { closeSync } from "node:fs";
+import { closeSync, existsSync, lstatSync, mkdirSync } from "node:fs";
 import module from "node:module";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { isatty } from "node:tty";
 
 // When Node exits, it restores the modes of its terminal, and aborts if that has hung up. It skips closed descriptors.
@@ -16,21 +16,40 @@ process.on("exit", () => {
 
 const [major, minor] = process.versions.node.split(".").map(Number);
 const recent = major > 23 || (major === 23 && minor >= 6) || (major === 22 && minor >= 18);
-const register = new URL("register.js", import.meta.url).href;
-const options = register.includes("/node_modules/")
-  ? ["--disable-warning=ExperimentalWarning", "--import", register]
-  : [];
+const has = (path) => existsSync(new URL(`../${path}`, import.meta.url));
+// Node does not run a clone's sources below node_modules.
+const canRun = has("src/package.json") ? !import.meta.url.includes("/node_modules/") : has("dist/src/cli/main.js");
 
-if (recent && options.every((option) => process.execArgv.includes(option))) {
-  // The compile cache halves the start-up time. Our threads and child processes inherit it through the environment.
-  const { directory } = module.enableCompileCache();
-  if (directory) process.env.NODE_COMPILE_CACHE ??= directory;
-  process.env.OCLIF_DISABLE_ENGINE_WARNING ??= "1"; // that check takes as long as loading our commands
-  void import("../src/cli/main.ts").then(({ main }) => main(process.argv.slice(2)));
+if (!canRun) {
+  console.error(
+    "paxbench: this installation lacks its build; install it again without --ignore-scripts, or from the tarball that `npm ci && npm pack` makes in a clone",
+  );
+  process.exitCode = 2;
 } else if (recent) {
-  void runUnder(process.execPath);
+  enableCompileCache();
+  process.env.OCLIF_DISABLE_ENGINE_WARNING ??= "1"; // that check takes as long as loading our commands
+  void import("../src/entries/main.js").then(({ main }) => main(process.argv.slice(2)));
 } else {
   import("./node/find.js").then(({ cachedNode, nodeOfClone }) => runUnder(nodeOfClone() ?? cachedNode())).catch(refuse);
+}
+
+/**
+ * The cache halves a clone's start-up time, and our threads and child processes inherit it through the environment. Node's
+ * default folder belongs to a machine's first user, who could put code into it, and others could not write there.
+ */
+function enableCompileCache() {
+  if (process.env.NODE_COMPILE_CACHE || process.env.NODE_DISABLE_COMPILE_CACHE) return;
+  const user = process.geteuid?.(); // On Windows there is none, and each user has a temporary folder.
+  const folder = join(tmpdir(), `node-compile-cache-${user ?? "paxbench"}`);
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    const { uid, mode } = lstatSync(folder);
+    if (user !== undefined && (uid !== user || (mode & 0o022) !== 0)) return;
+  } catch {
+    return; // Running without a cache only costs time.
+  }
+  const { directory } = module.enableCompileCache(folder);
+  if (directory) process.env.NODE_COMPILE_CACHE = directory;
 }
 
 function refuse(error) {
@@ -41,7 +60,7 @@ function refuse(error) {
 /** Runs the same command line under a suitable Node, forwards signals to it, and exits as it does. */
 async function runUnder(node) {
   const { guard } = await import("../src/hosts/supervisor/guardian.js");
-  const child = spawn(node, [...options, ...process.argv.slice(1)], { stdio: "inherit" });
+  const child = spawn(node, process.argv.slice(1), { stdio: "inherit" });
   child.on("error", () => refuse(new Error(`${node} does not start here: it needs Linux with glibc`)));
   const signals = ["SIGINT", "SIGTERM", "SIGHUP"];
   const passOn = (signal) => child.kill(signal);

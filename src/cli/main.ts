@@ -2,6 +2,7 @@
 import { writeSync } from "node:fs";
 import { didYouMean } from "../sdk/text/did-you-mean.ts";
 import { UsageError } from "../sdk/core/errors.ts";
+import { namesHarness } from "../sdk/core/thrown.ts";
 import { onNotice } from "../sdk/text/notices.ts";
 import { help, versions } from "./help.ts";
 import { guardOutput, isOutputError } from "./output.ts";
@@ -10,8 +11,6 @@ import { badUsage, defect, oneLine, reportError } from "./errors.ts";
 
 /** The real `process.exit`. The plug-in loader temporarily replaces it with one that throws. */
 const exit = process.exit.bind(process);
-
-const sources = new URL("..", import.meta.url).href;
 
 /** Runs one command line. It sets `process.exitCode` instead of exiting, so that pending output is never cut off. */
 export async function main(argv: string[]): Promise<void> {
@@ -33,7 +32,7 @@ async function dispatch([name = "--help", ...rest]: string[]): Promise<void> {
   }
   // This is `directNode`, whose module no other command needs.
   if (name === "--node-of-run" && process.connected) {
-    await import(import.meta.resolve("paxbench/register"));
+    await import("../../bin/register.js");
     return (await import("./direct-node.ts")).serveDirectly();
   }
   const names = Object.keys(summaries);
@@ -47,7 +46,7 @@ async function dispatch([name = "--help", ...rest]: string[]): Promise<void> {
 function onUncaught(error: unknown): void {
   if (isOutputError(error)) return;
   const stack = (error instanceof Error ? error.stack : undefined) ?? String(error);
-  const ours = stack.includes(sources);
+  const ours = namesHarness(stack);
   const [what, frame] = stack.split(/\n\s+at /);
   const line = `paxbench: a plug-in threw an uncaught exception, for example in a timer: ${oneLine(what!)} (${frame ?? "no stack"})`;
   try {

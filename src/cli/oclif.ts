@@ -1,18 +1,18 @@
 /** Runs one command with oclif, which parses its flags and generates its help. */
+import { fileURLToPath } from "node:url";
 import { Config } from "@oclif/core/config";
 import { run } from "@oclif/core/run";
 import { settings } from "@oclif/core/settings";
 import { watchMachine } from "../hosts/runtime/tuning/scheduling.ts";
 
+const root = fileURLToPath(new URL("../../", import.meta.url));
+
 /** `name` must be an existing command. */
 export const runCommand = async (name: string, args: string[]): Promise<void> => {
   watchMachine();
   settings.enableAutoTranspile = false; // oclif would look for a TypeScript loader; Node needs none
-  await import(import.meta.resolve("paxbench/register")); // our modules load faster with its hooks
-  await run(
-    [name, ...joinLists(args)],
-    await Config.load({ root: import.meta.dirname, ignoreManifest: true, userPlugins: false }),
-  );
+  await import("../../bin/register.js"); // our modules load faster with its hooks
+  await run([name, ...joinLists(args)], await Config.load({ root, ignoreManifest: true, userPlugins: false }));
 };
 
 /** Rejoins a flag's list that the shell has split because it was typed with spaces, as in `--vary clients=1, 2, 4`. */

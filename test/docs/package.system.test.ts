@@ -2,6 +2,7 @@
 import { execFileSync, execSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import {
+  chmodSync,
   existsSync,
   globSync,
   mkdirSync,
@@ -16,9 +17,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import lock from "../../package-lock.json" with { type: "json" };
-import vendor from "../../bin/vendor/package.json" with { type: "json" };
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { EtcdClient } from "../extras/serve/etcd-client.ts";
 import { codeBlocks } from "../support/code-blocks.ts";
 import { runNode } from "../support/command.ts";
@@ -28,6 +27,7 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-package-")));
 const project = join(folder, "project");
 const own = join(project, "node_modules/paxbench");
+const commonJs = join(project, "common");
 const launcher = join(own, "bin/run.js");
 const { exports, dependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const entryPoints = Object.keys(exports).map((path) => join("paxbench", path));
@@ -47,6 +47,16 @@ await run({ transport: "udp" });
 await run({ vary: {} });
 // @ts-expect-error -- The result has a type.
 (await run({})).rnus;`;
+
+/** A user's plug-in, which names no path into paxbench. */
+const ownTests = `
+import test from "node:test";
+import { UsageError } from "paxbench";
+import { protocolSuite } from "paxbench/testing";
+for (const { name, run } of await protocolSuite("multipaxos", { seeds: 1 })) test(name, run);
+await test("errors are the same everywhere", async ({ assert }) => {
+  await assert.rejects(() => protocolSuite("./gone"), UsageError);
+});`;
 
 beforeAll(() => {
   const packages = join(project, "node_modules");
@@ -71,6 +81,10 @@ beforeAll(() => {
   writeFileSync(join(project, "typed-run.ts"), typedRun);
   const imports = entryPoints.map((name, index) => `export * as entry${index} from "${name}";\n`);
   writeFileSync(join(project, "entry-points.ts"), imports.join(""));
+  mkdirSync(commonJs);
+  writeFileSync(join(commonJs, "package.json"), '{ "type": "commonjs" }'); // as npm init has it
+  writeFileSync(join(commonJs, "synod.ts"), readFileSync(join(project, "synod.ts")));
+  writeFileSync(join(commonJs, "own.test.mjs"), ownTests);
 }, 120_000);
 
 /** As `tsc --init` writes them. */
@@ -89,35 +103,63 @@ const usual = {
 };
 const bundled = { module: "esnext", moduleResolution: "bundler", target: "es2022", skipLibCheck: false };
 
-/** Returns the place in the lock file at which the package in `path` finds another. */
-const placeOf = (name: string, path: string): string => {
-  const place = join(path, "node_modules", name);
-  return place in lock.packages || path === "." ? place : placeOf(name, dirname(path));
-};
-
-it("takes at most 70 MB of disk with all that it depends on", () => {
-  const places = new Set(Object.keys(dependencies).map((name) => placeOf(name, ".")));
-  for (const place of places) {
-    const { dependencies, optionalDependencies, peerDependencies, peerDependenciesMeta } = lock.packages[place];
-    for (const name of Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies }))
-      if (!peerDependenciesMeta?.[name]?.optional && existsSync(join(root, placeOf(name, place))))
-        places.add(placeOf(name, place));
-  }
-  expect(places).toContain("node_modules/d3-array");
-  const total = execFileSync("du", ["-skc", own, ...places], { cwd: root, encoding: "utf8" })
-    .trim()
-    .split("\n")
-    .at(-1);
-  expect(1024 * Number.parseInt(total)).toBeLessThanOrEqual(70e6);
+const commands = [
+  ["list", /^ {2}raft /m],
+  ["fuzz -p raft --seeds 2", /nothing found/],
+  ["test -p raft --only codec", /all 2 cases passed/],
+  ["run -p raft,./synod.ts --duration 100ms --warmup 0s --clients 1 --no-report", /^synod +\d/m],
+  [
+    "run -p ./synod.ts --transport tcp --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report",
+    /^synod +\d/m,
+  ],
+  ["run -p ./synod.ts --transport sim --warmup 0s --duration 100ms --clients 1", /^synod +\d/m],
+] as const;
+it.each(commands)("%s", async (words, output) => {
+  const { code, stdout, stderr } = await runNode([launcher, ...words.split(" ")], commonJs);
+  expect([code, stderr]).toEqual([0, ""]);
+  expect(stdout).toMatch(output);
 });
 
-it("has the licenses of what it bundles", () => {
-  const text = readFileSync(join(own, "bin/vendor/dist/LICENSES.txt"), "utf8");
-  for (const library of Object.entries(vendor.dependencies)) expect(text).toContain(library.join(" "));
-  expect(text).toContain("SIL OPEN FONT LICENSE");
+it.each([
+  ["installed, without an option", []],
+  ["from a clone", ["--import", join(root, "bin/register.js")]],
+])("lends its suite to somebody's test runner: %s", async (_, options) => {
+  const { code, stdout } = await runNode([...options, "--test", "--test-reporter=tap", "own.test.mjs"], commonJs);
+  expect([code, Number(/^# pass (\d+)$/m.exec(stdout)?.[1]) > 20]).toEqual([0, true]);
 });
 
-it("draws PDF figures with its bundles", async () => {
+it.each([
+  ["the package", own],
+  ["a clone that has a build", root],
+])("has one copy of each module in %s, however it is imported", async (_, cwd) => {
+  const script = `
+    import { equal } from "node:assert";
+    import { UsageError, union } from "paxbench";
+    equal((await import("paxbench/run")).UsageError, UsageError);
+    await import("paxbench/register");
+    equal((await import("./src/index.ts")).union, union);
+    equal((await import("./protocols/raft/index.ts")).default.name, "raft");`;
+  expect(await runNode(["--input-type=module", "-e", script], cwd)).toEqual(succeeded);
+});
+
+it("starts one Node, and caches code only where nobody else can write", async () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  writeFileSync(join(folder, "tell.cjs"), 'process.on("exit", () => console.error(process.env.NODE_COMPILE_CACHE));');
+  vi.stubEnv("NODE_OPTIONS", "-r ./tell.cjs").stubEnv("TMPDIR", folder).stubEnv("NODE_COMPILE_CACHE", undefined);
+  const cache = join(folder, `node-compile-cache-${process.geteuid()}`);
+  expect(await runNode([launcher, "--version"], folder)).toMatchObject({ code: 0, stderr: `${cache}\n` });
+  chmodSync(cache, 0o777);
+  expect(await runNode([launcher, "--version"], folder)).toMatchObject({ code: 0, stderr: "undefined\n" });
+});
+
+it("says in one line that its build is missing", async () => {
+  renameSync(join(own, "dist"), join(folder, "dist"));
+  onTestFinished(() => renameSync(join(folder, "dist"), join(own, "dist")));
+  const stderr = expect.stringMatching(/^paxbench: .* lacks its build; .*\n$/);
+  expect(await runNode([launcher, "list"], project)).toEqual({ code: 2, stdout: "", stderr });
+});
+
+it("draws PDF figures", async () => {
   const run = "run -p raft --transport sim --warmup 0s --duration 100ms --clients 1 --no-report --out drawn";
   for (const words of [run, "report drawn --paper"])
     expect(await runNode([launcher, ...words.split(" ")], project)).toMatchObject({ code: 0, stderr: "" });
@@ -147,8 +189,8 @@ it.each([
   expect(await runNode([join(root, "node_modules/typescript/bin/tsc"), "-p", project], project)).toEqual(succeeded);
 });
 
-it("loads every entry point", async () => {
-  expect(await runNode(["--import", "paxbench/register", "entry-points.ts"], project)).toEqual(succeeded);
+it.each([[[]], [["--import", "paxbench/register"]]])("loads every entry point with the options %j", async (options) => {
+  expect(await runNode([...options, "entry-points.ts"], project)).toEqual(succeeded);
 });
 
 // Without its declarations, a compiler would fall back on an entry point's source.
@@ -158,8 +200,7 @@ it("has every file that its entry points name", () => {
 });
 
 it("runs the example of a model", async () => {
-  const options = ["--import", "paxbench/register"];
-  expect(await runNode([...options, "queue.ts"], project)).toEqual(succeeded);
+  expect(await runNode(["queue.ts"], project)).toEqual(succeeded);
 });
 
 it("runs the example of docs/experiments.md without any option of Node", async () => {
@@ -192,7 +233,7 @@ it.runIf(process.platform === "linux").each([
   await expect.poll(survivors, { timeout }).toEqual([]);
 });
 
-it("serves etcd's API, its metrics and its OpenAPI document with its bundles", async () => {
+it("serves etcd's API, its metrics and its OpenAPI document", async () => {
   const service = started("serve -p raft --replicas 1 --spares 0 --listen 0 --etcd-listen 0 --data etcd".split(" "));
   const [greeting] = await once(service.stdout.setEncoding("utf8"), "data");
   const [, port, url] = /:(\d+): open (\S+)$/m.exec(greeting);

@@ -101,7 +101,7 @@ it.each([
 it("every page and anchor that a message or a comment names exists", () => {
   const sources = globSync("{bin,deploy,docs,protocols,src,test,workloads}/**/*.{ts,js,yaml,sh}", {
     cwd: root,
-    exclude: ["bin/vendor/dist", "**/node_modules", "test/released/0.*"],
+    exclude: ["**/node_modules", "test/released/0.*"],
   });
   const pageName = /\b(?:deploy|docs|protocols|src|test)\/[\w/-]+\.md(?:#[\w-]+)?/g;
   const all = sources.flatMap((source) =>

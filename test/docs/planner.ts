@@ -12,7 +12,7 @@ import { wantedMoveOf } from "../../src/extras/serve/plan/wanted-move.ts";
 import { protocolSuite } from "../../src/extras/testing/suite.ts";
 import { root } from "./markdown.ts";
 
-const config = await Config.load({ root: `${root}src/cli`, ignoreManifest: true, userPlugins: false });
+const config = await Config.load({ root, ignoreManifest: true, userPlugins: false });
 
 /** These commands read what an earlier command has written, so they can only be parsed. */
 const readsResults = (name: string, words: readonly string[]): boolean =>

@@ -11,6 +11,8 @@ const orders: Readonly<Record<string, readonly string[]>> = {
   "src/sdk": ["text", "history", "kit", "core"],
 };
 
+const hooks = "bin/register.js";
+
 const isBelow = (file: string, folders: readonly string[]): boolean =>
   folders.some((folder) => file.startsWith(`src/${folder}/`));
 
@@ -60,7 +62,7 @@ export const deadFiles = (files: Files, entries: readonly string[]): string[] =>
     const text = files.get(file);
     if (text === undefined || reached.has(file)) continue;
     reached.add(file);
-    for (const [, path] of text.matchAll(/"(\.[^"]+\.[jt]s)"/g)) todo.push(target(file, path!));
+    for (const [, path] of text.matchAll(/"([.#][^"]+\.[jt]s)"/g)) todo.push(target(file, path!));
   }
   return [...files.keys()].filter((file) => file.startsWith("src/") && !reached.has(file));
 };
@@ -101,13 +103,15 @@ const loadedBy = (text: string): string[] =>
 const importsOf = (code: string): string[] =>
   [...code.matchAll(/(?:\bfrom\s*|\bimport\s*\(?\s*)"([^"]+)"/g)].map((match) => match[1]!);
 
-const target = (file: string, specifier: string): string => posix.join(posix.dirname(file), specifier);
+const target = (file: string, specifier: string): string =>
+  specifier.startsWith("#") ? specifier.slice(1) : posix.join(posix.dirname(file), specifier);
 
 const entryOf = (folder: string, file: string): string | undefined =>
   file.startsWith(`${folder}/`) ? file.slice(folder.length + 1).split("/")[0] : undefined;
 
 /** Returns the rule that forbids `file` to import `other`, or null. */
 const ruleAgainst = (file: string, other: string): string | null => {
+  if (other === hooks) return isPure(file) ? "pure code imports only pure code" : null;
   if (!other.startsWith("src/")) return "src imports nothing outside it";
   if (file === "src/index.ts")
     return isBelow(other, ["sdk/core", "sdk/kit", "sdk/history"])

@@ -158,7 +158,10 @@ const sharedBy = (loads: number, ranges: number): Shared => {
 const check = async (task: CheckTask): Promise<CheckedHistory> => {
   if (sampledFrom(task.jsonLines) !== null) return (await import("./check-task.ts")).default(task);
   const { Piscina } = await import("piscina");
-  const pool = new Piscina({ filename: fileURLToPath(new URL("./check-task.ts", import.meta.url)), maxThreads: 1 });
+  const pool = new Piscina({
+    filename: fileURLToPath(import.meta.resolve("#src/bench/run/check-task.ts")),
+    maxThreads: 1,
+  });
   try {
     return (await pool.run(task)) as CheckedHistory;
   } finally {

@@ -7,7 +7,7 @@ import type { Plan, PlannedRun } from "../plan/planned.ts";
 import type { Host, Outcome, RunContext } from "./outcome.ts";
 import type { SimulatedRun, SimulateTask, SimulationProgress } from "./simulate-task.ts";
 
-const filename = fileURLToPath(new URL("./simulate-task.ts", import.meta.url));
+const filename = fileURLToPath(import.meta.resolve("#src/bench/run/simulate-task.ts"));
 
 export class Simulator implements Host {
   readonly #pool = new Piscina<SimulateTask, SimulatedRun>({ filename, minThreads: 1, maxThreads: 1 });

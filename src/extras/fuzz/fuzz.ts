@@ -81,7 +81,7 @@ export interface FuzzOutcome extends Tally {
   readonly interrupted: readonly number[] | null;
 }
 
-const filename = fileURLToPath(new URL("./task.ts", import.meta.url));
+const filename = fileURLToPath(import.meta.resolve("#src/extras/fuzz/task.ts"));
 
 /** The number of seeds in one task. It is small, so that all threads finish together, and a failing campaign ends soon. */
 const chunk = 4;

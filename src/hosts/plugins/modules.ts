@@ -7,7 +7,7 @@ import { findPackageJSON, registerHooks } from "node:module";
 import { isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 // oxlint-disable-next-line import/no-unassigned-import -- it lets plug-ins lie anywhere, in each thread that loads them
-import "paxbench/register";
+import "../../../bin/register.js";
 import { didYouMean } from "../../sdk/text/did-you-mean.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { Protocol } from "../../sdk/core/protocol.ts";

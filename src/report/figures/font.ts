@@ -3,7 +3,6 @@ import { fileURLToPath } from "node:url";
 import { type Font, openSync } from "fontkit";
 import { codePointOf } from "../text.ts";
 
-/** The npm package has only the files that bin/vendor/build.js lists. */
 const resolve = (file: string): string => fileURLToPath(import.meta.resolve(file));
 const regular = resolve("@expo-google-fonts/inter/400Regular/Inter_400Regular.ttf");
 const semibold = resolve("@expo-google-fonts/inter/600SemiBold/Inter_600SemiBold.ttf");

@@ -1,6 +1,10 @@
 /** Describes an exception from a plug-in by the plug-in's own file and line. */
 
-const sources = new URL("../..", import.meta.url).href;
+const home = new URL("../../../", import.meta.url).href;
+
+/** Returns whether a part of a stack names a file of the harness, which the npm package runs from dist/. */
+export const namesHarness = (stack: string): boolean =>
+  stack.includes(`${home}src/`) || stack.includes(`${home}dist/src/`);
 
 /** Returns the frames of a stack that belong to a plug-in, innermost first, without those of paxbench and Node. */
 export const pluginFrames = (stack: string): string[] =>
@@ -9,7 +13,7 @@ export const pluginFrames = (stack: string): string[] =>
     .filter(
       (line) =>
         /^\s+at .*:\d+:\d+\)?$/.test(line) &&
-        !line.includes(sources) &&
+        !namesHarness(line) &&
         !/<anonymous>|\bnode:|\/node_modules\/(piscina|@oclif)\//.test(line),
     );
 

@@ -71,7 +71,7 @@ const holdElections = async (
 ): Promise<boolean> => {
   if (works.length === 0) return true;
   const pool = new Piscina({
-    filename: fileURLToPath(new URL("./election-task.ts", import.meta.url)),
+    filename: fileURLToPath(import.meta.resolve("#src/extras/studies/reproduce/election-task.ts")),
     maxThreads: availableParallelism(),
   });
   const total = works.reduce((sum, { task }) => sum + task.seeds.length, 0);

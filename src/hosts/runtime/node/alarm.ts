@@ -15,7 +15,7 @@ export class Alarm {
 
   constructor(clock: () => Micros, ring: () => void) {
     this.#clock = clock;
-    this.#worker = new Worker(new URL("./alarm-thread.ts", import.meta.url), {
+    this.#worker = new Worker(new URL(import.meta.resolve("#src/hosts/runtime/node/alarm-thread.ts")), {
       name: "alarm",
       workerData: { deadline: this.#deadline, never },
     });

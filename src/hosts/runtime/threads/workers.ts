@@ -17,7 +17,7 @@ export const nodeNameIn = (node: number, layout: Layout): string =>
 export const workersFor = (threads: readonly number[], layout: Layout): Worker[] =>
   [...new Set(threads)].map((thread) => {
     const names = threads.flatMap((its, node) => (its === thread ? [nodeNameIn(node, layout)] : []));
-    return new Worker(new URL("./entry.ts", import.meta.url), {
+    return new Worker(new URL(import.meta.resolve("#src/hosts/runtime/threads/entry.ts")), {
       name: names.join(", "),
       // Each node gets as much heap as it would have alone.
       resourceLimits: { maxOldGenerationSizeMb: (names.length * getHeapStatistics().heap_size_limit) / 2 ** 20 },

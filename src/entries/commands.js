@@ -1,0 +1,1 @@
+export { default } from "#src/cli/commands/index.ts";

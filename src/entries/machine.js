@@ -1,0 +1,1 @@
+export * from "#src/cluster/machines/user/index.ts";

@@ -1,0 +1,1 @@
+export * from "#src/bench/result/result.ts";

@@ -1,0 +1,1 @@
+export * from "#src/extras/testing/index.ts";
