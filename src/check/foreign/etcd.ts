@@ -7,6 +7,7 @@ import { json } from "../../sdk/history/notation.ts";
 import { isMapping, type Fields } from "../../sdk/history/records.ts";
 import type { Gaps } from "./gaps.ts";
 import { Scope, type Names } from "./names.ts";
+import { outcomeOf } from "./outcomes.ts";
 
 /** An operation with its outcome, in the terms of our history format. */
 interface Completed {
@@ -46,7 +47,9 @@ class Translation {
     const name = type === "range" ? "Range" : "Txn";
     const [request] = this.#fields(input, [name]);
     const response = this.#scope(output ?? {});
-    const [done, clientError] = this.#fields(response, [], [name, "ClientError"]);
+    const [answer, clientError] = this.#fields(response, [], [name, "ClientError"]);
+    const hasError = ["error", "err"].some((field) => outcomeOf("error", response.fields[field], this.#names) !== "ok");
+    const done = hasError ? null : answer;
     const isExplained = ["error", "err", "persisted", "partialresponse"].some((field) => response.fields[field]);
     if (output !== null && done === undefined && !clientError && !isExplained) this.#gaps.refuse(name, []);
     if (type === "txn") return clientError ? [] : this.#txn(request, done);

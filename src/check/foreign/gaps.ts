@@ -140,7 +140,7 @@ export class Gaps {
   refuseEmptyValue(value: unknown, unused: readonly Unused[]): void {
     if (value !== null && value !== "") return;
     const other = unused.find((field) => field.value !== "" && field.value !== null && isLikely("value", field));
-    if (other !== undefined) reject(this.#doubt("value", json(value), other));
+    if (other !== undefined) reject(this.doubt("value", json(value), other));
   }
 
   /** Records whether a record has an optional field. If not, each unused field that `fits` becomes a suspect. */
@@ -189,10 +189,11 @@ export class Gaps {
     const ours = optional[needed];
     const suspects = [...(this.#suspects.get(needed)?.values() ?? [])].filter((one) => one !== null).filter(holds);
     const suspect = suspects.find(({ field }) => isLikely(ours, field)) ?? suspects[0];
-    if (suspect !== undefined) throw new UsageError(`${suspect.where}: ${this.#doubt(ours, "missing", suspect.field)}`);
+    if (suspect !== undefined) throw new UsageError(`${suspect.where}: ${this.doubt(ours, "missing", suspect.field)}`);
   }
 
-  #doubt(ours: string, state: string, { name }: Unused): string {
+  /** Words the refusal of a record in which an unused field may be one of ours. */
+  doubt(ours: string, state: string, { name }: Unused): string {
     const [mapped, ignored] = [ours, "ignore"].map((each) => this.#names.spell(each, excerpt(name)));
     return `${ours} is ${state}, and ${notUsed([name])}; allowed: ${mapped}, or ${ignored} if it means something else`;
   }

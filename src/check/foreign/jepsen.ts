@@ -7,7 +7,7 @@ import { parseTime } from "./dates.ts";
 import { isHarmless, isKey, isLikely, isTime, type Gaps } from "./gaps.ts";
 import { isEmpty, type Names, type Scope, type Unused } from "./names.ts";
 import { Times } from "./order.ts";
-import { flagOf, isTrouble, replyOf } from "./outcomes.ts";
+import { deniesSuccess, flagOf, namesError, replyOf } from "./outcomes.ts";
 import type { Facts } from "./payloads.ts";
 import { isVersion } from "./versions.ts";
 
@@ -43,7 +43,8 @@ export class UnusualEvents {
       if (usual.has(name)) continue;
       const { process, f, key, value, time } = record;
       if (process === undefined || f === undefined || value === undefined) return false;
-      if (record[name] === null || isHarmless(name)) continue;
+      if (record[name] === null || (isHarmless(name) && (name !== "exception" || wordOf(record["type"]) !== "ok")))
+        continue;
       if (name === "mismatch" || !this.#examined.has(name)) return false;
       if ((key ?? null) === null && wordOf(f) !== "txn") return false;
       if (time === undefined && parseTime(record[name]) !== undefined) return false;
@@ -97,6 +98,7 @@ export class UnusualEvents {
     if (isCall && f === "write" && !hasVersion)
       gaps.expect("condition", false, unused, (field) => field.value === 0 && isLikely("version", field));
 
+    const mayBeAbsent = f === "delete" || (observes && isEmpty(value));
     const stated = isCall
       ? undefined
       : unused.find(({ plain, value }) => errors.test(plain) && replyOf(value) !== undefined);
@@ -104,13 +106,20 @@ export class UnusualEvents {
     gaps.note(others);
     for (const field of others) {
       const mayMatter =
-        flags.test(field.plain) || errors.test(field.plain) || isLikely("value", field) || isLikely("version", field);
+        flags.test(field.plain) ||
+        namesError(field.plain) ||
+        /^(?:status|outcome|res)/.test(field.plain) ||
+        isLikely("value", field) ||
+        isLikely("version", field);
 
       if (!mayMatter && (key !== null || f === "txn") && field.value !== null && this.#examined.size < 100)
         this.#examined.add(field.name);
     }
-    const contrary = others.find(({ plain, value }) =>
-      flags.test(plain) ? value === false && f !== "read" : errors.test(plain) && isTrouble(value),
+    // A versioned put completes with its error as the reply.
+    const contrary = all.find((field) =>
+      flags.test(field.plain)
+        ? f !== "read" && /^(?:false|0)$/i.test(String(field.value))
+        : (field !== stated || f !== "write") && deniesSuccess(field, mayBeAbsent, this.#names),
     );
     if (type === "ok" && contrary !== undefined) {
       const ignored = this.#names.spell("ignore", contrary.name);

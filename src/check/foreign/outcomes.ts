@@ -3,8 +3,9 @@ import { excerpt } from "../../sdk/core/spelling.ts";
 import { plainName } from "../../sdk/history/events.ts";
 import { json } from "../../sdk/history/notation.ts";
 import { reject } from "../../sdk/history/parse-error.ts";
+import { isMapping } from "../../sdk/history/records.ts";
 import type { Reply } from "../history.ts";
-import type { Names } from "./names.ts";
+import type { Names, Unused } from "./names.ts";
 
 /** `absent` means that the key was not found. */
 export type Outcome = "ok" | "absent" | "fail" | "info";
@@ -45,6 +46,34 @@ export const outcomeOf = (field: "error" | "status", value: unknown, names: Name
   return reject(
     `status is ${json(value)}; allowed: ${ok} for success, ${fail} for no effect, or ${info} for an unknown outcome`,
   );
+};
+
+/** Returns whether a field holds an error, as `err_msg` does. A count of errors or the last one belongs to earlier attempts. */
+export const namesError = (plain: string): boolean =>
+  /^(?:err|exception|fail(?:ed|ure)(?:$|reason))(?!.*(?:count|rate))|(?<!last)error$/.test(plain);
+
+/**
+ * Returns whether an unused field contradicts a success. An error does unless it says that there is none, while a status
+ * has too many words for success. `mayBeAbsent` says that the operation can succeed without finding its key.
+ */
+export const deniesSuccess = ({ plain, value }: Omit<Unused, "name">, mayBeAbsent: boolean, names: Names): boolean => {
+  const isStatus = /^(?:status|outcome)/.test(plain);
+  if (!namesError(plain)) {
+    if (isMapping(value))
+      return (
+        (isStatus || /^(?:res|reply|output)/.test(plain)) &&
+        Object.entries(value).some(([name, inner]) =>
+          deniesSuccess({ plain: names.field(name), value: inner }, mayBeAbsent, names),
+        )
+      );
+    if (!isStatus || value === undefined || typeof value === "object") return false;
+    const word = wordIn(value);
+    if (!trouble.test(word) && !word.startsWith("not") && !(Number(value) < 0) && names.outcome(value) === undefined)
+      return false;
+    if (word === "false") return true;
+  }
+  const outcome = outcomeOf("error", value, names);
+  return outcome !== "ok" && !(outcome === "absent" && mayBeAbsent);
 };
 
 /** Parses a boolean field. Returns undefined if it is missing. May throw a `ParseError`. */

@@ -10,7 +10,7 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { excerpt } from "../../sdk/core/spelling.ts";
 import { isKey, isLikely, someOf, type Gaps } from "./gaps.ts";
 import { isEmpty, Scope, type Names, type Unused } from "./names.ts";
-import { flagOf, isOutcome, isTrouble, outcomeOf, replyOf } from "./outcomes.ts";
+import { deniesSuccess, flagOf, isOutcome, isTrouble, outcomeOf, replyOf } from "./outcomes.ts";
 import { isVersion, type VersionFacts } from "./versions.ts";
 
 /** What an event says beyond the fields of our format. */
@@ -244,6 +244,9 @@ export class Payloads {
     else if (unknown === true) type = this.#unknown("unknown: true");
     else if (outcome !== "ok" && !isAbsent) type = this.#unknown(json(word));
     else if (flag === false && f !== "read" && f !== "write") type = f === "cas" ? "fail" : this.#unknown("ok: false");
+    const contrary = unused.find((field) => deniesSuccess(field, f === "delete" || isAbsent, this.#names));
+    if (type === "ok" && flag !== false && named === undefined && contrary !== undefined)
+      reject(gaps.doubt("error", error === undefined ? "missing" : json(error), contrary));
     const isUnfamiliar = outcome === "info" && typeof word === "string" && !reportsFailure(answer);
     if (type === "info" && isUnfamiliar && this.#names.outcome(word) === undefined) {
       if (f === "read" && !isEmpty(value)) reject(`error is ${json(word)} beside a result; ${this.#meanings(word)}`);

@@ -167,7 +167,9 @@ export class Records implements Iterable<Fields> {
       const value = notation.read();
       if (type === "invoke" && notation.peek() !== undefined)
         throw new ParseError(`${excerpt(notation.rest)} follows the value; ${columns}`);
-      yield { process: client, type, f, value };
+      // Jepsen prints an error behind the value. Other tools put a time there.
+      const hasError = notation.peek() !== undefined && !/^[([]?\d/.test(notation.rest);
+      yield { process: client, type, f, value, ...(hasError && { error: notation.rest.trim() }) };
     }
     if (taken === 0) throw new ParseError(`${excerpt(beginning)} is not an operation; ${allowed}`, first);
     this.#form = `Jepsen's log${others === 0 ? "" : `, of which ${others} other lines are passed over`}`;

@@ -1,0 +1,52 @@
+/** A success that also reports an error is never taken for a success. */
+import { expect, test } from "vitest";
+import { readHistory } from "../../src/check/index.ts";
+import { readTransactions } from "../../src/check/serializability/reader.ts";
+
+const pair = (more: object, f = "write", value: unknown = 5) => [
+  { process: 0, type: "invoke", f, key: "k", value },
+  { process: 0, type: "ok", f, key: "k", value, ...more },
+];
+
+test.each<object>([
+  ...["deadlock detected", "not leader", "not found", 40_001, true, { code: "aborted" }, ["busy"]].map((error) => ({
+    error,
+  })),
+  ...["Err", "errors", "error_message", "errno", "exception", "failure", "rpcError"].map((name) => ({
+    [name]: "busy",
+  })),
+  ...[500, -1, false, "NOT_LEADER"].map((status) => ({ status })),
+  { success: 0 },
+  { response: { error: "busy" } },
+])("ok with %j is refused, also after a record in which that field is empty", (more) => {
+  const name = Object.keys(more)[0]!;
+  const events = [...pair({ [name]: "" }, "write", 4), ...pair(more)];
+  expect(() => readHistory(events)).toThrow(`:4: type is ok, but ${name} is `);
+  expect(() => readTransactions(events, "rw-register")).toThrow(`:4: type is ok, but ${name} is `);
+  expect(readHistory(events, { fields: { ignore: name } })).toHaveLength(2);
+});
+
+test.each<object>([
+  ...[null, "", 0, false, "none", "<nil>", "OK", []].map((error) => ({ error })),
+  ...[200, true, "committed"].map((status) => ({ status })),
+  { error_count: 2, last_error: "busy", failed_attempts: 2 },
+])("ok with %j is a success", (more) => expect(readHistory(pair(more))).toEqual(readHistory(pair({}))));
+
+test("a missing key is no error for a read of nothing, and only a put has ErrMaybe as its reply", () => {
+  expect(readHistory(pair({ error: "not-found" }, "read", null))).toHaveLength(1);
+  expect(() => readHistory(pair({ error: "not-found" }, "read"))).toThrow("type is ok, but error");
+  expect(() => readHistory(pair({ error: "ErrMaybe" }, "append", "a"))).toThrow("type is ok, but error");
+});
+
+test("the other formats follow the same rule", () => {
+  expect(() => readHistory(["0 :invoke :write 5", "0 :ok :write 5 :busy"])).toThrow('type is ok, but error is ":busy"');
+  const times = { client: 0, call: 1, return: 2 };
+  for (const more of [{ exception: "busy" }, { status: "ok", errMsg: "busy" }, { output: { err: "" }, error: "busy" }])
+    expect(() => readHistory([{ ...times, op: "put", key: "k", value: 5, ...more }])).toThrow(
+      /:1: error is .* is not used/,
+    );
+  const put = { Type: "put-operation", Put: { Key: "k", Value: { Value: "a" } } };
+  const input = { Type: "txn", Txn: { OperationsOnSuccess: [put] } };
+  const output = { Txn: { Results: [{}] }, Error: "busy" };
+  expect(readHistory([{ ...times, input, output }])).toMatchObject([{ returned: Infinity }]);
+});
