@@ -15,7 +15,7 @@ export interface Row {
 
 export interface Table {
   readonly rows: readonly Row[];
-  /** Comments, and the single-cell lines above and below the rows. */
+  /** Comments, captions, and the single-cell lines above and below the rows. */
   readonly notes: readonly string[];
   /** Parses the lines that follow the text in its file, one at a time. May throw a `UsageError`. */
   continuedBy(lines: Iterable<string>): Generator<Row | { readonly line: number; readonly note: string }, void>;
@@ -38,7 +38,7 @@ const fromLatex = (line: string): string =>
 
 /** `file` is only used in messages. May throw a `UsageError`. */
 export const tableOf = (file: string, text: string): Table => {
-  const all = text.split("\n");
+  const all = text.replaceAll(/\\(?:text)?mu\b[ ${}]*/g, "µ").split("\n");
   const isLatex = all.some((line) => line.includes("&") && line.includes("\\\\"));
   const lines = all.map((line) => (isComment(line) || isRule(line) ? "" : isLatex ? fromLatex(line) : line));
   const filled = lines.filter((line) => line.trim() !== "");
@@ -67,7 +67,11 @@ export const tableOf = (file: string, text: string): Table => {
   const before = all.length;
   return {
     rows: rows.map(withoutMargin),
-    notes: [...all.filter(isComment), ...around.map(({ cells }) => cells.join(""))],
+    notes: [
+      ...all.filter(isComment),
+      ...all.flatMap((line) => /(?<=\\caption\{).*/.exec(line)?.[0].replaceAll("$", "") ?? []),
+      ...around.map(({ cells }) => cells.join("")),
+    ],
     *continuedBy(later) {
       let line = before;
       for (const typed of later) {

@@ -4,7 +4,8 @@ import { inputLimits } from "../../../sdk/core/limits.ts";
 import { excerpt, onOneLine, spelled } from "../../../sdk/core/spelling.ts";
 import { notice } from "../../../sdk/text/notices.ts";
 import type { Hints, Role } from "./hints.ts";
-import { isBlank, msIn, quantityOf, unitIn, wordsOf, type Unit } from "./quantity.ts";
+import { Meaning } from "./meaning.ts";
+import { isBlank, msIn, quantityOf, type Unit } from "./quantity.ts";
 import { impossibleZeros, zerosIn, type Pair } from "./zeros.ts";
 
 /** A location in the file. It is computed only when a message needs it. */
@@ -12,6 +13,9 @@ export type Location = () => string;
 
 /** No round trip on earth takes longer. */
 const earthMs = 1000;
+
+const converted = (value: number, unit: Unit): number =>
+  unit === "ms" ? value : Number((value * msIn[unit]).toPrecision(12));
 
 /** Lists the first few of some names. */
 export const someOf = (names: readonly string[], shown = 5): string =>
@@ -49,6 +53,8 @@ class Samples {
 export class Measured {
   /** The sites in the order in which the file names them. */
   readonly sites: string[] = [];
+  /** What it learns applies to the delays that are added later. */
+  readonly meaning: Meaning;
   readonly #file: string;
   readonly #hints: Hints;
   readonly #isOwn: boolean;
@@ -59,14 +65,14 @@ export class Measured {
   /** The locations of the delays that exceed the limit, by pair. One outlier among many measurements does no harm. */
   readonly #tooLong = new Map<string, Location>();
   #count = 0;
-  #unit: Unit | undefined;
+  #hasBareNumbers = false;
   #unitOfCells: Unit | undefined;
-  #kind: "one-way delays" | "round trips" | undefined;
 
   /** `isOwn` says that the file has paxbench's own format, in which every number means what it says. */
   constructor(file: string, hints: Hints, isOwn = false) {
     this.#file = file;
     this.#hints = hints;
+    this.meaning = new Meaning(hints);
     this.#isOwn = isOwn;
     this.#unusedRoles = new Set(Object.keys(hints.fields));
   }
@@ -89,16 +95,10 @@ export class Measured {
     return Object.keys(this.#hints.fields).length > 0;
   }
 
-  /**
-   * Takes hints from a title, a heading or a field name, which may give the unit or say that delays are one-way. They
-   * apply to the delays that are added later. Returns whether the hints change how those are read.
-   */
-  describe(words: string): boolean {
+  /** Reads a remark that follows some delays, and returns whether it changes their meaning. */
+  isChangedBy(remark: string): boolean {
     const before = this.#inMs(1);
-    this.#unit = unitIn(words) ?? this.#unit;
-    if (/\b(?:one[ -]?way|owd|half[ -]?(?:rtt|round[ -]?trips?)|rtt ?\/ ?2)\b/.test(wordsOf(words)))
-      this.#kind = "one-way delays";
-    else if (/\b(?:rtt|round[ -]?trip)/.test(wordsOf(words))) this.#kind = "round trips";
+    this.meaning.remark(remark);
     return this.#inMs(1) !== before;
   }
 
@@ -139,6 +139,7 @@ export class Measured {
     if (!(quantity.value >= 0)) refuse("a round trip is at least 0 ms");
     if (++this.#count > inputLimits.measurements) refuse(`too many measurements; allowed: ${inputLimits.measurements}`);
     this.#unitOfCells ??= quantity.unit;
+    this.#hasBareNumbers ||= quantity.unit === undefined && quantity.value > 0;
     const ms = this.#inMs(quantity.value, quantity.unit);
     if (ms > inputLimits.roundTripMs) this.#tooLong.set(`${from} ${to}`, location);
     const row = this.#delays[from]!;
@@ -160,6 +161,9 @@ export class Measured {
     const given = this.#delays.map((row) =>
       this.sites.map((_, to) => (row[to] instanceof Samples ? row[to].median() : (row[to] ?? NaN))),
     );
+    this.#confirmUnit(given);
+    if (this.#hasBareNumbers || this.meaning.unit.clear.size > 1) this.meaning.unit.settle(this.#file);
+    this.meaning.kind.settle(this.#file);
     const remarks = [this.#dropHalfOfZeros(given), this.#dropImpossibleZeros(given)];
     const matrix = given.map((row, from) =>
       row.map((ms, to) => [ms, given[to]![from]!].find((each) => !Number.isNaN(each)) ?? (from === to ? 0 : NaN)),
@@ -168,7 +172,7 @@ export class Measured {
     this.#checkMagnitude(given, rising.sort());
     if (!this.#isOwn) {
       if (rising.length === 0) throw new UsageError(`${this.#file}: has no delay between two sites; allowed: ${forms}`);
-      remarks.unshift(this.#summary(form, rising), this.#repeats());
+      remarks.unshift(this.#summary(form, rising), this.#repeats(matrix));
       const together = zerosIn(matrix).filter(([from, to]) => from < to);
       if (together.length > 0) remarks.push(`0 ms means that the sites are in one place: ${this.#list(together)}`);
     }
@@ -177,11 +181,25 @@ export class Measured {
   }
 
   get #isOneWay(): boolean {
-    return this.#hints.isOneWay || this.#kind === "one-way delays";
+    return this.meaning.kind.value === "one-way";
+  }
+
+  get #unit(): Unit | undefined {
+    return this.meaning.unit.value;
+  }
+
+  /** Applies the only unit that the file mentions, however vaguely, if the numbers are too large to do without one. */
+  #confirmUnit(given: number[][]): void {
+    const [unit = "s", other] = this.meaning.unit.doubtful.keys();
+    if (unit === "s" || (other ?? this.#unit ?? this.#unitOfCells) !== undefined) return;
+    const delays = given.flatMap((row, from) => row.filter((ms, to) => to !== from && ms > 0));
+    if (2 * delays.filter((ms) => ms > earthMs).length < delays.length) return;
+    this.meaning.heading(unit);
+    for (const row of given) for (const [to, value] of row.entries()) row[to] = converted(value, unit);
   }
 
   #inMs(value: number, unit = this.#unit ?? "ms"): number {
-    const ms = unit === "ms" ? value : Number((value * msIn[unit]).toPrecision(12));
+    const ms = converted(value, unit);
     return this.#isOneWay ? 2 * ms : ms;
   }
 
@@ -201,8 +219,10 @@ export class Measured {
       const unit = this.#unitOfCells ?? this.#unit;
       const doubt = `${this.#file}: most round trips are above ${earthMs} ms, as if they were in µs`;
       if (unit === undefined)
-        throw new UsageError(`${doubt}; allowed: a unit such as "rtt µs" or "rtt ms" in a heading`);
-      if (unit === "ms") notice(`${doubt}; they are read as ms, as the file says`);
+        throw new UsageError(
+          `${doubt}; allowed: a unit such as "rtt µs" or "rtt ms" in a heading, or --topology-fields unit=us`,
+        );
+      if (unit === "ms" && !this.meaning.unit.isTyped) notice(`${doubt}; they are read as ms, as the file says`);
     }
     for (const [pair, location] of this.#tooLong) {
       const [from, to] = pair.split(" ").map(Number);
@@ -216,20 +236,21 @@ export class Measured {
   #summary(form: string, rising: Float64Array): string {
     const { length } = this.sites;
     const kind = `${this.#isOneWay ? "one-way delays" : "round trips"} in ${this.#unitOfCells ?? this.#unit ?? "ms"}`;
-    const overridden = this.#isOneWay && this.#kind === "round trips" ? " (the file says round trips)" : "";
+    const overridden =
+      this.#isOneWay && this.meaning.kind.clear.has("round-trip") ? " (the file says round trips)" : "";
     const gaps = (length * (length - 1) - rising.length) / 2;
     const missing = gaps === 0 ? "" : `, and ${gaps} ${gaps === 1 ? "pair" : "pairs"} without a delay`;
     return `read as ${form}, ${kind}${overridden}: ${length} sites, ${rising[0]!} to ${rising.at(-1)!} ms there and back${missing}`;
   }
 
-  #repeats(): string | null {
+  #repeats(matrix: readonly (readonly number[])[]): string | null {
     const repeated = this.#delays.flatMap((row, from) =>
-      row.flatMap((delay, to) => (delay instanceof Samples ? [[from, to, delay] as const] : [])),
+      row.flatMap((delay, to) => (delay instanceof Samples ? [[from, to] as const] : [])),
     );
     if (repeated.length === 0) return null;
-    const [from, to, samples] = repeated[0]!;
+    const [from, to] = repeated[0]!;
     const more = repeated.length === 1 ? "" : `, and likewise for ${repeated.length - 1} more`;
-    return `repeated measurements are combined by their median: a round trip of ${samples.median()} ms from ${this.#nameOf([from, to])}${more}`;
+    return `repeated measurements are combined by their median: a round trip of ${matrix[from]![to]!} ms from ${this.#nameOf([from, to])}${more}`;
   }
 
   /** If one side of the diagonal has only zeros, only the other side was filled in. Returns a remark for the user. */

@@ -1,6 +1,6 @@
 /** Reads distances from JSON or YAML that other programs wrote: a map of maps, a list of pairs, or rows of numbers. */
 import { UsageError } from "../../../sdk/core/errors.ts";
-import { excerpt, parseBoolean } from "../../../sdk/core/spelling.ts";
+import { excerpt } from "../../../sdk/core/spelling.ts";
 import { unnamedSites } from "../../../cluster/network/topology.ts";
 import { inOrder, type Document, type Path } from "../../../sdk/text/document.ts";
 import { typedAs } from "../../../sdk/text/shaped.ts";
@@ -14,12 +14,11 @@ import {
   missingField,
   namesDelay,
   namesEnds,
-  namesOtherQuantity,
   numberedHeadings,
   withUnit,
   type DelayColumns,
 } from "./pairs.ts";
-import { isUnit, quantityOf } from "./quantity.ts";
+import { isUnit, namesOtherQuantity, quantityOf } from "./quantity.ts";
 
 type Mapping = Readonly<Record<string, unknown>>;
 
@@ -146,15 +145,17 @@ export const readNested = (document: Document, measured: Measured): string => {
     withOneFigure(value, within(key), measured),
   ]);
   const [key, table] = tableAmong(Object.fromEntries(fields), () => locationOf([]), measured);
-  const said = fields.flatMap((field) =>
-    isMapping(field[1]) && field[1] !== table ? Object.entries(field[1]) : [field],
-  );
-  for (const [name, value] of said) {
-    if (parseBoolean(typedAs(value)) === true) measured.describe(name);
-    else if (isUnit(value) || (typeof value === "string" && /^one.?way$/i.test(value))) measured.describe(value);
-    else if (typeof value === "string" && /unit|kind|type|metric|measure/i.test(name)) measured.describe(value);
+  for (const [name, value] of fields) {
+    if (!isNested(value)) measured.meaning.field(name, typedAs(value));
+    if (!isMapping(value) || value === table || namesOtherQuantity(name)) continue;
+    // In `timeout: {value: 5, unit: s}`, the unit is that of the number beside it.
+    const owner = Object.values(value).some(isDelay) && !/^meta/i.test(name) ? `${name} ` : "";
+    for (const [inner, said] of Object.entries(value))
+      if (!isNested(said)) measured.meaning.field(isUnit(said) ? owner + inner : inner, typedAs(said));
   }
-  measured.describe(key);
+  // Records name their delay themselves, so the name of their list may be anything.
+  if (Array.isArray(table) && isMapping(table[0])) measured.meaning.remark(key);
+  else measured.meaning.heading(key);
   const lists = fields.filter(
     (field): field is [string, unknown[]] => Array.isArray(field[1]) && !field[1].some(isNested),
   );

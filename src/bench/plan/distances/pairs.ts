@@ -1,9 +1,10 @@
 /** Finds the columns of the two sites and of the delay in a list of pairs, from a table or from JSON. */
 import { UsageError } from "../../../sdk/core/errors.ts";
-import { excerpt, folded, parseWhole, spelled } from "../../../sdk/core/spelling.ts";
+import { excerpt, parseBoolean, parseWhole, spelled } from "../../../sdk/core/spelling.ts";
 import type { Role } from "./hints.ts";
 import { someOf, type Location, type Measured } from "./measured.ts";
-import { isUnit, quantityOf, unitIn, wordsOf } from "./quantity.ts";
+import { delayWord, isBlank, isUnit, namesOtherQuantity, place, plain, quantityOf, wordsOf } from "./quantity.ts";
+import { namesUnit } from "./wording.ts";
 
 /** The headings of a list, and all or the first of its rows. */
 export interface Listing {
@@ -12,13 +13,11 @@ export interface Listing {
   readonly location: Location;
 }
 
-const place = "(?:site|region|city|name|host|node|location|zone|dc|ip|id)";
 const endPatterns = (word: string, words: string, others: string): RegExp[] =>
   [`^${word}$`, `^(?:${words})$`, `^(?:${word}|${words})${place}$|^${place}(?:${word}|${words})$`, others].map(
     (source) => new RegExp(source),
   );
 
-const delayWord = "(?:rtt|roundtrip|laten(?:cy|cia|ce|za?)|delay|ping|oneway|owd)";
 const anyUnit = "(?:[mnuμ]?s)?";
 const statisticPattern = (words: string): RegExp =>
   new RegExp(`^(?:${words})${anyUnit}$|(?:${words}).*${delayWord}|${delayWord}.*(?:${words})`);
@@ -36,14 +35,6 @@ const patterns: Readonly<Record<Role, readonly RegExp[]>> = {
     /^(?:ms|us|μs|value)$|milli/,
   ],
 };
-
-const plain = (heading: string): string => folded(heading).replaceAll(/[^\p{L}\d]/gu, "");
-
-/** Returns whether a name says that its values are something other than delays, such as `avg_loss` or `ping_count`. */
-export const namesOtherQuantity = (name: string): boolean =>
-  /jitter|mdev|std|deviation|variance|loss|lost|count(?!r)|hops|bandwidth|[kmg]bps|throughput|stamp/.test(
-    plain(name),
-  ) || /\b(?:id|seq|km|speed|rate|success)\b/.test(wordsOf(name));
 
 /** Returns the positions of the headings that fit a role best. */
 const candidates = (role: Role, headings: readonly string[], taken: readonly number[] = []): number[] => {
@@ -141,11 +132,41 @@ export interface DelayColumns {
   readonly units: readonly number[];
 }
 
+/** Returns the different values of a column. Files that were joined repeat their headings. */
+const labelsIn = ({ headings, rows }: Listing, column: number): string[] =>
+  [...new Set(rows.map((row) => row[column]))]
+    .filter((cell) => typeof cell === "string" || typeof cell === "number" || typeof cell === "boolean")
+    .map(String)
+    .filter((cell) => cell !== "" && cell !== headings[column]);
+
+const hasUnits = (listing: Listing, column: number): boolean => {
+  const heading = plain(listing.headings[column]!);
+  if (/^units?$/.test(heading)) return true;
+  const labels = labelsIn(listing, column).filter((label) => !isBlank(label));
+  // `us` alone is most likely a place, unless the heading says otherwise or is missing.
+  return labels.every(isUnit) && labels.some((label) => label !== "us" || /unit|^column\d/.test(heading));
+};
+
+/** Returns whether a column of units applies to the delays, and passes on what it may say about them otherwise. */
+const isUnitOf = (delay: number, column: number, listing: Listing, { meaning }: Measured): boolean => {
+  const { headings } = listing;
+  const owner = plain(headings[column]!).replace(/units?/, "");
+  const isNamed = plain(headings[delay]!).includes(owner) || namesDelay(owner);
+  const isOfOther = namesOtherQuantity(owner) || headings.some((name, at) => at !== column && plain(name) === owner);
+  if (!isNamed && isOfOther) return false;
+  const [labels, isStated] = [labelsIn(listing, column), namesUnit(headings[delay]!)];
+  const applies = isNamed || (!isStated && column === delay + 1);
+  // Rows may differ in their unit, unless the heading has one. A single unit is a hint like any other.
+  if (applies && !isStated && (labels.length > 1 || listing.rows.some((row) => !row[column]))) return true;
+  for (const label of labels) meaning.field(applies ? "unit" : headings[column]!, label);
+  return applies && !meaning.unit.isTyped;
+};
+
 /** Finds the delay among the columns that are not `taken`, and reads its heading. May throw a `UsageError`. */
 export const delayColumnsOf = (listing: Listing, taken: readonly number[], measured: Measured): DelayColumns => {
   const { headings, rows } = listing;
   const free = [...headings.keys()].filter((column) => !taken.includes(column));
-  const units = free.filter((column) => /^units?$/i.test(headings[column]!) || rows.some((row) => isUnit(row[column])));
+  const units = free.filter((column) => hasUnits(listing, column));
   const others = free.filter((column) => !units.includes(column));
   const numeric = others.filter(
     (column) =>
@@ -161,14 +182,15 @@ export const delayColumnsOf = (listing: Listing, taken: readonly number[], measu
       return /\b(?:min|max|p ?9\d+)/.test(wordsOf(heading)) && numeric.length > 1 ? undefined : named;
     // The only column left is the delay if it has no heading, or if it is a time or the weight of an edge.
     const hasUnit = units.length > 0 || rows.some((row) => quantityOf(String(row[column]))?.unit !== undefined);
-    return hasUnit || unitIn(heading) !== undefined || /^(?:column \d+|weight|duration)$|\btime$/.test(wordsOf(heading))
+    return hasUnit || namesUnit(heading) || /^(?:column \d+|weight|duration)$|\btime$/.test(wordsOf(heading))
       ? column
       : undefined;
   };
   const delay = mappedColumn("delay", listing, measured) ?? found();
   if (delay === undefined) throw missingColumn("delay", listing, [...taken, ...units]);
-  measured.describe(headings[delay]!);
-  return { delay, units };
+  measured.meaning.heading(headings[delay]!);
+  readLabels(listing, [...taken, delay, ...units], measured);
+  return { delay, units: units.filter((column) => isUnitOf(delay, column, listing, measured)) };
 };
 
 const measure = new RegExp(`^(?:p\\d+|min|max|avg|mean|median|jitter|loss|${delayWord}.*)$`);
@@ -177,23 +199,23 @@ const measure = new RegExp(`^(?:p\\d+|min|max|avg|mean|median|jitter|loss|${dela
  * Reads the columns that say what a row's number is. Throws a `UsageError` if rows have different quantities or
  * statistics, because the median of those would mean nothing.
  */
-const readLabels = ({ headings, rows, location }: Listing, taken: readonly number[], measured: Measured): void => {
+const readLabels = (listing: Listing, taken: readonly number[], { meaning }: Measured): void => {
+  const { headings, location } = listing;
   for (const [column, heading] of headings.entries()) {
     if (taken.includes(column)) continue;
-    const labels = [...new Set(rows.map((row) => row[column]))]
-      .filter((cell) => typeof cell === "string" || typeof cell === "number")
-      .map(String)
-      // Files that were joined repeat their headings.
-      .filter((cell) => cell !== "" && cell !== heading);
+    const labels = labelsIn(listing, column);
     const isOfLabels =
       /^(?:percentile|quantile|statistic|metric)$/.test(plain(heading)) ||
       (labels.length <= 20 && labels.some((label) => measure.test(plain(label))));
+    // A flag such as `one_way` has up to two values.
+    if (labels.length === 1 || labels.every((label) => parseBoolean(label) !== undefined))
+      for (const label of labels) meaning.field(heading, label);
     if (!isOfLabels || labels.length === 0) continue;
     if (labels.length > 1)
       throw new UsageError(
         `${location()}: the rows differ in ${excerpt(heading)} (${excerpt(someOf(labels), 100)}); allowed: only the rows of one of these`,
       );
-    measured.describe(labels[0]!);
+    meaning.remark(labels[0]!);
   }
 };
 
@@ -223,7 +245,6 @@ export const columnsOf = (listing: Listing, measured: Measured): Columns => {
       throw missingColumn(namedFrom === undefined ? "from" : "to", listing, [namedFrom, namedTo, ...delays]);
   }
   const { delay, units } = delayColumnsOf(listing, [from, to], measured);
-  readLabels(listing, [from, to, delay, ...units], measured);
   const chosen = [from, to, delay].map((column) => excerpt(headings[column]!)).join(", ");
   return {
     from,

@@ -1,18 +1,14 @@
-/** Recognizes delays and their units in cells, headings and comments. */
-import { parseNumber } from "../../../sdk/core/spelling.ts";
+/** Recognizes delays and their units in cells and names. */
+import { folded, parseNumber } from "../../../sdk/core/spelling.ts";
 
 export const msIn = { ns: 1e-6, µs: 1e-3, ms: 1, s: 1000 } as const;
 export type Unit = keyof typeof msIn;
 
-/** `us` is a unit at the end of a name or in brackets, but not in us-east-1. */
 const unitWords: readonly (readonly [Unit, RegExp])[] = [
-  ["ms", /\b(?:ms|msecs?|millis\w*)\b/],
-  [
-    "µs",
-    /[µμ]s|\busecs?\b|\bmicro(?:s|seconds?)\b|(?:^|[([]|\b(?:in|rtt|trips?|latency|delay|ping|way|avg|mean)[ -])us(?![\w-])/m,
-  ],
-  ["ns", /\b(?:ns|nanos\w*)\b/],
-  ["s", /\b(?:secs?|seconds)\b|(?:^|[([ ])s[)\]]?$/m],
+  ["ms", /^(?:ms|msecs?|millis\w*)$/],
+  ["µs", /^(?:[µμu]s(?:ecs?)?|mi[ck]ros(?:e[ckg]\w*)?)$/],
+  ["ns", /^(?:ns|nsecs?|nanos\w*)$/],
+  ["s", /^(?:s|secs?|seconds?)$/],
 ];
 
 export const wordsOf = (text: string): string =>
@@ -21,7 +17,18 @@ export const wordsOf = (text: string): string =>
     .trim()
     .toLowerCase();
 
-export const unitIn = (text: string): Unit | undefined => unitWords.find(([, words]) => words.test(wordsOf(text)))?.[0];
+export const unitOf = (word: string): Unit | undefined => unitWords.find(([, words]) => words.test(word))?.[0];
+
+export const place = "(?:site|region|city|name|host|node|location|zone|dc|ip|id)";
+export const delayWord = "(?:rtt|roundtrip|laten(?:cy|cia|ce|za?)|delay|ping|oneway|owd)";
+
+export const plain = (heading: string): string => folded(heading).replaceAll(/[^\p{L}\d]/gu, "");
+
+/** Returns whether a name says that its values are something other than delays, such as `avg_loss` or `ping_count`. */
+export const namesOtherQuantity = (name: string): boolean =>
+  /jitter|mdev|std|deviation|variance|loss|lost|count(?!r)|hops|bandwidth|[kmg]bps|throughput|stamp/.test(
+    plain(name),
+  ) || /\b(?:id|seq|km|speed|rate|success)\b/.test(wordsOf(name));
 
 /** Returns whether a cell stands for a missing value. */
 export const isBlank = (cell: string): boolean => /^(?:\p{Pd}*|x|#?n\/?a|nan|null|none)$/iu.test(cell);
@@ -30,10 +37,10 @@ export const isBlank = (cell: string): boolean => /^(?:\p{Pd}*|x|#?n\/?a|nan|nul
 export const quantityOf = (cell: string): { readonly value: number; readonly unit: Unit | undefined } | undefined => {
   if (/^\d{1,15}(?:\.\d+)?$/.test(cell)) return { value: Number(cell), unit: undefined }; // A list may have millions.
   const [, digits = "", word = ""] = /^([\d\s.,_'’+−e-]{0,40}\d\.?) ?(\p{L}*)$/iu.exec(cell.trim()) ?? [];
-  const [value, unit] = [parseNumber(digits), word === "" ? undefined : unitIn(word.toLowerCase())];
+  const [value, unit] = [parseNumber(digits), word === "" ? undefined : unitOf(word.toLowerCase())];
   return value === undefined || (word !== "" && unit === undefined) ? undefined : { value, unit };
 };
 
 /** Returns whether a cell is a unit and nothing else. */
 export const isUnit = (cell: unknown): cell is string =>
-  typeof cell === "string" && /^[([]?(?:[mµμun]?s|[mµμu]secs?|(?:milli|micro|nano)?seconds)[)\]]?$/.test(cell);
+  typeof cell === "string" && unitOf(cell.replaceAll(/^[([]|[)\]]$/g, "")) !== undefined;

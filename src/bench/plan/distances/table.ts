@@ -19,16 +19,18 @@ const isName = (cell = ""): boolean => !isDelay(cell) && !/^(?:\p{Pd}*|#?n\/a)$/
  */
 export const readTable = (file: string, { text, rest }: Beginning, measured: Measured): string => {
   const parsed = tableOf(file, text);
-  const rows = withOneHead(parsed.rows, measured);
+  const { rows, units = [] } = withOneHead(parsed.rows, measured);
   const hasDelays = rows.some(({ cells }) => cells.some(isDelay));
   const head = rows[0]?.cells.some(isDelay) === true ? undefined : rows[0];
   const body = rows.slice(head === undefined ? 0 : 1);
   const isOfPairs = hasDelays && (measured.hasMappedFields || arePairs(head, body));
   if (rest !== null && !isOfPairs) return readTable(file, { text: rest.whole(), rest: null }, measured);
   if (!hasDelays) throw new UsageError(`${file}:${rows[0]?.line ?? 1}: no delays here; allowed: ${forms}`);
-  for (const note of parsed.notes) measured.describe(note);
+  for (const note of parsed.notes) measured.meaning.remark(note);
   const table = new Table(file, rows, measured);
-  if (isOfPairs) return table.readPairs(head, body, rest === null ? [] : laterRows(file, parsed, rest.lines, measured));
+  if (isOfPairs)
+    return table.readPairs(head, units, body, rest === null ? [] : laterRows(file, parsed, rest.lines, measured));
+  for (const unit of units) measured.meaning.heading(unit);
   table.readMatrix(head === undefined ? rows : withNamesFirst(withAllSites(withoutSums(file, rows))));
   return "a matrix";
 };
@@ -47,7 +49,7 @@ const arePairs = (head: Row | undefined, body: readonly Row[]): boolean => {
 function* laterRows(file: string, parsed: Parsed, lines: Iterable<string>, measured: Measured): Generator<Row, void> {
   for (const row of parsed.continuedBy(lines)) {
     if (!("note" in row)) yield row;
-    else if (measured.describe(row.note))
+    else if (measured.isChangedBy(row.note))
       throw new UsageError(
         `${file}:${row.line}: this line changes the unit of a long list; allowed: the unit above the list`,
       );
@@ -55,19 +57,16 @@ function* laterRows(file: string, parsed: Parsed, lines: Iterable<string>, measu
 }
 
 /** Removes the row of groups above the headings, or of units below them, that spreadsheets often have. */
-const withOneHead = (rows: readonly Row[], measured: Measured): readonly Row[] => {
+const withOneHead = (rows: readonly Row[], measured: Measured): { rows: readonly Row[]; units?: readonly string[] } => {
   const [first = [], second = []] = rows.slice(0, 2).map(({ cells }) => cells);
-  if (rows.length < 3 || first.some(isDelay)) return rows;
+  if (rows.length < 3 || first.some(isDelay)) return { rows };
   const units = new Set(second.filter((cell) => !isBlank(cell)));
   const startsBlank = second[0] === "" || (isBlank(second[0]!) && namesEnds(first));
-  if (units.size <= 1 && startsBlank && [...units].every(isUnit)) {
-    measured.describe([...units].join());
-    return rows.toSpliced(1, 1);
-  }
-  if (second.length < 3 || !second.slice(1).every((cell) => isName(cell) && !isBlank(cell))) return rows;
+  if (units.size <= 1 && startsBlank && [...units].every(isUnit)) return { rows: rows.toSpliced(1, 1), units: second };
+  if (second.length < 3 || !second.slice(1).every((cell) => isName(cell) && !isBlank(cell))) return { rows };
   // Keep a data row that has words instead of delays, so that it is reported as an error.
-  if (namesEnds(first) || spelled(second[0]!, first.filter(isName)) !== undefined) return rows;
-  for (const cell of first) measured.describe(cell);
+  if (namesEnds(first) || spelled(second[0]!, first.filter(isName)) !== undefined) return { rows };
+  measured.meaning.remark(first.filter(Boolean).join(", "));
   return withOneHead(rows.slice(1), measured);
 };
 
@@ -144,12 +143,13 @@ class Table {
   }
 
   /** Returns the name of the format. The columns are chosen by `rows`, and `later` rows are read one at a time. */
-  readPairs(head: Row | undefined, rows: readonly Row[], later: Iterable<Row>): string {
+  readPairs(head: Row | undefined, unitRow: readonly string[], rows: readonly Row[], later: Iterable<Row>): string {
     const sample = rows.filter((row) => !isTotal(row)).map(({ cells }) => cells);
     const width = sample.find((cells) => cells.length > 2)?.length ?? 2;
     const headings = head?.cells ?? numberedHeadings(width + (sample.some((cells) => isUnit(cells[width])) ? 1 : 0));
     const listing = { headings, rows: sample, location: this.#locationOf(head ?? rows[0]!) };
     const { from, to, delay, units, form } = columnsOf(listing, this.#measured);
+    this.#measured.meaning.heading(unitRow[delay] ?? "");
     let short: Row | undefined;
     for (const part of [rows, later]) {
       for (const row of part) {
@@ -184,11 +184,15 @@ class Table {
     const hasLabels = isNumbered || rows.some(({ cells }) => isName(cells[0]) && !isBlank(cells[0]!));
     const labels = rows.map(({ cells }) => cells[0]!);
     const hasCorner = hasHead && hasLabels && spelled(top.cells[0]!, labels) === undefined;
-    if (hasCorner) this.#measured.describe(top.cells[0]!);
+    if (hasCorner) this.#measured.meaning.heading(top.cells[0]!);
     const headings = hasHead ? top.cells.slice(hasCorner ? 1 : 0) : hasLabels ? labels : unnamedSites(rows.length);
-    for (const heading of headings) {
-      const [unit = ""] = / ?[([](?:[mµμun]?s)[)\]]$/.exec(heading) ?? [];
-      this.#measured.describe(unit);
+    const suffixes = headings.map((heading) => / ?[([][mµμun]?s[)\]]$/.exec(heading)?.[0] ?? "");
+    for (const [column, heading] of headings.entries()) {
+      // The brackets of "Ohio (us)" belong to its name if its row repeats them, or if other sites lack them.
+      const isOfName = hasLabels ? labels.includes(heading) : suffixes.includes("") && /us.$/.test(heading);
+      const unit = isOfName ? "" : suffixes[column]!;
+      if (unit.includes("us") && suffixes.includes("")) this.#measured.meaning.remark(heading);
+      else this.#measured.meaning.heading(unit);
       this.#measured.addSite(heading.slice(0, heading.length - unit.length), this.#locationOf(top));
     }
     if (!hasLabels && rows.length !== headings.length)

@@ -72,11 +72,29 @@ const readFile = (path: string, beginning: Beginning, hints: Hints): TopologyFil
   if (isPingFile(text)) return readTopology(folderOfPings(path), hints);
   refusePingOutput(path, text);
   if (!isDocument(path, text)) return readForeign(path, hints, (measured) => readTable(path, beginning, measured));
-  const document = documentOf(path, withBlanksFilled(rest?.whole() ?? text));
+  const whole = rest?.whole() ?? text;
+  const document = documentOf(path, withBlanksFilled(whole));
   return isOwn(document, hints)
     ? readOwn(path, document, hints)
-    : readForeign(path, hints, (measured) => readNested(document, measured));
+    : readForeign(path, hints, (measured) => {
+        for (const comment of commentsIn(whole)) measured.meaning.remark(comment);
+        return readNested(document, measured);
+      });
 };
+
+/** Yields the comments of YAML or JSON. One beside or above a field such as `timeout: 5` begins with that field's name. */
+function* commentsIn(text: string): Generator<string, void> {
+  for (const { 1: comment, index } of text.matchAll(/"[^"\n]*"|(?<![^\s,{[])((?:#|\/\/).*|\/\*[^]{0,1000}?\*\/)/g)) {
+    if (comment === undefined) continue;
+    const beside = text
+      .slice(Math.max(0, index - 200), index)
+      .split("\n")
+      .at(-1)!;
+    const line = beside.trim() === "" ? text.slice(index + comment.length, index + comment.length + 200) : beside;
+    const [, name] = /^\n?[ \t]*"?([\w-]+)"?: *\d/.exec(line) ?? [];
+    yield name === undefined ? comment : `${name}: ${comment}`;
+  }
+}
 
 /** People leave the diagonal blank, as in `[ , 44, 96]`, which is neither JSON nor YAML. */
 const withBlanksFilled = (text: string): string =>
@@ -145,9 +163,12 @@ const readOwn = (path: string, document: Document, hints: Hints): TopologyFile =
   const [given, second] = Object.entries({ rttMs, rttUs, oneWayMs, oneWayUs }).filter(([, rows]) => rows !== undefined);
   if (second !== undefined) refuse([second[0]], `a second matrix; ${oneMatrix}`);
   const [field, rows] = given!;
-  if (hints.isOneWay && field.startsWith("rtt"))
+  if (hints.kind === "one-way" && field.startsWith("rtt"))
     refuse([field], "these are round trips, but --one-way is given; allowed: the file without the flag, or oneWayMs");
-  measured.describe(field);
+  measured.meaning.heading(field);
+  const { unit, kind } = measured.meaning;
+  if (!unit.clear.has(unit.value!) || !kind.clear.has(kind.value!))
+    refuse([field], "--topology-fields contradicts this name; allowed: the file without the flag");
   readLists(rows!, (keys) => locationOf([field, ...keys]), measured);
 
   const rates = matrixOf(mbps, sites.length);
