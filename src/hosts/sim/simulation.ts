@@ -214,14 +214,14 @@ class Simulation implements World {
     if (measured) this.recorder.close(closes);
     const usage = meter();
     this.#runUntil(ends);
-    const settledAfter = this.#drain(Math.max(ends, this.queue.now));
+    const { settledAfter, states } = this.#drain(Math.max(ends, this.queue.now));
     this.load.generator.recordUnanswered();
     const { rejected: failed, open: unknown } = this.load.generator;
     this.#noteAcknowledgements();
     const { outcome: faults } = this.#faults;
     const [executedCommands = [], ...executedInMoreGroups] = this.groups.map((group) => this.#executedCommands(group));
     const stalled = this.groups[this.load.generator.givenUp[0]?.group ?? 0]!;
-    const verdicts = this.groups.map((group) => this.#verdict(group, failed + unknown));
+    const verdicts = this.groups.map((group) => this.#verdict(group, states[group.id]!, failed + unknown));
     const evidence = clusterVerdict(this.layout, verdicts);
     this.hooks.course?.(this.network.course);
     return {
@@ -343,13 +343,13 @@ class Simulation implements World {
         this.#checked.acknowledged(range, client, requests);
   }
 
-  #verdict(group: CheckedGroup, unanswered: number): Evidence {
+  #verdict(group: CheckedGroup, state: GroupState, unanswered: number): Evidence {
     const { checks, spec, witnesses } = group;
     const replicas = this.#replicasOf(group);
     const own =
       this.layout.manager === null ? null : this.#faults.ranges.endingOf(group.id, this.load.generator.givenUp);
     const ending = {
-      ...this.#stateOf(group),
+      ...state,
       statusOf: (replica: ReplicaId) => statusText(replicas[replica]!.engine!.status()),
       copies: spec.nodes.length - sizeOf(witnesses),
       unanswered: own?.unanswered ?? unanswered,
@@ -404,8 +404,11 @@ class Simulation implements World {
     }
   }
 
-  /** Stops the load, heals all faults, and runs until the cluster has settled. Returns how long that took. */
-  #drain(from: Micros): Micros | null {
+  /**
+   * Stops the load, heals all faults, and runs until the cluster has settled. It also returns each group's last state, so
+   * that the verdict does not digest all stores again.
+   */
+  #drain(from: Micros): { readonly settledAfter: Micros | null; readonly states: readonly GroupState[] } {
     const { generator } = this.load;
     generator.stop();
     this.#faults.end(from);
@@ -427,21 +430,22 @@ class Simulation implements World {
         continue;
       if (generator.beginSample()) continue;
       this.#noteAcknowledgements();
-      const isSettled = (group: CheckedGroup): boolean => group.checks.isSettled(this.#stateOf(group));
-      if (this.operators.every(({ operator }) => !operator.busy) && this.groups.every(isSettled)) return end - from;
+      if (this.operators.some(({ operator }) => operator.busy)) continue;
+      const states = this.#states();
+      if (this.groups.every(({ id, checks }) => checks.isSettled(states[id]!))) return { settledAfter: end - from, states };
     }
     generator.giveUp();
     // The last attempts may still be answered or rejected.
     this.#runUntil(limit() + this.settings.requestTimeout);
-    return null;
+    return { settledAfter: null, states: this.#states() };
   }
 
   #replicasOf({ id, spec }: CheckedGroup): SimulatedReplica[] {
     return spec.nodes.map((node) => this.nodes[node]!.byGroup[id]!);
   }
 
-  #stateOf(group: CheckedGroup): GroupState {
-    return { states: statesOf(this.#replicasOf(group), this.#keepersOf(group)) };
+  #states(): GroupState[] {
+    return this.groups.map((group) => ({ states: statesOf(this.#replicasOf(group), this.#keepersOf(group)) }));
   }
 
   #executedCommands(group: CheckedGroup): (number | null)[] {

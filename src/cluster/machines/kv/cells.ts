@@ -134,6 +134,12 @@ export class Cells {
     return copies.part(start, length + suffix.length);
   }
 
+  /** Returns the value of a present key without copying it. The next write may change it. */
+  view(cell: number): Uint8Array {
+    const start = this.#startOf(cell) + this.#words[cell * wordsEach + 2]!;
+    return this.#bytes.subarray(start, start + this.#words[cell * wordsEach + 3]!);
+  }
+
   /** Returns whether the key has this value. Null stands for an absent key. */
   equals(cell: number, value: Uint8Array | null): boolean {
     if (value === null) return !this.has(cell);

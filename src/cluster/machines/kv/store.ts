@@ -175,25 +175,33 @@ export class Store {
 
   /** Returns the number of keys and a 64-bit hash of keys and values, which does not depend on the order of writes. */
   digest(excludedKeys: readonly string[] = []): string {
-    let low = 0;
-    let high = 0;
+    const sums = new Uint32Array(2);
     let keys = 0;
     for (const cell of this.#present()) {
-      const [key, value] = [this.#cells.keyOf(cell), this.#cells.get(cell)!];
+      const [key, value] = [this.#cells.keyOf(cell), this.#cells.view(cell)];
       if (excludedKeys.includes(key)) continue;
       keys++;
-      // A sum does not depend on the order of iteration, and each entry's hash covers key and value together.
-      low = (low + hashEntry(key, value, 1)) >>> 0;
-      high = (high + hashEntry(key, value, 2)) >>> 0;
+      addHashes(sums, key, value);
     }
-    return `${keys} keys, ${hex(high)}${hex(low)}`;
+    return `${keys} keys, ${hex(sums[1]!)}${hex(sums[0]!)}`;
   }
 }
 
 const hex = (word: number): string => word.toString(16).padStart(8, "0");
 
-const hashEntry = (key: string, value: Uint8Array, seed: number): number => {
-  let hash = hashText(key, seed);
-  for (let i = 0; i < value.length; i++) hash = Math.imul(hash ^ value[i]!, 0x01000193);
-  return Math.imul(hash ^ (hash >>> 15), 0x85ebca6b) ^ value.length;
+/**
+ * Adds two hashes of an entry to `sums`, which therefore do not depend on the order of iteration. Each multiplication waits
+ * for the one before it, so the second hash is almost free in the same loop.
+ */
+const addHashes = (sums: Uint32Array, key: string, value: Uint8Array): void => {
+  const { length } = value;
+  let low = hashText(key, 1) | 0;
+  let high = hashText(key, 2) | 0;
+  for (let i = 0; i < length; i++) {
+    const byte = value[i]!;
+    low = Math.imul(low ^ byte, 0x01000193);
+    high = Math.imul(high ^ byte, 0x01000193);
+  }
+  sums[0]! += Math.imul(low ^ (low >>> 15), 0x85ebca6b) ^ length;
+  sums[1]! += Math.imul(high ^ (high >>> 15), 0x85ebca6b) ^ length;
 };
