@@ -208,3 +208,39 @@ test("renaming or dropping fields gives the same operations, or a refusal", simu
   fc.assert(property, { seed: 1, numRuns: 300 });
   expect(outcomes).toEqual(new Set(["same", "refused"]));
 });
+
+test("YCSB's names of operations are read in tables and in lists", () => {
+  const names = ["INSERT", "UPDATE", "READ", "READ-MODIFY-WRITE", "DELETE", "SCAN"];
+  const rows = (delimiter: string): string => names.map((f) => [f, "k", 7].join(delimiter)).join("\n");
+  notices();
+  for (const trace of [
+    opened(`op,key,value\n${rows(",")}`),
+    opened(rows(" "), { fields: "f=1,key=2,value=3" }),
+    opened(jsonLines(names.map((f) => ({ f, key: "k", value: 7 })))),
+  ])
+    expect(replayed(trace, 6)).toEqual(["put k 7", "put k 7", "get k", "swap k 7", "delete k", "scan k 7"]);
+  expect(() => opened("op,key\nSCAN,k\n")).toThrow("line 2: scan has value missing; allowed: how many keys");
+});
+
+test("rows with an unknown operation are not taken for a title", () => {
+  const fields = "f=1,key=2";
+  notices();
+  expect(() => opened("LOAD a\nLOAD b\nREAD a\n", { fields })).toThrow('the operation is "LOAD"');
+  expect(replayed(opened("My trace\nREAD a\n", { fields }), 1)).toEqual(["get a"]);
+});
+
+test("YCSB's output is read with and without its properties", () => {
+  const properties = ["***** properties *****", ...Array.from({ length: 30 }, (_, i) => `"p${i}"="1"`), "*****"];
+  const calls = [
+    'INSERT usertable a [ field1=, ]";|x=1  field0=0123456789 ]',
+    "UPDATE usertable a [ field1= 123456789 ]",
+    "READ usertable a [ <all fields>]",
+    "SCAN usertable a 12 [ field0 ]",
+    "DELETE usertable a",
+  ];
+  const told = notices();
+  for (const text of [[...properties, ...calls, "[READ], Operations, 1"].join("\n"), `${calls.join("\r\n")}\r\n`])
+    expect(replayed(opened(text), 5)).toEqual(["put a 20B", "put a 10B", "get a", "scan a 12", "delete a"]);
+  expect(told[0]).toMatch(/read as YCSB's output: 5 operations .* left out: 33 other lines/);
+  expect(() => opened([...calls, "SCAN usertable a [ field0 ]"].join("\n"))).toThrow(/line 6: .*allowed: a whole line/);
+});

@@ -6,6 +6,7 @@ import { isBlank, layoutOf } from "./layout.ts";
 import { maxProcesses, Recorder } from "./recorder.ts";
 import { cacheBytes, type Entry } from "./recording.ts";
 import { readRows } from "./table.ts";
+import { isOfYcsb, readYcsb } from "./ycsb.ts";
 
 /** The options that affect the conversion. */
 export interface Reading {
@@ -47,7 +48,11 @@ export const convert = (input: LargeInput, scratch: Scratch): void => {
   const { head, lines } = peeked(input.lines);
   const layout = layoutOf(head, mapping);
   const [form, ...remarks] =
-    layout === null ? readEventEntries({ ...input, lines }, mapping, take) : readRows(lines, layout, mapping, take);
+    mapping.size === 0 && isOfYcsb(head)
+      ? readYcsb(lines, take)
+      : layout === null
+        ? readEventEntries({ ...input, lines }, mapping, take)
+        : readRows(lines, layout, mapping, take);
   if (recorder.length === 0)
     throw new UsageError('has no operation; allowed: a line for each, such as {"f": "read", "key": "k"}');
   recorder.finish();

@@ -36,17 +36,20 @@ const names: Readonly<Record<string, KeyOperation["type"]>> = {
   swap: "swap",
   cas: "cas",
   delete: "delete",
+  insert: "put",
+  update: "put",
+  readmodifywrite: "swap",
 };
 
 const operationOf = ({ f, key, value }: Call): Operation => {
   const { length } = typeof value === "string" ? value : value === undefined ? "" : textOf(value);
   if (length > inputLimits.value) reject(`a value of ${length} characters; allowed: ${inputLimits.value}`);
   if (f === "scan") {
-    const limit =
-      Number.isSafeInteger(value) && (value as number) >= 0
-        ? (value as number)
-        : reject(`scan has value ${describe(value)}; allowed: how many keys at most`);
-    return { type: "scan", key: keyOf(key), limit };
+    // The cells of a table are text.
+    const limit = typeof value === "string" ? whole.parse(value) : value;
+    return Number.isSafeInteger(limit) && (limit as number) >= 0
+      ? { type: "scan", key: keyOf(key), limit: limit as number }
+      : reject(`scan has value ${describe(value)}; allowed: how many keys at most`);
   }
   if (f !== "txn") return keyOperationOf(f, key, value);
   if (!Array.isArray(value) || value.length === 0)

@@ -20,13 +20,15 @@ export interface Layout {
   readonly fit?: (cells: string[]) => string[];
 }
 
-/** The operations of memcached, CacheLib and S3 by their normalized names, and what each is replayed as. */
+/** The operations of memcached, CacheLib, S3 and YCSB by their normalized names, and what each is replayed as. */
 export const operationNames = new Map(
   Object.entries({
     read: "read r get gets getlease rest.get.object rest.head.object",
-    write: "write w put set setlease add replace cas incr decr rest.put.object rest.post.object rest.copy.object",
+    write:
+      "write w put set insert update setlease add replace cas incr decr rest.put.object rest.post.object rest.copy.object",
     append: "append prepend",
-    swap: "swap",
+    swap: "swap readmodifywrite",
+    scan: "scan",
     delete: "delete del rest.delete.object",
   }).flatMap(([f, names]) => names.split(" ").map((name) => [name, f] as const)),
 );
@@ -123,7 +125,10 @@ export const layoutOf = (head: readonly string[], mapping: Mapping): Layout | nu
       return isOfIbm(rows[data]?.cells ?? []) ? { ...layout, fit: padded(header.cells.length) } : layout;
     }
     // Rows begin with the first line that has a number or an operation, so that a wrong one is not taken for a title.
-    const isRow = ({ cells }: (typeof rows)[number]): boolean => hasOperation(cells) || isNumber(cells[0]);
+    // Nor are several lines that all have the width of a row.
+    const hasNoTitle = above.length > 1 && above.every(({ cells }) => cells.length === width);
+    const isRow = ({ cells }: (typeof rows)[number]): boolean =>
+      hasNoTitle || hasOperation(cells) || isNumber(cells[0]);
     const { line, cells } = rows.find(isRow) ?? first;
     const isByNumber = [...mapping.keys()].some((name) => isNumber(name));
     const format = formats.find((each) => !isByNumber && rows.some((row) => each.matches(row.cells)));

@@ -77,7 +77,7 @@ export const readRows = (
   const unused = columns.filter((name, index) => name !== "" && !used.includes(index));
   return [
     layout.form,
-    ...["read", "write", "append", "delete"].flatMap((f) => {
+    ...["read", "write", "append", "swap", "delete"].flatMap((f) => {
       const names = [...operations].filter(([name, its]) => its === f && plain(name) !== f);
       return names.length === 0 ? [] : [`${names.map(([name]) => name.trim()).join(", ")} → ${f}`];
     }),
@@ -113,7 +113,7 @@ const operationOf = (name: string, known: Map<string, string>, hasSizes: boolean
   const f = named === "append" && hasSizes ? "write" : named;
   if (f === undefined)
     throw new UsageError(
-      `the operation is "${excerpt(name)}"; allowed: read, write, append, swap, delete, and those of Twitter's, Meta's and IBM's traces`,
+      `the operation is "${excerpt(name)}"; allowed: read, write, append, swap, delete, scan, and those of YCSB's, Twitter's, Meta's and IBM's traces`,
     );
   if (known.size < 100) known.set(name, f);
   return f;
