@@ -28,6 +28,7 @@ import { duration, longestTime, oneOf, wholeNumber } from "./flag-values.ts";
 import { refusalOf, refuseFaults, type Refusal } from "./hosts.ts";
 import { transports, type Plan, type RunningCluster, type Transport } from "./planned.ts";
 import { refuseFixedMembers, refuseNoMembers, refuseUnorderedMoves } from "./member-steps.ts";
+import { withPreload } from "./memory.ts";
 import { refuseUnpairable } from "./paired.ts";
 import { nodesOf, refuseUnslowable, replicaCpuOf, timeoutScaleFor } from "./replica-cpu.ts";
 import { readByOf, readersOf } from "./read-by.ts";
@@ -117,9 +118,8 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   const length = duration("--duration", flags.duration, millisecond);
   if (scenario !== null) refuseTooLate(scenario, length);
   if (scenario !== null) refuseFaults({ typed: flags, transport, cluster, protocols, durability }, scenario);
-  await refuseUnfit(systems, workload);
   const readers = await readersOf(flags["read-by"], protocols);
-  const plan = {
+  const plan = await withPreload({
     // Points that a sweep adds later are planned from these flags, and must not choose another share.
     typed: replicaCpu === undefined ? flags : { ...flags, "replica-cpu": String(replicaCpu) },
     ...(replicaCpu !== undefined && { replicaCpu }),
@@ -149,7 +149,8 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     harness,
     thresholds: (flags.threshold ?? []).map(parseThreshold),
     cluster,
-  };
+  });
+  await refuseUnfit(systems, workload);
   const mayHavePartitions =
     flags.partitions ?? flags["manager-replicas"] ?? cluster?.config.partitioning ?? flags.spread;
   const ranges = mayHavePartitions ? await (await import("./partitions.ts")).partitioningOf(plan) : undefined;

@@ -9,6 +9,7 @@ import { Layout, type Partitioning } from "../../cluster/group/layout.ts";
 import type { Spread } from "../../cluster/network/closed-forms.ts";
 import type { Topology } from "../../cluster/network/topology.ts";
 import type { ClusterConfig } from "../../hosts/runtime/processes/config.ts";
+import type { Preload } from "../../hosts/plugins/demand.ts";
 import { askOf } from "./ask.ts";
 import type { CostFile } from "./cost-file.ts";
 import type { PluginUse, SubjectUse } from "./subject.ts";
@@ -27,6 +28,8 @@ export interface Plan {
   readonly typed: RunFlags;
   readonly protocols: readonly SubjectUse[];
   readonly workload: PluginUse;
+  /** This is absent if the store starts empty. */
+  readonly preload?: Preload;
   readonly transport: Transport;
   /** This is null if links have no added delay. */
   readonly topology: Topology | null;

@@ -13,6 +13,7 @@ import {
 import { sourceDigest } from "../../hosts/plugins/source-digest.ts";
 import { liveWarmup, runDefaults, type RunFlags } from "./flags.ts";
 import { harnessOptions } from "./harness-options.ts";
+import { withPreload } from "./memory.ts";
 import { takesAsName, type Plan } from "./planned.ts";
 import { declared } from "./protocols.ts";
 import { declaredBy, defaultsOf, isProtocol, type PluginUse, type SubjectUse } from "./subject.ts";
@@ -33,14 +34,14 @@ export const upgraded = async (plan: Plan): Promise<Plan> => {
           ...plan.cluster,
           config: await (await import("./discovery.ts")).measuredCluster(plan.cluster.file, plan.cluster.discovery),
         };
-  return {
+  return withPreload({
     ...laterFields,
     ...plan,
     protocols: await Promise.all(plan.protocols.map((use) => upgradedProtocol(use, { ...plan, cluster }))),
     workload: await upgradedWorkload(plan.workload),
     harness: { ...parseOptions("run", harnessOptions, new Map()), ...plan.harness },
     cluster,
-  };
+  });
 };
 
 const upgradedProtocol = async (use: SubjectUse, { replicas, cluster }: Plan): Promise<SubjectUse> => {

@@ -2,7 +2,7 @@
 import { usableMemory } from "../../hosts/runtime/coordinator/machine.ts";
 import { createRandom, shuffled } from "../../sdk/core/random.ts";
 import { generatorsOf } from "../plan/generators.ts";
-import { historyOf, layoutOf, type Plan } from "../plan/planned.ts";
+import { memoryOf } from "../plan/memory.ts";
 import type { Job } from "./job.ts";
 import { clusterKeyOf } from "./warm-clusters.ts";
 
@@ -19,10 +19,7 @@ const mebibyte = 2 ** 20;
 /** The limit does not depend on what is free, so that a command forms the same groups each time. */
 export const memoryLimit = (): number => Math.min(4096 * mebibyte, usableMemory() / 2);
 
-/** Estimates the memory of one cluster under load. */
-export const memoryOf = (plan: Plan, generators = 1): number =>
-  ((layoutOf(plan).nodes + generators) * (plan.transport === "tcp" ? 110 : 70) + (historyOf(plan) === true ? 800 : 0)) *
-  mebibyte;
+export { memoryOf };
 
 export const jobsIn = ({ baseline, others }: Comparison): Job[] => [baseline, ...others];
 

@@ -1,7 +1,7 @@
 /** Estimates what a workload will ask of a system, from its first operations. */
 import { isOperation, type Operation } from "../../sdk/core/operation.ts";
 import { createRandom } from "../../sdk/core/random.ts";
-import type { Workload } from "../../sdk/core/workload.ts";
+import type { Preparation, Workload } from "../../sdk/core/workload.ts";
 
 export interface Demand {
   /** These are the most bytes, and the most keys, in one operation. */
@@ -39,6 +39,33 @@ export const demandOf = (workload: Workload, options: object): Demand => {
   if (preparation !== undefined && preparation.count > 0) take(preparation.operation(0));
   for (const operation of firstOperationsOf(workload, options)) take(operation);
   return demand;
+};
+
+/** The records that a workload writes before the load, and the bytes of their keys and values. */
+export interface Preload {
+  readonly keys: number;
+  readonly bytes: number;
+}
+
+const maxSamples = 16;
+
+/** Extrapolates from a few operations. The last one stands only for itself, because it usually has the remainder. */
+export const preloadOf = (preparation: Preparation): Preload => {
+  const { count } = preparation;
+  const total = { keys: 0, bytes: 0 };
+  for (let index = 0; index < count;) {
+    const weight = Math.max(1, Math.min(Math.ceil(count / maxSamples), count - 1 - index));
+    try {
+      for (const part of partsOf(preparation.operation(index))) {
+        total.bytes += weight * bytesOf(part);
+        total.keys += weight;
+      }
+    } catch {
+      // The run itself reports an exception or an invalid operation.
+    }
+    index += weight;
+  }
+  return total;
 };
 
 const partsOf = (operation: Operation) => (operation.type === "txn" ? operation.operations : [operation]);

@@ -9,7 +9,7 @@ import { hasReplica, noReplicas, type Micros, type ReplicaId, type ReplicaSet } 
 import type { Attributes, Note } from "../../sdk/core/protocol.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";
 import type { Tenure } from "../../sdk/core/ranges.ts";
-import { thrown } from "../../sdk/core/thrown.ts";
+import { outOfMemory, thrown } from "../../sdk/core/thrown.ts";
 import type { Treachery } from "../../sdk/core/treachery.ts";
 import type { Engine } from "../../cluster/engine/engine.ts";
 import type { Breach, EngineHost, EngineState, Observer } from "../../cluster/engine/host.ts";
@@ -99,6 +99,8 @@ export abstract class CheckedReplica implements Observer {
 
   /** Reports that a step broke an invariant of the protocol, or threw. `when` follows the replica's name. */
   failed(error: unknown, when = ""): void {
+    // A lack of memory says nothing about the protocol, and the seed would not repeat it.
+    if (outOfMemory(error) !== null) throw error;
     const what = error instanceof InvariantError ? error.message : thrown(error);
     this.#report("invariants", `replica ${this.self}${when}: ${what}`);
   }

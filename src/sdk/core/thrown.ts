@@ -24,9 +24,12 @@ export const thrown = (error: unknown): string => {
   return `${error.name}: ${error.message}${location === null ? "" : ` (${location[1]}${location[2]})`}`;
 };
 
-/** Returns a message with a remedy if the error or one of its causes says that a thread's heap was full, and otherwise null. */
+/** Returns a message with a remedy if the error or one of its causes says that memory ran out, and otherwise null. */
 export const outOfMemory = (error: unknown): string | null => {
   if (!(error instanceof Error)) return null;
+  // V8 gives this error no code.
+  if (error.message.includes("Array buffer allocation failed"))
+    return "out of memory; use fewer or smaller records, fewer replicas, or a shorter --duration";
   return "code" in error && error.code === "ERR_WORKER_OUT_OF_MEMORY"
     ? "out of memory; use a shorter --duration, fewer clients, or a larger heap with NODE_OPTIONS=--max-old-space-size=MIB"
     : outOfMemory(error.cause);

@@ -1,5 +1,6 @@
 import { millisecond, second, type ReplicaId } from "paxbench";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { Store } from "../../../src/cluster/machines/kv/store.ts";
 import type { SimulationHooks } from "../../../src/hosts/sim/world.ts";
 import { summarize } from "../../../src/cluster/measure/latency.ts";
 import { simulateProtocol, traceOf, type AnyProtocol, type TestRun } from "paxbench/testing";
@@ -281,4 +282,18 @@ test("a step that appends many records waits for one sync", () => {
   });
   const { min, max } = summarize(recorder.histogram("execute", 0));
   expect([Math.round(min * 1000), Math.round(max * 1000)]).toEqual([sync, sync]);
+});
+
+test("each store is digested once", () => {
+  const digest = vi.spyOn(Store.prototype, "digest");
+  onTestFinished(() => digest.mockRestore());
+  expect(outcomeOf("none", { replicas: 3, duration: 10 * millisecond }).examined.converged).toBe(3);
+  expect(digest).toHaveBeenCalledTimes(3);
+});
+
+test("a failed allocation ends the run, and is no violation of the protocol", () => {
+  const sequencer = createSequencer("none");
+  const create: AnyProtocol["create"] = (env, effects, options) =>
+    Object.assign(sequencer.create(env, effects, options), { onRequest: () => void new ArrayBuffer(2 ** 52) });
+  expect(() => simulateProtocol({ ...sequencer, create }, run)).toThrow("allocation failed");
 });
