@@ -49,6 +49,9 @@ spec:
             requests:
               cpu: "2"
               memory: 1Gi
+            limits: # paxbench chooses its threads by these
+              cpu: "2"
+              memory: 2Gi
           volumeMounts:
             - name: campaign
               mountPath: /campaign

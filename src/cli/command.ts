@@ -1,7 +1,11 @@
 /** The base class of all commands. It adapts oclif's output and errors to paxbench's conventions. */
+import * as Args from "@oclif/core/args";
 import { Command as OclifCommand } from "@oclif/core/command";
 import { CLIError } from "@oclif/core/errors";
 import { UsageError } from "../sdk/core/errors.ts";
+
+/** Declares an argument. By default oclif would read an omitted one from standard input, which may be that of a script. */
+export const argument = Args.custom({ ignoreStdin: true });
 
 /** Returns the arguments in their order. oclif's `argv` sorts them by where each word first occurs, even as a flag's value. */
 export const argumentsIn = (tokens: readonly { readonly type: string; readonly input: string }[]): string[] =>

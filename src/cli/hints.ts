@@ -19,6 +19,7 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   "replica-cpu": ["cpu", "cpus", "slowdown"],
   sites: ["regions"],
   scenario: ["faults", "nemesis"],
+  jobs: ["j", "parallel", "threads", "workers"],
   out: ["o", "output"],
   paper: ["format", "pdf", "latex", "tex"],
   quiet: ["q", "silent", "no-progress"],

@@ -1,5 +1,6 @@
 /** The entry point of the command line: dispatches to a command, and turns errors into messages and exit codes. */
 import { writeSync } from "node:fs";
+import { userInfo } from "node:os";
 import { didYouMean } from "../sdk/text/did-you-mean.ts";
 import { UsageError } from "../sdk/core/errors.ts";
 import { namesHarness } from "../sdk/core/thrown.ts";
@@ -38,8 +39,19 @@ async function dispatch([name = "--help", ...rest]: string[]): Promise<void> {
   const names = Object.keys(summaries);
   if (!names.includes(name))
     throw new UsageError(`no command ${name}${didYouMean(name, names)}: there are ${names.join(", ")}`);
+  standInForAccount();
   const { runCommand } = await import("./oclif.ts"); // lazy: the overview does not need it
   await runCommand(name, rest);
+}
+
+/** oclif fails without these variables if the user has no account, as under `docker run --user`. */
+function standInForAccount(): void {
+  try {
+    userInfo();
+  } catch {
+    process.env["SHELL"] ||= "/bin/sh";
+    process.env["HOME"] ||= "/";
+  }
 }
 
 /** Handles an uncaught exception. If none of our files is on the stack, it came from a plug-in's timer or promise. */

@@ -42,7 +42,17 @@ it.each(["-v", "version"])("%s is the version, too", async (word) => {
 
 it("the help of run groups its flags, and shows their true defaults", async () => {
   const { stdout } = await paxbench("run", "--help");
-  const groups = ["PROTOCOL", "CLUSTER", "PARTITION", "LOAD", "MEASUREMENT", "FAULT AND CHECK", "OUTPUT", "DASHBOARD"];
+  const groups = [
+    "PROTOCOL",
+    "CLUSTER",
+    "PARTITION",
+    "LOAD",
+    "MEASUREMENT",
+    "FAULT AND CHECK",
+    "OUTPUT",
+    "DASHBOARD",
+    "MACHINE",
+  ];
   expect(stdout.match(/^[A-Z ]*FLAGS$/gm)).toEqual(groups.map((group) => `${group} FLAGS`));
   const { options } = await loadWorkload(builtInPlugin("workload", "conflict"));
   expect(/--conflict=\S+\s+\[default: (.*?)\]/.exec(stdout)![1]).toBe(String(options.conflict.default));

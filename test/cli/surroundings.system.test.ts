@@ -1,7 +1,7 @@
 /** Commands on a full disk, with dead output, and under the signals of a terminal. */
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -35,6 +35,41 @@ const underLoad = (out: string): Promise<void> => {
   const journal = join(folder, out, "cluster", "data", "replica-0", "journal");
   return until(() => existsSync(journal) && readFileSync(journal).filter(Boolean).length > 5000);
 };
+
+/** Returns the shell's words that make the command begin with this code. */
+const preloading = (name: string, code: string): string => {
+  writeFileSync(join(folder, name), code);
+  return `NODE_OPTIONS="-r ${join(folder, name)}"`;
+};
+
+test("a command needs no account, and leaves a script's input alone", () => {
+  const preload = preloading(
+    "account.cjs",
+    'const os = require("os"); os.userInfo = () => { throw new Error("ENOENT"); }; os.homedir = () => process.env.HOME ?? os.userInfo();',
+  );
+  const line = `${preload} env -u SHELL -u HOME "$0" "$1" reproduce >/dev/null && cat`;
+  const { stdout, stderr } = spawnSync("sh", ["-c", line, process.execPath, launcher], {
+    input: "next\n",
+    encoding: "utf8",
+  });
+  expect([stdout, stderr]).toEqual(["next\n", ""]);
+});
+
+test("a pause that the system refuses is an error", async () => {
+  const preload = preloading(
+    "signals.cjs",
+    'const { kill } = process; process.kill = (pid, name) => kill(pid, name.replace(/STOP|CONT/, "NONE"));',
+  );
+  writeFileSync(
+    join(folder, "pause.yaml"),
+    "name: pause\nsteps:\n  - { at: 10ms, pause: { replica: 0, for: 100ms } }\n",
+  );
+  const words = "run -p raft --transport tcp --replicas 1 --warmup 0s --duration 1s --scenario pause.yaml --quiet";
+  expect(await start(words, preload).ended).toEqual([
+    2,
+    expect.stringMatching(/^paxbench: --scenario: cannot send SIGSTOP .*\n$/),
+  ]);
+});
 
 describe.skipIf(process.platform !== "linux")("a command", () => {
   test("exits with 74 if a full disk takes the quorum, and --resume repeats that run", async () => {

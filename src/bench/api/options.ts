@@ -67,6 +67,8 @@ interface SharedFlags {
   out: string;
   /** Writes only the data, which saves the seconds that figures take. */
   "no-report": boolean;
+  /** The most threads for simulations. */
+  jobs: number;
   /** Aborts the experiment. Finished runs stay in the result folder. */
   signal: AbortSignal;
 }

@@ -1,11 +1,12 @@
 /** Executes the runs of a plan: live runs one after another, and simulated runs in parallel in a pool of threads. */
-import { availableParallelism } from "node:os";
+import { inThreads } from "../../hosts/runtime/threads/pool.ts";
 import { environmentNow } from "../result/environment.ts";
 import { hostOf, hosts } from "./host.ts";
 import type { Host, Outcome } from "./outcome.ts";
 import { runOn, type ExperimentHooks, type Job, type JobProgress } from "./job.ts";
 import { runAllPaired } from "./paired.ts";
 import { resultOf } from "./result-of.ts";
+import { memoryOf } from "../plan/memory.ts";
 import { runsOf, type Plan } from "../plan/planned.ts";
 import { Interrupted } from "../../hosts/runtime/coordinator/coordinate.ts";
 
@@ -91,18 +92,11 @@ const simulateAll = async (
   signal: AbortSignal,
 ): Promise<boolean> => {
   if (jobs.length === 0) return true;
-  const simulators = await Promise.all(
-    Array.from({ length: Math.min(jobs.length, availableParallelism()) }, hosts.sim),
-  );
   // The machine's load does not affect a simulation, and recording it would make the output differ between runs.
   const environment = { ...environmentNow("none"), load: 0 };
   let waiting = [...jobs];
-  const protocols = simulators.map((): string | undefined => undefined);
+  const protocols: (string | undefined)[] = [];
   const failures: { readonly job: Job; readonly error: unknown }[] = [];
-  /** Runs jobs in this thread for as long as more than `reserve` are waiting. */
-  const work = async (thread: number, reserve: number): Promise<void> => {
-    while (waiting.length > reserve) await simulate(simulators[thread]!, takeJob(waiting, protocols, thread)!);
-  };
   const simulate = async (host: Host, job: Job): Promise<void> => {
     const { plan, run } = job;
     try {
@@ -115,14 +109,19 @@ const simulateAll = async (
       waiting = signal.aborted ? [] : waiting.filter(({ index }) => index < job.index);
     }
   };
-  try {
+  const bytes = jobs.reduce((most, { plan }) => Math.max(most, memoryOf(plan)), 0);
+  await inThreads({ tasks: jobs.length, bytes }, async (thread) => {
+    const take = (reserve: number) => (waiting.length > reserve ? takeJob(waiting, protocols, thread) : undefined);
+    const own = take(0);
+    if (own === undefined) return;
+    const host = await hosts.sim();
+    const work = async (reserve: () => number, job = take(reserve())): Promise<void> => {
+      for (; job !== undefined; job = take(reserve())) await simulate(host, job);
+    };
     // A thread's next job is queued while the main thread processes its last. The last jobs go to whichever thread is free.
-    await Promise.all(
-      [0, simulators.length].flatMap((reserve) => simulators.map((_, thread) => work(thread, reserve))),
-    );
-  } finally {
-    await Promise.all(simulators.map((host) => host.close()));
-  }
+    await Promise.all([work(() => 0, own), work(() => protocols.length)]);
+    await host.close();
+  });
   const first = failures.toSorted((a, b) => a.job.index - b.job.index)[0];
   if (first === undefined) return true;
   if (signal.aborted) return false;

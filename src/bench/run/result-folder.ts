@@ -8,13 +8,10 @@ import {
   existsSync,
   mkdirSync,
   readdirSync,
-  readlinkSync,
   realpathSync,
   renameSync,
   rmdirSync,
   rmSync,
-  symlinkSync,
-  unlinkSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
@@ -22,6 +19,7 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { curveOf, distributionOf } from "../../cluster/measure/distribution.ts";
 import { latencyKinds, type LatencyKind } from "../../cluster/measure/latency.ts";
 import type { NodeLogs } from "../../hosts/exec/outcome.ts";
+import { setLatest, targetOf } from "./latest.ts";
 import type { Outcome, RunHistory } from "./outcome.ts";
 import { runsOf, type Plan } from "../plan/planned.ts";
 import type { Environment, LatencyCurve, Refutation, ResultFile, RunFiles, RunResult } from "../result/result.ts";
@@ -96,7 +94,11 @@ export class ResultFolder {
     });
     if (latest === null) return new ResultFolder(path, null, sweep);
     const before = targetOf(latest);
-    attempt(latest, () => pointLatest(latest, path), "a link, or nothing, in a folder that can be written");
+    attempt(
+      latest,
+      () => setLatest(latest, relative(results, path)),
+      "a link, or nothing, in a folder that can be written",
+    );
     return new ResultFolder(path, { link: latest, before }, sweep);
   }
 
@@ -159,8 +161,7 @@ export class ResultFolder {
     rmSync(this.path, { recursive: true });
     if (this.#latest === null) return;
     const { link, before } = this.#latest;
-    if (before === null) removeLink(link);
-    else setLink(link, before);
+    setLatest(link, before);
     for (const folder of [dirname(this.path), dirname(link)]) if (readdirSync(folder).length === 0) rmdirSync(folder);
   }
 
@@ -318,39 +319,6 @@ const newFolder = (path: string): string => {
     for (let count = 2; !tryMkdir(candidate); count++) candidate = `${path}-${count}`;
   });
   return candidate;
-};
-
-/** This avoids `rmSync`, with which Node 24.4 to 24.13 refuse to remove a link to a folder. */
-const removeLink = (link: string): void => {
-  try {
-    unlinkSync(link);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-  }
-};
-
-/** Returns null if there is no link. */
-const targetOf = (link: string): string | null => {
-  try {
-    return readlinkSync(link);
-  } catch {
-    return null;
-  }
-};
-
-const pointLatest = (link: string, target: string): void => setLink(link, relative(dirname(link), target));
-
-/** Replaces a link atomically. */
-const setLink = (link: string, target: string): void => {
-  const next = `${link}.${process.pid}`;
-  removeLink(next);
-  symlinkSync(target, next);
-  try {
-    renameSync(next, link);
-  } catch (error) {
-    unlinkSync(next);
-    throw error;
-  }
 };
 
 const attempt = (what: string, write: () => void, allowed = "a folder that can be written"): void => {

@@ -1,11 +1,11 @@
 /** `paxbench check`: checks a recorded history for linearizability, sequential consistency or isolation. */
-import * as Args from "@oclif/core/args";
 import * as Flags from "@oclif/core/flags";
+import { throughLatest } from "../../bench/run/latest.ts";
 import { isolationLevels, transactionModels } from "../../check/serializability/models.ts";
 import type { CheckResult } from "../check/operations.ts";
 import type { Result, Results } from "../check/paths.ts";
 import { writeLines, keyValueLevels } from "../check/verdict.ts";
-import { argumentsIn, Command } from "../command.ts";
+import { argument, argumentsIn, Command } from "../command.ts";
 import { byDefault, inGroup, quietFlags } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
 
@@ -26,7 +26,7 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
   static override enableJsonFlag = true;
   static override strict = false;
   static override args = {
-    file: Args.string({ required: true, description: "a history, a folder that contains one, or one log per client" }),
+    file: argument({ required: true, description: "a history, a folder that contains one, or one log per client" }),
   };
   static override flags = {
     ...inGroup("check", {
@@ -81,7 +81,7 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
   async run(): Promise<Result | Results> {
     const { raw, flags, metadata } = await this.parse(Check);
     const isDefault = metadata.flags["model"]?.setFromDefault === true && flags.consistency === undefined;
-    return (await import("../check/paths.ts")).checkPaths(this, argumentsIn(raw), flags, isDefault);
+    return (await import("../check/paths.ts")).checkPaths(this, argumentsIn(raw).map(throughLatest), flags, isDefault);
   }
 
   /** Writes an order with one operation per line, because its JSON may exceed the longest string. */

@@ -1,6 +1,5 @@
 /** `paxbench completion`: prints a completion script for a shell. */
-import * as Args from "@oclif/core/args";
-import { Command } from "../command.ts";
+import { argument, Command } from "../command.ts";
 import { scripts, type Completed, type Shell } from "../completion-scripts.ts";
 import { summaries } from "../summaries.ts";
 
@@ -15,7 +14,7 @@ export default class Completion extends Command {
   ];
   static override needs = `a shell: ${shells.join(", ")}`;
   static override args = {
-    shell: Args.string({ required: true, options: shells, description: "shell to print the script for" }),
+    shell: argument({ required: true, options: shells, description: "shell to print the script for" }),
   };
 
   async run(): Promise<void> {

@@ -1,10 +1,9 @@
 /** `paxbench members`: shows or changes the members of a running cluster, or of one of its groups. */
-import * as Args from "@oclif/core/args";
 import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { replicaSetOf } from "../../sdk/core/ids.ts";
 import type { RunningReplica } from "../../hosts/runtime/processes/running-members.ts";
-import { argumentsIn, Command } from "../command.ts";
+import { argument, argumentsIn, Command } from "../command.ts";
 import { ProgressLine } from "../progress.ts";
 import { discoveryFlag, quietFlags } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
@@ -19,7 +18,7 @@ export default class Members extends Command {
   static override enableJsonFlag = true;
   static override strict = false;
   static override args = {
-    change: Args.string({
+    change: argument({
       description: "list (the default), add 3, remove 2, replace 2 3, or all new members, such as 0,1,3",
     }),
   };

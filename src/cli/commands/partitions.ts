@@ -1,9 +1,8 @@
 /** `paxbench partitions`: shows the ranges of a running cluster, or moves one. */
-import * as Args from "@oclif/core/args";
 import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { PartitionsView } from "../../extras/serve/running-partitions.ts";
-import { argumentsIn, Command } from "../command.ts";
+import { argument, argumentsIn, Command } from "../command.ts";
 import { ProgressLine } from "../progress.ts";
 import { discoveryFlag, quietFlags } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
@@ -17,7 +16,7 @@ export default class Partitions extends Command {
   static override enableJsonFlag = true;
   static override strict = false;
   static override args = {
-    action: Args.string({ description: "list (the default), or move RANGE PARTITION" }),
+    action: argument({ description: "list (the default), or move RANGE PARTITION" }),
   };
   static override flags = {
     cluster: Flags.string({ required: true, helpValue: "FILE", description: "cluster file that the nodes use" }),

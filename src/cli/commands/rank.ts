@@ -11,7 +11,7 @@ import type { RunResult } from "../../bench/result/result.ts";
 import { Command } from "../command.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { bar, ProgressLine } from "../progress.ts";
-import { byDefault, inGroup, quietFlags, repeatable, runFlags } from "../run-flags.ts";
+import { applyJobs, byDefault, inGroup, jobsFlag, quietFlags, repeatable, runFlags } from "../run-flags.ts";
 import { checkFailed, interrupted } from "../show-results.ts";
 import { summaries } from "../summaries.ts";
 
@@ -66,10 +66,11 @@ export default class Rank extends Command {
       seed: runFlags.seed,
     }),
     ...quietFlags,
+    ...jobsFlag,
   };
 
   async run(): Promise<RankFile> {
-    const { simulate, quiet, "read-by": readBy, ...flags } = (await this.parse(Rank)).flags;
+    const { simulate, quiet, "read-by": readBy, ...flags } = applyJobs(await this.parse(Rank)).flags;
     flags.protocol.forEach((await import("../../hosts/plugins/alias.ts")).refuseExec);
     if (flags.topology === undefined && flags.sites === undefined)
       throw new UsageError(

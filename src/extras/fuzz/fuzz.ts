@@ -2,9 +2,9 @@
  * Runs a campaign: spreads seeds over a pool of threads until all are done or enough have failed, then shrinks and
  * traces the first failure.
  */
-import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { Piscina } from "piscina";
+import { inThreads } from "../../hosts/runtime/threads/pool.ts";
 import type { CaseLimits, Mode } from "./case.ts";
 import { divergenceOf } from "./divergence.ts";
 import {
@@ -86,20 +86,19 @@ const filename = fileURLToPath(import.meta.resolve("#src/extras/fuzz/task.ts"));
 /** The number of seeds in one task. It is small, so that all threads finish together, and a failing campaign ends soon. */
 const chunk = 4;
 
-/**
- * Returns the number of threads for a campaign. V8 compiles the code again for each, in the background, which keeps about
- * another core busy at first. So threads that would get fewer than 16 seeds take at most half of the cores.
- */
-export const threadsFor = (seeds: number, cores: number): number =>
-  Math.max(1, Math.min(cores, Math.ceil(seeds / 16)), Math.min(Math.floor(cores / 2), Math.ceil(seeds / chunk)));
-
 export const fuzz = async (
   { subject, firstSeed, seeds, limits, timeout, trace }: FuzzSettings,
   progress: (done: number, failures: number) => void,
   signal: AbortSignal,
 ): Promise<FuzzOutcome> => {
-  const pool = new Piscina({ filename, maxThreads: threadsFor(seeds, availableParallelism()) });
-  const run = (task: FuzzTask): Promise<TaskOutcome> => runWithWatchdog(pool, task, timeout, signal);
+  const threads: Piscina[] = [];
+  const run = (thread: number, task: FuzzTask): Promise<TaskOutcome> =>
+    runWithWatchdog(
+      (threads[thread] ??= new Piscina({ filename, minThreads: 1, maxThreads: 1 })),
+      task,
+      timeout,
+      signal,
+    );
   let ranges: SeedRange<Failure>[] = [];
   let failures: Failure[] = [];
   const add = (more: readonly SeedRange<Failure>[]): void => {
@@ -110,8 +109,8 @@ export const fuzz = async (
 
   const inProgress: number[] = [];
 
-  const runSome = async (some: readonly number[]): Promise<void> => {
-    const outcome = await run({ subject, seeds: some, limits, shrink: false });
+  const runSome = async (thread: number, some: readonly number[]): Promise<void> => {
+    const outcome = await run(thread, { subject, seeds: some, limits, shrink: false });
     if ("result" in outcome) return add(outcome.result);
     const runs = some.flatMap((seed, index) => limitsOf(limits, seed).map((ofRun) => ({ index, ofRun })));
     const { index, ofRun } = runs[outcome.index]!;
@@ -123,27 +122,30 @@ export const fuzz = async (
     }
     const failure = { seed: some[index]!, finding: { kind, detail: why }, limits: ofRun };
     add([{ ...sumOf([]), first: failure.seed, seeds: 1, failure, fatal: true }]);
-    if (index > 0) await runSome(some.slice(0, index)); // The results of the earlier seeds were lost with the thread.
+    if (index > 0) await runSome(thread, some.slice(0, index)); // The results of the earlier seeds were lost with the thread.
   };
 
-  const worker = async (): Promise<void> => {
+  const worker = async (thread: number): Promise<void> => {
     while (next < seeds && failures.length < maxFailures) {
       const first = next;
       next += chunk;
-      await runSome(Array.from({ length: Math.min(chunk, seeds - first) }, (_, i) => firstSeed + first + i));
+      await runSome(
+        thread,
+        Array.from({ length: Math.min(chunk, seeds - first) }, (_, i) => firstSeed + first + i),
+      );
       progress(sumOf(ranges).seeds, failures.length);
     }
   };
 
   try {
-    await Promise.all(Array.from({ length: pool.maxThreads }, worker));
+    await inThreads({ tasks: Math.ceil(seeds / chunk), isBrief: seeds <= 16 }, worker);
     const [first] = failures;
     if (first !== undefined && first.finding.kind !== "hang" && !signal.aborted) {
-      const smallest = await run({ subject, seeds: [first.seed], limits: first.limits, shrink: true });
+      const smallest = await run(0, { subject, seeds: [first.seed], limits: first.limits, shrink: true });
       if ("result" in smallest) failures.splice(0, 1, ...failuresOf(smallest.result));
     }
   } finally {
-    await pool.destroy();
+    await Promise.all(threads.map((thread) => thread.destroy()));
   }
   // A run that does not finish cannot be traced.
   const drawn: Failure | Pick<Failure, "seed" | "limits" | "walk"> | undefined =

@@ -432,7 +432,8 @@ class Simulation implements World {
       this.#noteAcknowledgements();
       if (this.operators.some(({ operator }) => operator.busy)) continue;
       const states = this.#states();
-      if (this.groups.every(({ id, checks }) => checks.isSettled(states[id]!))) return { settledAfter: end - from, states };
+      if (this.groups.every(({ id, checks }) => checks.isSettled(states[id]!)))
+        return { settledAfter: end - from, states };
     }
     generator.giveUp();
     // The last attempts may still be answered or rejected.

@@ -354,9 +354,9 @@ const syncFolder = (folder: string): void => {
   closeSync(descriptor);
 };
 
-/** Some file systems cannot sync a folder. */
+/** Windows and some file systems cannot sync a folder. */
 const unlessUnsupported = (error: unknown): void => {
-  if (!["EBADF", "EINVAL"].includes((error as NodeJS.ErrnoException).code!)) throw error;
+  if (!["EBADF", "EINVAL", "EPERM"].includes((error as NodeJS.ErrnoException).code!)) throw error;
 };
 
 const syncFolderLater = async (folder: string): Promise<void> => {

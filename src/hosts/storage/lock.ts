@@ -4,37 +4,78 @@ import { once } from "node:events";
 import { appendFileSync, readFileSync, statSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
+import type { DatabaseSync } from "node:sqlite";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { makeFolder } from "./journal.ts";
 
-/**
- * Locks the folder until this process ends, however it ends. Throws a `UsageError` if another process holds the lock.
- * The lock is the name of an abstract Unix socket, which Linux releases with the process. It has no effect on other
- * systems, or between containers, which have separate socket names.
- *
- * Device and inode distinguish a folder from its copies, and a random identity distinguishes it from a deleted folder
- * with the same inode. Earlier versions use only device and inode, and exclude this version as it excludes them. The
- * exception is a process of this version that still holds a deleted folder with the same inode: an earlier version is
- * locked out until that process ends, and does not see this lock afterwards.
- */
+/** Locks the folder until this process ends, however it ends. Throws a `UsageError` if another process holds the lock. */
 export const lockFolder = async (
   folder: string,
   taken = `${folder}: another replica that runs has its journal there; allowed: a folder for each`,
 ): Promise<void> => {
-  if (process.platform !== "linux") return;
   try {
     makeFolder(folder);
   } catch {
     return; // Opening the journal will report the error.
   }
+  const isFree = lockFile(join(folder, "lock")) && (process.platform !== "linux" || (await takeNames(folder)));
+  if (!isFree) throw new UsageError(taken);
+};
+
+/** A connection would release its lock when it is collected. */
+const held = new Set<DatabaseSync>();
+
+const sqliteBusy = 5;
+
+/**
+ * Takes the operating system's lock on a file, or returns false. Node offers such locks only through SQLite, so this begins a
+ * transaction that never ends. The file stays empty, and its existence means nothing. No other code of this process may open it,
+ * because POSIX releases the lock when any descriptor of the file is closed.
+ */
+const lockFile = (file: string): boolean => {
+  const sqlite = loadSqlite();
+  let database: DatabaseSync | undefined;
+  try {
+    database = new sqlite.DatabaseSync(file);
+    // Without a write, SQLite would accept a read-only file, and not lock it.
+    database.exec("PRAGMA journal_mode = MEMORY; BEGIN IMMEDIATE; PRAGMA user_version = 1");
+    held.add(database);
+    return true;
+  } catch (error) {
+    database?.close();
+    if ((error as { errcode?: number }).errcode === sqliteBusy) return false;
+    throw new UsageError(
+      `${file}: cannot be locked (${(error as Error).message}); allowed: an empty or absent file that can be written`,
+    );
+  }
+};
+
+/** Some versions of Node warn that the module is experimental, which each replica would print. */
+const loadSqlite = () => {
+  // oxlint-disable-next-line typescript/unbound-method -- it is only put back
+  const { emitWarning } = process;
+  process.emitWarning = () => {};
+  const sqlite = process.getBuiltinModule("node:sqlite");
+  process.emitWarning = emitWarning;
+  return sqlite;
+};
+
+/**
+ * Takes the lock of the releases up to 0.5.0, or returns false. It consists of names of abstract Unix sockets, which only Linux
+ * has, and which containers do not share.
+ *
+ * Device and inode distinguish a folder from its copies, and a random identity distinguishes it from a deleted folder with the
+ * same inode. The earliest versions use only device and inode.
+ */
+const takeNames = async (folder: string): Promise<boolean> => {
   const identity = identityOf(folder);
   const { dev, ino } = statSync(folder);
   const name = `paxbench journal ${dev}:${ino}`;
-  // If the second name is taken, its holder is of this version and has another folder. It may also hold the name that
-  // earlier versions use, so that name is not required then.
-  const free =
-    (await takeName(`${name} ${identity}`)) && (!(await takeName(`${name} with identities`)) || (await takeName(name)));
-  if (!free) throw new UsageError(taken);
+  // If the second name is taken, its holder knows identities and has another folder. It may also hold the name that
+  // the earliest versions use, so that name is not required then.
+  return (
+    (await takeName(`${name} ${identity}`)) && (!(await takeName(`${name} with identities`)) || (await takeName(name)))
+  );
 };
 
 /** Returns the folder's random identity. If several processes append one at once, the first counts for all. */

@@ -1,5 +1,6 @@
 /** Wraps one child process, which does not outlive this process. All signals to nodes are sent from here. */
 import type { ChildProcess } from "node:child_process";
+import { UsageError } from "../../sdk/core/errors.ts";
 import { graceSeconds, guard } from "./guardian.js";
 
 /**
@@ -36,25 +37,25 @@ export class Child<Process extends ChildProcess = ChildProcess> {
   }
 
   kill(): void {
-    this.wasKilled = true;
     this.#signal("SIGKILL");
+    this.wasKilled = true;
   }
 
   pause(): void {
-    this.isPaused = true;
     this.#signal("SIGSTOP");
+    this.isPaused = true;
   }
 
   resume(): void {
-    this.isPaused = false;
     this.#signal("SIGCONT");
+    this.isPaused = false;
   }
 
   /** Ends the process as the guardian would, and resolves when it has ended. */
   async end(): Promise<void> {
     if (this.#kind === "foreign") this.kill();
     else {
-      this.resume(); // A paused node would not notice the disconnect.
+      this.#trySignal("SIGCONT"); // A paused node would not notice the disconnect.
       if (this.process.connected) this.process.disconnect();
       const timer = setTimeout(() => this.kill(), graceSeconds * 1000);
       this.onceEnded(() => clearTimeout(timer));
@@ -62,11 +63,31 @@ export class Child<Process extends ChildProcess = ChildProcess> {
     await new Promise<void>((resolve) => this.onceEnded(resolve));
   }
 
+  /** Throws a `UsageError` if the system refuses, because a result must not report a fault that never happened. */
   #signal(signal: NodeJS.Signals): void {
-    try {
-      if (this.#target !== undefined && !this.hasEnded) process.kill(this.#target, signal);
-    } catch {
-      // It has ended meanwhile.
-    }
+    const code = this.#trySignal(signal);
+    if (code !== null)
+      throw new UsageError(
+        `cannot send ${signal} to a node's process (${code}); allowed: --transport sim, or a system that delivers this signal, such as Linux or WSL`,
+      );
+  }
+
+  /** Returns the error's code, or null if the signal was sent or the process has ended. */
+  #trySignal(signal: NodeJS.Signals): string | null {
+    if (this.#target === undefined || this.hasEnded || send(this.#target, signal) === null) return null;
+    const { pid, exitCode, signalCode } = this.process;
+    if (exitCode !== null || signalCode !== null) return null;
+    // A group's error is ambiguous: macOS refuses a group that is ending, and Windows finds none.
+    const code = send(pid!, signal);
+    return code === "ESRCH" ? null : code;
   }
 }
+
+const send = (target: number, signal: NodeJS.Signals): string | null => {
+  try {
+    process.kill(target, signal);
+    return null;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code ?? String(error);
+  }
+};

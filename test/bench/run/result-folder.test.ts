@@ -1,7 +1,9 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, unlinkSync } from "node:fs";
+import fs, { mkdirSync, mkdtempSync, realpathSync, rmSync, unlinkSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { throughLatest } from "../../../src/bench/run/latest.ts";
 import { ResultFolder } from "../../../src/bench/run/result-folder.ts";
 
 const cwd = realpathSync(mkdtempSync(join(tmpdir(), "results-")));
@@ -16,4 +18,19 @@ test("results/latest links to the last of several results, and is named if it ca
   expect(create).toThrow(
     `${latest}: cannot write there (EISDIR); allowed: a link, or nothing, in a folder that can be written`,
   );
+});
+
+test("without symbolic links, paths through results/latest lead to the last result that was kept", () => {
+  const refusal = vi.spyOn(fs, "symlinkSync").mockImplementation(() => {
+    throw Object.assign(new Error("no links"), { code: "EPERM" });
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => (refusal.mockRestore(), syncBuiltinESMExports()));
+  const [first, second] = [0, 1].map(() => ResultFolder.create(undefined, "raft", new Date(0), join(cwd, "plain")));
+  const latest = join(cwd, "plain/results/latest");
+  expect(throughLatest(join(latest, "result.json"))).toBe(join(second!.path, "result.json"));
+  second!.discard();
+  expect(throughLatest(latest)).toBe(first!.path);
+  fs.writeFileSync(latest, '{"type":"invoke"}\n');
+  expect(throughLatest(latest)).toBe(latest);
 });

@@ -110,3 +110,14 @@ test("a compressed request counts with its whole size", async () => {
   expect(await Promise.all([send(30_000), send(30_000)])).toEqual([30_000, tooMany]);
   expect([await send(2_000_000), await send(49_000)]).toEqual(["etcdserver: request is too large", 49_000]);
 });
+
+test("bytes that wait in a paused stream count, and only once", () => {
+  const { open, a } = newPort();
+  const [first, second] = [open(a), open(a)];
+  first.push(Buffer.alloc(40_000));
+  first.read();
+  second.push(Buffer.alloc(9000));
+  expect([first.refusal, second.refusal]).toEqual([undefined, undefined]);
+  second.push(Buffer.alloc(2000));
+  expect(second.refusal).toBe(tooMany);
+});

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { machineMeter, usableCores } from "../../../src/hosts/runtime/coordinator/machine.ts";
+import { machineMeter, usableCores, usableMemory } from "../../../src/hosts/runtime/coordinator/machine.ts";
 
 /** Eight cores, each of which has been busy for `ticks`, and stolen for a tenth of that. */
 const stat = (ticks: number) =>
@@ -55,3 +55,11 @@ test.each([
 });
 
 test("without /proc Node's count holds", () => expect(usableCores(() => "")).toBeGreaterThanOrEqual(1));
+
+test.each([
+  ["0::/pod/one", "/sys/fs/cgroup/pod/memory.max"],
+  ["4:memory:/job/step\n2:cpu:/", "/sys/fs/cgroup/memory/job/memory.limit_in_bytes"],
+])("the memory limit of an ancestor of %j holds", (groups, path) => {
+  const files = { "/proc/self/cgroup": groups, "/sys/fs/cgroup/pod/one/memory.max": "max\n", [path]: "1000000\n" };
+  expect(usableMemory((file) => files[file] ?? "")).toBe(1_000_000);
+});

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -23,23 +23,29 @@ const lock = fileURLToPath(new URL("../../../src/hosts/storage/lock.ts", import.
 const refused = /^\S+\/replica-0: another replica that runs has its journal there; allowed: a folder for each$/;
 
 /** Another process that wants the folder, gets it or not, and is killed. */
-const other = (path: string): string =>
+const other = (path: string, platform: string = process.platform): string =>
   spawnSync(
     process.execPath,
     [
       "-e",
-      `import(${JSON.stringify(lock)}).then(({ lockFolder }) => lockFolder(${JSON.stringify(path)})).then(() => "locked", ({ message }) => message).then((said) => { console.log(said); process.kill(process.pid, "SIGKILL"); })`,
+      `Object.defineProperty(process, "platform", { value: "${platform}" }); import(${JSON.stringify(lock)}).then(({ lockFolder }) => lockFolder(${JSON.stringify(path)})).then(() => "locked", ({ message }) => message).then((said) => { console.log(said); process.kill(process.pid, "SIGKILL"); })`,
     ],
     { encoding: "utf8" },
   ).stdout.trim();
 
-describe.skipIf(process.platform !== "linux")("a journal's folder", () => {
+describe("a journal's folder", () => {
   test("is one process's until that one is gone, by whatever path", async () => {
     expect(other(folder)).toBe("locked");
     await lockFolder(folder);
     symlinkSync(data, join(data, "link"));
     expect(other(join(data, "link/replica-0"))).toMatch(refused);
     expect(other(join(data, "replica-1"))).toBe("locked");
+  });
+
+  test.each(["darwin", "win32"])("is locked on %s, and free again after kill -9", async (platform) => {
+    expect(other(folder, platform)).toBe("locked");
+    await lockFolder(folder);
+    expect(other(folder, platform)).toMatch(refused);
   });
 
   test("goes to one of several that come at once, also where there is no folder yet", async () => {
@@ -56,7 +62,7 @@ describe.skipIf(process.platform !== "linux")("a journal's folder", () => {
 
   test("is free when it is new, though the process of a deleted one with the same inode lives", async () => {
     await lockFolder(folder);
-    rmSync(join(folder, "identity")); // a new folder may be given the inode, and has none of its files
+    for (const name of readdirSync(folder)) rmSync(join(folder, name)); // a new folder may be given the inode, and has none of its files
     expect(other(folder)).toBe("locked");
   });
 
@@ -66,17 +72,20 @@ describe.skipIf(process.platform !== "linux")("a journal's folder", () => {
     expect(other(join(data, "copy"))).toBe("locked");
   });
 
-  test("is one process's among earlier versions, too, which know device and inode alone", async () => {
-    mkdirSync(folder);
-    const { dev, ino } = statSync(folder);
-    const earlier = createServer().listen(`\0paxbench journal ${dev}:${ino}`);
-    await once(earlier, "listening");
-    expect(other(folder)).toMatch(refused);
-    await new Promise((resolve) => earlier.close(resolve));
-    await lockFolder(folder);
-    const [error] = (await once(createServer().listen(`\0paxbench journal ${dev}:${ino}`), "error")) as [
-      NodeJS.ErrnoException,
-    ];
-    expect(error.code).toBe("EADDRINUSE");
-  });
+  test.runIf(process.platform === "linux")(
+    "is one process's among earlier versions, too, which know device and inode alone",
+    async () => {
+      mkdirSync(folder);
+      const { dev, ino } = statSync(folder);
+      const earlier = createServer().listen(`\0paxbench journal ${dev}:${ino}`);
+      await once(earlier, "listening");
+      expect(other(folder)).toMatch(refused);
+      await new Promise((resolve) => earlier.close(resolve));
+      await lockFolder(folder);
+      const [error] = (await once(createServer().listen(`\0paxbench journal ${dev}:${ino}`), "error")) as [
+        NodeJS.ErrnoException,
+      ];
+      expect(error.code).toBe("EADDRINUSE");
+    },
+  );
 });

@@ -196,6 +196,8 @@ export class OpenCall {
   #inProgress = 0;
   /** The call has waited for its client since this time, if it holds any bytes. */
   #since = 0;
+  /** The counted bytes that wait in the paused stream. */
+  #unread = 0;
   readonly #waiting: (() => void)[] = [];
 
   constructor(stream: ServerHttp2Stream, { connection, requests, responses, weight, encoding }: CallParts) {
@@ -207,6 +209,13 @@ export class OpenCall {
     this.#responses = responses;
     // The library decides when the stream flows.
     stream.pause().on("data", ({ length }: Buffer) => this.#received(length));
+    // A paused stream still receives a whole window, and has no event for that.
+    const push = stream.push.bind(stream);
+    stream.push = (chunk: Buffer | null): boolean => {
+      const wantsMore = push(chunk);
+      if (stream.readableLength > this.#unread) this.#received(0);
+      return wantsMore;
+    };
     stream.on("close", () => this.#end());
   }
 
@@ -285,8 +294,14 @@ export class OpenCall {
   }
 
   #received(bytes: number): void {
+    if (this.isOver) return;
+    if (this.#requests.amount === 0) this.#since = performance.now();
+    this.#requests.add(this.#stream.readableLength - this.#unread);
+    this.#unread = this.#stream.readableLength;
     if (this.#fits(bytes)) return;
     this.#end();
+    // A stream with unread bytes would never close, and the library must not see them.
+    this.#stream.removeAllListeners("data").resume();
     refuse(this.#stream, tooManyRequests());
   }
 

@@ -1,6 +1,12 @@
 /** Serves etcd's API over gRPC. Only `serve --etcd-listen` loads this file, and with it the gRPC library. */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { Http2ServerResponse, type Http2Server, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
+import {
+  Http2ServerResponse,
+  type Http2Server,
+  type Http2Session,
+  type IncomingHttpHeaders,
+  type ServerHttp2Stream,
+} from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as grpc from "@grpc/grpc-js";
 import { mebibyte } from "../../../sdk/core/option.ts";
@@ -29,6 +35,9 @@ const [maxPending, maxTotalPending] = [1000, 2000];
  * They are local or have a certificate, so the limit can be much higher.
  */
 const cancellations = { streamResetBurst: 100_000, streamResetRate: 10_000 };
+
+/** A client may send this many bytes per round trip. Node's default of 64 KiB would make distant clients slow. */
+const [streamWindow, connectionWindow] = [maxMessageBytes, 16 * mebibyte];
 
 /** This header carries the ID of an `OpenCall` through the library to the handler. */
 const callHeader = "paxbench-call";
@@ -84,9 +93,14 @@ export class EtcdServer {
     // The library would print a line for each malformed header.
     grpc.setLogVerbosity(grpc.logVerbosity.NONE);
     // It has no public way to set these options, or to see a call before it does.
-    Object.assign(this.#server["commonServerOptions"], cancellations);
+    Object.assign(this.#server["commonServerOptions"], cancellations, {
+      settings: { initialWindowSize: streamWindow },
+    });
     const injector = this.#server.createConnectionInjector(grpc.ServerCredentials.createInsecure());
-    for (const http2 of this.#server["http2Servers"].keys()) this.#guard(http2);
+    for (const http2 of this.#server["http2Servers"].keys()) {
+      http2.on("session", (session: Http2Session) => session.setLocalWindowSize(connectionWindow));
+      this.#guard(http2);
+    }
     this.#port = new Port(
       listening,
       (socket) => injector.injectConnection(socket),

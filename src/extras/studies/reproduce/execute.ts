@@ -1,7 +1,7 @@
 /** Executes the work of a reproduction: first the ordinary runs, then the election experiments in their own pool. */
-import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { Piscina } from "piscina";
+import { inThreads } from "../../../hosts/runtime/threads/pool.ts";
 import { runExperiment } from "../../../bench/run/experiment.ts";
 import type { Outcome } from "../../../bench/run/outcome.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
@@ -70,33 +70,33 @@ const holdElections = async (
   signal: AbortSignal,
 ): Promise<boolean> => {
   if (works.length === 0) return true;
-  const pool = new Piscina({
-    filename: fileURLToPath(import.meta.resolve("#src/extras/studies/reproduce/election-task.ts")),
-    maxThreads: availableParallelism(),
-  });
+  const filename = fileURLToPath(import.meta.resolve("#src/extras/studies/reproduce/election-task.ts"));
   const total = works.reduce((sum, { task }) => sum + task.seeds.length, 0);
-  let finished = 0;
-  const part = async (task: ElectionTask): Promise<number[]> => {
-    const times = (await pool.run(task, { signal })) as number[];
-    finished += times.length;
-    progress(finished / total);
-    return times;
-  };
-  const held = async (work: ElectionWork): Promise<void> => {
-    const { seeds } = work.task;
-    const starts = Array.from({ length: Math.ceil(seeds.length / electionsPerTask) }, (_, i) => i * electionsPerTask);
-    const times = await Promise.all(
-      starts.map((start) => part({ ...work.task, seeds: seeds.slice(start, start + electionsPerTask) })),
+  const waiting = works.flatMap((work) => {
+    const parts = Array.from(
+      { length: Math.ceil(work.task.seeds.length / electionsPerTask) },
+      (): number[] | null => null,
     );
-    hooks.found(work, { electedAfterMs: times.flat() });
-  };
+    return parts.map((_, index) => ({ work, parts, index }));
+  });
+  let finished = 0;
+  const threads: Piscina<ElectionTask, number[]>[] = [];
   try {
-    const ends = await Promise.allSettled(works.map(held));
-    if (signal.aborted) return false;
-    const failed = ends.find((end) => end.status === "rejected");
-    if (failed !== undefined) throw failed.reason;
-    return true;
+    await inThreads({ tasks: waiting.length }, async (thread) => {
+      while (waiting.length > 0) {
+        const { work, parts, index } = waiting.shift()!;
+        const seeds = work.task.seeds.slice(index * electionsPerTask, (index + 1) * electionsPerTask);
+        threads[thread] ??= new Piscina({ filename, minThreads: 1, maxThreads: 1 });
+        parts[index] = await threads[thread].run({ ...work.task, seeds }, { signal });
+        finished += seeds.length;
+        progress(finished / total);
+        if (parts.every((part) => part !== null)) hooks.found(work, { electedAfterMs: parts.flat() });
+      }
+    });
+  } catch (error) {
+    if (!signal.aborted) throw error;
   } finally {
-    await pool.destroy();
+    await Promise.all(threads.map((thread) => thread.destroy()));
   }
+  return !signal.aborted;
 };

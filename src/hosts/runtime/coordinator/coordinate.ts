@@ -131,6 +131,7 @@ class Coordinator implements ClusterListener {
     this.#faults = faults && new LiveFaults(faults, this.#layout, this.#cluster, (group) => this.#operators[group]!);
     if (this.#faults === null) return;
     this.#faults.onFault = hooks.fault;
+    this.#faults.onFailure = (error) => this.failed("--scenario", error);
     this.#faults.onTraitor = this.#betrayed;
   }
 

@@ -62,6 +62,10 @@ export class LiveFaults implements FaultHost, GroupStepsHost, MovesHost {
   onFault: ((fault: Fault) => void) | undefined;
   /** This is called before a node gets the order to misbehave. */
   onTraitor: ((node: NodeId) => void) | undefined;
+  /** This is called if a step fails when its time has come. */
+  onFailure = (error: unknown): void => {
+    throw error;
+  };
   readonly #cluster: Faultable;
   readonly #steps: readonly Step[];
   readonly #injector: Injector;
@@ -116,7 +120,7 @@ export class LiveFaults implements FaultHost, GroupStepsHost, MovesHost {
     this.#began = performance.now();
     this.#timers = this.#steps
       .filter(({ inWarmup }) => !inWarmup)
-      .map(({ at, fault }) => setTimeout(() => this.#injector.inject(fault), at / 1000));
+      .map(({ at, fault }) => this.#after(at, () => this.#injector.inject(fault)));
   }
 
   /** Injects a fault that is not a step of the scenario. */
@@ -271,7 +275,7 @@ export class LiveFaults implements FaultHost, GroupStepsHost, MovesHost {
       this.#resume(node);
       this.injected();
     };
-    this.#paused.set(node, { until, timer: setTimeout(ends, fault.for / 1000) });
+    this.#paused.set(node, { until, timer: this.#after(fault.for, ends) });
   }
 
   healMachines(nodes: readonly NodeId[]): void {
@@ -304,6 +308,16 @@ export class LiveFaults implements FaultHost, GroupStepsHost, MovesHost {
   }
 
   // --- Helpers. ---
+
+  #after(time: Micros, step: () => void): NodeJS.Timeout {
+    return setTimeout(() => {
+      try {
+        step();
+      } catch (error) {
+        this.onFailure(error);
+      }
+    }, time / 1000);
+  }
 
   #gone(node: NodeId): void {
     this.#endPause(node);

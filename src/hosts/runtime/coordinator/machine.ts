@@ -15,10 +15,11 @@ export const linux: Kernel = (file) => {
   }
 };
 
-/** Returns this process's control group and its ancestors, each of which may limit its CPU time. */
-const controlGroupsOf = (kernel: Kernel): string[] => {
+/** Returns this process's control group and its ancestors, each of which may limit the resource. */
+const controlGroupsOf = (kernel: Kernel, resource: "cpu" | "memory" = "cpu"): string[] => {
   const groups = kernel("/proc/self/cgroup");
-  const [, own = "/"] = /^\d+:(?:\w+,)*cpu(?:,\w+)*:(.*)$/m.exec(groups) ?? /^0::(.*)$/m.exec(groups) ?? [];
+  const ofFirstVersion = new RegExp(String.raw`^\d+:(?:\w+,)*${resource}(?:,\w+)*:(.*)$`, "m");
+  const [, own = "/"] = ofFirstVersion.exec(groups) ?? /^0::(.*)$/m.exec(groups) ?? [];
   const all = [own];
   for (let group = own; group !== dirname(group); group = dirname(group)) all.push(dirname(group));
   return all;
@@ -75,8 +76,20 @@ const timesOf = (kernel: Kernel): { readonly used: number; readonly stolen: numb
 export const usableCores = (kernel = linux): number =>
   Math.min(limitOf(kernel), timesOf(kernel).length || availableParallelism());
 
+/** Returns the number of threads that can run at the same time. */
+export const wholeCores = (): number => Math.max(1, Math.min(Math.floor(usableCores()), availableParallelism()));
+
 /** Returns the bytes of the machine's memory, or the container's limit if that is lower. */
-export const usableMemory = (): number => Math.min(totalmem(), process.constrainedMemory() || Infinity);
+export const usableMemory = (kernel = linux): number => {
+  // Node overlooks the limits of the ancestors, such as that of a pod or a batch job.
+  const limits = controlGroupsOf(kernel, "memory").map((group) =>
+    Number(
+      kernel(join("/sys/fs/cgroup", group, "memory.max")) ||
+        kernel(join("/sys/fs/cgroup/memory", group, "memory.limit_in_bytes")),
+    ),
+  );
+  return Math.min(...[totalmem(), process.constrainedMemory(), ...limits].filter((bytes) => bytes > 0));
+};
 
 /** Returns a function that gives the machine's usage since this call. */
 export const machineMeter = (kernel = linux): (() => MachineUsage) => {

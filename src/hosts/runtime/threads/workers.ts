@@ -1,12 +1,12 @@
 /** Assigns the nodes of a run to worker threads, and starts those. */
-import { availableParallelism } from "node:os";
 import { getHeapStatistics } from "node:v8";
 import { Worker } from "node:worker_threads";
+import { wholeCores } from "../coordinator/machine.ts";
 import type { Layout } from "../../../cluster/group/layout.ts";
 
 /** Returns the thread of each node. Without `apart` there are no more threads than cores. */
 export const threadsOf = (nodes: number, apart: boolean): number[] => {
-  const count = apart ? Infinity : availableParallelism();
+  const count = apart ? Infinity : wholeCores();
   return Array.from({ length: nodes }, (_, node) => node % count);
 };
 

@@ -1,11 +1,10 @@
 /** Linux's batch scheduling for the processes of a run. `--set tuning=off` leaves the policy alone. */
 import { spawnSync } from "node:child_process";
-import { availableParallelism } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { machineMeter } from "../coordinator/machine.ts";
+import { machineMeter, wholeCores } from "../coordinator/machine.ts";
 
 /** Returns whether three replicas and a load generator leave no core of this machine idle. */
-export const hasFewCores = (cores = availableParallelism()): boolean => cores <= 4;
+export const hasFewCores = (cores = wholeCores()): boolean => cores <= 4;
 
 /** Runs util-linux's `chrt` on this process. Returns null if the program is missing. */
 const chrt = (...args: readonly string[]): string | null =>

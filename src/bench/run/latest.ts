@@ -1,0 +1,60 @@
+/** Keeps `results/latest`. It is a symbolic link or, where there are none, a file with the link's target in one line. */
+import { lstatSync, readFileSync, readlinkSync, renameSync, symlinkSync, unlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+export const latestResult = join("results", "latest");
+
+/** Resolves a path that leads through the file, as the system would for the link. Returns any other path as it is. */
+export const throughLatest = (path: string): string => {
+  const [, latest, rest = ""] = /^((?:.*[/\\])?latest)([/\\].*)?$/.exec(path) ?? [];
+  const target = latest === undefined ? null : targetInFile(latest);
+  return target === null ? path : join(dirname(latest!), target, rest);
+};
+
+/** A user's own file may have the same name, so its text must be that of a result folder. */
+const targetInFile = (file: string): string | null => {
+  try {
+    const stats = lstatSync(file);
+    if (!stats.isFile() || stats.size > 1024) return null;
+    return /^(.+[/\\][\d-]+T[\d-]+Z[\d-]*)\s*$/.exec(readFileSync(file, "utf8"))?.[1] ?? null;
+  } catch {
+    return null;
+  }
+};
+
+/** Returns null if there is neither the link nor the file. */
+export const targetOf = (latest: string): string | null => {
+  try {
+    return readlinkSync(latest);
+  } catch {
+    return targetInFile(latest);
+  }
+};
+
+/** Replaces it atomically, or removes it if `target` is null. */
+export const setLatest = (latest: string, target: string | null): void => {
+  if (target === null) return remove(latest);
+  const next = `${latest}.${process.pid}`;
+  remove(next);
+  try {
+    symlinkSync(target, next);
+  } catch {
+    // File systems refuse links with various codes. Any other cause makes this fail too.
+    writeFileSync(next, `${target}\n`, { flag: "wx" });
+  }
+  try {
+    renameSync(next, latest);
+  } catch (error) {
+    unlinkSync(next);
+    throw error;
+  }
+};
+
+/** This avoids `rmSync`, with which Node 24.4 to 24.13 refuse to remove a link to a folder. */
+const remove = (path: string): void => {
+  try {
+    unlinkSync(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+  }
+};
