@@ -19,8 +19,6 @@ const mebibyte = 2 ** 20;
 /** The limit does not depend on what is free, so that a command forms the same groups each time. */
 export const memoryLimit = (): number => Math.min(4096 * mebibyte, usableMemory() / 2);
 
-export { memoryOf };
-
 export const jobsIn = ({ baseline, others }: Comparison): Job[] => [baseline, ...others];
 
 /** Transport and tuning set V8's options and the scheduling policy for this whole process, so a group must agree on them. */
