@@ -1,5 +1,6 @@
 /** What the entry points in a checkout's package.json export. */
 import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
@@ -10,7 +11,9 @@ const declaredIn = (module: URL): string[] => {
   return [
     ...matches(/^export (?:type )?\{([^}]*)\}/gm).flatMap((list) => list.match(/\w+(?=\s*(?:,|$))/g) ?? []),
     ...matches(/^export (?:interface|type) (\w+)/gm),
-    ...matches(/^export (?:type )?\* from "(.*)"/gm).flatMap((path) => declaredIn(new URL(path, module))),
+    ...matches(/^export (?:type )?\* from "(.*)"/gm).flatMap((path) =>
+      declaredIn(pathToFileURL(createRequire(module).resolve(path))),
+    ),
   ];
 };
 
