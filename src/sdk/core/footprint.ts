@@ -55,7 +55,6 @@ export class Footprint implements Touched {
   }
 }
 
-const manyKeys = 64;
 /** `sortedByBuckets` reuses these buffers. */
 let [bucketEnds, byBucket] = [new Int32Array(0), new Uint32Array(0)];
 
@@ -83,10 +82,10 @@ const sortedByBuckets = (keys: readonly Key[]): Uint32Array => {
   return sorted;
 };
 
-/** Sorts the keys and removes duplicates, in place. A typed array is sorted without calls to a comparator. */
+/** Sorts the keys and removes duplicates, in place. */
 const sortedUnique = (keys: Key[]): readonly Key[] => {
   if (keys.length < 2) return keys;
-  const sorted = keys.length < manyKeys ? new Uint32Array(keys).sort() : sortedByBuckets(keys);
+  const sorted = sortedByBuckets(keys);
   let count = 0;
   for (let i = 0; i < keys.length; i++) if (i === 0 || sorted[i] !== sorted[i - 1]) keys[count++] = sorted[i]! | 0;
   while (keys.length > count) keys.pop();

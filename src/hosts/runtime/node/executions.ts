@@ -68,10 +68,19 @@ export class ExecutionLog {
 
   /** Adds the rows of this run's clients, whose numbers begin at `firstClient`. */
   addTable({ clients, sequences, gets, cells, count }: RequestTable, firstClient: number): void {
+    if (this.#length + count * wordsEach > chunkWords) this.flush();
+    const words = this.#words;
+    let at = this.#length;
     for (let row = 0; row < count; row++) {
       const client = clients[row]! - firstClient;
-      if (client >= 0 && client < maxClients) this.add(cells[row]!, gets[row] === 1, client, sequences[row]!);
+      const key = cells[row]!;
+      if (client < 0 || client >= maxClients) continue;
+      if (key >= this.#named.length || this.#named[key] === 0) this.#name(key);
+      words[at++] = key * 4 + gets[row]!;
+      words[at++] = client;
+      words[at++] = sequences[row]!;
     }
+    this.#length = at;
   }
 
   addScan(client: number, sequence: number): void {

@@ -1,6 +1,6 @@
 import { invariant } from "../../core/assert.ts";
 import type { ReplicaId } from "../../core/ids.ts";
-import { instanceKey, type Instance, type Waiting } from "./instance.ts";
+import { instanceKey, zeros, type Instance, type Waiting } from "./instance.ts";
 import type { Interference } from "./interference.ts";
 import type { InstanceLog } from "./log.ts";
 import { bySeq, PrunedGraph, withPredecessors } from "./pruning.ts";
@@ -43,6 +43,10 @@ export class Execution {
   readonly #woken: Instance[] = [];
   /** The value of `log.known` when this class last read it. */
   readonly #known: number[];
+  /** `#tryReady` reuses this array, because it runs for each instance at each replica. */
+  readonly #deps: number[];
+  /** Each slow path leaves a gap outside its quorum, so the many instances behind one are only marked. This has each leader's last. */
+  readonly #lastBehindGap: number[];
   #isHeld = false;
   #searches = 0;
   #visited = 0;
@@ -57,13 +61,16 @@ export class Execution {
     this.#interference = interference;
     this.#execute = execute;
     this.#known = [...log.known];
+    this.#lastBehindGap = zeros(log.known.length);
+    this.#deps = zeros(log.known.length);
   }
 
   /**
    * The keys of the instances that execution waits for, to be known without gaps before them, committed or ready.
    */
   get blockers(): readonly number[] {
-    return [...this.#unready.keys(), ...this.#waiting.keys()];
+    const gaps = this.#lastBehindGap.flatMap((last, q) => (last > this.#known[q]! ? instanceKey(q, last - 1) : []));
+    return [...this.#unready.keys(), ...gaps, ...this.#waiting.keys()];
   }
 
   get isHeld(): boolean {
@@ -79,13 +86,14 @@ export class Execution {
   resume(): void {
     this.#isHeld = false;
     this.#unready.clear();
+    this.#lastBehindGap.fill(0);
     this.#waiting.clear();
     this.#successors.clear();
     clear(this.#woken);
     for (const [leader, known] of this.#log.known.entries()) this.#known[leader] = known;
     const open = [...this.#log.all()].filter(({ status }) => status !== "executed");
     for (const instance of open) {
-      instance.ready = false;
+      instance.ready = instance.isBehindGap = false;
       instance.waiting = null;
     }
     for (const instance of open) if (instance.status === "committed") this.committed(instance);
@@ -95,15 +103,17 @@ export class Execution {
   known(leader: ReplicaId): void {
     if (this.#isHeld) return;
     while (this.#known[leader]! < this.#log.known[leader]!) {
-      const key = instanceKey(leader, ++this.#known[leader]!);
-      if (this.#unready.size > 0) this.#resumePostponed(key);
+      const number = ++this.#known[leader]!;
+      const instance = this.#log.at(leader, number);
+      if (instance?.isBehindGap === true) this.#tryReady(instance);
+      if (this.#unready.size > 0) this.#resumePostponed(instanceKey(leader, number));
     }
   }
 
   committed(instance: Instance): void {
     if (this.#isHeld) return;
     this.#tryReady(instance);
-    if (this.#pruned !== null && this.#unready.size > 0) this.#resumePostponed(instance.key);
+    if (instance.isAwaited) this.#resumePostponed(instance.key);
   }
 
   /** Marks an instance as executed while execution is held, because a snapshot has its effects. */
@@ -112,13 +122,20 @@ export class Execution {
   }
 
   #tryReady(instance: Instance): void {
-    const deps = this.#pruned === null ? instance.deps : withPredecessors(instance);
+    const { leader, number } = instance;
+    instance.isBehindGap = this.#pruned !== null && number > this.#log.known[leader]!;
+    if (instance.isBehindGap)
+      return void (this.#lastBehindGap[leader] = Math.max(this.#lastBehindGap[leader]!, number));
+    const deps = this.#pruned === null ? instance.deps : withPredecessors(instance, this.#deps);
     for (let q = 0; q < deps.length; q++) {
       if (deps[q]! > this.#log.known[q]!) return addTo(this.#unready, instanceKey(q, deps[q]!), instance);
     }
     const isFree = this.#areExecuted(deps) || this.#interference.isAlone(instance);
     const uncommitted = isFree ? undefined : this.#pruned?.uncommittedDependency(instance, deps);
-    if (uncommitted !== undefined) return addTo(this.#unready, uncommitted.key, instance);
+    if (uncommitted !== undefined) {
+      uncommitted.isAwaited = true;
+      return addTo(this.#unready, uncommitted.key, instance);
+    }
     instance.ready = true;
     const behind = this.#release(instance.key);
     if (behind === null && isFree) this.#executeOne(instance);

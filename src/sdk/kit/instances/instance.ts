@@ -46,6 +46,10 @@ export class Instance {
   declare executeBy: Micros | null;
   // The remaining fields belong to the search in execution.ts.
   declare ready: boolean;
+  /** This is true once another instance has waited for the commit of this one. */
+  declare isAwaited: boolean;
+  /** This is true while the instance is committed, and waits until all earlier ones of its leader are known. */
+  declare isBehindGap: boolean;
   declare search: number;
   declare index: number;
   declare lowlink: number;
@@ -63,7 +67,7 @@ export class Instance {
     this.quorum = noReplicas;
     this.rows = noRows;
     this.executeBy = this.waiting = null;
-    this.forgetful = this.ready = this.onStack = false;
+    this.forgetful = this.ready = this.isAwaited = this.isBehindGap = this.onStack = false;
     this.search = this.index = this.lowlink = 0;
   }
 

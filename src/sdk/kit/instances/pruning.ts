@@ -31,8 +31,11 @@ export interface ExecutionOptions {
 export const bySeq = (a: Instance, b: Instance): number => a.seq - b.seq || a.leader - b.leader || a.number - b.number;
 
 /** Returns the deps of an instance, extended to all earlier instances of its leader, which rule 1 must know. */
-export const withPredecessors = ({ deps, leader, number }: Instance): readonly number[] =>
-  deps[leader]! >= number - 1 ? deps : deps.with(leader, number - 1);
+export const withPredecessors = ({ deps, leader, number }: Instance, into: number[]): readonly number[] => {
+  for (let q = 0; q < deps.length; q++) into[q] = deps[q]!;
+  into[leader] = Math.max(deps[leader]!, number - 1);
+  return into;
+};
 
 const onlyPredecessors = ({ deps, leader, number }: Instance): number[] =>
   zeros(deps.length).fill(number - 1, leader, leader + 1);
