@@ -36,6 +36,7 @@ export interface Speed {
   /** This is the CPU time per operation of all nodes and the checker, and that of the load generator and the checker. */
   readonly cpuMicros: number;
   readonly harnessMicros: number;
+  readonly busiestMicros: number;
 }
 
 /** Starts each checkout once, and returns their speeds. Throws if a run fails. */
@@ -83,9 +84,10 @@ const takeTurns = async (side: Side, slices: Slices, isOver: () => boolean): Pro
 
 const speedOf = (run: RunResult, sides: number): Speed => {
   if (run.completed === 0 || run.lost.length > 0) throw new Error(`no replies, or a lost replica: ${run.replay}`);
-  const { loads, judge: checker } = run.work!;
+  const { replicas, loads, judge: checker } = run.work!;
   const harnessMicros = ([...loads, checker!].reduce((sum, { cpuMs }) => sum + cpuMs, 0) * 1000) / run.completed;
-  return { opsPerSec: run.throughputOpsPerSec * sides, cpuMicros: cpuMicrosOf(run), harnessMicros };
+  const busiestMicros = (Math.max(...replicas.map(({ cpuMs }) => cpuMs)) * 1000) / run.completed;
+  return { opsPerSec: run.throughputOpsPerSec * sides, cpuMicros: cpuMicrosOf(run), harnessMicros, busiestMicros };
 };
 
 /**

@@ -77,6 +77,7 @@ export const configOf = async (given: Given, file: string, discovers = false): P
     initialLeader: leader,
     seed,
     batch,
+    ...(given.split !== undefined && { split: given.split }),
     durability,
     data: resolve(dirname(file), data),
     ...(insecure && { insecure }),

@@ -12,6 +12,7 @@ import {
   type Option,
   type Options,
 } from "../../sdk/core/option.ts";
+import { splits, type Split } from "../../cluster/engine/split.ts";
 
 export interface HarnessOptions {
   readonly batch: number;
@@ -36,6 +37,7 @@ export interface HarnessOptions {
   readonly epsilon: number;
   readonly staleness: number;
   readonly versions: number;
+  readonly split: Split;
 }
 
 /** Declares a time in ms that may have a fraction. Users type it with a unit, or as a number of ms. */
@@ -94,5 +96,10 @@ export const harnessOptions: Options<HarnessOptions> = {
     defaultTransactions.versions / millisecond,
     3_600_000,
     "with --read-by snapshot: how long replicas keep an overwritten value",
+  ),
+  split: oneOf(
+    "auto",
+    splits,
+    "leaderless protocols get separate commands for hot keys; auto: not in a loaded LAN where most batches conflict",
   ),
 };

@@ -96,8 +96,10 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   const harness = {
     ...parseOptions(harnessName, harnessOptions, withTimeoutScale("clients", harnessOptions, ofHarness, timeoutScale)),
     timeoutScale,
-    ...(cluster !== null && { batch: cluster.config.batch }),
+    ...(cluster !== null && { batch: cluster.config.batch, split: cluster.config.split ?? "always" }),
   };
+  if (cluster !== null && ofHarness.has("split"))
+    throw new UsageError(`--set split with --cluster: ${cluster.file} decides that; allowed without --cluster`);
   const unclaimed = new Map([...settings].filter(([name]) => workload.properties?.includes(name) !== true));
   for (const use of protocols) if (use.ask !== undefined) unclaimed.delete(askKeyOf(use));
   const hasConflict = [...own, workload].some(({ options }) => Object.hasOwn(options, "conflict"));

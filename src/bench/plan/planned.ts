@@ -19,6 +19,7 @@ import type { Threshold } from "../result/threshold.ts";
 import type { LoadSettings } from "../../cluster/client/load-settings.ts";
 import type { TransactionSettings } from "../../cluster/client/transactions/settings.ts";
 import type { Workload } from "../../sdk/core/workload.ts";
+import type { Split } from "../../cluster/engine/split.ts";
 
 export const transports = ["inproc", "tcp", "sim"] as const;
 export type Transport = (typeof transports)[number];
@@ -155,6 +156,15 @@ export const profilePrefix = ({ profiles, repeats }: Plan, { protocol, repeat }:
     ? null
     : join(profiles, `${protocol.name}${repeats === 1 ? "" : `-${repeat}`}`.replaceAll(/[^\w.-]/g, "_"));
 
+/** Round trips within a data centre, or between its zones, take at most this many ms. */
+const lanMs = 2;
+
+const splitOf = ({ harness, topology, scenario, replicas }: Plan): Split => {
+  const isFar = topology?.rttMs.slice(0, replicas).some((row) => Math.max(...row.slice(0, replicas)) > lanMs);
+  const isDelayed = scenario?.steps.some(({ fault }) => fault.type === "delay");
+  return harness.split === "auto" && (isFar || isDelayed) ? "always" : harness.split;
+};
+
 /** Returns the settings that every host takes. */
 export const loadSettingsOf = (plan: Plan, run: PlannedRun): LoadSettings => ({
   protocolOptions: run.protocol.options,
@@ -179,6 +189,7 @@ export const loadSettingsOf = (plan: Plan, run: PlannedRun): LoadSettings => ({
   think: plan.harness.think * millisecond,
   shift: plan.harness.shift * millisecond,
   batch: plan.harness.batch,
+  split: splitOf(plan),
 });
 
 /** Returns whether the plan takes this value of a flag or an option as a name, so that `01` is not `1`. */

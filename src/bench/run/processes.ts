@@ -33,6 +33,7 @@ export const inProcesses = async ({
     leader: plan.initialLeader,
     seed: run.seed,
     batch: plan.harness.batch,
+    split: settings.split,
     durability: plan.durability,
     data: "data",
     insecure: false,

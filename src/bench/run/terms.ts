@@ -36,8 +36,13 @@ const readPathsOf = (readBy: ReadKind, counts: Counts): Pick<Terms, "readPaths">
 
 /** Returns the options that a result lists. Those of an open loop have their own section. */
 export const optionsOf = ({ harness }: Plan, subject: SubjectUse): Values => {
-  const { arrivals: _, outstanding: __, generators, ...others } = harness;
-  const listed = { ...others, ask: askOf(harness, subject), ...(generators > 0 && { generators }) };
+  const { arrivals: _, outstanding: __, generators, split, ...others } = harness;
+  const listed = {
+    ...others,
+    ask: askOf(harness, subject),
+    ...(generators > 0 && { generators }),
+    ...(split !== "auto" && { split }),
+  };
   if (isProtocol(subject)) return { ...subject.options, ...listed, ...shadowingOptions(subject, harness) };
   const { requestTimeout, think, shift } = harness;
   return { requestTimeout, think, ...(shift > 0 && { shift }) };

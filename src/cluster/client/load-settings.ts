@@ -4,6 +4,7 @@ import type { Partitioning } from "../group/layout.ts";
 import type { OpenLoopSettings } from "./open-loop.ts";
 import type { Ask } from "./route.ts";
 import type { TransactionSettings } from "./transactions/settings.ts";
+import type { Split } from "../engine/split.ts";
 
 /** The settings that live and simulated runs have in common. */
 export interface LoadSettings {
@@ -19,6 +20,8 @@ export interface LoadSettings {
   readonly seed: number;
   /** The most requests in one command. */
   readonly batch: number;
+  /** See `EngineSettings.split`. */
+  readonly split?: Split | undefined;
   readonly clientsPerSite: number;
   readonly ask: Ask;
   /** The kind of read that clients use. The default is `log`. */

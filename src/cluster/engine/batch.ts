@@ -15,8 +15,9 @@ export interface Arrival {
 }
 
 export class Batch {
+  /** While this is true, a batch of several requests has the single key `everyKey`. It may change at any time. */
+  ignoresKeys: boolean;
   readonly #maxRequests: number;
-  readonly #ignoresKeys: boolean;
   readonly #payload = new Writer();
   readonly #footprint = new Footprint();
   #arrivals: Arrival[] = [];
@@ -27,7 +28,7 @@ export class Batch {
   /** See `Protocol.ignoresKeys`. */
   constructor(maxRequests: number, ignoresKeys = false) {
     this.#maxRequests = maxRequests;
-    this.#ignoresKeys = ignoresKeys;
+    this.ignoresKeys = ignoresKeys;
   }
 
   /** The number of requests. */
@@ -67,7 +68,7 @@ export class Batch {
     let next = first;
     let reads = 0;
     while (next < limit && starts[next]! < full) reads += gets[next++]!;
-    if (this.#ignoresKeys) this.#footprint.touchEveryKey(reads === next - first);
+    if (this.ignoresKeys) this.#footprint.touchEveryKey(reads === next - first);
     else for (let row = first; row < next; row++) this.#footprint.touch(table.keyOf(row), gets[row] === 1);
     this.#payload.raw(table.bytes, starts[next]! - start, start);
     this.#arrived(now, next - first);
@@ -76,7 +77,7 @@ export class Batch {
 
   /** Returns the batch as a command with this id, and empties it. */
   take(id: CommandId): { readonly command: Command; readonly arrivals: readonly Arrival[] } {
-    if (this.#ignoresKeys && !this.#wantsVersions && this.#requests > 1) this.#footprint.touchEveryKey(true);
+    if (this.ignoresKeys && !this.#wantsVersions && this.#requests > 1) this.#footprint.touchEveryKey(true);
     const { readOnly, keys } = this.#footprint.take();
     // The fields are in the codec's order, so that all commands have one hidden class.
     const command = { id, readOnly, keys, payload: this.#payload.take() };

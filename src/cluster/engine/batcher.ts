@@ -1,7 +1,7 @@
 /**
  * Decides which requests share a command. Normally all that arrive together do. If the protocol orders only conflicting
  * commands, one request on a contended key would make its whole batch conflict, so such requests get a batch of their
- * own. So do reads, if writes in their batch often slow them down.
+ * own. So do reads, if writes in their batch often slow them down. split.ts says when batches are not split.
  *
  * Clients that have failed over are kept apart too. Their requests conflict with their own copies at the replica that
  * they have left, so their batches wait for that replica. `Contention` would learn this only after the wait.
@@ -15,6 +15,7 @@ import { Batch } from "./batch.ts";
 import type { Contention } from "./contention.ts";
 import type { RequestTable } from "../../sdk/core/request-table.ts";
 import type { Request } from "../../sdk/core/request.ts";
+import { manyRequests, type Split } from "./split.ts";
 
 /** Batches are proposed in this order: ordinary requests, reads, contended requests, contended reads. */
 const kinds = 4;
@@ -24,16 +25,34 @@ export class Batcher implements Touched {
   readonly batches: Batch[];
   readonly #newBatches: () => Batch[];
   /** This is null if the protocol orders all commands, or if a batch has only one request. */
-  readonly #contention: Contention | null;
+  readonly #known: Contention | null;
+  /** This is the same, but also null while batches are not split. */
+  #contention: Contention | null;
+  readonly #split: Split;
   /** These two describe the request that is being added. */
   #isContended = false;
   #readOnly = true;
 
-  constructor(maxRequests: number, contention: Contention | null, ignoresKeys: boolean) {
-    this.#contention = maxRequests === 1 ? null : contention;
+  constructor(maxRequests: number, contention: Contention | null, ignoresKeys: boolean, split: Split = "always") {
+    this.#split = split;
+    this.#known = this.#contention = maxRequests === 1 ? null : contention;
     const length = this.#contention === null ? 1 : kinds;
     this.#newBatches = () => Array.from({ length }, () => new Batch(maxRequests, ignoresKeys));
     this.batches = this.#newBatches();
+    this.adapt(0);
+  }
+
+  /**
+   * Decides how the next batches are formed. If most whole batches conflict, their keys tell the protocol little,
+   * so they claim every key instead. That saves each replica a lookup for each request.
+   */
+  adapt(openRequests: number): void {
+    const known = this.#known;
+    if (known === null) return;
+    const isCrowded = known.conflictsPerCommand > 1;
+    const isWhole = this.#split === "auto" ? isCrowded && openRequests >= manyRequests : this.#split === "never";
+    this.#contention = isWhole ? null : known;
+    this.batches[0]!.ignoresKeys = isWhole && isCrowded;
   }
 
   /** The number of requests that wait to be proposed. */
@@ -47,7 +66,7 @@ export class Batcher implements Touched {
   add(request: Request, now: Micros): Batch {
     if (request.operation.type === "put" && this.#contention?.isQuiet === true) this.#readOnly = false;
     else if (this.#contention !== null) showTouched(request.operation, this);
-    const first = request.failedOver === true && this.#contention !== null ? kinds : 0;
+    const first = request.failedOver === true && this.#known !== null ? kinds : 0;
     if (first === this.batches.length) this.batches.push(...this.#newBatches());
     const batch = this.#choose(first);
     batch.add(request, now);
@@ -85,7 +104,7 @@ export class Batcher implements Touched {
   }
 
   touch(key: Key, readOnly: boolean): void {
-    this.#isContended ||= this.#contention!.isContended(key);
+    this.#isContended ||= this.#known!.isContended(key);
     this.#readOnly &&= readOnly;
   }
 

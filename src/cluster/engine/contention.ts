@@ -45,6 +45,8 @@ export class Contention {
   #readsMeet = false;
   /** The number of requests in the last executed command that conflicted with remote commands. */
   interfered = 0;
+  /** The moving average of that number over this replica's commands. */
+  conflictsPerCommand = 0;
   /** That command was slowed down by a conflict, even if only batching caused the conflict. */
   commandInterferes = false;
 
@@ -120,7 +122,9 @@ export class Contention {
 
   /** Ends the execution of the command, after its last access. */
   end(): void {
-    if (this.#proposal === null || !this.#reads) return;
+    if (this.#proposal === null) return;
+    this.conflictsPerCommand += (this.interfered - this.conflictsPerCommand) / 16;
+    if (!this.#reads) return;
     const { batchSize } = this.#proposal;
     this.#heatOfReads = heated(this.#heatOfReads, this.#readsMeet ? batchSize : -1, 4 * batchSize);
   }

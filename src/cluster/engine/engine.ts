@@ -25,7 +25,7 @@ import type { EngineHost, Observer } from "./host.ts";
 import { Intake } from "./intake.ts";
 import type { StateMachine } from "./machine.ts";
 import { Multicast } from "./multicast.ts";
-import { OwnCommands, sizeOf } from "./own-commands.ts";
+import { OwnCommands } from "./own-commands.ts";
 import { PendingReads } from "./pending-reads.ts";
 import { Loopback } from "./loopback.ts";
 import { decoded, encoded } from "./records.ts";
@@ -78,6 +78,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
       settings.batch,
       this.#contention,
       capabilitiesOf(protocol).ignoresKeys && this.#contention === null,
+      settings.split,
     );
     this.#executor = new Executor(settings, host, observer, this.#contention);
     this.machine = this.#executor.machine;
@@ -333,7 +334,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   answer(command: Command, results: readonly OperationResult[]): void {
     const waiting = this.#waiting.get(command.id);
-    if (!capabilitiesOf(this.#protocol).registers || waiting === undefined || results.length !== sizeOf(waiting))
+    if (!capabilitiesOf(this.#protocol).registers || waiting === undefined || results.length !== waiting.size)
       throw new RangeError(
         `answer to ${commandName(command.id)}: allowed with registers, once, at its origin, with a result a request`,
       );
@@ -384,7 +385,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     if (note === "leader" || value === undefined) return this.#observer.noted(note, value);
     const waiting = this.#waiting.get(value as CommandId);
     if (waiting !== undefined) waiting.fast = note === "fast";
-    this.#observer.noted(note, waiting && sizeOf(waiting));
+    this.#observer.noted(note, waiting?.size);
   }
 
   adopt({ readOnly, keys, payload }: Command): Command {
@@ -443,6 +444,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   #submit(command: Command, arrivals: readonly Arrival[], batchSize: number): void {
     this.#waiting.add(command, arrivals, batchSize);
+    this.#batcher.adapt(this.#waiting.requests);
     this.#passToProtocol(command);
     this.#deliverLoopback();
   }

@@ -6,6 +6,7 @@ import type { Random } from "../../sdk/core/random.ts";
 import type { StateMachine } from "./machine.ts";
 import type { RangeSettings } from "./range-router.ts";
 import { EngineTurn } from "./turn.ts";
+import type { Split } from "./split.ts";
 
 export interface EngineSettings {
   readonly self: ReplicaId;
@@ -26,6 +27,8 @@ export interface EngineSettings {
   readonly incarnation: number;
   /** The largest number of requests in one command. */
   readonly batch: number;
+  /** The default is `always`. */
+  readonly split?: Split | undefined;
   /** See `Env.batch`. The default is `batch`. A host without turns sets that to 1, but requests can still queue in a protocol. */
   readonly protocolBatch?: number | undefined;
   /** If this is false, the protocol gets no `Env.turn`. */

@@ -14,16 +14,17 @@ const minSwept = 4096;
 export interface Waiting extends ProposalInfo {
   readonly command: Command;
   readonly arrivals: readonly Arrival[];
+  /** The number of requests in the command. */
+  readonly size: number;
   committed: boolean;
   fast: boolean;
   /** Once the command has copies, these are the ids under which it may still be executed. All map to this entry. */
   ids: Set<CommandId> | null;
 }
 
-/** Returns the number of requests in the command. */
-export const sizeOf = ({ arrivals }: Waiting): number => arrivals.reduce((sum, { requests }) => sum + requests, 0);
-
 export class OwnCommands {
+  /** The number of requests in these commands. */
+  requests = 0;
   readonly #env: Pick<Env, "self" | "now">;
   readonly #executor: Executor;
   readonly #contention: Contention | null;
@@ -40,7 +41,10 @@ export class OwnCommands {
 
   add(command: Command, arrivals: readonly Arrival[], batchSize: number): void {
     const since = this.#contention?.now ?? 0;
-    this.#waiting.set(command.id, { command, arrivals, since, batchSize, committed: false, fast: false, ids: null });
+    const size = arrivals.reduce((sum, { requests }) => sum + requests, 0);
+    const waiting = { command, arrivals, size, since, batchSize, committed: false, fast: false, ids: null };
+    this.#waiting.set(command.id, waiting);
+    this.requests += waiting.size;
     if (this.#waiting.size < this.#sweepAt) return;
     // A forwarded command may be lost. Once the retries of its requests have been executed, no client waits for it.
     this.takeExecuted();
@@ -54,9 +58,13 @@ export class OwnCommands {
 
   /** Returns true if the command's clients may be told of the rejection, because no copy of it can be in a log. */
   rejected(id: CommandId): boolean {
-    const ids = this.#waiting.get(id)?.ids;
-    ids?.delete(id);
-    return this.#waiting.delete(id) && (ids?.size ?? 0) === 0;
+    const waiting = this.#waiting.get(id);
+    if (waiting === undefined) return false;
+    waiting.ids?.delete(id);
+    this.#waiting.delete(id);
+    if ((waiting.ids?.size ?? 0) > 0) return false;
+    this.requests -= waiting.size;
+    return true;
   }
 
   isPending(id: CommandId): boolean {
@@ -109,10 +117,11 @@ export class OwnCommands {
     this.#remove(waiting);
     for (const { at, requests } of waiting.arrivals) this.#observer.executed(this.#env.now - at, requests);
     if (this.#contention?.commandInterferes === true)
-      this.#observer.interfered(this.#contention.interfered, sizeOf(waiting));
+      this.#observer.interfered(this.#contention.interfered, waiting.size);
   }
 
-  #remove({ command, ids }: Waiting): void {
+  #remove({ command, ids, size }: Waiting): void {
+    this.requests -= size;
     if (ids === null) this.#waiting.delete(command.id);
     else for (const id of ids) this.#waiting.delete(id);
   }

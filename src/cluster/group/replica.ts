@@ -10,7 +10,7 @@ import { TraitorEngine } from "../engine/traitor.ts";
 import type { GroupId, GroupSpec } from "./spec.ts";
 
 /** The replicas of one node share these settings. */
-export interface NodeSettings extends Pick<EngineSettings, "protocolBatch" | "sharesTurns"> {
+export interface NodeSettings extends Pick<EngineSettings, "split" | "protocolBatch" | "sharesTurns"> {
   readonly seed: number;
   /** The most requests in one command. */
   readonly batch: number;
@@ -34,7 +34,18 @@ export const createEngine = (
   spec: GroupSpec,
   group: GroupId,
   self: ReplicaId,
-  { seed, batch, protocolBatch, sharesTurns, nearest, incarnation, probe, mayBetray = false, cryptoOf }: NodeSettings,
+  {
+    seed,
+    batch,
+    split,
+    protocolBatch,
+    sharesTurns,
+    nearest,
+    incarnation,
+    probe,
+    mayBetray = false,
+    cryptoOf,
+  }: NodeSettings,
   host: EngineHost & Observer,
 ): Engine => {
   const { byzantine } = capabilitiesOf(spec.protocol);
@@ -49,6 +60,7 @@ export const createEngine = (
     machine: spec.machine,
     ranges: spec.ranges,
     batch,
+    split,
     protocolBatch,
     sharesTurns,
     probe,

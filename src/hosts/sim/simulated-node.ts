@@ -86,11 +86,12 @@ export class SimulatedNode implements Actor {
   /** Starts the node's replicas, on whatever their journals hold. */
   start(): void {
     const { layout } = this.#world;
-    const { topology, replicas: sites, seed, gather, batch, scenario } = this.#world.settings;
+    const { topology, replicas: sites, seed, gather, batch, split, scenario } = this.#world.settings;
     const { nearestFirst, sharesTurns } = behaviourOf(this.#world.settings);
     const settings = {
       seed,
       batch: this.turn === null && gather === undefined ? 1 : batch,
+      split,
       protocolBatch: batch,
       sharesTurns,
       nearest: layout.nearest(layout.groupsOn(this.id)[0]!, nearestFirst(topology, sites, this.site), this.id),

@@ -112,10 +112,10 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
     this.#firstTimer = firstTimer;
     this.#journal = node.journal;
     this.members = { members: spec.members, changes: 0 };
-    const { seed, batch, nodeKeys, mayBetray } = settings;
+    const { seed, batch, split, nodeKeys, mayBetray } = settings;
     const nearest = layout.nearest(group, nearestTo(this.#site, settings), id);
     const cryptoOf = () => node.work.counting(liveCrypto(nodeKeys!, group, spec.nodes));
-    const shared = { seed, batch, nearest, incarnation: node.journal?.incarnation ?? 0, cryptoOf, mayBetray };
+    const shared = { seed, batch, split, nearest, incarnation: node.journal?.incarnation ?? 0, cryptoOf, mayBetray };
     this.engine = createEngine(spec, group, replicaOn(spec, id), shared, this);
   }
 

@@ -42,7 +42,7 @@ export type GroupSettings = Placement & Required<GroupProgram>;
 /** Describes what a node with replicas needs to know. */
 export interface ReplicaSettings extends Pick<
   LoadSettings,
-  "protocolOptions" | "replicas" | "spares" | "initialLeader" | "seed" | "batch" | "partitioning"
+  "protocolOptions" | "replicas" | "spares" | "initialLeader" | "seed" | "batch" | "split" | "partitioning"
 > {
   /** This is the number of nodes that hold clients; see hosts/runtime/nodes.ts. */
   readonly loads: number;

@@ -12,6 +12,7 @@ import type { Address, Secure } from "../../transport/tcp/endpoint.ts";
 import { fingerprintBytes } from "../../transport/tcp/hello.ts";
 import type { PublicKeys } from "../node/keys.ts";
 import type { Durability, GroupProgram } from "../node/settings.ts";
+import type { Split } from "../../../cluster/engine/split.ts";
 
 export interface KeyFolder extends PublicKeys {
   /** The path of each node's two files, without `.pub` and `.key`. */
@@ -45,6 +46,8 @@ export interface ClusterConfig {
   readonly seed: number;
   /** The most requests in one command. */
   readonly batch: number;
+  /** Replicas may differ in this, so it is not part of the fingerprint. */
+  readonly split?: Split;
   readonly secure: Secure | null;
   /** This is true if the file allows other machines without TLS. */
   readonly insecure?: boolean;
