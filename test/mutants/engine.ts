@@ -172,7 +172,7 @@ export const engine: readonly Mutant[] = [
     id: "X-7",
     protocol: "raft",
     what: "a client is told of a rejection while a copy of its command may be in a log",
-    edits: [{ file: "src/cluster/engine/own-commands.ts", find: " && (ids?.size ?? 0) === 0", replace: "" }],
+    edits: [{ file: "src/cluster/engine/own-commands.ts", find: "(waiting.ids?.size ?? 0) > 0", replace: "false" }],
     caughtBy: ["linearizable"],
     bound: null,
     schedule: {

@@ -107,7 +107,9 @@ describe("the schedule fails", simulation, () => {
   });
 
   test("but none does without a mistake", async () => {
-    const schedules = scripted.map(({ schedule }) => schedule!);
+    const schedules = [
+      ...new Map(scripted.map(({ schedule }) => [schedule!.file + schedule!.test, schedule!])).values(),
+    ];
     expect(await scheduleFailures({ id: "unchanged", edits: [] }, schedules)).toEqual([]);
   });
 });

@@ -56,10 +56,10 @@ export const pruning: readonly Mutant[] = [
   ),
   mutant(
     6,
-    "an instance is executed while an earlier one of its leader is unknown",
+    "an instance is executed while an earlier one of its leader is open",
     "pruning",
-    "deps[leader]! >= number - 1",
-    "true",
+    "Math.max(deps[leader]!, number - 1)",
+    "deps[leader]!",
   ),
   mutant(7, "only some of the dependencies must be committed", "pruning", "index < last;", "false;", {
     ...drawnGraphs,

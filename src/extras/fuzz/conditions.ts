@@ -9,6 +9,7 @@ import { quorumOf } from "../walk/tolerance.ts";
 import { mixOf } from "./mix.ts";
 import type { Subject } from "./run-case.ts";
 import type { Conditions } from "./schema.ts";
+import type { Split } from "../../cluster/engine/split.ts";
 
 export type { Conditions };
 
@@ -26,6 +27,13 @@ export interface Variety {
   readonly usualReads: number;
 }
 
+/** Runs with and without tables each get all three rules. The other sizes always split. */
+const splitByBatch = new Map<number | undefined, Split>([
+  [4, "never"],
+  [16, "auto"],
+  [256, "never"],
+]);
+
 interface Size {
   readonly replicas: number;
   readonly spares?: number | undefined;
@@ -39,7 +47,7 @@ export const conditionsOf = (
   random: Random,
   variety: Variety,
 ): Conditions & { readonly options: NonNullable<Conditions["options"]> } => {
-  const { registers, multicast, byzantine } = capabilitiesOf(subject.protocol);
+  const { registers, multicast, byzantine, commutative } = capabilitiesOf(subject.protocol);
   const mix = machineIn(subject.workload) === undefined ? mixOf(random, variety.mix, registers) : undefined;
   const hasTables = (mix?.puts ?? 0) > 0;
   const batches = hasTables ? [6, 16, 256] : [undefined, undefined, undefined, 2, 4, 16];
@@ -52,6 +60,7 @@ export const conditionsOf = (
     options: optionsOf(subject, size, kind === "snapshot" ? "log" : kind, random, variety),
     readBy: kind,
     batch,
+    ...(commutative && { split: splitByBatch.get(batch) }),
     mix,
     ...(multicast && !byzantine && { unicast: unicastOf(random, hasTables) }),
   };

@@ -101,7 +101,7 @@ export const prepareCase = (given: Subject, fuzzCase: FuzzCase, hooks: Simulatio
   const { mbps, steady, gateways } = fuzzCase;
   const subject = steady === undefined ? given : { ...given, workload: steadyWorkload(steady), workloadOptions: {} };
   const { replicas, spares = 0, clients, commands, rttMs, jitter, sync, duration, seed, course, readBy } = fuzzCase;
-  const { batch = 1, gather, pauses, shift = 0, interruption, service, partitioning } = fuzzCase;
+  const { batch = 1, split, gather, pauses, shift = 0, interruption, service, partitioning } = fuzzCase;
   const { protocol } = subject;
   const options = { ...subject.options, ...fuzzCase.options };
   const coverage = new Coverage(firstReplicas(replicas - spares));
@@ -147,6 +147,7 @@ export const prepareCase = (given: Subject, fuzzCase: FuzzCase, hooks: Simulatio
     sync,
     compacts: true as const,
     batch,
+    split,
     unicast: fuzzCase.unicast,
     gather,
     pauses,

@@ -244,6 +244,7 @@ const runWalk = (
       clients,
       readBy,
       batch,
+      split: given.split,
       sharesTurns: behaviourOf(given).sharesTurns,
       waitsInLine: behaviourOf(given).waitsInLine,
       unicast: given.unicast,

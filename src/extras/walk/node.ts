@@ -49,12 +49,12 @@ export class WalkedNode {
 
   start(compacts: boolean): void {
     const { settings, layout } = this.#walk;
-    const { seed, batch = 1, sharesTurns, mayBetray } = settings;
+    const { seed, batch = 1, split, sharesTurns, mayBetray } = settings;
     const peers = layout.peersOf(this.id);
     const nearest = peers.map((_, distance) => (peers.indexOf(this.id) + distance) % peers.length);
     this.up = true;
     this.stepAll((replica) =>
-      replica.start({ seed, batch, sharesTurns, nearest, incarnation: this.#incarnation, mayBetray }, compacts),
+      replica.start({ seed, batch, split, sharesTurns, nearest, incarnation: this.#incarnation, mayBetray }, compacts),
     );
     this.#walk.agents.started(this, this.#incarnation);
   }

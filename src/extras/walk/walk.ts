@@ -40,6 +40,7 @@ import { WalkedNode } from "./node.ts";
 import { WalkedOperator } from "./operator.ts";
 import type { Step } from "./step.ts";
 import { quorumOf } from "./tolerance.ts";
+import type { Split } from "../../cluster/engine/split.ts";
 
 export interface WalkSettings extends Programs, Pick<SimulationSettings, "transactions" | "death" | "unicast"> {
   readonly partitioning?: Partitioning | undefined;
@@ -52,6 +53,7 @@ export interface WalkSettings extends Programs, Pick<SimulationSettings, "transa
   readonly readBy?: ReadKind | undefined;
   /** Requests reach the engine encoded, and up to this many share a command. Without it each is decoded and alone. */
   readonly batch?: number | undefined;
+  readonly split?: Split | undefined;
   /** See `Behaviour.sharesTurns`. */
   readonly sharesTurns?: boolean | undefined;
   /** See `Behaviour.waitsInLine`. */

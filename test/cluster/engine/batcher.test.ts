@@ -1,4 +1,4 @@
-import { commandIdOf } from "paxbench";
+import { commandIdOf, touchesEveryKey } from "paxbench";
 import { describe, expect, test } from "vitest";
 import { Reader, Writer } from "../../../src/sdk/core/bytes.ts";
 import { writeRequest, type Request } from "../../../src/sdk/core/request.ts";
@@ -45,8 +45,9 @@ const competed = (
   own: Parameters<typeof numbered>[0],
   others: readonly Request[],
   commutative = true,
+  split = undefined,
 ): Puppet => {
-  const puppet = new Puppet({ commutative });
+  const puppet = new Puppet({ commutative, split });
   puppet.engine.restore([], 0);
   puppet.engine.start(0);
   let counter = 0;
@@ -94,6 +95,25 @@ describe.each(["decoded", "encoded"] as const)("requests that arrive together, %
       ["cold1", "cold2"],
       ["hot", "hot"],
     ]);
+  });
+
+  test.each([
+    ["auto", 16, 4, ["every key"]],
+    ["auto", 16, 1, [1, 1]],
+    ["auto", 15, 4, [1, 1]],
+    ["always", 16, 4, [1, 1]],
+    ["never", 3, 1, [2]],
+    ["never", 3, 2, ["every key"]],
+  ])("with split=%s, %d requests of which %d conflict make commands with these keys: %j", (split, all, hot, keys) => {
+    const requests = Array.from({ length: all }, (_, index) => write(index < hot ? "hot" : "cold"));
+    const puppet = competed(0, requests, others, true, split);
+    const execute = puppet.onRequest;
+    puppet.onRequest = () => {};
+    for (let round = 0; round < 100; round++) {
+      for (const command of puppet.commands.splice(0)) execute(command);
+      next(puppet, requests);
+    }
+    expect(puppet.commands.map((each) => (touchesEveryKey(each) ? "every key" : each.keys.length))).toEqual(keys);
   });
 
   test("so do they of many, in commands of at most `batch`", () => {

@@ -65,6 +65,7 @@ export interface PuppetSettings {
   readonly replicas?: number;
   readonly incarnation?: number;
   readonly batch?: number;
+  readonly split?: "auto" | "always" | "never";
   /** Records are durable once appended. */
   readonly instant?: boolean;
   readonly commutative?: boolean;
@@ -96,6 +97,7 @@ export class Puppet {
     replicas = 3,
     incarnation = 0,
     batch = 16,
+    split,
     instant = true,
     commutative = false,
     ignoresKeys = false,
@@ -131,6 +133,7 @@ export class Puppet {
       replicas,
       incarnation,
       batch,
+      split,
       initialLeader: 0,
       random: createRandom(1, "puppet"),
       nearest: Array.from({ length: replicas }, (_, i) => (self + i) % replicas),
