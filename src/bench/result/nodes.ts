@@ -19,6 +19,7 @@ export const nodesOf = (usage: readonly (Usage | null)[], layout: Layout, measur
       {
         node: nodeName(node, layout),
         cpu: Number.isFinite(cpu) ? share(cpu, window) : null,
+        ...(each.process > 0 && { processCpu: share(each.process, window) }),
         busy: share(busy, window),
         ...(denied !== undefined && { denied: share(denied, window) }),
         pauses: { count: pauses.count, totalMs: pauses.total / 1000, longestMs: pauses.longest / 1000 },

@@ -18,6 +18,8 @@ export interface NodeResult {
   readonly node: string;
   /** The fraction of the window in which it ran on a core. It is null before Node 22.19. */
   readonly cpu: number | null;
+  /** If the node is a process, this is the same for all its threads, including those of the garbage collector. */
+  readonly processCpu?: number;
   /** The fraction of the window in which it had work to do, whether running, slowed down or waiting for a core. */
   readonly busy: number;
   /** For a slowed replica, the fraction of the window that it lost because it could not run when it was due. */

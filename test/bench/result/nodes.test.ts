@@ -17,10 +17,11 @@ test("CPU time is told by operation: of the busiest replica, and of all", () => 
 
 test("a replica that was down is busy for its share of the whole window", () => {
   const pauses = { count: 0, total: 0, longest: 0 };
-  const used = (window: number, busy: number) => ({ window, busy, cpu: busy / 2, process: 0, pauses });
+  const used = (window: number, busy: number) => ({ window, busy, cpu: busy / 2, process: busy, pauses });
   // Replica 1 came back for the last tenth, and replica 2 after the end. The load generator's window closed late.
   const usage = [used(1e6, 4e5), used(1e5, 1e5), used(200, 200), used(1.1e6, 1.1e6)];
   const nodes = nodesOf(usage, new Layout({ replicas: 3, initialLeader: 0 }), 1e6);
   expect(nodes.map(({ busy }) => busy)).toEqual([0.4, 0.1, 0.0002, 1]);
   expect(nodes.map(({ cpu }) => cpu)).toEqual([0.2, 0.05, 0.0001, 0.5]);
+  expect(nodes.map(({ processCpu }) => processCpu)).toEqual([0.4, 0.1, 0.0002, 1]);
 });
