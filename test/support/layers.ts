@@ -1,4 +1,4 @@
-/** The import rules of docs/development.md as data and code. Pure: files in, complaints out. */
+/** The import rules of test/README.md as data and code. Pure: files in, complaints out. */
 import { posix } from "node:path";
 
 /** These are the entries of src, and those of five of its folders. Each may import only those after it. */

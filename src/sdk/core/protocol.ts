@@ -324,7 +324,8 @@ export interface Protocol<M extends Tagged = Tagged, R extends Tagged = Tagged, 
 
   /**
    * Set this if the protocol orders only commands that conflict. The host then puts requests on contended keys into
-   * commands of their own, so that all other commands commute.
+   * commands of their own, so that all other commands commute. Depending on the option `split`, it may instead keep a
+   * batch whole and give it the single key `everyKey`.
    */
   readonly commutative?: boolean;
   /**
