@@ -118,6 +118,8 @@ export class Execution {
 
   /** Marks an instance as executed while execution is held, because a snapshot has its effects. */
   skip(instance: Instance): void {
+    // The gap can outlast the snapshot, which has no uncommitted instances.
+    instance.isBehindGap = false;
     this.#executeOne(instance);
   }
 
