@@ -504,6 +504,23 @@ describe.each(rules)("%s, thousands of instances: no deep recursion, and work in
     },
   );
 
+  test("a backlog of writes of every key is not listed again for each of them", () => {
+    const length = 300;
+    const nodes = Array.from({ length }, (_, i) => ({
+      leader: 0,
+      number: i + 1,
+      command: { ...writeOf(i), keys: counted([everyKey]) },
+      seq: i + 1,
+      deps: [i, 0, 0],
+    }));
+    const { tell, applied } = storeOf(rule, nodes);
+    reads = 0;
+    tell("preAccept", nodes[0]!);
+    for (const node of [...nodes.slice(1), nodes[0]!]) tell("commit", node);
+    expect(applied).toEqual([...nodes.keys()]);
+    expect(reads / length).toBeLessThan(50);
+  });
+
   // With `hold`, each no-op still wakes the whole backlog.
   test.each(["commands", "commands of a third leader", ...(rule === "prune" ? ["no-ops"] : [])])(
     "a backlog is not searched again for each of the %s that it waits for",

@@ -13,7 +13,7 @@ import { OpenList } from "./open-list.ts";
  *
  * A command that touches every key, such as a scan, is entered in the row of `everyKey`. Every other command checks
  * that row as well as the rows of its own keys. The scan itself takes its attributes from the row of all commands, and
- * its open dependencies from the unexecuted part of the log.
+ * its open dependencies from the lists of all open commands.
  */
 export class Interference {
   readonly #log: InstanceLog;
@@ -24,6 +24,8 @@ export class Interference {
   readonly #noops: Row;
   /** The row of all commands. It records only the latest instances, and not which are open. */
   readonly #all: Row;
+  /** The open commands by leader. Only a command on every key needs them, so they are listed from the first such one on. */
+  #open: readonly OpenList[] | null = null;
   /** The attributes of a command that interferes with no other. */
   readonly #free: Attributes;
   /** This caches the last lookup, because one vote needs a command's rows several times. */
@@ -67,7 +69,7 @@ export class Interference {
   allCommitted(command: Command, q: ReplicaId, above: number, upTo: number): boolean {
     const { readOnly, keys } = command;
     if (keys.length === 0) return true;
-    if (touchesEveryKey(command)) return areCommitted(this.#allOpen(q, above, upTo), readOnly, above, upTo);
+    if (touchesEveryKey(command)) return areCommitted(this.#allOpen[q]!, readOnly, above, upTo);
     for (const row of this.#rowsOf(command)) if (!this.#table.areCommitted(row, q, readOnly, above, upTo)) return false;
     return this.#table.areCommitted(this.#everyKey, q, readOnly, above, upTo);
   }
@@ -87,7 +89,10 @@ export class Interference {
   add(instance: Instance): void {
     const { command } = instance;
     this.#table.makeRoomFor(instance);
-    if (command.keys.length > 0) this.#table.enter(this.#all, instance);
+    if (command.keys.length > 0) {
+      this.#table.enter(this.#all, instance);
+      this.#open?.[instance.leader]!.add(instance);
+    }
     const rows = (instance.rows = command.id === noop.id ? [this.#noops] : this.#rowsOf(command));
     for (let i = 0; i < rows.length; i++) this.#table.add(rows[i]!, instance);
   }
@@ -100,12 +105,14 @@ export class Interference {
 
   /** Is called before an instance gets another command, or is replaced by a snapshot. */
   remove(instance: Instance): void {
+    this.#open?.[instance.leader]!.remove(instance);
     for (const row of instance.rows) this.#table.remove(row, instance);
   }
 
   executed(instance: Instance): void {
     const { command, rows } = instance;
     if (command.keys.length > 0) this.#table.enterExecuted(this.#all, instance);
+    this.#open?.[instance.leader]!.remove(instance);
     for (let i = 0; i < rows.length; i++) this.#table.executed(rows[i]!, instance);
   }
 
@@ -131,10 +138,10 @@ export class Interference {
    * cannot be cached between searches, because an uncommitted write may still become a no-op.
    */
   openDependencies(instance: Instance): Instance[] {
-    const { command, deps } = instance;
+    const { command } = instance;
     const dependencies: Instance[] = [];
     if (touchesEveryKey(command)) {
-      for (let q = 0; q < this.#replicas; q++) collect(dependencies, instance, q, this.#allOpen(q, 0, deps[q]!));
+      for (let q = 0; q < this.#replicas; q++) collect(dependencies, instance, q, this.#allOpen[q]!);
       return dependencies;
     }
     // The count includes the instance itself.
@@ -145,10 +152,10 @@ export class Interference {
     return dependencies;
   }
 
-  /** Returns the open instances that share a key with this one, by key and leader. The bounds apply only to a scan. */
-  openByKey({ command, rows }: Instance, upTo: readonly number[], above = this.#log.executed): (readonly OpenList[])[] {
+  /** Returns the open instances that share a key with this one, by key and leader. */
+  openByKey({ command, rows }: Instance): (readonly OpenList[])[] {
     if (command.keys.length === 0) return [];
-    if (touchesEveryKey(command)) return [upTo.map((last, q) => this.#allOpen(q, above[q]!, last))];
+    if (touchesEveryKey(command)) return [this.#allOpen];
     const lists = this.#table.openCount(this.#everyKey) > 0 ? [this.#table.open(this.#everyKey)] : [];
     for (const row of rows) if (this.#table.openCount(row) > 1) lists.push(this.#table.open(row));
     return lists;
@@ -173,12 +180,14 @@ export class Interference {
     return undefined;
   }
 
-  /** Returns the instances in q.(above+1) … q.upTo that are neither executed nor no-ops. */
-  #allOpen(q: ReplicaId, above: number, upTo: number): OpenList {
-    const open = new OpenList();
-    for (const instance of this.#log.between(q, Math.max(above, this.#log.executed[q]!) + 1, upTo))
-      if (instance.status !== "executed" && instance.command.keys.length > 0) open.add(instance);
-    return open;
+  /** The instances that are neither executed nor no-ops, by leader. */
+  get #allOpen(): readonly OpenList[] {
+    return (this.#open ??= this.#log.executed.map((executed, q) => {
+      const open = new OpenList();
+      for (const instance of this.#log.between(q, executed + 1))
+        if (instance.status !== "executed" && instance.command.keys.length > 0) open.add(instance);
+      return open;
+    }));
   }
 
   /** Adds the instances with which `command` interferes to `deps`, and returns their highest seq. */

@@ -5,7 +5,7 @@
  */
 import { touchesEveryKey } from "../../core/command.ts";
 import { oneOf } from "../../core/option.ts";
-import { zeros, type Instance } from "./instance.ts";
+import type { Instance } from "./instance.ts";
 import type { Interference } from "./interference.ts";
 import type { InstanceLog } from "./log.ts";
 import type { OpenList } from "./open-list.ts";
@@ -37,9 +37,6 @@ export const withPredecessors = ({ deps, leader, number }: Instance, into: numbe
   return into;
 };
 
-const onlyPredecessors = ({ deps, leader, number }: Instance): number[] =>
-  zeros(deps.length).fill(number - 1, leader, leader + 1);
-
 /** The graph of the unexecuted instances. An instance may get new edges when the target of one of its edges is executed. */
 export class PrunedGraph {
   readonly #log: InstanceLog;
@@ -53,7 +50,7 @@ export class PrunedGraph {
   /** Returns an instance within `deps` that may interfere with this one, and is not committed. */
   uncommittedDependency(instance: Instance, deps: readonly number[]): Instance | undefined {
     const { committed } = this.#log;
-    for (const lists of this.#interference.openByKey(instance, deps, committed)) {
+    for (const lists of this.#interference.openByKey(instance)) {
       const found = findBetween(lists, committed, deps, (other) => !other.isCommitted && oneWrites(instance, other));
       if (found !== undefined) return found;
     }
@@ -64,7 +61,7 @@ export class PrunedGraph {
   predecessorOf(instance: Instance): Instance | undefined {
     const { leader, number } = instance;
     let last: Instance | undefined;
-    for (const lists of this.#interference.openByKey(instance, onlyPredecessors(instance))) {
+    for (const lists of this.#interference.openByKey(instance)) {
       const open = lists[leader]!;
       let index = open.lastAtOrBelow(number - 1);
       while (index >= 0 && !oneWrites(instance, open.at(index)!)) index--;
@@ -76,13 +73,11 @@ export class PrunedGraph {
   /** Returns the targets of a ready instance's edges. */
   edgesOf(instance: Instance): Instance[] {
     const { deps, leader, number } = instance;
-    let byKey = this.#interference.openByKey(instance, onlyPredecessors(instance));
+    const byKey = this.#interference.openByKey(instance);
     const edges: Instance[] = [];
     // Rule 1: interfering instances of one leader are executed in their order.
     for (const lists of byKey) addOldest(edges, instance, lists[leader]!, number - 1);
     if (edges.length > 0) return edges;
-    // Only a scan's lists end at the bounds, because they are built for each call.
-    if (touchesEveryKey(instance.command)) byKey = this.#interference.openByKey(instance, deps);
     for (const lists of byKey)
       for (let q = 0; q < lists.length; q++) if (q !== leader) addOldest(edges, instance, lists[q]!, deps[q]!);
     // Rule 3: of two instances that depend on each other, only the one that sorts later keeps its edge.
