@@ -12,7 +12,7 @@ import {
   type Option,
   type Options,
 } from "../../sdk/core/option.ts";
-import { splits, type Split } from "../../cluster/engine/split.ts";
+import { splits } from "../../cluster/engine/split.ts";
 
 export interface HarnessOptions {
   readonly batch: number;
@@ -37,7 +37,7 @@ export interface HarnessOptions {
   readonly epsilon: number;
   readonly staleness: number;
   readonly versions: number;
-  readonly split: Split;
+  readonly split: (typeof splits)[number];
 }
 
 /** Declares a time in ms that may have a fraction. Users type it with a unit, or as a number of ms. */

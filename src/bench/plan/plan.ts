@@ -96,7 +96,8 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   const harness = {
     ...parseOptions(harnessName, harnessOptions, withTimeoutScale("clients", harnessOptions, ofHarness, timeoutScale)),
     timeoutScale,
-    ...(cluster !== null && { batch: cluster.config.batch, split: cluster.config.split ?? "always" }),
+    ...(cluster !== null && { batch: cluster.config.batch }),
+    ...(cluster?.config.split !== undefined && { split: cluster.config.split }),
   };
   if (cluster !== null && ofHarness.has("split"))
     throw new UsageError(`--set split with --cluster: ${cluster.file} decides that; allowed without --cluster`);

@@ -19,7 +19,6 @@ import type { Threshold } from "../result/threshold.ts";
 import type { LoadSettings } from "../../cluster/client/load-settings.ts";
 import type { TransactionSettings } from "../../cluster/client/transactions/settings.ts";
 import type { Workload } from "../../sdk/core/workload.ts";
-import type { Split } from "../../cluster/engine/split.ts";
 
 export const transports = ["inproc", "tcp", "sim"] as const;
 export type Transport = (typeof transports)[number];
@@ -159,7 +158,7 @@ export const profilePrefix = ({ profiles, repeats }: Plan, { protocol, repeat }:
 /** Round trips within a data centre, or between its zones, take at most this many ms. */
 const lanMs = 2;
 
-const splitOf = ({ harness, topology, scenario, replicas }: Plan): Split => {
+export const splitOf = ({ harness, topology, scenario, replicas }: Plan): HarnessOptions["split"] => {
   const isFar = topology?.rttMs.slice(0, replicas).some((row) => Math.max(...row.slice(0, replicas)) > lanMs);
   const isDelayed = scenario?.steps.some(({ fault }) => fault.type === "delay");
   return harness.split === "auto" && (isFar || isDelayed) ? "always" : harness.split;

@@ -49,8 +49,9 @@ export class Batcher implements Touched {
   adapt(openRequests: number): void {
     const known = this.#known;
     if (known === null) return;
-    const isCrowded = known.conflictsPerCommand > 1;
-    const isWhole = this.#split === "auto" ? isCrowded && openRequests >= manyRequests : this.#split === "never";
+    const isCrowded = this.#split === "alternate" ? known.now % 32 < 24 : known.conflictsPerCommand > 1;
+    const isLoaded = this.#split === "alternate" || (this.#split === "auto" && openRequests >= manyRequests);
+    const isWhole = this.#split === "never" || (isCrowded && isLoaded);
     this.#contention = isWhole ? null : known;
     this.batches[0]!.ignoresKeys = isWhole && isCrowded;
   }

@@ -414,6 +414,8 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   #propose(batch: Batch, batchSize = this.#batcher.size): void {
     if (batch.size > 1) this.#observer.reached?.("batch of several requests");
+    if (batch.size > 1 && batch.ignoresKeys && this.#contention !== null)
+      this.#observer.reached?.("batch kept whole despite conflicts");
     const { command, arrivals } = batch.take(this.#nextId());
     this.#observer.proposed?.(command);
     this.#submit(command, arrivals, batchSize);

@@ -46,6 +46,7 @@ export type Breach = "exactlyOnce" | "ledger";
 /** The rare states that an engine reports for the fuzzer's coverage. */
 export type EngineState =
   | "batch of several requests"
+  | "batch kept whole despite conflicts"
   | "table of requests taken in"
   | "table of requests executed"
   | "table of reads answered"

@@ -4,6 +4,8 @@
  * stops splitting once its commands have more than one conflicting request on average. Between regions it should always split.
  */
 export const splits = ["auto", "always", "never"] as const;
-export type Split = (typeof splits)[number];
+/** A fuzzed run has too few requests for `auto` to stop splitting, so with `alternate` a replica does that at regular intervals. */
+export const fuzzedSplits = [...splits, "alternate"] as const;
+export type Split = (typeof fuzzedSplits)[number];
 
 export const manyRequests = 16;

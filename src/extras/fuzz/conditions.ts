@@ -27,9 +27,9 @@ export interface Variety {
   readonly usualReads: number;
 }
 
-/** Runs with and without tables each get all three rules. The other sizes always split. */
+/** Runs with and without tables each get a rule that keeps batches whole. The other sizes always split. */
 const splitByBatch = new Map<number | undefined, Split>([
-  [4, "never"],
+  [4, "alternate"],
   [16, "auto"],
   [256, "never"],
 ]);

@@ -15,7 +15,7 @@ import { gatewayCount, gatewayFaultTypes } from "./gateways/case.ts";
 import type { Mix } from "./mix.ts";
 import { maxFuzzedPartitions } from "./partitions.ts";
 import type { SteadyLoad } from "./steady.ts";
-import { splits } from "../../cluster/engine/split.ts";
+import { fuzzedSplits } from "../../cluster/engine/split.ts";
 
 const count = z.number().min(0);
 const whole = count.int();
@@ -39,7 +39,7 @@ const conditions = fields({
    * is handed over decoded, as the service does, and is a command of its own.
    */
   batch: whole.min(1),
-  split: z.enum(splits),
+  split: z.enum(fuzzedSplits),
   mix: allOf<Mix>({
     bytes: whole.max(mebibyte),
     keys: whole.min(1),

@@ -17,6 +17,8 @@ const changesMembers: Applies = (capabilities) => capabilities.changesMembers;
 /** The harness' own states, each with the protocols whose runs can reach it. */
 const harnessStates = {
   "batch of several requests": batches,
+  "batch kept whole despite conflicts": (capabilities) =>
+    capabilities.commutative && batches(capabilities) && executes(capabilities),
   "table of requests taken in": batches,
   "table of requests executed": (capabilities) => batches(capabilities) && executes(capabilities),
   "table of reads answered": ({ readKinds, registers }) =>

@@ -47,7 +47,7 @@ export interface ClusterConfig {
   /** The most requests in one command. */
   readonly batch: number;
   /** Replicas may differ in this, so it is not part of the fingerprint. */
-  readonly split?: Split;
+  readonly split?: Exclude<Split, "alternate">;
   readonly secure: Secure | null;
   /** This is true if the file allows other machines without TLS. */
   readonly insecure?: boolean;
