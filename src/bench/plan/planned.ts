@@ -160,7 +160,7 @@ const lanMs = 2;
 
 export const splitOf = ({ harness, topology, scenario, replicas }: Plan): HarnessOptions["split"] => {
   const isFar = topology?.rttMs.slice(0, replicas).some((row) => Math.max(...row.slice(0, replicas)) > lanMs);
-  const isDelayed = scenario?.steps.some(({ fault }) => fault.type === "delay");
+  const isDelayed = scenario?.steps.some(({ fault }) => fault.type === "delay" || fault.type === "slow");
   return harness.split === "auto" && (isFar || isDelayed) ? "always" : harness.split;
 };
 

@@ -14,6 +14,7 @@ test.each([
   [{ transport: "sim" }, "auto"],
   [{ topology: "even-20ms" }, "always"],
   [{ scenario: "follower-slow" }, "always"],
+  [{ transport: "tcp", scenario: "leader-busy" }, "always"],
   [{ topology: "even-20ms", set: ["split=never"] }, "never"],
 ])("with %j, replicas get the rule %s for hot keys", async (flags, split) => {
   const plan = await planOf(flagsOf(flags), ".");
