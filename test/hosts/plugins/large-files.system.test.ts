@@ -80,7 +80,7 @@ const launcher = fileURLToPath(new URL("../../../bin/run.js", import.meta.url));
 /** Runs a trace under a small heap. It comes through a pipe, which only the first process can read, and only once. */
 const run = (file: string, transport: string) => {
   const out = join(folderWith(), "out");
-  const flags = `-p raft --transport ${transport} --workload trace --set file=/dev/stdin --rate 200 --duration 300ms --warmup 0 --history --no-report --quiet`;
+  const flags = `-p raft --transport ${transport} --workload trace --set file=/dev/stdin --rate 200 --duration 1500ms --warmup 0 --history --no-report --quiet`;
   const script = `cat "$1" | "$2" --max-old-space-size=64 "$3" run ${flags} --out "$4"`;
   const { status, stderr } = spawnSync("sh", ["-c", script, "sh", file, process.execPath, launcher, out]);
   return { status, stderr: String(stderr), history: () => readFileSync(join(out, "history.jsonl"), "utf8") };

@@ -107,7 +107,12 @@ const probes: Record<string, Probe> = {
   YCSB: {
     attempts: [
       (size) =>
-        plan({ workload: "ycsb", set: [`records=${Math.ceil(size / 2 ** 16)}`, "fields=1", "fieldBytes=65536"] }),
+        plan({ workload: "ycsb", set: [`records=${Math.ceil(size / 2 ** 16)}`, "fields=1", "fieldBytes=65536"] }).catch(
+          (error) => {
+            // Records within the limit may still be too many for the machine of this test.
+            if (!/MiB are usable here/.test(error.message)) throw error;
+          },
+        ),
     ],
   },
   "sites in a topology": {
