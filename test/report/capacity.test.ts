@@ -13,7 +13,7 @@ const vary = [
 const sweepLimited = (by) => {
   const runs = vary[0].values.flatMap((clients) =>
     vary[1].values.flatMap((valueBytes) =>
-      pairedRuns([around(clients === 8 && valueBytes === 4096 ? 1.5 : 0.8)], {
+      pairedRuns([around(clients === 8 && valueBytes === 4096 ? 1.5 : 0.625)], {
         varied: { clients, valueBytes },
         replicaCpu: 0.25,
         limit: { by: clients === 8 ? by : "latency", detail: "" },
@@ -28,7 +28,7 @@ test("the report and the terminal name the winner at the end of each curve", sim
   const result = sweepLimited("replica");
   const [{ opening, figures }] = sectionsOf(sourceOf(result, []));
   const answers = [
-    /8 clients per site with valueBytes 16: (protocol-0|Protocol A) .*25 % above/,
+    /8 clients per site with valueBytes 16: (protocol-0|Protocol A) .*60 % above/,
     /8 clients per site with valueBytes 4096: (protocol-1|Protocol B) .*50 % above/,
   ];
   expect(opening).toEqual(answers.map((answer) => expect.stringMatching(answer)));
@@ -44,4 +44,15 @@ test("the report and the terminal name the winner at the end of each curve", sim
 
 test("curves that no replica has limited show no capacity", () => {
   expect(sweepSummary(sweepLimited("generator"), "brief")).not.toContain("Highest throughput");
+});
+
+test("a protocol that served more with fewer clients is named with its peak", () => {
+  const result = sweepLimited("replica");
+  expect(sweepSummary(result, "brief")).not.toContain("fewer clients");
+  const runs = result.runs.map((run) =>
+    run.protocol === "protocol-0" && run.varied.clients === 1 ? { ...run, throughputOpsPerSec: 12_000 } : run,
+  );
+  expect(sweepSummary({ ...result, runs }, "brief").replaceAll(/\s+/g, " ")).toContain(
+    "with fewer clients, protocol-0 reached 12,000 ops/s.",
+  );
 });

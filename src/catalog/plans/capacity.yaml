@@ -17,5 +17,5 @@ run:
     raft.thrifty: true
     omnipaxos.thrifty: true
 vary:
-  clients: [1, 8, 32, 128]
+  clients: [1, 24, 128, 320]
   valueBytes: [16, 4096]
