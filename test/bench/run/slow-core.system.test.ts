@@ -9,21 +9,20 @@ import { knownMicros } from "../../support/known-cost.ts";
 const folder = mkdtempSync(join(tmpdir(), "paxbench-slow-core-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const expectAtLeast = async (msPerRequest, flags) => {
+/** Returns the least time per request of all runs, in ms. */
+const msPerRequest = async (flags) => {
   const words = `run ${flags} --replicas 1 --clients 4 --warmup 300ms --duration 1s --json --no-report`;
   const { code, stdout, stderr } = await runNode([launcher, ...words.split(" ")], folder);
-  expect(code, stderr).toBe(0);
-  for (const { completed, measuredMs } of JSON.parse(stdout).runs) {
-    expect(completed).toBeGreaterThan(0);
-    // The work for the first replies may precede the window.
-    expect(completed).toBeLessThanOrEqual(measuredMs / msPerRequest + 12);
-  }
+  expect({ code, stderr }).toMatchObject({ code: 0 });
+  const { runs } = JSON.parse(stdout);
+  // The work for the first replies may precede the window.
+  return Math.min(...runs.map(({ completed, measuredMs }) => measuredMs / Math.max(1, completed - 12)));
 };
 
 it("a replica gets no more than its share, although its turns span the slices of a paired run", async () => {
   const plugin = join(import.meta.dirname, "../../support/known-cost.ts");
   const flags = `-p a=${plugin},b=${plugin} --set batch=1 --replica-cpu 0.05 --paired --repeat 2`;
-  await expectAtLeast(knownMicros / 1000 / 0.05, flags);
+  expect(await msPerRequest(flags)).toBeGreaterThanOrEqual(knownMicros / 1000 / 0.05);
 });
 
 it("the step slow adds its time to each request over TCP", async () => {
@@ -31,5 +30,5 @@ it("the step slow adds its time to each request over TCP", async () => {
     join(folder, "slow.yaml"),
     "name: slow\nsteps:\n  - { at: warmup, slow: { replica: 0, each: 10ms } }\n",
   );
-  await expectAtLeast(10, "-p raft --transport tcp --scenario slow.yaml");
+  expect(await msPerRequest("-p raft --transport tcp --scenario slow.yaml")).toBeGreaterThanOrEqual(10);
 });

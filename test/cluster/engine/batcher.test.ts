@@ -45,7 +45,7 @@ const competed = (
   own: Parameters<typeof numbered>[0],
   others: readonly Request[],
   commutative = true,
-  split = undefined,
+  split = "always",
 ): Puppet => {
   const puppet = new Puppet({ commutative, split });
   puppet.engine.restore([], 0);
