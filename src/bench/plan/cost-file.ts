@@ -9,9 +9,9 @@ export interface CostFile {
   readonly name: string;
   /** Where the numbers come from. */
   readonly source: string;
-  /** True if the numbers describe another implementation than ours. */
+  /** This is true if the numbers describe another implementation than ours. */
   readonly borrowed?: boolean;
-  /** True if `calibrate` wrote the file. It has then measured exactly the entries of `protocols`. */
+  /** This is true if `calibrate` wrote the file. It has then measured exactly the entries of `protocols`. */
   readonly calibrated?: true;
   /** See `CostsUsed.offBy`. */
   readonly offBy?: number;

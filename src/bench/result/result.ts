@@ -507,7 +507,7 @@ export const readByIn = ({ readBy, external }: RunResult): ReadKind => readBy ??
 export const parametersOf = (workload: RunResult["workload"]) =>
   Object.fromEntries(Object.entries(workload).filter(([key, value]) => key !== "name" && value !== false));
 
-/** What a result records about its costs. */
+/** Describes the costs with which a run was simulated. */
 export interface CostsUsed {
   readonly name: string;
   readonly source: string;
