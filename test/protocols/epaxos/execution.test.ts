@@ -531,7 +531,7 @@ describe.each(rules)("%s, thousands of instances: no deep recursion, and work in
         Array.from({ length }, (_, i) => ({
           leader,
           number: i + 1,
-          command: leader === 0 && what === "no-ops" ? noop : writeOf(leader * length + i, key),
+          command: leader === 0 && what === "no-ops" ? noop : { ...writeOf(leader * length + i), keys: counted([key]) },
           seq: i + 1,
           deps: counted(depsAt(i)),
         }));
