@@ -49,7 +49,9 @@ const operationOf = ({ f, key, value }: Call): Operation => {
     const limit = typeof value === "string" ? whole.parse(value) : value;
     return Number.isSafeInteger(limit) && (limit as number) >= 0
       ? { type: "scan", key: keyOf(key), limit: limit as number }
-      : reject(`scan has value ${describe(value)}; allowed: how many keys at most`);
+      : reject(
+          `scan has value ${describe(value)}; allowed: how many keys at most, in a field named value or chosen with --set fields=value=NAME`,
+        );
   }
   if (f !== "txn") return keyOperationOf(f, key, value);
   if (!Array.isArray(value) || value.length === 0)

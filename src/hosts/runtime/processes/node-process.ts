@@ -58,7 +58,10 @@ const tailLines = 20;
 
 export type Ended = (code: number | null, signal: string | null, tail: readonly string[]) => void;
 
-/** Null ends the process's present node. Errors are ignored, because the end of a process is reported anyway. */
+/**
+ * Tells the process to start a node, or to stop its current node if `start` is null. Errors are ignored, because the end of a
+ * process is reported anyway.
+ */
 export const sendStart = (child: Child, start: DirectStart | null): void =>
   void child.process.send(serialize(start).toString("base64"), () => {});
 
