@@ -15,8 +15,17 @@ test.each<object>([
   ...["Err", "errors", "error_message", "errno", "exception", "failure", "rpcError"].map((name) => ({
     [name]: "busy",
   })),
-  ...[500, -1, false, "NOT_LEADER"].map((status) => ({ status })),
+  ...[500, -1, false, "NOT_LEADER", "deadlock", "uncommitted", "commit failed", 40_001, { code: 14 }, ["busy"]].map(
+    (status) => ({ status }),
+  ),
   { success: 0 },
+  { "ok?": false },
+  { outcome: "rollback" },
+  { http_status: 503 },
+  { code: "40P01" },
+  { state: "aborted" },
+  { db_error_code: 7 },
+  { error: {} },
   { response: { error: "busy" } },
 ])("ok with %j is refused, also after a record in which that field is empty", (more) => {
   const name = Object.keys(more)[0]!;
@@ -28,9 +37,16 @@ test.each<object>([
 
 test.each<object>([
   ...[null, "", 0, false, "none", "<nil>", "OK", []].map((error) => ({ error })),
-  ...[200, true, "committed"].map((status) => ({ status })),
+  ...[200, true, "committed", "applied", "204 No Content", "StatusCode.OK", { code: 0 }].map((status) => ({ status })),
+  { error: { code: 0, message: "" }, clock_error: 0.002, node_status: "follower", result: 500 },
   { error_count: 2, last_error: "busy", failed_attempts: 2 },
 ])("ok with %j is a success", (more) => expect(readHistory(pair(more))).toEqual(readHistory(pair({}))));
+
+test("a mapping accepts one status, and no other", () => {
+  const fields = { ok: "durable" };
+  expect(readHistory(pair({ status: "durable" }), { fields })).toHaveLength(1);
+  expect(() => readHistory(pair({ status: "deadlock" }), { fields })).toThrow("type is ok, but status");
+});
 
 test("a missing key is no error for a read of nothing, and only a put has ErrMaybe as its reply", () => {
   expect(readHistory(pair({ error: "not-found" }, "read", null))).toHaveLength(1);
@@ -45,6 +61,8 @@ test("the other formats follow the same rule", () => {
     expect(() => readHistory([{ ...times, op: "put", key: "k", value: 5, ...more }])).toThrow(
       /:1: error is .* is not used/,
     );
+  const denied = { ...times, op: "put", key: "k", value: 5, ok: true, status: false };
+  expect(readHistory([denied])).toMatchObject([{ returned: Infinity }]);
   const put = { Type: "put-operation", Put: { Key: "k", Value: { Value: "a" } } };
   const input = { Type: "txn", Txn: { OperationsOnSuccess: [put] } };
   const output = { Txn: { Results: [{}] }, Error: "busy" };

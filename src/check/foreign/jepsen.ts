@@ -7,12 +7,12 @@ import { parseTime } from "./dates.ts";
 import { isHarmless, isKey, isLikely, isTime, type Gaps } from "./gaps.ts";
 import { isEmpty, type Names, type Scope, type Unused } from "./names.ts";
 import { Times } from "./order.ts";
-import { deniesSuccess, flagOf, namesError, replyOf } from "./outcomes.ts";
+import { deniesSuccess, flagOf, mayDenySuccess, replyOf } from "./outcomes.ts";
 import type { Facts } from "./payloads.ts";
 import { isVersion } from "./versions.ts";
 
 const usual = new Set(["process", "type", "f", "key", "value", "time", "position", "index"]);
-const flags = /^(?:ok|success|succeeded|swapped|applied)$/;
+const flags = /^(?:ok|success|succeeded|swapped|applied)\??$/;
 const errors = /^(?:err|error|status|outcome)$/;
 
 export class UnusualEvents {
@@ -107,8 +107,7 @@ export class UnusualEvents {
     for (const field of others) {
       const mayMatter =
         flags.test(field.plain) ||
-        namesError(field.plain) ||
-        /^(?:status|outcome|res)/.test(field.plain) ||
+        mayDenySuccess(field.plain) ||
         isLikely("value", field) ||
         isLikely("version", field);
 

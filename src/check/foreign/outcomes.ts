@@ -48,29 +48,36 @@ export const outcomeOf = (field: "error" | "status", value: unknown, names: Name
   );
 };
 
-/** Returns whether a field holds an error, as `err_msg` does. A count of errors or the last one belongs to earlier attempts. */
-export const namesError = (plain: string): boolean =>
-  /^(?:err|exception|fail(?:ed|ure)(?:$|reason))(?!.*(?:count|rate))|(?<!last)error$/.test(plain);
+/** A count of errors or the last one belongs to earlier attempts. */
+const errorName = /(?:^err|(?<!last|std)err(?:or|$)|^exception|^fail(?:ed|ure)(?:$|reason))(?!.*(?:count|rate))/;
+const statusName = /^(?:status|outcome)(?!time)|^code$/;
+/** These may hold a status, but also the state of a node or a value. */
+const otherName = /^(?:res|reply|output)|(?:status|state|code)$/;
+/** These statuses agree with a success, but would not prove one. */
+const effect =
+  /^(?:2\d\d\D+|.*\.ok|(?:commit|appli|stor|creat|updat|delet|accept|execut|finish|pass|replicat|ack(?:nowledg)?)(?:t?ed)?|written|found|hit)$/;
+
+export const mayDenySuccess = (plain: string): boolean =>
+  [errorName, statusName, otherName].some((name) => name.test(plain));
 
 /**
- * Returns whether an unused field contradicts a success. An error does unless it says that there is none, while a status
- * has too many words for success. `mayBeAbsent` says that the operation can succeed without finding its key.
+ * Returns whether an unused field contradicts a success. An error or a status does unless it is known to agree, because
+ * failures have too many names. `mayBeAbsent` says that the operation can succeed without finding its key.
  */
 export const deniesSuccess = ({ plain, value }: Omit<Unused, "name">, mayBeAbsent: boolean, names: Names): boolean => {
-  const isStatus = /^(?:status|outcome)/.test(plain);
-  if (!namesError(plain)) {
-    if (isMapping(value))
-      return (
-        (isStatus || /^(?:res|reply|output)/.test(plain)) &&
-        Object.entries(value).some(([name, inner]) =>
-          deniesSuccess({ plain: names.field(name), value: inner }, mayBeAbsent, names),
-        )
-      );
-    if (!isStatus || value === undefined || typeof value === "object") return false;
-    const word = wordIn(value);
-    if (!trouble.test(word) && !word.startsWith("not") && !(Number(value) < 0) && names.outcome(value) === undefined)
+  // A fraction, as in `clock_error`, is a measurement.
+  if (!mayDenySuccess(plain) || value === undefined || (typeof value === "number" && value % 1 !== 0)) return false;
+  const inner = isMapping(value) ? Object.entries(value) : [];
+  const isError = errorName.test(plain);
+  if (isMapping(value) && (!isError || inner.length > 0))
+    return inner.some(([name, value]) =>
+      deniesSuccess({ plain: isError ? plain : names.field(name), value }, mayBeAbsent, names),
+    );
+  if (!isError) {
+    const word = names.outcome(value) ?? wordIn(value);
+    if (!statusName.test(plain) && !(/stat|code/.test(plain) && typeof value !== "object" && trouble.test(word)))
       return false;
-    if (word === "false") return true;
+    if (word === "true" || word === "false" || effect.test(word)) return word === "false";
   }
   const outcome = outcomeOf("error", value, names);
   return outcome !== "ok" && !(outcome === "absent" && mayBeAbsent);

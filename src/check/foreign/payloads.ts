@@ -155,7 +155,7 @@ export class Payloads {
         this.#remarks.add(`the value that ${f === "write" ? "put" : String(f)} returns is not checked`);
       value = undefined;
     }
-    if (typeof status === "boolean") [status, flag] = [undefined, flag ?? status];
+    if (status === true || (status === false && flag !== true)) [status, flag] = [undefined, flag ?? status];
     const version = f === "read" || from.fields["version"] === 0 ? versionIn(from, false) : undefined;
     output?.takeEmpty(results);
     record.takeEmpty([...parameters, ...results]);

@@ -1,9 +1,9 @@
-/** Which remarks, headings and fields say what the numbers of a topology mean. Each file has 60 from A to B. */
-import { expect, test } from "vitest";
+/** Which remarks, headings and fields say what the numbers of a topology mean. */
+import { describe, expect, test } from "vitest";
 import { hintsOf } from "../../../src/bench/plan/distances/hints.ts";
 import { readTopology } from "../../../src/bench/plan/distances/topology-file.ts";
 import { flagsOf } from "../../support/flags.ts";
-import { saved } from "../../support/saved.ts";
+import { notices, saved } from "../../support/saved.ts";
 
 const read = (text: string, fields?: string, isOneWay = false) =>
   readTopology(saved(text), hintsOf(flagsOf({ "topology-fields": fields, "one-way": isOneWay }))).rttMs[0]![1];
@@ -50,6 +50,121 @@ test.each([
   expect(files.map((file) => read(file))).toEqual([ms, ms, ms]);
 });
 
+describe.each([
+  [
+    60,
+    60,
+    `ping times in us regions | measured in us-east-1 | latency in us east | RTT in us west and europe
+    ping times in us data centers | latencies in us cloud regions | all servers are in us | leader in us
+    Latency in us and eu | RTT in ms, hosted in us | given to us by the network team | RTT from us to asia
+    Halved the number of probes | costs were halved | Ping interval in seconds | clock offsets in µs
+    run time in seconds | duration (s) | warm-up of thirty seconds | 60-second average | Latency over a few seconds
+    RTTs, not halved | RTT in ms, halved by the simulator | one-way partitions were not observed
+    RTT; must be halved for one-way delays | RTT in ms (originally in µs) | Measured in µs, reported in ms
+    RTT in µs, converted to ms | RTT in ms (measured in µs) | Alice's measurements | ns-3 output | kubectl ns default
+    uptime in seconds | region: us | Latency (ms), us regions only | RTT in ms; one-way delays are half of these
+    Round trips rather than one-way delays | RTT in ms. One-way latency would be half
+    Latency in ms, sampled each second | timer resolution: 1 µs | Round-trip times in ms (halve for one-way)
+    RTT in ms; one-way delays assumed symmetric | us-east-1, us-west-2 | sites: us, asia | Latency for us customers
+    Inter-region latencies in us and canada regions | ping times in us zones | ping times in us-west
+    RTT in us AWS regions | Latency matrix for us | tell us if this is wrong | Data collected in us datacenters
+    Latency in US | Data from cloudping.co, 2023 | refreshed every 30 s | TTL in seconds | Probe period: seconds
+    Unix time in seconds | all pings timed out after two seconds | test duration in seconds: 60
+    standard deviation in microseconds | RTT in milliseconds (1 ms = 1000 us)
+    RTT in ms; multiply by 1000 for microseconds | Latency in ms with microsecond resolution
+    sub-microsecond clock sync | PTP keeps clocks within microseconds | nanosecond timestamps
+    there is more than one way | This is one way of measuring | one-way TLS is enabled | RTT, not one way
+    not one-way delays | These are NOT one-way | One-way loss was 0 | RTT in ms. To get one-way latency, divide by 2
+    RTT in ms; netem adds half the RTT on each link | RTT in ms; each direction gets RTT/2
+    Round-trip (two-way) latency | Bandwidth halved | RTT in ms. We assume one-way delay = RTT/2
+    RTT in ms. The sum of both one-way delays | Ping in ms; it's the median | k8s cluster | S3 latency
+    N. Virginia to S. Carolina | regions (us, eu) | latency, us vs asia | RTT in ms; use --one-way for other files
+    RTT in ms; one-way delay is not measured | RTT in ms; OWD unavailable | deployed in us
+    Latency in ms. Values were halved in an older version | Ping took a few seconds
+    results in seconds are in other.csv | latency in us central`,
+  ],
+  [
+    60,
+    0.06,
+    `values in µs | All numbers are microseconds | latencies in usec | RTT in us between racks
+    RTT in us using sockperf | Measured in microseconds | Measured with sockperf, in µs | Site-to-site latency in µs
+    RTT, median of 100, µs | Table 2: Round-trip times (µs) | Each cell is the RTT in microseconds
+    The table shows latencies in µs | times shown in µs | Values below are in microseconds | microsecond latencies
+    Latenz in µs | RTT in units of µs | the unit is microseconds | p99 latency [usec] | RTT from row to column in µs
+    Everything is in microseconds | All figures in µs | RTT and jitter in µs | RTT (median) in µs | latency unit: us
+    RTT in µs (timeout in ms) | RTTs were measured in microseconds | Latency within one rack in µs
+    delays expressed as microseconds | RTT µs | Latency inside the cluster (us) | RTT between hosts, in us
+    Unit: microseconds | units: us | (µs) | [us] | Latency/us | all in us | All times in us | values are in us
+    delays in us (avg) | RTT (in us) | mean RTT in usecs over 1000 pings | Latency matrix (microseconds)
+    RDMA round trips in microseconds on CloudLab | latency in us, 3 racks | ping times in µs for US racks
+    Pairwise RTTs, microseconds | RTT measured using ping in µs | RTT in µs unless noted
+    Network delay between each pair of nodes in microseconds | time unit = us
+    RTT values are expressed in microseconds (us) | RTT - microseconds | src dst latency(us)
+    Latencies among hosts in µs | 99th percentile RTT in µs | RTT of 64-byte packets in µs | RTT in µs (1000 µs = 1 ms)
+    RTT in µs; divide by 1000 to get ms`,
+  ],
+  [
+    60_000,
+    60,
+    `Werte in us | Latence en µs | RTT between regions in us | measured in us | sockperf output (usec) | Latency (US)
+    RTT IN US | netperf TCP_RR, microseconds | RTT in us among racks | RTT in µs, pinged for 60 seconds
+    RTT in ms, converted to µs`,
+  ],
+  [60_000_000, 60, `ns | RTT in nanoseconds | Go durations (ns) | raw nanos`],
+  [
+    0.06,
+    60,
+    `RTT in s | values in seconds | Latency between regions in seconds | times are in secs | RTT [s]
+    Average ping, seconds | Measured in seconds | rtt(s) | Prometheus probe_rtt_seconds`,
+  ],
+  [
+    0.06,
+    0.06,
+    `timeout in seconds | Ping interval in seconds | pinged for 60 seconds | 10 Gbit/s links | Latency between host(s)
+    sampled every few seconds | one ping per second`,
+  ],
+  [
+    60,
+    120,
+    `One way latency | Estimated one-way delays | Matrix of one-way delays | We report one-way delays
+    The table shows one-way latencies | Latency = RTT/2 | One-way delays (half of the measured RTT)
+    One-way delays; RTT = 2x | One-way delays, double for RTT | RTT converted to one-way | RTT divided by 2
+    One-way delays (RTT halved) | half-RTT in ms | Site-to-site one-way delays | one-way delays measured with PTP
+    One-way delays are given in ms | Latency in ms one-way | delays between regions, one-way | one-way trip times
+    direction: one-way | NOTE: one-way! | One-way delays within Europe | One-way latency (0.5 * RTT)
+    Numbers represent one-way latency | one-way figures | Values are one-way, not round-trip
+    Median of 100 one-way delays | One-way latency in ms, computed as RTT/2 | One-Way Delay (ms) | ONE-WAY LATENCY
+    oneway | one-way, ms | one-way ms | ms, one-way | type: one-way | one-way delays between AWS regions
+    Average one-way latency from row to column | All delays are one way | latencies are one-way (not RTT)
+    one-way delay matrix | one-way delays in ms (RTT / 2) | one-way delays; multiply by 2 for RTT
+    one-way delays; double them to get the RTT | one-way delays, so RTT is double | Each entry is a one-way delay
+    Measured one-way delay in ms | Delays in this file are one-way | one-way link delays | one-way delays for netem
+    half round trip | One-way delays estimated as half the ping RTT | One-way latencies taken from Table 2
+    one-way in ms | Inter-DC latency (one-way, milliseconds) | One-way latency among five regions
+    One-way delay (OWD) in milliseconds`,
+  ],
+])("the number %d means %d ms", (number, ms, remarks) => {
+  test.each(cases(ms, remarks))("below %j", (remark) => expect(read(`# ${remark}\nA,B,${number}`)).toBe(ms));
+});
+
+test.each(["Ping times in US regions", "timestamps in ns", "jitter in µs"])(
+  "%j does not explain large numbers",
+  (remark) => expect(() => read(`# ${remark}\nA,B,60000`)).toThrow("as if they were in µs"),
+);
+
+test("a hint that might apply is not passed over in silence", () => {
+  const told = notices();
+  expect(read(`# Werte in us\n${matrix()}`)).toBe(60);
+  expect(told[0]).toMatch(/"Werte in us" is not taken .* --topology-fields unit=us$/);
+});
+
+test("a unit that the numbers confirm neither converts a cell twice nor escapes the limit", () => {
+  expect(() => read("# RTT between sites in µs\nA,B,60ms\nA,C,60000\nB,C,60000")).toThrow(
+    "only some delays have a unit",
+  );
+  expect(() => read("# RTT between sites in s\nA,B,0.1\nA,C,0.1\nB,C,9000")).toThrow("too long");
+});
+
 test.each([
   ["src,dst,rtt_ms,region\nA,B,60,us", 60],
   ["src,dst,rtt,group\nA,B,60,us\nA,C,60,eu", 60],
@@ -67,6 +182,9 @@ test.each([
     (name) => [`src,dst,${name}\nA,B,60`, 0.06] as const,
   ),
   ...["Region(s)", "US regions", "US"].map((corner) => [matrix(corner), 60] as const),
+  [`# us\n${yaml}`, 60],
+  [`# RTT between US hosts (us)\n${yaml}`, 0.06],
+  ['{"time_unit": "s", "rtt_ms": {"A": {"B": 60}}}', 60],
   [matrix("from/to (µs)"), 0.06],
   [`,us,eu\n${matrix()}`, 60],
   [matrix().replaceAll("A", "A (us)"), 60],
@@ -87,21 +205,64 @@ test.each([
   [beside({ units: { latency: "us", bandwidth: "Mbit/s" }, oneWay: true }), 0.12],
   ['{"us_latency": {"A": {"B": 60}}}', 60],
   ["# in seconds\ntimeout: 5\nrtt: # in ms\n  A: {B: 60}", 60],
+  ["from,to,latency_us_east\nA,B,60", 60],
+  ["from,to,rtt,country\nA,B,60,us", 60],
+  ["from,to,rtt_ms,jitter_us\nA,B,60,5", 60],
+  ['{"region":"us","tier":"s","rtt":{"A":{"B":60}}}', 60],
+  ['{"meta":{"cloud":"us","interval_unit":"s"},"rtt":{"A":{"B":60}}}', 60],
+  ['{"description":"ping times in us regions","rtt":{"A":{"B":60}}}', 60],
+  ['{"one_way":false,"latency":{"A":{"B":60}}}', 60],
+  ['{"time_unit":"us","latency":{"A":{"B":60000}}}', 60],
+  ['{"scale":"seconds","latency":{"A":{"B":0.06}}}', 60],
+  ['{"unit":"US","latency":{"A":{"B":60000}}}', 60],
+  ['{"unit":"second","latency":{"A":{"B":0.06}}}', 60],
+  ["from,to,RTT (US)\nA,B,60000", 60],
+  ["from,to,rtt_s\nA,B,0.06", 60],
+  ["from,to,latencyMicros\nA,B,60000", 60],
+  ["from,to,one_way_us\nA,B,30000", 60],
+  ["from,to,owd_ms\nA,B,30", 60],
+  ["from,to,one_way_min\nA,B,30", 60],
+  ["from,to,one_way_p99\nA,B,30", 60],
+  ["from,to,rtt_us_p99\nA,B,60000", 60],
+  ["from,to,rtt_99_us\nA,B,60000", 60],
+  ["from/to one-way,A,B\nA,0,30\nB,30,0", 60],
+  ['{"one_way_latencies_ms":{"A":{"B":30}}}', 60],
+  ['{"oneWayLinks":[{"from":"A","to":"B","ms":30}]}', 60],
+  ['{"one_way_costs":{"A":{"B":30}}}', 60],
+  ['{"regions_us":{"A":{"B":60}}}', 60],
+  ["sites in us,A,B\nA,0,60\nB,60,0", 60],
+  ['{"measured_in":"us-east-1","rtt":{"A":{"B":60}}}', 60],
+  ['{"duration_unit":"s","rtt":{"A":{"B":60}}}', 60],
+  ['{"unit":"ms one-way","delay":{"A":{"B":30}}}', 60],
+  ['{"unit":"one-way microseconds","delay":{"A":{"B":30000}}}', 60],
+  ["from,to,rtt_us_p99\nA,B,60", 0.06],
+  ["from,to,rtt_us_min\nA,B,60", 0.06],
+  ["from,to,rtt_99_us\nA,B,60", 0.06],
+  ['{"rtt_unit":"us","rtt":{"A":{"B":60}}}', 0.06],
+  ["us,A,B\nA,0,60\nB,60,0", 0.06],
+  ["from,to,us\nA,B,60", 0.06],
 ])("the file %j gives %d ms", (text, ms) => expect(read(text)).toBe(ms));
 
 test.each([
   ...[
-    "Ping interval in seconds",
-    "clock offsets in µs",
     "RTT in ms\n# RTT in µs",
-    "RTT in µs, converted to ms",
-    "Latency in us and eu",
     "The one-way delay is RTT/2",
     "RTT\n# one-way delays",
     "RTT in ms, halved",
     "one-way ≈ RTT/2",
     "One-way delay: half of the value",
     "PING TIMES IN US",
+    "Halved",
+    "ping times in us, canada and mexico",
+    "RTT, no loss, in µs",
+    "Latency between regions in us",
+    "Latency between regions in seconds",
+    "measured in us",
+    "overhead in µs",
+    "RTT (one-way)",
+    "RTT in ms, values in µs",
+    "RTT in ms, halved to get one-way delays",
+    "RTTs are one-way",
   ].map((remark) => `# ${remark}\n${matrix()}`),
   "# one-way delays\nsrc,dst,rtt\nA,B,60",
   "src,dst,rtt_ms,unit\nA,B,60,us",

@@ -17,6 +17,9 @@ const earthMs = 1000;
 const converted = (value: number, unit: Unit): number =>
   unit === "ms" ? value : Number((value * msIn[unit]).toPrecision(12));
 
+const risingDelays = (matrix: readonly (readonly number[])[]): Float64Array =>
+  Float64Array.from(matrix.flatMap((row, from) => row.filter((ms, to) => to !== from && ms >= 0))).sort();
+
 /** Lists the first few of some names. */
 export const someOf = (names: readonly string[], shown = 5): string =>
   `${names.slice(0, shown).join(", ")}${names.length > shown ? ` and ${names.length - shown} more` : ""}`;
@@ -56,7 +59,7 @@ export class Measured {
   /** What it learns applies to the delays that are added later. */
   readonly meaning: Meaning;
   readonly #file: string;
-  readonly #hints: Hints;
+  readonly hints: Hints;
   readonly #isOwn: boolean;
   readonly #unusedRoles: Set<string>;
   readonly #numbers = new Map<string, number>();
@@ -71,7 +74,7 @@ export class Measured {
   /** `isOwn` says that the file has paxbench's own format, in which every number means what it says. */
   constructor(file: string, hints: Hints, isOwn = false) {
     this.#file = file;
-    this.#hints = hints;
+    this.hints = hints;
     this.meaning = new Meaning(hints);
     this.#isOwn = isOwn;
     this.#unusedRoles = new Set(Object.keys(hints.fields));
@@ -80,25 +83,25 @@ export class Measured {
   /** Returns the name that `--topology-fields` gives for a role. The caller has to use it. */
   fieldFor(role: Role): string | undefined {
     this.#unusedRoles.delete(role);
-    return this.#hints.fields[role];
+    return this.hints.fields[role];
   }
 
   /** Works like `fieldFor`, but only if the name is one of these. */
   fieldAmong(role: Role, names: readonly string[]): string | undefined {
-    const field = this.#hints.fields[role];
+    const field = this.hints.fields[role];
     const name = field === undefined ? undefined : spelled(field, names);
     if (name !== undefined) this.#unusedRoles.delete(role);
     return name;
   }
 
   get hasMappedFields(): boolean {
-    return Object.keys(this.#hints.fields).length > 0;
+    return Object.keys(this.hints.fields).length > 0;
   }
 
   /** Reads a remark that follows some delays, and returns whether it changes their meaning. */
   isChangedBy(remark: string): boolean {
     const before = this.#inMs(1);
-    this.meaning.remark(remark);
+    this.meaning.read(remark);
     return this.#inMs(1) !== before;
   }
 
@@ -161,15 +164,14 @@ export class Measured {
     const given = this.#delays.map((row) =>
       this.sites.map((_, to) => (row[to] instanceof Samples ? row[to].median() : (row[to] ?? NaN))),
     );
-    this.#confirmUnit(given);
-    if (this.#hasBareNumbers || this.meaning.unit.clear.size > 1) this.meaning.unit.settle(this.#file);
-    this.meaning.kind.settle(this.#file);
+    if (this.hints.unit === undefined) this.#settleUnit(given);
+    if (this.hints.kind === undefined) this.meaning.settle(this.#file, "round-trip", () => true);
     const remarks = [this.#dropHalfOfZeros(given), this.#dropImpossibleZeros(given)];
     const matrix = given.map((row, from) =>
       row.map((ms, to) => [ms, given[to]![from]!].find((each) => !Number.isNaN(each)) ?? (from === to ? 0 : NaN)),
     );
-    const rising = Float64Array.from(matrix.flatMap((row, from) => row.filter((ms, to) => to !== from && ms >= 0)));
-    this.#checkMagnitude(given, rising.sort());
+    const rising = risingDelays(matrix);
+    this.#checkMagnitude(given, rising);
     if (!this.#isOwn) {
       if (rising.length === 0) throw new UsageError(`${this.#file}: has no delay between two sites; allowed: ${forms}`);
       remarks.unshift(this.#summary(form, rising), this.#repeats(matrix));
@@ -181,24 +183,28 @@ export class Measured {
   }
 
   get #isOneWay(): boolean {
-    return this.meaning.kind.value === "one-way";
+    return this.meaning.kind === "one-way";
   }
 
-  get #unit(): Unit | undefined {
-    return this.meaning.unit.value;
-  }
-
-  /** Applies the only unit that the file mentions, however vaguely, if the numbers are too large to do without one. */
-  #confirmUnit(given: number[][]): void {
-    const [unit = "s", other] = this.meaning.unit.doubtful.keys();
-    if (unit === "s" || (other ?? this.#unit ?? this.#unitOfCells) !== undefined) return;
-    const delays = given.flatMap((row, from) => row.filter((ms, to) => to !== from && ms > 0));
-    if (2 * delays.filter((ms) => ms > earthMs).length < delays.length) return;
-    this.meaning.heading(unit);
+  /** A unit fits the numbers if it makes their median a round trip on earth, which takes at least 1 µs. */
+  #settleUnit(given: number[][]): void {
+    const { meaning } = this;
+    const rising = risingDelays(given).filter((ms) => ms > 0);
+    const number = (rising[rising.length >> 1] ?? 1) / msIn[meaning.unit ?? "ms"];
+    const isMixed = this.#unitOfCells !== undefined; // Then the median says nothing about the bare numbers.
+    const fits = (unit: Unit): boolean =>
+      this.#hasBareNumbers && (isMixed || (number * msIn[unit] >= msIn.µs && number * msIn[unit] <= earthMs));
+    const unit = meaning.settle<Unit>(this.#file, "ms", fits);
+    if (unit === undefined || meaning.unit !== undefined) return;
+    if (unit !== "ms" && isMixed)
+      throw new UsageError(
+        `${this.#file}: only some delays have a unit; allowed: --topology-fields unit=${unit} for the others`,
+      );
+    meaning.unit = unit;
     for (const row of given) for (const [to, value] of row.entries()) row[to] = converted(value, unit);
   }
 
-  #inMs(value: number, unit = this.#unit ?? "ms"): number {
+  #inMs(value: number, unit = this.meaning.unit ?? "ms"): number {
     const ms = converted(value, unit);
     return this.#isOneWay ? 2 * ms : ms;
   }
@@ -216,28 +222,27 @@ export class Measured {
 
   #checkMagnitude(given: readonly (readonly number[])[], rising: Float64Array): void {
     if (rising[rising.length >> 1]! > earthMs) {
-      const unit = this.#unitOfCells ?? this.#unit;
+      const unit = this.#unitOfCells ?? this.meaning.unit;
       const doubt = `${this.#file}: most round trips are above ${earthMs} ms, as if they were in µs`;
       if (unit === undefined)
         throw new UsageError(
           `${doubt}; allowed: a unit such as "rtt µs" or "rtt ms" in a heading, or --topology-fields unit=us`,
         );
-      if (unit === "ms" && !this.meaning.unit.isTyped) notice(`${doubt}; they are read as ms, as the file says`);
+      if (unit === "ms" && this.hints.unit === undefined) notice(`${doubt}; they are read as ms, as the file says`);
     }
-    for (const [pair, location] of this.#tooLong) {
-      const [from, to] = pair.split(" ").map(Number);
-      if (given[from!]![to!]! > inputLimits.roundTripMs)
+    for (const [from, row] of given.entries()) {
+      const to = row.findIndex((ms) => ms > inputLimits.roundTripMs);
+      if (to >= 0)
         throw new UsageError(
-          `${location()}: the round trip is too long; allowed: ${inputLimits.roundTripMs} ms, or µs with rttUs or "µs" in a heading`,
+          `${this.#tooLong.get(`${from} ${to}`)?.() ?? this.#file}: the round trip is too long; allowed: ${inputLimits.roundTripMs} ms, or µs with rttUs or "µs" in a heading`,
         );
     }
   }
 
   #summary(form: string, rising: Float64Array): string {
     const { length } = this.sites;
-    const kind = `${this.#isOneWay ? "one-way delays" : "round trips"} in ${this.#unitOfCells ?? this.#unit ?? "ms"}`;
-    const overridden =
-      this.#isOneWay && this.meaning.kind.clear.has("round-trip") ? " (the file says round trips)" : "";
+    const kind = `${this.#isOneWay ? "one-way delays" : "round trips"} in ${this.#unitOfCells ?? this.meaning.unit ?? "ms"}`;
+    const overridden = this.#isOneWay && this.meaning.states("round-trip") ? " (the file says round trips)" : "";
     const gaps = (length * (length - 1) - rising.length) / 2;
     const missing = gaps === 0 ? "" : `, and ${gaps} ${gaps === 1 ? "pair" : "pairs"} without a delay`;
     return `read as ${form}, ${kind}${overridden}: ${length} sites, ${rising[0]!} to ${rising.at(-1)!} ms there and back${missing}`;

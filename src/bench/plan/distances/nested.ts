@@ -18,7 +18,7 @@ import {
   withUnit,
   type DelayColumns,
 } from "./pairs.ts";
-import { isUnit, namesOtherQuantity, quantityOf } from "./quantity.ts";
+import { isUnit, namesOtherQuantity, quantityOf, tableWord } from "./quantity.ts";
 
 type Mapping = Readonly<Record<string, unknown>>;
 
@@ -117,7 +117,7 @@ const tableAmong = (fields: Mapping, location: Location, measured: Measured): [s
   const [first, table] = tableOf(keys[0]!);
   // A list of pairs names the delay itself. Beside `sites`, a matrix needs a name that says what it holds.
   const isOfRecords = Array.isArray(table) && isMapping(table[0]);
-  const isNamed = mayNameDelay(first) || /matrix|table|data|rows|links|edges|pairs|values|distances/i.test(first);
+  const isNamed = mayNameDelay(first) || new RegExp(tableWord, "i").test(first);
   if (keys.length === 1 && isOfRecords) return tableOf(first);
   const mapped = measured.fieldAmong("delay", keys);
   if (mapped !== undefined) return tableOf(mapped);
@@ -154,8 +154,7 @@ export const readNested = (document: Document, measured: Measured): string => {
       if (!isNested(said)) measured.meaning.field(isUnit(said) ? owner + inner : inner, typedAs(said));
   }
   // Records name their delay themselves, so the name of their list may be anything.
-  if (Array.isArray(table) && isMapping(table[0])) measured.meaning.remark(key);
-  else measured.meaning.heading(key);
+  measured.meaning.read(key, Array.isArray(table) && isMapping(table[0]) ? "remark" : "heading");
   const lists = fields.filter(
     (field): field is [string, unknown[]] => Array.isArray(field[1]) && !field[1].some(isNested),
   );

@@ -3,7 +3,17 @@ import { UsageError } from "../../../sdk/core/errors.ts";
 import { excerpt, parseBoolean, parseWhole, spelled } from "../../../sdk/core/spelling.ts";
 import type { Role } from "./hints.ts";
 import { someOf, type Location, type Measured } from "./measured.ts";
-import { delayWord, isBlank, isUnit, namesOtherQuantity, place, plain, quantityOf, wordsOf } from "./quantity.ts";
+import {
+  delayWord,
+  isBlank,
+  isUnit,
+  namesOtherQuantity,
+  place,
+  plain,
+  quantityOf,
+  typical,
+  wordsOf,
+} from "./quantity.ts";
 import { namesUnit } from "./wording.ts";
 
 /** The headings of a list, and all or the first of its rows. */
@@ -31,7 +41,7 @@ const patterns: Readonly<Record<Role, readonly RegExp[]>> = {
     statisticPattern("median|p50"),
     new RegExp(`^${delayWord}${anyUnit}$`),
     new RegExp(delayWord),
-    /avg|mean|average|median|p50/,
+    new RegExp(typical),
     /^(?:ms|us|μs|value)$|milli/,
   ],
 };
@@ -51,7 +61,7 @@ export const namesEnds = (headings: readonly string[]): boolean =>
 
 /** Returns whether a name consists of words for delays and their statistics, so that it cannot be a site's. */
 export const namesDelay = (name: string): boolean =>
-  new RegExp(`^(?:avg|mean|average|median|p50|${delayWord})(?:avg|mean|${delayWord})?${anyUnit}$`).test(plain(name));
+  new RegExp(`^(?:${typical}|${delayWord}){1,2}${anyUnit}$`).test(plain(name));
 
 /** Returns whether a name may stand for delays. */
 export const mayNameDelay = (name: string): boolean => candidates("delay", [name]).length > 0;
@@ -148,7 +158,7 @@ const hasUnits = (listing: Listing, column: number): boolean => {
 };
 
 /** Returns whether a column of units applies to the delays, and passes on what it may say about them otherwise. */
-const isUnitOf = (delay: number, column: number, listing: Listing, { meaning }: Measured): boolean => {
+const isUnitOf = (delay: number, column: number, listing: Listing, { meaning, hints }: Measured): boolean => {
   const { headings } = listing;
   const owner = plain(headings[column]!).replace(/units?/, "");
   const isNamed = plain(headings[delay]!).includes(owner) || namesDelay(owner);
@@ -159,7 +169,7 @@ const isUnitOf = (delay: number, column: number, listing: Listing, { meaning }: 
   // Rows may differ in their unit, unless the heading has one. A single unit is a hint like any other.
   if (applies && !isStated && (labels.length > 1 || listing.rows.some((row) => !row[column]))) return true;
   for (const label of labels) meaning.field(applies ? "unit" : headings[column]!, label);
-  return applies && !meaning.unit.isTyped;
+  return applies && hints.unit === undefined;
 };
 
 /** Finds the delay among the columns that are not `taken`, and reads its heading. May throw a `UsageError`. */
@@ -188,12 +198,12 @@ export const delayColumnsOf = (listing: Listing, taken: readonly number[], measu
   };
   const delay = mappedColumn("delay", listing, measured) ?? found();
   if (delay === undefined) throw missingColumn("delay", listing, [...taken, ...units]);
-  measured.meaning.heading(headings[delay]!);
+  measured.meaning.read(headings[delay]!, "heading");
   readLabels(listing, [...taken, delay, ...units], measured);
   return { delay, units: units.filter((column) => isUnitOf(delay, column, listing, measured)) };
 };
 
-const measure = new RegExp(`^(?:p\\d+|min|max|avg|mean|median|jitter|loss|${delayWord}.*)$`);
+const measure = new RegExp(`^(?:p\\d+|min|max|${typical}|jitter|loss|${delayWord}.*)$`);
 
 /**
  * Reads the columns that say what a row's number is. Throws a `UsageError` if rows have different quantities or
@@ -215,7 +225,7 @@ const readLabels = (listing: Listing, taken: readonly number[], { meaning }: Mea
       throw new UsageError(
         `${location()}: the rows differ in ${excerpt(heading)} (${excerpt(someOf(labels), 100)}); allowed: only the rows of one of these`,
       );
-    meaning.remark(labels[0]!);
+    meaning.read(labels[0]!);
   }
 };
 

@@ -32,7 +32,7 @@ export const readPings = (folder: string, measured: Measured): string => {
   const names = pingsIn(folder);
   if (names.length === 0) throw new UsageError(`${folder}: a folder without a file SITE.dat; allowed: ${forms}`);
   const files = names.sort().map((name) => join(folder, name));
-  measured.meaning.heading("rtt ms");
+  measured.meaning.read("rtt ms", "heading");
   for (const file of files) measured.addSite(basename(file, extname(file)), () => file);
   for (const [from, file] of files.entries()) {
     for (const [index, line] of readTyped(file).split("\n").entries()) {

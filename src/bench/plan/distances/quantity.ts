@@ -21,6 +21,8 @@ export const unitOf = (word: string): Unit | undefined => unitWords.find(([, wor
 
 export const place = "(?:site|region|city|name|host|node|location|zone|dc|ip|id)";
 export const delayWord = "(?:rtt|roundtrip|laten(?:cy|cia|ce|za?)|delay|ping|oneway|owd)";
+export const tableWord = "(?:matrix|table|data|rows|links|edges|pairs|values?|distances)";
+export const typical = "avg|mean|average|median|p50";
 
 export const plain = (heading: string): string => folded(heading).replaceAll(/[^\p{L}\d]/gu, "");
 

@@ -7,7 +7,7 @@ import type { Beginning } from "../../../sdk/text/file.ts";
 import { tableOf, type Row, type Table as Parsed } from "../../../sdk/text/table.ts";
 import { forms, someOf, type Measured } from "./measured.ts";
 import { areNumberedPairs, columnsOf, namesDelay, namesEnds, numberedHeadings, withUnit } from "./pairs.ts";
-import { isBlank, isUnit, quantityOf } from "./quantity.ts";
+import { isBlank, isUnit, quantityOf, typical } from "./quantity.ts";
 
 const isAddress = (cell: string): boolean => /^\d+(?:\.\d+){3}$/.test(cell);
 const isDelay = (cell: string): boolean => quantityOf(cell.replaceAll(/[,.]/g, "")) !== undefined && !isAddress(cell);
@@ -26,11 +26,11 @@ export const readTable = (file: string, { text, rest }: Beginning, measured: Mea
   const isOfPairs = hasDelays && (measured.hasMappedFields || arePairs(head, body));
   if (rest !== null && !isOfPairs) return readTable(file, { text: rest.whole(), rest: null }, measured);
   if (!hasDelays) throw new UsageError(`${file}:${rows[0]?.line ?? 1}: no delays here; allowed: ${forms}`);
-  for (const note of parsed.notes) measured.meaning.remark(note);
+  for (const note of parsed.notes) measured.meaning.read(note);
   const table = new Table(file, rows, measured);
   if (isOfPairs)
     return table.readPairs(head, units, body, rest === null ? [] : laterRows(file, parsed, rest.lines, measured));
-  for (const unit of units) measured.meaning.heading(unit);
+  for (const unit of units) measured.meaning.read(unit, "heading");
   table.readMatrix(head === undefined ? rows : withNamesFirst(withAllSites(withoutSums(file, rows))));
   return "a matrix";
 };
@@ -66,11 +66,12 @@ const withOneHead = (rows: readonly Row[], measured: Measured): { rows: readonly
   if (second.length < 3 || !second.slice(1).every((cell) => isName(cell) && !isBlank(cell))) return { rows };
   // Keep a data row that has words instead of delays, so that it is reported as an error.
   if (namesEnds(first) || spelled(second[0]!, first.filter(isName)) !== undefined) return { rows };
-  measured.meaning.remark(first.filter(Boolean).join(", "));
+  measured.meaning.read(first.filter(Boolean).join(", "));
   return withOneHead(rows.slice(1), measured);
 };
 
-const isSum = (name = ""): boolean => /^(?:(?:grand )?total|sum|average|avg|mean|median|min|max)$/i.test(name);
+const sum = new RegExp(`^(?:(?:grand )?total|sum|${typical}|min|max)$`, "i");
+const isSum = (name = ""): boolean => sum.test(name);
 
 const isTotal = ({ cells }: Row): boolean => isSum(cells[0]) && !isName(cells[1]);
 
@@ -149,7 +150,7 @@ class Table {
     const headings = head?.cells ?? numberedHeadings(width + (sample.some((cells) => isUnit(cells[width])) ? 1 : 0));
     const listing = { headings, rows: sample, location: this.#locationOf(head ?? rows[0]!) };
     const { from, to, delay, units, form } = columnsOf(listing, this.#measured);
-    this.#measured.meaning.heading(unitRow[delay] ?? "");
+    this.#measured.meaning.read(unitRow[delay] ?? "", "heading");
     let short: Row | undefined;
     for (const part of [rows, later]) {
       for (const row of part) {
@@ -184,15 +185,15 @@ class Table {
     const hasLabels = isNumbered || rows.some(({ cells }) => isName(cells[0]) && !isBlank(cells[0]!));
     const labels = rows.map(({ cells }) => cells[0]!);
     const hasCorner = hasHead && hasLabels && spelled(top.cells[0]!, labels) === undefined;
-    if (hasCorner) this.#measured.meaning.heading(top.cells[0]!);
+    if (hasCorner) this.#measured.meaning.read(top.cells[0]!, "heading");
     const headings = hasHead ? top.cells.slice(hasCorner ? 1 : 0) : hasLabels ? labels : unnamedSites(rows.length);
     const suffixes = headings.map((heading) => / ?[([][mµμun]?s[)\]]$/.exec(heading)?.[0] ?? "");
     for (const [column, heading] of headings.entries()) {
       // The brackets of "Ohio (us)" belong to its name if its row repeats them, or if other sites lack them.
       const isOfName = hasLabels ? labels.includes(heading) : suffixes.includes("") && /us.$/.test(heading);
       const unit = isOfName ? "" : suffixes[column]!;
-      if (unit.includes("us") && suffixes.includes("")) this.#measured.meaning.remark(heading);
-      else this.#measured.meaning.heading(unit);
+      if (unit.includes("us") && suffixes.includes("")) this.#measured.meaning.read(heading);
+      else this.#measured.meaning.read(unit, "heading");
       this.#measured.addSite(heading.slice(0, heading.length - unit.length), this.#locationOf(top));
     }
     if (!hasLabels && rows.length !== headings.length)

@@ -77,7 +77,7 @@ const readFile = (path: string, beginning: Beginning, hints: Hints): TopologyFil
   return isOwn(document, hints)
     ? readOwn(path, document, hints)
     : readForeign(path, hints, (measured) => {
-        for (const comment of commentsIn(whole)) measured.meaning.remark(comment);
+        for (const comment of commentsIn(whole)) measured.meaning.read(comment);
         return readNested(document, measured);
       });
 };
@@ -165,9 +165,8 @@ const readOwn = (path: string, document: Document, hints: Hints): TopologyFile =
   const [field, rows] = given!;
   if (hints.kind === "one-way" && field.startsWith("rtt"))
     refuse([field], "these are round trips, but --one-way is given; allowed: the file without the flag, or oneWayMs");
-  measured.meaning.heading(field);
-  const { unit, kind } = measured.meaning;
-  if (!unit.clear.has(unit.value!) || !kind.clear.has(kind.value!))
+  measured.meaning.read(field, "heading");
+  if ([hints.unit, hints.kind].some((typed) => typed !== undefined && !measured.meaning.states(typed)))
     refuse([field], "--topology-fields contradicts this name; allowed: the file without the flag");
   readLists(rows!, (keys) => locationOf([field, ...keys]), measured);
 

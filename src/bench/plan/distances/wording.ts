@@ -1,119 +1,135 @@
-/**
- * Finds what a heading or a remark says about the delays. A keyword proves nothing, as "pinged for 60 seconds" shows, so
- * its place in the sentence decides. A sentence is reduced to its shape, which has one letter per word.
- */
-import { delayWord, namesOtherQuantity, place, unitOf, wordsOf, type Unit } from "./quantity.ts";
+/** Finds the units and kinds that a text mentions, and decides by their clause whether they describe the delays. */
+import { delayWord, namesOtherQuantity, place, tableWord, typical, unitOf, wordsOf, type Unit } from "./quantity.ts";
 
 export const kinds = ["round-trip", "one-way"] as const;
 export type Kind = (typeof kinds)[number];
 
+/** Examples are "RTT in µs", "RTT between racks in µs", "overhead in µs" and "microsecond precision". */
+type Clarity = "stated" | "likely" | "open" | "unlikely";
+
 export interface Mention {
   readonly value: Unit | Kind;
-  /** This is false if the word may as well describe something other than the delays. */
-  readonly isClear: boolean;
+  readonly clarity: Clarity;
+  readonly text: string;
 }
 
-/** Besides these, U is a unit, Q another quantity, and x any other word. Commas and colons stay. */
+/** A sentence is matched by its shape, which has a letter per word. U is a unit, Q another quantity, and x any other word. */
 const letters = Object.entries({
-  K: "oneway|owd|rtts?",
   D: `${delayWord}s?|latencies`,
-  // These nouns mean the delays unless another one precedes them, as in "start time".
-  G: "(?:value|time|number|unit|cell|result|measurement)s?|entries|matrix|table|data|all|everything",
-  N: "\\d.*",
-  n: "not?|false|than",
-  i: "in",
-  v: "is|are|was|were|[=~≈]",
-  o: "of",
-  f: "from",
-  p: "between|across|to|for|with|using|via|by|per|over|on|at|as|and|or",
-  "": "the|an?|this|these|file|note|true|yes|avg|average|mean|median|min|max|p\\d+|given|below|.{3,}ed",
-  // This is a plural or a verb, and either ends the subject.
-  s: ".{3,}s",
+  // These nouns can stand for the delays, but also for other things, as in "start time".
+  N: `${tableWord}|${typical}|(?:time|unit|number|measurement|result|cell|figure|scale)s?|entries|all|everything|file`,
+  Q: "(?:timeout|interval|offset|skew)s?",
+  "0": "\\d.*",
+  "!": "not?|than|from",
+  "=": "is|are|[=≈]",
+  "&": "and",
+  i: "in|as",
+  // Prepositions and participles end the subject.
+  p: "between|across|for|with(?:in)?|per|over|among|of|on|to|at|by",
+  e: ".{3,}ed|given|using",
+  s: ".{2,}[^is]s",
 }).map(([letter, words]) => [letter, new RegExp(`^(?:${words})$`)] as const);
 
-const letterOf = (word: string): string => {
-  if (word === "," || word === ":") return word;
+const letterOf = (word: string, previous = ""): string => {
+  if (",:(".includes(word)) return word;
   if (unitOf(word) !== undefined) return "U";
-  return namesOtherQuantity(word) ? "Q" : (letters.find(([, words]) => words.test(word))?.[0] ?? "x");
+  // A plural ends the subject too, so that "times shown" is about times, while "time limit" is not.
+  const other = previous.endsWith("s") && /[DN]/.test(letterOf(previous)) ? "e" : "x";
+  return namesOtherQuantity(word) ? "Q" : (letters.find(([, words]) => words.test(word))?.[0] ?? other);
 };
 
-/** These only look like a unit or a kind. */
+/** These only look like a unit or a kind: "us regions", "us, eu", "ns-3", "one way to", "Mbit/s", "host(s)" and URLs. */
 const lookalikes = new RegExp(
-  `\\b(?:the us|[un]s-\\w+|u\\.s|one way (?:to|of)|second(?= \\w))\\b|['’]s\\b|s/s(?:ec)?\\b|(?:${place}|source|destination)\\(s\\)|\\(s\\)(?= (?:per|from|of) )| -s\\b|\\w://\\S+`,
+  String.raw`\b(?:the us|^${place}s? (?:in )?us|us (?:(?:and \w+ )?${place}s?\b(?!.to)|east|west|central|vs|\w\w+[^s\W]s\b)` +
+    String.raw`|us\W+(?:\w+ )?eu|eu\W+(?:\w+ )?us|[un]s-\w|one way (?:to|of)\b|second \w)\w*|^\W*(?!measured)\w+ed in us\b` +
+    String.raw`|(?:['’.]| -|\. |[bs]/|bit/)s(?:ec)?\b|(?<!${delayWord}|${typical}|time|value|\W|^)\(s\)|\(s\) per|\w://\S+`,
   "g",
 );
 
-/** Capitals mark a place or an initial. In a text of capitals, a word is added that leaves a final US in doubt. */
-const withoutNames = (text: string): string =>
-  (/\p{Ll}/u.test(text) ? text : text.replace(/(?<=IN |[([])US\W*$/, "in us x"))
-    .replaceAll(/\b(?:[UN]S\b|S\.(?= \p{Lu}))/gu, "x")
-    .replaceAll(/\b[mun]S/g, (unit) => unit.toLowerCase());
-
 const sentencesOf = (text: string): string[][] =>
-  wordsOf(withoutNames(text))
+  wordsOf(text.replaceAll(/\b([mun])S/g, "$1s"))
     .replaceAll(/n['’]t\b/g, " not")
     .replaceAll(/(?<=milli|micro|nano)[ -](?=sec)/g, "")
-    .replaceAll(/\bus(?= (?:and|or) )/g, "us x")
     .replaceAll(lookalikes, " x ")
-    .replaceAll(/round[\p{Pd} ]?trips?/gu, " rtt ")
+    .replaceAll(/round[\p{Pd} ]?trip/gu, "rtt")
     .replaceAll(
-      /\b(?:one|1)[\p{Pd} ]?way|\bhal(?:f|ved)(?: of| the| a)*[ -]*rtts?|\brtts? *(?:(?:\/|divided by) ?(?:2|two)\b|halved)|\bhalved/gu,
-      " oneway ",
+      /\b(?:(?:one|1)[\p{Pd} ]?way|owd|half(?:[ -]\w+){0,3}?[ -]?rtts?|rtts? ?(?:\/|divided by) ?2)\b/gu,
+      "oneway",
     )
-    .replaceAll(/[([](?:in )?(\p{L}+)(?=[,)\]])/gu, (all, word: string) => (unitOf(word) ? ` in ${word}` : all))
-    .replaceAll(/[()[\]|]| \p{Pd}+ /gu, ",")
+    .replaceAll(/[)\]|]| \p{Pd}+ /gu, ",")
+    .replaceAll("[", "(")
     .split(/[;\n]|\.(?!\w)/)
-    // A participle is skipped after a subject, but "elapsed (s)" and "preferred: us" have no other.
-    .map((sentence) => sentence.replace(/^\W*(?!measured)\w{3,}ed\b/, "x"))
-    .map((sentence) => (sentence.match(/\d[\d.]*|\p{L}[\p{L}\d]*|[,:=~≈]/gu) ?? []).filter(letterOf));
+    // Only the result of a conversion is in the file.
+    .map((sentence) => sentence.replace(/^.*(?<!be )converted (?:from \S+ )?to(?= \S+(?: delays?)?\W*$)/, "converted"))
+    .map(
+      (sentence) => sentence.replaceAll(/\b(?:the|a|\w+-to)\b/g, "").match(/\d[\d.]*|\p{L}[\p{L}\d]*|[,:(=≈]/gu) ?? [],
+    );
 
-/** Matches a clause whose subject is the delays: "AWS ping times between …", but not "ping interval" or "time of a ping". */
-const aboutDelays = /^[Gv]*[os]?[xNGDKU]*(?:[DK]|Kx(?=G))G*(?![xsQGDK])|^G+v?i?[UK]/;
+/** Matches the shape of "AWS ping times between racks", but not that of "ping interval" or "pause between pings". */
+const aboutDelays = /^[^pQ]*?(?:D|(?<![xs])N)[DN0]*(?:[pe=i!&]|x[=exs]|$)|^e*$|(?<!p0?)DN*$/;
 
-/** Returns whether the unit between two shapes clearly is that of the delays, or undefined if it clearly is not. */
-const clarityOfUnit = (word: string, before: string, after: string, isHeading: boolean): boolean | undefined => {
-  if (/(?:[Nf]|ni?)$/.test(before)) return undefined;
-  if (word === "us" && (/(?:[po]|x,|[xs]:)$/.test(before) || /^[sDK]/.test(after))) return undefined;
-  if (word === "us" && !/[iGDK]$/.test(before) && /^[,p]?x/.test(after)) return undefined;
-  if (isHeading) return word !== "us" || !after.startsWith("x");
-  // These are also ordinary words, as in "every few seconds" and "contact us".
-  if (/^(?:[un]?s$|sec)/.test(word) && /[xsQ]p?$|[NDK]p$/.test(before)) return undefined;
-  // The unit is an adjective or a label, as in "microsecond precision".
-  if (!/[iGDK]$/.test(before) && (/^[xsQ:]/.test(after) || (before.endsWith("p") && word.endsWith("second"))))
-    return undefined;
-  const clauses = before.split(/[,:]/);
-  const own = clauses.at(-1)!;
-  // A clause such as "in ms" continues the one before it.
-  const subject = /^v?[ip]?$/.test(own) ? clauses.slice(0, -1).findLast((clause) => /[^N]/.test(clause)) : own;
-  const isOfDelays = subject === undefined || aboutDelays.test(`${subject}U`);
-  if (subject?.includes("Q") === true) return isOfDelays ? false : undefined;
-  if (/^,?[:v]N/.test(after)) return undefined;
-  const goesOn = word === "us" ? /^x|^,x(?!x)/.test(after) : unitOf(word) === "s" && after.startsWith("x");
-  if (goesOn || own.includes("U", 1) || (own === "" && /^[po]/.test(after))) return false;
-  return /[DK]$/.test(own) || (isOfDelays && !/[xso]$|n/.test(own));
+/** `before` and `after` are the shapes around the word. Returns undefined if it is not about the delays. */
+const clarityOfUnit = (word: string, before: string, after: string): Clarity | undefined => {
+  if (/(?:0|!i?)$/.test(before) || /^,?[:=]0/.test(after)) return undefined;
+  // The subject begins after the previous clause or unit, and the link is what joins it to this unit.
+  const [, subject = "", link = ""] = /(?:^|[,:(]|U[p&]?)([^,:(U]*?)([,:(=e]*(?:iNp|i)?)$/.exec(
+    before.replace(/(?<=D)&Q|Q&(?=D)/, ""),
+  )!;
+  if (subject.includes("Q") && !/Dp|Qp?D/.test(subject) && !/D.*,i?$/.test(before)) return undefined;
+  const hasNoun = /[DN]$/.test(subject);
+  const isAbout = aboutDelays.test(subject) || (link.includes(",") && before.includes("D"));
+  const isDirect =
+    /^(?:Np0)?[^pQ]*DN*$/.test(subject) || before.endsWith("D") || (/^N*$/.test(subject) && !/[eU]/.test(before));
+  if (word === "us") {
+    // This is also a country, so it has to follow a name of the delays directly, or be set off.
+    if (/^N?[Ds]/.test(after) || (!hasNoun && /^[,:=e]*$/.test(link) && before !== "" && !before.includes("D")))
+      return undefined;
+    if (before + after === "" || /^N?x+s/.test(after) || (!isAbout && link.endsWith("i") && !/D|N$/.test(subject)))
+      return "unlikely";
+    if ((/^(?:[x&]|,x(?:[&,]|$))/.test(after) && !before.endsWith("D")) || (!isDirect && /(?:^|[=e])i$|,$/.test(link)))
+      return "open";
+  }
+  if (link === "" && !hasNoun && (subject !== "" || /^[xsQ:]/.test(after)) && !/^[DN]/.test(after))
+    return after === "" && isAbout && /[xs]$/.test(subject) ? "open" : "unlikely";
+  if (subject.includes("Q") || (/^[x=]/.test(after) && !subject.includes("D"))) return "open";
+  return isDirect ? "stated" : isAbout || link.startsWith(",") ? "likely" : "open";
 };
 
-/** Works like `clarityOfUnit` for "one-way" and "round trip". */
-const clarityOfKind = (before: string, after: string, isHeading: boolean): boolean | undefined => {
-  const [start, end] = [/[^,:]*$/.exec(before)![0], /^[^,]*/.exec(after)![0]];
-  if (/[nf]$|Q[,:]?$/.test(before) || /^(?:Q|[:v]n)/.test(end)) return undefined;
-  if (isHeading) return true;
-  // "The one-way delay is RTT/2" does not say which of the two the file has.
-  const isExplanation = /^[DG]*(?:v(?!i?U|$)|:(?:.*K|x[xop]))|^[:p][xK]/.test(end) || /K[DG]*[v:]$/.test(before);
-  return !isExplanation && !/n|p(?!.*v$)|K.*v/.test(start) && aboutDelays.test(`${start}K${end}`);
+const clarityOfKind = (before: string, after: string, isHeading: boolean): Clarity | undefined => {
+  const [start, end] = [/[^,:(]*$/.exec(before)![0], /^[^,(]*/.exec(after)![0]];
+  if (/![eD]*$|Q[,:(=]?$/.test(before) || /^(?:Q|[:=]!)/.test(end)) return undefined;
+  if (isHeading && !end.includes("=")) return "stated";
+  if (/^x*s(?![DNU]|iU)|^x+=/.test(end) && !/[DN]/.test(start)) return "unlikely";
+  // "The one-way delay is RTT/2" and "halve them for one-way delays" do not say which of the two the file has.
+  const explains = /^[DN]*(?:x*=(?!i?U|e[^x]|e?$)|:(?:.*D|x[xp]))|^px|^[DN]*[xe]x(?![DN])|^x+$/.test(end);
+  return explains || /^(?!x?N+[ps][^p]*$).*[ps!][^=]*$|^0/.test(start) ? "open" : "stated";
 };
 
 /** A heading is known to name the delays, while a remark may be about anything. */
 export const mentionsIn = (text: string, isHeading: boolean): Mention[] =>
   sentencesOf(text.slice(0, 1000)).flatMap((words) => {
-    const shape = words.map(letterOf).join("");
+    const shape = words.map((word, at) => letterOf(word, words[at - 1])).join("");
     return words.flatMap((word, at): Mention[] => {
       const [before, after, unit] = [shape.slice(0, at), shape.slice(at + 1), unitOf(word)];
-      if (unit === undefined && shape[at] !== "K") return [];
-      const isClear = unit ? clarityOfUnit(word, before, after, isHeading) : clarityOfKind(before, after, isHeading);
-      return isClear === undefined
-        ? []
-        : [{ value: unit ?? (word.startsWith("rtt") ? "round-trip" : "one-way"), isClear }];
+      const as = (value: Unit | Kind, clarity?: Clarity) => (clarity === undefined ? [] : [{ value, clarity, text }]);
+      if (unit !== undefined) {
+        const clarity = clarityOfUnit(word, isHeading && !/(?:[^D]0|[!D])$/.test(before) ? "D(" : before, after);
+        // A time may as well be that of the measurement, so the numbers have to confirm its unit.
+        if (clarity === "stated" && words[0] === "time" && !isHeading) return as(unit, "likely");
+        const isName = /^[un]s$/.test(word) && /\b[UN]S\b/.test(text) && !/\b[un]s\b/.test(text);
+        if (isName && clarity !== undefined) return as(unit, /\p{Ll}|^..$/u.test(text) ? "unlikely" : "open");
+        // In "measured in µs, shown in ms", the first is the unit of the instrument.
+        return as(unit, clarity && words[at - 2] === "measured" && /iU/.test(before + after) ? "open" : clarity);
+      }
+      // "Halved" does not say who halves, so it leaves the kind open, even beside "RTT".
+      if (word === "halved" && /(?:^|[DNU,:(])=?$/.test(before) && /^(?:,|$)/.test(after)) return as("one-way", "open");
+      if (!/^(?:oneway|rtts?)$/.test(word) || words[at + 2] === "false") return [];
+      // The second kind in "RTT is twice the one-way delay" only explains the first.
+      if (/(?:oneway|rtt)[^,(]* (?:is|are|[=≈:])[^,(]*$/.test(words.slice(0, at).join(" ")))
+        return word === "oneway" && !before.endsWith("!") ? as("one-way", "open") : [];
+      if (word === "oneway") return as("one-way", clarityOfKind(before, after, isHeading));
+      const isHalved = /(?<!be |not )(?:halv|divid)ed/i.test(text);
+      return isHalved ? [] : as("round-trip", clarityOfKind(before, after, isHeading));
     });
   });
 
