@@ -5,14 +5,14 @@ import type { EtcdMember } from "./member.ts";
 interface Hash {
   readonly header: { readonly revision: string };
   readonly hash?: number;
-  readonly compact_revision?: string;
+  readonly compacted?: string;
 }
 
 /** Throws unless all hashes cover the same revisions, because each member compacts at its own time. */
 export const digestsOf = async (members: readonly EtcdMember[]): Promise<string[]> => {
   const revision = Math.max(...(await Promise.all(members.map(revisionOf))));
   const hashes = await Promise.all(members.map((member) => hashAt(member, revision)));
-  if (new Set(hashes.map(({ compact_revision }) => compact_revision)).size > 1) throw new Error("they are compacting");
+  if (new Set(hashes.map(({ compacted }) => compacted)).size > 1) throw new Error("they are compacting");
   return hashes.map(({ hash = 0 }) => `revision ${revision}, hash ${hash}`);
 };
 

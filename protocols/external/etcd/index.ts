@@ -52,6 +52,6 @@ export default defineExternal({
   connect: (endpoint, prefix) => new EtcdMember(endpoint, prefix),
   digests: digestsOf,
   async moveLeader(from, to) {
-    await from.ask("Maintenance/MoveLeader", { targetID: (await to.rawStatus()).header.member_id });
+    await from.ask("Maintenance/MoveLeader", { target: (await to.rawStatus()).header.member });
   },
 });

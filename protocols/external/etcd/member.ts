@@ -1,25 +1,25 @@
 /** The connection to one etcd member: it executes operations, and reports the member's status and limits. */
 import { UsageError, type Operation } from "paxbench";
 import {
+  EtcdChannel,
   NotTaken,
   type Answer,
   type Attempt,
   type Connection,
+  type EtcdCallError,
   type MemberStatus,
   type OperationSize,
 } from "paxbench/external";
-import type { Method } from "./api.ts";
-import { Channel } from "./channel.ts";
 import { callOf, isCall, removalOf, type Call, type Response } from "./operations.ts";
 
 interface Status {
-  readonly header: { readonly cluster_id?: string; readonly member_id: string; readonly revision: string };
+  readonly header: { readonly cluster?: string; readonly member: string; readonly revision: string };
   readonly version?: string;
   readonly leader?: string;
-  readonly raftTerm?: string;
-  readonly dbSize?: string;
+  readonly term?: string;
+  readonly size?: string;
   /** etcd reports this from version 3.6 on. */
-  readonly dbSizeQuota?: string;
+  readonly quota?: string;
   /** This names the server if it is not etcd itself. */
   readonly implementation?: string;
 }
@@ -33,14 +33,26 @@ const callTimeout = 30_000;
 /** Formats an ID as etcd's log and etcdctl do. */
 const hexOf = (id: string): string => BigInt(id).toString(16);
 
+/**
+ * A retry would get these codes again: invalid argument, permission denied, resource exhausted, unimplemented,
+ * unauthenticated.
+ */
+const definite = new Set<unknown>([3, 7, 8, 12, 16]);
+
+const failureOf = ({ status, message }: EtcdCallError, mayWrite: boolean): Error => {
+  if (status === "unsent" || message.includes("too many requests")) return new NotTaken(message);
+  if (definite.has(status)) return new UsageError(message);
+  return mayWrite ? new Error(message) : new NotTaken(message);
+};
+
 export class EtcdMember implements Connection {
   readonly #origin: string;
   readonly #prefix: string;
-  readonly #load: Channel;
+  readonly #load: EtcdChannel;
   /**
    * Status calls have their own connection, so that they do not wait behind the writes that they are meant to limit.
    */
-  readonly #control: Channel;
+  readonly #control: EtcdChannel;
   #quota: number | undefined;
 
   /** Throws a `UsageError`. */
@@ -50,8 +62,8 @@ export class EtcdMember implements Connection {
       throw new UsageError("allowed: http://HOST:PORT, more of them after a comma");
     this.#origin = url.origin;
     this.#prefix = prefix;
-    this.#load = new Channel(url.origin);
-    this.#control = new Channel(url.origin);
+    this.#load = new EtcdChannel(url.origin);
+    this.#control = new EtcdChannel(url.origin);
   }
 
   async execute(operation: Operation, { local, signal }: Attempt): Promise<Answer> {
@@ -60,7 +72,7 @@ export class EtcdMember implements Connection {
       try {
         response = await this.#load.call(call.method, call.message, signal);
       } catch (error) {
-        throw call.writes || error instanceof UsageError ? error : new NotTaken((error as Error).message);
+        throw failureOf(error as EtcdCallError, call.writes);
       }
       const next = call.read(response);
       if (!isCall(next)) return { ...next, revision: Number(response.header?.revision ?? 0) };
@@ -73,21 +85,21 @@ export class EtcdMember implements Connection {
       header,
       version = "unknown",
       leader,
-      raftTerm = 0,
-      dbSize = 0,
-      dbSizeQuota,
+      term = 0,
+      size = 0,
+      quota: reported,
       implementation,
     } = await this.rawStatus();
-    const quota = (this.#quota ??= Number(dbSizeQuota) || (await this.#quotaInMetrics()));
-    const space = { used: Number(dbSize), quota, freedBy: "etcdctl compact and etcdctl defrag" };
+    const quota = (this.#quota ??= Number(reported) || (await this.#quotaInMetrics()));
+    const space = { used: Number(size), quota, freedBy: "etcdctl compact and etcdctl defrag" };
     // A negative quota means that there is none.
     return {
       version: implementation === undefined ? version : `${version} (${implementation})`,
       ready: leader !== undefined,
-      leads: leader === header.member_id,
-      term: Number(raftTerm),
-      ...(header.cluster_id !== undefined && {
-        identity: { cluster: hexOf(header.cluster_id), member: hexOf(header.member_id) },
+      leads: leader === header.member,
+      term: Number(term),
+      ...(header.cluster !== undefined && {
+        identity: { cluster: hexOf(header.cluster), member: hexOf(header.member) },
       }),
       ...(quota > 0 && { space }),
     };
@@ -100,7 +112,7 @@ export class EtcdMember implements Connection {
 
   /** etcd does not report its limits. Reading and deleting absent keys tests them, and changes nothing. */
   async refusal({ keys, bytes }: OperationSize): Promise<string | null> {
-    const ranges = Array.from({ length: keys }, () => ({ request_range: { key: Buffer.from(this.#prefix) } }));
+    const ranges = Array.from({ length: keys }, () => ({ range: { key: Buffer.from(this.#prefix) } }));
     try {
       await this.ask("KV/Txn", { success: ranges });
       await this.ask("KV/DeleteRange", { key: Buffer.from(this.#prefix.padEnd(bytes + keys * bytesAroundKey, "?")) });
@@ -120,8 +132,10 @@ export class EtcdMember implements Connection {
     return this.ask("Maintenance/Status", {});
   }
 
-  ask<T>(method: Method, message: object): Promise<T> {
-    return this.#control.call(method, message, AbortSignal.timeout(callTimeout));
+  ask<T>(method: string, message: object): Promise<T> {
+    return this.#control.call<T>(method, message, AbortSignal.timeout(callTimeout)).catch((error: unknown) => {
+      throw failureOf(error as EtcdCallError, true);
+    });
   }
 
   /**

@@ -1,35 +1,37 @@
 /**
- * Translates paxbench's operations into etcd's calls (see KV in etcd's v3 API reference, and api.proto). In responses,
+ * Translates paxbench's operations into etcd's calls (see KV in etcd's v3 API reference). In responses,
  * revisions are strings, and zero or empty fields are left out.
  */
 import type { KeyOperation, Operation, OperationResult } from "paxbench";
 import { effectOf } from "paxbench/external";
-import type { Method } from "./api.ts";
+
+/** These are numbers of etcd's enum for what a comparison looks at. */
+const targets = { version: 0, modified: 2, value: 3 };
 
 interface KeyValue {
   readonly key: Buffer;
   readonly value?: Buffer;
-  readonly mod_revision: string;
+  readonly modified: string;
 }
 
 interface Range {
-  readonly kvs?: readonly KeyValue[];
+  readonly found?: readonly KeyValue[];
 }
 
 /** The fields of responses that the calls below read. */
 export interface Response extends Range {
   readonly header?: { readonly revision?: string };
-  readonly prev_kv?: KeyValue;
+  readonly previous?: KeyValue;
   readonly succeeded?: boolean;
   readonly responses?: readonly {
-    readonly response_range?: Range;
-    readonly response_put?: Pick<Response, "prev_kv">;
+    readonly range?: Range;
+    readonly put?: Pick<Response, "previous">;
   }[];
 }
 
 /** One call to etcd. An operation takes one or more, in sequence. */
 export interface Call {
-  readonly method: Method;
+  readonly method: string;
   readonly message: object;
   /** If this is true and no response comes, it is unknown whether the call took effect. */
   readonly writes: boolean;
@@ -51,34 +53,34 @@ export const callOf = (operation: Operation, prefix: string, serializable = fals
   const how = serializable ? { serializable } : {};
   switch (operation.type) {
     case "get":
-      return reading({ ...rangeOf(prefix + operation.key), ...how }, ({ kvs }) => ({
+      return reading({ ...rangeOf(prefix + operation.key), ...how }, ({ found }) => ({
         ok: true,
-        value: valueOf(kvs?.[0]),
+        value: valueOf(found?.[0]),
       }));
     case "scan": {
       const range = {
         ...rangeOf(prefix + operation.key),
-        range_end: Buffer.from(endOf(prefix)),
+        end: Buffer.from(endOf(prefix)),
         limit: Math.max(1, operation.limit), // A limit of 0 would mean no limit.
         ...how,
       };
       const entryOf = (found: KeyValue) => ({ key: found.key.toString().slice(prefix.length), value: valueOf(found)! });
       // Keys come sorted anyway. If sorting is requested, etcd reads the whole range before it applies the limit.
-      return reading(range, ({ kvs = [] }) => ({ ok: true, entries: kvs.slice(0, operation.limit).map(entryOf) }));
+      return reading(range, ({ found = [] }) => ({ ok: true, entries: found.slice(0, operation.limit).map(entryOf) }));
     }
     case "put":
       return writing("Put", putOf(prefix, operation), () => done);
     case "swap":
-      return writing("Put", { ...putOf(prefix, operation), prev_kv: true }, ({ prev_kv }) => ({
+      return writing("Put", { ...putOf(prefix, operation), previous: true }, ({ previous }) => ({
         ok: true,
-        value: valueOf(prev_kv),
+        value: valueOf(previous),
       }));
     case "delete":
       return writing("DeleteRange", rangeOf(prefix + operation.key), () => done);
     case "cas": {
       const message = {
         compare: [conditionOf(prefix, operation)],
-        success: [{ request_put: putOf(prefix, operation) }],
+        success: [{ put: putOf(prefix, operation) }],
       };
       return writing("Txn", message, ({ succeeded }) => (succeeded === true ? done : notSwapped));
     }
@@ -93,7 +95,7 @@ export const callOf = (operation: Operation, prefix: string, serializable = fals
 
 /** Returns the call that deletes all keys below a prefix, for the end of a run. */
 export const removalOf = (prefix: string): Call =>
-  writing("DeleteRange", { ...rangeOf(prefix), range_end: Buffer.from(endOf(prefix)) }, () => done);
+  writing("DeleteRange", { ...rangeOf(prefix), end: Buffer.from(endOf(prefix)) }, () => done);
 
 const reading = (message: object, read: Call["read"]): Call => ({ method: "KV/Range", message, writes: false, read });
 
@@ -116,9 +118,9 @@ const isOneTxn = (operations: readonly KeyOperation[]): boolean => {
 const txnOf = (operations: readonly KeyOperation[], prefix: string, how: object): Call => {
   const compare = operations.flatMap((each) => (each.type === "cas" ? [conditionOf(prefix, each)] : []));
   const success = operations.map((each) => {
-    if ("value" in each) return { request_put: { ...putOf(prefix, each), prev_kv: each.type === "swap" } };
+    if ("value" in each) return { put: { ...putOf(prefix, each), previous: each.type === "swap" } };
     const where = rangeOf(prefix + each.key);
-    return each.type === "get" ? { request_range: { ...where, ...how } } : { request_delete_range: where };
+    return each.type === "get" ? { range: { ...where, ...how } } : { deleteRange: where };
   });
   return {
     method: "KV/Txn",
@@ -128,7 +130,7 @@ const txnOf = (operations: readonly KeyOperation[], prefix: string, how: object)
       ok: succeeded,
       results: responses.map((each) => ({
         ok: true,
-        value: valueOf(each.response_range?.kvs?.[0] ?? each.response_put?.prev_kv),
+        value: valueOf(each.range?.found?.[0] ?? each.put?.previous),
       })),
     }),
   };
@@ -136,7 +138,7 @@ const txnOf = (operations: readonly KeyOperation[], prefix: string, how: object)
 
 const conditionOf = (prefix: string, { key, expected }: Extract<KeyOperation, { type: "cas" }>): object => ({
   ...rangeOf(prefix + key),
-  ...(expected === null ? { target: "VERSION", version: 0 } : { target: "VALUE", value: expected }),
+  ...(expected === null ? { target: targets.version, version: 0 } : { target: targets.value, value: expected }),
 });
 
 /**
@@ -144,20 +146,20 @@ const conditionOf = (prefix: string, { key, expected }: Extract<KeyOperation, { 
  * writes that if no key has changed. Otherwise it starts again with the new values, which the same response contains.
  */
 const optimistic = (operation: Operation, keys: readonly string[], prefix: string): Call => {
-  const ranges = keys.map((key) => ({ request_range: rangeOf(prefix + key) }));
+  const ranges = keys.map((key) => ({ range: rangeOf(prefix + key) }));
 
   const attempt = ({ responses = [] }: Response): OperationResult | Call => {
-    const found = keys.map((_, i) => responses[i]?.response_range?.kvs?.[0]);
+    const found = keys.map((_, i) => responses[i]?.range?.found?.[0]);
     const { result, changes } = effectOf(operation, new Map(keys.map((key, i) => [key, valueOf(found[i])])));
     if (changes.length === 0) return result;
     const success = changes.map(([key, value]) => {
       const where = rangeOf(prefix + key);
-      return value === null ? { request_delete_range: where } : { request_put: { ...where, value } };
+      return value === null ? { deleteRange: where } : { put: { ...where, value } };
     });
     const compare = keys.map((key, i) => ({
       ...rangeOf(prefix + key),
-      target: "MOD",
-      mod_revision: found[i]?.mod_revision ?? "0",
+      target: targets.modified,
+      modified: found[i]?.modified ?? "0",
     }));
     return writing("Txn", { compare, success, failure: ranges }, (answer) =>
       answer.succeeded === true ? result : attempt(answer),

@@ -12,3 +12,4 @@ export type {
   Space,
 } from "./system.ts";
 export { effectOf } from "./effect.ts";
+export { EtcdCallError, EtcdChannel } from "../transport/etcd/channel.ts";

@@ -9,12 +9,13 @@ import { EtcdState } from "../../../src/cluster/machines/etcd/state.ts";
 import { RpcError } from "../../../src/extras/serve/etcd/errors.ts";
 import { servicesOf } from "../../../src/extras/serve/etcd/services.ts";
 import { EtcdStore } from "../../../src/extras/serve/etcd/store.ts";
-import { methods } from "../../../src/extras/serve/etcd/wire.ts";
+import { methods as known } from "../../../src/extras/serve/etcd/wire.ts";
 import { decode, encode } from "../../../src/sdk/core/codec.ts";
 import { createRandom } from "../../../src/sdk/core/random.ts";
 import { seeds } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
 
+const methods = known.filter(({ name }) => !["HashKV", "MoveLeader"].includes(name));
 const proto = readFileSync(new URL("../../../src/cluster/machines/etcd/api.proto", import.meta.url), "utf8");
 const root = protobuf.parse(proto, { keepCase: true }).root.resolveAll();
 const definitionOf = ({ path, name }) => root.lookupService(/(\w+)\/\w+$/.exec(path)[1]).methods[name];

@@ -89,7 +89,8 @@ export class EtcdServer {
     this.#timers = new LeaseTimers(store);
     store.on("replaced", () => this.#failStreams("leader changed"));
     this.#services = servicesOf(store, cluster, this.#timers, title);
-    for (const method of methods) this.#register(method);
+    const handlers = { ...this.#services.unary, ...this.#services.streams };
+    for (const method of methods) if (method.name in handlers) this.#register(method);
     // The library would print a line for each malformed header.
     grpc.setLogVerbosity(grpc.logVerbosity.NONE);
     // It has no public way to set these options, or to see a call before it does.

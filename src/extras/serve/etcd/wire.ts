@@ -1,7 +1,7 @@
 /** The methods of api.proto, with their gRPC paths and the codecs of their messages. */
-import { readFileSync } from "node:fs";
 import { gunzipSync, inflateSync } from "node:zlib";
 import protobuf from "protobufjs";
+import { definitions, prefixBytes, type Definition } from "../../../hosts/transport/etcd/api.ts";
 import { mebibyte } from "../../../sdk/core/option.ts";
 import { invalid, RpcError } from "./errors.ts";
 import { maxTxnOperations, tooManyOperations, type Message } from "./messages.ts";
@@ -18,9 +18,6 @@ export interface Method {
 /** This is the default of etcd's --max-request-bytes. */
 const maxRequestBytes = 1.5 * mebibyte;
 
-/** gRPC puts a flag for compression and a length before each message. */
-const prefixBytes = 5;
-
 /** Returns the message in a frame of gRPC. `encoding` is the call's compression. Throws an `RpcError`. */
 export const unframe = (frame: Buffer, encoding: unknown): Buffer => {
   const message = frame.subarray(prefixBytes);
@@ -36,14 +33,12 @@ export const unframe = (frame: Buffer, encoding: unknown): Buffer => {
   }
 };
 
-const packages: Readonly<Record<string, string>> = { Lock: "v3lockpb", Election: "v3electionpb" };
-
 // Each nested transaction uses up an operation and takes two levels of messages. A response has one level more than its request.
 protobuf.util.recursionLimit = protobuf.Reader.recursionLimit = 2 * maxTxnOperations + 1;
 
-const methodOf = (service: string, method: protobuf.Method): Method => ({
+const methodOf = ({ path, method }: Definition): Method => ({
   name: method.name,
-  path: `/${packages[service] ?? "etcdserverpb"}.${service}/${method.name}`,
+  path,
   kind: method.requestStream === true ? "bidi" : method.responseStream === true ? "serverStream" : "unary",
   decode(bytes) {
     if (bytes.length > maxRequestBytes) throw invalid("request is too large");
@@ -57,9 +52,4 @@ const methodOf = (service: string, method: protobuf.Method): Method => ({
   encode: (message) => method.resolvedResponseType!.encode(message).finish() as Buffer,
 });
 
-const proto = readFileSync(new URL("../../../cluster/machines/etcd/api.proto", import.meta.url), "utf8");
-const api = protobuf.parse(proto, { keepCase: true }).root.resolveAll().lookup("etcdserverpb") as protobuf.Namespace;
-
-export const methods: readonly Method[] = api.nestedArray
-  .filter((each) => each instanceof protobuf.Service)
-  .flatMap((service) => service.methodsArray.map((method) => methodOf(service.name, method)));
+export const methods: readonly Method[] = [...definitions.values()].map(methodOf);

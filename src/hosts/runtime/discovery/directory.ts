@@ -29,8 +29,8 @@ export type Write = readonly [key: string, value: object | null, leased?: boolea
 export type Unchanged = readonly [key: string, revision: number];
 
 interface RangeResponse {
-  readonly header: { readonly revision: number };
-  readonly found: readonly { key: Buffer; value: Buffer; lease: number; modified: number }[];
+  readonly header: { readonly revision?: string };
+  readonly found?: readonly { key: Buffer; value?: Buffer; lease?: string; modified: string }[];
 }
 
 /** These are numbers of etcd's enums. */
@@ -213,23 +213,24 @@ export class Directory {
             },
           },
     );
-    return (await this.#client.call<{ succeeded: boolean }>("KV/Txn", { compare, success })).succeeded;
+    return (await this.#client.call<{ succeeded?: boolean }>("KV/Txn", { compare, success })).succeeded === true;
   }
 
   async #renew(): Promise<void> {
     this.#hasLease = true;
-    const { ttl } = await this.#client.call<{ ttl: number }>("Lease/LeaseKeepAlive", { id: this.lease });
-    if (ttl <= 0 && !this.#isClosed)
+    const { ttl = 0 } = await this.#client.call<{ ttl?: string }>("Lease/LeaseKeepAlive", { id: this.lease });
+    if (Number(ttl) <= 0 && !this.#isClosed)
       await this.#client.call("Lease/LeaseGrant", { id: this.lease, ttl: this.#settings.ttl / 1000 });
   }
 
   async #read(): Promise<Entries> {
-    const { header, found } = await this.#client.call<RangeResponse>("KV/Range", this.#range(""));
+    const { header, found = [] } = await this.#client.call<RangeResponse>("KV/Range", this.#range(""));
     this.#client.watch(this.#range(""), () => this.#changed.resolve());
-    const byKey = found.map(
-      ({ key, value, ...rest }) => [String(key).slice(this.prefix.length), { value: String(value), ...rest }] as const,
-    );
-    const entries = (this.entries = new Entries(header.revision, new Map(byKey)));
+    const byKey = found.map(({ key, value = "", lease = 0, modified }) => {
+      const entry = { value: String(value), lease: Number(lease), modified: Number(modified) };
+      return [String(key).slice(this.prefix.length), entry] as const;
+    });
+    const entries = (this.entries = new Entries(Number(header.revision ?? 0), new Map(byKey)));
     for (const [node, known] of this.config.replicas.entries()) {
       const address = entries.address(node);
       if (address === undefined || isSame(address, known) || this.#local.includes(node) || this.#moving.has(node))

@@ -1,7 +1,19 @@
 /** What etcd answers by gRPC, as far as paxbench asks, over a Map: one store, however many members it seems to have. */
 import { createServer, type Http2Server, type ServerHttp2Session, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
-import { requestOf, responseFrame, type Method } from "../../../../protocols/external/etcd/api.ts";
+import { definitions, frameOf, prefixBytes } from "../../../../src/hosts/transport/etcd/api.ts";
+
+type Method = `KV/${"Range" | "Put" | "DeleteRange" | "Txn"}` | `Maintenance/${"Status" | "HashKV" | "MoveLeader"}`;
+
+export const requestOf = (method: Method, frame: Buffer): object => {
+  const type = definitions.get(method).method.resolvedRequestType;
+  return type.toObject(type.decode(frame.subarray(prefixBytes)), { longs: String });
+};
+
+export const responseFrame = (method: Method, message: object): Buffer => {
+  const type = definitions.get(method).method.resolvedResponseType;
+  return frameOf(type.encode(type.fromObject(message)).finish());
+};
 
 interface Entry {
   readonly value: Buffer;
@@ -10,21 +22,19 @@ interface Entry {
 
 interface Where {
   readonly key?: Buffer;
-  readonly range_end?: Buffer;
+  readonly end?: Buffer;
   readonly limit?: number | string;
   readonly value?: Buffer;
-  readonly prev_kv?: boolean;
+  readonly previous?: boolean;
 }
 
 interface Compare extends Where {
-  readonly target?: "VALUE" | "VERSION" | "MOD";
-  readonly mod_revision?: string;
+  /** This selects the version, the last change or the value. */
+  readonly target?: 0 | 2 | 3;
+  readonly modified?: string;
 }
 
-type Request =
-  | { readonly request_range: Where }
-  | { readonly request_put: Where }
-  | { readonly request_delete_range: Where };
+type Request = { readonly range: Where } | { readonly put: Where } | { readonly deleteRange: Where };
 
 interface Txn {
   readonly compare?: readonly Compare[];
@@ -56,15 +66,15 @@ export class FakeEtcd {
 
   answer(method: Method, message: object): object {
     this.asked.push(method);
-    return { ...this.#answer(method, message), header: { revision: this.#revision, member_id: 1 } };
+    return { ...this.#answer(method, message), header: { revision: this.#revision, member: 1 } };
   }
 
   #answer(method: Method, message: object): object {
     switch (method) {
       case "Maintenance/Status":
-        return { dbSizeQuota: 2 ** 31, version: this.#version, leader: 1, raftTerm: 2 };
+        return { quota: 2 ** 31, version: this.#version, leader: 1, term: 2 };
       case "Maintenance/HashKV":
-        return { hash: 7 + this.compacted, compact_revision: this.compacted };
+        return { hash: 7 + this.compacted, compacted: this.compacted };
       case "Maintenance/MoveLeader":
         return {};
       case "KV/Range":
@@ -79,27 +89,24 @@ export class FakeEtcd {
     }
   }
 
-  #range({ key, range_end, limit }: Where): object {
+  #range({ key, end, limit }: Where): object {
     const first = textOf(key);
-    const end = range_end === undefined ? null : textOf(range_end);
     const found = [...this.#entries]
-      .filter(([at]) => (end === null ? at === first : at >= first && at < end))
+      .filter(([at]) => (end === undefined ? at === first : at >= first && at < textOf(end)))
       .sort(([a], [b]) => (a < b ? -1 : 1));
-    return { kvs: found.slice(0, Number(limit ?? 0) || undefined).map(([at, entry]) => keyValueOf(at, entry)) };
+    return { found: found.slice(0, Number(limit ?? 0) || undefined).map(([at, entry]) => keyValueOf(at, entry)) };
   }
 
-  #put({ key, value = nothing, prev_kv }: Where, revision: number): object {
+  #put({ key, value = nothing, previous }: Where, revision: number): object {
     const at = textOf(key);
     const before = this.#entries.get(at);
     this.#entries.set(at, { value, revision });
-    return prev_kv === true && before !== undefined ? { prev_kv: keyValueOf(at, before) } : {};
+    return previous === true && before !== undefined ? { previous: keyValueOf(at, before) } : {};
   }
 
-  #remove({ key, range_end }: Where): object {
+  #remove({ key, end }: Where): object {
     const first = textOf(key);
-    const gone = this.keys.filter((at) =>
-      range_end === undefined ? at === first : at >= first && at < textOf(range_end),
-    );
+    const gone = this.keys.filter((at) => (end === undefined ? at === first : at >= first && at < textOf(end)));
     for (const at of gone) this.#entries.delete(at);
     return {};
   }
@@ -107,21 +114,21 @@ export class FakeEtcd {
   #txn({ compare = [], success = [], failure = [] }: Txn): object {
     const succeeded = compare.every((one) => this.#holds(one));
     const requests = succeeded ? success : failure;
-    const written = requests.flatMap((request) => ("request_put" in request ? [textOf(request.request_put.key)] : []));
+    const written = requests.flatMap((request) => ("put" in request ? [textOf(request.put.key)] : []));
     if (new Set(written).size < written.length) throw new Error("duplicate key given in txn request");
-    if (requests.some((request) => !("request_range" in request))) this.#revision++;
+    if (requests.some((request) => !("range" in request))) this.#revision++;
     const responses = requests.map((request) => {
-      if ("request_range" in request) return { response_range: this.#range(request.request_range) };
-      if ("request_put" in request) return { response_put: this.#put(request.request_put, this.#revision) };
-      return { response_delete_range: this.#remove(request.request_delete_range) };
+      if ("range" in request) return { range: this.#range(request.range) };
+      if ("put" in request) return { put: this.#put(request.put, this.#revision) };
+      return { deleteRange: this.#remove(request.deleteRange) };
     });
     return { succeeded, responses };
   }
 
-  #holds({ key, target = "VERSION", value = nothing, mod_revision = "0" }: Compare): boolean {
+  #holds({ key, target = 0, value = nothing, modified = "0" }: Compare): boolean {
     const there = this.#entries.get(textOf(key));
-    if (target === "VERSION") return there === undefined;
-    if (target === "MOD") return String(there?.revision ?? 0) === mod_revision;
+    if (target === 0) return there === undefined;
+    if (target === 2) return String(there?.revision ?? 0) === modified;
     return there !== undefined && there.value.equals(value);
   }
 }
@@ -129,7 +136,7 @@ export class FakeEtcd {
 const keyValueOf = (key: string, { value, revision }: Entry): object => ({
   key: Buffer.from(key, "latin1"),
   value,
-  mod_revision: revision,
+  modified: revision,
 });
 
 /** How a member deals with a request besides answering it. `code`: gRPC's. */

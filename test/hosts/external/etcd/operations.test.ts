@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import type { Operation, OperationResult } from "../../../../src/sdk/core/operation.ts";
 import { createRandom } from "../../../../src/sdk/core/random.ts";
 import { Store } from "../../../../src/cluster/machines/kv/store.ts";
-import { requestFrame, requestOf, responseFrame, responseOf } from "../../../../protocols/external/etcd/api.ts";
+import { requestFrame, responseOf } from "../../../../src/hosts/transport/etcd/api.ts";
 import { callOf, isCall, removalOf, type Response, type Call } from "../../../../protocols/external/etcd/operations.ts";
 import mixed from "../../../../workloads/mixed/index.ts";
-import { FakeEtcd } from "./fake-etcd.ts";
+import { FakeEtcd, requestOf, responseFrame } from "./fake-etcd.ts";
 import { simulation } from "../../../support/kinds.ts";
 
 /** As it comes out of the frames that go to and fro. */
