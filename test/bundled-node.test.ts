@@ -21,9 +21,9 @@ test.each(Object.entries(digests))(
   },
 );
 
-test("a project that installs paxbench gets no other node, and only the install script that the manual names for pnpm", () => {
+test("a project that installs paxbench gets no other node, and no install script, which pnpm would refuse", () => {
   const unwanted = Object.entries(packages).filter(
     ([, { dev, bin = {}, hasInstallScript }]) => !dev && ("node" in bin || hasInstallScript),
   );
-  expect(unwanted.map(([name]) => name)).toEqual(["node_modules/@grpc/proto-loader/node_modules/protobufjs"]);
+  expect(unwanted.map(([name]) => name)).toEqual([]);
 });

@@ -36,7 +36,7 @@ test.each([
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), "{}");
   await run(project, "npm install --prefer-offline --no-audit", await source());
-  expect(await run(project, "npm ls --all")).toMatch(/ @grpc\/grpc-js@.* pdfkit@.* zod@/s);
+  expect(await run(project, "npm ls --all")).toMatch(/ pdfkit@.* protobufjs@.* vega@.* zod@/s);
 
   const [, words] = /npx (paxbench [^#\n]+)/.exec(readFileSync(join(root, "README.md"), "utf8"));
   expect(await run(project, `npx --no -- ${words.trim()}`)).toMatch(/^✓ /m);

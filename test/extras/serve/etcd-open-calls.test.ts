@@ -19,7 +19,7 @@ const newPort = () => {
         receive: (bytes) => (stream.emit("data", Buffer.alloc(bytes)), stream),
       },
     );
-    return Object.assign(stream, { call: calls.find(calls.admit(stream, asked, false)) });
+    return Object.assign(stream, { call: calls.admit(stream, asked, false) });
   };
   return { calls, open, a: {}, b: {} };
 };

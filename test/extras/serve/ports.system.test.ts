@@ -100,6 +100,14 @@ test.each(["deflate", "gzip"])("requests may be compressed with %s", async (name
   expect(await compressing.stream("Lease/LeaseKeepAlive").end({ id: 7 }).toArray()).toMatchObject([{ id: 7 }]);
 });
 
+test("a call is refused if its method is not served, or its request is cut off or too large", async () => {
+  await expect(client.call("Maintenance/HashKV", {})).rejects.toMatchObject({ code: 12 });
+  await expect(client.call("KV/Put", { key, value: Buffer.alloc(2 ** 22) })).rejects.toThrow(/^8 .* larger than max/);
+  const refusals = [];
+  await newConnection(refusals)("KV/Range", { key }, { isCut: true, headers: { "grpc-timeout": "1m" } });
+  expect(refusals).toEqual(["Deadline exceeded"]);
+});
+
 test("a call may have long headers", async () => {
   const refusals = [];
   await newConnection(refusals)("KV/Range", { key }, { headers: { token: "t".repeat(30_000) } });

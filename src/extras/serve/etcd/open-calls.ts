@@ -1,12 +1,13 @@
 /**
  * Bounds what clients can make a gateway hold: open calls, requests, and responses that wait to be read. It works on the calls' HTTP/2
- * streams, because the gRPC library shows neither a request that is still arriving nor a response that is still leaving.
+ * streams, because a request that is still arriving and a response that is still leaving count too.
  */
 import { constants, type Http2Session, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import { getHeapStatistics } from "node:v8";
 import { mebibyte } from "../../../sdk/core/option.ts";
 import { messageTimeout } from "../port-limits.ts";
 import { tooManyRequests, type RpcError } from "./errors.ts";
+import { respondWithStatus } from "./grpc-call.ts";
 import { unframe } from "./wire.ts";
 
 export const callLimits = {
@@ -110,10 +111,9 @@ export class OpenCalls {
   readonly #requests: Pool;
   readonly #responses: Pool;
   readonly #connections = new WeakMap<Http2Session, Connection>();
-  readonly #open = new Map<string, OpenCall>();
+  readonly #open = new Set<OpenCall>();
   readonly #waiting = new Map<() => void, OpenCall>();
   readonly #sweeper = setInterval(() => this.#open.forEach((call) => call.endIfStalled()), 1000).unref();
-  #admitted = 0;
 
   constructor(limits = callLimits) {
     this.#calls = new Pool(limits.calls);
@@ -121,8 +121,8 @@ export class OpenCalls {
     this.#responses = new Pool(limits.responseBytes);
   }
 
-  /** Counts the call until its stream closes, and returns its ID. Returns null if it has refused the call. */
-  admit(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, hasManyRequests: boolean): string | null {
+  /** Counts the call until its stream closes. Returns null if it has refused the call. */
+  admit(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, hasManyRequests: boolean): OpenCall | null {
     const session = stream.session!;
     if (!this.#connections.has(session)) this.#connections.set(session, new Connection(session));
     const connection = this.#connections.get(session)!;
@@ -130,23 +130,17 @@ export class OpenCalls {
       refuse(stream, tooManyRequests());
       return null;
     }
-    const id = String(this.#admitted++);
     const [requests, responses] = [new Share(this.#requests, connection), new Share(this.#responses, connection)];
     const [weight, encoding] = [hasManyRequests ? streamWeight : 1, headers["grpc-encoding"] ?? "identity"];
-    this.#open.set(id, new OpenCall(stream, { connection, requests, responses, weight, encoding }));
+    const call = new OpenCall(stream, { connection, requests, responses, weight, encoding });
+    this.#open.add(call);
     const count = 1 + Math.floor(bytesIn(headers) / headerBytesPerCall);
     this.#calls.add(connection, count);
     stream.on("close", () => {
-      this.#open.delete(id);
+      this.#open.delete(call);
       this.#calls.add(connection, -count);
     });
-    return id;
-  }
-
-  /** Returns undefined if the call has ended. */
-  find(id: string): OpenCall | undefined {
-    const call = this.#open.get(id);
-    return call?.isOver === false ? call : undefined;
+    return call;
   }
 
   /** Resolves when the call may send events, or has ended. */
@@ -207,7 +201,7 @@ export class OpenCall {
     this.#weight = weight;
     this.#requests = requests;
     this.#responses = responses;
-    // The library decides when the stream flows.
+    // The `GrpcCall` decides when the stream flows.
     stream.pause().on("data", ({ length }: Buffer) => this.#received(length));
     // A paused stream still receives a whole window, and has no event for that.
     const push = stream.push.bind(stream);
@@ -300,7 +294,7 @@ export class OpenCall {
     this.#unread = this.#stream.readableLength;
     if (this.#fits(bytes)) return;
     this.#end();
-    // A stream with unread bytes would never close, and the library must not see them.
+    // A stream with unread bytes would never close, and the `GrpcCall` must not see them.
     this.#stream.removeAllListeners("data").resume();
     refuse(this.#stream, tooManyRequests());
   }
@@ -323,11 +317,10 @@ export class OpenCall {
 }
 
 /** Ends a call without reading the rest of its request. */
-const refuse = (stream: ServerHttp2Stream, { code, message }: RpcError): void => {
+const refuse = (stream: ServerHttp2Stream, error: RpcError): void => {
   if (stream.closed || stream.destroyed) return;
-  // The status of a response that has begun belongs to the library. Clients report this code as an exhausted resource.
+  // The status of a response that has begun belongs to the `GrpcCall`. Clients report this code as an exhausted resource.
   if (stream.headersSent) return stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
-  const status = { "content-type": "application/grpc", "grpc-status": code, "grpc-message": encodeURI(message) };
-  stream.respond(status, { endStream: true });
+  respondWithStatus(stream, error);
   stream.resume().close();
 };
