@@ -8,6 +8,9 @@ import module from "node:module";
 import { dirname, relative, resolve } from "node:path";
 
 const compiler = "node_modules/typescript/bin/tsc";
+// Every run or report loads these libraries, in hundreds of files of which it uses a part. docs/README.md lists them.
+const bundled = /^(csv-parse|csv-stringify|fontkit|jsonc-parser|vega|vega-lite|zod)(\/|$)/;
+const libraryOf = (file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(pathFrom(".", file))?.[0];
 const textOf = (file) => fs.readFileSync(file, "utf8");
 const pathFrom = (folder, file) => relative(folder, file).replaceAll("\\", "/");
 
@@ -42,9 +45,9 @@ async function compileHarness() {
   const root = "<package>";
   const inPlace = {
     name: "in-place",
-    // Libraries and our JavaScript stay where they are. "paxbench/run" imports the same UsageError from there.
+    // Other libraries and our JavaScript stay where they are. "paxbench/run" imports the same UsageError from there.
     resolveId(id, importer) {
-      if (id.endsWith(".ts")) return null;
+      if (id.endsWith(".ts") || bundled.test(id) || libraryOf(importer)) return null;
       return { id: id.startsWith(".") ? `${root}/${pathFrom(".", resolve(importer, "..", id))}` : id, external: true };
     },
     // Data files stay beside the sources, so `import.meta.url` remains the URL of the source.
@@ -56,10 +59,35 @@ async function compileHarness() {
     },
     renderChunk: (code, { fileName }) => code.replaceAll(root, pathFrom(resolve("dist", fileName, ".."), ".")),
   };
-  await build({
+  // Every thread of a run loads nearly all of these, which would otherwise be split into dozens of files.
+  const groups = [
+    { name: "core", test: /src.sdk.core/ },
+    { name: "cluster", test: /src.cluster.(client|engine|faults|group|measure|network)/ },
+  ];
+  const { output } = await build({
     input: Object.fromEntries(entries.map((entry) => [entry, `./${entry}.ts`])),
     platform: "node",
+    // Vega tries to load this package, and does without it.
+    external: ["canvas"],
+    // The main file of jsonc-parser hides its imports from a bundler.
+    resolve: { mainFields: ["module", "main"] },
     plugins: [inPlace],
-    output: { dir: "dist", chunkFileNames: "src/[name]-[hash].js", keepNames: true, minifyInternalExports: false },
+    output: {
+      dir: "dist",
+      chunkFileNames: "src/[name]-[hash].js",
+      keepNames: true,
+      minifyInternalExports: false,
+      codeSplitting: { groups },
+    },
   });
+  const libraries = new Set(output.flatMap(({ moduleIds }) => moduleIds.flatMap((id) => libraryOf(id) ?? [])));
+  fs.writeFileSync("dist/LICENSES.txt", [...libraries].map(noticeOf).join("\n\n"));
+}
+
+/** Some libraries have no file for their licence, and only name it. */
+function noticeOf(folder) {
+  const { name, version, license, author = "its authors" } = JSON.parse(textOf(`${folder}/package.json`));
+  const files = fs.readdirSync(folder).filter((file) => /^(licen[cs]e|notice)/i.test(file));
+  const texts = files.map((file) => textOf(`${folder}/${file}`));
+  return [`== ${name} ${version}, by ${author.name ?? author} (${license})`, ...texts].join("\n\n");
 }
