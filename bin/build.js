@@ -50,6 +50,8 @@ async function compileHarness() {
       if (id.endsWith(".ts") || bundled.test(id) || libraryOf(importer)) return null;
       return { id: id.startsWith(".") ? `${root}/${pathFrom(".", resolve(importer, "..", id))}` : id, external: true };
     },
+    // fontkit needs this decoder, which is half of its size, only for WOFF2. Our fonts are TrueType.
+    load: (id) => (libraryOf(id)?.endsWith("/brotli") ? "export default null;" : null),
     // Data files stay beside the sources, so `import.meta.url` remains the URL of the source.
     transform(code, id) {
       if (!code.includes("import.meta.url")) return null;

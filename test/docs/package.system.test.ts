@@ -87,6 +87,12 @@ beforeAll(() => {
   writeFileSync(join(commonJs, "own.test.mjs"), ownTests);
 }, 120_000);
 
+it("has the licences of the libraries that it bundles", () => {
+  const notices = readFileSync(join(own, "dist/LICENSES.txt"), "utf8");
+  for (const name of ["zod", "vega", "d3-scale"])
+    expect(notices).toContain(readFileSync(join(root, "node_modules", name, "LICENSE"), "utf8"));
+});
+
 /** As `tsc --init` writes them. */
 const usual = {
   module: "nodenext",

@@ -38,6 +38,19 @@ const compilerOption = (isEarly: boolean): string => `--invocation-count-for-tur
  */
 export const tuneCompiler = (isEarly: boolean): void => setFlagsFromString(compilerOption(isEarly));
 
+/**
+ * Has V8 optimize only very hot functions during `work`, and then restores its defaults. Drawing a report warms up hundreds of
+ * functions, and ends before compiling them has paid off. No run may be in progress.
+ */
+export const withLateCompiler = async <T>(work: () => Promise<T>): Promise<T> => {
+  setFlagsFromString("--invocation-count-for-maglev=20000 --invocation-count-for-turbofan=100000");
+  try {
+    return await work();
+  } finally {
+    setFlagsFromString(`--invocation-count-for-maglev=400 ${compilerOption(false)}`);
+  }
+};
+
 /** Returns what `environment.v8Options` records. `ownProcesses` says that the run starts a process for each node. */
 export const v8OptionsOf = (run: Tuned, ownProcesses: boolean): string =>
   run.tuning === false
