@@ -6,6 +6,7 @@ import { Layout } from "../../../cluster/group/layout.ts";
 import { inheritedScratch } from "../../plugins/scratch-files.ts";
 import { Child } from "../../supervisor/child.ts";
 import { nodeName } from "../nodes.ts";
+import { allocatorVariables } from "../tuning/allocator.ts";
 import { collectorOptions } from "../tuning/v8.ts";
 import { commandOf, directNode, shapeOf, startedByRun, withTraitors, type ClusterConfig } from "./config.ts";
 
@@ -70,7 +71,7 @@ export const startNode = ({ file, args, mayBetray, direct }: Launch, ended: Ende
   const child = fork(file, args, {
     stdio: ["ignore", "ignore", "pipe", "ipc", ...inheritedScratch(4)],
     execArgv: [...(tuning ? collectorOptions() : []), ...process.execArgv],
-    env: { ...process.env, [startedByRun]: mayBetray === true ? withTraitors : "1" },
+    env: { ...(tuning && allocatorVariables), ...process.env, [startedByRun]: mayBetray === true ? withTraitors : "1" },
   });
   const node = new Child(child, "own");
   if (direct !== undefined) sendStart(node, direct);
