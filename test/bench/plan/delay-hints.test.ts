@@ -17,8 +17,8 @@ test.each([
   ...cases(
     60,
     `Round-trip times in ms. The one-way delay is RTT/2. | RTT in ms; each pair was pinged for 60 seconds
-    Ping times in US regions | ping times in us regions | Latency in the us | Latency (US) | RTT in us-east-1 | US latencies
-    regions: us, eu, ap | RTT between eu, us, ap | us to eu latency | Questions? Contact us | Simulated with ns-3
+    PING TIMES IN US | Ping times in US regions | ping times in us regions | Latency in the us | Latency (US) | RTT in us-east-1 | US latencies
+    regions: us, eu, ap | us to eu latency | Questions? Contact us | Simulated with ns-3
     sampled every few seconds | one ping per second | 10 pings/s | pinged for 60 s | Second run | links have 100 Mbit/s
     timestamps in seconds | jitter (µs) | RTT in ms, jitter in µs | RTT in ms and timeout in seconds | timeout in seconds: 5
     RTT in ms (converted from microseconds) | RTT converted from µs to ms | milliseconds, not seconds | Latency between region(s)
@@ -26,7 +26,7 @@ test.each([
     RTT in ms (one-way = RTT/2) | RTT. The simulator uses one-way delays | one-way bandwidth is 1 Gbps | Latency in the U.S.
     RTT in ms. For one-way delays, halve them | RTT in ms, clocks have nanosecond resolution | see https://a.org/latency/us
     these aren't one-way delays | Latency from Halifax (NS) | Ping data by J. S. Bach | preferred: us | ping -s 64 | ping(s) per pair: 10
-    Latency with microsecond precision | RTT, rounded to the microsecond | Values in ms; time in seconds since epoch`,
+    Latency with microsecond precision | RTT, rounded to the microsecond`,
   ),
   ...cases(
     120,
@@ -57,15 +57,15 @@ describe.each([
     `ping times in us regions | measured in us-east-1 | latency in us east | RTT in us west and europe
     ping times in us data centers | latencies in us cloud regions | all servers are in us | leader in us
     Latency in us and eu | RTT in ms, hosted in us | given to us by the network team | RTT from us to asia
-    Halved the number of probes | costs were halved | Ping interval in seconds | clock offsets in µs
+    Halved the number of probes | costs were halved | Ping interval in seconds
     run time in seconds | duration (s) | warm-up of thirty seconds | 60-second average | Latency over a few seconds
-    RTTs, not halved | RTT in ms, halved by the simulator | one-way partitions were not observed
-    RTT; must be halved for one-way delays | RTT in ms (originally in µs) | Measured in µs, reported in ms
-    RTT in µs, converted to ms | RTT in ms (measured in µs) | Alice's measurements | ns-3 output | kubectl ns default
+    RTTs, not halved
+    RTT; must be halved for one-way delays | RTT in ms (originally in µs)
+    Alice's measurements | ns-3 output | kubectl ns default
     uptime in seconds | region: us | Latency (ms), us regions only | RTT in ms; one-way delays are half of these
     Round trips rather than one-way delays | RTT in ms. One-way latency would be half
     Latency in ms, sampled each second | timer resolution: 1 µs | Round-trip times in ms (halve for one-way)
-    RTT in ms; one-way delays assumed symmetric | us-east-1, us-west-2 | sites: us, asia | Latency for us customers
+    us-east-1, us-west-2 | sites: us, asia | Latency for us customers
     Inter-region latencies in us and canada regions | ping times in us zones | ping times in us-west
     RTT in us AWS regions | Latency matrix for us | tell us if this is wrong | Data collected in us datacenters
     Latency in US | Data from cloudping.co, 2023 | refreshed every 30 s | TTL in seconds | Probe period: seconds
@@ -73,13 +73,13 @@ describe.each([
     standard deviation in microseconds | RTT in milliseconds (1 ms = 1000 us)
     RTT in ms; multiply by 1000 for microseconds | Latency in ms with microsecond resolution
     sub-microsecond clock sync | PTP keeps clocks within microseconds | nanosecond timestamps
-    there is more than one way | This is one way of measuring | one-way TLS is enabled | RTT, not one way
+    there is more than one way | This is one way of measuring | RTT, not one way
     not one-way delays | These are NOT one-way | One-way loss was 0 | RTT in ms. To get one-way latency, divide by 2
     RTT in ms; netem adds half the RTT on each link | RTT in ms; each direction gets RTT/2
     Round-trip (two-way) latency | Bandwidth halved | RTT in ms. We assume one-way delay = RTT/2
     RTT in ms. The sum of both one-way delays | Ping in ms; it's the median | k8s cluster | S3 latency
     N. Virginia to S. Carolina | regions (us, eu) | latency, us vs asia | RTT in ms; use --one-way for other files
-    RTT in ms; one-way delay is not measured | RTT in ms; OWD unavailable | deployed in us
+    RTT in ms; one-way delay is not measured | RTT in ms; OWD unavailable
     Latency in ms. Values were halved in an older version | Ping took a few seconds
     results in seconds are in other.csv | latency in us central`,
   ],
@@ -87,13 +87,13 @@ describe.each([
     60,
     0.06,
     `values in µs | All numbers are microseconds | latencies in usec | RTT in us between racks
-    RTT in us using sockperf | Measured in microseconds | Measured with sockperf, in µs | Site-to-site latency in µs
+    RTT in us using sockperf | Measured in microseconds | Site-to-site latency in µs
     RTT, median of 100, µs | Table 2: Round-trip times (µs) | Each cell is the RTT in microseconds
     The table shows latencies in µs | times shown in µs | Values below are in microseconds | microsecond latencies
     Latenz in µs | RTT in units of µs | the unit is microseconds | p99 latency [usec] | RTT from row to column in µs
-    Everything is in microseconds | All figures in µs | RTT and jitter in µs | RTT (median) in µs | latency unit: us
+    RTT (median) in µs | latency unit: us
     RTT in µs (timeout in ms) | RTTs were measured in microseconds | Latency within one rack in µs
-    delays expressed as microseconds | RTT µs | Latency inside the cluster (us) | RTT between hosts, in us
+    delays expressed as microseconds | RTT µs
     Unit: microseconds | units: us | (µs) | [us] | Latency/us | all in us | All times in us | values are in us
     delays in us (avg) | RTT (in us) | mean RTT in usecs over 1000 pings | Latency matrix (microseconds)
     RDMA round trips in microseconds on CloudLab | latency in us, 3 racks | ping times in µs for US racks
@@ -120,7 +120,7 @@ describe.each([
   [
     0.06,
     0.06,
-    `timeout in seconds | Ping interval in seconds | pinged for 60 seconds | 10 Gbit/s links | Latency between host(s)
+    `pinged for 60 seconds | 10 Gbit/s links | Latency between host(s)
     sampled every few seconds | one ping per second`,
   ],
   [
@@ -128,11 +128,11 @@ describe.each([
     120,
     `One way latency | Estimated one-way delays | Matrix of one-way delays | We report one-way delays
     The table shows one-way latencies | Latency = RTT/2 | One-way delays (half of the measured RTT)
-    One-way delays; RTT = 2x | One-way delays, double for RTT | RTT converted to one-way | RTT divided by 2
-    One-way delays (RTT halved) | half-RTT in ms | Site-to-site one-way delays | one-way delays measured with PTP
-    One-way delays are given in ms | Latency in ms one-way | delays between regions, one-way | one-way trip times
-    direction: one-way | NOTE: one-way! | One-way delays within Europe | One-way latency (0.5 * RTT)
-    Numbers represent one-way latency | one-way figures | Values are one-way, not round-trip
+    One-way delays; RTT = 2x | One-way delays, double for RTT
+    half-RTT in ms | Site-to-site one-way delays | one-way delays measured with PTP
+    One-way delays are given in ms | delays between regions, one-way | one-way trip times
+    direction: one-way | NOTE: one-way! | One-way delays within Europe
+    Numbers represent one-way latency | Values are one-way, not round-trip
     Median of 100 one-way delays | One-way latency in ms, computed as RTT/2 | One-Way Delay (ms) | ONE-WAY LATENCY
     oneway | one-way, ms | one-way ms | ms, one-way | type: one-way | one-way delays between AWS regions
     Average one-way latency from row to column | All delays are one way | latencies are one-way (not RTT)
@@ -150,6 +150,14 @@ describe.each([
 test.each(["Ping times in US regions", "timestamps in ns", "jitter in µs"])(
   "%j does not explain large numbers",
   (remark) => expect(() => read(`# ${remark}\nA,B,60000`)).toThrow("as if they were in µs"),
+);
+
+test.each([
+  "# timeout in seconds\nA,B,0.06",
+  "# Ping interval in seconds\nA,B,0.06",
+  '{"scale":"seconds","latency":{"A":{"B":0.06}}}',
+])("%j is refused, because its numbers fit both units", (text) =>
+  expect(() => read(text)).toThrow("whether the delays are ms or s"),
 );
 
 test("a hint that might apply is not passed over in silence", () => {
@@ -184,7 +192,6 @@ test.each([
   ...["Region(s)", "US regions", "US"].map((corner) => [matrix(corner), 60] as const),
   [`# us\n${yaml}`, 60],
   [`# RTT between US hosts (us)\n${yaml}`, 0.06],
-  ['{"time_unit": "s", "rtt_ms": {"A": {"B": 60}}}', 60],
   [matrix("from/to (µs)"), 0.06],
   [`,us,eu\n${matrix()}`, 60],
   [matrix().replaceAll("A", "A (us)"), 60],
@@ -213,7 +220,6 @@ test.each([
   ['{"description":"ping times in us regions","rtt":{"A":{"B":60}}}', 60],
   ['{"one_way":false,"latency":{"A":{"B":60}}}', 60],
   ['{"time_unit":"us","latency":{"A":{"B":60000}}}', 60],
-  ['{"scale":"seconds","latency":{"A":{"B":0.06}}}', 60],
   ['{"unit":"US","latency":{"A":{"B":60000}}}', 60],
   ['{"unit":"second","latency":{"A":{"B":0.06}}}', 60],
   ["from,to,RTT (US)\nA,B,60000", 60],
@@ -251,7 +257,29 @@ test.each([
     "RTT in ms, halved",
     "one-way ≈ RTT/2",
     "One-way delay: half of the value",
-    "PING TIMES IN US",
+    "RTT between eu, us, ap",
+    "Values in ms; time in seconds since epoch",
+    "clock offsets in µs",
+    "RTT in ms, halved by the simulator",
+    "one-way partitions were not observed",
+    "Measured in µs, reported in ms",
+    "RTT in µs, converted to ms",
+    "RTT in ms (measured in µs)",
+    "RTT in ms; one-way delays assumed symmetric",
+    "one-way TLS is enabled",
+    "deployed in us",
+    "Measured with sockperf, in µs",
+    "Everything is in microseconds",
+    "All figures in µs",
+    "RTT and jitter in µs",
+    "Latency inside the cluster (us)",
+    "RTT between hosts, in us",
+    "RTT converted to one-way",
+    "RTT divided by 2",
+    "One-way delays (RTT halved)",
+    "Latency in ms one-way",
+    "One-way latency (0.5 * RTT)",
+    "one-way figures",
     "Halved",
     "ping times in us, canada and mexico",
     "RTT, no loss, in µs",
@@ -268,6 +296,7 @@ test.each([
   "src,dst,rtt_ms,unit\nA,B,60,us",
   "# RTT in ms\nsrc,dst,rtt,unit\nA,B,60,us",
   "site,A (ms),B (s)\nA,0,60\nB,60,0",
+  '{"time_unit": "s", "rtt_ms": {"A": {"B": 60}}}',
   '{"unit": "s", "rtt_ms": {"A": {"B": 60}}}',
   `# one-way\n${beside({ one_way: false })}`,
 ])("%j is refused with the flags that settle it", (text) => {

@@ -3,7 +3,7 @@ import { UsageError } from "../../../sdk/core/errors.ts";
 import { excerpt, onOneLine, parseBoolean } from "../../../sdk/core/spelling.ts";
 import { notice } from "../../../sdk/text/notices.ts";
 import type { Hints } from "./hints.ts";
-import { isUnit, msIn, namesOtherQuantity, type Unit } from "./quantity.ts";
+import { delayWord, isUnit, msIn, namesOtherQuantity, type Unit } from "./quantity.ts";
 import { mentionsIn, type Kind, type Mention } from "./wording.ts";
 
 const quoted = ({ text }: Mention): string => `"${excerpt(onOneLine(text).replace(/^[\s#/*]+/, ""), 70)}"`;
@@ -34,6 +34,8 @@ export class Meaning {
   /** Reads a field beside the delays, or a column that has the same value in all rows. */
   field(name: string, value: string): void {
     if (namesOtherQuantity(name)) return;
+    // In any other field, "us" is a country.
+    if (/^us$/i.test(value) && !new RegExp(`unit|${delayWord}`, "i").test(name)) return;
     const [flag, text] = [parseBoolean(value), `${name}: ${value.toLowerCase()}`];
     if (flag === true) this.read(name);
     else if (flag === false && /one.?way$/i.test(name)) this.#add({ value: "round-trip", clarity: "stated", text });

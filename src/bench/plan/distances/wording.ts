@@ -1,5 +1,8 @@
-/** Finds the units and kinds that a text mentions, and decides by their clause whether they describe the delays. */
-import { delayWord, namesOtherQuantity, place, tableWord, typical, unitOf, wordsOf, type Unit } from "./quantity.ts";
+/**
+ * Finds the units and kinds that a text mentions. One counts if the subject of its clause is the delays, as in "ping times in µs".
+ * No attempt is made to understand any other clause: `Meaning` asks the user about it.
+ */
+import { delayWord, namesOtherQuantity, tableWord, typical, unitOf, wordsOf, type Unit } from "./quantity.ts";
 
 export const kinds = ["round-trip", "one-way"] as const;
 export type Kind = (typeof kinds)[number];
@@ -13,124 +16,127 @@ export interface Mention {
   readonly text: string;
 }
 
-/** A sentence is matched by its shape, which has a letter per word. U is a unit, Q another quantity, and x any other word. */
-const letters = Object.entries({
-  D: `${delayWord}s?|latencies`,
-  // These nouns can stand for the delays, but also for other things, as in "start time".
-  N: `${tableWord}|${typical}|(?:time|unit|number|measurement|result|cell|figure|scale)s?|entries|all|everything|file`,
-  Q: "(?:timeout|interval|offset|skew)s?",
-  "0": "\\d.*",
-  "!": "not?|than|from",
-  "=": "is|are|[=≈]",
-  "&": "and",
-  i: "in|as",
-  // Prepositions and participles end the subject.
-  p: "between|across|for|with(?:in)?|per|over|among|of|on|to|at|by",
-  e: ".{3,}ed|given|using",
-  s: ".{2,}[^is]s",
-}).map(([letter, words]) => [letter, new RegExp(`^(?:${words})$`)] as const);
+const preposition = "(?:between|among|across|for|from|with|within|per|over|of|on|to|in|as)";
+const participle = String.raw`(?:\w{3,}(?:ed|en|wn)|using|below)`;
+/** These mean the delays only by themselves or after `delay`, unlike in "start time". */
+const general = `(?:${tableWord}|${typical}|all|(?:time|unit|number|result)s?)`;
+const delay = `(?:${delayWord}s?|latencies)`;
+const adjectives = String.raw`(?:${general} of )?(?:(?!${preposition} )\S+ )*`;
+const delays = String.raw`(?:${adjectives}${delay}|${general})(?: ${general}| \d+)*`;
 
-const letterOf = (word: string, previous = ""): string => {
-  if (",:(".includes(word)) return word;
-  if (unitOf(word) !== undefined) return "U";
-  // A plural ends the subject too, so that "times shown" is about times, while "time limit" is not.
-  const other = previous.endsWith("s") && /[DN]/.test(letterOf(previous)) ? "e" : "x";
-  return namesOtherQuantity(word) ? "Q" : (letters.find(([, words]) => words.test(word))?.[0] ?? other);
-};
-
-/** These only look like a unit or a kind: "us regions", "us, eu", "ns-3", "one way to", "Mbit/s", "host(s)" and URLs. */
-const lookalikes = new RegExp(
-  String.raw`\b(?:the us|^${place}s? (?:in )?us|us (?:(?:and \w+ )?${place}s?\b(?!.to)|east|west|central|vs|\w\w+[^s\W]s\b)` +
-    String.raw`|us\W+(?:\w+ )?eu|eu\W+(?:\w+ )?us|[un]s-\w|one way (?:to|of)\b|second \w)\w*|^\W*(?!measured)\w+ed in us\b` +
-    String.raw`|(?:['’.]| -|\. |[bs]/|bit/)s(?:ec)?\b|(?<!${delayWord}|${typical}|time|value|\W|^)\(s\)|\(s\) per|\w://\S+`,
-  "g",
+const namesDelays = new RegExp(`^${delays}$`);
+const beginsWithDelays = new RegExp(`^${delays} (?:${preposition}|${participle}) `);
+/** Matches what joins a subject to its unit, such as "are given in". */
+const link = new RegExp(`(?: is| are| were| =| ${participle}| in(?: units of)?| as)*$`);
+const endsPhrase = new RegExp(String.raw`^(?:$|(?:${preposition}|${participle}) |(?:${typical}|min|p\d+)$)`);
+const nounsAfterKind = new RegExp(
+  String.raw`^(?:(?:(?!is |are )\w+ )?(?:${delay}|${general}|ms|\w+seconds)\b ?)*(?:(?:is|are) (?=(?:${participle} )?in ))?`,
 );
+/** Such a sentence does not say whether the file has the numbers from before or after. */
+const arithmetic = /(?<!be |not )\b(?:halved|divided|converted(?! from)|half)\b/;
 
-const sentencesOf = (text: string): string[][] =>
+/** Returns the words of each clause of each sentence. A kind becomes one word, and so do "us-east-1", "Mbit/s" and "host(s)". */
+const sentencesOf = (text: string): string[][][] =>
   wordsOf(text.replaceAll(/\b([mun])S/g, "$1s"))
     .replaceAll(/n['’]t\b/g, " not")
-    .replaceAll(/(?<=milli|micro|nano)[ -](?=sec)/g, "")
-    .replaceAll(lookalikes, " x ")
+    .replaceAll(/(?<=milli|micro|nano)[ -](?=sec)|\b(?:the(?! us)|a) /g, "")
     .replaceAll(/round[\p{Pd} ]?trip/gu, "rtt")
-    .replaceAll(
-      /\b(?:(?:one|1)[\p{Pd} ]?way|owd|half(?:[ -]\w+){0,3}?[ -]?rtts?|rtts? ?(?:\/|divided by) ?2)\b/gu,
-      "oneway",
-    )
-    .replaceAll(/[)\]|]| \p{Pd}+ /gu, ",")
-    .replaceAll("[", "(")
+    .replaceAll(/\b(?:(?:one|1)[\p{Pd} ]?way|owd|half(?:[ -]\w+){0,2}?[ -]?rtts?|rtts? ?\/ ?2)\b/gu, "oneway")
+    .replaceAll(new RegExp(String.raw`(?<=(?:^|\s)(?:${delayWord}|${general}))(?:[-/]|(?=\((?!s\) )))`, "g"), " ")
+    .replaceAll(/(?<=\w)\(s\)/g, "s")
+    .replace(/^\W*[([]us\b/, "µs")
     .split(/[;\n]|\.(?!\w)/)
-    // Only the result of a conversion is in the file.
-    .map((sentence) => sentence.replace(/^.*(?<!be )converted (?:from \S+ )?to(?= \S+(?: delays?)?\W*$)/, "converted"))
-    .map(
-      (sentence) => sentence.replaceAll(/\b(?:the|a|\w+-to)\b/g, "").match(/\d[\d.]*|\p{L}[\p{L}\d]*|[,:(=≈]/gu) ?? [],
+    .map((sentence) =>
+      sentence
+        .split(/[,:()[\]|]| \p{Pd}+ /u)
+        .map((clause) => clause.match(/-?[\p{L}\d][\p{L}\d'’./-]*|[=≈]/gu) ?? [])
+        .filter((words) => words.length > 0),
     );
 
-/** Matches the shape of "AWS ping times between racks", but not that of "ping interval" or "pause between pings". */
-const aboutDelays = /^[^pQ]*?(?:D|(?<![xs])N)[DN0]*(?:[pe=i!&]|x[=exs]|$)|^e*$|(?<!p0?)DN*$/;
+/** A word's clause consists of `before`, the word and `after`. The other fields have the rest of its sentence. */
+interface Context {
+  readonly before: string;
+  readonly after: string;
+  readonly earlier: readonly string[];
+  readonly next: string;
+}
 
-/** `before` and `after` are the shapes around the word. Returns undefined if it is not about the delays. */
-const clarityOfUnit = (word: string, before: string, after: string): Clarity | undefined => {
-  if (/(?:0|!i?)$/.test(before) || /^,?[:=]0/.test(after)) return undefined;
-  // The subject begins after the previous clause or unit, and the link is what joins it to this unit.
-  const [, subject = "", link = ""] = /(?:^|[,:(]|U[p&]?)([^,:(U]*?)([,:(=e]*(?:iNp|i)?)$/.exec(
-    before.replace(/(?<=D)&Q|Q&(?=D)/, ""),
-  )!;
-  if (subject.includes("Q") && !/Dp|Qp?D/.test(subject) && !/D.*,i?$/.test(before)) return undefined;
-  const hasNoun = /[DN]$/.test(subject);
-  const isAbout = aboutDelays.test(subject) || (link.includes(",") && before.includes("D"));
-  const isDirect =
-    /^(?:Np0)?[^pQ]*DN*$/.test(subject) || before.endsWith("D") || (/^N*$/.test(subject) && !/[eU]/.test(before));
+const subjectOf = (before: string): string => ` ${before}`.replace(link, "").trim();
+
+const clarityOfUnit = (word: string, { before, after, earlier, next }: Context): Clarity | undefined => {
+  const own = subjectOf(before);
+  // A clause such as "in ms" continues the one before it.
+  const subject = own || (earlier.at(-1) ?? "");
+  const isAbout = [own, ...(own === "" ? earlier : [])].some((each) => beginsWithDelays.test(`${each} in `));
+  if (namesOtherQuantity(subject)) return isAbout || subject.includes(" and ") ? "open" : undefined;
+  // The word "us" is also a country, as in "us regions", "us, eu and asia" and "RTT between regions in us".
   if (word === "us") {
-    // This is also a country, so it has to follow a name of the delays directly, or be set off.
-    if (/^N?[Ds]/.test(after) || (!hasNoun && /^[,:=e]*$/.test(link) && before !== "" && !before.includes("D")))
-      return undefined;
-    if (before + after === "" || /^N?x+s/.test(after) || (!isAbout && link.endsWith("i") && !/D|N$/.test(subject)))
-      return "unlikely";
-    if ((/^(?:[x&]|,x(?:[&,]|$))/.test(after) && !before.endsWith("D")) || (!isDirect && /(?:^|[=e])i$|,$/.test(link)))
-      return "open";
+    if (/^\w+s$/.test(after) || new RegExp(`^${delay}`).test(after)) return undefined;
+    if (before + subject === "") return "unlikely";
+    if (!endsPhrase.test(after)) return isAbout && !/[^s]s\b|east|west|central|eu/.test(after) ? "open" : "unlikely";
+    if (/\b(?:and|eu)\b/.test(`${subject} ${next}`)) return isAbout ? "open" : "unlikely";
   }
-  if (link === "" && !hasNoun && (subject !== "" || /^[xsQ:]/.test(after)) && !/^[DN]/.test(after))
-    return after === "" && isAbout && /[xs]$/.test(subject) ? "open" : "unlikely";
-  if (subject.includes("Q") || (/^[x=]/.test(after) && !subject.includes("D"))) return "open";
-  return isDirect ? "stated" : isAbout || link.startsWith(",") ? "likely" : "open";
+  if (/^(?:is|are) /.test(after)) return "open";
+  // After a participle, as in "data is updated in seconds", the numbers have to confirm the unit.
+  if (namesDelays.test(subject) || new RegExp(`${delay}$`).test(before))
+    return before.includes("ed in") ? "likely" : "stated";
+  if (subject === "" && /^(?:in)?$/.test(before) && (after === "" || namesDelays.test(after))) return "stated";
+  // Nothing links the word to a subject, as in "every few seconds".
+  if (own === before && before + after !== "") return "unlikely";
+  if (word === "us" && (before !== "" || !isAbout))
+    return subject === "" || new RegExp(`${delay}|unit`).test(subject) ? "open" : "unlikely";
+  // In "measured in µs, shown in ms", both count, and so contradict each other.
+  return isAbout || subject === "" || unitOf(subject.split(" ").at(-1)!) !== undefined ? "likely" : "open";
 };
 
-const clarityOfKind = (before: string, after: string, isHeading: boolean): Clarity | undefined => {
-  const [start, end] = [/[^,:(]*$/.exec(before)![0], /^[^,(]*/.exec(after)![0]];
-  if (/![eD]*$|Q[,:(=]?$/.test(before) || /^(?:Q|[:=]!)/.test(end)) return undefined;
-  if (isHeading && !end.includes("=")) return "stated";
-  if (/^x*s(?![DNU]|iU)|^x+=/.test(end) && !/[DN]/.test(start)) return "unlikely";
-  // "The one-way delay is RTT/2" and "halve them for one-way delays" do not say which of the two the file has.
-  const explains = /^[DN]*(?:x*=(?!i?U|e[^x]|e?$)|:(?:.*D|x[xp]))|^px|^[DN]*[xe]x(?![DN])|^x+$/.test(end);
-  return explains || /^(?!x?N+[ps][^p]*$).*[ps!][^=]*$|^0/.test(start) ? "open" : "stated";
+/** "The one-way delay is RTT/2" and "halve them for one-way delays" do not say which of the two the file has. */
+const clarityOfKind = ({ before, after, next }: Context): Clarity | undefined => {
+  if (next === "false" || namesOtherQuantity(after.split(" ")[0]!) || /^(?:to|of) /.test(after)) return undefined;
+  const [subject = "", verb] = before.split(/ (is|are|[=≈])(?: |$)/);
+  const isInPlace = verb === undefined ? namesDelays.test(`${before} delay`.trim()) : !/oneway|rtt/.test(subject);
+  // In "the simulator uses one-way delays", the subject is not the file.
+  if (/ \w{3,}s$/.test(before) && !new RegExp(`file|${general}|${delay}`).test(before)) return "open";
+  return isInPlace && endsPhrase.test(after.replace(nounsAfterKind, "")) ? "stated" : "open";
+};
+
+const mentionOf = (
+  word: string,
+  context: Context,
+  isHeading: boolean,
+): [Unit | Kind, Clarity | undefined] | undefined => {
+  const { before, after } = context;
+  if (/\b(?:not|than|from)(?: in)?$/.test(before)) return undefined;
+  const unit = unitOf(word);
+  // "60 seconds" is an amount, but the heading rtt_99_us names a percentile.
+  if (unit !== undefined && /(?<!rtt )\b\d[\d.]*$/.test(before)) return undefined;
+  if (unit !== undefined) return [unit, isHeading && word !== "us" ? "stated" : clarityOfUnit(word, context)];
+  if (
+    /^(?:halved|divided)$/.test(word) &&
+    /^(?:$|by |to )/.test(after) &&
+    namesDelays.test(subjectOf(before) || "delay")
+  )
+    return ["one-way", "open"];
+  if (!/^(?:oneway|rtts?)$/.test(word)) return undefined;
+  return [word === "oneway" ? "one-way" : "round-trip", isHeading ? "stated" : clarityOfKind(context)];
 };
 
 /** A heading is known to name the delays, while a remark may be about anything. */
 export const mentionsIn = (text: string, isHeading: boolean): Mention[] =>
-  sentencesOf(text.slice(0, 1000)).flatMap((words) => {
-    const shape = words.map((word, at) => letterOf(word, words[at - 1])).join("");
-    return words.flatMap((word, at): Mention[] => {
-      const [before, after, unit] = [shape.slice(0, at), shape.slice(at + 1), unitOf(word)];
-      const as = (value: Unit | Kind, clarity?: Clarity) => (clarity === undefined ? [] : [{ value, clarity, text }]);
-      if (unit !== undefined) {
-        const clarity = clarityOfUnit(word, isHeading && !/(?:[^D]0|[!D])$/.test(before) ? "D(" : before, after);
-        // A time may as well be that of the measurement, so the numbers have to confirm its unit.
-        if (clarity === "stated" && words[0] === "time" && !isHeading) return as(unit, "likely");
-        const isName = /^[un]s$/.test(word) && /\b[UN]S\b/.test(text) && !/\b[un]s\b/.test(text);
-        if (isName && clarity !== undefined) return as(unit, /\p{Ll}|^..$/u.test(text) ? "unlikely" : "open");
-        // In "measured in µs, shown in ms", the first is the unit of the instrument.
-        return as(unit, clarity && words[at - 2] === "measured" && /iU/.test(before + after) ? "open" : clarity);
-      }
-      // "Halved" does not say who halves, so it leaves the kind open, even beside "RTT".
-      if (word === "halved" && /(?:^|[DNU,:(])=?$/.test(before) && /^(?:,|$)/.test(after)) return as("one-way", "open");
-      if (!/^(?:oneway|rtts?)$/.test(word) || words[at + 2] === "false") return [];
-      // The second kind in "RTT is twice the one-way delay" only explains the first.
-      if (/(?:oneway|rtt)[^,(]* (?:is|are|[=≈:])[^,(]*$/.test(words.slice(0, at).join(" ")))
-        return word === "oneway" && !before.endsWith("!") ? as("one-way", "open") : [];
-      if (word === "oneway") return as("one-way", clarityOfKind(before, after, isHeading));
-      const isHalved = /(?<!be |not )(?:halv|divid)ed/i.test(text);
-      return isHalved ? [] : as("round-trip", clarityOfKind(before, after, isHeading));
-    });
+  sentencesOf(text.slice(0, 1000)).flatMap((sentence) => {
+    const clauses = sentence.map((words) => words.join(" "));
+    const isComputed = arithmetic.test(clauses.join());
+    return sentence.flatMap((words, index) =>
+      words.flatMap((word, at): Mention[] => {
+        const [before, after] = [words.slice(0, at).join(" "), words.slice(at + 1).join(" ")];
+        const earlier = isHeading ? ["delay"] : clauses.slice(0, index);
+        const [value, clarity] =
+          mentionOf(word, { before, after, earlier, next: clauses[index + 1] ?? "" }, isHeading) ?? [];
+        if (value === undefined || clarity === undefined) return [];
+        // In capitals, US and NS are more likely places.
+        const isName = /^[un]?s$/.test(word) && /\b(?:[UN]S\b|S\.)/.test(text) && !/\b[un]?s\b/.test(text);
+        return [{ value, clarity: isName ? "unlikely" : isComputed ? "open" : clarity, text }];
+      }),
+    );
   });
 
 export const namesUnit = (heading: string): boolean => mentionsIn(heading, true).some(({ value }) => unitOf(value));
