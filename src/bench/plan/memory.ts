@@ -1,21 +1,21 @@
-/** Estimates the memory of one run, and refuses a workload whose records cannot fit. */
+/**
+ * Estimates the memory of one run, and refuses a workload whose records would not fit. The estimate is that of the most
+ * demanding protocol, because the system ends a process that takes too much without any message.
+ */
+import { getHeapStatistics } from "node:v8";
 import { preloadOf } from "../../hosts/plugins/demand.ts";
-import { loadProtocol, loadWorkload } from "../../hosts/plugins/modules.ts";
+import { loadWorkload } from "../../hosts/plugins/modules.ts";
 import { withFiles } from "../../hosts/plugins/option-files.ts";
 import { usableMemory } from "../../hosts/runtime/coordinator/machine.ts";
-import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
-import { sizeOf } from "../../sdk/core/ids.ts";
 import { mebibyte } from "../../sdk/core/option.ts";
-import { notice } from "../../sdk/text/notices.ts";
 import { historyOf, layoutOf, type Plan } from "./planned.ts";
-import { endpointsOf, isProtocol, type SubjectUse } from "./subject.ts";
+import { endpointsOf } from "./subject.ts";
 
-const commandBytes = { least: 150 * mebibyte, most: 300 * mebibyte };
 const nodeBytes = { tcp: 110 * mebibyte, inproc: 70 * mebibyte, sim: 0 };
 const historyBytes = 800 * mebibyte;
-/** Each replica's key takes this much in the tables of the store, the protocol and the checkers. */
-const keyBytes = { least: 150, most: 500 };
+/** Each replica's key takes this much in the tables of the store, the protocol and the checkers. Part of it is in V8's heap. */
+const [keyBytes, keyBytesInHeap] = [500, 250];
 
 /** Returns the number of replicas that the run starts and that get each record. */
 const holdersOf = ({ cluster, protocols, replicas, spares }: Plan): number =>
@@ -27,10 +27,10 @@ const memoryOfRecords = (plan: Plan): number => {
   const hasCheckpoints = protocols.some(({ byzantine }) => byzantine);
   // Each copy exists twice while it moves to a larger buffer.
   const copies = 2 * (1 + Number(hasJournalsOrSnapshots) + Number(hasCheckpoints));
-  return holdersOf(plan) * (copies * bytes + keys * keyBytes.most);
+  return holdersOf(plan) * (copies * bytes + keys * keyBytes);
 };
 
-/** Estimates the bytes of one cluster of the most demanding protocol, without those of the command and of a simulation's thread. */
+/** Estimates the bytes of one cluster under load, without those of the command and of a simulation's thread. */
 export const memoryOf = (plan: Plan, generators = 1): number =>
   (layoutOf(plan).nodes + generators) * nodeBytes[plan.transport] +
   (historyOf(plan) === true ? historyBytes : 0) +
@@ -42,32 +42,28 @@ export const withPreload = async (plan: Plan): Promise<Plan> => {
   const preparation = workload.prepare?.(withFiles(workload, plan.workload.options));
   if (preparation === undefined) return plan;
   const loaded = { ...plan, preload: preloadOf(preparation) };
-  await refuseTooLarge(loaded, usableMemory());
+  refuseTooLarge(loaded, usableMemory(), getHeapStatistics().heap_size_limit);
   return loaded;
 };
 
-/** Returns the number of replicas that are sure to keep each record in this machine's memory. */
-const storesOf = async ({ cluster, replicas }: Plan, use: SubjectUse): Promise<number> =>
-  cluster === null && isProtocol(use)
-    ? replicas - sizeOf(capabilitiesOf(await loadProtocol(use.url)).witnesses(replicas, use.options))
-    : 0;
-
-/**
- * Refuses records if the stores alone cannot hold them. Those that only may not fit get a notice, because the system ends a
- * process that takes too much without any message. The plan must have a `preload`.
- */
-export const refuseTooLarge = async (plan: Plan, memory: number): Promise<void> => {
-  const { keys, bytes } = plan.preload!;
+/** The plan must have a `preload`. */
+export const refuseTooLarge = (plan: Plan, memory: number, heap: number): void => {
+  const { keys } = plan.preload!;
   const clusters = plan.typed.paired === true ? Math.min(2, plan.protocols.length) : 1;
-  const most = commandBytes.most + clusters * memoryOf(plan);
-  // The rest of the estimate is too generous to blame a few records.
-  if (most <= memory || clusters * memoryOfRecords(plan) <= memory / 4) return;
-  const [first = 0, ...others] = await Promise.all(plan.protocols.map((use) => storesOf(plan, use)));
-  const stores = clusters === 1 ? Math.max(first, ...others) : first + Math.max(...others);
-  const least = commandBytes.least + stores * (bytes + keys * keyBytes.least);
-  const need = `${plan.workload.name}: ${keys} records need ${inMebibytes(least)} to ${inMebibytes(most)} MiB of memory, and ${inMebibytes(memory)} MiB are usable here`;
-  if (least > memory) throw new UsageError(`${need}; allowed: fewer or smaller records, or fewer replicas`);
-  notice(`${need}, so the system may end this command`);
+  const holders = clusters * holdersOf(plan);
+  const what = `${plan.workload.name}: ${keys} records on ${holders} ${holders === 1 ? "replica" : "replicas"} may need`;
+  // The estimate for the records is generous enough to cover the command and its nodes too.
+  const needed = clusters * memoryOfRecords(plan);
+  if (needed > memory)
+    throw new UsageError(
+      `${what} ${inMebibytes(needed)} MiB of memory, and ${inMebibytes(memory)} MiB are usable here; allowed: fewer or smaller records, or fewer replicas`,
+    );
+  // Only simulated replicas share the limit of one heap.
+  const inHeap = keys * keyBytesInHeap * (plan.transport === "sim" ? holders : Math.min(1, holders));
+  if (inHeap > heap)
+    throw new UsageError(
+      `${what} ${inMebibytes(inHeap)} MiB of heap memory, and Node's limit is ${inMebibytes(heap)} MiB; allowed: fewer records, or NODE_OPTIONS=--max-old-space-size=${inMebibytes(inHeap)}`,
+    );
 };
 
 const inMebibytes = (bytes: number): number => Math.ceil(bytes / mebibyte);

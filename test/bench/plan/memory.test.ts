@@ -2,11 +2,9 @@ import { expect, test } from "vitest";
 import type { RunFlags } from "../../../src/bench/plan/flags.ts";
 import { memoryOf, refuseTooLarge } from "../../../src/bench/plan/memory.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import type { Plan } from "../../../src/bench/plan/planned.ts";
 import { upgraded } from "../../../src/bench/plan/upgrade.ts";
 import { preloadOf } from "../../../src/hosts/plugins/demand.ts";
 import { flagsOf } from "../../support/flags.ts";
-import { notices } from "../../support/saved.ts";
 
 const mebibyte = 2 ** 20;
 const planned = (flags: Partial<RunFlags>) => planOf(flagsOf({ workload: "ycsb", ...flags }), process.cwd());
@@ -41,43 +39,37 @@ test.each<[number, Partial<RunFlags>, number]>([
   expect(ratio).toBeLessThan(2);
 });
 
-/** Returns the notices on a machine with this many MiB. */
-const fitted = async (plan: Plan, memory: number): Promise<string[]> => {
-  const told = notices();
-  await refuseTooLarge(plan, memory * mebibyte);
-  return told;
-};
-
 test.each(["sim", "inproc", "tcp"])("%s refuses a million records only on a small machine", async (transport) => {
   const plan = await withRecords(1e6, { transport });
-  await expect(fitted(plan, 3072)).rejects.toThrow(
-    /^ycsb: 1000000 records need \d+ to \d+ MiB of memory, and 3072 MiB are usable here; allowed/,
+  expect(() => refuseTooLarge(plan, 3072 * mebibyte, Infinity)).toThrow(
+    /^ycsb: 1000000 records on 3 replicas may need \d+ MiB of memory, and 3072 MiB are usable here; allowed/,
   );
-  expect(await fitted(plan, 8192)).toEqual([]);
+  expect(() => refuseTooLarge(plan, 8192 * mebibyte, 2048 * mebibyte)).not.toThrow();
 });
 
-test.each([
-  [100_000, 641],
-  [1_000_000, 3653],
-])("%i records, with which Raft took %i MiB, get only a notice on such a machine", async (records, measured) => {
-  expect(await fitted(await withRecords(records), measured)).toEqual([expect.stringContaining("may end this command")]);
+test("100,000 records, with which Raft took 641 MiB, run with 768 MiB", async () => {
+  const plan = await withRecords(100_000);
+  expect(() => refuseTooLarge(plan, 768 * mebibyte, Infinity)).not.toThrow();
 });
 
 test("paired runs need two clusters", async () => {
-  const flags = { transport: "tcp", protocol: ["raft", "epaxos"], repeat: "3" };
-  expect(await fitted(await withRecords(1e6, flags), 6000)).toHaveLength(1);
-  await expect(fitted(await withRecords(1e6, { ...flags, paired: true }), 6000)).rejects.toThrow("of memory");
+  const plan = await withRecords(1e6, { transport: "tcp", protocol: ["raft", "epaxos"], paired: true, repeat: "3" });
+  expect(() => refuseTooLarge(plan, 8192 * mebibyte, Infinity)).toThrow("on 6 replicas");
 });
 
-test("witnesses keep no records", async () => {
-  expect(await fitted(await withRecords(1e6, { protocol: ["chain"], set: ["witnesses=1"] }), 3072)).toHaveLength(1);
+test("only simulated replicas share a heap", async () => {
+  const plan = await withRecords(1e6);
+  expect(() => refuseTooLarge(plan, Infinity, 512 * mebibyte)).toThrow(/heap memory.*space-size=716$/);
+  expect(() => refuseTooLarge(plan, Infinity, 716 * mebibyte)).not.toThrow();
+  expect(() => refuseTooLarge({ ...plan, transport: "tcp" }, Infinity, 512 * mebibyte)).not.toThrow();
 });
 
-test("few records are never blamed", async () => {
-  expect(await fitted(await planned({ history: true }), 512)).toEqual([]);
+test("few records are never the reason for a refusal", async () => {
+  const plan = await planned({ history: true });
+  expect(() => refuseTooLarge(plan, 512 * mebibyte, 256 * mebibyte)).not.toThrow();
 });
 
 test("planning refuses what no machine holds", async () => {
   const set = ["records=100000000", "fields=1", "fieldBytes=10"];
-  await expect(planned({ replicas: "31", set })).rejects.toThrow("MiB of memory");
+  await expect(planned({ replicas: "31", set })).rejects.toThrow(/may need \d+ MiB of/);
 });
