@@ -40,6 +40,14 @@ export const hashOf = (bytes: Uint8Array, start: number, end: number): number =>
   return mixed(hash, 0);
 };
 
+/** Returns `hashOf` four bytes or more. A view reads a word in one step, but pays off only for many keys. */
+const hashIn = (view: DataView, start: number, end: number): number => {
+  const last = end - 4;
+  let hash = mixed(mixed(0, view.getInt32(start, true)), view.getInt32(Math.min(start + 4, last), true));
+  for (let i = start + 8; i < last; i += 4) hash = mixed(hash, view.getInt32(i, true));
+  return mixed(mixed(hash, view.getInt32(last, true)), 0);
+};
+
 const wordAt = (bytes: Uint8Array, at: number): number =>
   bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
 
@@ -253,11 +261,15 @@ export class Cells {
   }
 
   /** Enters the first cell with each key's hash, or -1. Cache misses overlap in loops this short. */
-  #guess({ bytes, keyStarts, keyEnds, cells, count }: RequestTable): void {
+  #guess({ bytes, view, keyStarts, keyEnds, cells, count }: RequestTable): void {
     const slots = this.#slots;
     const words = this.#words;
     const mask = slots.length - 1;
-    for (let row = 0; row < count; row++) cells[row] = hashOf(bytes, keyStarts[row]!, keyEnds[row]!);
+    for (let row = 0; row < count; row++) {
+      const start = keyStarts[row]!;
+      const end = keyEnds[row]!;
+      cells[row] = end - start < 4 ? hashOf(bytes, start, end) : hashIn(view, start, end);
+    }
     for (let row = 0; row < count; row++) {
       const hash = cells[row]!;
       let slot = hash & mask;

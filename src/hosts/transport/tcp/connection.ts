@@ -36,10 +36,9 @@ export class Connection implements ByteSink {
     this.#listener = listener;
     socket.setNoDelay(true);
     socket.setKeepAlive(true, 5000);
+    if (socket instanceof PlainSocket) socket.onRead = (chunk) => this.#take(chunk);
     // Readers get plain Uint8Arrays. A Buffer's `slice` returns a view, and a second class would slow all of them down.
-    socket.on("data", (chunk: Uint8Array) =>
-      this.#take(Buffer.isBuffer(chunk) ? new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length) : chunk),
-    );
+    socket.on("data", (chunk: Buffer) => this.#take(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length)));
     socket.on("drain", () => this.flush());
     socket.on("error", (error: NodeJS.ErrnoException) => this.close(error.code ?? error.message));
     socket.on("end", () => this.close(this.#splitter.incomplete ? "cut off within a frame" : null));

@@ -19,6 +19,8 @@ const [bufferBytes, minRead] = [2 ** 18, 2 ** 14];
 export class PlainSocket extends Socket {
   /** Lets later reads overwrite all that was read so far. */
   readonly rewind: () => void;
+  /** Takes the bytes of each read, in place of the event `data`. */
+  onRead: (chunk: Uint8Array) => void = () => {};
 
   /**
    * The system reads into memory that only `rewind` reuses, so nothing has to be copied. A buffer lives as long as the node keeps
@@ -26,18 +28,21 @@ export class PlainSocket extends Socket {
    * between them.
    */
   constructor(handle?: Handle) {
-    let free = new Uint8Array(0);
+    // Creating a view from these is cheaper than `subarray`.
+    let [buffer, used] = [new ArrayBuffer(0), 0];
     const onread: OnReadOpts = {
-      buffer: () => (free.length < minRead ? (free = uncleared(bufferBytes)) : free),
+      buffer: () => {
+        if (buffer.byteLength - used < minRead) [buffer, used] = [uncleared(bufferBytes).buffer, 0];
+        return new Uint8Array(buffer, used);
+      },
       callback: (length) => {
-        const chunk = free.subarray(0, length);
-        free = free.subarray(length);
-        this.emit("data", chunk);
+        used += length;
+        this.onRead(new Uint8Array(buffer, used - length, length));
         return true;
       },
     };
     super({ handle, onread } as SocketConstructorOpts);
-    this.rewind = () => void (free = new Uint8Array(free.buffer));
+    this.rewind = () => void (used = 0);
   }
 
   /**

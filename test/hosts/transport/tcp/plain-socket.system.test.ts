@@ -26,7 +26,7 @@ test("bytes arrive in order, written at once or after a wait, and stay as they a
   const random = createRandom(1, "bytes");
   const sent = Uint8Array.from({ length: 2 ** 24 }, (_, i) => i ^ (i >> 8) ^ (i >> 16));
   const chunks: Uint8Array[] = [];
-  accepted.on("data", (chunk) => chunks.push(chunk));
+  accepted.resume().onRead = (chunk) => chunks.push(chunk);
   let waited = 0;
   for (let from = 0; from < sent.length;) {
     // At first the other end reads nothing, so the system's buffers fill.
