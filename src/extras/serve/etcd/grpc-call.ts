@@ -16,7 +16,9 @@ const responseHeaders = { "content-type": "application/grpc", "grpc-accept-encod
 const units: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1000, m: 1, u: 1e-3, n: 1e-6 };
 
 const statusOf = (error?: RpcError): OutgoingHttpHeaders =>
-  error === undefined ? { "grpc-status": 0 } : { "grpc-status": error.code, "grpc-message": encodeURI(error.message) };
+  error === undefined
+    ? { "grpc-status": 0 }
+    : { "grpc-status": error.code, "grpc-message": encodeURI(error.message.toWellFormed()) };
 
 /** Ends a response that has not begun. */
 export const respondWithStatus = (stream: ServerHttp2Stream, error?: RpcError): void =>
