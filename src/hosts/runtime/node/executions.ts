@@ -55,6 +55,7 @@ export class ExecutionLog {
   #length = 0;
   #delivered = 0;
 
+  /** A chunk's words are overwritten once `deliver` has returned. */
   constructor(deliver: (chunk: ExecutionChunk) => void, writeKey: (writer: Writer, key: number) => void) {
     this.#deliver = deliver;
     this.#writeKey = writeKey;
@@ -97,7 +98,7 @@ export class ExecutionLog {
   flush(): void {
     if (this.#length === 0) return;
     this.#deliver({
-      words: this.#words.slice(0, this.#length),
+      words: this.#words.subarray(0, this.#length),
       newNumbers: new Uint32Array(this.#newNumbers),
       newKeys: this.#newKeys.copy(),
     });

@@ -1,9 +1,10 @@
 /**
- * Encodes what the coordinator and the processes of a run send each other: control messages as JSON, reports with V8's
+ * Encodes what the coordinator and the processes of a run send each other: control messages as JSON, most reports with V8's
  * serializer.
  */
 import { deserialize, serialize } from "node:v8";
-import { DecodeError } from "../../../sdk/core/bytes.ts";
+import { DecodeError, Reader, Writer } from "../../../sdk/core/bytes.ts";
+import { bytes as byteString, text } from "../../../sdk/core/codec.ts";
 import type { ControlMessage, SliceMessage } from "../node/control.ts";
 import type { Phase } from "../node/phase.ts";
 import type { Report } from "../node/reports.ts";
@@ -40,11 +41,19 @@ export type NodeReport =
   /** The node cannot take part in the run. */
   | { readonly type: "declined"; readonly reason: string };
 
-/** The words of executions travel as bytes, for which Node allocates no aligned copy. */
-export const encodeReport = (report: NodeReport): Uint8Array =>
-  serialize(
-    report.type === "executed" ? { ...report, chunk: { ...report.chunk, words: bytesOf(report.chunk.words) } } : report,
-  );
+/** Executions are too frequent for V8's serializer. They begin with this byte, whereas its output begins with 0xff. */
+const executedTag = 0;
+const writer = new Writer();
+
+/** The next call may overwrite the result. */
+export const encodeReport = (report: NodeReport): Uint8Array => {
+  if (report.type !== "executed") return serialize(report);
+  const { chunk, ...rest } = report;
+  writer.reset().byte(executedTag);
+  text.write(writer, JSON.stringify(rest));
+  for (const part of [chunk.words, chunk.newNumbers, chunk.newKeys]) byteString.write(writer, bytesOf(part));
+  return writer.bytes.subarray(0, writer.length);
+};
 
 const bytesOf = (view: ArrayBufferView): Uint8Array => new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
 
@@ -53,17 +62,18 @@ let aligned = new Uint8Array(0);
 /** The report refers to none of the bytes, but the next call overwrites the words of executions. Throws a `DecodeError`. */
 export const decodeReport = (bytes: Uint8Array): NodeReport => {
   try {
-    const report = deserialize(bytes) as NodeReport;
-    if (report.type !== "executed") return deserialize(new Uint8Array(bytes)) as NodeReport;
-    const { words, newNumbers, newKeys } = report.chunk;
-    if (words.byteLength > aligned.length) aligned = new Uint8Array(words.byteLength);
-    aligned.set(bytesOf(words));
+    if (bytes[0] !== executedTag) return deserialize(new Uint8Array(bytes)) as NodeReport;
+    const reader = new Reader(bytes, 1);
+    const rest = JSON.parse(text.read(reader)) as Omit<Extract<Report, { type: "executed" }>, "chunk">;
+    const words = byteString.read(reader);
+    if (words.length > aligned.length) aligned = new Uint8Array(words.length);
+    aligned.set(words);
     const chunk = {
-      words: new Uint32Array(aligned.buffer, 0, words.byteLength / 4),
-      newNumbers: newNumbers.slice(),
-      newKeys: newKeys.slice(),
+      words: new Uint32Array(aligned.buffer, 0, words.length / 4),
+      newNumbers: new Uint32Array(new Uint8Array(byteString.read(reader)).buffer),
+      newKeys: new Uint8Array(byteString.read(reader)),
     };
-    return { ...report, chunk };
+    return { ...rest, chunk };
   } catch {
     throw new DecodeError("a report that cannot be read");
   }

@@ -391,7 +391,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     if (!this.#attached && !isShardReport(report)) return;
     const bytes = encodeReport(report);
     if (this.#attached) this.frames(this.#coordinator).push(bytes, bytes.length);
-    else this.#early.push(bytes);
+    else this.#early.push(new Uint8Array(bytes));
     this.#beginTurn();
   }
 

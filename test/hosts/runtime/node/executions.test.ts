@@ -25,7 +25,7 @@ const connect = (
     const reader = new ExecutionReader(ledger, replica);
     return new ExecutionLog(
       (chunk) => {
-        chunks.push(chunk);
+        chunks.push(structuredClone(chunk));
         reader.take(structuredClone(chunk));
       },
       (writer, key) => own.writeKey(writer, key),
@@ -185,6 +185,17 @@ test("no chunk, and no part of one, begins in the middle of a request", () => {
   expect([chunks.length, parts.length > 30]).toEqual([3, true]);
   expect(parts.filter(({ words }) => (words[0]! & 2) !== 0)).toEqual([]);
   expect(parts.reduce((sum, { words }) => sum + words.length / 3, 0)).toBe(widths.reduce((sum, keys) => sum + keys));
+});
+
+test("a report of executions keeps its group, tenure and keys", () => {
+  const chunk = {
+    words: Uint32Array.of(9, 4, 7, 2 ** 31).subarray(1),
+    newNumbers: Uint32Array.of(1),
+    newKeys: Uint8Array.of(1, 120),
+  };
+  const report = { type: "executed", group: 2, tenure: { range: 3, epoch: 1 }, chunk } as const;
+  expect(decodeReport(encodeReport(report))).toEqual(report);
+  expect(() => decodeReport(encodeReport(report).subarray(0, -1))).toThrow("cannot be read");
 });
 
 test("executions that wait behind a snapshot survive the reuse of their frame and of their words", () => {
