@@ -88,7 +88,7 @@ export const harnessOptions: Options<HarnessOptions> = {
     maxGenerators,
     "inproc, tcp: load generators, each with its own copy of the workload; 0 means 1",
   ),
-  tuning: flag(true, "live runs: nodes get V8 options and a scheduling policy that suit them; off uses the defaults"),
+  tuning: flag(true, "live runs: nodes get V8, allocator and scheduler settings that suit them; off uses the defaults"),
   transactions: flag(false, "use two-phase commit even if a sample of the workload has no transaction across ranges"),
   epsilon: time(0, 10_000, "clocks are within this of the true time, and each write waits out that uncertainty"),
   staleness: time(0, 3_600_000, "with --read-by snapshot: reads see the state of this long ago"),

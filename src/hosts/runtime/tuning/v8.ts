@@ -7,8 +7,8 @@ import { setFlagsFromString } from "node:v8";
 /** The options with which paxbench starts the process of a node. Garbage collection is what interrupts a node most. */
 export const collectorOptions = (): readonly string[] => [
   // A replica's garbage is mostly buffers. They lie outside V8's heap, and are freed when the young generation is
-  // collected. With a larger one, YCSB A loses 10 % of its throughput.
-  "--max-semi-space-size=8", // MiB
+  // collected, so it is small. With half this size, commands in flight outlive it, which costs unbatched runs 5 to 10 %.
+  "--max-semi-space-size=16", // MiB
   // With long values buffers pile up before that. V8 counts them against the small old generation, and would mark the
   // whole heap several times a second, which costs YCSB A 38 %.
   "--initial-old-space-size=96",
