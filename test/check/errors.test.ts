@@ -26,6 +26,8 @@ test.each<object>([
   { state: "aborted" },
   { db_error_code: 7 },
   { error: {} },
+  { result: "error" },
+  { reply: { result: "timed out" } },
   { response: { error: "busy" } },
 ])("ok with %j is refused, also after a record in which that field is empty", (more) => {
   const name = Object.keys(more)[0]!;
@@ -39,6 +41,7 @@ test.each<object>([
   ...[null, "", 0, false, "none", "<nil>", "OK", []].map((error) => ({ error })),
   ...[200, true, "committed", "applied", "204 No Content", "StatusCode.OK", { code: 0 }].map((status) => ({ status })),
   { error: { code: 0, message: "" }, clock_error: 0.002, node_status: "follower", result: 500 },
+  { result: "500", reply: "OK", resource: "connections" },
   { error_count: 2, last_error: "busy", failed_attempts: 2 },
 ])("ok with %j is a success", (more) => expect(readHistory(pair(more))).toEqual(readHistory(pair({}))));
 
@@ -67,4 +70,17 @@ test("the other formats follow the same rule", () => {
   const input = { Type: "txn", Txn: { OperationsOnSuccess: [put] } };
   const output = { Txn: { Results: [{}] }, Error: "busy" };
   expect(readHistory([{ ...times, input, output }])).toMatchObject([{ returned: Infinity }]);
+});
+
+test("a result may repeat a value that looks like an error", () => {
+  for (const f of ["read", "write"]) expect(readHistory(pair({ result: "error" }, f, "error"))).toHaveLength(1);
+});
+
+test("a second flag denies a success, unless Go may have written it for another operation", () => {
+  const put = { client: 0, call: 1, return: 2, op: "put", key: "k", value: 5, ok: true };
+  const cas = { ...put, op: "cas", expected: 4 };
+  expect(() => readHistory([{ ...put, "ok?": false }])).toThrow("success is true, and ok? is not used");
+  expect(() => readHistory([{ ...cas, applied: false }])).toThrow("success is true, and applied is not used");
+  expect(readHistory([{ ...cas, swapped: false }])).toEqual(readHistory([{ ...cas, ok: false }]));
+  expect(readHistory([{ ...put, swapped: false }])).toEqual(readHistory([put]));
 });

@@ -7,12 +7,11 @@ import { parseTime } from "./dates.ts";
 import { isHarmless, isKey, isLikely, isTime, type Gaps } from "./gaps.ts";
 import { isEmpty, type Names, type Scope, type Unused } from "./names.ts";
 import { Times } from "./order.ts";
-import { deniesSuccess, flagOf, mayDenySuccess, replyOf } from "./outcomes.ts";
+import { deniesSuccess, flagName, flagOf, isFalseFlag, mayDenySuccess, replyOf } from "./outcomes.ts";
 import type { Facts } from "./payloads.ts";
 import { isVersion } from "./versions.ts";
 
 const usual = new Set(["process", "type", "f", "key", "value", "time", "position", "index"]);
-const flags = /^(?:ok|success|succeeded|swapped|applied)\??$/;
 const errors = /^(?:err|error|status|outcome)$/;
 
 export class UnusualEvents {
@@ -106,7 +105,7 @@ export class UnusualEvents {
     gaps.note(others);
     for (const field of others) {
       const mayMatter =
-        flags.test(field.plain) ||
+        flagName.test(field.plain) ||
         mayDenySuccess(field.plain) ||
         isLikely("value", field) ||
         isLikely("version", field);
@@ -116,9 +115,9 @@ export class UnusualEvents {
     }
     // A versioned put completes with its error as the reply.
     const contrary = all.find((field) =>
-      flags.test(field.plain)
-        ? f !== "read" && /^(?:false|0)$/i.test(String(field.value))
-        : (field !== stated || f !== "write") && deniesSuccess(field, mayBeAbsent, this.#names),
+      isFalseFlag(field)
+        ? f !== "read"
+        : (field !== stated || f !== "write") && deniesSuccess(field, { value, mayBeAbsent }, this.#names),
     );
     if (type === "ok" && contrary !== undefined) {
       const ignored = this.#names.spell("ignore", contrary.name);

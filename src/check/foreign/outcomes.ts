@@ -5,6 +5,7 @@ import { json } from "../../sdk/history/notation.ts";
 import { reject } from "../../sdk/history/parse-error.ts";
 import { isMapping } from "../../sdk/history/records.ts";
 import type { Reply } from "../history.ts";
+import { isLikely } from "./gaps.ts";
 import type { Names, Unused } from "./names.ts";
 
 /** `absent` means that the key was not found. */
@@ -57,30 +58,45 @@ const otherName = /^(?:res|reply|output)|(?:status|state|code)$/;
 const effect =
   /^(?:2\d\d\D+|.*\.ok|(?:commit|appli|stor|creat|updat|delet|accept|execut|finish|pass|replicat|ack(?:nowledg)?)(?:t?ed)?|written|found|hit)$/;
 
+export const flagName = /^(?:ok|success|succeeded|swapped|applied)\??$/;
+
+export const isFalseFlag = ({ plain, value }: Unused): boolean =>
+  flagName.test(plain) && /^(?:false|0)$/i.test(String(value));
+
 export const mayDenySuccess = (plain: string): boolean =>
   [errorName, statusName, otherName].some((name) => name.test(plain));
 
+interface Success {
+  /** The value that the operation wrote or saw. A result may repeat it, whatever it says. */
+  readonly value: unknown;
+  /** The operation can succeed without finding its key. */
+  readonly mayBeAbsent: boolean;
+}
+
 /**
  * Returns whether an unused field contradicts a success. An error or a status does unless it is known to agree, because
- * failures have too many names. `mayBeAbsent` says that the operation can succeed without finding its key.
+ * failures have too many names.
  */
-export const deniesSuccess = ({ plain, value }: Omit<Unused, "name">, mayBeAbsent: boolean, names: Names): boolean => {
+export const deniesSuccess = (field: Unused, success: Success, names: Names): boolean => {
+  const { plain, value } = field;
   // A fraction, as in `clock_error`, is a measurement.
   if (!mayDenySuccess(plain) || value === undefined || (typeof value === "number" && value % 1 !== 0)) return false;
   const inner = isMapping(value) ? Object.entries(value) : [];
   const isError = errorName.test(plain);
   if (isMapping(value) && (!isError || inner.length > 0))
     return inner.some(([name, value]) =>
-      deniesSuccess({ plain: isError ? plain : names.field(name), value }, mayBeAbsent, names),
+      deniesSuccess({ name, plain: isError ? plain : names.field(name), value }, success, names),
     );
   if (!isError) {
     const word = names.outcome(value) ?? wordIn(value);
-    if (!statusName.test(plain) && !(/stat|code/.test(plain) && typeof value !== "object" && trouble.test(word)))
-      return false;
+    const mayBeStatus = isLikely("value", field)
+      ? isOutcome(value) && value !== success.value
+      : /stat|code/.test(plain) && typeof value !== "object";
+    if (!statusName.test(plain) && !(mayBeStatus && trouble.test(word))) return false;
     if (word === "true" || word === "false" || effect.test(word)) return word === "false";
   }
   const outcome = outcomeOf("error", value, names);
-  return outcome !== "ok" && !(outcome === "absent" && mayBeAbsent);
+  return outcome !== "ok" && !(outcome === "absent" && success.mayBeAbsent);
 };
 
 /** Parses a boolean field. Returns undefined if it is missing. May throw a `ParseError`. */

@@ -10,7 +10,7 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { excerpt } from "../../sdk/core/spelling.ts";
 import { isKey, isLikely, someOf, type Gaps } from "./gaps.ts";
 import { isEmpty, Scope, type Names, type Unused } from "./names.ts";
-import { deniesSuccess, flagOf, isOutcome, isTrouble, outcomeOf, replyOf } from "./outcomes.ts";
+import { deniesSuccess, flagOf, isFalseFlag, isOutcome, isTrouble, outcomeOf, replyOf } from "./outcomes.ts";
 import { isVersion, type VersionFacts } from "./versions.ts";
 
 /** What an event says beyond the fields of our format. */
@@ -143,6 +143,8 @@ export class Payloads {
     const take = (...names: string[]): unknown => output?.take(...names) ?? record.take(...names);
     const [error, found, unknown] = [take("error", "err"), take("found", "exists"), take("unknown")];
     let [status, flag] = [take("status", "outcome"), take(...flags, ...(f === "cas" ? ["swapped"] : []))];
+    // Beside `swapped`, another true flag says only that the call has completed.
+    if (f === "cas" && flag === true) flag = take("swapped") ?? flag;
     // A top-level value is the argument, except in a read.
     const isOwn = output !== undefined || f === "read" || f === "scan";
     let value =
@@ -209,7 +211,11 @@ export class Payloads {
   }
 
   /** Returns the event of a return. `outer` has the unused fields at the top level. May throw a `ParseError`. */
-  completionOf({ f, key }: Asked, answer: Answer, outer: readonly Unused[]): Fields & { readonly facts: Facts } {
+  completionOf(
+    { f, key, value: argument }: Asked,
+    answer: Answer,
+    outer: readonly Unused[],
+  ): Fields & { readonly facts: Facts } {
     const { value, version, error, status, flag, found, unknown, output } = answer;
     const inner = output?.unused() ?? [];
     const unused = [...inner, ...outer];
@@ -244,9 +250,16 @@ export class Payloads {
     else if (unknown === true) type = this.#unknown("unknown: true");
     else if (outcome !== "ok" && !isAbsent) type = this.#unknown(json(word));
     else if (flag === false && f !== "read" && f !== "write") type = f === "cas" ? "fail" : this.#unknown("ok: false");
-    const contrary = unused.find((field) => deniesSuccess(field, f === "delete" || isAbsent, this.#names));
-    if (type === "ok" && flag !== false && named === undefined && contrary !== undefined)
-      reject(gaps.doubt("error", error === undefined ? "missing" : json(error), contrary));
+    if (type === "ok" && flag !== false && named === undefined) {
+      const success = { value: value ?? argument, mayBeAbsent: f === "delete" || isAbsent };
+      const contrary = unused.find((field) => deniesSuccess(field, success, this.#names));
+      if (contrary !== undefined) reject(gaps.doubt("error", error === undefined ? "missing" : json(error), contrary));
+      // Go also writes a false flag for operations that have no use for it, but its names have no question mark.
+      const denial = unused.find(
+        (field) => isFalseFlag(field) && (f === "cas" || (f !== "read" && field.plain.endsWith("?"))),
+      );
+      if (denial !== undefined) reject(gaps.doubt("success", String(flag ?? "missing"), denial));
+    }
     const isUnfamiliar = outcome === "info" && typeof word === "string" && !reportsFailure(answer);
     if (type === "info" && isUnfamiliar && this.#names.outcome(word) === undefined) {
       if (f === "read" && !isEmpty(value)) reject(`error is ${json(word)} beside a result; ${this.#meanings(word)}`);
