@@ -49,3 +49,19 @@ test("a call ends at its deadline, and not before", () => {
   vi.advanceTimersByTime(2000);
   expect(timeouts.filter((_, i) => signals[i].aborted)).toEqual(timeouts.slice(0, 3));
 });
+
+test("a malformed deadline is refused", () => {
+  expect(callOf([], 1, { "grpc-timeout": "5s" }).stream.status).toBe(13);
+});
+
+test("a reset ends a paused call, and lets its stream close", async () => {
+  const { call, stream } = callOf(frames, 1);
+  const { signal } = call;
+  call.read({ frame: () => call.pause(), end() {} });
+  await turn();
+  // This is what Node does on a reset without an error code.
+  stream.emit("aborted");
+  stream.end();
+  await turn();
+  expect([signal.aborted, stream.closed]).toEqual([true, true]);
+});

@@ -41,19 +41,23 @@ export class GrpcCall {
   #ended: AbortController | undefined;
 
   constructor(stream: ServerHttp2Stream, headers: IncomingHttpHeaders) {
-    this.#stream = stream.on("close", () => this.#release());
+    // After a reset without an error code, a paused stream closes only once it has been read.
+    const release = (): void => this.#release();
+    this.#stream = stream.on("aborted", release).on("close", release);
     this.headers = headers;
-    const [, amount, unit = ""] = /^(\d+)(\w)$/.exec(String(headers["grpc-timeout"])) ?? [];
+    const [, amount, unit = ""] = /^(\d+)\s*(\w)/.exec(String(headers["grpc-timeout"])) ?? [];
     const timeout = Number(amount) * (units[unit] ?? NaN);
     // A longer timer would fire at once.
     if (timeout < 2 ** 31)
       this.#deadline = setTimeout(() => this.end(new RpcError("deadlineExceeded", "Deadline exceeded")), timeout);
+    else if (Number.isNaN(timeout) && headers["grpc-timeout"] !== undefined)
+      this.end(new RpcError("internal", "grpc-timeout: allowed: a whole number and one of H, M, S, m, u, n"));
   }
 
   /** It aborts when either side ends the call. Few methods need a signal, and one costs as much as decoding a request. */
   get signal(): AbortSignal {
     this.#ended ??= new AbortController();
-    if (this.#isOver) this.#release();
+    if (this.isOver) this.#release();
     return this.#ended.signal;
   }
 
@@ -61,7 +65,7 @@ export class GrpcCall {
   read(reader: Reader): void {
     this.#reader = reader;
     this.#stream.on("data", (chunk: Buffer) => {
-      if (this.#isOver) return;
+      if (this.isOver) return;
       this.#chunks.push(chunk);
       this.#unread += chunk.length;
       this.#deliver();
@@ -79,7 +83,7 @@ export class GrpcCall {
   }
 
   pause(): void {
-    if (!this.#isOver) this.#stream.pause();
+    if (!this.isOver) this.#stream.pause();
   }
 
   resume(): void {
@@ -88,7 +92,7 @@ export class GrpcCall {
   }
 
   write(message: Buffer, sent?: () => void): this {
-    if (this.#isOver) return this;
+    if (this.isOver) return this;
     if (!this.#stream.headersSent) this.#stream.respond(responseHeaders, { waitForTrailers: true });
     this.#stream.write(frameOf(message), sent);
     return this;
@@ -97,18 +101,18 @@ export class GrpcCall {
   /** Sends the status after all that was written, unless the call is over. */
   end(error?: RpcError): void {
     const stream = this.#stream;
-    if (this.#isOver) return this.#release();
+    if (this.isOver) return this.#release();
     if (stream.headersSent) stream.once("wantTrailers", () => stream.sendTrailers(statusOf(error))).end();
     else respondWithStatus(stream, error);
     this.#release();
   }
 
-  get #isOver(): boolean {
+  get isOver(): boolean {
     return this.#stream.writableEnded || this.#stream.closed || this.#stream.destroyed;
   }
 
   #deliver(): void {
-    while (this.#reader !== undefined && !this.#isOver && !this.#stream.isPaused()) {
+    while (this.#reader !== undefined && !this.isOver && !this.#stream.isPaused()) {
       const length = this.#unread < prefixBytes ? 0 : this.#first(prefixBytes).readUInt32BE(1);
       if (length > maxMessageBytes)
         this.end(

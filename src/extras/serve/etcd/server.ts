@@ -138,6 +138,7 @@ export class EtcdServer {
     if (verb !== "POST" || !type.startsWith("application/grpc"))
       return void this.#servePage({ url }, new Http2ServerResponse(stream.resume()));
     const call = new GrpcCall(stream, headers);
+    if (call.isOver) return;
     if (method === undefined)
       return call.end(new RpcError("unimplemented", `The server does not implement the method ${url.slice(0, 200)}`));
     if (method.kind !== "unary") return this.#serveStream(call, open, method);
