@@ -12,7 +12,7 @@ import { mebibyte } from "../../sdk/core/option.ts";
 import { historyOf, layoutOf, type Plan } from "./planned.ts";
 import { endpointsOf } from "./subject.ts";
 
-const nodeBytes = { tcp: 110 * mebibyte, inproc: 70 * mebibyte, sim: 0 };
+const nodeBytes = { tcp: 130 * mebibyte, inproc: 70 * mebibyte, sim: 0 };
 const historyBytes = 800 * mebibyte;
 /** Each replica's key takes this much in the tables of the store, the protocol and the checkers. Part of it is in V8's heap. */
 const [keyBytes, keyBytesInHeap] = [500, 250];

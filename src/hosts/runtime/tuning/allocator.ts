@@ -3,9 +3,10 @@ import { mebibyte } from "../../../sdk/core/option.ts";
 
 /**
  * A garbage collection frees all buffers that sockets have read since the last one. By default glibc then returns their memory to
- * the kernel, and the next reads pay a page fault for each 4 KiB. With these it keeps the memory, in huge pages if there are any.
+ * the kernel, and the next reads pay a page fault for each 4 KiB. With these it keeps the memory. Huge pages would save 3 % more,
+ * but they double the p99 with long values.
  */
-const settings = { hugetlb: 1, top_pad: 16 * mebibyte, mmap_threshold: 32 * mebibyte, trim_threshold: 256 * mebibyte };
+const settings = { mmap_threshold: 32 * mebibyte, trim_threshold: 256 * mebibyte };
 
 export const allocatorVariables = {
   GLIBC_TUNABLES: Object.entries(settings)
