@@ -160,8 +160,8 @@ const lanMs = 2;
 
 export const splitOf = ({ harness, topology, scenario, replicas }: Plan): HarnessOptions["split"] => {
   const isFar = topology?.rttMs.slice(0, replicas).some((row) => Math.max(...row.slice(0, replicas)) > lanMs);
-  const isDelayed = scenario?.steps.some(({ fault }) => fault.type === "delay" || fault.type === "slow");
-  return harness.split === "auto" && (isFar || isDelayed) ? "always" : harness.split;
+  // A whole batch waits for the commands of every replica, so a fault at one would hold up all keys.
+  return harness.split === "auto" && (isFar || scenario !== null) ? "always" : harness.split;
 };
 
 /** Returns the settings that every host takes. */

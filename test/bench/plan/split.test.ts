@@ -14,6 +14,7 @@ test.each([
   [{ transport: "sim" }, "auto"],
   [{ topology: "even-20ms" }, "always"],
   [{ scenario: "follower-slow" }, "always"],
+  [{ scenario: "leader-crash" }, "always"],
   [{ transport: "tcp", scenario: "leader-busy" }, "always"],
   [{ topology: "even-20ms", set: ["split=never"] }, "never"],
 ])("with %j, replicas get the rule %s for hot keys", async (flags, split) => {
