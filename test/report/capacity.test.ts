@@ -48,11 +48,21 @@ test("curves that no replica has limited show no capacity", () => {
 
 test("a protocol that served more with fewer clients is named with its peak", () => {
   const result = sweepLimited("replica");
-  expect(sweepSummary(result, "brief")).not.toContain("fewer clients");
+  expect(sweepSummary(result, "brief")).not.toContain("another load");
   const runs = result.runs.map((run) =>
     run.protocol === "protocol-0" && run.varied.clients === 1 ? { ...run, throughputOpsPerSec: 12_000 } : run,
   );
   expect(sweepSummary({ ...result, runs }, "brief").replaceAll(/\s+/g, " ")).toContain(
-    "with fewer clients, protocol-0 reached 12,000 ops/s.",
+    "at another load, protocol-0 reached 12,000 ops/s.",
   );
+});
+
+test("curves that fall under overload are compared at their peak", () => {
+  const result = sweepLimited("replica");
+  const runs = result.runs.map((run) => ({
+    ...run,
+    limit: { by: "replica", detail: "" },
+    throughputOpsPerSec: run.throughputOpsPerSec * (run.varied.clients === 1 ? 2 : 1),
+  }));
+  expect(sweepSummary({ ...result, runs }, "brief")).toContain("at 1 client per site with valueBytes 4096: protocol-0");
 });

@@ -8,26 +8,33 @@ import { amount, list } from "./words.ts";
 /** Points are not paired with each other, so a smaller fall may be the machine's drift. */
 const minFall = 0.1;
 
-/** Returns a sentence about the most clients of each panel, or none unless a replica was the limit in all those runs. */
+const isSaturated = (point: Point): boolean =>
+  runsAt([point]).every(({ replicaCpu, limit, openLoop }) => replicaCpu && !openLoop && limit?.by === "replica");
+
+const contendersAt = ({ entries }: Point) => contenders(throughput.measure, entries);
+const highestAt = (point: Point): number => Math.max(...contendersAt(point).map(({ spread }) => spread.median));
+
+/**
+ * Returns a sentence for each panel, or none unless a replica was the limit at the end of every curve. Throughput can fall under
+ * overload, so the sentence is about the saturated point that has the highest.
+ */
 export function capacities(points: readonly Point[]): string[] {
-  const ends = byPanel(points).map((own) => own.at(-1)!);
-  const areSaturated = runsAt(ends).every(
-    ({ replicaCpu, limit, openLoop }) => replicaCpu && !openLoop && limit?.by === "replica",
-  );
-  if (points[0]?.key !== "clients" || !areSaturated) return [];
-  return byPanel(points).flatMap((own) =>
-    leaderFindings(throughput, own.slice(-1)).map(({ text }) => `${text.slice(0, -1)}${earlierPeaks(own)}.`),
-  );
+  const panels = byPanel(points);
+  if (points[0]?.key !== "clients" || !panels.every((own) => isSaturated(own.at(-1)!))) return [];
+  return panels.flatMap((own) => {
+    const top = own.filter(isSaturated).reduce((best, point) => (highestAt(point) >= highestAt(best) ? point : best));
+    return leaderFindings(throughput, [top]).map(({ text }) => `${text.slice(0, -1)}${otherPeaks(own, top)}.`);
+  });
 }
 
-/** Throughput can fall under overload, and the last point alone would then understate a protocol. */
-function earlierPeaks(points: readonly Point[]): string {
-  const curves = points.map(({ entries }) => contenders(throughput.measure, entries));
-  const fallen = curves.at(-1)!.flatMap(({ name, spread }) => {
-    const peak = Math.max(...curves.flat().map((one) => (one.name === name ? one.spread.median : 0)));
+/** One point alone would understate a protocol that peaks at another. */
+function otherPeaks(points: readonly Point[], top: Point): string {
+  const all = points.flatMap(contendersAt);
+  const fallen = contendersAt(top).flatMap(({ name, spread }) => {
+    const peak = Math.max(...all.map((one) => (one.name === name ? one.spread.median : 0)));
     return spread.median < (1 - minFall) * peak ? { name, peak } : [];
   });
   if (fallen.length === 0) return "";
   const [names, peaks] = [fallen.map(({ name }) => name), fallen.map(({ peak }) => peak)];
-  return `; with fewer clients, ${list(names)} reached ${amount(throughput.measure, peaks)}`;
+  return `; at another load, ${list(names)} reached ${amount(throughput.measure, peaks)}`;
 }
