@@ -128,15 +128,12 @@ export class Execution {
     instance.isBehindGap = this.#pruned !== null && number > this.#log.known[leader]!;
     if (instance.isBehindGap)
       return void (this.#lastBehindGap[leader] = Math.max(this.#lastBehindGap[leader]!, number));
-    const { deps } = instance;
+    const deps = this.#pruned === null ? instance.deps : withPredecessors(instance, this.#deps);
     for (let q = 0; q < deps.length; q++) {
       if (deps[q]! > this.#log.known[q]!) return addTo(this.#unready, instanceKey(q, deps[q]!), instance);
     }
-    const isNext = this.#pruned === null || number === this.#log.executed[leader]! + 1;
-    const isFree = (isNext && this.#areExecuted(deps)) || this.#interference.isAlone(instance);
-    const uncommitted = isFree
-      ? undefined
-      : this.#pruned?.uncommittedDependency(instance, withPredecessors(instance, this.#deps));
+    const isFree = this.#areExecuted(deps) || this.#interference.isAlone(instance);
+    const uncommitted = isFree ? undefined : this.#pruned?.uncommittedDependency(instance, deps);
     if (uncommitted !== undefined) {
       uncommitted.isAwaited = true;
       return addTo(this.#unready, uncommitted.key, instance);
