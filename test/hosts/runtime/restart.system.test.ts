@@ -1,10 +1,11 @@
 /** Processes that are killed under load and restarted on their journals. */
-import { spawnSync } from "node:child_process";
+import { spawnSync, type ChildProcess } from "node:child_process";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { readCluster } from "../../../src/bench/plan/cluster-file.ts";
 import type { Step } from "../../../src/cluster/faults/scenario.ts";
 import { freePorts } from "../../../src/hosts/runtime/processes/ports.ts";
@@ -151,3 +152,20 @@ test.skipIf(!canMount)(
     expect(completed).toBeGreaterThan(0);
   },
 );
+
+test("the end of a killed node is not taken for that of its successor", async () => {
+  // Node reports a process's exit and the end of its output in either order. Here the output always ends later.
+  const delayOutput = (message: unknown) => {
+    const { process: child } = message as { process: ChildProcess };
+    child.once("exit", () => {
+      if (child.stderr === null) return;
+      Object.defineProperty(child.stderr, "closed", { value: false });
+      setImmediate(() => child.stderr!.emit("close"));
+    });
+  };
+  subscribe("child_process", delayOutput);
+  onTestFinished(() => void unsubscribe("child_process", delayOutput));
+  const steps = killed(0, 0, 1, 2).map((step) => ({ ...step, at: second / 2 }));
+  const { lost, violations } = await runWith("raft", "wal", steps);
+  expect({ lost, violations }).toEqual({ lost: [], violations: [] });
+});

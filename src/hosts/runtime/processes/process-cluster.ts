@@ -139,6 +139,8 @@ export class ProcessCluster extends RemoteCluster implements Machines {
   #start(node: number, launch: Launch): Child {
     const { name } = launch;
     const end = (code: number | null, signal: string | null, tail: readonly string[]): void => {
+      // Its successor may have been started already, and the sets below would then describe that one.
+      if (child.wasKilled) return this.listener.changed();
       const restarted = this.#restarted.has(node) && !this.#ending;
       const wanted = this.#ending || this.#killed.has(node) || (this.phase === phase.stop && code === 0);
       // A node ignores the terminal's hangup once it has loaded, so this one had not yet done anything.
