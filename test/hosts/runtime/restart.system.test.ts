@@ -153,16 +153,17 @@ test.skipIf(!canMount)(
   },
 );
 
+/** Node reports a process's exit and the end of its output in either order. Here the output always ends later. */
+const delayOutput = (message: unknown) => {
+  const { process: child } = message as { process: ChildProcess };
+  child.once("exit", () => {
+    if (child.stderr === null) return;
+    Object.defineProperty(child.stderr, "closed", { value: false });
+    setImmediate(() => child.stderr!.emit("close"));
+  });
+};
+
 test("the end of a killed node is not taken for that of its successor", async () => {
-  // Node reports a process's exit and the end of its output in either order. Here the output always ends later.
-  const delayOutput = (message: unknown) => {
-    const { process: child } = message as { process: ChildProcess };
-    child.once("exit", () => {
-      if (child.stderr === null) return;
-      Object.defineProperty(child.stderr, "closed", { value: false });
-      setImmediate(() => child.stderr!.emit("close"));
-    });
-  };
   subscribe("child_process", delayOutput);
   onTestFinished(() => void unsubscribe("child_process", delayOutput));
   const steps = killed(0, 0, 1, 2).map((step) => ({ ...step, at: second / 2 }));
