@@ -123,6 +123,7 @@ export class SimulatedClient implements Actor {
 
   #isTimerDue(): boolean {
     const { now } = this.#world.queue;
+    this.#world.load.pendingTimers--;
     if (this.#checkAt !== now) return false; // An earlier deadline was set since, and had its own event.
     this.#checkAt = Infinity;
     if (this.#deadline === now) return true;
@@ -133,6 +134,7 @@ export class SimulatedClient implements Actor {
   #scheduleCheck(): void {
     if (this.#checkAt <= this.#deadline) return;
     this.#checkAt = this.#deadline;
+    this.#world.load.pendingTimers++;
     this.#world.queue.push(this.#deadline, this, clientEvent.timer);
   }
 }

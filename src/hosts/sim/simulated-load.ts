@@ -27,6 +27,8 @@ export class SimulatedLoad implements Actor, LoadHost {
   readonly generator: Load;
   readonly watcher: WatchedTransactions | undefined;
   readonly sendAll: LoadHost["sendAll"];
+  /** The events of clients' timers in the queue. A client that pauses leaves one behind for each of its requests. */
+  pendingTimers = 0;
   readonly #world: World;
   readonly #sites: readonly number[];
   /** The actor of each of the generator's clients. It is created when it is first needed. */

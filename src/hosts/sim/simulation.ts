@@ -383,7 +383,8 @@ class Simulation implements World {
 
   /** Stops a protocol that keeps setting a timer without delay, or answers each message with two. */
   #watchForFloods(events: number): void {
-    const { now, size } = this.queue;
+    const { now } = this.queue;
+    const size = this.queue.size - this.load.pendingTimers;
     if (now !== this.#instant) {
       this.#instant = now;
       this.#eventsBefore = events;

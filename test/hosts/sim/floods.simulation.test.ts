@@ -12,6 +12,9 @@ import {
 } from "paxbench";
 import { simulateProtocol } from "paxbench/testing";
 import { expect, test } from "vitest";
+import { planOf } from "../../../src/bench/plan/plan.ts";
+import { flagsOf } from "../../support/flags.ts";
+import { simulatedResult } from "../../support/simulated-result.ts";
 
 const messages = union({ question: { number: uint }, answer: { number: uint } });
 type Message = Infer<typeof messages>;
@@ -63,4 +66,9 @@ test.each([1, 2, 100])("a message that %i answer, each of them again, is found",
 test("a timer of no delay that is set again and again is found, whatever is to come", () => {
   const protocol = asker(20_000, (effects) => effects.setTimer("tick", 0));
   expect(() => simulateProtocol(protocol, run)).toThrow(/time stands still: more than \d+ events in one instant$/);
+});
+
+test("the timeouts that pausing clients leave in the queue are no flood", async () => {
+  const flags = flagsOf({ replicas: "1", clients: "30", warmup: "0s", duration: "1500ms", set: ["think=0.05"] });
+  expect((await simulatedResult(await planOf(flags, "."))).completed).toBeGreaterThan(250_000);
 });
