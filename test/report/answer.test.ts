@@ -137,7 +137,7 @@ describe("what matters most comes first", () => {
     const result = resultOf(run(0, stopped), run(1, crashed));
     for (const text of outputsOf(result))
       expect(text).toMatch(
-        /Stopped serving until the run ended, for 4 s: Protocol A\.[^]*Only Protocol B went on serving\./,
+        /Stopped serving until the run ended, for 4 s: Protocol A\.[^]*Only Protocol B went on serving, with waits of up to 1\sms\./,
       );
     expect(answerOfRun(answerOf(result))[0]).toMatch(/^! Stopped serving/);
     expect(answerOf(result).table.cells.at(-1)).toEqual(["Protocol A", "stopped"]);
@@ -146,7 +146,9 @@ describe("what matters most comes first", () => {
 
   test("a protocol is not said to have served in a case that it did not run", () => {
     const runs = overConflicts(run(0, stopped), run(1, crashed), run(2, crashed)).slice(0, -1);
-    expect(said(decidedBy(undefined, runs))[0]).toBe("Only Protocol B went on serving in both cases.");
+    expect(said(decidedBy(undefined, runs))[0]).toBe(
+      "Only Protocol B went on serving in both cases, with waits of up to 1 ms.",
+    );
   });
 
   test("a failed check stands before the answer, and its protocol does not win", () => {
@@ -243,4 +245,23 @@ test("a terminal gets only the answer, and --verbose all tables before it", () =
     [true, false],
     [true, true],
   ]);
+});
+
+test("a plan's question gives way, with an alert, if the runs lack its measure", () => {
+  const result = decidedBy("commitsPerSec", overConflicts(run(0), run(1)));
+  result.sweep.question = "Who commits the most?";
+  expect(answerOf(result)).toMatchObject({
+    question: "Who has the lowest mean latency, by conflict rate?",
+    alerts: ["The plan asks for commitsPerSec, which these runs did not measure."],
+  });
+});
+
+test("a trend names an optimum between its ends, and a title names its key in words", () => {
+  const runs = [100, 400, 200].map((throughputOpsPerSec, at) =>
+    run(0, { throughputOpsPerSec, varied: { phase2Quorum: at + 1 } }),
+  );
+  const result = decidedBy("throughput", runs);
+  expect(said(result)[0]).toContain("goes from 100 to 400 with phase-2 quorums of 2, and then to 200 ops/s");
+  expect(answerOf(result).question).toContain("the size of the phase-2 quorum?");
+  expect(sectionsOf(sourceOf(result))[0].title).toBe("Over phase2Quorum, simulated");
 });

@@ -24,11 +24,11 @@ const sweepLimited = (by) => {
   return { ...resultOf(...runs), sweep: { vary } };
 };
 
-test("the report and the terminal name the winner at the end of each curve", simulation, () => {
+test("the report and the terminal name the winner of each load", simulation, () => {
   const result = sweepLimited("replica");
   const [{ answer, figures }] = sectionsOf(sourceOf(result, []));
   const answers = [
-    /8 clients per site and 16-byte values, Protocol A has the highest throughput: \S+ ops.s, 60 % above/,
+    /3 of 4 cases, including all with 1 client per site, Protocol A has the highest throughput: \S+ ops.s, 60 % above/,
     /8 clients per site and 4 KiB values, Protocol B has the highest throughput: \S+ ops.s, 50 % above/,
   ];
   expect(answer.sentences.map(({ text }) => text)).toEqual(answers.map((one) => expect.stringMatching(one)));
@@ -49,25 +49,4 @@ test("curves that no replica has limited show no capacity", () => {
   const text = sweepSummary(sweepLimited("generator"), "brief");
   expect(text).toMatch(/so the protocol was not saturated[^]*has the highest throughput/);
   expect(text).not.toContain("With 8 clients per site and 16-byte values");
-});
-
-test("a protocol that served more with fewer clients is named with its peak", () => {
-  const result = sweepLimited("replica");
-  expect(sweepSummary(result, "brief")).not.toContain("another load");
-  const runs = result.runs.map((run) =>
-    run.protocol === "protocol-0" && run.varied.clients === 1 ? { ...run, throughputOpsPerSec: 12_000 } : run,
-  );
-  expect(sweepSummary({ ...result, runs }, "brief").replaceAll(/\s+/g, " ")).toContain(
-    "at another load, Protocol A reached 12,000 ops/s.",
-  );
-});
-
-test("curves that fall under overload are compared at their peak", () => {
-  const result = sweepLimited("replica");
-  const runs = result.runs.map((run) => ({
-    ...run,
-    limit: { by: "replica", detail: "" },
-    throughputOpsPerSec: run.throughputOpsPerSec * (run.varied.clients === 1 ? 2 : 1),
-  }));
-  expect(sweepSummary({ ...result, runs }, "brief")).toContain("With 1 client per site and 4 KiB values, Protocol A");
 });

@@ -6,6 +6,12 @@ import type { RunResult } from "./result.ts";
 
 type Detection = NonNullable<RunResult["failureDetection"]>;
 
+/** Returns the shortest and the longest silence after which the replicas act, in ms, or nothing if that is not known. */
+export function detectionTimesOf({ failureDetection }: RunResult): readonly number[] {
+  const replicas = failureDetection?.replicas ?? "none";
+  return replicas === "none" ? [] : replicas.silenceMs;
+}
+
 /** Detection does not matter once the failover is over. */
 export const detectionNote = (series: readonly NamedRuns[]): string[] => [
   ...(series.some(({ runs }) => runs.some(isDegraded))

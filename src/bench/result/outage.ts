@@ -1,25 +1,49 @@
-/** Finds the runs in which a fault stopped all service for as long as it lasted. One run shows that, without repeats. */
+/** Finds the runs in which a fault stopped the service for as long as it lasted. One run shows that, without repeats. */
 import { isFailure } from "../../cluster/faults/scenario.ts";
+import { detectionTimesOf } from "./failure-detection.ts";
 import { sum } from "./interval.ts";
+import { longestWait, withAnswersOnly } from "./metric.ts";
 import type { RunResult } from "./result.ts";
 
 export interface Outage {
-  /** The time from the last reply to the next, or to the end of the run. */
+  /** The time from the last reply to the next, or to the end of the run. For some sites, it is their longest wait. */
   readonly ms: number;
   /** This is true if replies resumed once the fault had ended. */
   readonly recovered: boolean;
+  /** This is set if the cluster went on replying to others. */
+  readonly isPartial?: true;
 }
 
 /** A gap in which a cluster would have given fewer replies, or which is this short, may be chance. */
 const [fewestMissed, shortestMs] = [20, 1000];
 
-/** Returns the longest silence that covered the second half of a fault or of the time after it, or null if there was none. */
-export function outageIn({ faults, timeline: { windowMs, completed }, openLoop, ...run }: RunResult): Outage | null {
+export const outageIn = (run: RunResult): Outage | null => totalOutage(run) ?? partialOutage(run);
+
+/** Returns when each fault began, and when the next heal or restart came. */
+function spansOf({ faults }: Pick<RunResult, "faults">) {
   const events = (faults?.events ?? []).filter(({ fault }) => isFailure(fault));
   const ends = events.filter(({ fault }) => fault.type === "heal" || fault.type === "restart");
-  const outages = events.flatMap(({ atMs, fault }) => {
+  return events.map((event) => {
+    const { atMs, fault } = event;
     const healedMs = ends.find((end) => end.atMs > atMs)?.atMs ?? Infinity;
-    const endMs = fault.type === "pause" ? atMs + fault.for / 1000 : healedMs;
+    return { atMs, endMs: fault.type === "pause" ? atMs + fault.for / 1000 : healedMs, isEnd: ends.includes(event) };
+  });
+}
+
+/** A result does not say when a request waited, so the wait must be as long as the longest fault. */
+function partialOutage(run: RunResult): Outage | null {
+  // Of several steps that end together, the last one completes the fault.
+  const beginnings = new Map(spansOf(run).flatMap(({ atMs, endMs, isEnd }) => (isEnd ? [] : [[endMs, atMs]])));
+  const faultMs = Math.max(...Array.from(beginnings, ([endMs, atMs]) => endMs - atMs));
+  const ms = longestWait.of(withAnswersOnly(run)) ?? 0;
+  // A shorter fault may end before a sound failover does.
+  const isLong = faultMs > Math.max(shortestMs, ...detectionTimesOf(run));
+  return isLong && ms >= faultMs ? { ms, recovered: true, isPartial: true } : null;
+}
+
+/** Returns the longest silence that covered the second half of a fault or of the time after it, or null if there was none. */
+function totalOutage({ timeline: { windowMs, completed }, openLoop, ...run }: RunResult): Outage | null {
+  const outages = spansOf(run).flatMap(({ atMs, endMs }) => {
     const [from, to] = [atMs, endMs].map((ms) => Math.min(completed.length, Math.floor(ms / windowMs)));
     const stopped = completed.slice(0, to).findLastIndex((count) => count > 0) + 1;
     const resumed = completed.findIndex((count, window) => window >= to! && count > 0);

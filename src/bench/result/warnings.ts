@@ -42,8 +42,8 @@ const ordered = named({
     caveat: "a replica that is no traitor sent an invalid message",
   },
   reads: {
-    detail: ({ readBy = "log", completed, latencyMs, external }) =>
-      readBy === "log" || external || completed === 0 || latencyMs.byOperation?.read.count !== 0
+    detail: ({ readBy = "log", completed, latencyMs, external, wantsNoReads }) =>
+      readBy === "log" || wantsNoReads || external || completed === 0 || latencyMs.byOperation?.read.count !== 0
         ? null
         : `--read-by ${readBy} had no effect, because the workload made no reads; add --set reads=0.9 or --workload ycsb (rule: no reads)`,
     advice: "--read-by had no reads to act on; add --set reads=0.9",
@@ -447,6 +447,8 @@ type Observed = Measured & {
   readonly requestShare?: number;
   /** True if the load moves from site to site, so that throughput varies and leaders may follow it. */
   readonly loadMoves?: boolean;
+  /** True if the user has set the share of reads to 0, as at the first point of a sweep over it. */
+  readonly wantsNoReads?: boolean;
   readonly outside?: { readonly errors: string | null; readonly remains: string | null } | undefined;
   readonly exceptions?: string | null;
   readonly undecided: string | null;

@@ -165,6 +165,7 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
       requestTimeoutMs: plan.topology?.mbps && recorder.counts.repeated === 0 ? Infinity : harness.requestTimeout,
       requestShare: (outcome.io?.requests ?? []).reduce((most, { time }) => Math.max(most, time / measured), 0),
       generatorRemedies: generatorRemediesOf(plan, run, environment.cores),
+      wantsNoReads: plan.workload.options["reads"] === 0 && plan.typed.set.some((one) => one.startsWith("reads=")),
       loadMoves: harness.shift > 0,
       outside,
       profiled: plan.profiles !== null,

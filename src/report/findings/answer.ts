@@ -1,7 +1,7 @@
 /** The answer to an experiment's question. The terminal, the page, findings.md and papers only format it. */
 import { accidentNotes, caveatsOf } from "../../bench/result/caveats.ts";
 import { fastPathNotes, isTooSmallForSlowPath } from "../../bench/result/fast-path.ts";
-import { outageIn } from "../../bench/result/outage.ts";
+import { type Outage, outageIn } from "../../bench/result/outage.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import type { Asked } from "../../bench/sweep/plan-file.ts";
 import { median } from "../list.ts";
@@ -12,9 +12,8 @@ import type { Setting } from "../series/setting.ts";
 import { valueNamed } from "../series/spoken.ts";
 import { type AnswerTable, answerTable } from "../tables/answer.ts";
 import { duration, number } from "../text.ts";
-import { otherPeaks, peaksOf } from "./capacity.ts";
 import type { Finding } from "./finding.ts";
-import { type Metric, metricFor } from "./metrics.ts";
+import { type Metric, metricFor, metricIn } from "./metrics.ts";
 import {
   affected,
   byPanel,
@@ -50,7 +49,8 @@ export interface Answer {
 /** `key` is null if nothing varies. */
 export function answerTo(asked: Asked, setting: Setting, key: string | null): Answer {
   const all = pointsOf(setting, key);
-  const metric = metricFor(setting.runs, asked.measure);
+  const metric = metricIn(setting.runs, asked.measure) ?? metricFor(setting.runs);
+  const isReplaced = asked.measure !== undefined && !metricIn(setting.runs, asked.measure);
   const isSingle = key === null && setting.series.length === 1;
   const isAboutRates = metric.measure.unit.endsWith("/s");
   const series = namedSeries(setting);
@@ -58,10 +58,11 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
   const caveats = caveatsOf(series)
     .slice(accidentNotes(series, "").length)
     .filter((text) => isAboutRates || !text.startsWith("without CPU"));
+  if (isReplaced) caveats.unshift(`the plan asks for ${asked.measure}, which these runs did not measure`);
   const alwaysFast = fastPathNotes(series, (run) => isTooSmallForSlowPath(run) && !run.alwaysFast!.unless.options);
   const isAlone = seriesAt(all).length === 1;
   return {
-    question: asked.question ?? questionFor(metric, all),
+    question: (!isReplaced && asked.question) || questionFor(metric, all),
     conditions: conditionsIn(setting.runs),
     metric,
     alerts: [...outages(all), ...[...caveats.map(capitalized), ...alwaysFast].map((text) => `${text}.`)],
@@ -83,14 +84,6 @@ const tolerated = ({ runs }: Entry): number => runs[0]!.toleratedFailures ?? 0;
 export function sentencesOn(metric: Metric, given: readonly Point[]): Finding[] {
   // Among equals, the one that tolerates more failures is the better choice.
   const points = given.map((one) => ({ ...one, entries: one.entries.toSorted((a, b) => tolerated(b) - tolerated(a)) }));
-  const peaks = metric.measure === throughputMeasure && seriesAt(points).length > 1 ? peaksOf(points) : [];
-  if (peaks.length > 0 && peaks.length <= 3) {
-    const all = peaks.map(([top, own]) => {
-      const [first, ...others] = Object.values(rankingOf(metric, [top])).flat();
-      return first ? [{ ...first, text: `${first.text.slice(0, -1)}${otherPeaks(own, top)}.` }, ...others] : [];
-    });
-    return [...all.flatMap((own) => own.slice(0, 1)), ...all.flatMap((own) => own.slice(1))].slice(0, 3);
-  }
   // A protocol that stopped serving at one point is no choice at another.
   const stopped = seriesAt(points).flatMap(([name, own]) => (own.some(hasStopped) ? name : []));
   const serving = points.map((one) => ({ ...one, entries: one.entries.filter(({ name }) => !stopped.includes(name)) }));
@@ -100,10 +93,8 @@ export function sentencesOn(metric: Metric, given: readonly Point[]): Finding[] 
   const ranks = [...wins, ...rest, ...rankingOf(metric, settings).wins];
   const told = [...survivors(points), ...(stopped.length > 0 ? amongSurvivors(ranks) : ranks)];
   const trend = [points, settings].flatMap((own) => trendOf(metric, own)).slice(0, 1);
-  return (told.length + trend.length > 0 ? [...told, ...trend] : valuesOf(metric, points)).slice(
-    0,
-    stopped.length > 0 ? 2 : 3,
-  );
+  const said = told.length + trend.length > 0 ? [...told, ...trend] : valuesOf(metric, points);
+  return said.slice(0, stopped.length > 0 ? 2 : 3);
 }
 
 /** Makes the first protocol's settings the series: the panels of a numeric key, or else the values of the key. */
@@ -123,12 +114,13 @@ function bySetting(points: readonly Point[]): Point[] {
 }
 
 function outages(points: readonly Point[]): string[] {
-  return [false, true].flatMap((recovered) => {
-    const found = affected(points, (run) => outageIn(run)?.recovered === recovered);
+  const kinds = ["until the run ended", "until the fault ended", "some healthy site throughout the fault"];
+  const kindOf = (outage: Outage | null) => outage && kinds[outage.isPartial ? 2 : +outage.recovered];
+  return kinds.flatMap((kind) => {
+    const found = affected(points, (run) => kindOf(outageIn(run)) === kind);
     if (found === null) return [];
     const longest = duration(Math.max(...found.runs.map(({ run }) => outageIn(run)!.ms)));
-    const span = `${found.runs.length > 1 ? "up to " : ""}${longest}`;
-    return `Stopped serving until the ${recovered ? "fault" : "run"} ended, for ${span}: ${found.locations}.`;
+    return `Stopped serving ${kind}, for ${found.runs.length > 1 ? "up to " : ""}${longest}: ${found.locations}.`;
   });
 }
 
@@ -136,8 +128,16 @@ function outages(points: readonly Point[]): string[] {
 function survivors(points: readonly Point[]): Finding[] {
   const all = seriesAt(points);
   const names = all.flatMap(([name, own]) => (own.length < points.length || own.some(hasStopped) ? [] : name));
-  if (names.length === 0 || !all.some(([, own]) => own.some(hasStopped))) return [];
-  return [{ text: `${phrase("Only", list(names), "went on serving", where(points, points))}.`, exact: "" }];
+  const { length: stopped } = all.filter(([, own]) => own.some(hasStopped));
+  if (all.length < 2 || stopped === 0 || (names.length === 0 && stopped < all.length)) return [];
+  const runs = all.flatMap(([name, own]) => (names.includes(name) ? own.flatMap((one) => one.runs) : []));
+  const wait = Math.max(...runs.map(({ longestWaitMs }) => longestWaitMs ?? NaN));
+  const text = phrase(
+    names.length > 0 ? `Only ${list(names)}` : "No protocol",
+    "went on serving",
+    where(points, points),
+  );
+  return [{ text: `${text}${wait > 0 ? `, with waits of up to ${duration(wait)}` : ""}.`, exact: "" }];
 }
 
 /** Beside the outages there is room for one sentence, and one of several would praise only some of the survivors. */

@@ -77,11 +77,11 @@ const namedMeasures = (runs: readonly RunResult[]): Readonly<Record<string, read
   };
 };
 
-/** Returns the metric that `asked` names. If the runs lack it, the experiment decides. */
-export function metricFor(runs: readonly RunResult[], asked?: string): Metric {
-  const [stated, usual] = [asked, usualMeasure(runs)].map((name) => metricNamed(name ?? "", runs));
-  return stated && runs.some((run) => stated.measure.of(withAnswersOnly(run)) !== null) ? stated : usual!;
-}
+export const metricFor = (runs: readonly RunResult[]): Metric => metricNamed(usualMeasure(runs), runs)!;
+
+/** Returns the metric of that name, unless all runs lack it. */
+export const metricIn = (runs: readonly RunResult[], name = ""): Metric | undefined =>
+  [metricNamed(name, runs)].find((one) => one && runs.some((run) => one.measure.of(withAnswersOnly(run)) !== null));
 
 function metricNamed(name: string, runs: readonly RunResult[]): Metric | undefined {
   const metric = decidingMetrics.find((each) => each.name === name);

@@ -10,7 +10,7 @@ import { plural } from "../text.ts";
 import { maxPanels } from "./crossed.ts";
 import type { Finding } from "./finding.ts";
 import type { Metric } from "./metrics.ts";
-import { at, byPanel, located, type Point, seriesAt, shownValue, where } from "./points.ts";
+import { at, byPanel, located, type Point, runsAt, seriesAt, shownValue, where } from "./points.ts";
 import {
   atLeast,
   bestFirst,
@@ -52,8 +52,8 @@ export function rankingOf(metric: Metric, points: readonly Point[]): { wins: Fin
       say(own, winText(metric, own)),
     ),
     rest: [
-      ...[...unplaced].map(([text, own]) => say(own, text)),
       ...[...open.values()].sort((a, b) => b.length - a.length).map((own) => say(own, openText(metric, own))),
+      ...[...unplaced].map(([text, own]) => say(own, text)),
     ],
   };
 }
@@ -191,8 +191,12 @@ export function trendOf(metric: Metric, points: readonly Point[]): Finding[] {
     const own = new Map(seriesAt(points)).get(from.name)!;
     if (to === undefined || own.some(hasStopped)) return [];
     const [low, high, all] = [[from], [to], own].map((some) => valuesText(measure, some));
-    const text =
-      low === all ? `stays at ${low}` : `goes from ${valuesText({ ...measure, unit: "" }, [from])} to ${high}`;
+    const bare = (one: Contender): string => valuesText({ ...measure, unit: "" }, [one]);
+    // The ends alone would hide an optimum between them.
+    const [best] = bestFirst(contenders(measure, own)) as [Contender];
+    const place = at(points.find((point) => runsAt([point]).includes(best.runs[0]!))!);
+    const turn = isAhead(best, from) && isAhead(best, to) ? `to ${bare(best)} ${place}, and then` : "";
+    const text = low === all ? `stays at ${low}` : phrase("goes from", bare(from), turn, "to", high!);
     return { ...to, text, size: Math.abs(Math.log(to.spread.median / from.spread.median)) };
   });
   const chosen = [bestFirst(changes)[0], changes.toSorted((a, b) => b.size - a.size)[0]];

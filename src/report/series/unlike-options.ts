@@ -1,5 +1,6 @@
 /** Points out options of the same name that have different values in different protocols. */
 import type { RunResult } from "../../bench/result/result.ts";
+import { detectionTimesOf } from "../../bench/result/failure-detection.ts";
 import { distinct } from "../list.ts";
 
 /**
@@ -8,7 +9,10 @@ import { distinct } from "../list.ts";
  */
 export function unlikeOptions(runs: readonly RunResult[]): string[] {
   const names = distinct(runs.flatMap(({ options }) => Object.keys(options)));
+  // Protocols count their timeouts differently, so equal terms can need different values.
+  const soonest = distinct(runs.flatMap((run) => ("electionTimeout" in run.options ? [detectionTimesOf(run)[0]] : [])));
   return names
+    .filter((name) => !(name === "electionTimeout" && soonest.length === 1 && soonest[0]))
     .filter((name) => runs.every(({ varied = {} }) => !Object.hasOwn(varied, name)))
     .flatMap((name) => {
       const having = Map.groupBy(

@@ -41,8 +41,8 @@ export const answerOfRun = ({ alerts, sentences }: Answer): string[] => [
   ...(sentences.length === 0 ? [] : [wrapped(sentences.map(({ text }) => text).join(" ")).join("\n")]),
 ];
 
-/** Returns the last screen of a sweep. The table gives way first, then the later sentences, and then the alerts. */
-export function answerScreen({ runs, incomplete }: ResultFile, answer: Answer): string {
+/** Returns the last screen of a sweep. The alerts' advice gives way first, then the table, the later sentences and the alerts. */
+export function answerScreen({ runs, incomplete }: Pick<ResultFile, "runs" | "incomplete">, answer: Answer): string {
   const room = terminalWidth() === Infinity ? Infinity : screenLines - (incomplete ? 1 : 0);
   const checks = [...missedThresholds(runs).map(({ text }) => text), ...briefVerdict(runs)];
   const passed = checks.filter((line) => line.startsWith("✓"));
@@ -66,6 +66,11 @@ export function answerScreen({ runs, incomplete }: ResultFile, answer: Answer): 
   ];
   const above = [...head, ...squeezed(doubts, room - head.length - below.length - 1)];
   const values = answer.table ? fitted(answer.table, room - above.length - below.length - 2) : "";
+  const alerts = answer.alerts.map((text) =>
+    text.replace(/( \((use )?--[^)]*\)|\. To see .*|: clients total .*)\.$/, "."),
+  );
+  if (answer.table && values === "" && String(alerts) !== String(answer.alerts))
+    return answerScreen({ runs, incomplete }, { ...answer, alerts });
   return [above.join("\n"), values, below.join("\n")].filter(Boolean).join("\n\n");
 }
 
@@ -88,7 +93,7 @@ function inOneLine(runs: readonly RunResult[]): string {
 /** A narrower column of names is unreadable, so columns of values are left out instead. */
 const narrowestNames = 14;
 
-function fitted({ title, cells }: AnswerTable, room: number): string {
+function fitted({ title, cells }: AnswerTable, room: number, forNames = narrowestNames): string {
   const width = terminalWidth();
   const [headings = [], ...rows] = cells.map((row, index) =>
     row.map((text) => (index === 0 ? folded(text, Math.max(12, (width - 30) / row.length)) : [text])),
@@ -98,7 +103,7 @@ function fitted({ title, cells }: AnswerTable, room: number): string {
   const roomBeside = (shown: readonly number[]): number => shown.reduce((rest, each) => rest - widthOf(each), width);
   const all = headings.map((_, column) => column).slice(1);
   let shown = all;
-  for (let step = 2; roomBeside(shown) < narrowestNames && shown.length > 2; step++)
+  for (let step = 2; roomBeside(shown) < forNames && shown.length > 2; step++)
     shown = all.filter((column) => column === 1 || (all.length - column) % step === 0);
   const linesOf = (row: readonly string[][]): string[][] => {
     const parts = [folded(row[0]!.join(" "), roomBeside(shown)), ...shown.map((column) => row[column]!)];
@@ -112,5 +117,6 @@ function fitted({ title, cells }: AnswerTable, room: number): string {
     const text = [...wrapped(title + more, "  "), top!, ...body];
     if (text.length <= room && text.every(({ length }) => length <= width)) return text.join("\n");
   }
-  return "";
+  // Names that take fewer lines may leave room for a part of the table.
+  return forNames === narrowestNames ? fitted({ title, cells }, room, 2 * forNames) : "";
 }

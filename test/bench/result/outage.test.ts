@@ -60,3 +60,19 @@ test.each([
   const result = await simulatedResult(await planOf(flagsOf({ ...usualFlags, duration: "7s", ...flags }), "."));
   expect(outageIn(result) !== null).toBe(stops);
 });
+
+test.each([
+  ["ring", { recovered: true, isPartial: true }],
+  ["leader-crash", null],
+])("whether a healthy site of MultiPaxos waits throughout %s", simulation, async (scenario, expected) => {
+  const flags = {
+    protocol: ["multipaxos"],
+    topology: "even-20ms",
+    scenario,
+    clients: "1",
+    warmup: "2s",
+    duration: "4s",
+  };
+  const result = await simulatedResult(await planOf(flagsOf(flags), "."));
+  expect(outageIn(result)).toEqual(expected && { ...expected, ms: result.longestWaitMs });
+});
