@@ -168,10 +168,12 @@ const partition = z.looseObject({
 
 /** The bounds keep an interval finite. */
 const ratio = z.number().min(1e-9).max(1e9);
+const ratios = z.looseObject({ throughput: ratio, medianLatency: ratio });
 const pairing = z.looseObject({
   baseline: label,
   clusters: count,
-  ratios: z.looseObject({ throughput: ratio, medianLatency: ratio }).nullable(),
+  ratios: ratios.nullable(),
+  block: z.record(label, ratios).exactOptional(),
 });
 
 const run = z.looseObject({

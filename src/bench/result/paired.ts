@@ -3,29 +3,32 @@
  * differs between starts.
  */
 import { hadAccident } from "./accidents.ts";
-import { meanRatio } from "./interval.ts";
+import { ratioToBaseline } from "./paired-ratio.ts";
 import type { PairedResult, Pairing, RunResult } from "./result.ts";
 import { latencyOf } from "./metric.ts";
 
-/** Relates a run to the run of the first protocol, `name`, with which it took turns. */
+/** Relates a run to the run of the first protocol, `name`. `block` has all runs of its point that took turns. */
 export const pairingOf = (
   run: RunResult,
   baseline: RunResult | undefined,
   name: string,
   clusters: number,
-): Pairing => ({
-  baseline: name,
-  clusters,
-  ratios:
-    baseline !== undefined && isComparable(run) && isComparable(baseline)
-      ? {
-          throughput: run.throughputOpsPerSec / baseline.throughputOpsPerSec,
-          medianLatency: run.latencyMs.response.p50 / baseline.latencyMs.response.p50,
-        }
-      : null,
-});
+  block: readonly RunResult[] = [],
+): Pairing => {
+  const all = block.map((one) => [one.protocol, ratiosOf(one, baseline)!] as const).filter(([, ratios]) => ratios);
+  const ratios = ratiosOf(run, baseline);
+  return { baseline: name, clusters, ratios, ...(all.length > 2 && { block: Object.fromEntries(all) }) };
+};
 
-const isComparable = (run: RunResult): boolean =>
+const ratiosOf = (run: RunResult, baseline: RunResult | undefined): Pairing["ratios"] =>
+  baseline !== undefined && isComparable(run) && isComparable(baseline)
+    ? {
+        throughput: run.throughputOpsPerSec / baseline.throughputOpsPerSec,
+        medianLatency: run.latencyMs.response.p50 / baseline.latencyMs.response.p50,
+      }
+    : null;
+
+export const isComparable = (run: RunResult): boolean =>
   run.completed > 0 && Boolean(latencyOf("response", "p50")(run)) && run.violations.length === 0 && !hadAccident(run);
 
 /** Returns whether a sound run has no ratio because of the run beside it. */
@@ -38,14 +41,13 @@ export const pairedOf = (runs: readonly RunResult[]): PairedResult[] => {
   return [...points.values()].flatMap((starts) => {
     if (starts.length < 2) return [];
     const { protocol, pairing, varied } = starts[0]!;
-    const samples = starts.map((start) => start.pairing!.ratios!);
     return {
       protocol,
       baseline: pairing!.baseline,
       ...(varied && { varied }),
       starts: starts.length,
-      throughput: meanRatio(samples.map(({ throughput }) => throughput)),
-      medianLatency: meanRatio(samples.map(({ medianLatency }) => medianLatency)),
+      throughput: ratioToBaseline("throughput", starts)!,
+      medianLatency: ratioToBaseline("medianLatency", starts)!,
     };
   });
 };

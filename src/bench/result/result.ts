@@ -261,6 +261,8 @@ export interface Pairing {
   readonly clusters: number;
   /** This is null if either run failed a check, had an accident or answered nothing. */
   readonly ratios: Readonly<Record<PairedMetric, number>> | null;
+  /** The ratios of all protocols that took turns at this point, if they were three or more. Older results lack it. */
+  readonly block?: Readonly<Record<string, Readonly<Record<PairedMetric, number>>>>;
 }
 
 export type PairedMetric = "throughput" | "medianLatency";

@@ -1,9 +1,9 @@
 /** Computes the ratios of paired runs to their first protocol, as the terminal, tables, figures and findings show them. */
 import { rankable } from "../../bench/result/accidents.ts";
-import { meanRatio, type Ratio } from "../../bench/result/interval.ts";
+import type { Ratio } from "../../bench/result/interval.ts";
 import { isOffered, type Lead, leadOf, sampleOf } from "../../bench/result/lead.ts";
 import { negligible } from "../../bench/result/metric.ts";
-import { isBaselineOf, type PairedRun } from "../../bench/result/paired-ratio.ts";
+import { isBaselineOf, type PairedRun, ratioToBaseline } from "../../bench/result/paired-ratio.ts";
 import { percent } from "../../bench/result/percent.ts";
 import type { PairedMetric, RunResult } from "../../bench/result/result.ts";
 import { type Measure, p50Measure, sitesDiffer, throughputMeasure } from "../series/measures.ts";
@@ -57,9 +57,7 @@ export function relativesOf(entries: readonly Entry[]): Relative[] {
 const isCompared = ({ protocol, pairing }: RunResult): boolean =>
   pairing !== undefined && protocol !== pairing.baseline;
 
-export function ratioOf({ key }: PairedMeasure, { samples }: Relative): Ratio | null {
-  return samples.length < 2 ? null : meanRatio(samples.map((sample) => sample[key]));
-}
+export const ratioOf = ({ key }: PairedMeasure, { runs }: Relative): Ratio | null => ratioToBaseline(key, runs);
 
 /** A stored ratio covers only the answered requests, so it is no result if the others decide the value. */
 export const knownRatioOf = (measure: PairedMeasure, one: Relative): Ratio | null =>
