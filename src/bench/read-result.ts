@@ -375,6 +375,7 @@ const fields = z.looseObject({
       shard: label.exactOptional(),
       question: label.exactOptional(),
       measure: label.exactOptional(),
+      latencyBoundMs: z.number().positive().exactOptional(),
     })
     .exactOptional(),
   knees: z.array(knee).exactOptional(),

@@ -42,7 +42,7 @@ export function pooledRatio(blocks: readonly Block[]): Ratio {
   const likeness = Math.min(1, ...pair.map((one) => residual([one, ...others]) / own)) || 0;
   const freedom = (blocks.length - 1) * (1 + Math.min(2, others.length) * likeness ** 3);
   const pooled = Math.max(own, residual([...pair, ...others]));
-  return around(mean(pair[0]!) - mean(pair[1]!), pooled / blocks.length, freedom);
+  return around(mean(pair[0]!) - mean(pair[1]!), pooled / blocks.length, Math.floor(freedom * 100) / 100);
 }
 
 /** Returns the mean variance of the differences between each two series, which is twice the residual mean square. */
@@ -68,11 +68,12 @@ const around = (logarithm: number, squaredError: number, freedom: number): Ratio
  * degrees of freedom. The library loads on first use, which a single run never reaches.
  */
 const quantile = (freedom: number): number => {
-  cephes ??= createRequire(import.meta.url)("cephes") as NonNullable<typeof cephes>;
-  return Math.sqrt(freedom / cephes.incbi(freedom / 2, 0.5, 0.05) - freedom);
+  if (quantiles.has(freedom)) return quantiles.get(freedom)!;
+  const { incbi } = createRequire(import.meta.url)("cephes") as { incbi: (a: number, b: number, y: number) => number };
+  return quantiles.set(freedom, Math.sqrt(freedom / incbi(freedom / 2, 0.5, 0.05) - freedom)).get(freedom)!;
 };
 
-let cephes: { incbi(a: number, b: number, y: number): number } | undefined;
+const quantiles = new Map<number, number>();
 
 /** Returns how far chance may move a count of independent events, in so many standard deviations of a Poisson count. */
 export const byChance = (expected: number, deviations: number): number => deviations * Math.sqrt(expected);

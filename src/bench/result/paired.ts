@@ -28,7 +28,7 @@ const ratiosOf = (run: RunResult, baseline: RunResult | undefined): Pairing["rat
       }
     : null;
 
-export const isComparable = (run: RunResult): boolean =>
+const isComparable = (run: RunResult): boolean =>
   run.completed > 0 && Boolean(latencyOf("response", "p50")(run)) && run.violations.length === 0 && !hadAccident(run);
 
 /** Returns whether a sound run has no ratio because of the run beside it. */

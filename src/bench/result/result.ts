@@ -14,6 +14,7 @@ import type { OpenRequests } from "../../cluster/faults/range-liveness.ts";
 import type { Fault, FaultCounts, Scope } from "../../cluster/faults/scenario.ts";
 import type { Work } from "../../cluster/measure/work.ts";
 import type { Costs } from "../../hosts/sim/costs.ts";
+import type { CapacityResult } from "./capacity.ts";
 import type { Verdicts } from "./checks.ts";
 import type { Ratio } from "./interval.ts";
 import type { LeaderResult } from "./leaders.ts";
@@ -35,6 +36,7 @@ import type { Traitors } from "./traitors.ts";
 import type { Warning } from "./warning-rules.ts";
 
 export * from "./resources.ts";
+export type { CapacityResult };
 export type { Checks, CheckValue } from "./checks.ts";
 export type { Warning, WarningRule } from "./warning-rules.ts";
 
@@ -486,7 +488,11 @@ export interface ResultFile {
     /** The question of its plan, and the metric that decides it, if the plan states them. */
     readonly question?: string;
     readonly measure?: string;
+    /** The mean latency up to which throughput counts as capacity, for cores of full speed. */
+    readonly latencyBoundMs?: number;
   };
+  /** This is set if the sweep has such a bound. */
+  readonly capacity?: readonly CapacityResult[];
   /** For a ramp, the knee of each protocol. */
   readonly knees?: readonly Knee[];
   /** This is set if the runs took turns. */

@@ -4,8 +4,9 @@ import { environmentNow } from "../result/environment.ts";
 import { hostOf, hosts } from "./host.ts";
 import type { Host, Outcome } from "./outcome.ts";
 import { runOn, type ExperimentHooks, type Job, type JobProgress } from "./job.ts";
-import { runAllPaired } from "./paired.ts";
+import { runAllPaired, runTogether } from "./paired.ts";
 import { resultOf } from "./result-of.ts";
+import type { WarmClusters } from "./warm-clusters.ts";
 import { memoryOf } from "../plan/memory.ts";
 import { runsOf, type Plan } from "../plan/planned.ts";
 import { Interrupted } from "../../hosts/runtime/coordinator/coordinate.ts";
@@ -15,13 +16,14 @@ export const jobsOf = (plan: Plan): Job[] => runsOf(plan).map((run, index) => ({
 /**
  * Executes the simulated jobs in a pool, and then the live ones in the given order. Returns false if `signal`
  * interrupted them. Runs create and remove the folder `scratch` for their temporary files. If runs fail, it throws the
- * `RunFailure` of the first in order.
+ * `RunFailure` of the first in order. A caller that passes `warm` can use the processes of paired runs again, and must end them.
  */
 export const runExperiment = async (
   jobs: readonly Job[],
   scratch: string,
   hooks: ExperimentHooks,
   signal: AbortSignal,
+  warm?: WarmClusters,
 ): Promise<boolean> => {
   const done = new Map<Job, number>();
   const progress: JobProgress = (job, doing, share) => {
@@ -37,7 +39,7 @@ export const runExperiment = async (
   );
   return (
     (await simulateAll(simulated, scratch, hooks, progress, signal)) &&
-    (await runAllPaired(paired, scratch, hooks, progress, signal)) &&
+    (await runAllPaired(paired, scratch, hooks, progress, signal, runTogether, warm)) &&
     runAllLive(live, scratch, hooks, progress, signal)
   );
 };

@@ -22,10 +22,11 @@ export const runAllPaired = async (
   progress: JobProgress,
   signal: AbortSignal,
   runGroup = runTogether,
+  lasting?: WarmClusters,
 ): Promise<boolean> => {
   const groups = pairedGroups(jobs);
   const refuted = new Set<string>();
-  const warm = new WarmClusters();
+  const warm = lasting ?? new WarmClusters();
   try {
     for (const [number, group] of groups.entries()) {
       const members = group.flatMap(jobsIn);
@@ -57,7 +58,7 @@ export const runAllPaired = async (
     }
     return true;
   } finally {
-    await warm.end();
+    if (warm !== lasting) await warm.end();
   }
 };
 

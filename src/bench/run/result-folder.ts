@@ -23,6 +23,7 @@ import { setLatest, targetOf } from "./latest.ts";
 import type { Outcome, RunHistory } from "./outcome.ts";
 import { runsOf, type Plan } from "../plan/planned.ts";
 import type { Environment, LatencyCurve, Refutation, ResultFile, RunFiles, RunResult } from "../result/result.ts";
+import { capacityResults } from "../result/capacity.ts";
 import { pairedOf } from "../result/paired.ts";
 import { csvOf } from "../result/result-csv.ts";
 
@@ -173,7 +174,9 @@ export class ResultFolder {
   get result(): ResultFile {
     const runs = this.#runs.map(({ result }) => result);
     const paired = runs.some(({ pairing }) => pairing) && { paired: pairedOf(runs) };
-    return { schema: "paxbench.result/1", incomplete: this.#incomplete, ...this.about, ...paired, runs };
+    const bound = this.about.sweep?.latencyBoundMs;
+    const capacity = bound !== undefined && { capacity: capacityResults(runs, bound) };
+    return { schema: "paxbench.result/1", incomplete: this.#incomplete, ...this.about, ...paired, ...capacity, runs };
   }
 
   get curves(): readonly LatencyCurve[] {

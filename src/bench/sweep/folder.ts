@@ -17,6 +17,7 @@ import { ResultFolder, type KeptRun, type Manifest } from "../run/result-folder.
 import type { RunResult } from "../result/result.ts";
 import { usableCores } from "../../hosts/runtime/coordinator/machine.ts";
 import { readText } from "../../sdk/text/file.ts";
+import { nextLoads } from "./search.ts";
 import { sweepJobs, sweepOf, type SweepJob, type SweepPlan, type SweepPoint } from "./plan.ts";
 
 export const sweepFile = "sweep.json";
@@ -40,7 +41,25 @@ export class SweepFolder {
       if (existsSync(file)) this.kept.set(index, results.take(index, unsealed(file) as KeptRun));
     }
     const cores = usableCores();
-    this.waiting = this.jobs.filter((job) => this.#mustRun(job, cores));
+    const missing = new Set(this.missing);
+    this.waiting = this.jobs.filter((job) => missing.has(job) || this.#mustRunAgain(job, cores));
+  }
+
+  /** The jobs that lack a result. In a search, they are only those that are known to be needed. */
+  get missing(): SweepJob[] {
+    const { searches, asked } = this.plan;
+    const resultOf = ({ index }: SweepJob) => this.kept.get(index)?.result;
+    return searches
+      ? nextLoads(this.jobs, resultOf, asked!.latencyBoundMs!)
+      : this.jobs.filter((job) => !resultOf(job));
+  }
+
+  /** The number of runs that the sweep will have. For a search it is an estimate, with two loads in each later repeat. */
+  get expected(): number {
+    if (!this.plan.searches) return this.jobs.length;
+    const { missing, jobs, kept, plan } = this;
+    const later = jobs.filter(({ run }) => run.seed > (missing[0]?.run.seed ?? Infinity));
+    return kept.size + missing.length + Math.round((2 * later.length) / plan.axes[0]!.texts.length);
   }
 
   /**
@@ -115,9 +134,10 @@ export class SweepFolder {
     this.results.write(fileOf(index), sealed(run));
   }
 
-  #mustRun({ index, plan, run }: SweepJob, cores: number): boolean {
+  #mustRunAgain({ index, plan, run }: SweepJob, cores: number): boolean {
     const result = this.kept.get(index)?.result;
-    if (result === undefined || needsRepeat(result, cores)) return true;
+    if (result === undefined) return false;
+    if (needsRepeat(result, cores)) return true;
     if (!lostBaseline(result)) return false;
     // A ratio needs both runs at once. Another attempt is useless only if the baseline's own run has failed for good.
     const baseline = this.jobs.find(

@@ -46,7 +46,7 @@ export const mergeSweep = async (
     for (const name of filesOf(run)) folder.results.write(name, readFileSync(join(path, name), "utf8"));
     folder.adopt(index, run);
   }
-  if (folder.kept.size === folder.jobs.length) folder.results.complete();
+  if (folder.missing.length === 0) folder.results.complete();
   else folder.results.writeResults();
   return { folder, missing };
 };

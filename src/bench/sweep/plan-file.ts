@@ -4,11 +4,13 @@ import type { RunFlags } from "../plan/flags.ts";
 import { builtIn, fileOf } from "../plan/catalog.ts";
 import { allowedOf, decidingMetrics } from "../result/metric.ts";
 import type { ResultFile } from "../result/result.ts";
+import { millisecond } from "../../sdk/core/ids.ts";
+import { parseDuration } from "../../sdk/core/option.ts";
 import { fields, nameField, readLocated } from "../../sdk/text/shaped.ts";
 import { withPath } from "./plan-paths.ts";
 import { problemOfKey, valuesOf, variedFlags, type Axis } from "./vary.ts";
 
-export type Asked = Pick<NonNullable<ResultFile["sweep"]>, "question" | "measure">;
+export type Asked = Pick<NonNullable<ResultFile["sweep"]>, "question" | "measure" | "latencyBoundMs">;
 
 export interface PlanFile {
   readonly name: string;
@@ -81,13 +83,22 @@ export const runFields = fields({
 
 const text = z.string(said("allowed: a text"));
 const measures = decidingMetrics.map(({ name }) => name);
+const aTime = said("allowed: a time above zero, such as 10ms");
 const shape = fields({
   name: nameField,
   summary: text.default(""),
   question: text.trim().min(1, { error: "allowed: a text" }).optional(),
   measure: z.enum(measures, { error: `allowed: ${allowedOf(decidingMetrics)}` }).optional(),
+  latencyBound: z
+    .string(aTime)
+    .transform((time) => (parseDuration(time) ?? 0) / millisecond)
+    .refine((ms) => ms > 0, aTime)
+    .optional(),
   run: runFields.default({}),
   vary,
+}).refine((plan) => plan.latencyBound === undefined || Object.keys(plan.vary)[0] === "clients", {
+  path: ["latencyBound"],
+  error: "allowed if clients is the first key of vary",
 });
 
 /** Loads a built-in plan by name, or a file. May throw a `UsageError`. */
@@ -98,11 +109,11 @@ export const loadPlan = (spec: string): PlanFile => {
     if (Array.isArray(value)) return value.map((each: string) => withPath(file, key, each)) as T;
     return typeof value === "string" ? (withPath(file, key, value) as T) : value;
   };
-  const { name, summary, question, measure, vary: varied } = content;
+  const { name, summary, question, measure, latencyBound: latencyBoundMs, vary: varied } = content;
   return {
     name,
     summary,
-    asked: { ...(question && { question }), ...(measure && { measure }) },
+    asked: { ...(question && { question }), ...(measure && { measure }), ...(latencyBoundMs && { latencyBoundMs }) },
     run: Object.fromEntries(
       Object.entries(content.run)
         .filter(([, value]) => value !== undefined)

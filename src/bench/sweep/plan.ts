@@ -44,6 +44,8 @@ export interface SweepPlan {
   readonly name: string;
   /** This is absent without a plan file, and in older sweeps. */
   readonly asked?: Asked;
+  /** If this is set, only the loads around the plan's bound on latency are run; see search.ts. */
+  readonly searches?: true;
   readonly axes: readonly Axis[];
   readonly points: readonly SweepPoint[];
   /** The plan file's timers, if the user typed a `timeoutScale`. Points that are added later must scale them too. */
@@ -134,12 +136,14 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
     return planned;
   });
   const name = file?.name ?? all.axes.map(({ key }) => key).join("-");
-  return { name, ...(file && { asked: askedOf(file, axes) }), axes, points, ...(timers && { timers }) };
+  const asked = file && askedOf(file, axes);
+  const searches = asked?.latencyBoundMs !== undefined && !typedKeys.includes("clients");
+  return { name, ...(asked && { asked }), ...(searches && { searches }), axes, points, ...(timers && { timers }) };
 };
 
 /** A plan's question is about its first axis, so it does not fit if the flags have left that one value. */
 const askedOf = ({ asked, axes: [first] }: PlanFile, axes: readonly Axis[]): Asked => {
-  const { question: _, ...rest } = asked;
+  const { question: _, latencyBoundMs: __, ...rest } = asked;
   const left = axes.find(({ key }) => key === first?.key)?.texts.length ?? 1;
   return first !== undefined && first.key !== "protocol" && first.texts.length > 1 && left === 1 ? rest : asked;
 };
@@ -201,13 +205,13 @@ const refuseRepeatedSeeds = (axes: readonly Axis[], flags: RunFlags): void => {
 /**
  * Returns the jobs in running order. Each repeat visits all points, so drift in the machine's speed affects all alike.
  */
-export const sweepJobs = ({ points, shard, rounds = [], generators = 1 }: SweepPlan): SweepJob[] => {
+export const sweepJobs = ({ points, shard, searches, rounds = [], generators = 1 }: SweepPlan): SweepJob[] => {
   const added = rounds.flatMap(byRepeat).map((job) => ({ ...job, refined: true as const }));
   const jobs = [...byRepeat(points), ...added].map((job, index) => {
     const count = generatorCounts(job.plan).findLast((each) => each <= generators)!;
     return { ...job, index, ...(count > 1 && { run: { ...job.run, generators: count } }) };
   });
-  return shard === undefined ? jobs : shareOf(jobs, shard);
+  return shard === undefined ? jobs : shareOf(jobs, shard, searches);
 };
 
 const byRepeat = (points: readonly SweepPoint[]): Omit<SweepJob, "index">[] => {
@@ -223,14 +227,14 @@ const byRepeat = (points: readonly SweepPoint[]): Omit<SweepJob, "index">[] => {
 
 /**
  * Assigns jobs round-robin. Live runs of one point and repeat stay together, because they are compared with each other.
- * So do all paired runs of a repeat.
+ * So do all runs of a repeat that are paired, or among which a sweep searches.
  */
-const shareOf = (jobs: readonly SweepJob[], { part, of }: Shard): SweepJob[] => {
+const shareOf = (jobs: readonly SweepJob[], { part, of }: Shard, searches = false): SweepJob[] => {
   let turn = -1;
   return jobs.filter(({ plan, run }, index) => {
     const last = jobs[index - 1];
     const isApart = plan.transport === "sim" || (last?.plan !== plan && plan.typed.paired !== true);
-    if (isApart || last?.run.repeat !== run.repeat) turn++;
+    if ((isApart && !searches) || last?.run.repeat !== run.repeat) turn++;
     return turn % of === part - 1;
   });
 };

@@ -2,6 +2,7 @@
 import type { TopLevelSpec } from "vega-lite";
 import { isGeneratorLimited } from "../../bench/result/caveats.ts";
 import { isOffered } from "../../bench/result/lead.ts";
+import { type Capacities, estimateOf } from "../findings/capacity.ts";
 import { nounOf, type PairedMeasure, knownRatioOf, relativesOf, verdictText } from "../findings/paired.ts";
 import { pointsOf } from "../findings/points.ts";
 import { capitalized, phrase } from "../findings/words.ts";
@@ -27,6 +28,50 @@ export function pairedRows(measure: PairedMeasure, setting: Setting, medium: Med
   if (chart === null) return null;
   const { series, title, axis, against } = chart;
   const rows = chart.rows.map((row) => ({ ...row, label: phrase(row.series, against(row.baseline)) }));
+  const body = rowChart(rows, series, axis, measure.noun, medium);
+  return { ...frame(title, withGaps(setting, measure.of), medium, { notes }), ...body };
+}
+
+/** Draws such rows for each curve of a sweep over clients, on an axis of its own. */
+export function capacityRatios(
+  { bound, panels: all }: Capacities,
+  setting: Setting,
+  medium: Medium,
+): TopLevelSpec | null {
+  const vconcat = all.map(({ settings, all: capacities }) => {
+    const rows = capacities.map((one) => {
+      const { ratio, low = ratio, high = ratio } = { ...one.lead, ...one.lead.interval };
+      const label =
+        setting.series.find(({ runs }) => runs.some(({ result }) => result.sites === one.runs[0]!.sites))?.label ??
+        one.name;
+      const verdict = phrase(estimateOf(one), one.reachedBound ? "" : "(bound not reached)");
+      return {
+        series: label,
+        label,
+        ratio,
+        low,
+        high,
+        verdict,
+        runs: one.runs.length,
+        limited: one.runs.some(isGeneratorLimited),
+      };
+    });
+    const axis = ratioAxis(rows, `capacity relative to ${capacities[0]!.relativeTo}, with its 95 % interval`);
+    const title = { text: settings, fontSize: 13, offset: 5, frame: "group" as const };
+    return { title, ...rowChart(rows, setting.series, axis, "capacity", medium) };
+  });
+  return all.length === 0
+    ? null
+    : { ...frame(`Highest throughput within ${bound}`, setting, medium, { notes }), vconcat };
+}
+
+function rowChart(
+  rows: readonly { readonly label: string; readonly limited: boolean }[],
+  series: Setting["series"],
+  axis: ReturnType<typeof ratioAxis>,
+  noun: string,
+  medium: Medium,
+) {
   const { y, height } = nameRows(
     rows.map(({ label }) => label),
     medium,
@@ -36,24 +81,20 @@ export function pairedRows(measure: PairedMeasure, setting: Setting, medium: Med
     mark: { type: "text" as const, align: "left" as const, dx: 12 },
     encoding: { x: { value: width }, text: { field: "verdict" } },
   };
-  return {
-    ...frame(title, withGaps(setting, measure.of), medium, { notes }),
-    width,
-    height,
-    data: { values: rows },
-    layer: [
-      lineAtOne("x"),
-      {
-        encoding: { x: axis, y: { ...y, field: "label" } },
-        layer: [
-          boundsLayer(series, null, { x: { field: "low", type: "quantitative" }, x2: { field: "high" } }),
-          markLayer(series, null, hover(words(measure.noun), valueTip)),
-          ...limitedLayer(rows, {}, medium),
-          ...(medium.paper ? [] : [verdicts]),
-        ],
-      },
-    ],
-  };
+  const layer = [
+    boundsLayer(series, null, { x: { field: "low", type: "quantitative" }, x2: { field: "high" } }),
+    markLayer(series, null, hover(words(noun), valueTip)),
+    ...limitedLayer(rows, {}, medium),
+    ...(medium.paper ? [] : [verdicts]),
+  ];
+  const encoding = { x: axis, y: { ...y, field: "label" } };
+  return { width, height, data: { values: rows }, layer: [lineAtOne("x"), { encoding, layer }] };
+}
+
+function ratioAxis(rows: readonly { readonly low: number; readonly high: number }[], title: string | string[]) {
+  const range = ratioRange(rows.flatMap(({ low, high }) => [low, high]));
+  const { axis, scale, ...rest } = axisOver("ratio", title, range);
+  return { ...rest, axis: { ...axis, grid: true }, scale: { ...scale, ...(!range.logarithmic && { zero: false }) } };
 }
 
 /** Draws the ratios along a sweep's axis, with a panel for each combination of the other varied keys. */
@@ -114,23 +155,13 @@ function chartOf(measure: PairedMeasure, key: string | null, setting: Setting, {
   );
   if (rows.length === 0) return null;
   const baselines = distinct(rows.map(({ baseline }) => baseline));
-  const range = ratioRange(rows.flatMap(({ low, high }) => [low, high]));
   const direction = `${measure.better === "more" ? "above" : "below"} 1 is faster`;
-  const axis = axisOver(
-    "ratio",
-    paper ? `${measure.noun} ratio` : [`ratio, ${direction}`, "bars: 95 % confidence interval"],
-    range,
-  );
   const reference = baselines.length === 1 ? baselines[0]! : "the first protocol";
   return {
     rows,
     series: setting.series.filter(({ label }) => rows.some(({ series }) => series === label)),
     title: `${capitalized(nounOf(measure, setting.runs))} relative to ${reference}`,
-    axis: {
-      ...axis,
-      axis: { ...axis.axis, grid: true },
-      scale: { ...axis.scale, ...(!range.logarithmic && { zero: false }) },
-    },
+    axis: ratioAxis(rows, paper ? `${measure.noun} ratio` : [`ratio, ${direction}`, "bars: 95 % confidence interval"]),
     against: (baseline: string): string => (baselines.length === 1 ? "" : `relative to ${baseline}`),
   };
 }

@@ -12,6 +12,7 @@ import type { Setting } from "../series/setting.ts";
 import { valueNamed } from "../series/spoken.ts";
 import { type AnswerTable, answerTable } from "../tables/answer.ts";
 import { duration, number } from "../text.ts";
+import { type Capacities, capacityAnswer } from "./capacity.ts";
 import type { Finding } from "./finding.ts";
 import { type Metric, metricFor, metricIn } from "./metrics.ts";
 import {
@@ -44,6 +45,8 @@ export interface Answer {
   /** A single series without a sweep has its main figures in place of sentences and a table. */
   readonly headline: readonly (readonly [value: string, label: string])[];
   readonly table: AnswerTable | null;
+  /** If the plan has a bound on latency, these decide the question, and the first figure shows them. */
+  readonly capacities?: Capacities;
 }
 
 /** `key` is null if nothing varies. */
@@ -61,14 +64,17 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
   if (isReplaced) caveats.unshift(`the plan asks for ${asked.measure}, which these runs did not measure`);
   const alwaysFast = fastPathNotes(series, (run) => isTooSmallForSlowPath(run) && !run.alwaysFast!.unless.options);
   const isAlone = seriesAt(all).length === 1;
+  const capacity = asked.latencyBoundMs && key === "clients" ? capacityAnswer(setting, asked.latencyBoundMs) : null;
+  const doubts = [...caveats.map(capitalized), ...alwaysFast].map((text) => `${text}.`);
   return {
     question: (!isReplaced && asked.question) || questionFor(metric, all),
     conditions: conditionsIn(setting.runs),
     metric,
-    alerts: [...outages(all), ...[...caveats.map(capitalized), ...alwaysFast].map((text) => `${text}.`)],
     sentences: isSingle && metric.best !== "shortest" ? [] : sentencesOn(metric, withoutBaselines(all)),
     headline: isSingle ? headlineOf(all[0]!) : [],
     table: isSingle ? null : answerTable(metric, isAlone && all.some(({ panel }) => panel) ? bySetting(all) : all),
+    ...capacity,
+    alerts: [...outages(all), ...(capacity?.alerts ?? []), ...doubts],
   };
 }
 

@@ -137,7 +137,7 @@ describe("flags drop what they make impossible", () => {
     ["capacity", { costs: "measured" }, "transport=tcp replica-cpu=auto paired=true"],
     ["capacity", { costs: "measured", transport: "sim" }, "replica-cpu=auto paired=true"],
     ["capacity", { repeat: "1" }, "paired=true"],
-    ["capacity", { scenario: "leader-crash" }, "paired=true duration=1s"],
+    ["capacity", { scenario: "leader-crash" }, "paired=true"],
     ["past-reads", { paired: true }, "transport=sim costs=even-serial"],
     ["flexible-paxos", { replicas: "3" }, "phase2Quorum=4,5"],
     ["flexible-paxos", { topology: "even-20ms" }, "leader=CA"],
