@@ -14,6 +14,8 @@ import { curveOf } from "../cluster/measure/distribution.ts";
 import { readKinds } from "../sdk/core/read-kind.ts";
 import { onOneLine } from "../sdk/core/spelling.ts";
 import { latencyKinds } from "../cluster/measure/latency.ts";
+import { stepKinds } from "../hosts/sim/explain/cause.ts";
+import { timeParts } from "../hosts/sim/explain/steps.ts";
 import { shaped } from "../sdk/text/shaped.ts";
 import { SweepFolder, sweepFile } from "./sweep/folder.ts";
 import {
@@ -176,6 +178,27 @@ const pairing = z.looseObject({
   block: z.record(label, ratios).exactOptional(),
 });
 
+const place = label.exactOptional();
+const step = z.looseObject({
+  kind: z.enum(stepKinds),
+  name: label,
+  ms: count,
+  own: z.boolean(),
+  from: place,
+  to: place,
+  site: place,
+  command: z.looseObject({ name: label, site: label, path: z.enum(["fast", "slow"]).exactOptional() }).exactOptional(),
+});
+const explanation = z.looseObject({
+  requests: z.array(
+    z.looseObject({ site: label, percentile: z.literal([50, 99]), latencyMs: count, steps: z.array(step) }),
+  ),
+  meanMs: z.record(z.enum(timeParts), count),
+  measured: count,
+  explained: count,
+  messages: z.record(label, z.looseObject({ count, bytes: count })),
+});
+
 const run = z.looseObject({
   protocol: label,
   title: label,
@@ -267,6 +290,7 @@ const run = z.looseObject({
     .exactOptional(),
   conflictRate: z.looseObject({ nominal: count, measured: count }).nullable(),
   messages: z.looseObject({ count, bytes: count, perCommand: count }).nullable(),
+  explanation: explanation.exactOptional(),
   leaderChanges: count.nullable(),
   copies: z.looseObject({ configured: count, fewest: count, reducedMs: count }).exactOptional(),
   longestStallMs: count,

@@ -80,7 +80,7 @@ async function execute(command, options) {
   throw new Error(`paxbench ${command} did not finish (${killedBy ?? `exit code ${code}`})\n${stderr}`.trim());
 }
 
-const switches = ["history", "no-report", "one-way", "paired", "refine", "spread"];
+const switches = ["explain", "history", "no-report", "one-way", "paired", "refine", "spread"];
 const repeatable = ["threshold", "set", "vary"];
 
 /**

@@ -55,6 +55,8 @@ interface SharedFlags {
   repeat: number;
   /** Lets live clusters take turns. The result then has their ratios to the first protocol in `paired`. */
   paired: boolean;
+  /** Adds `explanation` to each run, which must be simulated. */
+  explain: boolean;
   seed: number;
   /** The faults to inject: a built-in name or a file. */
   scenario: string;

@@ -41,6 +41,7 @@ export interface RunFlags {
   readonly durability: string;
   readonly "read-by"?: string | undefined;
   readonly history?: boolean | undefined;
+  readonly explain?: boolean | undefined;
   /** The folder for CPU profiles. */
   readonly cpuProf?: string | undefined;
   readonly set: readonly string[];

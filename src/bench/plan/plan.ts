@@ -59,6 +59,10 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     cluster !== null ? "tcp" : (flags.transport ?? (systems.length === 0 && cpu === undefined ? "inproc" : "tcp")),
     transports,
   );
+  if (flags.explain === true && transport !== "sim") {
+    const message = `--explain: only the simulator knows the cause of each step, and this run is live (${transport}); allowed with --transport sim`;
+    throw new NeedsFlags(message, { transport: "sim" }, "--explain");
+  }
   if (cpu !== undefined) refuseUnslowable(cpu, transport, systems);
   const asked = flags.replicas === undefined ? null : wholeNumber("--replicas", flags.replicas, 1, maxReplicas);
   const spares =

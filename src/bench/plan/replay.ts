@@ -55,6 +55,7 @@ export const replayOf = (plan: Plan, run: PlannedRun, took?: Micros): string => 
   if (typed["one-way"] === true) words.push("--one-way");
   if (typed.spread === true) words.push("--spread");
   if (typed.history === true) words.push("--history");
+  if (typed.explain === true) words.push("--explain");
   const names = typed.set.map((setting) => setting.split("=", 1)[0]!.trim());
   for (const [index, name] of names.entries()) {
     const isOwn = takes(protocol, name) || isOwnOption(protocol, name) || name === askKeyOf(protocol);

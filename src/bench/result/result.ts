@@ -2,6 +2,7 @@
  * The types of `result.json` (schema `paxbench.result/1`), which records what an experiment measured. Its keys are
  * released, so none may be renamed or removed.
  */
+import type { Explanation } from "../../hosts/sim/explain/explanation.ts";
 import type { TracedRun } from "../../hosts/sim/trace.ts";
 import type { WitnessView } from "../../check/linearizability/witness-view.ts";
 import type { AlwaysFast, FailureDetection } from "../../sdk/core/protocol.ts";
@@ -36,7 +37,7 @@ import type { Traitors } from "./traitors.ts";
 import type { Warning } from "./warning-rules.ts";
 
 export * from "./resources.ts";
-export type { CapacityResult };
+export type { CapacityResult, Explanation };
 export type { Checks, CheckValue } from "./checks.ts";
 export type { Warning, WarningRule } from "./warning-rules.ts";
 
@@ -286,6 +287,8 @@ export interface RunResult extends Verdicts {
   readonly source?: string | null;
   /** True for an external system, which is seen only from outside, so only its response latency is known. */
   readonly external: boolean;
+  /** This is set for a protocol that is not built in. It is absent in older results. */
+  readonly plugin?: true;
   /** This is set by `--machine`. `source` is a digest of its code. */
   readonly stateMachine?: { readonly name: string; readonly source: string | null };
   /** This is set, besides `external`, for nodes that `exec:` has started. */
@@ -394,6 +397,8 @@ export interface RunResult extends Verdicts {
    * killed replica's counters were lost. Despite its name, `perCommand` is messages per operation.
    */
   readonly messages: { readonly count: number; readonly bytes: number; readonly perCommand: number } | null;
+  /** This is set by `--explain`. */
+  readonly explanation?: Explanation;
   /** This is null for external systems. */
   readonly leaderChanges: number | null;
   /**

@@ -52,6 +52,7 @@ export interface Outcome extends Omit<RunOutcome, Measured | "executedCommands" 
   /** See `Protocol.witnesses`. */
   readonly witnesses?: ReplicaSet | undefined;
   readonly traitors?: RunResult["traitors"];
+  readonly explanation?: RunResult["explanation"];
   readonly programs?: NodesOutcome;
   /** This is null if no history was recorded. */
   readonly history: RunHistory | null;

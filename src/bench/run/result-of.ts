@@ -128,6 +128,8 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
     warnings: [],
     gone: outcome.gone,
     lost: outcome.lost,
+    ...(outcome.explanation && { explanation: outcome.explanation }),
+    ...(!isBuiltIn(run.protocol.url) && replicasReported && { plugin: true as const }),
     ...(outcome.traitors && { traitors: outcome.traitors }),
     ...verdictsOf(plan, outcome, livenessOf(faults, completed)),
     ...(plan.typed.chosen !== undefined && { chosen: plan.typed.chosen }),

@@ -93,6 +93,7 @@ export default async ({ plan, run, progress }: SimulateTask, clock?: () => numbe
           machine: plan.costs && sharedMachineOf(plan.costs, harness.cores),
         },
         {
+          explain: plan.typed.explain === true,
           prepared: (share) => report({ doing: "loading", share }),
           progress: (elapsed) =>
             report({ doing: "simulating", share: Math.min(1, elapsed / (settings.warmup + plan.duration)) }),
@@ -112,6 +113,7 @@ export default async ({ plan, run, progress }: SimulateTask, clock?: () => numbe
   const isShortened = measured < plan.duration || (!plan.untilSteady && warmedUp.took < settings.warmup);
   return {
     recording,
+    explanation: rest.explanation,
     lateness: null,
     usage: null,
     machine: null,

@@ -32,6 +32,7 @@ export interface FuzzFlags extends Pick<
   readonly mode: string;
   readonly timeout: string;
   readonly quiet: boolean;
+  readonly verbose?: boolean;
   readonly protocol: string | undefined;
   readonly clients: string | undefined;
   readonly duration: string | undefined;

@@ -18,7 +18,7 @@ import { prose } from "../../report/terminal/terminal.ts";
 
 /** These flags shape a run, so a replay repeats them. */
 const ofRun = ["replicas", "clients", "workload", "duration"] as const;
-const allowed = ["protocol", "set", "seeds", "seed", "shard", ...ofRun, "out", "quiet", "json"] as const;
+const allowed = ["protocol", "set", "seeds", "seed", "shard", ...ofRun, "out", "quiet", "verbose", "json"] as const;
 
 type Texts = Partial<Readonly<Record<(typeof ofRun)[number] | "seeds" | "seed" | "shard" | "out", string>>>;
 

@@ -70,12 +70,14 @@ export interface FuzzEnd {
   readonly unrepeatable?: boolean;
   /** The seeds that were running when the campaign was interrupted, if it was. */
   readonly underWay?: readonly number[] | null;
+  /** True to list the rare states. */
+  readonly verbose?: boolean | undefined;
 }
 
 export const showFuzz = (
   command: Command,
   result: FuzzResult,
-  { asked, unrepeatable = false, underWay = null }: FuzzEnd,
+  { asked, unrepeatable = false, underWay = null, verbose = false }: FuzzEnd,
 ): void => {
   const { protocol, seeds, commands, faults, excluded, violations, replayed } = result;
   command.log(
@@ -83,7 +85,10 @@ export const showFuzz = (
       `${protocol}: ${seeds} seeds, ${commands} operations; faults: ${listed(faults)}; outside the protocol's model, left out: ${listed(excluded)}`,
     ),
   );
-  if (seeds > 1) showCoverage(command, result);
+  const [states, missed] = [Object.keys(result.coverage).length, result.neverReached.length];
+  if (verbose) showCoverage(command, result);
+  else if (seeds > 1 && states > 0 && violations.length === 0)
+    command.log(`reached ${states - missed} of ${states} rare states; --verbose lists them`);
   for (const { seed, mode, kind, detail } of result.remarks)
     command.log(`! remark on --seed ${seed} --seeds 1 --mode ${mode}\n${indented(`${kind}: ${detail}`)}`);
   for (const { seed, kind, detail, replay } of violations)

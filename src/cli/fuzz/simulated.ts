@@ -48,6 +48,7 @@ const fuzzProtocol = async (command: Command, campaign: Campaign, signal?: Abort
     asked: kept === null ? settings.seeds : 1,
     unrepeatable: outcome.traced?.findings.length === 0,
     underWay: outcome.interrupted,
+    verbose: flags.verbose,
   });
   if (outcome.traced !== null) {
     const { saveCase, saveDiagram } = await import("./evidence.ts");

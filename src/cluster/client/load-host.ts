@@ -92,6 +92,8 @@ export interface LoadHost extends Pick<ClientHost, "setTimer" | "clearTimer"> {
   think?(think: Think | null): Think | null;
   /** A client has accepted a reply. */
   returned?(request: Request, result: OperationResult, index: number): void;
+  /** A whole operation has ended. Replies in tables bypass this. */
+  completed?(index: number, latency: Micros): void;
   /** One more operation of the preparation is done. */
   prepared?(): void;
   readonly watcher?: TransactionWatcher | undefined;

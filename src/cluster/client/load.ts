@@ -396,6 +396,7 @@ export class Load implements ClientOwner, BatchHost, OpenLoopHost {
     const { recorder, recovery, commands } = this.#plan;
     const client = this.clients[index]!;
     this.completedPart(request, result, index);
+    this.#host.completed?.(index, latency);
     this.answered++;
     if (this.#sample !== null) return this.#sample.answered(index);
     if (this.isPreparing) return this.#continuePreparation(index);

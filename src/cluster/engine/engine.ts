@@ -85,7 +85,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#multicast = multicast ? new Multicast(settings, protocol.messages, this.#executor, host) : null;
     this.#own = new Loopback(protocol.name, settings.self, () => this.executedCommands);
     this.#loopback = this.#own.waiting;
-    this.#held = new HeldMessages(settings.self, protocol.messages, host, this.#loopback);
+    this.#held = new HeldMessages(settings.self, protocol.messages, host, this.#own);
     this.#isWitness = hasReplica(capabilitiesOf(protocol).witnesses(settings.replicas, options), settings.self);
     this.#nextCommand = firstCounterOf(settings);
     if (settings.incarnation > 0) observer.reached?.("restart");

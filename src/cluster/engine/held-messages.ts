@@ -7,6 +7,7 @@ import { hasReplica, noReplicas, withoutReplica, type ReplicaId, type ReplicaSet
 import type { Tagged } from "../../sdk/core/protocol.ts";
 import type { Slice } from "../../sdk/core/slice.ts";
 import type { EngineHost } from "./host.ts";
+import type { Loopback } from "./loopback.ts";
 
 interface Held {
   /** The number of records that must be durable first. */
@@ -16,18 +17,20 @@ interface Held {
   readonly frame: Slice | null;
   /** A message to the replica itself is not encoded. This is null if the replica is not among the receivers. */
   readonly own: Tagged | null;
+  /** See `EngineHost.holdCause`. */
+  readonly resume: (() => void) | undefined;
 }
 
 export class HeldMessages {
   readonly #self: ReplicaId;
   readonly #codec: Codec<Tagged>;
   readonly #host: EngineHost;
-  readonly #loopback: Tagged[];
+  readonly #loopback: Loopback;
   readonly #frames = new Writer();
   #held: Held[] = [];
 
   /** Released messages to the replica itself are appended to `loopback`. */
-  constructor(self: ReplicaId, codec: Codec<Tagged>, host: EngineHost, loopback: Tagged[]) {
+  constructor(self: ReplicaId, codec: Codec<Tagged>, host: EngineHost, loopback: Loopback) {
     this.#self = self;
     this.#codec = codec;
     this.#host = host;
@@ -38,15 +41,17 @@ export class HeldMessages {
   add(barrier: number, to: ReplicaSet, message: Tagged): void {
     const others = withoutReplica(to, this.#self);
     const frame = others === noReplicas ? null : this.#encode(message);
-    this.#held.push({ barrier, others, frame, own: hasReplica(to, this.#self) ? message : null });
+    const own = hasReplica(to, this.#self) ? message : null;
+    this.#held.push({ barrier, others, frame, own, resume: this.#host.holdCause?.() });
   }
 
   /** Sends the messages that wait for no more than the first `durable` records. */
   release(durable: number): void {
     let released = 0;
     while (released < this.#held.length && this.#held[released]!.barrier <= durable) {
-      const { others, frame, own } = this.#held[released++]!;
-      if (own !== null) this.#loopback.push(own);
+      const { others, frame, own, resume } = this.#held[released++]!;
+      resume?.();
+      if (own !== null) this.#loopback.add(own, resume);
       if (frame !== null) this.#host.transmit(others, frame.bytes, frame.start, frame.end);
     }
     if (released > 0) this.#held = this.#held.slice(released);

@@ -26,6 +26,8 @@ export interface EngineHost {
    * `Engine.durable` later. `bytes` is valid only during the call.
    */
   append(bytes: Uint8Array, length: number): boolean;
+  /** A message will wait for the disk. The engine calls the result before it goes on, so that the host knows its cause. */
+  holdCause?(): (() => void) | undefined;
   /** Timers are numbered as in `Protocol.timers`. */
   setTimer(timer: number, delay: Micros): void;
   clearTimer(timer: number): void;

@@ -11,6 +11,8 @@ export class Loopback {
   readonly #protocol: string;
   readonly #self: ReplicaId;
   readonly #executedCommands: () => number;
+  /** The causes of the waiting messages, if the host follows them; see `EngineHost.holdCause`. */
+  #causes: ((() => void) | undefined)[] | null = null;
   #executedAtLastCheck = 0;
 
   constructor(protocol: string, self: ReplicaId, executedCommands: () => number) {
@@ -19,15 +21,24 @@ export class Loopback {
     this.#executedCommands = executedCommands;
   }
 
+  add(message: Tagged, cause: (() => void) | undefined): void {
+    if (cause !== undefined) (this.#causes ??= [])[this.waiting.length] = cause;
+    this.waiting.push(message);
+  }
+
   /** Delivers the waiting messages and all that they cause. Throws an `InvariantError` if they never end. */
   deliver(replica: Replica<Tagged, Tagged, string>): void {
     const messages = this.waiting;
+    const causes = this.#causes;
+    this.#causes = null;
     let handled = 0;
     let checked = 0;
     let maxPerStep = messages.length;
     while (handled < messages.length) {
       const before = messages.length;
+      causes?.[handled]?.();
       replica.onMessage(this.#self, messages[handled++]!);
+      if (causes !== null) for (let next = before; next < messages.length; next++) causes[next] = causes[handled - 1];
       maxPerStep = Math.max(maxPerStep, messages.length - before);
       // One step may send any number of messages, as when a new leader recovers a long log, and each may cause a few
       // more.

@@ -20,6 +20,8 @@ interface HeldVote {
   readonly sequence: number;
   readonly result: OperationResult | null;
   readonly header: ResponseHeader;
+  /** See `EngineHost.holdCause`. */
+  readonly resume: (() => void) | undefined;
 }
 
 const noHeader: ResponseHeader = { position: 0, mark: 0, versions: [] };
@@ -92,7 +94,10 @@ export class Multicast {
   release(durable: number): void {
     const waiting = this.#held.findIndex(({ barrier }) => barrier > durable);
     const released = this.#held.splice(0, waiting < 0 ? Infinity : waiting);
-    for (const { client, sequence, result, header } of released) this.#host.respond(client, sequence, result, header);
+    for (const { client, sequence, result, header, resume } of released) {
+      resume?.();
+      this.#host.respond(client, sequence, result, header);
+    }
   }
 
   #copyState(): Executor {
@@ -119,6 +124,6 @@ export class Multicast {
     const { bytes, start, end } = this.#votes.take();
     const header = { position, mark, versions, vote: bytes.subarray(start, end) };
     if (barrier === 0 && this.#held.length === 0) this.#host.respond(client, sequence, result, header);
-    else this.#held.push({ barrier, client, sequence, result, header });
+    else this.#held.push({ barrier, client, sequence, result, header, resume: this.#host.holdCause?.() });
   }
 }

@@ -142,6 +142,15 @@ export class Recorder {
     this.#closed = now;
   }
 
+  get isOpen(): boolean {
+    return this.#open;
+  }
+
+  /** Returns whether a request that was sent at that time and is answered now was pending during the window. */
+  covers(sent: Micros): boolean {
+    return this.#open || sent < this.#closed;
+  }
+
   /** Records the commit of `requests` requests at the replica that received them. */
   committed(site: number, latency: Micros, requests: number): void {
     if (this.#open) (this.#latencies.commit[site] ??= new Latencies()).add(latency, requests);
@@ -173,7 +182,7 @@ export class Recorder {
 
   /** Records requests with one latency, of which so many have used a shared key, and so many were reads. */
   completedAll(site: number, latency: Micros, now: Micros, requests: number, shared: number, reads: number): void {
-    if (!this.#open && now - latency >= this.#closed) return;
+    if (!this.covers(now - latency)) return;
     if (reads > 0) (this.#latencies.read[site] ??= new Latencies()).add(latency, reads);
     if (!this.#open) return (this.#latencies.overdue[site] ??= new Latencies()).add(latency, requests);
     (this.#latencies.response[site] ??= new Latencies()).add(latency, requests);
@@ -185,7 +194,7 @@ export class Recorder {
 
   /** Records one of those again, for its kind. */
   completedKind(site: number, latency: Micros, now: Micros, kind: DrawKind): void {
-    if (!this.#open && now - latency >= this.#closed) return;
+    if (!this.covers(now - latency)) return;
     // A workload that was written without `kind` in mind may have a field of that name.
     const index = drawKinds.indexOf(kind);
     if (index >= 0) (this.#byKind[index]![site] ??= new Latencies()).add(latency);
@@ -193,7 +202,7 @@ export class Recorder {
 
   /** Records a request again, for the partition that has answered it. Late replies count for its latency only. */
   completedAt(partition: number, latency: Micros, now: Micros): void {
-    if (!this.#open && now - latency >= this.#closed) return;
+    if (!this.covers(now - latency)) return;
     (this.#latencies.partition[partition] ??= new Latencies()).add(latency);
     if (!this.#open) return;
     const timeline = (this.partitionTimelines[partition] ??= []);
@@ -227,8 +236,7 @@ export class Recorder {
 
   /** Records what a closed-loop client would have measured, for a request that was pending during the window. */
   coordinated(site: number, sinceSent: Micros, now: Micros): void {
-    if (this.#open || now - sinceSent < this.#closed)
-      (this.#latencies.coordinated[site] ??= new Latencies()).add(sinceSent);
+    if (this.covers(now - sinceSent)) (this.#latencies.coordinated[site] ??= new Latencies()).add(sinceSent);
   }
 
   sent(bytes: number): void {

@@ -14,6 +14,8 @@ export class Path {
   readonly packetLoss: PacketLoss | null;
   /** How long the link needs to transmit all that was sent so far, µs. */
   transmitting = 0;
+  /** How long the latest message waited for the link and took to transmit. */
+  queued: Micros = 0;
   readonly #jitter: Micros;
   /** The µs that one byte takes to transmit, or 0 if bandwidth is unlimited. */
   readonly #perByte: number;
@@ -74,9 +76,11 @@ export class Path {
     const time = bytes * this.#perByte;
     this.transmitting += time;
     this.#free = Math.max(now, this.#free) + time;
-    if (senders === "clients") return Math.ceil(this.#free);
     const atHalfRate = Math.max(now, this.#freeOfReplicas) + 2 * time;
-    return Math.ceil((this.#freeOfReplicas = Math.min(this.#free, atHalfRate)));
+    if (senders === "replicas") this.#freeOfReplicas = Math.min(this.#free, atHalfRate);
+    const left = Math.ceil(senders === "replicas" ? this.#freeOfReplicas : this.#free);
+    this.queued = left - now;
+    return left;
   }
 
   /** Draws only if the probability is positive, so that a healthy link consumes no random numbers. */
@@ -102,6 +106,8 @@ export class ClientPath extends Path {
   }
 
   override leaves(now: Micros, bytes: number): Micros {
-    return this.#link.leaves(now, bytes, "clients") + this.#link.condition.delay;
+    const left = this.#link.leaves(now, bytes, "clients");
+    this.queued = left - now;
+    return left + this.#link.condition.delay;
   }
 }

@@ -1,12 +1,14 @@
 import type { Micros } from "../../sdk/core/ids.ts";
 import type { Cores, CoreUser } from "./cores.ts";
 import type { Actor, EventQueue } from "./event-queue.ts";
+import type { Causes, Resume } from "./explain/causes.ts";
 
 interface Input {
   readonly kind: number;
   readonly a: number;
   readonly b: number;
   readonly payload: unknown;
+  readonly resume: Resume | undefined;
 }
 
 /** How a node whose work takes time runs its turns. */
@@ -31,6 +33,7 @@ export class Inbox implements Actor, CoreUser {
   readonly #take: Actor["handle"];
   /** This is null if work takes no time unless the node is slow. */
   readonly #turns: Turns | null;
+  readonly #causes: Causes | undefined;
   #waiting: Input[] = [];
   /** Turns have taken this many of those inputs. The list is emptied when they have taken all. */
   #taken = 0;
@@ -42,7 +45,8 @@ export class Inbox implements Actor, CoreUser {
   /** Only the latest event that the inbox has scheduled counts, and this identifies it. */
   #generation = 0;
 
-  constructor(queue: EventQueue, take: Actor["handle"], turns: Turns | null = null) {
+  constructor(queue: EventQueue, take: Actor["handle"], turns: Turns | null = null, causes?: Causes) {
+    this.#causes = causes;
     this.#queue = queue;
     this.#take = take;
     this.#turns = turns;
@@ -60,7 +64,9 @@ export class Inbox implements Actor, CoreUser {
   }
 
   put(kind: number, a: number, b: number, payload: unknown): void {
-    this.#waiting.push({ kind, a, b, payload });
+    const isPaused = this.#pausedUntil > this.#queue.now;
+    const resume = isPaused ? this.#causes?.hold("wait", "the end of a pause") : this.#causes?.hold("cpu", "queue");
+    this.#waiting.push({ kind, a, b, payload, resume });
     if (this.#waiting.length === 1 && this.#endsAt === null) this.#begin(this.#turns?.wake ?? this.#each);
   }
 
@@ -95,7 +101,8 @@ export class Inbox implements Actor, CoreUser {
     if (generation !== this.#generation) return;
     if (this.#queue.now < this.#pausedUntil) return this.#wakeAt(this.#pausedUntil); // A pause has begun since.
     if (this.#turns === null) {
-      const { kind, a, b, payload } = this.#waiting.shift()!;
+      const { kind, a, b, payload, resume } = this.#waiting.shift()!;
+      resume?.();
       this.#take(kind, a, b, payload);
       if (this.#waiting.length > 0) this.#begin(this.#each);
     } else if (this.#endsAt === null) {
@@ -117,12 +124,14 @@ export class Inbox implements Actor, CoreUser {
   #beginTurn(turns: Turns): void {
     const generation = this.#generation;
     const inputs = this.#nextInputs(turns.inputs === 0 ? this.#waiting.length : turns.inputs);
-    for (const { kind, a, b, payload } of inputs) {
+    for (const { kind, a, b, payload, resume } of inputs) {
+      resume?.();
       this.#take(kind, a, b, payload);
       if (this.#generation !== generation) return turns.cores?.give(); // The step has crashed the node.
     }
     const work = turns.work() + inputs.length * this.#each;
     if (this.#generation !== generation) return turns.cores?.give();
+    this.#causes?.charged(work);
     this.#endsAt = this.#queue.now + work;
     this.#wakeAt(this.#endsAt);
   }

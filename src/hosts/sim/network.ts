@@ -34,6 +34,8 @@ export interface Link {
 export class Network {
   /** These are the links of sites that have only clients, in the order of their first use. */
   readonly clientLinks: Path[] = [];
+  /** `Path.queued` of the latest request or reply between two sites. */
+  queued: Micros = 0;
   readonly #settings: NetworkSettings;
   readonly #layout: Layout;
   readonly #random: Random;
@@ -133,7 +135,9 @@ export class Network {
     const path = this.#clientPaths.get(from * sites.length + to) ?? this.#connect(from, to);
     path.copies(); // There is always one, but a recorded schedule counts messages by this call.
     if (message === undefined || topology.mbps === undefined) return path.arrival(now, 0);
-    return path.arrival(now, "operation" in message ? requestBytes(message) : replyBytes(message));
+    const arrival = path.arrival(now, "operation" in message ? requestBytes(message) : replyBytes(message));
+    this.queued = path.queued;
+    return arrival;
   }
 
   // --- Helpers. ---

@@ -25,7 +25,7 @@ export class Sender {
   }
 
   send(to: NodeId, group: GroupId, frame: Slice): void {
-    const { queue, nodes } = this.#world;
+    const { queue, nodes, causes } = this.#world;
     const { path, session } = this.#links[to]!;
     const bytes = frame.end - frame.start;
     this.#recorder.sent(bytes);
@@ -35,8 +35,13 @@ export class Sender {
     if (copies > 1 && isForwarding(frame.bytes[frame.start])) copies = 1;
     if (copies > 1) this.#world.hooks.coverage?.reached("message duplicated");
     const kind = eventFor(group, nodeEvent.frame);
-    for (; copies > 0; copies--)
-      queue.push(path.arrival(queue.now, bytes), nodes[to]!, kind, this.#self, session, frame);
+    const contents = causes?.cargo[group]!.ofFrame(frame);
+    if (contents !== undefined && this.#recorder.isOpen) causes!.explainer.sent(contents.type, bytes);
+    for (const node = nodes[to]!; copies > 0; copies--) {
+      const arrival = path.arrival(queue.now, bytes);
+      const receiver = causes?.sendFrame(node, contents!, { to: node, queued: path.queued, arrival }) ?? node;
+      queue.push(arrival, receiver, kind, this.#self, session, frame);
+    }
   }
 
   #notify(to: NodeId, group: GroupId, frame: Slice): void {

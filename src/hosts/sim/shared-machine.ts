@@ -5,6 +5,7 @@ import { WorkCounter, type WorkDone } from "../../cluster/measure/work.ts";
 import { Cores } from "./cores.ts";
 import { costOf, noCosts, type Costs } from "./costs.ts";
 import type { EventQueue } from "./event-queue.ts";
+import type { Causes, Resume } from "./explain/causes.ts";
 import { Inbox } from "./inbox.ts";
 import type { SimulatedClient } from "./simulated-client.ts";
 
@@ -24,6 +25,7 @@ interface Sending {
   readonly node: NodeId;
   readonly group: GroupId;
   readonly request: Request;
+  readonly resume?: Resume | undefined;
 }
 
 /** Lets the load generator and the checker compete with the nodes for cores. Both work in turns, as nodes do. */
@@ -36,19 +38,20 @@ export class SharedMachine {
   readonly #checkerWork: WorkCounter;
   #sending: Sending[] = [];
 
-  constructor(settings: MachineSettings, replicas: number, queue: EventQueue) {
+  constructor(settings: MachineSettings, replicas: number, queue: EventQueue, causes?: Causes) {
     const { cores, load, checker = settings.judge ?? noCosts } = settings;
     this.#costs = { load, checker };
     this.cores = new Cores(cores);
     this.#loadWork = new WorkCounter(replicas);
     this.#checkerWork = new WorkCounter(replicas);
-    this.#load = new Inbox(queue, (kind, a, b, payload) => this.#take(kind, a, b, payload as LoadInput), {
+    const turns = {
       wake: load.wake,
       inputs: load.inputs,
       cores: this.cores,
       work: charging(load, this.#loadWork),
       end: () => this.#leave(),
-    });
+    };
+    this.#load = new Inbox(queue, (kind, a, b, input) => this.#take(kind, a, b, input as LoadInput), turns, causes);
     this.#checker = new Inbox(queue, (_, executed) => this.#checkerWork.executed(executed), {
       wake: checker.wake,
       inputs: checker.inputs,
@@ -95,7 +98,10 @@ export class SharedMachine {
   #leave(): void {
     const sending = this.#sending;
     this.#sending = [];
-    for (const { client, node, group, request } of sending) client.transmit(node, group, request);
+    for (const { client, node, group, request, resume } of sending) {
+      resume?.();
+      client.transmit(node, group, request);
+    }
   }
 }
 

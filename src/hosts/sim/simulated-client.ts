@@ -24,6 +24,8 @@ interface Reply {
 }
 
 export class SimulatedClient implements Actor {
+  /** See `Place.id`. */
+  readonly id = -1;
   readonly site: number;
   readonly #world: World;
   readonly #index: number;
@@ -48,11 +50,14 @@ export class SimulatedClient implements Actor {
   }
 
   transmit(node: NodeId, group: GroupId, request: Request): void {
-    const { queue, network, nodes, hooks } = this.#world;
+    const { queue, network, nodes, hooks, causes } = this.#world;
     this.#sentAt = queue.now;
     const arrival = network.fromSite(this.site, node, queue.now, request);
     hooks.trace?.requested(queue.now, hooks.trace.laneOf(group, node), arrival, request);
-    queue.push(arrival, nodes[node]!, eventFor(group, nodeEvent.request), 0, 0, request);
+    const to = nodes[node]!;
+    const owners = causes?.cargo[group]!.ofRequest(request.client, request.sequence);
+    const receiver = causes?.send(to, "request", owners!, { to, queued: network.queued, arrival }) ?? to;
+    queue.push(arrival, receiver, eventFor(group, nodeEvent.request), 0, 0, request);
   }
 
   replyFrom(
@@ -62,7 +67,7 @@ export class SimulatedClient implements Actor {
     result: OperationResult | null,
     header?: ResponseHeader,
   ): void {
-    const { queue, network, settings, hooks } = this.#world;
+    const { queue, network, settings, hooks, causes } = this.#world;
     const node = replica.node.id;
     const client = this.#numberAt(range);
     const carried = network.toSite(node, this.site, queue.now, { client, sequence, result, header });
@@ -70,7 +75,12 @@ export class SimulatedClient implements Actor {
     hooks.trace?.answered(queue.now, replica.lane, client, sequence, arrival, result, header);
     if (replica.changes > 0) this.sendMembers(replica, carried);
     const reply: Reply = { group: replica.group.id, range, result, header };
-    queue.push(arrival, this, clientEvent.reply, sequence, node, reply);
+    if (causes === undefined) return queue.push(arrival, this, clientEvent.reply, sequence, node, reply);
+    const cargo = causes.cargo[reply.group]!;
+    const name = header?.vote ? cargo.typeOfVote(header.vote) : result === null ? "reject" : "reply";
+    const trip = { to: this, queued: network.queued, arrival: carried };
+    const receiver = causes.send(this, name, cargo.ofRequest(client, sequence), trip);
+    queue.push(arrival, receiver, clientEvent.reply, sequence, node, reply);
   }
 
   /** Sends the client the members that this replica knows, alone or with a reply that arrives `at` that time. */
@@ -113,6 +123,7 @@ export class SimulatedClient implements Actor {
       case clientEvent.timer:
         if (this.#deadline > now) return; // The timer was cleared or moved while the event waited for its turn.
         this.#deadline = Infinity;
+        this.#world.causes?.woke(this);
         this.#client.timer(now);
     }
   }

@@ -50,7 +50,7 @@ export class SimulatedLoad implements Actor, LoadHost {
     if ((trace ?? coverage ?? settings.death) !== undefined)
       this.watcher = new WatchedTransactions({ clock: world.queue, trace, coverage }, settings.death);
     // In an open loop, batches would change the order of requests that arrive together.
-    if (hooks.history !== undefined && settings.openLoop === null)
+    if (hooks.history !== undefined && settings.openLoop === null && world.causes === undefined)
       this.sendAll = (node, requests, indexes, timeout) =>
         requests.forEach((request, i) => {
           this.setTimer(timeout, indexes[i]!);
@@ -125,13 +125,13 @@ export class SimulatedLoad implements Actor, LoadHost {
 
   sendHint({ node, group }: SimulatedReplica, hint: Hint): void {
     if (group.id !== this.#world.layout.manager) this.#world.recorder.directed(hint, this.now, group.id);
-    this.#toEachSite(node.id, (site) => this.generator.hinted(group.id, hint, site));
+    this.#toEachSite(node.id, "hint", (site) => this.generator.hinted(group.id, hint, site));
   }
 
   /** A node's process has ended or started, which clients notice by their connections. */
   linked(node: NodeId, up: boolean): void {
     if (!behaviourOf(this.#world.settings).noticesCrashes) return;
-    this.#toEachSite(node, (site) => {
+    this.#toEachSite(node, "broken connection", (site) => {
       this.#unreachable[site]![node] = up ? 0 : 1;
       if (!up) this.generator.disconnected(node, site);
     });
@@ -165,9 +165,11 @@ export class SimulatedLoad implements Actor, LoadHost {
   }
 
   send(node: NodeId, group: GroupId, request: Request, index: number): void {
-    const { machine } = this.#world;
-    if (machine === null) this.clientAt(index).transmit(node, group, request);
-    else machine.send({ client: this.clientAt(index), node, group, request });
+    const { machine, causes } = this.#world;
+    const client = this.clientAt(index);
+    causes?.called(client, group, node, request);
+    if (machine === null) client.transmit(node, group, request);
+    else machine.send({ client, node, group, request, resume: causes?.hold("cpu", "work") });
   }
 
   setTimer(delay: Micros, index: number): void {
@@ -201,12 +203,20 @@ export class SimulatedLoad implements Actor, LoadHost {
     );
   }
 
+  completed(index: number, latency: Micros): void {
+    const { causes, recorder } = this.#world;
+    causes?.completed(this.clientAt(index), latency, recorder.covers(this.now - latency));
+  }
+
   // --- Helpers. ---
 
-  #toEachSite(from: NodeId, arrive: (site: number) => void): void {
-    const { queue, network } = this.#world;
-    for (const site of this.#sites)
-      queue.push(network.toSite(from, site, queue.now), { handle: () => arrive(site) }, 0);
+  #toEachSite(from: NodeId, news: string, arrive: (site: number) => void): void {
+    const { queue, network, nodes, causes } = this.#world;
+    causes?.ensure(nodes[from]!, "a crash");
+    for (const site of this.#sites) {
+      const [arrival, clients] = [network.toSite(from, site, queue.now), { handle: () => arrive(site) }];
+      queue.push(arrival, causes?.send(clients, news, [], { to: { id: -1, site }, queued: 0, arrival }) ?? clients, 0);
+    }
   }
 
   #awaitArrival(): void {

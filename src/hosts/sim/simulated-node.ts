@@ -73,7 +73,7 @@ export class SimulatedNode implements Actor {
       work: () => this.#work(),
       end: () => this.#endTurn(),
     };
-    this.#inbox = new Inbox(world.queue, (kind, a, b, payload) => this.#take(kind, a, b, payload), turns);
+    this.#inbox = new Inbox(world.queue, (kind, a, b, payload) => this.#take(kind, a, b, payload), turns, world.causes);
     this.sender = new Sender(world, id, this.recorder);
     this.turn = costs && new Turn(costs, layout.nodes);
     this.byGroup = world.groups.map((group) => {
@@ -99,6 +99,7 @@ export class SimulatedNode implements Actor {
       mayBetray: hasTraitors(scenario?.steps),
     };
     this.up = true;
+    this.#world.causes?.ensure(this, "the start of a replica");
     this.#stepAll((replica, now) => replica.start(settings, now));
     if (this.up && this.turn !== null) this.#inbox.put(nodeEvent.started, 0, 0, null); // The start costs a turn.
     if (this.up && layout.manager !== null) this.agent = new SimulatedAgent(this.#world, this).agent;
@@ -163,6 +164,7 @@ export class SimulatedNode implements Actor {
   }
 
   betray(treachery: Treachery): void {
+    this.#world.causes?.ensure(this, "a step of the scenario");
     for (const replica of this.replicas) replica.betray(treachery, this.clock.read(this.#world.queue.now));
     if (this.up && this.turn !== null) this.#inbox.put(nodeEvent.started, 0, 0, null); // A twin's start costs a turn.
   }
@@ -202,6 +204,7 @@ export class SimulatedNode implements Actor {
   /** Does what happens even to a busy or paused node, and leaves the rest to the inbox. */
   handle(kind: number, a: number, b: number, payload: unknown): void {
     if (!this.up) return;
+    const { causes } = this.#world;
     switch (typeOfEvent(kind)) {
       case nodeEvent.frame:
         if (this.#incoming[a]!.session !== b) return;
@@ -209,12 +212,15 @@ export class SimulatedNode implements Actor {
         break;
       case nodeEvent.timer:
         if (b !== this.incarnation || !this.byGroup[groupOfEvent(kind)]!.timers.came(a)) return;
+        if (causes !== undefined) this.byGroup[groupOfEvent(kind)]!.timerCauses[a]!();
         break;
       case nodeEvent.synced:
         if (a !== this.incarnation) return;
         if (this.disk.beforeSync !== null) return this.disk.beforeSync();
         this.disk.endSync();
+        causes?.synced(this);
     }
+    causes?.ensure(this, kind === nodeEvent.link ? "a connection to break or open" : "an operator or an agent");
     if (this.#inbox.open) this.#take(kind, a, b, payload);
     else this.#inbox.put(kind, a, b, payload);
   }
@@ -268,6 +274,7 @@ export class SimulatedNode implements Actor {
 
   /** Proposes the requests that the turn has taken in, and returns how long the turn takes. */
   #work(): Micros {
+    this.#world.causes?.joinInputs(this);
     this.#stepAll(({ engine }) => engine!.propose());
     return this.turn!.charge();
   }
@@ -277,9 +284,14 @@ export class SimulatedNode implements Actor {
     const { frames, replies, executed } = this.turn!.takeOutgoing();
     this.#world.machine?.executed(executed);
     this.#beginSync();
-    for (const { to, group, frame } of frames) this.sender.send(to, group, frame);
-    for (const { group, client, sequence, result, header } of replies)
+    for (const { to, group, frame, resume } of frames) {
+      resume?.();
+      this.sender.send(to, group, frame);
+    }
+    for (const { group, client, sequence, result, header, resume } of replies) {
+      resume?.();
       this.byGroup[group]!.sendReply(client, sequence, result, header);
+    }
     if (this.#isCrashDue) this.#crashAsLeader!();
   }
 

@@ -2,6 +2,7 @@
 import { nodeOfAgent } from "../../cluster/client/agent.ts";
 import type { Writer } from "../../sdk/core/bytes.ts";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
+import type { Command, CommandId } from "../../sdk/core/command.ts";
 import {
   hasReplica,
   lowestOf,
@@ -12,7 +13,7 @@ import {
   type ReplicaSet,
 } from "../../sdk/core/ids.ts";
 import type { OperationResult } from "../../sdk/core/operation.ts";
-import type { Note, RoutingHint } from "../../sdk/core/protocol.ts";
+import type { Attributes, Note, RoutingHint } from "../../sdk/core/protocol.ts";
 import { createRandom } from "../../sdk/core/random.ts";
 import { firstAgent, firstGatewayClient } from "../../sdk/core/ranges.ts";
 import type { ReadKind, ResponseHeader } from "../../sdk/core/read-kind.ts";
@@ -27,6 +28,7 @@ import { replicaOn } from "../../cluster/group/spec.ts";
 import type { CheckedGroup } from "./checked-group.ts";
 import { CheckedReplica } from "./checked-replica.ts";
 import { Compactions } from "./compactions.ts";
+import type { Resume } from "./explain/causes.ts";
 import { eventFor, nodeEvent } from "./node-events.ts";
 import { operatorNumberIn } from "./operator.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
@@ -38,6 +40,8 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   readonly journals: boolean;
   readonly node: SimulatedNode;
   timers: Timers;
+  /** In a run that is explained, this has the step that set each timer. */
+  readonly timerCauses: Resume[] = [];
   readonly #world: World;
   readonly #steps: GroupSteps;
   readonly #turn: Turn | null;
@@ -145,7 +149,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
       // A trace tells messages apart by the identity of their frames.
       const frame = this.trace === undefined ? shared : new Slice(bytes, start, end);
       if (this.#turn === null) this.node.sender.send(node, id, frame);
-      else this.#turn.send(node, id, frame);
+      else this.#turn.send(node, id, frame, this.#world.causes?.hold("cpu", "work"));
     }
   }
 
@@ -155,7 +159,13 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
     return this.node.disk.append(this.journal, bytes, length);
   }
 
+  holdCause(): Resume | undefined {
+    return this.#world.causes?.holdForSync();
+  }
+
   setTimer(timer: number, delay: Micros): void {
+    const resume = this.#world.causes?.holdTimer(this.group.spec.protocol.timers[timer]!, this.timers.isSet(timer));
+    if (resume !== undefined) this.timerCauses[timer] = resume;
     this.timers.set(timer, delay);
   }
 
@@ -164,8 +174,9 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   }
 
   respond(client: number, sequence: number, result: OperationResult | null, header?: ResponseHeader): void {
-    if (this.#turn === null) this.sendReply(client, sequence, result, header);
-    else this.#turn.reply({ group: this.group.id, client, sequence, result, header });
+    if (this.#turn === null) return this.sendReply(client, sequence, result, header);
+    const resume = this.#world.causes?.hold("cpu", "work");
+    this.#turn.reply({ group: this.group.id, client, sequence, result, header, resume });
   }
 
   hintRoute(hint: RoutingHint): void {
@@ -195,6 +206,16 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
     this.node.recorder.interfered(requests, together);
   }
 
+  override proposed(command: Command): void {
+    super.proposed(command);
+    this.#world.causes?.cargo[this.group.id]!.ofCommand(command);
+  }
+
+  override decided(position: number, command: CommandId, attributes: Attributes | null): void {
+    super.decided(position, command, attributes);
+    this.#world.causes?.decided(this.group.id, command);
+  }
+
   override membersChanged(members: ReplicaSet, change: number): void {
     const { hooks, queue, load, operators } = this.#world;
     super.membersChanged(members, change);
@@ -209,7 +230,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
     const world = this.#world;
     super.noted(note, value);
     this.node.recorder.noted(note, value);
-    if (note !== "leader") return;
+    if (note !== "leader") return world.causes?.took(note);
     if (isEpoch(value) && world.load.generator.followsLeader(this.group.id))
       this.hintRoute(leaderHint(this.self, value));
     world.leaderHistory.led(this.group.id, this.self, world.queue.now);

@@ -36,6 +36,9 @@ import { SteadyState, steadyWindow, type WarmedUp } from "../../cluster/measure/
 import { CheckedGroups, type CheckedGroup } from "./checked-group.ts";
 import { statesOf } from "./checked-replica.ts";
 import { EventQueue } from "./event-queue.ts";
+import { Cargo } from "./explain/cargo.ts";
+import { Causes } from "./explain/causes.ts";
+import type { Explanation } from "./explain/explanation.ts";
 import { SimulatedFaults } from "./faults.ts";
 import { Network } from "./network.ts";
 import { SimulatedOperator } from "./operator.ts";
@@ -49,6 +52,7 @@ import type { SimulationHooks, SimulationSettings, World } from "./world.ts";
 /** Usage is that of the measured window, and times count from its opening. Replicas are those of the first group. */
 export interface SimulationOutcome extends Evidence, SimulatedUsage, StepsOutcome, RangesOutcome {
   readonly recorder: Recorder;
+  readonly explanation?: Explanation;
   readonly warmedUp: WarmedUp;
   /** This is the length of the measured window, which a `HistoryBudget` may end early. */
   readonly measured: Micros;
@@ -138,7 +142,8 @@ export const beginSimulation = (settings: SimulationSettings, hooks: SimulationH
 class Simulation implements World {
   readonly settings: SimulationSettings;
   readonly hooks: SimulationHooks;
-  readonly queue = new EventQueue();
+  readonly queue: EventQueue;
+  readonly causes: Causes | undefined;
   readonly network: Network;
   readonly frames = new Writer();
   readonly recorder: Recorder;
@@ -172,10 +177,12 @@ class Simulation implements World {
     this.hooks = hooks;
     this.#checked = new CheckedGroups(layout, { ...settings, options }, { restarts, readBy, allowsDrops });
     this.groups = this.#checked.all;
+    this.causes = hooks.explain ? new Causes(this.groups.map(({ spec }) => new Cargo(spec.protocol))) : undefined;
+    this.queue = this.causes ?? new EventQueue();
     this.network = new Network(settings, layout, createRandom(seed, "network"), hooks.course !== undefined);
     this.recorder = new Recorder();
     this.leaderHistory = new LeaderHistory(layout.groups.length);
-    this.machine = settings.machine && new SharedMachine(settings.machine, layout.nodes, this.queue);
+    this.machine = settings.machine && new SharedMachine(settings.machine, layout.nodes, this.queue, this.causes);
     this.#faults = new SimulatedFaults(this);
     this.steps = this.#faults.groups;
     this.moves = this.#faults.moves;
@@ -226,6 +233,7 @@ class Simulation implements World {
     this.hooks.course?.(this.network.course);
     return {
       recorder: this.recorder,
+      ...(this.causes && { explanation: this.causes.explainer.finish(this.recorder, this.settings.topology.sites) }),
       warmedUp,
       measured: closes - opens,
       ...evidence,

@@ -34,6 +34,10 @@ export class Timers {
     this.#reschedule(timer);
   }
 
+  isSet(timer: number): boolean {
+    return this.#timers[timer]!.deadline !== notSet;
+  }
+
   clear(timer: number): void {
     this.#timers[timer]!.deadline = notSet;
   }

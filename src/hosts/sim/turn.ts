@@ -6,11 +6,13 @@ import type { Slice } from "../../sdk/core/slice.ts";
 import type { GroupId, NodeId } from "../../cluster/group/spec.ts";
 import { WorkCounter } from "../../cluster/measure/work.ts";
 import { costOf, type Costs } from "./costs.ts";
+import type { Resume } from "./explain/causes.ts";
 
 interface OutgoingFrame {
   readonly to: NodeId;
   readonly group: GroupId;
   readonly frame: Slice;
+  readonly resume: Resume | undefined;
 }
 
 interface OutgoingReply {
@@ -19,6 +21,7 @@ interface OutgoingReply {
   readonly sequence: number;
   readonly result: OperationResult | null;
   readonly header: ResponseHeader | undefined;
+  readonly resume?: Resume | undefined;
 }
 
 /**
@@ -52,8 +55,8 @@ export class Turn {
     if (query + update > 0) this.#byOperation += isReadOnly(request.operation) ? query : update;
   }
 
-  send(to: NodeId, group: GroupId, frame: Slice): void {
-    this.#frames.push({ to, group, frame });
+  send(to: NodeId, group: GroupId, frame: Slice, resume?: Resume): void {
+    this.#frames.push({ to, group, frame, resume });
     this.work.sent(to, frame.end - frame.start);
   }
 

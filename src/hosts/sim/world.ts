@@ -21,6 +21,7 @@ import type { CheckedGroup, Programs } from "./checked-group.ts";
 import type { Costs } from "./costs.ts";
 import type { Coverage } from "./coverage.ts";
 import type { EventQueue } from "./event-queue.ts";
+import type { Causes } from "./explain/causes.ts";
 import type { Interruption } from "./interruption.ts";
 import type { LostWithPower } from "./journal.ts";
 import type { Network } from "./network.ts";
@@ -93,6 +94,8 @@ export interface SimulationHooks {
   readonly budget?: HistoryBudget | undefined;
   /** Records all events. A trace is of one protocol, so a manager must run the same one. */
   readonly trace?: Trace;
+  /** Adds an explanation of the latencies to the outcome. */
+  readonly explain?: boolean;
   /** Counts the rare states that the run reaches. */
   readonly coverage?: Coverage;
   /** A replica has become leader. */
@@ -127,6 +130,8 @@ export interface World {
   readonly settings: SimulationSettings;
   readonly hooks: SimulationHooks;
   readonly queue: EventQueue;
+  /** This is set only in a run that is explained. */
+  readonly causes: Causes | undefined;
   readonly network: Network;
   /** All frames between nodes are written here, and stay unchanged while they are in flight. */
   readonly frames: Writer;

@@ -1,10 +1,11 @@
 /** Builds `report.html` from the sections, their rendered figures, and the tables about all runs. */
 import { readFileSync } from "node:fs";
 import type { RunResult } from "../../bench/result/result.ts";
+import { requestDiagrams } from "../explanation/diagrams.ts";
 import type { Answer } from "../findings/answer.ts";
 import type { Finding } from "../findings/finding.ts";
 import { isUrgent, notices } from "../findings/verdict.ts";
-import { type Figure, metaOf } from "../figures/figures.ts";
+import { breakdown, type Figure, metaOf } from "../figures/figures.ts";
 import { Html, html } from "../html.ts";
 import { distinct } from "../list.ts";
 import { kneeTable, nodeTable, openLoopTable } from "../tables/load.ts";
@@ -147,9 +148,11 @@ interface Opening {
 /** Shows the answer with its figure and caveats first, then the other findings, figures and tables. */
 function sectionOf(section: Section, drawings: Content["drawings"], opening: Opening | null): Html {
   const { setup, answer, certainty, findings, figures, tables } = section;
-  const others = figures
-    .filter(({ isOnlyFile }) => !isOnlyFile)
-    .map((figure) => figureOf(figure, drawings.get(figure.name)!));
+  const [explained, others] = [true, false].map((wanted) =>
+    figures
+      .filter(({ name, isOnlyFile }) => !isOnlyFile && name.startsWith(breakdown) === wanted)
+      .map((figure) => figureOf(figure, drawings.get(figure.name)!)),
+  ) as [Html[], Html[]];
   const top = answer
     ? html`${answer.alerts.map((text) => html`<p class="notice alert">${text}</p>`)}
 <div class="opening"><div class="said">${answerOf(answer)}</div>
@@ -158,7 +161,7 @@ ${opening?.checks ?? ""}<ul class="findings small">${items(findings.filter(({ is
     : "";
   return html`${opening ? "" : html`<h2>${headingOf(section)}</h2>`}
 <div class="setup small">${fold(setup.brief, html`${setup.rest}<br>${certainty}`)}</div>
-${top}${opening?.protocols ?? ""}
+${top}${opening?.protocols ?? ""}${explained}${answer ? requestDiagrams(section.setting) : ""}
 <div class="figures">
 ${others}</div>
 ${tables.map(tableWithTitle)}

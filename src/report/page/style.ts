@@ -60,6 +60,8 @@ pre { padding: .8rem; background: var(--shade); font-size: 13px; white-space: pr
  */
 export const figureStyle = `
 .figures { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 31rem), 1fr)); gap: 0 1.5rem; }
+.chains { display: flex; flex-wrap: wrap; gap: .5rem 3rem; margin-bottom: .6rem; }
+.chains p { margin: .2rem 0; }
 .figures .whole { grid-column: 1 / -1; }
 figure svg { display: block; }
 .on-wide { overflow-x: auto; }

@@ -16,6 +16,8 @@ export interface Scene {
   readonly width: number;
   readonly room: Room;
   readonly matters: readonly boolean[];
+  /** If this is true, clients and all that does not matter are left out, which leaves room to label decisions. */
+  readonly isFocused: boolean;
   readonly deliveries: ReadonlyMap<number, readonly number[]>;
   /** The events in [first, end) are drawn. */
   readonly first: number;
@@ -28,6 +30,8 @@ export interface Scene {
 const most = 600;
 const after = 20;
 
+const ofFaults = new Set<TraceEvent["type"]>(["fault", "crashed", "started"]);
+
 export const top = 56;
 /** The width of the margin with and without faults. */
 const gutters = { faults: 230, none: 84 };
@@ -39,19 +43,21 @@ const edge = 24;
 /** The distance between the clients of a site, and from the last to their replica, relative to a site's width. */
 const clientShare = 0.36;
 
-export const sceneOf = (run: TracedRun): Scene => {
+/** With a `focus`, the scene has only those events, and the faults since the first of them. */
+export const sceneOf = (run: TracedRun, focus?: ReadonlySet<number>): Scene => {
   const { events, replicas } = run;
   const causes = causesOf(events, replicas);
   const { deliveries } = causes;
   // The nodes of `exec:` do not say what a message has caused.
-  const matters = run.clientNames === undefined ? causes.matters : events.map(() => true);
-  const [first, end] = windowOf(events, matters);
+  const all = run.clientNames === undefined ? causes.matters : events.map(() => true);
+  const matters = focus ? events.map(({ type }, index) => focus.has(index) || ofFaults.has(type)) : all;
+  const [first, end] = focus ? [Math.min(...focus), Math.max(...focus) + 1] : windowOf(events, matters);
   const shown: number[] = [];
   for (let index = first; index < end; index++) if (matters[index]!) shown.push(index);
   const axis = axisOf(
     shown.map((index) => ({
       at: events[index]!.at,
-      column: columnOf(run, index),
+      column: focus && /decided|executed/.test(events[index]!.type) ? events[index]!.lane : columnOf(run, index),
       above: events[index]!.type === "violated" ? 1 : 0,
     })),
     top + 24,
@@ -60,7 +66,7 @@ export const sceneOf = (run: TracedRun): Scene => {
   const [from, until] = [events[first]?.at ?? 0, events[end - 1]?.at ?? 0];
   const faulty = bandsOf(run).some((band) => band.until >= from && band.from <= until);
   const gutter = faulty ? gutters.faults : gutters.none;
-  const { xs, width } = lanesOf(run, gutter);
+  const { xs, width } = lanesOf(focus ? { ...run, clients: replicas } : run, gutter);
   const y = (index: number): number => {
     if (index < first) return top + 8;
     if (index >= end) return axis.height - 8;
@@ -74,6 +80,7 @@ export const sceneOf = (run: TracedRun): Scene => {
     width,
     room: new Room(width, xs.slice(0, replicas)),
     matters,
+    isFocused: focus !== undefined,
     deliveries,
     first,
     end,

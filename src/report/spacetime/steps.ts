@@ -59,7 +59,7 @@ export const causesOf = (events: readonly TraceEvent[], replicas: number): Cause
 };
 
 /** Returns for each event the index of the input that began its step, or its own index if it belongs to no step. */
-const stepsOf = (events: readonly TraceEvent[], replicas: number): number[] => {
+export const stepsOf = (events: readonly TraceEvent[], replicas: number): number[] => {
   let input = -1;
   return events.map(({ type, lane }, index) => {
     if (lane < 0 || lane >= replicas) return index;

@@ -13,6 +13,7 @@ body { max-width: none; }
 .operation.open rect { fill: #f3d9c6; }
 .message path { stroke-width: 1.3; }
 .message .cross, .crash circle, .violation circle { stroke: #b00020; fill: #b00020; stroke-width: 2; }
+.focus .message { display: inline !important; }
 .message.client { opacity: .55; }
 .message.quiet { opacity: .35; stroke-width: .6; }
 .message:hover path { stroke-width: 3; }

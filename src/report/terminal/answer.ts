@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from "node:util";
 import type { ResultFile, RunResult } from "../../bench/result/result.ts";
 import { type Answer, answerTo } from "../findings/answer.ts";
-import { accidents, missedThresholds } from "../findings/verdict.ts";
+import { accidents, missedThresholds, withoutFaults } from "../findings/verdict.ts";
 import { plainSettings, sweptSettings } from "../series/families.ts";
 import { stylesOf } from "../series/style.ts";
 import type { AnswerTable } from "../tables/answer.ts";
@@ -44,7 +44,7 @@ export const answerOfRun = ({ alerts, sentences }: Answer): string[] => [
 /** Returns the last screen of a sweep. The alerts' advice gives way first, then the table, the later sentences and the alerts. */
 export function answerScreen({ runs, incomplete }: Pick<ResultFile, "runs" | "incomplete">, answer: Answer): string {
   const room = terminalWidth() === Infinity ? Infinity : screenLines - (incomplete ? 1 : 0);
-  const checks = [...missedThresholds(runs).map(({ text }) => text), ...briefVerdict(runs)];
+  const checks = [...[...missedThresholds(runs), ...withoutFaults(runs)].map(({ text }) => text), ...briefVerdict(runs)];
   const passed = checks.filter((line) => line.startsWith("✓"));
   const head = [
     ...clipped(wrapped(answer.question), 2),

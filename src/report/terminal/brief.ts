@@ -1,5 +1,6 @@
 /** Formats what `run` prints in a terminal without `--verbose`: the main figures, and every reason to doubt them. */
 import { metricFor } from "../findings/metrics.ts";
+import { withoutFaults } from "../findings/verdict.ts";
 import { operationMeasures, outageMeasureOf } from "../series/measures.ts";
 import { lines } from "../text.ts";
 import { briefVerdict, briefViolations, scopeOf } from "./brief-verdict.ts";
@@ -46,7 +47,7 @@ export const briefSummary = (runs: Runs, notes: readonly string[] = []): string 
     ...bySite(runs),
     ...briefViolations(runs),
     ...paragraph(alwaysFast(runs)),
-    [...thresholds(runs), ...briefVerdict(runs), ...remarks(runs), ...briefWarnings(runs)].join("\n"),
+    [...thresholds(runs), ...briefVerdict(runs), ...withoutFaults(runs).map(({ text }) => prose(text)), ...remarks(runs), ...briefWarnings(runs)].join("\n"),
     ...paragraph(notes),
   ].join("\n\n");
 };

@@ -2,7 +2,7 @@
 import { alignedPercent, wholePercent } from "../../bench/result/percent.ts";
 import { type RunResult } from "../../bench/result/result.ts";
 import { faultList, throughputAround } from "../faults.ts";
-import { missingSites } from "../findings/verdict.ts";
+import { missingSites, withoutFaults } from "../findings/verdict.ts";
 import type { Listing } from "../tables/by-run.ts";
 import { partitions, tenures, transactionColumns } from "../tables/parts.ts";
 import { catchUpSteps, changeSteps, faultSteps, maintenanceSteps, moveSteps, stepsIn } from "../tables/steps.ts";

@@ -1,5 +1,6 @@
 /** Formats the terminal output of `sweep`: one row per point and protocol, then warnings and violations. */
 import { type ResultFile, type RunResult } from "../../bench/result/result.ts";
+import { explanations } from "../explanation/terminal.ts";
 import { operationMeasures, outageMeasureOf } from "../series/measures.ts";
 import { comparedKeys, sweepCells } from "../series/sweep.ts";
 import { checksThat, checkTitle, isConclusive } from "../verdict.ts";
@@ -40,7 +41,12 @@ export const sweepSummary = (result: ResultFile, form: Form = "full", notes: rea
   const { runs } = result;
   const brief = () => [headerOf(runs, [], form), ...paragraph(briefWarnings(runs)), ...briefViolations(runs)];
   const answers = answersOf(result).map((answer) => answerScreen(result, answer));
-  return [...(form === "brief" ? brief() : allTables(result)), ...paragraph(notes), ...answers].join("\n\n");
+  return [
+    ...(form === "brief" ? brief() : allTables(result)),
+    ...explanations(runs),
+    ...paragraph(notes),
+    ...answers,
+  ].join("\n\n");
 };
 
 const allTables = (result: ResultFile): string[] => {

@@ -1,0 +1,70 @@
+/** Puts the steps of an explanation into the words that the terminal and the page share. */
+import type { RunResult } from "../../bench/result/result.ts";
+import type { ExplainedRequest, ExplainedStep } from "../../hosts/sim/explain/explanation.ts";
+import type { TimePart } from "../../hosts/sim/explain/steps.ts";
+import { settingsNamed } from "../series/spoken.ts";
+import { duration, plural } from "../text.ts";
+
+export const partTitles: Readonly<Record<TimePart, string>> = {
+  leader: "to and from a leader",
+  rounds: "own round trips",
+  commands: "waiting for other commands",
+  disks: "disks",
+  cpus: "CPUs",
+  links: "queues of links",
+  timers: "timers",
+  other: "other messages and waits",
+  unknown: "no known cause",
+};
+
+export function stepText({ kind, name, from, to, site, partial, command }: ExplainedStep): string {
+  if (kind === "wait" && command && name.startsWith("its client")) return "before its client sent it";
+  const texts = {
+    message: `${name}, ${from} → ${to}`,
+    link: `${name} on the link from ${site}`,
+    disk: `sync of the disk at ${site}`,
+    cpu: `${name === "queue" ? "queue for" : "work of"} the CPU at ${site}`,
+    timer: `timer ${name} at ${site}`,
+    wait: site === undefined || name === partTitles.unknown ? name : `wait at ${site} for ${name}`,
+  };
+  return texts[kind] + (partial ? " (the rest of it)" : "");
+}
+
+function wayOf({ own, command }: ExplainedStep): string {
+  if (own) return "its own way again";
+  if (command === undefined) return "waits for steps that belong to no command";
+  return `waits for ${command.name} from ${command.site}${command.path ? `, which took the ${command.path} path` : ""}`;
+}
+
+/** Returns the heading above a step, or "" if it is on the same way as the one before. */
+export function headingAbove(steps: readonly ExplainedStep[], index: number): string {
+  const [before, step] = [steps[index - 1], steps[index]!];
+  return (before ? wayOf(before) === wayOf(step) : step.own) ? "" : `${wayOf(step)}:`;
+}
+
+export const requestTitle = ({ site, percentile, latencyMs }: ExplainedRequest): string =>
+  `${percentile === 50 ? "median" : "p99"} request at ${site}, ${duration(latencyMs)}`;
+
+export const runTitle = (name: string, { varied, seed }: RunResult): string =>
+  `${name}${varied ? ` with ${settingsNamed(varied)}` : ""} (simulated, seed ${seed})`;
+
+/** Returns the two requests of the site with the highest p99. */
+export function slowestRequests({ explanation }: RunResult): ExplainedRequest[] {
+  const all = explanation?.requests ?? [];
+  const [slowest] = all.toSorted((a, b) => b.latencyMs - a.latencyMs);
+  return all.filter(({ site }) => site === slowest!.site);
+}
+
+export const slowestRun = (runs: readonly RunResult[]): RunResult =>
+  runs.reduce((a, b) => ((slowestRequests(b)[1]?.latencyMs ?? 0) > (slowestRequests(a)[1]?.latencyMs ?? 0) ? b : a));
+
+/** Keeps the `count` longest steps in their order, and sums up the others in a last one. */
+export function longestSteps(
+  steps: readonly ExplainedStep[],
+  count: number,
+): { kept: ExplainedStep[]; rest: [number, string][] } {
+  const others = steps.toSorted((a, b) => b.ms - a.ms).slice(count);
+  const ms = others.reduce((sum, step) => sum + step.ms, 0);
+  const text = `in ${plural(others.length, "shorter step")} among these; result.json has all`;
+  return { kept: steps.filter((step) => !others.includes(step)), rest: others.length === 0 ? [] : [[ms, text]] };
+}

@@ -1,0 +1,100 @@
+/** Selects the events of a fuzzed run that led to its first violation. It knows no protocol. */
+import { chainTo } from "../../hosts/sim/explain/cause.ts";
+import type { TracedRun, TraceEvent } from "../../hosts/sim/trace.ts";
+import { stepsOf } from "./steps.ts";
+
+export interface Focus {
+  readonly events: ReadonlySet<number>;
+  /** What the protocol's messages call the positions that were decided, as in `leader=3 number=5`. */
+  readonly names: ReadonlyMap<number, string>;
+}
+
+/** An event with its cause: a step follows its input, a delivery its sending, and a sync the last write before it. */
+type Linked = TraceEvent & { readonly index: number; readonly parent: Linked | null };
+type Of<Type> = Linked & { readonly type: Type };
+
+/** In a pipeline each answer causes the next proposal, so a chain is cut after this many messages. */
+const longestChain = 6;
+
+/** Returns null unless a step of a replica showed the violation. What clients saw needs their whole history. */
+export function focusOf(run: TracedRun): Focus | null {
+  const end = run.events.findIndex(({ type }) => type === "violated");
+  if (end < 1 || run.clientNames !== undefined || run.events[end]!.lane >= run.replicas) return null;
+  const groupOf = (lane: number) => run.places?.[lane]?.group;
+  const events = linked(run, end).filter(({ lane }) => groupOf(lane) === groupOf(run.events[end]!.lane));
+  const sent = ofType(events, "sent").filter(({ lane, to }) => lane < run.replicas && to < run.replicas);
+  const conflicting = conflictingIn(events, sent);
+  const names = new Map<number, string>();
+  const kept = new Set([...conflicting, events.at(-1)!]);
+  for (const event of conflicting) {
+    const name = event.type === "decided" ? nameOf(event, sent) : undefined;
+    if (name !== undefined && event.type === "decided") names.set(event.position, name);
+    const chain = messagesBefore(event).take(longestChain).toArray();
+    // With a name, the chain ends where the messages about its position begin.
+    const about = sent.filter(({ content }) => name !== undefined && ` ${content} `.includes(` ${name} `));
+    const own = chain.filter((message) => sent.includes(message) && message.index >= (about[0]?.index ?? 0));
+    for (const message of [...own, ...(name === undefined ? roundsOf(own, sent) : about)]) kept.add(message);
+  }
+  for (const { parent } of kept) if (parent?.type === "timer") kept.add(parent);
+  for (const event of events) {
+    const isDecision = event.type === "decided" && names.has(event.position);
+    if (isDecision || ((event.type === "delivered" || event.type === "noted") && kept.has(event.parent!))) kept.add(event);
+  }
+  if (!sent.some((message) => kept.has(message))) return null;
+  return { events: new Set(kept.values().map(({ index }) => index)), names };
+}
+
+const ofType = <Type extends Linked["type"]>(events: readonly Linked[], type: Type) =>
+  events.filter((event): event is Of<Type> => event.type === type);
+
+const messagesBefore = ({ parent }: Linked) => chainTo(parent).filter((one): one is Of<"sent"> => one.type === "sent");
+
+function linked({ events, replicas }: TracedRun, end: number): Linked[] {
+  const [steps, all, written] = [stepsOf(events, replicas), [] as Linked[], [] as number[]];
+  for (const [index, event] of events.slice(0, end + 1).entries()) {
+    if (event.type === "persisted") written[event.lane] = index;
+    const cause = event.type === "delivered" ? event.message : event.type === "synced" ? written[event.lane] : steps[index];
+    all.push({ ...event, index, parent: all[cause ?? index] ?? null });
+  }
+  return all;
+}
+
+/** Returns the event that the checker refused and those that it contradicts, or else only the violation. */
+function conflictingIn(events: readonly Linked[], sent: readonly Of<"sent">[]): Linked[] {
+  const [last, violation] = [events.at(-2), events.at(-1) as Of<"violated">];
+  const decisions = ofType(events, "decided");
+  if (violation.check === "agreement" && last?.type === "decided")
+    return [decisions.find(({ position }) => position === last.position)!, last];
+  if (violation.check === "leaders" && last?.type === "noted")
+    return ofType(events, "noted").filter(({ note, value }) => note === "leader" && value === last.value);
+  if (violation.check === "invariants" || last?.type !== "executed") return [violation];
+  // The orders of two replicas differ: another has executed this request, or one that this replica has skipped.
+  const executions = ofType(events, "executed").filter(({ key }) => key === last.key);
+  const here = new Set(executions.filter(({ lane }) => lane === last.lane).map(({ request }) => request));
+  const skipped = executions.findLast(({ request, readOnly }) => !readOnly && !here.has(request) && violation.detail.includes(` ${request.split("/")[0]!} `));
+  const pair = [executions.find(({ request }) => request === (skipped ?? last).request)!, last];
+  return pair.flatMap((execution) => {
+    const carriers = sent.flatMap(({ content }) => [...content.matchAll(/([\d.]+)\(([^)]*)\)/g)]);
+    const commands = carriers.filter(([, , requests]) => `, ${requests!}`.includes(`, ${execution.request} `));
+    const decision = decisions.find(({ lane, command }) => lane === execution.lane && commands.some(([, name]) => name === command));
+    return decision === undefined ? [execution] : [decision, execution];
+  });
+}
+
+/** Finds the fields that give a decision's position, in a message with its command. See `Agreement` for instances. */
+function nameOf({ position, command, attributes }: Of<"decided">, sent: readonly Of<"sent">[]): string | undefined {
+  const fields = attributes === null ? `\\w+=${position}` : `\\w+=${position % 32} \\w+=${Math.floor(position / 32)}`;
+  const pattern = new RegExp(`(?<=^| )${fields}(?= )`);
+  const carriers = sent.filter(({ content }) => content.includes(`=${command}(`) || content.includes(`=${command}[`));
+  return carriers.map(({ content }) => pattern.exec(content)?.[0]).find(Boolean);
+}
+
+/** A chain has only the last answer of a quorum. This returns the other messages of its broadcasts, and their answers. */
+function roundsOf(chain: readonly Of<"sent">[], sent: readonly Of<"sent">[]): Of<"sent">[] {
+  const copies = sent.filter((one) => chain.some(({ parent, name }) => one.parent === parent && one.name === name));
+  const answers = sent.filter((one) => {
+    const [asked] = messagesBefore(one);
+    return asked?.lane === one.to && copies.includes(asked) && chain.some(({ name }) => name === one.name);
+  });
+  return [...copies, ...answers];
+}
