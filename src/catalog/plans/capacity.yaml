@@ -11,7 +11,7 @@ run:
   replica-cpu: auto
   paired: true
   repeat: 3
-  duration: 3s
+  duration: 2500ms
   conflict: 0.02
   set:
     # Like EPaxos, the leaders ask only a quorum. All clients ask the nearest replica, which saves a leader work.
@@ -20,5 +20,5 @@ run:
     omnipaxos.thrifty: true
 vary:
   # The sweep begins in the middle, and runs only the loads that it needs to enclose the bound.
-  clients: [2, 10, 50, 250, 800, 3200, 10000]
+  clients: [2, 10, 50, 220, 800, 3200, 10000]
   valueBytes: [16, 4096]

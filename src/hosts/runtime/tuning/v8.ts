@@ -9,6 +9,9 @@ export const collectorOptions = (): readonly string[] => [
   // A replica's garbage is mostly buffers. They lie outside V8's heap, and are freed when the young generation is
   // collected, so it is small. With half this size, commands in flight outlive it, which costs unbatched runs 5 to 10 %.
   "--max-semi-space-size=16", // MiB
+  // It has that size from the start. If it grew during a measurement, so would the buffers that pile up between two
+  // collections, and a replica would stall on the new pages.
+  "--min-semi-space-size=16",
   // With long values buffers pile up before that. V8 counts them against the small old generation, and would mark the
   // whole heap several times a second, which costs YCSB A 38 %.
   "--initial-old-space-size=96",
