@@ -40,7 +40,9 @@ export const boundFor = ({ replicaCpu }: RunResult, boundMs: number): number => 
 export const meanLatencyOf = (run: RunResult): number => latencyOf("response", "mean")(run) ?? Infinity;
 
 /** Returns what tells the curves of a sweep apart. Seeds are repeats. */
-export const curveOf = ({ varied: { clients: _, seed: __, ...rest } = {} }: Pick<RunResult, "varied">): Varied => rest;
+export const curveOf = ({
+  varied: { clients: _clients, seed: _seed, ...rest } = {},
+}: Pick<RunResult, "varied">): Varied => rest;
 
 const startOf = ({ folder, seed }: PairedRun): string => `${folder} ${seed}`;
 

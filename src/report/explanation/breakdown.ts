@@ -109,7 +109,7 @@ export function messageTable(setting: Setting, key: string | null, ending: strin
   ];
   return {
     name: `message-types${ending}`,
-    title: "Messages between replicas by type, simulated",
+    title: "Messages between replicas by type",
     columns: titles.map(plainColumn),
     rows,
   };

@@ -40,9 +40,10 @@ function screenOf(name: string, run: RunResult, count = screenLines): string {
   return count > 1 && prose(text, 80).split("\n").length > screenLines ? screenOf(name, run, count - 1) : prose(text);
 }
 
+const line = (ms: number, text: string): string => `${figure(ms).padStart(8)}  ${text}`;
+
 function linesOf(request: ExplainedRequest, count: number): string[] {
   const { kept, rest } = longestSteps(request.steps, count);
-  const line = (ms: number, text: string): string => `${figure(ms).padStart(8)}  ${text}`;
   const steps = kept.flatMap((step, index) => {
     const heading = headingAbove(kept, index);
     return [...(heading ? [`  ${heading}`] : []), line(step.ms, stepText(step))];

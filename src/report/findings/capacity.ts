@@ -18,6 +18,8 @@ export interface Capacities {
 /** A wider interval that names no winner says too little to be given as a bound. */
 const widestBound = 0.3;
 
+const say = (settings: string, text: string) => `${capitalized(phrase(settings && `with ${settings},`, text))}.`;
+
 export function capacityAnswer(setting: Setting, boundMs: number) {
   const bound = `a mean latency of ${distinct(setting.runs.map((run) => duration(boundFor(run, boundMs)))).join(" or ")}`;
   const panels = byPanel(pointsOf(setting, "clients")).map((points) => {
@@ -26,7 +28,6 @@ export function capacityAnswer(setting: Setting, boundMs: number) {
     const lacking = series.filter(({ name }) => !all.some((one) => one.name === name));
     return { settings: points[0]!.settings, all, lacking };
   });
-  const say = (settings: string, text: string) => `${capitalized(phrase(settings && `with ${settings},`, text))}.`;
   const alerts = panels.flatMap(({ settings, all, lacking }) => {
     const [short, without] = [namesOf(all.filter((one) => !one.reachedBound)), namesOf(lacking)];
     return [

@@ -30,15 +30,17 @@ export function focusOf(run: TracedRun): Focus | null {
     const name = event.type === "decided" ? nameOf(event, sent) : undefined;
     if (name !== undefined && event.type === "decided") names.set(event.position, name);
     const chain = messagesBefore(event).take(longestChain).toArray();
-    // With a name, the chain ends where the messages about its position begin.
     const about = sent.filter(({ content }) => name !== undefined && ` ${content} `.includes(` ${name} `));
-    const own = chain.filter((message) => sent.includes(message) && message.index >= (about[0]?.index ?? 0));
-    for (const message of [...own, ...(name === undefined ? roundsOf(own, sent) : about)]) kept.add(message);
+    // If the answers name the position too, its messages tell the whole story. A log's answers cover many positions.
+    const isWhole = new Set(about.map(({ lane }) => lane)).size > 2;
+    const own = isWhole ? [] : chain.filter((one) => sent.includes(one) && one.index >= (about[0]?.index ?? 0));
+    for (const message of [...about, ...roundsOf(own, sent)]) kept.add(message);
   }
   for (const { parent } of kept) if (parent?.type === "timer") kept.add(parent);
   for (const event of events) {
     const isDecision = event.type === "decided" && names.has(event.position);
-    if (isDecision || ((event.type === "delivered" || event.type === "noted") && kept.has(event.parent!))) kept.add(event);
+    if (isDecision || ((event.type === "delivered" || event.type === "noted") && kept.has(event.parent!)))
+      kept.add(event);
   }
   if (!sent.some((message) => kept.has(message))) return null;
   return { events: new Set(kept.values().map(({ index }) => index)), names };
@@ -49,11 +51,15 @@ const ofType = <Type extends Linked["type"]>(events: readonly Linked[], type: Ty
 
 const messagesBefore = ({ parent }: Linked) => chainTo(parent).filter((one): one is Of<"sent"> => one.type === "sent");
 
+const carries = ({ content }: Of<"sent">, command: string): boolean =>
+  content.includes(`=${command}(`) || content.includes(`=${command}[`);
+
 function linked({ events, replicas }: TracedRun, end: number): Linked[] {
   const [steps, all, written] = [stepsOf(events, replicas), [] as Linked[], [] as number[]];
   for (const [index, event] of events.slice(0, end + 1).entries()) {
     if (event.type === "persisted") written[event.lane] = index;
-    const cause = event.type === "delivered" ? event.message : event.type === "synced" ? written[event.lane] : steps[index];
+    const cause =
+      event.type === "delivered" ? event.message : event.type === "synced" ? written[event.lane] : steps[index];
     all.push({ ...event, index, parent: all[cause ?? index] ?? null });
   }
   return all;
@@ -67,16 +73,26 @@ function conflictingIn(events: readonly Linked[], sent: readonly Of<"sent">[]): 
     return [decisions.find(({ position }) => position === last.position)!, last];
   if (violation.check === "leaders" && last?.type === "noted")
     return ofType(events, "noted").filter(({ note, value }) => note === "leader" && value === last.value);
-  if (violation.check === "invariants" || last?.type !== "executed") return [violation];
+  if (violation.check === "invariants" || last?.type !== "executed") {
+    // A replica that gets a second decision on a command usually fails an assertion before it reports that.
+    const [input] = messagesBefore(violation);
+    const earlier = input && decisions.find(({ command }) => carries(input, command));
+    return earlier ? [earlier, violation] : [violation];
+  }
   // The orders of two replicas differ: another has executed this request, or one that this replica has skipped.
   const executions = ofType(events, "executed").filter(({ key }) => key === last.key);
   const here = new Set(executions.filter(({ lane }) => lane === last.lane).map(({ request }) => request));
-  const skipped = executions.findLast(({ request, readOnly }) => !readOnly && !here.has(request) && violation.detail.includes(` ${request.split("/")[0]!} `));
+  const skipped = executions.findLast(
+    ({ request, readOnly }) =>
+      !readOnly && !here.has(request) && violation.detail.includes(` ${request.split("/")[0]!} `),
+  );
   const pair = [executions.find(({ request }) => request === (skipped ?? last).request)!, last];
   return pair.flatMap((execution) => {
     const carriers = sent.flatMap(({ content }) => [...content.matchAll(/([\d.]+)\(([^)]*)\)/g)]);
     const commands = carriers.filter(([, , requests]) => `, ${requests!}`.includes(`, ${execution.request} `));
-    const decision = decisions.find(({ lane, command }) => lane === execution.lane && commands.some(([, name]) => name === command));
+    const decision = decisions.find(
+      ({ lane, command }) => lane === execution.lane && commands.some(([, name]) => name === command),
+    );
     return decision === undefined ? [execution] : [decision, execution];
   });
 }
@@ -85,7 +101,7 @@ function conflictingIn(events: readonly Linked[], sent: readonly Of<"sent">[]): 
 function nameOf({ position, command, attributes }: Of<"decided">, sent: readonly Of<"sent">[]): string | undefined {
   const fields = attributes === null ? `\\w+=${position}` : `\\w+=${position % 32} \\w+=${Math.floor(position / 32)}`;
   const pattern = new RegExp(`(?<=^| )${fields}(?= )`);
-  const carriers = sent.filter(({ content }) => content.includes(`=${command}(`) || content.includes(`=${command}[`));
+  const carriers = sent.filter((message) => carries(message, command));
   return carriers.map(({ content }) => pattern.exec(content)?.[0]).find(Boolean);
 }
 

@@ -16,7 +16,7 @@ export interface Scene {
   readonly width: number;
   readonly room: Room;
   readonly matters: readonly boolean[];
-  /** If this is true, clients and all that does not matter are left out, which leaves room to label decisions. */
+  /** If this is true, clients and all that does not matter are left out, which leaves a row for each event. */
   readonly isFocused: boolean;
   readonly deliveries: ReadonlyMap<number, readonly number[]>;
   /** The events in [first, end) are drawn. */
@@ -57,7 +57,7 @@ export const sceneOf = (run: TracedRun, focus?: ReadonlySet<number>): Scene => {
   const axis = axisOf(
     shown.map((index) => ({
       at: events[index]!.at,
-      column: focus && /decided|executed/.test(events[index]!.type) ? events[index]!.lane : columnOf(run, index),
+      column: focus && events[index]!.type !== "sent" ? 0 : columnOf(run, index),
       above: events[index]!.type === "violated" ? 1 : 0,
     })),
     top + 24,

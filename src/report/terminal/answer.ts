@@ -44,7 +44,10 @@ export const answerOfRun = ({ alerts, sentences }: Answer): string[] => [
 /** Returns the last screen of a sweep. The alerts' advice gives way first, then the table, the later sentences and the alerts. */
 export function answerScreen({ runs, incomplete }: Pick<ResultFile, "runs" | "incomplete">, answer: Answer): string {
   const room = terminalWidth() === Infinity ? Infinity : screenLines - (incomplete ? 1 : 0);
-  const checks = [...[...missedThresholds(runs), ...withoutFaults(runs)].map(({ text }) => text), ...briefVerdict(runs)];
+  const checks = [
+    ...[...missedThresholds(runs), ...withoutFaults(runs)].map(({ text }) => text),
+    ...briefVerdict(runs),
+  ];
   const passed = checks.filter((line) => line.startsWith("✓"));
   const head = [
     ...clipped(wrapped(answer.question), 2),

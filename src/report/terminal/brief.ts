@@ -47,7 +47,13 @@ export const briefSummary = (runs: Runs, notes: readonly string[] = []): string 
     ...bySite(runs),
     ...briefViolations(runs),
     ...paragraph(alwaysFast(runs)),
-    [...thresholds(runs), ...briefVerdict(runs), ...withoutFaults(runs).map(({ text }) => prose(text)), ...remarks(runs), ...briefWarnings(runs)].join("\n"),
+    [
+      ...thresholds(runs),
+      ...briefVerdict(runs),
+      ...withoutFaults(runs).map(({ text }) => prose(text)),
+      ...remarks(runs),
+      ...briefWarnings(runs),
+    ].join("\n"),
     ...paragraph(notes),
   ].join("\n\n");
 };

@@ -71,6 +71,7 @@ export const summary = (runs: Runs, notes: readonly string[] = []): string =>
     ...listing("changes", runs, stepsIn(changeSteps, runs), 1),
     ...listing("catching up", runs, stepsIn(catchUpSteps, runs), 1),
     verdicts(runs),
+    ...withoutFaults(runs).map(({ text }) => prose(text)),
     ...warnings(runs),
     ...violations(runs),
     ...paragraph(notes),

@@ -75,7 +75,7 @@ describe("a space-time diagram", () => {
     const broken: TraceEvent[] = [...put, { at: 60_000, lane: 1, type: "violated", check: "ledger", detail }];
     const text = spacetimePage(runOf(broken), { ...caption, finding: { kind: "ledger", detail } });
     expect(text).toContain("✗ ledger: key &#34;k&#34;: replica 1 &#60;wrong&#62;</p>");
-    expect(count(text, /<g class="violation">/g)).toBe(1);
+    expect(text.split("<details>").map((part) => count(part, /<g class="violation">/g))).toEqual([1, 1]);
     expect(text).toContain("second line</pre>");
   });
 
