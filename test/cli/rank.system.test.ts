@@ -55,7 +55,22 @@ test("the simulation decides the order where it contradicts the closed form", as
   expect(stdout).toContain("the closed form, which is 88.4 for atlas");
 });
 
+test("a chosen placement and its worst loss replay exactly, and a missed target gives the exit code 1", async () => {
+  const words = "rank --json --topology five.csv --sites Alder,Alder,Birch,Dune --replicas 3 -p epaxos --by p99";
+  const { stdout, code } = await paxbench(`${words} --threshold worstSite.response.p99<1ms`);
+  expect(code).toBe(1);
+  const row = JSON.parse(stdout).ranking.find(({ worstLoss }) => worstLoss);
+  expect(row.placement).toHaveLength(3);
+  for (const { replay, simulated } of [row, row.worstLoss]) {
+    const [run] = JSON.parse((await paxbench(`${replay.replaceAll(/^paxbench |'/g, "")} --json`)).stdout).runs;
+    const means = run.sites.map(({ site, latencyMs }) => [site, Number(latencyMs.response.mean?.toFixed(3))]);
+    expect(Object.fromEntries(means)).toMatchObject(simulated.bySite);
+  }
+});
+
 test.each([
+  ["rank --topology line.csv --by p50", /--by p50: .*mean/],
+  ["rank --topology line.csv --threshold response.p99<1ms --simulate none", /only a run can show/],
   ["rank", /--topology is missing/],
   ["rank --topology line.csv@D", /no site "D"; allowed: A, B, C/],
   ["rank --topology line.csv -p floor", /defines no closedForm/],

@@ -1,4 +1,5 @@
 /** Reads and validates scenario files, which list faults and their times. See docs/faults.md. */
+import { existsSync } from "node:fs";
 import { z } from "zod";
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
@@ -17,6 +18,7 @@ import { unnamedSites } from "../../cluster/network/topology.ts";
 import { builtIn, fileOf } from "./catalog.ts";
 import { mayChooseFlags, NeedsFlags, type RunFlags } from "./flags.ts";
 import { fields, nameField, readLocated, readShaped, shaped, typedAs } from "../../sdk/text/shaped.ts";
+import { downPrefix, forEachReplica, regionDown } from "./regions.ts";
 import { replicaNamed } from "./replica-name.ts";
 import { numberBelow, oneGroup, scoped, type GroupCounts } from "./step-scope.ts";
 
@@ -51,12 +53,16 @@ const unsynced = z.enum(["lost", "kept", "torn"], { error: "allowed: lost, kept 
 
 /** Accepts a word or a mapping. Unlike a union, it reports the errors of the form that was meant. */
 const either = <A, B>(word: z.ZodType<A>, mapping: z.ZodType<B>) =>
-  z.unknown().transform((given, context): A | B => {
-    const result = (typeof given === "object" ? mapping : word).safeParse(given);
-    if (result.success) return result.data;
-    for (const issue of result.error.issues) context.addIssue({ ...issue });
-    return z.NEVER;
-  });
+  z
+    .unknown()
+    .transform((given, context) => parsedBy<A | B>(typeof given === "object" ? mapping : word, given, context));
+
+const parsedBy = <T>(shape: z.ZodType<T>, given: unknown, context: z.RefinementCtx): T => {
+  const result = shape.safeParse(given);
+  if (result.success) return result.data;
+  for (const issue of result.error.issues) context.addIssue({ ...issue });
+  return z.NEVER;
+};
 
 const under = (field: string, shape: z.ZodType<Fault>) =>
   fields({ [field]: shape }).transform((given) => given[field]!);
@@ -252,12 +258,15 @@ const shapeFor = (sites: readonly string[], groups: GroupCounts | undefined): z.
       return { at: 0, inWarmup: true, fault };
     },
   );
+  const forRegions = z
+    .unknown()
+    .transform((given, context) => forEachReplica(given, sites).map((one) => parsedBy(step, one, context)));
   const text = z.string({ error: "allowed: a text" });
   const steps = z
-    .array(step, { error: "allowed: a list of steps, each a time and a fault" })
+    .array(forRegions, { error: "allowed: a list of steps, each a time and a fault" })
     .max(inputLimits.steps, { error: `too many steps; allowed: ${inputLimits.steps}` });
   return fields({ name: nameField, summary: text.default(""), needs, steps }).transform(
-    ({ needs: _needs, ...scenario }) => scenario,
+    ({ name, summary, steps: all }) => ({ name, summary, steps: all.flat() }),
   );
 };
 
@@ -268,6 +277,14 @@ export const loadScenario = (
   groups?: GroupCounts,
   run?: { readonly flags: RunFlags; readonly members: number },
 ): Scenario => {
+  if (spec.startsWith(downPrefix) && !existsSync(spec)) {
+    const replica = replicaNamed(spec.slice(downPrefix.length), sites);
+    if (replica === undefined)
+      throw new UsageError(`--scenario ${spec}: no replica is there; allowed: ${sites.join(", ")}`);
+    if ((groups?.count ?? 1) > 1)
+      throw new UsageError(`--scenario ${spec}: it crashes the replicas of one group; allowed without --partitions`);
+    return regionDown(sites[replica]!, sites);
+  }
   const file = fileOf("--scenario", spec, builtIn("scenarios"));
   const document = readLocated(file, z.unknown());
   const { replicas, spares = 0, partitions = 1 } = z.object({ needs }).safeParse(document.content).data?.needs ?? {};

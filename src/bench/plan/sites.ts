@@ -65,7 +65,9 @@ export const cloudOf = (typed: string): TopologyFile => {
 /** Returns the named sites as the topology spells them, in the order in which they were typed. May throw a `UsageError`. */
 export const chosenSites = (typed: string, { name, sites }: TopologyFile): string[] => {
   const names = siteList(typed, sites);
-  const chosen = names.map((each) => {
+  if (new Set(names).size < names.length && /^[^,]+\+[^,]+(?:,[^,]+\+[^,]+)+$/.test(typed))
+    throw refusal(typed, "these are several placements; allowed: one, as in A,A,B, or several with sweep");
+  return names.map((each) => {
     const site = spelled(each, sites);
     if (site !== undefined) return site;
     if (each.includes("@"))
@@ -74,9 +76,6 @@ export const chosenSites = (typed: string, { name, sites }: TopologyFile): strin
     const own = Object.values(clouds).includes(name) ? ", or your own round trips with --topology FILE" : "";
     throw refusal(typed, `topology ${name} has no site "${excerpt(each)}"${hint}; allowed: ${someOf(sites, 30)}${own}`);
   });
-  const twice = chosen.find((site, index) => chosen.indexOf(site) < index);
-  if (twice !== undefined) throw refusal(typed, `${twice} is named twice; allowed: one replica per site`);
-  return chosen;
 };
 
 /** Suggests a flag if the names are a count, or the sites of a built-in topology. */

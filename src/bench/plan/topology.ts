@@ -5,15 +5,19 @@ import { maxReplicas } from "../../sdk/core/ids.ts";
 import { spelled } from "../../sdk/core/spelling.ts";
 import { evenTopology, type Topology } from "../../cluster/network/topology.ts";
 import { builtIn, fileOf } from "./catalog.ts";
-import { noHints, type Hints } from "./distances/hints.ts";
+import { hintsOf, noHints, type Hints } from "./distances/hints.ts";
 import { someOf } from "./distances/measured.ts";
 import { matrixOf, readTopology, type TopologyFile } from "./distances/topology-file.ts";
-import { lan } from "./flags.ts";
+import { wholeNumber } from "./flag-values.ts";
+import { lan, type RunFlags } from "./flags.ts";
+import { sitesOf } from "./regions.ts";
 import { replicaNamed } from "./replica-name.ts";
 import { builtInWith, chosenSites, cloudOf, similarSite, siteList } from "./sites.ts";
 
 /** The round trip between two machines in one data centre: the mean of the LAN model in A. Charapko's ppm. */
 const lanRttMs = 0.427;
+/** The links of `lan` have no limit. Beside links that have one, this stands for that, because JSON has no infinity. */
+const lanMbps = 1_000_000;
 
 /** This built-in topology is made up, so it can grow to any number of sites. */
 const even = "even-20ms";
@@ -125,6 +129,36 @@ export const topologyAt = (
   return { topology: restricted(file, sites), replicas };
 };
 
+/** The regions that may get a replica. Each has clients once, unless the topology says where the clients are. */
+export interface SiteChoice {
+  readonly name: string;
+  readonly regions: readonly string[];
+  /** These give a run those clients, and replicas in the first regions. */
+  readonly flags: Pick<RunFlags, "topology" | "sites">;
+  topologyAt(placement: readonly string[]): Topology;
+}
+
+/** Returns undefined if each region has one replica. May throw a `UsageError`. */
+export const siteChoiceOf = (flags: RunFlags): SiteChoice | undefined => {
+  const { topology: spec, sites: typed } = flags;
+  if (spec?.toLowerCase() === lan) return undefined;
+  const file = spec === undefined ? cloudOf(typed!) : withClients(spec, hintsOf(flags));
+  const regions = typed === undefined ? (file.replicas ?? file.sites) : chosenSites(typed, file);
+  const replicas =
+    flags.replicas === undefined ? regions.length : wholeNumber("--replicas", flags.replicas, 1, maxReplicas);
+  const once = [...new Set(regions)];
+  if (replicas > regions.length || (replicas === regions.length && replicas === once.length)) return undefined;
+  const named = once.map((site) => (/[/,+@]/.test(site) ? file.sites.indexOf(site) : site));
+  const suffix = file.clients === undefined ? `@${named.join("+")}` : "";
+  const served = { ...file, name: file.name + suffix, clients: file.clients ?? once };
+  return {
+    name: file.name,
+    regions,
+    flags: { topology: (spec ?? file.name) + suffix, sites: regions.slice(0, replicas).join(",") },
+    topologyAt: (placement) => restricted(served, placement),
+  };
+};
+
 /**
  * Keeps the sites with a replica, followed by those that have only clients. Throws a `UsageError` if two sites that
  * exchange messages have no delay.
@@ -132,17 +166,17 @@ export const topologyAt = (
 const restricted = ({ name, sites, clients, rttMs, mbps }: TopologyFile, withReplica: readonly string[]): Topology => {
   const used = [...withReplica, ...(clients ?? []).filter((site) => !withReplica.includes(site))];
   const rows = used.map((site) => sites.indexOf(site));
-  const among = (matrix: readonly (readonly number[])[]): number[][] =>
-    rows.map((a) => rows.map((b) => matrix[a]![b]!));
-  const delays = among(rttMs);
+  const among = (matrix: readonly (readonly number[])[], inRegion: number): number[][] =>
+    rows.map((a, from) => rows.map((b, to) => (a === b && from !== to ? inRegion : matrix[a]![b]!)));
+  const delays = among(rttMs, lanRttMs);
   refuseGaps(name, used, withReplica.length, delays);
   return {
     name,
-    sites: used,
+    sites: [...sitesOf(withReplica), ...used.slice(withReplica.length)],
     // Clients send nothing to each other, so a gap between them is filled with the path through the first replica.
     rttMs: delays.map((row) => row.map((ms, to) => (Number.isNaN(ms) ? row[0]! + delays[0]![to]! : ms))),
     ...(clients === undefined ? {} : { clients: clients.map((site) => used.indexOf(site)) }),
-    ...(mbps === undefined ? {} : { mbps: among(matrixOf(mbps, sites.length)) }),
+    ...(mbps === undefined ? {} : { mbps: among(matrixOf(mbps, sites.length), lanMbps) }),
   };
 };
 

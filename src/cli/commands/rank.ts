@@ -1,11 +1,11 @@
-/** `paxbench rank`: ranks protocols, leaders and kinds of read for a topology. */
+/** `paxbench rank`: ranks protocols, placements, leaders and kinds of read for a topology. */
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseList } from "../../sdk/core/spelling.ts";
 import type { Job } from "../../bench/run/job.ts";
-import type { Row } from "../../extras/studies/rank/rank.ts";
+import { meetsTarget, rankedKinds, type Row, statistics } from "../../extras/studies/rank/row.ts";
 import { runDefaults } from "../../bench/plan/flags.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { Command } from "../command.ts";
@@ -25,9 +25,10 @@ interface RankFile {
 export default class Rank extends Command {
   static override summary = summaries.rank;
   static override description =
-    "Computes the latency of every choice from the round trips, simulates the best of each protocol, and recommends one. See docs/experiments.md.";
+    "Computes the latency of every choice from the round trips, simulates the best of each protocol, and recommends one. With fewer replicas than sites, it also chooses where they go. See docs/experiments.md.";
   static override examples = [
     "paxbench rank --sites us-east-1,eu-west-1,ap-northeast-1",
+    "paxbench rank --topology epaxos5-aws-2020 --replicas 3 --by p99",
     "paxbench rank --topology epaxos5-aws-2020 --conflict 0.1 --set reads=0.9",
   ];
   static override enableJsonFlag = true;
@@ -37,7 +38,24 @@ export default class Rank extends Command {
       topology: Flags.string({ helpValue: "NAME|FILE", description: "sites and the round-trip times between them" }),
       "one-way": runFlags["one-way"],
       "topology-fields": runFlags["topology-fields"],
-      replicas: runFlags.replicas,
+      replicas: Flags.string({
+        ...byDefault("one per site"),
+        helpValue: "N",
+        description: "number of replicas; with fewer than sites, rank chooses among the sites, and all have clients",
+      }),
+    }),
+    ...inGroup("goal", {
+      by: Flags.string({
+        default: "mean",
+        helpValue: "mean|p99",
+        description: "rank by the mean over all sites, or by the p99 of the worst site",
+      }),
+      threshold: Flags.string({
+        ...repeatable,
+        helpValue: "'METRIC<VALUE'",
+        description:
+          "advise only rows that meet this bound, such as 'worstSite.response.p99<200ms', and exit with code 1 if none does; repeatable",
+      }),
     }),
     ...inGroup("protocol", {
       protocol: Flags.string({
@@ -62,7 +80,11 @@ export default class Rank extends Command {
         helpValue: "best|all|none",
         description: "rows to simulate: the best of each protocol, all or none",
       }),
-      duration: runFlags.duration,
+      duration: Flags.string({
+        ...byDefault("until every site has enough samples"),
+        helpValue: "TIME",
+        description: "how long to measure",
+      }),
       seed: runFlags.seed,
     }),
     ...quietFlags,
@@ -70,7 +92,7 @@ export default class Rank extends Command {
   };
 
   async run(): Promise<RankFile> {
-    const { simulate, quiet, "read-by": readBy, ...flags } = applyJobs(await this.parse(Rank)).flags;
+    const { simulate, quiet, by, duration, "read-by": readBy, ...flags } = applyJobs(await this.parse(Rank)).flags;
     flags.protocol.forEach((await import("../../hosts/plugins/alias.ts")).refuseExec);
     if (flags.topology === undefined && flags.sites === undefined)
       throw new UsageError(
@@ -79,22 +101,35 @@ export default class Rank extends Command {
     const { oneOf } = await import("../../bench/plan/flag-values.ts");
     const { planOf } = await import("../../bench/plan/plan.ts");
     const wanted = oneOf("--simulate", simulate, ["best", "all", "none"]);
-    const { rank, rankedKinds } = await import("../../extras/studies/rank/rank.ts");
+    const { rank } = await import("../../extras/studies/rank/rank.ts");
     const protocol = flags.protocol.length === 0 ? ["all"] : flags.protocol;
-    const plan = await planOf({ ...runDefaults, ...flags, protocol, transport: "sim" }, process.cwd());
+    const typed = { ...runDefaults, ...flags, duration: duration ?? runDefaults.duration, protocol, transport: "sim" };
+    const choice = (await import("../../bench/plan/topology.ts")).siteChoiceOf(typed);
+    const plan = await planOf({ ...typed, ...choice?.flags }, process.cwd());
     const { reads } = plan.workload.options;
     const kinds = parseList(readBy ?? (reads === 0 ? "log" : "log,index,lease,quorum")).map((kind) =>
       oneOf("--read-by", kind, rankedKinds),
     );
     let signal: AbortSignal | undefined;
-    const ranking = await rank(plan, [...new Set(kinds)], wanted, (jobs, results) =>
-      this.#simulate(jobs, results, (signal ??= onInterrupt()), new ProgressLine({ quiet })),
-    );
+    const line = new ProgressLine({ quiet });
+    const progress = (doing: string, done: number) => line.show(`${bar(done)}  ${doing}`);
+    const ranking = await rank(
+      plan,
+      [...new Set(kinds)],
+      wanted,
+      (jobs, results) => this.#simulate(jobs, results, (signal ??= onInterrupt()), line),
+      {
+        by: oneOf("--by", by, statistics),
+        search: choice && choice.regions.length > plan.replicas ? { ...choice, progress } : undefined,
+        fitsLength: duration === undefined,
+      },
+    ).finally(() => line.clear());
     const { rankSummary } = await import("../../extras/studies/rank/summary.ts");
     const { text, advice } = rankSummary(plan, ranking);
     this.log(text);
     if (ranking.results.some(({ violations }) => violations.length > 0)) process.exitCode ||= checkFailed;
-    return { schema: "paxbench.rank/1", topology: plan.topology!.name, ranking: ranking.rows, advice };
+    if (plan.thresholds.length > 0 && !ranking.rows.some(meetsTarget)) process.exitCode ||= checkFailed;
+    return { schema: "paxbench.rank/1", topology: choice?.name ?? plan.topology!.name, ranking: ranking.rows, advice };
   }
 
   async #simulate(
@@ -105,8 +140,9 @@ export default class Rank extends Command {
   ): Promise<boolean> {
     const { RunFailure } = await import("../../bench/run/job.ts");
     const { runExperiment } = await import("../../bench/run/experiment.ts");
+    const what = jobs[0]!.plan.scenario ? "losses of a region" : "choices";
     const hooks = {
-      progress: (doing: string, done: number) => line.show(`${bar(done)}${line.left(done)}  ${doing}`),
+      progress: (_doing: string, done: number) => line.show(`${bar(done)}  simulating ${jobs.length} ${what}`),
       finished: ({ index }: Job, result: RunResult) => void results.set(index, result),
     };
     try {

@@ -12,9 +12,20 @@ export interface Spread {
   readonly ask: "nearest" | "leader";
 }
 
+/** A search of placements asks for the same order millions of times. */
+const orders = new WeakMap<Topology, ReplicaId[][]>();
+
+const ordersIn = ({ topology, replicas }: Spread): ReplicaId[][] => {
+  const known = orders.get(topology);
+  if (known?.[0]!.length === replicas) return known;
+  const all = topology.sites.map((_, site) => nearestFirst(topology, replicas, site));
+  orders.set(topology, all);
+  return all;
+};
+
 /** Returns the replica that the clients at `site` ask. */
-const askedFrom = ({ topology, replicas, leader, ask }: Spread, site: number): ReplicaId =>
-  ask === "leader" ? leader : nearestFirst(topology, replicas, site)[0]!;
+const askedFrom = (spread: Spread, site: number): ReplicaId =>
+  spread.ask === "leader" ? spread.leader : ordersIn(spread)[site]![0]!;
 
 /** Returns the round trip from a site to the replica that its clients ask. */
 export const clientTrip = (spread: Spread, site: number): Micros =>
@@ -23,13 +34,13 @@ export const clientTrip = (spread: Spread, site: number): Micros =>
 /** Returns the distances as seen from the replica that the clients at `site` ask. */
 export const distancesFrom = (spread: Spread, site: number): Distances => {
   const { topology, replicas, leader } = spread;
+  const [nearest, trip] = [ordersIn(spread), clientTrip(spread, site)];
   return {
     replicas,
     self: askedFrom(spread, site),
     leader,
     oneWay: (from, to) => oneWay(topology, from, to),
-    detour: (asked, answers) =>
-      oneWay(topology, site, asked) + oneWay(topology, answers, site) - clientTrip(spread, site),
-    quorumTrip: (from, size) => roundTrip(topology, from, nearestFirst(topology, replicas, from)[size - 1]!),
+    detour: (asked, answers) => oneWay(topology, site, asked) + oneWay(topology, answers, site) - trip,
+    quorumTrip: (from, size) => roundTrip(topology, from, nearest[from]![size - 1]!),
   };
 };

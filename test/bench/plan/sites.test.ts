@@ -52,7 +52,7 @@ test.each<[Partial<RunFlags>, RegExp]>([
   [{ sites: "OR,JP,VA" }, /did you mean --topology epaxos/],
   [{ sites: "5" }, /did you mean --replicas 5\?/],
   [{ sites: "us-east-1,,eu-west-1" }, /has no site ""/],
-  [{ sites: "us-east-1,eu-west-1,US-East-1" }, /us-east-1 is named twice/],
+  [{ sites: three, scenario: "down@us-west-1" }, /no replica is there; allowed: us-east-1, /],
   [{ sites: "us-east-1" }, /one site gets one replica; allowed: two sites or more/],
   [{ sites: three, replicas: "5" }, /3 sites for --replicas 5; allowed: 5 sites, or no --replicas$/],
   [{ sites: three, replicas: "3", spares: "1" }, /3 sites for --replicas 3 and --spares 1; allowed: 4 sites/],

@@ -1,5 +1,5 @@
 /** Folds the rows of a ranking that have equal figures into groups, each of which is one line of the table. */
-import { hasNoReply, scoreOf, type Row } from "./rank.ts";
+import { hasNoReply, meetsTarget, scoreOf, type Row, type Statistic } from "./row.ts";
 import { distinct } from "../../../report/list.ts";
 
 /** Latencies in ms, from the simulation if there is one and otherwise from the closed form. */
@@ -14,7 +14,7 @@ export interface Figures {
 
 /** A group has a row for every combination of its protocols, leaders and kinds of read. */
 export interface Group {
-  /** Its place in the ranking, from 1. Groups with the same mean share one. */
+  /** Its place in the ranking, from 1. Groups with the same score share one. */
   readonly place: number;
   readonly protocols: readonly string[];
   /** This is empty if the choice of leader makes no difference. */
@@ -22,12 +22,19 @@ export interface Group {
   readonly kinds: readonly string[];
   /** The group's best row, whose figures stand for all. */
   readonly row: Row;
+  readonly rows: readonly Row[];
   readonly figures: Figures;
 }
 
-const figuresOf = ({ simulated, theory }: Row): Figures => {
+const figuresOf = ({ simulated, theory }: Row, by: Statistic = "p99"): Figures => {
   const { mean, read, write, bySite } = simulated ?? theory;
-  return { mean, p99: simulated?.p99 ?? null, read, write, slowest: Math.max(...Object.values(bySite)) };
+  return {
+    mean,
+    p99: simulated?.p99 ?? (by === "p99" ? theory.p99 : null),
+    read,
+    write,
+    slowest: Math.max(...Object.values(bySite)),
+  };
 };
 
 /** Returns whether `a` is more than 10 % below `b`. A simulated reply takes 0.1 ms even where theory says 0. */
@@ -39,13 +46,20 @@ export const differClearly = (a: number | null, b: number | null): boolean =>
 
 export const disagrees = ({ simulated, theory }: Row): boolean => differClearly(simulated?.mean ?? null, theory.mean);
 
-const areWithinOnePercent = (a: number | null, b: number | null): boolean =>
+export const areWithinOnePercent = (a: number | null, b: number | null): boolean =>
   a === null || b === null ? a === b : Math.abs(a - b) <= 0.01 * Math.min(a, b);
+
+/** A bound on all requests can hold although some site always misses it. */
+export const targetCell = (row: Row): "yes" | "pooled" | "no" =>
+  !meetsTarget(row) ? "no" : row.thresholds?.some(({ missedAt }) => missedAt) ? "pooled" : "yes";
 
 const areAlike = (a: Row, b: Row): boolean => {
   const [ofA, ofB] = [figuresOf(a), figuresOf(b)];
   return (
     a.toleratedFailures === b.toleratedFailures &&
+    a.placement.join() === b.placement.join() &&
+    a.wasSimulated === b.wasSimulated &&
+    targetCell(a) === targetCell(b) &&
     (a.leader === null) === (b.leader === null) &&
     (a.readBy === "local") === (b.readBy === "local") &&
     hasNoReply(a) === hasNoReply(b) &&
@@ -76,16 +90,17 @@ const mergedAlong = (groups: readonly Row[][], dimension: Dimension): Row[][] =>
 };
 
 /** Keeps the order of the rows. */
-export const groupsOf = (rows: readonly Row[]): Group[] => {
+export const groupsOf = (rows: readonly Row[], by: Statistic): Group[] => {
   const singles = rows.map((row) => [row]);
   const groups = dimensions.reduce(mergedAlong, singles);
-  const scores = groups.map(([row]) => scoreOf(row!));
+  const scores = groups.map(([row]) => scoreOf(row!, by));
   return groups.map((members, index) => ({
     place: 1 + scores.indexOf(scores[index]!),
     protocols: valuesOf(members, "protocol").sort(),
     leaders: valuesOf(members, "leader"),
     kinds: valuesOf(members, "readBy"),
     row: members[0]!,
-    figures: figuresOf(members[0]!),
+    rows: members,
+    figures: figuresOf(members[0]!, by),
   }));
 };

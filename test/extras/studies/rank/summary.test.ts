@@ -2,7 +2,9 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { rankSummary } from "../../../../src/extras/studies/rank/summary.ts";
-import { rank, type Ranking, type Row, type Simulate } from "../../../../src/extras/studies/rank/rank.ts";
+import { rank, type Ranking } from "../../../../src/extras/studies/rank/rank.ts";
+import type { Row } from "../../../../src/extras/studies/rank/row.ts";
+import type { Simulate } from "../../../../src/extras/studies/rank/simulations.ts";
 import type { RunFlags } from "../../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../../src/bench/plan/plan.ts";
 import type { Plan } from "../../../../src/bench/plan/planned.ts";
@@ -107,9 +109,16 @@ const checkTable = ({ rows }: Ranking, lines: Record<string, string>[], sites: r
 
 const goals = { "faster writes": "write", "a lower p99": "p99", "lower latency at the slowest site": "slowest" };
 
+/** The bound is 1 %, and the rounding of two cells. */
+const expectFirstOrSafer = (line: Record<string, string>, first: Record<string, string>) => {
+  if (line === first) return;
+  expect(numberIn(line["f"])).toBeGreaterThan(numberIn(first["f"]));
+  expect(numberIn(line["mean"])).toBeLessThan(1.02 * numberIn(first["mean"]));
+};
+
 const checkAdvice = ([first, second]: string[], lines: Record<string, string>[], sites: readonly string[]) => {
   const best = lineIn(first!, lines, sites);
-  expect(best).toBe(lines[0]);
+  expectFirstOrSafer(best, lines[0]!);
   expect(best["mean"]).not.toContain("~");
   expect(first).toContain("p99" in best ? "in simulation" : "by closed form");
   expect(first).toContain(`tolerating ${best["f"]} failure`);
@@ -130,7 +139,7 @@ const checkAdvice = ([first, second]: string[], lines: Record<string, string>[],
   }
   const isOther = (line: Record<string, string>): boolean =>
     line["protocol"]!.split(", ").some((name) => !best["protocol"]!.split(", ").includes(name));
-  expect(other).toBe(second!.startsWith("Among the other protocols") ? lines.find(isOther) : lines[1]);
+  expectFirstOrSafer(other, second!.startsWith("Among the other protocols") ? lines.find(isOther)! : lines[1]!);
 };
 
 test("the table and the advice are true of random matrices", simulation, async () => {

@@ -1,0 +1,73 @@
+/** Computes the latency of a choice, from its protocol's closed form or from a run. */
+import type { ClosedForm } from "../../../sdk/core/closed-form.ts";
+import type { Protocol } from "../../../sdk/core/protocol.ts";
+import { clientTrip, distancesFrom } from "../../../cluster/network/closed-forms.ts";
+import { clientSites } from "../../../cluster/network/topology.ts";
+import { spreadOf, type Plan } from "../../../bench/plan/planned.ts";
+import { unansweredIn } from "../../../bench/result/metric.ts";
+import type { RunResult } from "../../../bench/result/result.ts";
+import type { Latency, RankedKind } from "./row.ts";
+
+export type Mix = Readonly<Record<"conflict" | "reads", number>>;
+
+/** Returns the latencies in ms of a site whose round trip to its replica takes `trip` µs. */
+export function atSite(form: ClosedForm, trip: number, readBy: RankedKind, { conflict, reads }: Mix) {
+  const { log, conflicting = log } = form;
+  // Every command on the shared key counts as conflicting, unless the workload only reads.
+  const share = reads === 1 ? 0 : conflict;
+  const write = log + share * (conflicting - log);
+  const own = readBy === "local" ? 0 : readBy === "log" ? undefined : form[readBy];
+  const logged = own === undefined ? 1 : 1 - reads;
+  // The p99 is the latency of the slowest kind of request that at least one in a hundred are of.
+  const tail = Math.max(logged < 0.01 ? 0 : logged * share > 0.01 ? conflicting : log, logged > 0.99 ? 0 : own!);
+  return {
+    mean: (trip + logged * write + (1 - logged) * (own ?? 0)) / 1000,
+    read: (trip + (own ?? write)) / 1000,
+    write: (trip + write) / 1000,
+    p99: (trip + tail) / 1000,
+  };
+}
+
+export function theoryOf(plan: Plan, protocol: Protocol, mix = plan.workload.options as Mix): Latency {
+  const spread = spreadOf(plan, plan.protocols[0]!);
+  return overSites(
+    clientSites(spread.topology, plan.replicas).map((site) => {
+      const form = protocol.closedForm!(distancesFrom(spread, site), plan.protocols[0]!.options);
+      const { read, write, ...rest } = atSite(form, clientTrip(spread, site), plan.readBy as RankedKind, mix);
+      return {
+        site: plan.sites[site]!,
+        ...rest,
+        read: mix.reads === 0 ? null : read,
+        write: mix.reads === 1 ? null : write,
+      };
+    }),
+  );
+}
+
+/** Returns null if one of these sites, or any request, got no response. */
+export function measuredIn(run: RunResult, sites: readonly string[]): Latency | null {
+  const asking = run.sites.filter(({ site }) => sites.includes(site));
+  if (unansweredIn(run) > 0 || asking.some(({ latencyMs }) => latencyMs.response.count === 0)) return null;
+  return overSites(
+    asking.map(({ site, latencyMs: { response, byOperation } }) => {
+      const meanOf = (kind: "read" | "write") => (byOperation![kind].count === 0 ? null : byOperation![kind].mean);
+      return { site, mean: response.mean, p99: response.p99, read: meanOf("read"), write: meanOf("write") };
+    }),
+  );
+}
+
+const rounded = (ms: number): number => Number(ms.toFixed(3));
+
+function overSites(sites: readonly (Omit<Latency, "bySite"> & { readonly site: string })[]): Latency {
+  const meanOf = (name: "mean" | "read" | "write"): number | null =>
+    sites.some((site) => site[name] === null)
+      ? null
+      : rounded(sites.reduce((sum, site) => sum + site[name]!, 0) / sites.length);
+  return {
+    mean: meanOf("mean")!,
+    bySite: Object.fromEntries(sites.map(({ site, mean }) => [site, rounded(mean)])),
+    read: meanOf("read"),
+    write: meanOf("write"),
+    p99: rounded(Math.max(...sites.map(({ p99 }) => p99))),
+  };
+}

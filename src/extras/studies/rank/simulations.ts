@@ -1,0 +1,65 @@
+/** Simulates the plans of a ranking, and keeps their results. */
+import { runsOf, type Plan } from "../../../bench/plan/planned.ts";
+import { replayOf } from "../../../bench/plan/replay.ts";
+import type { RunResult } from "../../../bench/result/result.ts";
+import type { Job } from "../../../bench/run/job.ts";
+import type { Candidate } from "./candidates.ts";
+import { measuredIn } from "./latency.ts";
+import { samples, withLengthFor } from "./length.ts";
+import type { Latency } from "./row.ts";
+
+/** Executes the jobs and stores each result under its job's index. Returns false if it did not finish them. */
+export type Simulate = (jobs: readonly Job[], results: Map<number, RunResult>) => Promise<boolean>;
+
+export class Simulations {
+  readonly results = new Map<Candidate, RunResult>();
+  isComplete = true;
+  readonly #simulate: Simulate;
+  readonly #fitsLength: boolean;
+  #jobs = 0;
+
+  constructor(simulate: Simulate, fitsLength: boolean) {
+    this.#simulate = simulate;
+    this.#fitsLength = fitsLength;
+  }
+
+  /** A run that was much slower than its closed form has too few samples, and is repeated with the length that it needs. */
+  async run(candidates: readonly Candidate[]): Promise<void> {
+    await this.#run(candidates.map((one) => [one, this.#planOf(one)]));
+    if (!this.#fitsLength) return;
+    await this.#run(
+      candidates.flatMap((one) => {
+        const [result, sites] = [this.results.get(one), Object.keys(one.choice.theory.bySite)];
+        if (result === undefined || result.violations.length > 0) return [];
+        const isShort = result.sites.some(
+          ({ site, latencyMs }) => sites.includes(site) && latencyMs.response.count < 0.8 * samples,
+        );
+        const measured = measuredIn(result, sites);
+        return isShort ? [[one, measured ? this.#planOf(one, measured) : one.plan]] : [];
+      }),
+    );
+  }
+
+  /** Runs a fifth of the usual length, which is enough to choose among the candidates. */
+  runBriefly(candidates: readonly Candidate[]): Promise<void> {
+    return this.#run(candidates.map((one) => [one, withLengthFor(one.plan, one.choice.theory, 0.2)]));
+  }
+
+  replayOf(candidate: Candidate): string {
+    const plan = this.#planOf(candidate);
+    return this.results.get(candidate)?.replay ?? replayOf(plan, runsOf(plan)[0]!);
+  }
+
+  #planOf({ plan, choice }: Candidate, latency: Latency = choice.theory): Plan {
+    return this.#fitsLength ? withLengthFor(plan, latency) : plan;
+  }
+
+  async #run(plans: readonly (readonly [Candidate, Plan])[]): Promise<void> {
+    if (plans.length === 0) return;
+    const jobs = plans.map(([, plan]) => ({ index: this.#jobs++, plan, run: runsOf(plan)[0]! }));
+    const results = new Map<number, RunResult>();
+    this.isComplete &&= await this.#simulate(jobs, results);
+    for (const [i, { index }] of jobs.entries())
+      if (results.has(index)) this.results.set(plans[i]![0], results.get(index)!);
+  }
+}
