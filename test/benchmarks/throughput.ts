@@ -1,15 +1,12 @@
 /**
  * What consensus costs: every protocol beside the yardstick that replicates and orders nothing, round after round, once
  * saturated and once with one client a site. `npm run bench -- throughput --transport tcp`; for the other flags see
- * `flags`. Each protocol is paired with the yardstick, so a drift of the machine hits both sides. Each row is also appended
- * to results/tracked.ndjson.
+ * `flags`. Each protocol is paired with the yardstick, so a drift of the machine hits both sides.
  */
-import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { environmentNow } from "../../src/bench/result/environment.ts";
 import { jobsOf, runExperiment } from "../../src/bench/run/experiment.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
@@ -19,7 +16,6 @@ import { protocolSets } from "../../src/hosts/plugins/protocol-sets.ts";
 import { cpuMicrosOf, ratioLegend, ratioText, roundsOf } from "../support/rounds.ts";
 
 const yardstick = "floor";
-const tracked = fileURLToPath(new URL("../../results/tracked.ndjson", import.meta.url));
 
 const { values: flags } = parseArgs({
   options: {
@@ -109,25 +105,6 @@ const compare = async (
     };
     return { protocol, values: Object.fromEntries(values) as Record<Measure, Spread>, ratios };
   });
-  const { git, node, cpu, cores, load } = environmentNow("none");
-  const { protocol: _, rounds, ...setting } = flags;
-  for (const row of rows) {
-    const line = {
-      bench: "throughput",
-      at: new Date().toISOString(),
-      git,
-      node,
-      cpu,
-      cores,
-      load,
-      ...setting,
-      clients,
-      set,
-      rounds: Number(rounds),
-      ...row,
-    };
-    appendFileSync(tracked, `${JSON.stringify(line)}\n`);
-  }
   console.log(
     `\n${title}: ${flags.transport}, ${flags.durability}, 3 replicas, ${clients} clients per site; ${ratioLegend}`,
   );
