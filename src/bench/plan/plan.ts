@@ -47,8 +47,24 @@ import { allowingFailover } from "./open-requests.ts";
 /** In ops/s. */
 export const maxRate = 10_000_000;
 
-/** Paths are relative to `cwd`. Throws a `UsageError` for invalid flags. */
+/** Paths are relative to `cwd`. Throws a `UsageError` for invalid flags, and the order of the steps decides which. */
 export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
+  const host = await chooseHost(flags, cwd);
+  const placed = await placeReplicas(flags, host);
+  const inputs = await loadInputs(flags, placed, cwd);
+  const configured = await resolveOptions(flags, inputs);
+  refuseIdleOptions(flags, configured);
+  const load = resolveLoad(flags, configured);
+  const length = await checkFaults(flags, configured);
+  const plan = await withPreload(await assemble(flags, configured, { ...load, duration: length }, cwd));
+  await refuseUnfit(host.systems, plan.workload);
+  return completed(await withPartitions(plan, inputs));
+};
+
+/** Each of the first steps returns what it was given, and what it has found. */
+type After<Step extends (...given: never[]) => unknown> = Awaited<ReturnType<Step>>;
+
+const chooseHost = async (flags: RunFlags, cwd: string) => {
   if (flags.discovery !== undefined && flags.cluster === undefined)
     throw new UsageError("--discovery: allowed with --cluster");
   const cluster = flags.cluster === undefined ? null : await runningCluster(flags, resolve(cwd, flags.cluster));
@@ -64,6 +80,11 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     throw new NeedsFlags(message, { transport: "sim" }, "--explain");
   }
   if (cpu !== undefined) refuseUnslowable(cpu, transport, systems);
+  return { cluster, systems, ours, transport };
+};
+
+const placeReplicas = async (flags: RunFlags, host: After<typeof chooseHost>) => {
+  const { cluster, systems, transport } = host;
   const asked = flags.replicas === undefined ? null : wholeNumber("--replicas", flags.replicas, 1, maxReplicas);
   const spares =
     cluster?.config.spares ??
@@ -74,6 +95,11 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   refuseWhatIsMissing(transport, durability, flags.costs);
   const { topology, replicas } = await placementOf(flags, transport, given, spares);
   const sites = topology?.sites ?? unnamedSites(replicas + spares);
+  return { ...host, durability, topology, replicas, spares, sites };
+};
+
+const loadInputs = async (flags: RunFlags, placed: After<typeof placeReplicas>, cwd: string) => {
+  const { cluster, systems, ours, transport, replicas, spares, sites } = placed;
   const replicaSites = sites.slice(0, replicas + spares);
   const settings = settingsOf(flags);
   const loaded = cluster === null ? await loadProtocols(ours, systems, cwd) : [];
@@ -83,6 +109,12 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   const owners = [...loaded.map(({ name, url, module }) => ({ name, url, options: module.options })), ...systems];
   const ofHarness = harnessSettings(settings, owners, workload);
   const scenario = flags.scenario === undefined ? null : await scenarioOf(flags, replicaSites, replicas);
+  return { ...placed, settings, loaded, load, modules, workload, ofHarness, scenario };
+};
+
+const resolveOptions = async (flags: RunFlags, inputs: After<typeof loadInputs>) => {
+  const { cluster, systems, replicas, spares, settings, loaded, modules, ofHarness, scenario } = inputs;
+  const cpu = flags["replica-cpu"];
   const set = parseOptions(harnessName, harnessOptions, ofHarness);
   const replicaCpu =
     cpu === undefined ? undefined : replicaCpuOf(cpu, await nodesOf(flags, replicas, spares), set.generators || 1);
@@ -104,6 +136,13 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     ...(cluster !== null && { batch: cluster.config.batch }),
     ...(cluster?.config.split !== undefined && { split: cluster.config.split }),
   };
+  return { ...inputs, replicaCpu, own, protocols, harness };
+};
+
+type Configured = After<typeof resolveOptions>;
+
+const refuseIdleOptions = (flags: RunFlags, configured: Configured): void => {
+  const { cluster, settings, workload, ofHarness, own, protocols, harness } = configured;
   if (cluster !== null && ofHarness.has("split"))
     throw new UsageError(`--set split with --cluster: ${cluster.file} decides that; allowed without --cluster`);
   const unclaimed = new Map([...settings].filter(([name]) => workload.properties?.includes(name) !== true));
@@ -116,18 +155,39 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   refuseUnclaimed(unclaimed, [...own, { name: harnessName, options: harness }], workload.options);
   if (harness.cores > 0 && flags.costs === undefined)
     throw new UsageError(`--set cores=${harness.cores}: without costs, work uses no cores; allowed with --costs`);
+};
+
+const resolveLoad = (flags: RunFlags, configured: Configured) => {
+  const { cluster, transport, topology, replicas, ofHarness, protocols, harness } = configured;
   const clientsPerSite = wholeNumber("--clients", flags.clients, 1, inputLimits.clients);
   const openLoop = openLoopOf(flags.rate, harness, ofHarness, (topology?.clients?.length ?? replicas) * clientsPerSite);
   const repeats = wholeNumber("--repeat", flags.repeat, 1, inputLimits.repeats);
   if (flags.paired === true) refuseUnpairable({ typed: flags, transport, cluster, protocols, topology, repeats });
+  return { clientsPerSite, openLoop, repeats };
+};
+
+/** Returns the duration, into which the scenario must fit. */
+const checkFaults = async (flags: RunFlags, configured: Configured): Promise<Micros> => {
+  const { cluster, transport, durability, replicas, spares, scenario, protocols } = configured;
   await refuseFixedMembers(protocols, scenario, spares);
   if (scenario !== null) refuseNoMembers(scenario, replicas);
   if (scenario !== null) refuseUnorderedMoves(protocols, scenario);
   const length = duration("--duration", flags.duration, millisecond);
   if (scenario !== null) refuseTooLate(scenario, length);
   if (scenario !== null) refuseFaults({ typed: flags, transport, cluster, protocols, durability }, scenario);
+  return length;
+};
+
+const assemble = async (
+  flags: RunFlags,
+  configured: Configured,
+  load: Pick<Plan, "clientsPerSite" | "openLoop" | "repeats" | "duration">,
+  cwd: string,
+): Promise<Plan> => {
+  const { cluster, transport, durability, topology, replicas, spares, sites } = configured;
+  const { workload, scenario, replicaCpu, protocols, harness } = configured;
   const readers = await readersOf(flags["read-by"], protocols);
-  const plan = await withPreload({
+  return {
     // Points that a sweep adds later are planned from these flags, and must not choose another share.
     typed: replicaCpu === undefined ? flags : { ...flags, "replica-cpu": String(replicaCpu) },
     ...(replicaCpu !== undefined && { replicaCpu }),
@@ -141,12 +201,12 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     initialLeader:
       cluster?.config.initialLeader ??
       leaderOf(flags.leader, sites.slice(0, replicas), topology, askForPlacement(harness, protocols)),
-    clientsPerSite,
-    openLoop,
+    clientsPerSite: load.clientsPerSite,
+    openLoop: load.openLoop,
     ...warmupOf(flags.warmup),
-    duration: length,
+    duration: load.duration,
     seed: wholeNumber("--seed", flags.seed, 0, Number.MAX_SAFE_INTEGER),
-    repeats,
+    repeats: load.repeats,
     scenario,
     costs: flags.costs === undefined ? null : (await import("./load-costs.ts")).loadCosts(flags.costs, protocols),
     durability,
@@ -157,15 +217,18 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
     harness,
     thresholds: (flags.threshold ?? []).map(parseThreshold),
     cluster,
-  });
-  await refuseUnfit(systems, workload);
+  };
+};
+
+const withPartitions = async (plan: Plan, { ofHarness, load }: After<typeof loadInputs>): Promise<Plan> => {
+  const { typed: flags, cluster } = plan;
   const mayHavePartitions =
     flags.partitions ?? flags["manager-replicas"] ?? cluster?.config.partitioning ?? flags.spread;
   const ranges = mayHavePartitions ? await (await import("./partitions.ts")).partitioningOf(plan) : undefined;
   const { areSpanned = false, ...partitioning } = ranges ?? {};
   const placed = ranges === undefined ? plan : { ...plan, partitioning: partitioning as Partitioning };
   const transactions = await transactionsOf(placed, ofHarness, load.module, areSpanned);
-  return completed(transactions === undefined ? placed : { ...placed, transactions });
+  return transactions === undefined ? placed : { ...placed, transactions };
 };
 
 /** Applies the rules that need the whole plan. May throw a `UsageError`. */

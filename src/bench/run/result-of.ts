@@ -30,33 +30,60 @@ import { isBuiltIn } from "../../hosts/plugins/modules.ts";
 import { digestOf } from "../inputs.ts";
 import { isOwnFile } from "../plan/catalog.ts";
 
-export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environment: Environment): RunResult => {
-  const readBy = readByOfRun(plan, run);
-  const { harness } = plan;
-  const generators = generatorsOf(plan, run);
-  const { recorder, measured, failed, unknown, budgetEffect, lagging, interrupted } = outcome;
-  const { completed, reads, shared, messages, bytes, leaderChanges, longestStall } = recorder.counts;
-  const perSecond = (count: number): number => (measured === 0 ? 0 : rounded((count * 1_000_000) / measured));
-  const durationMs = (interrupted || budgetEffect === "shortened" ? measured : plan.duration) / 1000;
-  const timeline = timelineOf(recorder.timeline, durationMs);
-  const nominal = plan.workload.options["conflict"];
-  const { scheduling, v8Options, inMemory, outside, replicasReported } = outcome;
-  const claimed = outcome.durability ?? environment.durability;
-  const isUnsynced = claimed === "fsync" && inMemory === true;
-  const durability = isUnsynced ? "wal" : claimed;
-  const faults =
-    plan.scenario &&
-    outcome.faults &&
-    faultsOf(outcome.faults, timeline, recorder.stalls, !replicasReported, plan.replicas, outcome.witnesses);
-  const healthy = faults && healthySites(plan, faults.events);
-  const latencyMs = latencies(recorder);
-  const extraWarmupMs = extraWarmupOf(plan, run) / 1000;
-  const layout = layoutOf(plan);
-  const elections = outcome.electedByGroup
-    .slice(0, layout.ranges)
-    .flat()
-    .filter(({ at }) => at > 0);
+export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, given: Environment): RunResult => {
+  const isUnsynced = (outcome.durability ?? given.durability) === "fsync" && outcome.inMemory === true;
+  const environment = environmentOf(plan, run, outcome, given, isUnsynced);
+  const times = timesOf(plan, run, outcome);
+  const timeline = timelineOf(outcome.recorder.timeline, times.durationMs);
+  const faults = faultsIn(plan, outcome, timeline);
   const result = {
+    ...conditionsOf(plan, run, outcome, environment),
+    ...times,
+    ...clientsOf(plan, outcome, timeline, faults),
+    ...replicasOf(plan, outcome),
+    faults,
+    ...resourcesOf(plan, outcome),
+    warnings: [],
+    ...verdictsOf(plan, outcome, livenessOf(faults, outcome.recorder.counts.completed)),
+    replay: replayOf(plan, run, outcome.warmedUp.took),
+    thresholds: [],
+    environment,
+  };
+  return {
+    ...result,
+    ...(faults && { longestWaitMs: longestWait.of(result) }),
+    cpuMicrosPerOperation: cpuOf(result),
+    ...diagnosisOf(plan, run, outcome, result, isUnsynced),
+    thresholds: checkThresholds(plan.thresholds, result),
+  };
+};
+
+const perSecondIn =
+  ({ measured }: Outcome) =>
+  (count: number): number =>
+    measured === 0 ? 0 : rounded((count * 1_000_000) / measured);
+
+const environmentOf = (
+  plan: Plan,
+  run: PlannedRun,
+  outcome: Outcome,
+  given: Environment,
+  isUnsynced: boolean,
+): Environment => {
+  const { scheduling, v8Options } = outcome;
+  const generators = generatorsOf(plan, run);
+  return {
+    ...given,
+    durability: isUnsynced ? "wal" : (outcome.durability ?? given.durability),
+    ...(v8Options !== undefined && { v8Options }),
+    ...(scheduling && { scheduling }),
+    ...(generators > 1 && { generators }),
+  };
+};
+
+const conditionsOf = (plan: Plan, run: PlannedRun, outcome: Outcome, { durability }: Environment) => {
+  const readBy = readByOfRun(plan, run);
+  return {
     protocol: run.protocol.name,
     ...labelsOf(run.protocol, durability),
     transport: plan.transport,
@@ -71,7 +98,7 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
     ...digestsOf(plan),
     replicas: plan.replicas,
     leader: plan.sites[outcome.ownLeader ?? plan.initialLeader]!,
-    ...(layout.ranges === 1 && { leaders: leadersOf(outcome.electedByGroup[0]!, plan.sites) }),
+    ...(layoutOf(plan).ranges === 1 && { leaders: leadersOf(outcome.electedByGroup[0]!, plan.sites) }),
     workload: { name: plan.workload.name, ...plan.workload.options },
     options: optionsOf(plan, run.protocol),
     ...(plan.typed.machine !== undefined && {
@@ -81,10 +108,19 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
     readBy: outcome.readBy ?? readBy,
     ...(readBy !== plan.readBy && { ownReads: true as const }),
     clientsPerSite: plan.clientsPerSite,
-    openLoop: plan.openLoop && openLoopResult(plan.openLoop, recorder, perSecond),
+    openLoop: plan.openLoop && openLoopResult(plan.openLoop, outcome.recorder, perSecondIn(outcome)),
     seed: run.seed,
     repeat: run.repeat,
-    durationMs,
+    ...(!isBuiltIn(run.protocol.url) && outcome.replicasReported && { plugin: true as const }),
+    ...(plan.typed.chosen !== undefined && { chosen: plan.typed.chosen }),
+  };
+};
+
+const timesOf = (plan: Plan, run: PlannedRun, outcome: Outcome) => {
+  const { measured, budgetEffect, interrupted } = outcome;
+  const extraWarmupMs = extraWarmupOf(plan, run) / 1000;
+  return {
+    durationMs: (interrupted || budgetEffect === "shortened" ? measured : plan.duration) / 1000,
     ...(budgetEffect === "shortened" && {
       planned: { durationMs: plan.duration / 1000, warmupMs: plan.warmup / 1000 + extraWarmupMs },
     }),
@@ -92,6 +128,23 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
     warmupMs: outcome.warmedUp.took / 1000,
     ...(extraWarmupMs > 0 && { extraWarmupMs }),
     steady: plan.untilSteady ? steadyOf(plan, outcome) : null,
+  };
+};
+
+const faultsIn = ({ scenario, replicas }: Plan, outcome: Outcome, timeline: RunResult["timeline"]) => {
+  const { faults, recorder, replicasReported, witnesses } = outcome;
+  return scenario && faults && faultsOf(faults, timeline, recorder.stalls, !replicasReported, replicas, witnesses);
+};
+
+/** Returns what the clients saw. */
+const clientsOf = (plan: Plan, outcome: Outcome, timeline: RunResult["timeline"], faults: RunResult["faults"]) => {
+  const { recorder, failed, unknown } = outcome;
+  const { completed, reads, shared, longestStall } = recorder.counts;
+  const perSecond = perSecondIn(outcome);
+  const nominal = plan.workload.options["conflict"];
+  const healthy = faults && healthySites(plan, faults.events);
+  const latencyMs = latencies(recorder);
+  return {
     completed,
     failed,
     unknown,
@@ -112,37 +165,43 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
       typeof nominal === "number" && plan.typed.machine === undefined
         ? { nominal, measured: completed === 0 ? 0 : rounded(shared / completed) }
         : null,
+    longestStallMs: longestStall / 1000,
+    ...(outcome.explanation && { explanation: outcome.explanation }),
+  };
+};
+
+/** Returns what the replicas did, and what became of them. */
+const replicasOf = (plan: Plan, outcome: Outcome) => {
+  const { completed, messages, bytes, leaderChanges } = outcome.recorder.counts;
+  const elections = outcome.electedByGroup
+    .slice(0, layoutOf(plan).ranges)
+    .flat()
+    .filter(({ at }) => at > 0);
+  return {
     messages: outcome.messagesCounted
       ? { count: messages, bytes, perCommand: completed === 0 ? 0 : rounded(messages / completed) }
       : null,
     // A killed replica's own count is lost.
-    leaderChanges: replicasReported ? Math.max(leaderChanges, elections.length) : null,
+    leaderChanges: outcome.replicasReported ? Math.max(leaderChanges, elections.length) : null,
     ...copiesOf(plan, outcome),
-    longestStallMs: longestStall / 1000,
-    linkLatenessMs: outcome.lateness === null || outcome.lateness.totalCount === 0 ? null : summarize(outcome.lateness),
-    faults,
-    work: workOf(outcome),
-    nodes: outcome.usage && nodesOf(outcome.usage, layout, measured),
-    machine: outcome.machine && outcome.usage && machineUsageOf(outcome.machine, outcome.usage),
-    ...ioOf(outcome.io, measured),
-    warnings: [],
     gone: outcome.gone,
     lost: outcome.lost,
-    ...(outcome.explanation && { explanation: outcome.explanation }),
-    ...(!isBuiltIn(run.protocol.url) && replicasReported && { plugin: true as const }),
     ...(outcome.traitors && { traitors: outcome.traitors }),
-    ...verdictsOf(plan, outcome, livenessOf(faults, completed)),
-    ...(plan.typed.chosen !== undefined && { chosen: plan.typed.chosen }),
-    replay: replayOf(plan, run, outcome.warmedUp.took),
-    thresholds: [],
-    environment: {
-      ...environment,
-      durability,
-      ...(v8Options !== undefined && { v8Options }),
-      ...(scheduling && { scheduling }),
-      ...(generators > 1 && { generators }),
-    },
   };
+};
+
+const resourcesOf = (plan: Plan, outcome: Outcome) => ({
+  linkLatenessMs: outcome.lateness === null || outcome.lateness.totalCount === 0 ? null : summarize(outcome.lateness),
+  work: workOf(outcome),
+  nodes: outcome.usage && nodesOf(outcome.usage, layoutOf(plan), outcome.measured),
+  machine: outcome.machine && outcome.usage && machineUsageOf(outcome.machine, outcome.usage),
+  ...ioOf(outcome.io, outcome.measured),
+});
+
+/** Says what limited the run, and why to distrust it. */
+const diagnosisOf = (plan: Plan, run: PlannedRun, outcome: Outcome, result: RunResult, isUnsynced: boolean) => {
+  const { harness } = plan;
+  const { recorder, measured, outside, budgetEffect, lagging, interrupted } = outcome;
   const simulatedMachine = plan.costs && sharedMachineOf(plan.costs, harness.cores);
   const limit = limitOf(result, {
     cores: (result.machine ?? simulatedMachine)?.cores ?? Infinity,
@@ -154,9 +213,6 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
   });
   const accidents = accidentWarnings(result, outcome.suspended ?? 0, outcome.quota);
   return {
-    ...result,
-    ...(faults && { longestWaitMs: longestWait.of(result) }),
-    cpuMicrosPerOperation: cpuOf(result),
     limit: accidents.length > 0 || budgetEffect === "slowed" ? afterAccident : limit,
     warnings: warningsOf({
       ...result,
@@ -166,7 +222,7 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
       // On narrow links clients wait longer, so a slow reply does not prove a timeout.
       requestTimeoutMs: plan.topology?.mbps && recorder.counts.repeated === 0 ? Infinity : harness.requestTimeout,
       requestShare: (outcome.io?.requests ?? []).reduce((most, { time }) => Math.max(most, time / measured), 0),
-      generatorRemedies: generatorRemediesOf(plan, run, environment.cores),
+      generatorRemedies: generatorRemediesOf(plan, run, result.environment.cores),
       wantsNoReads: plan.workload.options["reads"] === 0 && plan.typed.set.some((one) => one.startsWith("reads=")),
       loadMoves: harness.shift > 0,
       outside,
@@ -178,7 +234,6 @@ export const resultOf = (plan: Plan, run: PlannedRun, outcome: Outcome, environm
       interrupted,
       changedTo: outcome.changedTo,
     }),
-    thresholds: checkThresholds(plan.thresholds, result),
   };
 };
 

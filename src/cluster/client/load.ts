@@ -126,7 +126,9 @@ export class Load implements ClientOwner, BatchHost, OpenLoopHost {
     this.#sites = new Uint16Array(this.capacity).map((_, index) => sites[this.numberOf(index) % sites.length]!);
     const pool = plan.sharedTime && { time: plan.sharedTime, numberOf: (index: number) => this.numberOf(index) };
     this.#lastWrites = plan.sample === undefined ? null : new LastWrites(this.capacity, host, pool);
-    const isPlain = (directory ?? transactions ?? groups[0]!.learner ?? this.#backoff ?? plan.commands) === undefined;
+    // Each of these features needs a decision for each request, which a batch of clients cannot make.
+    const features = [directory, transactions, groups[0]!.learner, this.#backoff, plan.commands];
+    const isPlain = features.every((feature) => feature === undefined || feature === null);
     this.#batch = isPlain && host.sendAll !== undefined ? new ClientBatch(this, plan.recorder!) : null;
     if (openLoop === null) for (const index of own.keys()) this.#clientAt(index);
     const preparation = workload.prepare?.(workloadOptions);

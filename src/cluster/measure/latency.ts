@@ -17,7 +17,6 @@ export type LatencyKind = (typeof latencyKinds)[number];
  * from `response` is coordinated omission (Tene, "How NOT to Measure Latency", 2013).
  */
 export const openLoopKinds = ["late", "coordinated"] as const;
-export type OpenLoopKind = (typeof openLoopKinds)[number];
 
 /**
  * `overdue` is the response latency of requests that were pending when the measured window ended, and were answered

@@ -1,4 +1,4 @@
-/** The keys of one cluster in etcd, and their values. docs/clusters.md lists them. */
+/** The keys of one cluster in etcd, and their values. src/hosts/runtime/README.md lists them. */
 import { z } from "zod";
 import { maxReplicas } from "../../../sdk/core/ids.ts";
 import type { GroupId, NodeId } from "../../../cluster/group/spec.ts";

@@ -1,4 +1,4 @@
-/** Takes the CPU profiles of `--profile`. */
+/** Takes the CPU profiles of `--cpu-prof`. */
 import { writeFileSync } from "node:fs";
 import type { Profiler } from "node:inspector";
 import { phase, type Phase } from "./phase.ts";
