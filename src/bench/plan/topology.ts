@@ -141,7 +141,8 @@ export interface SiteChoice {
 /** Returns undefined if each region has one replica. May throw a `UsageError`. */
 export const siteChoiceOf = (flags: RunFlags): SiteChoice | undefined => {
   const { topology: spec, sites: typed } = flags;
-  if (spec?.toLowerCase() === lan) return undefined;
+  // The made-up topologies have as many sites as replicas.
+  if (spec?.toLowerCase() === lan || (spec === even && typed === undefined)) return undefined;
   const file = spec === undefined ? cloudOf(typed!) : withClients(spec, hintsOf(flags));
   const regions = typed === undefined ? (file.replicas ?? file.sites) : chosenSites(typed, file);
   const replicas =

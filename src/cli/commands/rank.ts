@@ -142,7 +142,7 @@ export default class Rank extends Command {
     const { runExperiment } = await import("../../bench/run/experiment.ts");
     const what = jobs[0]!.plan.scenario ? "losses of a region" : "choices";
     const hooks = {
-      progress: (_doing: string, done: number) => line.show(`${bar(done)}  simulating ${jobs.length} ${what}`),
+      progress: (_doing: string, done: number) => line.show(`${bar(done)}  simulating ${what}`),
       finished: ({ index }: Job, result: RunResult) => void results.set(index, result),
     };
     try {

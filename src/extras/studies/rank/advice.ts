@@ -169,7 +169,7 @@ function losses(group: Group): string[] {
         ? ""
         : ", but a region has more replicas than may fail, so the cluster may also stop";
       const then = successor === undefined ? "" : `if ${successor} takes over, `;
-      return `${loss}: ${then}the remaining sites have a mean of ${ms(simulated.mean)} and a p99 of up to ${ms(simulated.p99)}${risk}.`;
+      return `${loss}: ${then}the remaining sites have a mean of ${ms(simulated.mean)}, and the worst a p99 of ${ms(simulated.p99)}${risk}.`;
     },
   );
 }

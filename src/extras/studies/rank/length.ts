@@ -1,6 +1,7 @@
 /** Fits the length of a simulation to its latencies, so that it has enough samples and its cost does not depend on them. */
 import { millisecond } from "../../../sdk/core/ids.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
+import { metricNamed } from "../../../bench/result/metric.ts";
 import type { Latency } from "./row.ts";
 
 /** The slowest site should complete this many requests, and each of its clients this many. */
@@ -11,17 +12,24 @@ const largestRatio = 12;
 /** A simulated request takes at least the first of these times. A failover takes seconds, which the second keeps cheap. */
 const [shortestMs, shortestInFailoverMs] = [0.1, 5];
 
-/** It changes only flags of `run`, so the replay repeats it. */
-export function withLengthFor(plan: Plan, { bySite }: Latency, share = 1): Plan {
+/** With more sites than this, runs are costly. */
+export const fewSites = 8;
+
+/** `share` scales the samples. It changes only flags of `run`, so the replay repeats it. */
+export function withLengthFor(plan: Plan, { bySite, write }: Latency, share = 1): Plan {
   const means = Object.values(bySite).map((ms) => Math.max(shortestMs, ms));
   const [fastest, slowest] = [Math.min(...means), Math.max(...means)];
   const hasOwnPause = plan.typed.set.some((setting) => /^\s*(?:\w+\.)?think\s*=/.test(setting));
-  const cycle = Math.max(slowest / largestRatio, plan.scenario ? shortestInFailoverMs : 0);
-  const pause = hasOwnPause ? 0 : Math.min(60_000, Math.max(0, Math.round(cycle - fastest)));
+  const cycle = Math.max(slowest / largestRatio, (write ?? 0) / 100, plan.scenario ? shortestInFailoverMs : 0);
+  // A pause would decide a bound on throughput or on a count.
+  const needsLoad = plan.thresholds.some(({ metric }) => metricNamed(metric).unit !== "ms");
+  const pause = hasOwnPause || needsLoad ? 0 : Math.min(60_000, Math.max(0, Math.round(cycle - fastest)));
   const think = pause || plan.harness.think;
-  const duration = Math.ceil(1.1 * share * Math.max(rounds, samples / plan.clientsPerSite) * (slowest + think));
-  // Even a read that takes no time needs a leader and its lease first.
-  const warmup = Math.ceil(6 * Math.max(slowest, ...plan.topology!.rttMs.slice(0, plan.replicas).flat(), 10));
+  // Among fast reads, the few writes make up the mean and the tail, so they need samples of their own.
+  const round = Math.max(slowest + think, (write ?? 0) / 2);
+  const duration = Math.ceil(1.1 * share * Math.max(rounds, samples / plan.clientsPerSite) * round);
+  // Even a read that takes no time needs a leader and its lease first, and the clients start within 100 ms.
+  const warmup = Math.ceil(6 * Math.max(slowest, ...plan.topology!.rttMs.slice(0, plan.replicas).flat(), 25));
   const set = pause === 0 ? plan.typed.set : [...plan.typed.set, `think=${pause}ms`];
   return {
     ...plan,

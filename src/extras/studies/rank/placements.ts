@@ -9,7 +9,7 @@ import type { SubjectUse } from "../../../bench/plan/subject.ts";
 import type { SiteChoice } from "../../../bench/plan/topology.ts";
 import { whole } from "../../../report/terminal/table.ts";
 import { atSite, type Mix } from "./latency.ts";
-import type { RankedKind } from "./row.ts";
+import { type RankedKind, toleratesRegionLoss } from "./row.ts";
 import type { Estimate, Order } from "./target.ts";
 
 export interface Entrant {
@@ -71,9 +71,10 @@ export async function bestPlacements(
     const placed = { ...plan, topology, sites: topology.sites, typed: { ...plan.typed, sites: placement.join(",") } };
     const formsOf = closedForms(placed);
     for (const [index, entrant] of entrants.entries()) {
+      const survives = toleratesRegionLoss({ placement, toleratedFailures: entrant.use.toleratedFailures ?? null });
       const byLeader = formsOf(entrant);
       for (const { readBy, mix: own, best } of lists[index]!) {
-        const estimates = byLeader.map((sites) => estimateOf(sites, readBy, own));
+        const estimates = byLeader.map((sites) => estimateOf(sites, readBy, own, survives));
         for (const [which, list] of best.entries()) {
           const scores = estimates.map(orders[which]!);
           const score = Math.min(...scores);
@@ -107,7 +108,12 @@ function closedForms(plan: Plan) {
     );
 }
 
-function estimateOf(sites: ReturnType<ReturnType<typeof closedForms>>[number], readBy: RankedKind, mix: Mix): Estimate {
+function estimateOf(
+  sites: ReturnType<ReturnType<typeof closedForms>>[number],
+  readBy: RankedKind,
+  mix: Mix,
+  survives: boolean,
+): Estimate {
   let [mean, slowest, p99] = [0, 0, 0];
   for (const { form, trip } of sites) {
     const site = atSite(form, trip, readBy, mix);
@@ -115,5 +121,5 @@ function estimateOf(sites: ReturnType<ReturnType<typeof closedForms>>[number], r
     slowest = Math.max(slowest, site.mean);
     p99 = Math.max(p99, site.p99);
   }
-  return { mean, slowest, p99 };
+  return { mean, slowest, p99, survives };
 }

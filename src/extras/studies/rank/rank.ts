@@ -6,6 +6,7 @@ import { distinct } from "../../../report/list.ts";
 import { advisedRows } from "./advice.ts";
 import { type Candidate, candidatesOf } from "./candidates.ts";
 import { measuredIn } from "./latency.ts";
+import { fewSites } from "./length.ts";
 import { placementCount, type Search } from "./placements.ts";
 import { worstLosses } from "./region-loss.ts";
 import { fastestFirst, meetsTarget, type RankedKind, type Row, scoreOf, type Statistic } from "./row.ts";
@@ -47,7 +48,9 @@ export async function rank(
   refuseUnranked(plan, wanted);
   const [orders, hasTarget] = [ordersOf(by, plan.thresholds), plan.thresholds.length > 0];
   const candidates = await candidatesOf(plan, kinds, orders, search);
-  const simulations = new Simulations(simulate, fitsLength);
+  // A tail needs more samples than a mean.
+  const length = (by === "p99" || hasTarget) && plan.sites.length <= fewSites ? 3 : 1;
+  const simulations = new Simulations(simulate, fitsLength ? length : null);
   const rowOf = (candidate: Candidate): Row => {
     const [{ choice }, result] = [candidate, simulations.results.get(candidate)];
     return {
@@ -61,14 +64,15 @@ export async function rank(
   if (wanted === "all" || (hasTarget && !search)) await simulations.run(candidates);
   else if (wanted === "best") {
     const byProtocol = [...Map.groupBy(candidates, ({ choice }) => choice.protocol).values()];
-    await simulations.run(distinct(byProtocol.flatMap((own) => orders.map((order) => sorted(own, order)[0]!))));
+    const firsts = byProtocol.flatMap((own) => orders.map((order) => sorted(own, order)[0]!));
+    await simulations.run(distinct([...firsts, ...(search ? sorted(candidates, orders[0]!).slice(0, 3) : [])]));
     // A run may be slower than its closed form. Rows that would then overtake it on theory alone need a run, too.
     const overtaking = (own: readonly Candidate[]): Candidate[] => {
       const [best] = own
         .map(rowOf)
         .filter((row) => row.wasSimulated && meetsTarget(row))
         .sort(fastestFirst(by));
-      const open = sorted(own, orders[1] ?? orders[0]!).filter((one) => !simulations.results.has(one));
+      const open = sorted(own, orders[0]!).filter((one) => !simulations.results.has(one));
       const scoreAtBest = (one: Candidate): number => (search ? 1.01 * one.atBest[by] : scoreOf(rowOf(one), by));
       return open.filter((one) => best === undefined || scoreAtBest(one) < scoreOf(best, by));
     };
@@ -92,7 +96,7 @@ export async function rank(
 }
 
 const sorted = (candidates: readonly Candidate[], order: Order): Candidate[] =>
-  candidates.toSorted((a, b) => order(estimateIn(a.choice.theory)) - order(estimateIn(b.choice.theory)));
+  candidates.toSorted((a, b) => order(estimateIn(a.choice)) - order(estimateIn(b.choice)));
 
 function refuseUnranked(plan: Plan, wanted: Wanted): void {
   if (plan.transactions !== undefined)

@@ -3,14 +3,13 @@ import { regionDown } from "../../../bench/plan/regions.ts";
 import { distinct } from "../../../report/list.ts";
 import { type Candidate, withEachLeader } from "./candidates.ts";
 import { measuredIn } from "./latency.ts";
+import { fewSites } from "./length.ts";
 import type { RegionLoss, Statistic } from "./row.ts";
 import type { Simulations } from "./simulations.ts";
 
 type Loss = Candidate & Pick<RegionLoss, "region" | "successor">;
 
-/** With more sites than this, only the loss that brief runs find to be the worst gets a full one. */
-const fewSites = 8;
-
+/** With many sites, only the loss that brief runs find to be the worst gets a full one. */
 export async function worstLosses(
   advised: readonly Candidate[],
   simulations: Simulations,

@@ -69,5 +69,8 @@ export const fastestFirst =
     (b.toleratedFailures ?? 0) - (a.toleratedFailures ?? 0) ||
     (a.simulated ?? a.theory).mean - (b.simulated ?? b.theory).mean;
 
-export const toleratesRegionLoss = ({ placement, toleratedFailures }: Choice): boolean =>
+export const toleratesRegionLoss = ({
+  placement,
+  toleratedFailures,
+}: Pick<Choice, "placement" | "toleratedFailures">): boolean =>
   placement.every((region) => placement.filter((other) => other === region).length <= (toleratedFailures ?? Infinity));

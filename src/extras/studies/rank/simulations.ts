@@ -15,18 +15,19 @@ export class Simulations {
   readonly results = new Map<Candidate, RunResult>();
   isComplete = true;
   readonly #simulate: Simulate;
-  readonly #fitsLength: boolean;
+  /** A multiple of the usual samples, or null to keep each plan's duration. */
+  readonly #length: number | null;
   #jobs = 0;
 
-  constructor(simulate: Simulate, fitsLength: boolean) {
+  constructor(simulate: Simulate, length: number | null) {
     this.#simulate = simulate;
-    this.#fitsLength = fitsLength;
+    this.#length = length;
   }
 
   /** A run that was much slower than its closed form has too few samples, and is repeated with the length that it needs. */
   async run(candidates: readonly Candidate[]): Promise<void> {
     await this.#run(candidates.map((one) => [one, this.#planOf(one)]));
-    if (!this.#fitsLength) return;
+    if (this.#length === null) return;
     await this.#run(
       candidates.flatMap((one) => {
         const [result, sites] = [this.results.get(one), Object.keys(one.choice.theory.bySite)];
@@ -51,7 +52,7 @@ export class Simulations {
   }
 
   #planOf({ plan, choice }: Candidate, latency: Latency = choice.theory): Plan {
-    return this.#fitsLength ? withLengthFor(plan, latency) : plan;
+    return this.#length === null ? plan : withLengthFor(plan, latency, this.#length);
   }
 
   async #run(plans: readonly (readonly [Candidate, Plan])[]): Promise<void> {

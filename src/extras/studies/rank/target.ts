@@ -1,20 +1,22 @@
 /** Measures how far a choice is from the thresholds. Closed forms only guide the search, and a run gives the verdict. */
 import { metricNamed, worstSite } from "../../../bench/result/metric.ts";
 import { parseThreshold, type Threshold } from "../../../bench/result/threshold.ts";
-import type { Latency, Row, Statistic } from "./row.ts";
+import { type Choice, type Row, type Statistic, toleratesRegionLoss } from "./row.ts";
 
-export type Estimate = Readonly<Record<Statistic | "slowest", number>>;
+export type Estimate = Readonly<Record<Statistic | "slowest", number> & { survives: boolean }>;
 
-export const estimateIn = ({ mean, p99, bySite }: Latency): Estimate => ({
-  mean,
-  p99,
-  slowest: Math.max(...Object.values(bySite)),
-});
+export function estimateIn(choice: Choice): Estimate {
+  const { mean, p99, bySite } = choice.theory;
+  return { mean, p99, slowest: Math.max(...Object.values(bySite)), survives: toleratesRegionLoss(choice) };
+}
 
 /** Returns a score, of which less is better. */
 export type Order = (estimate: Estimate) => number;
 
-/** Returns the order by the statistic, and with bounds on latency two more: the best within them, and the farthest within them. */
+/**
+ * Returns orders whose firsts are worth a simulation: the best within the bounds on latency, and the best such choice that
+ * survives the loss of any region. With bounds, they also give the best of all, and the one with the most room.
+ */
 export function ordersOf(by: Statistic, thresholds: readonly Threshold[]): Order[] {
   const bounds = thresholds
     .filter(({ metric, operator }) => metricNamed(metric).unit === "ms" && operator.startsWith("<"))
@@ -25,8 +27,9 @@ export function ordersOf(by: Statistic, thresholds: readonly Threshold[]): Order
   const plain: Order = (estimate) => estimate[by] + estimate.mean / 1e6;
   const share: Order = (estimate) =>
     bounds.reduce((most, { bound, figure }) => Math.max(most, estimate[figure] / bound), 0);
-  if (bounds.length === 0) return [plain];
-  return [plain, (one) => plain(one) + (share(one) < 1 ? 0 : 1e9 * share(one)), (one) => share(one) + plain(one) / 1e9];
+  const within: Order = (one) => plain(one) + (share(one) < 1 ? 0 : 1e6 * share(one));
+  const surviving: Order = (one) => within(one) + (one.survives ? 0 : 1e5);
+  return [within, surviving, ...(bounds.length === 0 ? [] : [plain, (one: Estimate) => share(one) + plain(one) / 1e9])];
 }
 
 /** Returns the share by which a row misses its worst threshold. */

@@ -78,6 +78,11 @@ test("losing the leader's region counts the worst successor, and losing a majori
   expect((await ranked({ topology, sites: "A,A,C" })).advice[0]).toMatch(/to lose is A: the cluster stops/);
 });
 
+test("a search also advises the best placement that survives the loss of a region", simulation, async () => {
+  const { advice } = await ranked({ topology: onLine(0, 30, 100), sites: "A,A,B,B,C", replicas: "3" });
+  expect(advice[1]).toMatch(/^To survive the loss of any region, choose raft in A, B and C/);
+});
+
 test("among equals, the advice names the protocol that tolerates more failures", simulation, async () => {
   const { advice } = await ranked({ topology: "even-20ms", protocol: ["atlas", "epaxos"] });
   expect(advice[0]).toMatch(/choose epaxos: .* tolerating 2 failures/);
