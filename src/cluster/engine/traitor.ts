@@ -145,6 +145,7 @@ class Outlet {
       frame: () => host.frame(),
       transmit: (to, bytes, start, end) => this.#transmit(copy, to, bytes, start, end),
       append: (bytes, length) => host.append(bytes, length),
+      holdCause: () => host.holdCause?.(),
       setTimer: (timer, delay) => this.#setTimer(copy, timer, now() + delay, now()),
       clearTimer: (timer) => this.#setTimer(copy, timer, Infinity, now()),
       respond: (client, sequence, result, header) => this.#respond(client, sequence, result, header),

@@ -14,7 +14,7 @@ export class Path {
   readonly packetLoss: PacketLoss | null;
   /** How long the link needs to transmit all that was sent so far, µs. */
   transmitting = 0;
-  /** How long the latest message waited for the link and took to transmit. */
+  /** How long the latest message waited for the link and for retransmissions, and took to transmit. */
   queued: Micros = 0;
   readonly #jitter: Micros;
   /** The µs that one byte takes to transmit, or 0 if bandwidth is unlimited. */
@@ -52,7 +52,11 @@ export class Path {
   arrival(at: Micros, bytes: number): Micros {
     const now = this.leaves(at, bytes);
     let trip = this.trip + (this.#jitter === 0 ? 0 : this.#random.below(this.#jitter + 1));
-    if (this.packetLoss !== null) trip += drawRetransmissionDelay(this.packetLoss, this.#random);
+    if (this.packetLoss !== null) {
+      const resent = drawRetransmissionDelay(this.packetLoss, this.#random);
+      this.queued = now - at + Math.max(resent, this.#lastArrival - now - trip);
+      trip += resent;
+    }
     if (this.condition === healthy) return (this.#lastArrival = Math.max(now + trip, this.#lastArrival));
     const { delay, reorder } = this.condition;
     trip += delay;

@@ -212,7 +212,7 @@ export class SimulatedNode implements Actor {
         break;
       case nodeEvent.timer:
         if (b !== this.incarnation || !this.byGroup[groupOfEvent(kind)]!.timers.came(a)) return;
-        if (causes !== undefined) this.byGroup[groupOfEvent(kind)]!.timerCauses[a]!();
+        causes?.fired(this.byGroup[groupOfEvent(kind)]!.timerCauses[a]!);
         break;
       case nodeEvent.synced:
         if (a !== this.incarnation) return;

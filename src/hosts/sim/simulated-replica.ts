@@ -28,7 +28,7 @@ import { replicaOn } from "../../cluster/group/spec.ts";
 import type { CheckedGroup } from "./checked-group.ts";
 import { CheckedReplica } from "./checked-replica.ts";
 import { Compactions } from "./compactions.ts";
-import type { Resume } from "./explain/causes.ts";
+import type { HeldTimer, Resume } from "./explain/causes.ts";
 import { eventFor, nodeEvent } from "./node-events.ts";
 import { operatorNumberIn } from "./operator.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
@@ -41,7 +41,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   readonly node: SimulatedNode;
   timers: Timers;
   /** In a run that is explained, this has the step that set each timer. */
-  readonly timerCauses: Resume[] = [];
+  readonly timerCauses: HeldTimer[] = [];
   readonly #world: World;
   readonly #steps: GroupSteps;
   readonly #turn: Turn | null;
@@ -164,8 +164,11 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
   }
 
   setTimer(timer: number, delay: Micros): void {
-    const resume = this.#world.causes?.holdTimer(this.group.spec.protocol.timers[timer]!, this.timers.isSet(timer));
-    if (resume !== undefined) this.timerCauses[timer] = resume;
+    const { causes } = this.#world;
+    if (causes !== undefined) {
+      const pending = this.timers.isSet(timer) ? this.timerCauses[timer] : undefined;
+      this.timerCauses[timer] = causes.holdTimer(this.group.spec.protocol.timers[timer]!, delay, pending);
+    }
     this.timers.set(timer, delay);
   }
 

@@ -11,7 +11,7 @@ export const partTitles: Readonly<Record<TimePart, string>> = {
   commands: "waiting for other commands",
   disks: "disks",
   cpus: "CPUs",
-  links: "queues of links",
+  links: "busy or lossy links",
   timers: "timers",
   other: "other messages and waits",
   unknown: "no known cause",
@@ -21,7 +21,7 @@ export function stepText({ kind, name, from, to, site, partial, command }: Expla
   if (kind === "wait" && command && name.startsWith("its client")) return "before its client sent it";
   const texts = {
     message: `${name}, ${from} → ${to}`,
-    link: `${name} on the link from ${site}`,
+    link: `${name} held up by the link from ${site}`,
     disk: `sync of the disk at ${site}`,
     cpu: `${name === "queue" ? "queue for" : "work of"} the CPU at ${site}`,
     timer: `timer ${name} at ${site}`,
@@ -32,7 +32,7 @@ export function stepText({ kind, name, from, to, site, partial, command }: Expla
 
 function wayOf({ own, command }: ExplainedStep): string {
   if (own) return "its own way again";
-  if (command === undefined) return "waits for steps that belong to no command";
+  if (command === undefined) return "waits for steps that belong to no known command";
   return `waits for ${command.name} from ${command.site}${command.path ? `, which took the ${command.path} path` : ""}`;
 }
 

@@ -29,12 +29,19 @@ export function focusOf(run: TracedRun): Focus | null {
   for (const event of conflicting) {
     const name = event.type === "decided" ? nameOf(event, sent) : undefined;
     if (name !== undefined && event.type === "decided") names.set(event.position, name);
-    const chain = messagesBefore(event).take(longestChain).toArray();
-    const about = sent.filter(({ content }) => name !== undefined && ` ${content} `.includes(` ${name} `));
+    const about = sent.filter((one) =>
+      name === undefined
+        ? event.type === "decided" && one.index < event.index && carries(one, event.command)
+        : ` ${one.content} `.includes(` ${name} `),
+    );
     // If the answers name the position too, its messages tell the whole story. A log's answers cover many positions.
-    const isWhole = new Set(about.map(({ lane }) => lane)).size > 2;
-    const own = isWhole ? [] : chain.filter((one) => sent.includes(one) && one.index >= (about[0]?.index ?? 0));
-    for (const message of [...about, ...roundsOf(own, sent)]) kept.add(message);
+    const isWhole = name !== undefined && new Set(about.map(({ lane }) => lane)).size > 2;
+    const own = messagesBefore(event)
+      .take(longestChain)
+      .filter((one) => sent.includes(one) && one.name !== "forward")
+      .toArray();
+    for (const message of isWhole ? about : [...about, ...answersTo(about, events, sent), ...roundsOf(own, sent)])
+      kept.add(message);
   }
   for (const { parent } of kept) if (parent?.type === "timer") kept.add(parent);
   for (const event of events) {
@@ -52,7 +59,17 @@ const ofType = <Type extends Linked["type"]>(events: readonly Linked[], type: Ty
 const messagesBefore = ({ parent }: Linked) => chainTo(parent).filter((one): one is Of<"sent"> => one.type === "sent");
 
 const carries = ({ content }: Of<"sent">, command: string): boolean =>
-  content.includes(`=${command}(`) || content.includes(`=${command}[`);
+  new RegExp(`[=[ ]${command.replaceAll(".", "\\.")}[([]`).test(content);
+
+/** Returns what each receiver sent back at once, or after its next sync. */
+const answersTo = (asked: readonly Of<"sent">[], events: readonly Linked[], sent: readonly Of<"sent">[]) =>
+  ofType(events, "delivered").flatMap((delivery) => {
+    if (!asked.some((one) => one === delivery.parent && one.name !== "forward")) return [];
+    const sync = events.find(
+      ({ type, lane, index }) => type === "synced" && lane === delivery.lane && index > delivery.index,
+    );
+    return sent.filter(({ to, parent }) => to === delivery.parent!.lane && (parent === delivery || parent === sync));
+  });
 
 function linked({ events, replicas }: TracedRun, end: number): Linked[] {
   const [steps, all, written] = [stepsOf(events, replicas), [] as Linked[], [] as number[]];
@@ -76,7 +93,8 @@ function conflictingIn(events: readonly Linked[], sent: readonly Of<"sent">[]): 
   if (violation.check === "invariants" || last?.type !== "executed") {
     // A replica that gets a second decision on a command usually fails an assertion before it reports that.
     const [input] = messagesBefore(violation);
-    const earlier = input && decisions.find(({ command }) => carries(input, command));
+    const latest = decisions.findLast(({ lane }) => lane === violation.lane);
+    const earlier = decisions.find(({ command }) => input && carries(input, command)) ?? latest;
     return earlier ? [earlier, violation] : [violation];
   }
   // The orders of two replicas differ: another has executed this request, or one that this replica has skipped.

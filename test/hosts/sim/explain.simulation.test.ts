@@ -94,6 +94,18 @@ test("a failover is a timeout and an election", async () => {
   expect(ofKind(slowest, "wait")).toEqual([]);
 });
 
+test.each<[string, Partial<RunFlags>, object]>([
+  [
+    "the disks of a Byzantine protocol",
+    { protocol: ["pbft"], durability: "fsync" },
+    { disks: expect.closeTo(0.6, 0), unknown: 0 },
+  ],
+  ["a read's way to the leader", { "read-by": "index", set: ["reads=1"] }, { leader: 20, rounds: 20 }],
+  ["retransmissions", { set: ["packetLoss=0.1"] }, { leader: expect.closeTo(20, 0), rounds: expect.closeTo(20, 0) }],
+])("%s and the round trips are told apart", async (_, flags, parts) => {
+  expect((await explained({ topology: "even-20ms@1", ...flags })).meanMs).toMatchObject(parts);
+});
+
 const busy = { topology: "lan", costs: "measured", warmup: "20ms", duration: "50ms" };
 
 test.each<Partial<RunFlags>>([

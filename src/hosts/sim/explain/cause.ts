@@ -22,6 +22,8 @@ export interface Cause {
   readonly owners: readonly Operation[];
   /** It ends when this cause starts. */
   parent: Cause | null;
+  /** This is true for a timer that was postponed. */
+  readonly isTimeout?: boolean;
   readonly depth: number;
   /** Orders the causes that end in the same instant. */
   order: number;

@@ -14,6 +14,11 @@ import { Explainer } from "./explanation.ts";
 /** Makes a delay the cause of what follows. */
 export type Resume = () => void;
 
+export interface HeldTimer extends Required<Pick<Cause, "name" | "owners" | "isTimeout">> {
+  readonly parent: Cause;
+  readonly deadline: Micros;
+}
+
 /** A message waits for its link for `queued` µs, and is at its receiver at `arrival`. */
 export interface Trip {
   readonly to: Place;
@@ -54,9 +59,10 @@ export class Causes extends EventQueue {
 
   // --- Delays. ---
 
-  /** Gives a step at this place a cause, if it has none. Such a wait may have begun at any time. */
+  /** Gives a step at this place a cause, if it has none. A wait may have begun at any time, but work explains no earlier time. */
   ensure(place: Place, name: string, kind: Cause["kind"] = "wait"): void {
-    if (this.#current?.place !== place) this.#enter(this.#root(place, kind, name, -Infinity, none));
+    if (this.#current?.place !== place)
+      this.#enter(this.#root(place, kind, name, kind === "wait" ? -Infinity : this.now, none));
   }
 
   hold(kind: Cause["kind"], name: string): Resume {
@@ -64,12 +70,26 @@ export class Causes extends EventQueue {
     return () => (held === null ? void (this.#current = null) : this.#enter(this.#after(held, kind, name)));
   }
 
-  /** A timer that is moved or that sets itself again is a timeout or a period, and so on no operation's way. */
-  holdTimer(name: string, isMoved: boolean): Resume {
-    const held = this.#current!;
+  /** A timer that is postponed or that sets itself again is a timeout or a period, and so on no operation's way. */
+  holdTimer(name: string, delay: Micros, pending: HeldTimer | undefined): HeldTimer {
+    const [held, deadline] = [this.#current!, this.now + delay];
+    // The step that postponed it last did not cause it.
+    if (pending !== undefined && deadline >= pending.deadline)
+      return { ...pending, deadline, owners: none, isTimeout: true };
     const repeats = held.kind === "timer" && held.name === name && held.parent !== null;
-    const [parent, owners] = [repeats ? held.parent! : held, repeats || isMoved ? none : held.owners];
-    return () => this.#enter(this.#after(parent, "timer", name, this.now, owners));
+    // A random timeout may also move to an earlier time, but not by much.
+    if (pending?.isTimeout === true && 2 * delay >= pending.deadline - this.now) return { ...pending, deadline };
+    return {
+      name,
+      deadline,
+      parent: repeats ? held.parent! : held,
+      owners: repeats ? none : held.owners,
+      isTimeout: false,
+    };
+  }
+
+  fired({ name, parent, owners, isTimeout }: HeldTimer): void {
+    this.#enter({ ...this.#after(parent, "timer", name, this.now, owners), isTimeout });
   }
 
   /** A sync begins after the turn that wrote its records, and its end waits in the inbox like any input. */

@@ -97,9 +97,11 @@ function waitBetween(anchor: Cause, last: Cause, operation: Operation, due: Micr
   for (let cause: Cause | null = last; cause !== null && cause.end > since; cause = cause.parent) causes.push(cause);
   const first = causes.at(-1);
   if (first === undefined) return [];
-  // A replica that holds an operation back and then sends one message has delayed its own way.
-  const own =
-    first.start <= since && first.from === anchor.place && causes.filter(({ kind }) => kind === "message").length <= 1;
+  // A replica that holds an operation back has delayed its own way, if one message follows, or none of another operation.
+  const isReleased =
+    first.isTimeout === false && anchor.kind === "message" && causes.every(({ owners }) => owners.length === 0);
+  const isShort = causes.filter(({ kind }) => kind === "message").length <= 1;
+  const own = first.start <= since && first.from === anchor.place && (isShort || isReleased);
   const awaitedIn = ({ owners }: Cause) =>
     own ? undefined : owners.find((other) => other !== operation && other.ended >= operation.began);
   const steps = causes.map((cause) => stepOf(cause, since, own, awaitedIn(cause)));
@@ -107,11 +109,14 @@ function waitBetween(anchor: Cause, last: Cause, operation: Operation, due: Micr
   return [...steps, stepOf({ ...first, name: "its client to send it", start: since }, since, false, first.owners[0])];
 }
 
+/** The engine and the library for protocols pass a request on with these messages. */
+const toLeader = ["forward", "reject", "askIndex"];
+
 /** The leader is the replica to which the request was forwarded, or else the one that got it and decided it first. */
 function markLeader(steps: readonly Step[], { asked, client, decisions }: Operation): void {
   if (asked === null) return;
   const messages = steps.filter(({ part }) => part === "rounds");
-  const isPassedOn = ({ name }: Step): boolean => name === "forward" || name === "reject";
+  const isPassedOn = ({ name }: Step): boolean => toLeader.includes(name);
   const between = messages.filter(({ from, place }) => from !== client && place !== client);
   const [first, last] = [between[0], between.at(-1)];
   const there = between.findLast(isPassedOn) ?? (first?.place === decisions[0]?.place ? first : undefined);
