@@ -16,7 +16,7 @@ const { values: flags } = parseArgs({
   options: {
     share: { type: "string", default: "0.2" },
     rounds: { type: "string", default: "3" },
-    duration: { type: "string", default: "2s" },
+    duration: { type: "string", default: "6s" },
     only: { type: "string", default: "" },
   },
 });

@@ -46,7 +46,7 @@ export const curveOf = ({
 
 const startOf = ({ folder, seed }: PairedRun): string => `${folder} ${seed}`;
 
-/** Returns the capacity of one start, or nothing if even its lightest load is beyond the bound. `all` has the runs beside it. */
+/** Returns the capacity of one start, nothing if it is invalid, or null if even its lightest load is beyond the bound. `all` has the runs beside it. */
 function measureCurve(runs: readonly RunResult[], all: readonly RunResult[], boundMs: number) {
   if (runs.some((run) => hadAccident(run) || run.violations.length > 0)) return [];
   const bound = boundFor(runs[0]!, boundMs);
@@ -61,7 +61,7 @@ function measureCurve(runs: readonly RunResult[], all: readonly RunResult[], bou
     });
   const last = curve.findLastIndex(({ run }) => meanLatencyOf(run) <= bound);
   const [below, above] = [curve[last], curve[last + 1]];
-  if (below === undefined) return [];
+  if (below === undefined) return null;
   const within = curve.flatMap(({ run, opsPerSec }) => (meanLatencyOf(run) <= bound ? opsPerSec : []));
   if (above !== undefined && above.ms < Infinity) {
     // Each further client adds about the same latency. By Little's law, throughput is then linear in 1 / latency.
@@ -72,11 +72,12 @@ function measureCurve(runs: readonly RunResult[], all: readonly RunResult[], bou
   return [{ run, reachedBound: above !== undefined }];
 }
 
-/** Compares series whose runs differ only in their clients. A series without a capacity in any start is left out. */
+/** Compares series whose runs differ only in their clients. One that missed the bound in some start is left out, because its other starts would flatter it. */
 export function compareCapacities(series: readonly NamedRuns[], boundMs: number): Capacity[] {
   const all = series.flatMap(({ runs }) => runs);
   const measured = series.flatMap(({ name, runs: own }) => {
-    const starts = [...Map.groupBy(own, startOf).values()].flatMap((curve) => measureCurve(curve, all, boundMs));
+    const curves = Array.from(Map.groupBy(own, startOf).values(), (curve) => measureCurve(curve, all, boundMs));
+    const starts = curves.every((curve) => curve !== null) ? curves.flat() : [];
     const runs = starts.map(({ run }) => run);
     const opsPerSec = Math.exp(mean(runs.map((run) => Math.log(run.throughputOpsPerSec))));
     return runs.length === 0 ? [] : { name, runs, opsPerSec, reachedBound: starts.every((one) => one.reachedBound) };

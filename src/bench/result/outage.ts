@@ -43,8 +43,10 @@ function partialOutage(run: RunResult): Outage | null {
 
 /** Returns the longest silence that covered the second half of a fault or of the time after it, or null if there was none. */
 function totalOutage({ timeline: { windowMs, completed }, openLoop, ...run }: RunResult): Outage | null {
-  const outages = spansOf(run).flatMap(({ atMs, endMs }) => {
+  const outages = spansOf(run).flatMap(({ atMs, endMs, isEnd }) => {
     const [from, to] = [atMs, endMs].map((ms) => Math.min(completed.length, Math.floor(ms / windowMs)));
+    // A run that ends right after a heal does not show whether the cluster would have recovered.
+    if (isEnd && (to! - from!) * windowMs < shortestMs) return [];
     const stopped = completed.slice(0, to).findLastIndex((count) => count > 0) + 1;
     const resumed = completed.findIndex((count, window) => window >= to! && count > 0);
     const ms = ((resumed < 0 ? completed.length : resumed) - stopped) * windowMs;

@@ -137,6 +137,10 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
   });
   const name = file?.name ?? all.axes.map(({ key }) => key).join("-");
   const asked = file && askedOf(file, axes);
+  if (asked?.latencyBoundMs !== undefined && points.some(({ plan }) => plan.openLoop !== null))
+    throw new UsageError(
+      `--rate: the latencyBound of plan ${name} is for a closed loop; allowed: no rate, or paxbench saturate`,
+    );
   const searches = asked?.latencyBoundMs !== undefined && !typedKeys.includes("clients");
   return { name, ...(asked && { asked }), ...(searches && { searches }), axes, points, ...(timers && { timers }) };
 };

@@ -1,5 +1,5 @@
 name: byzantine
-question: How much throughput does it cost to tolerate a replica that lies?
+question: How much throughput does PBFT cost, also with tentative or signed messages?
 measure: throughput
 summary: "latency over throughput of MultiPaxos and PBFT, also tentative and signed: four replicas in a LAN, simulated with CPU costs"
 run:

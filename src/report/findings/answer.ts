@@ -143,7 +143,12 @@ function survivors(points: readonly Point[]): Finding[] {
     "went on serving",
     where(points, points),
   );
-  return [{ text: `${text}${wait > 0 ? `, with waits of up to ${duration(wait)}` : ""}.`, exact: "" }];
+  return [
+    {
+      text: `${text}${wait > 0 ? `, with waits of up to ${duration(wait)}${runs.some(({ repeat }) => repeat > 0) ? " in the worst run" : ""}` : ""}.`,
+      exact: "",
+    },
+  ];
 }
 
 /** Beside the outages there is room for one sentence, and one of several would praise only some of the survivors. */

@@ -28,20 +28,26 @@ export function capacityAnswer(setting: Setting, boundMs: number) {
     const lacking = series.filter(({ name }) => !all.some((one) => one.name === name));
     return { settings: points[0]!.settings, all, lacking };
   });
-  const alerts = panels.flatMap(({ settings, all, lacking }) => {
+  const doubts = panels.flatMap(({ settings, all, lacking }) => {
     const [short, without] = [namesOf(all.filter((one) => !one.reachedBound)), namesOf(lacking)];
     return [
       short && `${short} never reached ${bound}, and may serve more with more clients`,
-      without && `${without} had no valid run within ${bound}, and so no capacity`,
-    ].flatMap((text) => (text ? say(settings, text) : []));
+      without && `${without} had no valid run within ${bound} in some start, and so no capacity`,
+    ].flatMap((text) => (text ? { settings, text } : []));
   });
+  const alerts = Array.from(
+    Map.groupBy(doubts, ({ text }) => text),
+    ([text, own]) => say(own.length < panels.length ? list(own.map(({ settings }) => settings)) : "", text),
+  );
   const measured = panels.filter(({ all }) => all.length > 0);
   const rows = distinct(panels.flatMap(({ all }) => all.map(({ name }) => name))).map((name) => [
     name,
-    ...panels.map(({ all }) => cellOf(all.find((one) => one.name === name))),
+    ...panels.map(({ all }) => cellOf(name, all)),
   ]);
-  const best = setting.runs.some(hasLeader) ? "the best protocol with a leader" : "the best";
-  const title = `Capacity: the most ops/s within ${bound}, and the ratio to ${best} [95 % interval]`;
+  const isLed = measured.every(({ all }) => all.some(({ runs }) => runs.some(hasLeader)));
+  const hasIntervals = rows.flat().some((cell) => cell.endsWith("]"));
+  const best = isLed ? "the best protocol with a leader" : "the best";
+  const title = `Capacity: ops/s at ${bound}, interpolated between loads, and the ratio to ${best}${hasIntervals ? " [95 % interval]" : ""}`;
   return {
     alerts,
     sentences: measured.slice(0, 3).map(({ settings, all }) => ({ text: say(settings, compared(all)), exact: "" })),
@@ -62,7 +68,11 @@ export function estimateOf({ name, relativeTo, lead: { ratio, interval } }: Capa
     : ratio.toFixed(2);
 }
 
-const cellOf = (one: Capacity | undefined): string => (one ? `${rateOf(one)} · ${estimateOf(one)}` : "–");
+/** A lower bound on either side gives no ratio. */
+function cellOf(name: string, all: readonly Capacity[]): string {
+  const [one, reference] = [name, all[0]?.relativeTo].map((wanted) => all.find((each) => each.name === wanted));
+  return one?.reachedBound && reference!.reachedBound ? `${rateOf(one)} · ${estimateOf(one)}` : one ? rateOf(one) : "–";
+}
 
 /** Returns how far from the reference a capacity may be. */
 const reachOf = ({ lead: { ratio, interval } }: Capacity): number =>
@@ -75,6 +85,7 @@ function compared(all: readonly Capacity[]): string {
     apart = [],
     near = [],
     open = [],
+    unknown = [],
   } = Object.groupBy(
     others.toSorted((a, b) => b.lead.ratio - a.lead.ratio),
     (one) => {
@@ -92,5 +103,7 @@ function compared(all: readonly Capacity[]): string {
       `${namesOf(near)} ${near[1] ? "are" : "is"} within ${atMost(Math.max(...near.map(reachOf)))} of ${reference.name}`,
     open[0] && `${namesOf(open)} cannot be placed (${doubtFor(open[0].lead.reason ?? "noise", open[0].runs).verdict})`,
   ];
-  return parts.filter(Boolean).join("; ") || `${reference.name} has a capacity of ${rateOf(reference)} ops/s`;
+  const ratios = parts.filter(Boolean);
+  const rest = [...unknown, ...(ratios.length === 0 ? [reference] : [])].sort((a, b) => b.opsPerSec - a.opsPerSec);
+  return [...rest.map((one) => `${one.name} has a capacity of ${rateOf(one)} ops/s`), ...ratios].join("; ");
 }

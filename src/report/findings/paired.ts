@@ -88,9 +88,11 @@ export function ratioText(of: Ratio | null): string {
 export const whyNoRatio =
   "a ratio needs two starts, and a start does not count if either protocol failed a check, had an accident or answered nothing";
 
+/** A load that a search tried only once lacks nothing. */
 export function missingRatios(points: readonly Point[]): Finding[] {
   const unused = points
     .flatMap(({ entries }) => relativesOf(entries))
+    .filter(({ runs, samples }, _, all) => samples.length < runs.length || all.every((one) => one.runs.length < 2))
     .flatMap(({ runs, samples }) => runs.filter(({ pairing }) => samples.length < 2 || pairing!.ratios === null));
   const found = affected(points, (run) => unused.includes(run));
   return found === null ? [] : [{ text: `No ratio from ${found.count}: ${whyNoRatio}.`, exact: `${found.locations}.` }];

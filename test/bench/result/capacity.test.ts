@@ -68,7 +68,17 @@ test("the answer gives ratios and bounds, and the first figure shows the same in
 test("a curve that ends below the bound or begins above it says so, and wins nothing", () => {
   const [{ alerts, sentences }] = answersOf(bounded(swept([10_000, 1000, 90_000].map(serving))));
   expect(alerts.join(" ")).toMatch(/Protocol C never reached a mean latency of 50 ms.* Protocol B had no valid run/);
-  expect(sentences[0].text).toBe("Protocol A has a capacity of 10,000 ops/s.");
+  expect(sentences[0].text).toMatch(
+    /^Protocol C has a capacity of ≥ 71,400 ops.s; Protocol A has a capacity of 10,000/,
+  );
+});
+
+test("a protocol that missed the bound in one start gets no capacity from the others", () => {
+  const late = [50, 250].flatMap((clients) => block([usual[0], serving(1000), usual[2]], clients, 3));
+  expect(capacityResults([...swept(usual), ...late], 10).map(({ protocol }) => protocol)).toEqual([
+    "protocol-0",
+    "protocol-2",
+  ]);
 });
 
 test.each([

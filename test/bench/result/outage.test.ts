@@ -34,6 +34,7 @@ test.each([
 ])("a silence %s is an outage", (_, events, silence, outage) => expect(outageOf(events, silence)).toEqual(outage));
 
 test.each([
+  ["that a run ends in, right after its heal", [crash(1000), restart(9800)], [8900, Infinity], {}],
   ["without a fault", [], [1000, 9000], {}],
   ["at a low rate", usual, [1000, 5000], { openLoop: { rateOpsPerSec: 1 } }],
   ["of clients that think for long", usual, [100, 5000], { options: { think: 60_000 } }],
