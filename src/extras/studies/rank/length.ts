@@ -20,7 +20,11 @@ export function withLengthFor(plan: Plan, { bySite, write }: Latency, share = 1)
   const means = Object.values(bySite).map((ms) => Math.max(shortestMs, ms));
   const [fastest, slowest] = [Math.min(...means), Math.max(...means)];
   const hasOwnPause = plan.typed.set.some((setting) => /^\s*(?:\w+\.)?think\s*=/.test(setting));
-  const cycle = Math.max(slowest / largestRatio, (write ?? 0) / 100, plan.scenario ? shortestInFailoverMs : 0);
+  const cycle = Math.max(
+    slowest / (largestRatio * Math.min(1, share)),
+    (write ?? 0) / 100,
+    plan.scenario ? shortestInFailoverMs : 0,
+  );
   // A pause would decide a bound on throughput or on a count.
   const needsLoad = plan.thresholds.some(({ metric }) => metricNamed(metric).unit !== "ms");
   const pause = hasOwnPause || needsLoad ? 0 : Math.min(60_000, Math.max(0, Math.round(cycle - fastest)));

@@ -48,8 +48,8 @@ export async function rank(
   refuseUnranked(plan, wanted);
   const [orders, hasTarget] = [ordersOf(by, plan.thresholds), plan.thresholds.length > 0];
   const candidates = await candidatesOf(plan, kinds, orders, search);
-  // A tail needs more samples than a mean.
-  const length = (by === "p99" || hasTarget) && plan.sites.length <= fewSites ? 3 : 1;
+  // A tail needs more samples than a mean, but many sites make each sample costly.
+  const length = plan.sites.length > fewSites ? 0.6 : by === "p99" || hasTarget ? 3 : 1;
   const simulations = new Simulations(simulate, fitsLength ? length : null);
   const rowOf = (candidate: Candidate): Row => {
     const [{ choice }, result] = [candidate, simulations.results.get(candidate)];
@@ -68,16 +68,17 @@ export async function rank(
     await simulations.run(distinct([...firsts, ...(search ? sorted(candidates, orders[0]!).slice(0, 3) : [])]));
     // A run may be slower than its closed form. Rows that would then overtake it on theory alone need a run, too.
     const overtaking = (own: readonly Candidate[]): Candidate[] => {
-      const [best] = own
+      const simulated = own
         .map(rowOf)
-        .filter((row) => row.wasSimulated && meetsTarget(row))
+        .filter((row) => row.wasSimulated)
         .sort(fastestFirst(by));
+      const best = simulated.find(meetsTarget) ?? simulated[0];
       const open = sorted(own, orders[0]!).filter((one) => !simulations.results.has(one));
       const scoreAtBest = (one: Candidate): number => (search ? 1.01 * one.atBest[by] : scoreOf(rowOf(one), by));
       return open.filter((one) => best === undefined || scoreAtBest(one) < scoreOf(best, by));
     };
     // A simulation takes longer with more sites, so a large search looks at fewer placements.
-    const most = search ? Math.ceil(1.5 + 200 / plan.sites.length ** 2) : Infinity;
+    const most = search ? Math.ceil(250 / plan.sites.length ** 2) : Infinity;
     await simulations.run(byProtocol.flatMap((own) => overtaking(own).slice(0, most)));
     if (search) await simulations.run(overtaking(candidates).slice(0, 3 * most));
   }

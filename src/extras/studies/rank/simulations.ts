@@ -28,12 +28,13 @@ export class Simulations {
   async run(candidates: readonly Candidate[]): Promise<void> {
     await this.#run(candidates.map((one) => [one, this.#planOf(one)]));
     if (this.#length === null) return;
+    const fewest = 0.8 * Math.min(1, this.#length) * samples;
     await this.#run(
       candidates.flatMap((one) => {
         const [result, sites] = [this.results.get(one), Object.keys(one.choice.theory.bySite)];
         if (result === undefined || result.violations.length > 0) return [];
         const isShort = result.sites.some(
-          ({ site, latencyMs }) => sites.includes(site) && latencyMs.response.count < 0.8 * samples,
+          ({ site, latencyMs }) => sites.includes(site) && latencyMs.response.count < fewest,
         );
         const measured = measuredIn(result, sites);
         return isShort ? [[one, measured ? this.#planOf(one, measured) : one.plan]] : [];
