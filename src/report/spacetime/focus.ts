@@ -22,7 +22,11 @@ export function focusOf(run: TracedRun): Focus | null {
   if (end < 1 || run.clientNames !== undefined || run.events[end]!.lane >= run.replicas) return null;
   const groupOf = (lane: number) => run.places?.[lane]?.group;
   const events = linked(run, end).filter(({ lane }) => groupOf(lane) === groupOf(run.events[end]!.lane));
-  const sent = ofType(events, "sent").filter(({ lane, to }) => lane < run.replicas && to < run.replicas);
+  const arrivals = Map.groupBy(run.events.entries(), ([, event]) => (event.type === "delivered" ? event.message : -1));
+  // A message that was still on its way led to nothing, but the loss of one may matter.
+  const sent = ofType(events, "sent").filter(
+    ({ lane, to, index }) => lane < run.replicas && to < run.replicas && (arrivals.get(index)?.[0]![0] ?? 0) < end,
+  );
   const conflicting = conflictingIn(events, sent);
   const names = new Map<number, string>();
   const kept = new Set([...conflicting, events.at(-1)!]);

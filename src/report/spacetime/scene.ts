@@ -58,7 +58,7 @@ export const sceneOf = (run: TracedRun, focus?: ReadonlySet<number>): Scene => {
     shown.map((index) => ({
       at: events[index]!.at,
       column: focus && events[index]!.type !== "sent" ? 0 : columnOf(run, index),
-      above: events[index]!.type === "violated" ? 1 : 0,
+      above: events[index]!.type === "violated" ? 1 : focus && events[index]!.type === "delivered" ? 1.5 : 0,
     })),
     top + 24,
   );
