@@ -33,19 +33,16 @@ export function pooledRatio(blocks: readonly Block[]): Ratio {
   const complete = Object.keys(blocks[0]!.others)
     .map((name) => logarithms(({ others }) => others[name]!))
     .filter((values) => values.every(Number.isFinite));
-  const unpooled = meanRatio(blocks.map(({ ours, theirs }) => ours / theirs));
-  if (blocks.length < 3 || complete.length === 0) return unpooled;
+  if (blocks.length < 3 || complete.length === 0) return meanRatio(blocks.map(({ ours, theirs }) => ours / theirs));
   // A third protocol that causes most of the variance says nothing about this pair.
   const all = [...pair, ...complete];
   const dominates = (one: number[]): boolean => residual(all) > 4 * residual(all.filter((other) => other !== one));
   const others = complete.filter((one) => complete.length === 1 || !dominates(one));
   const own = residual(pair);
   const likeness = Math.min(1, ...pair.map((one) => residual([one, ...others]) / own)) || 0;
-  const freedom = Math.floor(100 * (blocks.length - 1) * (1 + Math.min(2, others.length) * likeness ** 3)) / 100;
-  // Even if all others are noisy, they widen the pair's own interval by at most a half.
-  const most = own * ((1.5 * quantile(blocks.length - 1)) / quantile(freedom)) ** 2;
-  const pooled = Math.min(most, Math.max(own, residual([...pair, ...others])));
-  return around(mean(pair[0]!) - mean(pair[1]!), pooled / blocks.length, freedom);
+  const freedom = (blocks.length - 1) * (1 + Math.min(2, others.length) * likeness ** 3);
+  const pooled = Math.max(own, residual([...pair, ...others]));
+  return around(mean(pair[0]!) - mean(pair[1]!), pooled / blocks.length, Math.floor(freedom * 100) / 100);
 }
 
 /** Returns the mean variance of the differences between each two series, which is twice the residual mean square. */

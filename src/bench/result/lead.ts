@@ -57,7 +57,7 @@ export const notable = 0.05;
 /** Single live runs show no smaller difference, even if distances decide their results. Lockstep needs at least as much. */
 export const shownByOne = 0.2;
 /** Slowed replicas model machines of their own only within this error; see docs/accuracy.md. */
-export const slowCoreError = 0.2;
+export const slowCoreError = 0.12;
 
 export const hadSlowCores = ({ replicaCpu }: RunResult): boolean => (replicaCpu ?? 1) < 1;
 

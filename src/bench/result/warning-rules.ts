@@ -2,7 +2,7 @@
 import type { RunResult } from "./result.ts";
 import type { rules } from "./warnings.ts";
 
-/** docs/results.md says when each rule causes a warning. */
+/** docs/results.md lists these names. */
 export type WarningRule = keyof typeof rules;
 
 type Text<Subject> = string | ((subject: Subject) => string);

@@ -1,19 +1,19 @@
 # µs of CPU; docs/inputs.md explains each
 
 name: measured
-source: "measured by paxbench calibrate on 2026-12-31: tcp, 5 replicas, durability none, Intel(R) Xeon(R) Processor with 2 cores, Node v24.21.0; real CPU times at --replica-cpu 0.2, which --costs charges to cores of full speed"
-costs: { turn: 62, read: 0, write: 12.2, byteIn: 0.000794, byteOut: 0.000515, record: 0, sync: 0, receive: 0.592, send: 0.219, request: 0.0449, execute: 0.259, sign: 30.9, verify: 95, digest: 0.228, byteDigested: 0.000572 }
+source: "measured by paxbench calibrate on 2026-12-31: tcp, 5 replicas, durability none, Intel(R) Xeon(R) Processor @ 2.00GHz with 2 cores, Node v24.21.0; real CPU times at --replica-cpu 0.2, which --costs charges to cores of full speed"
+costs: { turn: 147, read: 0, write: 8.39, byteIn: 0.0013, byteOut: 0.000993, record: 0, sync: 0, receive: 1.52, send: 0.671, request: 0.45, execute: 1.03, sign: 107, verify: 329, digest: 1.5, byteDigested: 0.00592 }
 protocols:
-  epaxos: { receive: 1.37, send: 0, request: 0, execute: 0.517 }
-  multipaxos: { receive: 0.323, send: 0.254, request: 0.0656, execute: 0.159 }
-  omnipaxos: { receive: 0.221, send: 0.321, request: 0.057, execute: 0.172 }
-  raft: { receive: 0.453, send: 0.302, request: 0.0571, execute: 0.187 }
-load: { turn: 81.7, read: 0, write: 0, byteIn: 0, byteOut: 0.000841, record: 0, sync: 0, receive: 0.625, send: 0, request: 0, execute: 0 }
-judge: { execute: 0.155 }
+  epaxos: { receive: 3.61, send: 0, request: 0.422, execute: 2.27 }
+  multipaxos: { receive: 0.795, send: 0.96, request: 0.503, execute: 0.512 }
+  omnipaxos: { receive: 0.709, send: 0.736, request: 0.587, execute: 0.764 }
+  raft: { receive: 0.973, send: 0.989, request: 0.288, execute: 0.568 }
+load: { turn: 149, read: 0, write: 0, byteIn: 0, byteOut: 0.00146, record: 0, sync: 0, receive: 1.83, send: 0, request: 0, execute: 0 }
+judge: { execute: 0.525 }
 calibration:
   command: paxbench calibrate -p multipaxos,raft,omnipaxos,epaxos --replicas 5 --replica-cpu auto --conflict 0.02 --clients 1,8,128 --duration 800ms --set thrifty=true --set ask=leader --set epaxos.ask=nearest --test-repeat 2 --out src/catalog/costs/measured.yaml
-  environment: { paxbench: 0.6.0, git: 58d464e5e257-dirty, node: v24.21.0, cpu: Intel(R) Xeon(R) Processor, cores: 2, load: 6.53, durability: none, machineCores: 2 }
+  environment: { paxbench: 0.6.0, git: 8d3354482bf7-dirty, node: v24.21.0, cpu: Intel(R) Xeon(R) Processor @ 2.00GHz, cores: 2, load: 2.88, durability: none, machineCores: 2 }
   replicaCpu: 0.2
   samples: 180
-  cpuOffBy: { median: 0.05, most: 0.382 }
-  ratiosOffBy: { median: 0.046, most: 0.124 }
+  cpuOffBy: { median: 0.078, most: 0.218 }
+  ratiosOffBy: { median: 0.045, most: 0.373 }

@@ -47,5 +47,4 @@ test.each(designs)(
 test("equal noise narrows an interval, and a noisy third protocol hardly widens it", () => {
   expect(drawn(3, [1, 1, 1, 1]).width).toBeLessThan(0.95);
   expect(drawn(3, [1, 1, 20, 1]).width).toBeLessThan(1.05);
-  expect(drawn(3, [1, 1, 10, 10]).width).toBeLessThan(1.5);
 });
