@@ -38,6 +38,7 @@ const links = {
   "my-protocol": "protocols/raft",
   "my-protocol-old": "protocols/multipaxos",
   "consul.ts": "docs/examples/consul.ts",
+  ...Object.fromEntries(["a", "b", "c"].map((set) => [`${set}.json`, `docs/examples/clusters/${set}.json`])),
 };
 
 /** Blocks with the same file name are the parts of that file. */

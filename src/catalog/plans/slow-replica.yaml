@@ -1,5 +1,5 @@
 name: slow-replica
-question: Who has the lowest latency while one replica is slow, with its clients included?
+question: Who has the lowest latency with one slow replica, counting its clients?
 measure: siteMean.mean
 summary: "latency at each site while the leader or a follower is slow but does not fail, with and without conflicts; simulated"
 run:
