@@ -5,7 +5,7 @@ import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseList } from "../../sdk/core/spelling.ts";
 import type { Job } from "../../bench/run/job.ts";
-import { meetsTarget, rankedKinds, type Row, statistics } from "../../extras/studies/rank/row.ts";
+import type { Row } from "../../extras/studies/rank/row.ts";
 import { runDefaults } from "../../bench/plan/flags.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { Command } from "../command.ts";
@@ -102,6 +102,7 @@ export default class Rank extends Command {
     const { planOf } = await import("../../bench/plan/plan.ts");
     const wanted = oneOf("--simulate", simulate, ["best", "all", "none"]);
     const { rank } = await import("../../extras/studies/rank/rank.ts");
+    const { meetsTarget, rankedKinds, statistics } = await import("../../extras/studies/rank/row.ts");
     const protocol = flags.protocol.length === 0 ? ["all"] : flags.protocol;
     const typed = { ...runDefaults, ...flags, duration: duration ?? runDefaults.duration, protocol, transport: "sim" };
     const choice = (await import("../../bench/plan/topology.ts")).siteChoiceOf(typed);
