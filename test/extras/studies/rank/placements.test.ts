@@ -84,7 +84,7 @@ test("a search also advises the best placement that survives the loss of a regio
 });
 
 test("among equals, the advice names the protocol that tolerates more failures", simulation, async () => {
-  const { advice } = await ranked({ topology: "even-20ms", protocol: ["atlas", "epaxos"] });
+  const { advice } = await ranked({ topology: "epaxos5-aws-2020", protocol: ["atlas", "epaxos"] });
   expect(advice[0]).toMatch(/choose epaxos: .* tolerating 2 failures/);
 });
 
