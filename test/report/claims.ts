@@ -255,9 +255,11 @@ function checkWin(reading: Reading, where: string, who: string, verb: string, va
 
 function checkTrend({ points, measure, claim }: Reading, from: string, to: string, parts: string): void {
   claim("trend", points[0]!.x === from && points.at(-1)!.x === to);
-  for (const part of parts.split(", and ")) {
-    const [values, who] = part.split(" for ") as [string, string];
-    const along = part.startsWith("stays") ? points : [points[0]!, points.at(-1)!];
+  for (const part of parts.split(/, and (?!then)/)) {
+    const turn = / ((?:at|with) .*), and then/.exec(part);
+    const between = turn ? pointsIn(turn[1]!, points) : [];
+    const [values, who] = part.replace(turn?.[0] ?? "", "").split(" for ") as [string, string];
+    const along = part.startsWith("stays") ? points : [points[0]!, ...between, points.at(-1)!];
     const holds = (name: string): boolean =>
       along.every(
         (one, i) =>

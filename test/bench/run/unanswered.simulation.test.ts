@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { pointKey } from "../../../src/bench/result/conditions.ts";
 import { latencyOf, meanOfSites } from "../../../src/bench/result/metric.ts";
-import { hasNoReply, rank } from "../../../src/extras/studies/rank/rank.ts";
+import { rank } from "../../../src/extras/studies/rank/rank.ts";
+import { hasNoReply } from "../../../src/extras/studies/rank/row.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 

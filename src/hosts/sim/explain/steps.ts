@@ -66,7 +66,7 @@ export function stepsTo(last: Cause, operation: Operation, due: Micros): Step[] 
     cause = cause.parent;
   }
   backwards.push(unexplained(operation.client, due, reached));
-  const steps = backwards.filter(({ time }) => time > 0).reverse();
+  const steps = backwards.filter(({ time }) => time > 0).toReversed();
   markLeader(steps, operation);
   return steps;
 }
