@@ -447,7 +447,7 @@ type Observed = Measured & {
   readonly requestShare?: number;
   /** True if the load moves from site to site, so that throughput varies and leaders may follow it. */
   readonly loadMoves?: boolean;
-  /** True if the user has set the share of reads to 0, as at the first point of a sweep over it. */
+  /** This is true if the user has set the share of reads to 0, as at the first point of a sweep over it. */
   readonly wantsNoReads?: boolean;
   readonly outside?: { readonly errors: string | null; readonly remains: string | null } | undefined;
   readonly exceptions?: string | null;

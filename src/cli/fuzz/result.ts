@@ -70,7 +70,7 @@ export interface FuzzEnd {
   readonly unrepeatable?: boolean;
   /** The seeds that were running when the campaign was interrupted, if it was. */
   readonly underWay?: readonly number[] | null;
-  /** True to list the rare states. */
+  /** If this is true, the rare states are listed. */
   readonly verbose?: boolean | undefined;
 }
 

@@ -52,7 +52,7 @@ function choices(groups: readonly Group[], wording: Wording): Advice[] {
   ];
 }
 
-/** Of the groups within 1 % of the lowest cost, returns the one that tolerates the most, and then has the lowest mean. */
+/** Returns the most fault-tolerant group within 1 % of the lowest cost. The lower mean breaks a tie. */
 function safest(groups: readonly Group[], costOf: (group: Group) => number): Group {
   const lowest = Math.min(...groups.map(costOf));
   return groups

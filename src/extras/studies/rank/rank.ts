@@ -28,7 +28,7 @@ export interface Ranking {
 interface RankOptions {
   readonly by?: Statistic;
   readonly search?: Search | undefined;
-  /** True to run each simulation until it has enough samples, instead of for the plan's duration. */
+  /** If this is true, each simulation runs until it has enough samples, instead of for the plan's duration. */
   readonly fitsLength?: boolean;
 }
 

@@ -34,7 +34,7 @@ export async function worstLosses(
   return simulations.isComplete ? losses.map(worstOf).map(outcomeOf) : [];
 }
 
-/** Who wins an election depends on the seed, so the loss of the leader is also simulated with each successor in place. */
+/** The winner of an election depends on the seed, so the loss of the leader is also simulated with each successor in place. */
 function lossesOf(candidate: Candidate): Loss[] {
   const { plan: given, choice } = candidate;
   return distinct(choice.placement).flatMap((region) => {

@@ -29,7 +29,7 @@ export interface Cause {
   order: number;
 }
 
-/** What a client waits for. It is one request, except in a transaction or a scan of several ranges. */
+/** A client waits for an operation, which is one request, except in a transaction or a scan of several ranges. */
 export interface Operation {
   readonly client: Place;
   readonly began: Micros;
