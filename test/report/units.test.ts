@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { harnessOptions, timeUnits } from "../../src/bench/plan/harness-options.ts";
 import { numericAxis } from "../../src/report/figures/value-axis.ts";
+import { valueNamed } from "../../src/report/series/spoken.ts";
 import { panelName, valueText } from "../../src/report/series/sweep-points.ts";
 import { withoutUnits } from "../../src/report/series/units.ts";
 import { differenceText } from "../../src/report/terminal/comparison-summary.ts";
@@ -50,5 +51,6 @@ test("labels have the unit, except in JSON and CSV", () => {
   expect([panelName({ diskSync: 15 }), panelName({ diskSync: 15 }, true)]).toEqual(["diskSync 15 µs", "diskSync 15"]);
   expect(withoutUnits(panelName({ diskSync: 15, think: "1 ms" }))).toBe("diskSync 15, think 1 ms");
   expect(JSON.stringify(numericAxis("jitter", [0, 500]))).toContain("jitter, µs");
+  expect([7, "7ms"].map((value) => valueNamed("epsilon", value).split(" of ")[1])).toEqual(["7 ms", "7ms"]);
   expect(differenceText({ name: "options.jitter", a: "0", b: "500" })).toBe("jitter is 0µs in A, 500µs in B");
 });

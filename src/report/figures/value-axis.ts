@@ -17,9 +17,6 @@ const endRoom = 14;
 /** The maximum number of steps on a linear axis, which ends on a step. */
 const maxSteps = 7;
 
-/** An axis of one of these names is taken to be that of the harness. */
-const ofTransactions: readonly string[] = ["epsilon", "staleness", "versions"];
-
 /** The scale of an axis. Its ticks run from the bottom to the top. */
 export interface Range {
   readonly logarithmic: boolean;
@@ -120,7 +117,7 @@ export function scaleOf(key: string, xs: readonly number[]): "linear" | "logarit
 /** Returns the axis of the varied key, with a tick at each value if there are few. `xs` must be ascending. */
 export function numericAxis(key: string, xs: readonly number[]) {
   const [low, high] = [xs[0]!, xs.at(-1)!];
-  const [isShare, unit] = [isInPercent(key), unitOf(key, ofTransactions.includes(key))];
+  const [isShare, unit] = [isInPercent(key), unitOf(key)];
   const [doubling, crowded] = [scaleOf(key, xs) === "logarithmic", scaleOf(key, xs) === "square-root"];
   const axis = {
     title:

@@ -36,7 +36,8 @@ export function valuesNamed(key: string, values: string): string {
   // Their speed would otherwise look like a free gain.
   if (key === "read-by" && /^(local|snapshot)$/.test(values)) return `${values} reads (which may be stale)`;
   const wording = Object.hasOwn(wordings, key) ? wordings[key]! : `${key}=#`;
-  const text = wording.replace("#", () => withUnit(key, values));
+  // A time that was typed with its unit needs no second one.
+  const text = wording.replace(/\d$/.test(values) ? "#" : /#(?: ms)?/, () => withUnit(key, values));
   return values === "1" ? text.replace(/^(1 [a-z]+)s\b(?!\/)/, "$1") : text;
 }
 

@@ -30,6 +30,7 @@ test.each([
   ["conflict", [0, 0.25, 0.5, 1], "linear", "conflict rate"],
   ["conflict", [0, 0.02, 1], "sqrt", "conflict rate, square-root scale"],
   ["clients", [1, 4, 64], "log", "clients per site, logarithmic"],
+  ["epsilon", [0, 4, 7], "linear", "clock uncertainty in ms"],
 ])("the axis of %s over %j is %s, and says so", (key, xs, type, title) => {
   expect(numericAxis(key, xs)).toMatchObject({ scale: { type }, axis: { title } });
 });
