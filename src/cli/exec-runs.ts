@@ -96,8 +96,10 @@ export class NodeRuns {
   }
 
   /** Returns null if the run was interrupted. */
-  async run({ seed, replicas, rttMs, steps, healedAt, losesNodes }: FaultyRun): Promise<Verdict | null> {
-    const planned = await planFor(this.#flags, replicas);
+  async run({ seed, replicas, rttMs, steps, healedAt, losesNodes, keys }: FaultyRun): Promise<Verdict | null> {
+    const { set } = this.#flags;
+    const own = keys === undefined || parseSettings(set).has("keys") ? [] : [`keys=${keys}`];
+    const planned = await planFor({ ...this.#flags, set: [...set, ...own] }, replicas);
     const { sites } = planned;
     const plan: Plan = {
       ...planned,

@@ -13,6 +13,8 @@ export interface FaultyRun {
   readonly healedAt: Micros;
   /** This is true if a minority stays down. Nodes do not declare what they tolerate, so they need not serve then. */
   readonly losesNodes: boolean;
+  /** The workload uses this many keys, unless the user has set them. */
+  readonly keys?: number;
 }
 
 export interface FaultLimits {
@@ -86,6 +88,12 @@ const fixedRun = (
   losesNodes: ends.length === 0 && faults.length > 0,
 });
 
+/** A lost value shows only if it is read before it is overwritten. With few keys, chance can hide the loss of all. */
+const restartRun = (replica: "leader" | "all", length: Micros): FaultyRun => ({
+  ...fixedRun(3, length, [{ type: "crash", replica }], [restartAll]),
+  keys: 20,
+});
+
 /** This run also shows whether the nodes keep files. */
 export const faultless = (replicas: number): FaultyRun => fixedRun(replicas, second / 2, [], []);
 
@@ -116,14 +124,6 @@ export const fixedCases: readonly FixedCase[] = [
     needs: "duplicates",
   },
   { name: "a leader that dies", run: fixedRun(3, 0, [{ type: "crash", replica: "leader" }], []) },
-  {
-    name: "a restart of the leader",
-    run: fixedRun(3, second, [{ type: "crash", replica: "leader" }], [restartAll]),
-    needs: "restarts",
-  },
-  {
-    name: "a restart of all",
-    run: fixedRun(3, second / 2, [{ type: "crash", replica: "all" }], [restartAll]),
-    needs: "restarts",
-  },
+  { name: "a restart of the leader", run: restartRun("leader", second), needs: "restarts" },
+  { name: "a restart of all", run: restartRun("all", second / 2), needs: "restarts" },
 ];

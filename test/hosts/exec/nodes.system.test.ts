@@ -180,6 +180,17 @@ describe.concurrent("fuzz and test", { timeout }, () => {
     expect((await runCommand(["test", "-p", specOf(mode), "--only", only], folder)).stdout).toMatch(text);
   });
 
+  test.each([
+    [[], 20],
+    [["--set", "keys=30"], 30],
+  ])("with the flags %j, a restart looks for lost data in %i keys", async (flags, keys) => {
+    const folder = mkdtempSync(join(scratch, "run-"));
+    const words = ["test", "-p", specOf("correct"), "--only", "a restart of all", "--set", "restarts=true", ...flags];
+    expect((await runCommand(words, folder)).code).toBe(1);
+    const { runs } = JSON.parse(readFileSync(join(folder, "results/test/mine-a-restart-of-all/result.json"), "utf8"));
+    expect(runs[0].workload.keys).toBe(keys);
+  });
+
   test("a case fails for a node with stale reads", async () => {
     const { code, stdout } = await runCommand(["test", "-p", specOf("stale"), "--only", "three nodes"], scratch);
     expect(stdout).toContain("messages.html");
