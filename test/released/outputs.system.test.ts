@@ -5,7 +5,7 @@ import { launcher } from "../support/command.ts";
 import { examples, outputsOf, type Shape } from "./outputs.ts";
 import { runCommand } from "../support/terminal.ts";
 
-const releases = ["0.2.0", "0.3.0", "0.4.0"].map((release) => ({
+const releases = ["0.2.0", "0.3.0", "0.4.0", "0.6.0"].map((release) => ({
   release,
   recorded: JSON.parse(readFileSync(new URL(`${release}/outputs.json`, import.meta.url), "utf8")),
 }));
