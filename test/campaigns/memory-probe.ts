@@ -18,9 +18,10 @@ export interface Sample {
 }
 
 const file = process.env["PAXBENCH_SOAK"];
-const [, , role = "", ...rest] = process.argv;
+const [, , role = ""] = process.argv;
 if (file !== undefined && isMainThread) {
-  const name = role === "run" ? role : `${role} ${rest.at(-1)}`;
+  // All nodes have the same arguments. Under one name, the smallest would hide the growth of the others.
+  const name = role === "run" ? role : `node ${process.pid}`;
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;
   const timer = setInterval(() => {
