@@ -251,8 +251,9 @@ function legendOf(
   const named = cells.filter(({ best }) => best.length > 0).toSorted((a, b) => a.best.length - b.best.length);
   const boxWidth = 6 + markStep * Math.max(2, ...named.map(({ best }) => best.length));
   let top = 0;
-  const entries = [...Map.groupBy(named, labelOf)].map(([label, [cell]]) => {
-    const lines = wrap(label, width - boxWidth - 6);
+  const entries = [...Map.groupBy(named, ({ colour, best }) => colour + list(best)).values()].map((alike) => {
+    const [cell] = alike;
+    const lines = wrap(labelOf(alike), width - boxWidth - 6);
     const at = top + lineHeight / 2;
     top += lines.length * lineHeight + 4;
     return { lines, at, colour: cell!.colour, marks: marksOf(cell!.best, series, boxWidth) };
@@ -273,7 +274,10 @@ function legendOf(
   };
 }
 
-function labelOf({ kind, best, isUndecided }: Outcome): string {
-  if (kind === "win" && isUndecided) return `${list(best)} (order uncertain)`;
-  return kind === "win" ? phrase(list(best), best.length > 1 ? "(tied)" : "") : `${list(best, "or")} (no clear lead)`;
+/** Cells that look alike share one entry of the legend. */
+function labelOf(alike: readonly Outcome[]): string {
+  const { kind, best } = alike[0]!;
+  if (kind !== "win") return `${list(best, "or")} (no clear lead)`;
+  const remarks = alike.flatMap(({ isUndecided }) => (isUndecided ? "order uncertain" : best[1] ? "tied" : []));
+  return phrase(list(best), remarks.length > 0 ? `(${distinct(remarks).join(", or ")})` : "");
 }

@@ -115,6 +115,17 @@ test("a map shows where the others cross behind a series that wins everywhere", 
   expect([nextIn(150), nextIn(10)]).toEqual([["Protocol C", "Protocol B"], []]);
 });
 
+test("a tie and an uncertain order of the same winners have one entry in the legend", simulation, () => {
+  const { spec } = sweptFigures({ conflict: [0, 1], clients: [1, 2] }, ({ conflict }) =>
+    [[100, 100], conflict === 0 ? [100, 100] : [80, 160], [900, 900]].flatMap((repeats, id) =>
+      repeats.map((ms, repeat) => taking(id, ms, { repeat, seed: repeat })),
+    ),
+  ).find(({ name }) => name === "winners-by-conflict");
+  expect(spec.vconcat[0].data.values.map(({ lines }) => lines.join(" "))).toEqual([
+    "Protocol A and Protocol B (tied, or order uncertain)",
+  ]);
+});
+
 test("a figure that shows only a leaderless protocol names no leader", () => {
   const leaderless = run(0, { checks: { ...run(0).checks, leaders: "unknown" } });
   const figures = sweptFigures({ conflict: [0, 1] }, () => [leaderless, run(1)]);
