@@ -60,7 +60,8 @@ const placesOf = (run: RunResult): string =>
 function sitesNote(series: readonly NamedRuns[]): string[] {
   const runs = series.flatMap((one) => one.runs);
   if (distinct(runs.map(placesOf)).length < 2) return [];
-  if (runs.every(({ clientSites }) => clientSites)) return ["the runs serve clients at different sites"];
+  const besideReplicas = runs.filter(({ clientSites }) => !clientSites);
+  if (distinct(besideReplicas.map(placesOf)).length < 2) return ["the runs serve clients at different sites"];
   const [name, other] = distinct(runs.map(({ topology, distances }) => (distances ? "FILE" : topology)));
   const remedy = other === undefined ? ` (--topology ${name}@A+B+C keeps them in place)` : "";
   return [`the clients move with the replicas, so the runs serve different sites${remedy}`];

@@ -307,6 +307,11 @@ test.each([
   expect(caveatsOf([{ name: "a", runs }])).toEqual(notes);
 });
 
+test("clients that only one run places itself are not said to move with the replicas", () => {
+  const runs = [run(0), run(0, { clientSites: ["A"] })];
+  expect(caveatsOf([{ name: "a", runs }])).toEqual(["the runs serve clients at different sites"]);
+});
+
 test("a latency among dropped requests has a reason instead of a number", () => {
   const get = { ...noLatency, count: 98, min: 1, p95: 2, p99: 3, max: 3, mean: 2 };
   const latencyMs = { ...run(0).latencyMs, response: get, byOperation: { read: get, write: noLatency, get } };
