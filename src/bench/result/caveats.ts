@@ -1,9 +1,10 @@
 /** Short notes that stay with every exported figure and table, because a file is read without the report around it. */
 import { unnamedSites } from "../../cluster/network/topology.ts";
 import { accidentKinds, accidentName, accidentOf } from "./accidents.ts";
-import { clientSitesIn, clientsIn } from "./metric.ts";
+import { clientSitesIn } from "./metric.ts";
 import { percent } from "./percent.ts";
 import { readByIn, type RunResult } from "./result.ts";
+import { clientsIn } from "./silence.ts";
 import { missedKinds } from "./spared.ts";
 import { textOf, warned } from "./warning-rules.ts";
 import { hadNoise, ruleNamed } from "./warnings.ts";

@@ -97,9 +97,6 @@ const latencies = latencyKinds.flatMap((kind) =>
 /** Returns true for the name of a latency over the requests of all sites together. */
 export const isPooled = (name: string): boolean => latencies.some((each) => each.name === name);
 
-export const clientsIn = (run: Pick<RunResult, "clientsPerSite" | "clientSites" | "replicas">): number =>
-  run.clientsPerSite * (run.clientSites?.length ?? run.replicas);
-
 export const clientSitesIn = ({ clientSites, sites, replicas }: RunResult): readonly string[] =>
   clientSites ?? sites.slice(0, replicas).map(({ site }) => site);
 

@@ -1,7 +1,6 @@
 /** The rules for runs in which no reply came, or in which the replies stopped. Both make the exit code 3. */
 import { hadFaults } from "./degraded.ts";
 import { sum } from "./interval.ts";
-import { clientsIn } from "./metric.ts";
 import type { RunResult } from "./result.ts";
 import { type Rule, warned } from "./warning-rules.ts";
 
@@ -28,6 +27,9 @@ export const silenceRules = {
 } as const satisfies Record<string, Rule<Observed>>;
 
 export const lacksReplies = (run: RunResult): boolean => run.latencyMs.response.count === 0 || warned(run, "stopped");
+
+export const clientsIn = (run: Pick<RunResult, "clientsPerSite" | "clientSites" | "replicas">): number =>
+  run.clientsPerSite * (run.clientSites?.length ?? run.replicas);
 
 /** A light load has pauses, and may lose a request. It takes this many lost requests, and a pause of this many mean gaps. */
 const [fewestLost, fewestGaps] = [3, 5];
