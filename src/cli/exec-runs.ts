@@ -8,6 +8,7 @@ import { second } from "../sdk/core/ids.ts";
 import { flag, parseOptions, parseSettings } from "../sdk/core/option.ts";
 import type { FaultyRun } from "../hosts/exec/faults.ts";
 import { NodeFailure, type NodeLogs } from "../hosts/exec/outcome.ts";
+import { enoughOperations } from "../hosts/exec/service-watch.ts";
 import { jobsOf, runExperiment } from "../bench/run/experiment.ts";
 import { RunFailure } from "../bench/run/job.ts";
 import type { Outcome } from "../bench/run/outcome.ts";
@@ -20,7 +21,7 @@ import { nodeFiles } from "./show-results.ts";
 
 export const realTimeNote = "these nodes run in real time: a seed repeats the faults, but not the timing";
 
-/** The nodes must serve within this time after the last fault. */
+/** The nodes must serve within this time after the last fault. The first fault waits at most as long for them. */
 const recoveryLimit = 15 * second;
 /** A short timeout keeps clients going during faults, and the pauses keep the history short. */
 const clientSettings = { requestTimeout: "500", think: "5" };
@@ -106,6 +107,7 @@ export class NodeRuns {
       seed,
       topology: { name: `even-${rttMs}ms`, sites, rttMs: sites.map((a) => sites.map((b) => (a === b ? 0 : rttMs))) },
       scenario: steps.length === 0 ? null : { name: `seed ${seed}`, steps },
+      warmup: steps.length === 0 ? 0 : recoveryLimit,
       duration: healedAt + (losesNodes ? recoveryLimit / 2 : recoveryLimit),
       healedAfter: healedAt,
     };
@@ -133,6 +135,15 @@ export class NodeRuns {
     return { ended, finding: { kind: "liveness", detail } };
   }
 }
+
+/** Returns a remark if a run has passed on too few operations. */
+export const weakEvidenceOf = ({ ended, finding }: Verdict): string | null => {
+  if (finding !== null) return null;
+  const { haveRecovered, haveServedEnough } = ended!.outcome.programs!;
+  if (!haveRecovered || haveServedEnough) return null;
+  const when = ended!.plan.scenario === null ? "" : " both before and after the faults";
+  return `the nodes were too slow to serve ${enoughOperations} operations${when}, so a bug could go unseen`;
+};
 
 /** Names the kinds of operation that never succeeded. Mismatches alone are no fault, because the check has accepted each of them. */
 const unservedIn = ({ operations = {} }: RunResult): string | null =>

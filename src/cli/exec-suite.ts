@@ -5,7 +5,7 @@ import { drawnRun, faultless, fixedCases, type FaultyRun } from "../hosts/exec/f
 import { nodeName } from "../hosts/exec/node.ts";
 import type { ConformanceCase } from "../extras/testing/suite.ts";
 import { quoted } from "../sdk/text/shell.ts";
-import { keepEvidence, NodeRuns, type Verdict } from "./exec-runs.ts";
+import { keepEvidence, NodeRuns, weakEvidenceOf, type Verdict } from "./exec-runs.ts";
 
 type Ended = NonNullable<Verdict["ended"]>;
 
@@ -35,6 +35,8 @@ export const nodeSuite = async (
       if (ended!.result.checks.linearizable === "unknown")
         throw new Error(`${name}: linearizability was not decided: ${ended!.outcome.history?.undecided}`);
       if (!ended!.outcome.programs!.haveRecovered) onRemark("the others did not serve after a node had crashed");
+      const remark = weakEvidenceOf(verdict);
+      if (remark !== null) onRemark(remark);
       return ended!;
     }
     if (ended === null && run.steps.length === 0) misbehaviour = "a node has misbehaved without any fault";

@@ -9,7 +9,7 @@ import { wholeNumber } from "../../bench/plan/flag-values.ts";
 import { parseShard, seedsOfShard, shardSuffix } from "../../sdk/text/shard.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import type { Command } from "../command.ts";
-import { keepEvidence, NodeRuns, realTimeNote, type Verdict } from "../exec-runs.ts";
+import { keepEvidence, NodeRuns, realTimeNote, weakEvidenceOf, type Verdict } from "../exec-runs.ts";
 import { prepareFuzzFolder, writeFuzzFolder } from "./folder.ts";
 import { fuzzResult, showFuzz, type FuzzResult } from "./result.ts";
 import { onInterrupt } from "../interrupt.ts";
@@ -59,7 +59,7 @@ export const fuzzNodes = async (command: Command, flags: TypedFlags): Promise<Fu
     line.show(`${bar(tallies.length / asked)}  seed ${seed}`);
     run = drawnRun(seed, { replicas, duration, restarts: runs.restarts!, duplicates: runs.duplicates });
     verdict = await runs.run(run);
-    if (verdict !== null) tallies.push(tallyOf(verdict));
+    if (verdict !== null) tallies.push(tallyOf(verdict, seed));
   }
   line.clear();
 
@@ -90,12 +90,16 @@ export const fuzzNodes = async (command: Command, flags: TypedFlags): Promise<Fu
   return result;
 };
 
-const tallyOf = ({ ended }: Verdict): Tally => ({
-  seeds: 1,
-  commands: ended?.outcome.history?.operations ?? 0,
-  undecided: ended?.result.checks.linearizable === "unknown" ? 1 : 0,
-  faults: ended?.result.faults?.injected ?? {},
-  excluded: {},
-  coverage: {},
-  remarks: [],
-});
+const tallyOf = (verdict: Verdict, seed: number): Tally => {
+  const { ended } = verdict;
+  const detail = weakEvidenceOf(verdict);
+  return {
+    seeds: 1,
+    commands: ended?.outcome.history?.operations ?? 0,
+    undecided: ended?.result.checks.linearizable === "unknown" ? 1 : 0,
+    faults: ended?.result.faults?.injected ?? {},
+    excluded: {},
+    coverage: {},
+    remarks: detail === null ? [] : [{ seed, mode: "", kind: "progress", detail }],
+  };
+};

@@ -90,7 +90,7 @@ export const showFuzz = (
   else if (seeds > 1 && states > 0 && violations.length === 0)
     command.log(`reached ${states - missed} of ${states} rare states; --verbose lists them`);
   for (const { seed, mode, kind, detail } of result.remarks)
-    command.log(`! remark on --seed ${seed} --seeds 1 --mode ${mode}\n${indented(`${kind}: ${detail}`)}`);
+    command.log(`! remark on --seed ${seed} --seeds 1${mode && ` --mode ${mode}`}\n${indented(`${kind}: ${detail}`)}`);
   for (const { seed, kind, detail, replay } of violations)
     command.log(`\n${failure(`seed ${seed}, ${kind}\n${indented(detail)}\n  replay: ${replay}`)}`);
   if (violations.length > 0 && unrepeatable) {

@@ -14,6 +14,7 @@ export interface Reached {
 /** A remark is a finding that fails no seed. */
 export interface Remark {
   readonly seed: number;
+  /** This is empty for the nodes of `exec:`, which have no modes. */
   readonly mode: string;
   readonly kind: string;
   readonly detail: string;

@@ -17,13 +17,14 @@ import { Network, type Endpoint } from "./network.ts";
 import { ExecNode, tickInterval, type NodeHost } from "./node.ts";
 import { Numbering } from "./numbering.ts";
 import { Readiness } from "./readiness.ts";
+import { ServiceWatch } from "./service-watch.ts";
 import { answer, createService, serviceNames } from "./services.ts";
 
 export interface ExecSetup {
   readonly words: readonly string[];
   readonly scratch: string;
   readonly log: MessageLog;
-  /** If this is set, the measured window ends soon after the first replies that come later than this. */
+  /** If this is set, the warm-up ends once the nodes have served enough, and the window once they have done so after this time. */
   readonly healedAfter: Micros | undefined;
 }
 
@@ -37,7 +38,8 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
   /** When the measured window began. */
   measuredFrom: Micros = 0;
   /** See `ExecSetup.healedAfter`. */
-  isDone = false;
+  readonly watches: Partial<Record<Phase, ServiceWatch>> = {};
+  readonly #healedAfter: Micros | undefined;
   readonly #settings: RunSettings;
   readonly #listener: ClusterListener;
   readonly #runtime: ClientsRuntime;
@@ -70,11 +72,12 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
     );
     const services = serviceNames.map((name) => this.#serviceNamed(name));
     this.#endpoints = new Map([...this.nodes, ...services, this.#readiness].map((each) => [each.name, each]));
-    const recovery = healedAfter === undefined ? null : this.#recoveryAfter(healedAfter);
+    this.#healedAfter = healedAfter;
     this.#ticker = setInterval(() => {
       for (const node of this.nodes) node.tick(settings.faults === null);
       if (settings.faults !== null) this.#guessLeader();
-      recovery?.();
+      this.watches[this.#phase]?.update(this.clock());
+      if (this.isDone) listener.changed();
     }, tickInterval);
     for (const node of this.nodes) node.start();
   }
@@ -94,11 +97,16 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
     return this.#runtime.completed;
   }
 
+  get isDone(): boolean {
+    return this.watches[this.#phase]?.hasServedEnough === true;
+  }
+
   enter(entered: Phase): void {
     this.#phase = entered;
     const now = this.#runtime.clock();
     if (entered === phase.measure) this.#network.beginMeasuring((this.measuredFrom = now));
     if (entered === phase.drain) this.#network.endMeasuring(now);
+    this.#watchService(entered, now);
     this.#runtime.enter(entered);
     for (const node of this.nodes) {
       const { replica } = node;
@@ -254,21 +262,17 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
     this.#listener.reported(leader, { type: "led", ballot: ++guess.changes });
   }
 
-  /**
-   * Returns a check for each tick. It waits for more replies than there are clients, because those in flight prove nothing,
-   * and for a write, because nodes that are stuck may still serve reads.
-   */
-  #recoveryAfter(healedAfter: Micros): () => void {
-    let enough = Infinity;
-    let until = Infinity;
-    return () => {
-      const now = this.#runtime.clock();
-      if (this.#phase !== phase.measure || now < this.measuredFrom + healedAfter) return;
-      enough = Math.min(enough, this.completed + this.replicas * this.#settings.clientsPerSite);
-      if (this.completed > enough && this.clients.writeSince(this.measuredFrom + healedAfter))
-        until = Math.min(until, now + 700 * millisecond);
-      this.isDone = now >= until;
-      this.#listener.changed();
-    };
+  #watchService(entered: Phase, now: Micros): void {
+    if (this.#healedAfter === undefined) return;
+    const clients = this.replicas * this.#settings.clientsPerSite;
+    if (entered === phase.warmUp && this.#settings.warmup > 0)
+      this.watches[entered] = new ServiceWatch(this, { from: now, length: 0, clients });
+    if (entered === phase.measure)
+      this.watches[entered] = new ServiceWatch(this, {
+        from: now + this.#healedAfter,
+        length: 700 * millisecond,
+        clients,
+      });
+    this.watches[entered]?.update(now);
   }
 }

@@ -7,6 +7,7 @@ import type { Fault } from "../../cluster/faults/scenario.ts";
 import type { ReplicaId } from "../../sdk/core/ids.ts";
 import { coordinate } from "../runtime/coordinator/coordinate.ts";
 import type { RunHooks, RunOutcome } from "../runtime/coordinator/outcome.ts";
+import { phase } from "../runtime/node/phase.ts";
 import type { RunSettings } from "../runtime/node/settings.ts";
 import { ExecCluster, type ExecSetup } from "./cluster.ts";
 import { diagramOf, failedAt } from "./diagram.ts";
@@ -45,7 +46,7 @@ export const runNodes = async <T extends { readonly history: { readonly witness:
       { ...hooks, fault: onFault },
       signal,
     );
-    const { nodes, clients, load, measuredFrom, isDone } = cluster;
+    const { nodes, clients, load, measuredFrom, watches } = cluster;
     const seen = {
       ...outcome,
       examined: {}, // Nodes show nothing but their replies.
@@ -63,7 +64,8 @@ export const runNodes = async <T extends { readonly history: { readonly witness:
       trace: witness === null ? (mayFail ? trace() : null) : trace(failedAt(witness)),
       file: nodes.flatMap(({ files }) => files)[0] ?? null,
       writersInFault: writersInFault ?? [],
-      haveRecovered: isDone,
+      haveRecovered: watches[phase.measure]?.hasServed === true,
+      haveServedEnough: Object.values(watches).every(({ hasServedEnough }) => hasServedEnough),
       diagram: witness && diagramOf(log, witness, settings.replicas, faults),
     };
     return { ...checked, programs };

@@ -7,6 +7,8 @@ const [mode, detail] = process.argv.slice(2);
 const data = mode === "durable" && existsSync("data.json") ? JSON.parse(readFileSync("data.json", "utf8")) : {};
 let me = "";
 let requests = 0;
+/** A late node refuses writes until this time, as if it waited for an election. */
+let writableAt;
 
 const send = (dest, body, src = me) => process.stdout.write(`${JSON.stringify({ src, dest, body })}\n`);
 const reply = ({ src, body }, answer) => send(src, { ...answer, in_reply_to: body.msg_id });
@@ -54,6 +56,8 @@ const onRequest = (request) => {
   const { src, body } = request;
   if (me === "n1" && ++requests === 5 && mode in misbehaviours) return misbehaviours[mode](request);
   if (mode === "refuses" && body.type !== "read") return reply(request, { type: "error", code: 10 });
+  if (mode === "late" && body.type !== "read" && performance.now() < (writableAt ??= performance.now() + 1500))
+    return reply(request, { type: "error", code: 14 });
   if (mode === "proxy") return send(detail, { ...body, msg_id: `${src} ${body.msg_id}` });
   // A request goes around all three nodes before n0 executes it.
   if (mode === "unanimous" && (body.hops ?? 0) < 3)

@@ -191,6 +191,17 @@ describe.concurrent("fuzz and test", { timeout }, () => {
     expect(runs[0].workload.keys).toBe(keys);
   });
 
+  test("a crash waits until the nodes have data to lose", async () => {
+    const words = ["test", "-p", specOf("late"), "--only", "a restart of all", "--set", "restarts=true"];
+    const { code, stdout } = await runCommand(words, mkdtempSync(join(scratch, "run-")));
+    expect([code, stdout]).toEqual([1, expect.stringContaining("linearizable: ")]);
+  });
+
+  test("a case with few operations gets no ✓", async () => {
+    const words = ["test", "-p", specOf("correct"), "--only", "three nodes", "--set", "think=2000"];
+    expect((await runCommand(words, scratch)).stdout).toMatch(/! three nodes.*\n.*too slow to serve 100 operations/);
+  });
+
   test("a case fails for a node with stale reads", async () => {
     const { code, stdout } = await runCommand(["test", "-p", specOf("stale"), "--only", "three nodes"], scratch);
     expect(stdout).toContain("messages.html");

@@ -20,7 +20,7 @@ export interface Cluster {
   readonly running: number;
   /** The number of requests answered so far. */
   readonly completed: number;
-  /** A cluster may end the measured window early, by setting this and calling `changed`. */
+  /** A cluster may end the warm-up or the measured window early, by setting this and calling `changed`. */
   readonly isDone?: boolean;
   enter(phase: Phase): void;
   /**

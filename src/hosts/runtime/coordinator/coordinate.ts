@@ -218,7 +218,7 @@ class Coordinator implements ClusterListener {
       hasCompiled ||= isCompiled(now) && (isWarm || now - began >= shortestWarmup);
       return untilSteady === "jit" ? hasCompiled : isLevel() && (hasCompiled || now - began >= compileLimit);
     };
-    const isCutShort = (): boolean => this.#endedByBudget.has("warm-up");
+    const isCutShort = (): boolean => this.#cluster.isDone === true || this.#endedByBudget.has("warm-up");
     const mustEnd = (): boolean => isCutShort() || this.#isAborted();
     await this.#clock.run(phase.warmUp, () => steady() || mustEnd(), warmup - lastPart, meter);
     this.#setShare(replicaCpu);

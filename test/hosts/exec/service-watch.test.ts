@@ -1,0 +1,36 @@
+import { expect, test } from "vitest";
+import { ServiceWatch } from "../../../src/hosts/exec/service-watch.ts";
+
+/** Returns a function that shows the watch one state of the cluster, and returns its verdict. */
+const watched = () => {
+  const cluster = {};
+  const watch = new ServiceWatch(cluster, { from: 10, clients: 6, length: 5 });
+  return (now, completed, { state = "up", writes = true } = {}) => {
+    Object.assign(cluster, { completed, nodes: [{ state: "up" }, { state }], clients: { writeSince: () => writes } });
+    watch.update(now);
+    return watch.hasServedEnough ? "enough" : watch.hasServed ? "some" : "none";
+  };
+};
+
+test("earlier replies and those in flight do not count", () => {
+  const at = watched();
+  expect([at(0, 0), at(10, 500), at(20, 506), at(30, 507)]).toEqual(["none", "none", "none", "some"]);
+});
+
+test("slow nodes need the operations, and fast ones the time", () => {
+  const [slow, fast] = [watched(), watched()];
+  expect([slow(10, 0), slow(11, 10), slow(900, 109), slow(901, 110)]).toEqual(["none", "some", "some", "enough"]);
+  expect([fast(10, 0), fast(11, 10), fast(15, 900), fast(16, 901)]).toEqual(["none", "some", "some", "enough"]);
+});
+
+test.each([{ writes: false }, { state: "starting" }])("the count begins again after %j", (obstacle) => {
+  const at = watched();
+  at(10, 0);
+  at(11, 10);
+  expect([at(20, 500, obstacle), at(30, 600), at(40, 700)]).toEqual(["some", "some", "enough"]);
+});
+
+test("a node that stays down is not waited for", () => {
+  const at = watched();
+  expect([0, 10, 110].map((count) => at(10 + count, count, { state: "down" }))).toEqual(["none", "some", "enough"]);
+});
