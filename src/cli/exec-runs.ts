@@ -21,7 +21,7 @@ import { nodeFiles } from "./show-results.ts";
 
 export const realTimeNote = "these nodes run in real time: a seed repeats the faults, but not the timing";
 
-/** The nodes must serve within this time after the last fault. The first fault waits at most as long for them. */
+/** The nodes must serve within this time after the last fault. A warm-up lasts at most as long. */
 const recoveryLimit = 15 * second;
 /** A short timeout keeps clients going during faults, and the pauses keep the history short. */
 const clientSettings = { requestTimeout: "500", think: "5" };
@@ -97,7 +97,7 @@ export class NodeRuns {
   }
 
   /** Returns null if the run was interrupted. */
-  async run({ seed, replicas, rttMs, steps, healedAt, losesNodes, keys }: FaultyRun): Promise<Verdict | null> {
+  async run({ seed, replicas, rttMs, steps, healedAt, losesNodes, keys, warmsUp }: FaultyRun): Promise<Verdict | null> {
     const { set } = this.#flags;
     const own = keys === undefined || parseSettings(set).has("keys") ? [] : [`keys=${keys}`];
     const planned = await planFor({ ...this.#flags, set: [...set, ...own] }, replicas);
@@ -107,7 +107,7 @@ export class NodeRuns {
       seed,
       topology: { name: `even-${rttMs}ms`, sites, rttMs: sites.map((a) => sites.map((b) => (a === b ? 0 : rttMs))) },
       scenario: steps.length === 0 ? null : { name: `seed ${seed}`, steps },
-      warmup: steps.length === 0 ? 0 : recoveryLimit,
+      warmup: warmsUp === true ? recoveryLimit : 0,
       duration: healedAt + (losesNodes ? recoveryLimit / 2 : recoveryLimit),
       healedAfter: healedAt,
     };
@@ -139,10 +139,10 @@ export class NodeRuns {
 /** Returns a remark if a run has passed on too few operations. */
 export const weakEvidenceOf = ({ ended, finding }: Verdict): string | null => {
   if (finding !== null) return null;
-  const { haveRecovered, haveServedEnough } = ended!.outcome.programs!;
-  if (!haveRecovered || haveServedEnough) return null;
-  const when = ended!.plan.scenario === null ? "" : " both before and after the faults";
-  return `the nodes were too slow to serve ${enoughOperations} operations${when}, so a bug could go unseen`;
+  const { haveRecovered, servedTooLittle } = ended!.outcome.programs!;
+  if (!haveRecovered || servedTooLittle === null) return null;
+  const when = ended!.plan.scenario === null ? "" : ` ${servedTooLittle} the faults`;
+  return `the wait for ${enoughOperations} operations${when} timed out, so a bug could go unseen`;
 };
 
 /** Names the kinds of operation that never succeeded. Mismatches alone are no fault, because the check has accepted each of them. */

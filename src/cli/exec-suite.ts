@@ -63,14 +63,17 @@ export const nodeSuite = async (
     else onRemark(`${majority} served no write during the ${(healedAt - steps[0]!.at) / second} s of the fault`);
   };
 
-  const fixed = fixedCases.map(({ name, run, needs }) => ({
+  const fixed = fixedCases.map(({ name, run, secondRun, needs }) => ({
     name,
-    run: async () =>
-      needs === "restarts" && !(await restarts(name))
-        ? onRemark("not run, because the nodes keep no files in their folders; --set restarts=true runs it")
-        : needs === "duplicates" && !runs.duplicates
-          ? onRemark("not run, because Maelstrom duplicates no message; --set duplicates=true runs it")
-          : sayWhetherServed(run, await check(name, run)),
+    run: async () => {
+      if (needs === "restarts" && !(await restarts(name)))
+        return onRemark("not run, because the nodes keep no files in their folders; --set restarts=true runs it");
+      if (needs === "duplicates" && !runs.duplicates)
+        return onRemark("not run, because Maelstrom duplicates no message; --set duplicates=true runs it");
+      const ended = await check(name, run);
+      if (secondRun !== undefined) await check(name, secondRun);
+      sayWhetherServed(run, ended);
+    },
   }));
   const name = "random faults";
   const drawn = async (): Promise<void> => {

@@ -88,7 +88,7 @@ export default class Test extends Command {
     const cases: TestResult["cases"][number][] = [];
     for (const { name, run } of chosen) {
       const detail = await run().then(() => null, messageOf);
-      const remarks = pending.splice(0);
+      const remarks = [...new Set(pending.splice(0))];
       const note = notes.pop();
       if (detail !== null) this.log(failure(detail));
       else if (remarks.length > 0) this.log(`! ${name}`);

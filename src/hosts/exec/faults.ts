@@ -15,6 +15,8 @@ export interface FaultyRun {
   readonly losesNodes: boolean;
   /** The workload uses this many keys, unless the user has set them. */
   readonly keys?: number;
+  /** If this is true, the times of the steps count from when the nodes have served enough; see service-watch.ts. */
+  readonly warmsUp?: boolean;
 }
 
 export interface FaultLimits {
@@ -88,11 +90,14 @@ const fixedRun = (
   losesNodes: ends.length === 0 && faults.length > 0,
 });
 
-/** A lost value shows only if it is read before it is overwritten. With few keys, chance can hide the loss of all. */
-const restartRun = (replica: "leader" | "all", length: Micros): FaultyRun => ({
-  ...fixedRun(3, length, [{ type: "crash", replica }], [restartAll]),
-  keys: 20,
-});
+/**
+ * A lost value shows only if it is read before it is overwritten, so the first run writes many keys before the crash.
+ * The second crashes early, because some nodes lose data only before their first snapshot.
+ */
+const restartCase = (replica: "leader" | "all", length: Micros): Omit<FixedCase, "name"> => {
+  const early = fixedRun(3, length, [{ type: "crash", replica }], [restartAll]);
+  return { run: { ...early, keys: 20, warmsUp: true }, secondRun: early, needs: "restarts" };
+};
 
 /** This run also shows whether the nodes keep files. */
 export const faultless = (replicas: number): FaultyRun => fixedRun(replicas, second / 2, [], []);
@@ -100,6 +105,8 @@ export const faultless = (replicas: number): FaultyRun => fixedRun(replicas, sec
 export interface FixedCase {
   readonly name: string;
   readonly run: FaultyRun;
+  /** This run follows, and must pass too. */
+  readonly secondRun?: FaultyRun;
   readonly needs?: "restarts" | "duplicates";
 }
 
@@ -124,6 +131,6 @@ export const fixedCases: readonly FixedCase[] = [
     needs: "duplicates",
   },
   { name: "a leader that dies", run: fixedRun(3, 0, [{ type: "crash", replica: "leader" }], []) },
-  { name: "a restart of the leader", run: restartRun("leader", second), needs: "restarts" },
-  { name: "a restart of all", run: restartRun("all", second / 2), needs: "restarts" },
+  { name: "a restart of the leader", ...restartCase("leader", second) },
+  { name: "a restart of all", ...restartCase("all", second / 2) },
 ];

@@ -16,8 +16,8 @@ export interface NodesOutcome extends NodeLogs {
   readonly writersInFault: readonly ReplicaId[];
   /** See `ExecSetup.healedAfter`. This is true if replies came after that time. */
   readonly haveRecovered: boolean;
-  /** This is false if the warm-up or the window has reached its time limit first. */
-  readonly haveServedEnough: boolean;
+  /** This says on which side of the faults a time limit came before the nodes had served enough. */
+  readonly servedTooLittle: "before" | "after" | null;
   /** This has the messages around a violation of linearizability, if there is one. */
   readonly diagram: TracedRun | null;
 }

@@ -7,7 +7,7 @@ import type { Fault } from "../../cluster/faults/scenario.ts";
 import type { ReplicaId } from "../../sdk/core/ids.ts";
 import { coordinate } from "../runtime/coordinator/coordinate.ts";
 import type { RunHooks, RunOutcome } from "../runtime/coordinator/outcome.ts";
-import { phase } from "../runtime/node/phase.ts";
+import { phase, type Phase } from "../runtime/node/phase.ts";
 import type { RunSettings } from "../runtime/node/settings.ts";
 import { ExecCluster, type ExecSetup } from "./cluster.ts";
 import { diagramOf, failedAt } from "./diagram.ts";
@@ -59,13 +59,14 @@ export const runNodes = async <T extends { readonly history: { readonly witness:
     const faults = outcome.faults?.faultEvents.map(({ at, fault }) => ({ at: measuredFrom + at, fault })) ?? [];
     // With faults, or under `fuzz` and `test`, liveness is checked later.
     const mayFail = settings.faults !== null || setup.healedAfter !== undefined;
-    const programs = {
+    const timedOut = (during: Phase): boolean => watches[during]?.hasServedEnough === false;
+    const programs: NodesOutcome = {
       stderr: stderr(),
       trace: witness === null ? (mayFail ? trace() : null) : trace(failedAt(witness)),
       file: nodes.flatMap(({ files }) => files)[0] ?? null,
       writersInFault: writersInFault ?? [],
       haveRecovered: watches[phase.measure]?.hasServed === true,
-      haveServedEnough: Object.values(watches).every(({ hasServedEnough }) => hasServedEnough),
+      servedTooLittle: timedOut(phase.warmUp) ? "before" : timedOut(phase.measure) ? "after" : null,
       diagram: witness && diagramOf(log, witness, settings.replicas, faults),
     };
     return { ...checked, programs };

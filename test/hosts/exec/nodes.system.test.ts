@@ -199,7 +199,9 @@ describe.concurrent("fuzz and test", { timeout }, () => {
 
   test("a case with few operations gets no ✓", async () => {
     const words = ["test", "-p", specOf("correct"), "--only", "three nodes", "--set", "think=2000"];
-    expect((await runCommand(words, scratch)).stdout).toMatch(/! three nodes.*\n.*too slow to serve 100 operations/);
+    expect((await runCommand(words, scratch)).stdout).toMatch(
+      /! three nodes.*\n.*the wait for 100 operations timed out/,
+    );
   });
 
   test("a case fails for a node with stale reads", async () => {
