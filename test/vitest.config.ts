@@ -2,9 +2,9 @@ import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig, type TestUserConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { expensiveFiles } from "./support/expensive-files.ts";
 import { firstCommand } from "./support/kinds.ts";
-import { slowestFiles } from "./support/slowest-files.ts";
-import { shortRunOptions } from "./support/v8-options.ts";
+import { longRunOptions, shortRunOptions } from "./support/v8-options.ts";
 
 const all = "test/**/*.test.ts";
 const programs = "test/programs/*.test.ts";
@@ -34,12 +34,11 @@ const kinds: Record<string, TestUserConfig> = {
     include: ["test/**/!(*.system|*.simulation).test.ts", firstCommand],
     tagsFilter: ["!simulation"],
     sequence: { sequencer: FirstCommandFirst },
-    reporters: ["default", slowestFiles, { onTestRunEnd: () => console.log(leftOut) }],
+    reporters: ["default", expensiveFiles, { onTestRunEnd: () => console.log(leftOut) }],
   },
-  simulation: { exclude: [programs, system], tagsFilter: ["simulation"] },
-  // These tests often wait, so they get more workers than cores.
-  system: { include: [system], exclude: [firstCommand], maxWorkers: workers + 1 },
-  programs: { include: [programs], exclude: [], maxWorkers: workers + 1 },
+  simulation: { exclude: [programs, system], tagsFilter: ["simulation"], execArgv: longRunOptions },
+  system: { include: [system], exclude: [firstCommand] },
+  programs: { include: [programs], exclude: [] },
 };
 
 export default defineConfig(({ mode }) => ({
@@ -54,8 +53,8 @@ export default defineConfig(({ mode }) => ({
       NODE_COMPILE_CACHE: fileURLToPath(new URL("../node_modules/.cache/paxbench-tests", import.meta.url)),
     },
     execArgv: shortRunOptions,
-    reporters: ["default", slowestFiles],
-    setupFiles: ["test/equality.ts", "test/support/guard.ts"],
+    reporters: ["default", expensiveFiles],
+    setupFiles: ["test/support/cpu-meter.ts", "test/equality.ts", "test/support/guard.ts"],
     // Only against what hangs: a busy machine may take its time.
     testTimeout: 120_000,
     hookTimeout: 120_000,
@@ -63,6 +62,8 @@ export default defineConfig(({ mode }) => ({
     // time.
     isolate: false,
     maxWorkers: workers,
+    // Clusters that start side by side run into each other's timeouts, so a worker runs one test at a time.
+    maxConcurrency: 1,
     // Node runs the tests as it runs paxbench: no bundler between, "paxbench" resolves to this package, workers start
     // from the sources.
     experimental: { viteModuleRunner: false, nodeLoader: false },

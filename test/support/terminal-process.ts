@@ -8,6 +8,10 @@ const home = new URL("../../", import.meta.url).href;
 let isClean = true;
 
 registerHooks({
+  resolve(specifier, context, next) {
+    const isSimulator = specifier === "piscina" && context.parentURL === `${home}src/bench/run/simulator.ts`;
+    return next(isSimulator ? `${home}test/support/kept-pool.ts` : specifier, context);
+  },
   load(url, context, next) {
     if (url.startsWith("file:") && !url.startsWith(home)) isClean = false;
     return next(url, context);
