@@ -10,6 +10,11 @@ const parsed = (line: string) => {
   return { name: name!, flags: commands[name as "run"].flags, words };
 };
 
+const expectHint = (hint: string, meant: string): void => {
+  expect(hint).toContain(meant);
+  expect(hint).toMatchSnapshot();
+};
+
 test.each([
   ["run --reads 0.9", "--set reads=0.9"],
   ["run --batch=1", "--set batch=1"],
@@ -26,7 +31,7 @@ test.each([
   ["run --duraton 3s", "--duration"],
 ])("%s suggests %s", async (line, meant) => {
   const { flags, words } = parsed(line);
-  expect(await flagHint(words[0]!.split("=")[0]!, flags, words)).toBe(` (did you mean ${meant}?)`);
+  expectHint(await flagHint(words[0]!.split("=")[0]!, flags, words), meant);
 });
 
 test.each(["check --reads 0.9", "check --servers 5", "run --constructor"])("%s suggests nothing", async (line) => {
@@ -46,29 +51,31 @@ test.each([
   ["run reads=0.9", "--set reads=0.9"],
 ])("%s suggests %s", (line, meant) => {
   const { flags, words } = parsed(line);
-  expect(argumentHint(words, flags, words)).toBe(` (did you mean ${meant}?)`);
+  expectHint(argumentHint(words, flags, words), meant);
 });
 
 test("sites that are separated by spaces suggest commas", () => {
   const { flags, words } = parsed("rank --sites CA VA EU");
-  expect(argumentHint(["VA", "EU"], flags, words)).toBe(" (did you mean --sites CA,VA,EU?)");
+  expectHint(argumentHint(["VA", "EU"], flags, words), "--sites CA,VA,EU");
 });
 
 test.each([
-  ["--conflict 0,0.1,1", /0\.\.1; for several values, use paxbench sweep --conflict 0,0\.1,1$/],
-  ["--clients 1..8 --watch --cpu-prof here --json", /sweep --clients 1\.\.8 --json$/],
-  ["--transport sim,tcp", /sweep --transport sim,tcp$/],
-  ["--set batch=1,64", /sweep --set batch=1,64$/],
-  ["--conflict 0,1", /a point before decimals.*sweep --conflict 0,1$/],
-  ["--conflict 0,3", /between thousands\)$/],
-  ["--conflict 0,02", /between thousands\)$/],
-  ["--rate 10,000", /between thousands\)$/],
+  ["--conflict 0,0.1,1", "sweep --conflict 0,0.1,1"],
+  ["--clients 1..8 --watch --cpu-prof here --json", "sweep --clients 1..8 --json"],
+  ["--transport sim,tcp", "sweep --transport sim,tcp"],
+  ["--set batch=1,64", "sweep --set batch=1,64"],
+  ["--conflict 0,1", "sweep --conflict 0,1"],
+  ["--conflict 0,3", "no command"],
+  ["--conflict 0,02", "no command"],
+  ["--rate 10,000", "no command"],
 ])("run %s ends with %s", async (line, ending) => {
   const words = line.split(" ");
   const name = words[0]!.slice(2);
   const flags = flagsOf({ [name]: name === "set" ? [words[1]] : words[1] });
   const message = await planOf(flags, ".").then(String, (error: Error) => error.message);
-  expect(await withSweepHint(message, { flags, typed: new Set([name]), vary: [] }, words)).toMatch(ending);
+  const hinted = await withSweepHint(message, { flags, typed: new Set([name]), vary: [] }, words);
+  expect(/(?<=paxbench )sweep .*/.exec(hinted)?.[0] ?? "no command").toBe(ending);
+  expect(hinted).toMatchSnapshot();
 });
 
 test.each([

@@ -22,6 +22,18 @@ const answerOf = (result) => answersOf(result)[0];
 const said = (result) => answerOf(result).sentences.map(({ text }) => text);
 const screenOf = (result) => answerScreen(result, answerOf(result));
 
+/** Expects one text for each pattern of names and numbers, and leaves the words to a snapshot. */
+const expectTexts = (texts: readonly string[], ...facts: RegExp[]): void => {
+  expect(texts).toEqual(facts.map((one) => expect.stringMatching(one)));
+  expect(texts).toMatchSnapshot();
+};
+
+const bare = (text) => text.replaceAll(/<[^>]+>|\s/g, "");
+
+/** Expects an output to have these parts in order, however it wraps them or marks them up. */
+const expectInOrder = (text, ...parts) =>
+  expect(bare(text)).toMatch(new RegExp(parts.map((part) => RegExp.escape(bare(part))).join(".*")));
+
 /** Returns the terminal's last screen, findings.md and the body of the page. */
 function outputsOf(result) {
   const sources = [sourceOf(result, [])];
@@ -43,32 +55,36 @@ describe("the question", () => {
   test("of a plan is the title of every output, and its measure decides", () => {
     const result = decidedBy("response.p99", overConflicts(run(0), run(1)));
     result.sweep.question = "Whose tail is the shortest?";
-    for (const text of outputsOf(result))
-      expect(text).toMatch(/^(# |\n<h1>)?Whose tail is the shortest\?[^]*A has the lowest pooled p99 latency: 158\sms/);
+    const [sentence] = said(result);
+    expectTexts([sentence], /Protocol A.*p99.* 158\sms/);
+    for (const text of outputsOf(result)) {
+      expect(text).toMatch(/^(# |\n<h1>)?Whose tail is the shortest\?/);
+      expectInOrder(text, sentence);
+    }
     expect(sectionsOf(sourceOf(result))[0].figures[0].name).toBe("p99-by-conflict");
   });
 
   test.each<[string, RunResult[], string]>([
-    ["a simulation without CPU costs", [run(0), run(1)], "lowest mean latency"],
-    ["a live run between distant sites", [0, 1].map((id) => run(id, { simulated: false })), "lowest mean latency"],
-    ["a live closed loop without distances", [localRun(0, 1), localRun(1, 2)], "highest throughput"],
-    ["full links", [0, 1].map((id) => run(id, { limit: { by: "network", detail: "" } })), "highest throughput"],
-    ["an open loop", [0, 1].map((id) => localRun(id, 1, { openLoop })), "lowest mean latency"],
-    ["a paired open loop", pairedRuns([around(1)], { openLoop }), "lowest median latency"],
+    ["a simulation without CPU costs", [run(0), run(1)], "mean latency"],
+    ["a live run between distant sites", [0, 1].map((id) => run(id, { simulated: false })), "mean latency"],
+    ["a live closed loop without distances", [localRun(0, 1), localRun(1, 2)], "throughput"],
+    ["full links", [0, 1].map((id) => run(id, { limit: { by: "network", detail: "" } })), "throughput"],
+    ["an open loop", [0, 1].map((id) => localRun(id, 1, { openLoop })), "mean latency"],
+    ["a paired open loop", pairedRuns([around(1)], { openLoop }), "median latency"],
     [
       "failed conditions",
       [0, 1].map((id) => localRun(id, 1, { transactions: { commits: 1, commitsPerSec: 1 } })),
-      "highest commit rate",
+      "commit rate",
     ],
-    ["a failure", [run(0, crashed), run(1, crashed)], "shortest wait at a healthy site"],
-    ["a failure in an older result", [0, 1].map((id) => run(id, { faults: faultsOf(crash) })), "shortest stall"],
+    ["a failure", [run(0, crashed), run(1, crashed)], "wait"],
+    ["a failure in an older result", [0, 1].map((id) => run(id, { faults: faultsOf(crash) })), "stall"],
     ...["crash", "slow"].map((type): [string, RunResult[], string] => [
       `the step ${type} in the warm-up`,
       [0, 1].map((id) => run(id, { faults: faultsOf({ atMs: 0, inWarmup: true, fault: { type } }, heal) })),
-      "lowest mean latency",
+      "mean latency",
     ]),
-  ])("of %s follows from the experiment", (_, runs, best) =>
-    expect(answerOf(resultOf(...runs)).question).toBe(`Who has the ${best}?`),
+  ])("of %s follows from the experiment", (_, runs, noun) =>
+    expectTexts([answerOf(resultOf(...runs)).question], new RegExp(noun)),
   );
 
   test.each(["commitsPerSec", "constructor"])("follows from it too if the runs lack the measure %s", (measure) =>
@@ -82,31 +98,31 @@ const repeats = (id, ...values) =>
 describe("the sentences", () => {
   test("do not name a protocol among the best because its runs were noisy", () => {
     const runs = pairedRuns([around(1.3), around(0.98), around(0.74, 2)]);
-    expect(said(resultOf(...runs))).toEqual([
-      expect.stringMatching(/^Protocol B is ahead in throughput: .* 30 % above Protocol A /),
-      "The runs varied too much to place Protocol D.",
-    ]);
+    expectTexts(said(resultOf(...runs)), /^(?!.*Protocol D).*Protocol B.* 30 %.*Protocol A/, /Protocol D/);
   });
 
   test("do not do so either if it is ahead of as many as the best", () =>
-    expect(
+    expectTexts(
       said(decidedBy("throughput", [...repeats(0, 100, 101, 102), ...repeats(1, 50, 70, 140), ...repeats(2, 5, 5, 5)])),
-    ).toEqual([
-      "Protocol A is ahead in throughput: 101 ops/s, 20.2 times that of Protocol C.",
-      "The runs varied too much to place Protocol B.",
-    ]));
+      /^(?!.*Protocol B).*Protocol A.* 101 ops.s.* 20\.2 .*Protocol C/,
+      /Protocol B/,
+    ));
 
   test("call no protocol ahead while one without a place measured better", () => {
     const runs = [...repeats(0, 100, 101, 102), ...repeats(1, 40, 150, 400), ...repeats(2, 50, 51, 52)];
-    expect(said(decidedBy("throughput", runs))[0]).toMatch(/^Protocol A is among the best in throughput: /);
+    expectTexts(said(decidedBy("throughput", runs)), /^Protocol A/, /Protocol B/);
   });
 
   test("name the safer of two equals first, as the table does", () => {
     const runs = [1, 2].map((toleratedFailures, id) => ({ ...run(id), sites: run(0).sites, toleratedFailures }));
     for (const all of [runs, [...runs, run(2, { toleratedFailures: 2 })]]) {
       const { sentences, table } = answerOf(resultOf(...all));
-      expect(sentences[0].text).toMatch(/^Protocol B and Protocol A \(f=1\) have the (same|lowest) /);
-      expect(table.cells.slice(1, 3).map(([name]) => name)).toEqual(["Protocol B", "Protocol A (tolerates 1 failure)"]);
+      expectTexts([sentences[0].text], /Protocol B.*Protocol A \(f=1\)/);
+      expectTexts(
+        table.cells.slice(1, 3).map(([name]) => name),
+        /^Protocol B$/,
+        /^Protocol A\D+1\b/,
+      );
     }
   });
 
@@ -114,7 +130,7 @@ describe("the sentences", () => {
     const runs = [100, 300, 100].map((throughputOpsPerSec, i) =>
       run(0, { throughputOpsPerSec, varied: { conflict: i / 2 } }),
     );
-    expect(said(decidedBy("throughput", runs)).join()).not.toContain("stays");
+    expectTexts(said(decidedBy("throughput", runs)), / 100 .* 300 .* 100 ops.s/);
   });
 
   test.each(["response.mean", "response.p50", "response.p90", "commit.p99"])(
@@ -135,27 +151,27 @@ describe("the sentences", () => {
 describe("what matters most comes first", () => {
   test("one run shows that a protocol stopped serving, and it has no value that could win", () => {
     const result = resultOf(run(0, stopped), run(1, crashed));
-    for (const text of outputsOf(result))
-      expect(text).toMatch(
-        /Stopped serving until the run ended, for 4 s: Protocol A\.[^]*Only Protocol B went on serving, with waits of up to 1\sms\./,
-      );
-    expect(answerOfRun(answerOf(result))[0]).toMatch(/^! Stopped serving/);
+    const [[alert], [sentence]] = [answerOf(result).alerts, said(result)];
+    expectTexts([alert, sentence], / 4 s.*Protocol A/, /Protocol B.* 1\sms/);
+    for (const text of outputsOf(result)) expectInOrder(text, alert, sentence);
+    expect(answerOfRun(answerOf(result))[0]).toBe(`! ${alert}`);
     expect(answerOf(result).table.cells.at(-1)).toEqual(["Protocol A", "stopped"]);
     expect(said(result).join()).not.toContain("Protocol A");
   });
 
   test("a protocol is not said to have served in a case that it did not run", () => {
     const runs = overConflicts(run(0, stopped), run(1, crashed), run(2, crashed)).slice(0, -1);
-    expect(said(decidedBy(undefined, runs))[0]).toBe(
-      "Only Protocol B went on serving in both cases, with waits of up to 1 ms.",
-    );
+    expectTexts(said(decidedBy(undefined, runs)).slice(0, 1), /^(?!.*Protocol [AC]).*Protocol B.* 1 ms/);
   });
 
   test("a failed check stands before the answer, and its protocol does not win", () => {
     const result = resultOf(run(0, failed), run(1), run(2));
     const brief = briefSummary(result.runs, answerOfRun(answerOf(result)));
-    for (const text of [...outputsOf(result), brief])
-      expect(text).toMatch(/^(<p [^>]*>)?✗ [^]*Protocol B has the lowest/m);
+    expectTexts(said(result), /^(?!.*Protocol A).*Protocol B.*Protocol C/, /Protocol A ✗/);
+    for (const text of [...outputsOf(result), brief]) {
+      const [fromFailure = ""] = /^(<p [^>]*>)?✗ [^]*/m.exec(text) ?? [];
+      expectInOrder(fromFailure, said(result)[0]);
+    }
   });
 
   test("passed checks take one line after the answer, even if protocols passed different ones", () => {
@@ -163,17 +179,15 @@ describe("what matters most comes first", () => {
     const runs = [run(0, { varied: { "read-by": "log" } }), run(0, { ...weaker, varied: { "read-by": "local" } })];
     inTerminal();
     const lines = screenOf(decidedBy(undefined, runs)).split("\n");
-    expect(lines.slice(lines.findIndex((line) => line.includes("✓")))).toEqual([
-      "✓ 2 runs passed their checks, 1 of them without linearizable",
-    ]);
+    expectTexts(lines.slice(lines.findIndex((line) => line.includes("✓"))), /^✓ 2 runs.* 1 .*linearizable/);
   });
 
   test("an incomplete result says so first, and names no winner where a protocol is missing", () => {
     const runs = overConflicts(run(0), run(1), run(2)).filter((_, index) => index !== 3);
-    for (const text of outputsOf({ ...decidedBy(undefined, runs), incomplete: true })) {
-      expect(text).toMatch(/Incomplete: [^]*At 0\s% conflicts, Protocol A has the lowest/);
-      expect(text).not.toContain("Protocol B has");
-    }
+    const result = { ...decidedBy(undefined, runs), incomplete: true };
+    // The second sentence is a trend, which names no rival.
+    expectTexts(said(result), /\b0\s% conflicts.*Protocol A.*Protocol B/, /^(?!.*Protocol C).* 0 .*100\s%.*Protocol B/);
+    for (const text of outputsOf(result)) expectInOrder(text, "Incomplete", said(result)[0]);
   });
 
   test.each([
@@ -182,7 +196,9 @@ describe("what matters most comes first", () => {
   ])("a result with %s ranks nothing, and has no ✓", (_, runs) => {
     for (const result of [resultOf(...runs), decidedBy(undefined, overConflicts(...runs))]) {
       expect(said(result)).toEqual([]);
-      for (const text of outputsOf(result)) expect(text).not.toMatch(/NaN|undefined|Infinity|✓ \S+ (checks )?passed/);
+      // The legend of the table of checks has a ✓ too, but counts nothing.
+      for (const text of outputsOf(result)) expect(text).not.toMatch(/NaN|undefined|Infinity|✓ [\w ]*[\d:]/);
+      expect(screenOf(result)).not.toContain("✓");
     }
   });
 });
@@ -250,10 +266,8 @@ test("a terminal gets only the answer, and --verbose all tables before it", () =
 test("a plan's question gives way, with an alert, if the runs lack its measure", () => {
   const result = decidedBy("commitsPerSec", overConflicts(run(0), run(1)));
   result.sweep.question = "Who commits the most?";
-  expect(answerOf(result)).toMatchObject({
-    question: "Who has the lowest mean latency, by conflict rate?",
-    alerts: ["The plan asks for commitsPerSec, which these runs did not measure."],
-  });
+  const { question, alerts } = answerOf(result);
+  expectTexts([question, ...alerts], /mean latency.*conflict rate/, /commitsPerSec/);
 });
 
 test("a trend names an optimum between its ends, and a title names its key in words", () => {
@@ -261,7 +275,10 @@ test("a trend names an optimum between its ends, and a title names its key in wo
     run(0, { throughputOpsPerSec, varied: { phase2Quorum: at + 1 } }),
   );
   const result = decidedBy("throughput", runs);
-  expect(said(result)[0]).toContain("goes from 100 to 400 with phase-2 quorums of 2, and then to 200 ops/s");
-  expect(answerOf(result).question).toContain("the size of the phase-2 quorum?");
-  expect(sectionsOf(sourceOf(result))[0].title).toBe("Over phase2Quorum, simulated");
+  expectTexts(
+    [said(result)[0], answerOf(result).question, sectionsOf(sourceOf(result))[0].title],
+    / 100 .* 400 .* 2\b.* 200 ops.s/,
+    /phase-2 quorum/,
+    /phase2Quorum/,
+  );
 });

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { answersOf } from "../../src/report/terminal/answer.ts";
 import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
 import { simulation } from "../support/kinds.ts";
 import { resultOf, sectionsOf, sourceOf } from "./fixture.ts";
@@ -27,12 +28,13 @@ const sweepLimited = (by) => {
 test("the report and the terminal name the winner of each load", simulation, () => {
   const result = sweepLimited("replica");
   const [{ answer, figures }] = sectionsOf(sourceOf(result, []));
-  const answers = [
-    /3 of 4 cases, including all with 1 client per site, Protocol A has the highest throughput: \S+ ops.s, 60 % above/,
-    /8 clients per site and 4 KiB values, Protocol B has the highest throughput: \S+ ops.s, 50 % above/,
-  ];
-  expect(answer.sentences.map(({ text }) => text)).toEqual(answers.map((one) => expect.stringMatching(one)));
-  for (const one of answers) expect(sweepSummary(result, "brief")).toMatch(one);
+  const texts = answer.sentences.map(({ text }) => text);
+  expect(texts).toEqual([
+    expect.stringMatching(/3 of 4 .* 1 client.*Protocol A.* ops.s.* 60 %/),
+    expect.stringMatching(/8 clients.*4 KiB.*Protocol B.* ops.s.* 50 %/),
+  ]);
+  expect(texts).toMatchSnapshot();
+  for (const text of texts) expect(sweepSummary(result, "brief")).toContain(text);
   expect(figures.slice(0, 5).map(({ name }) => name)).toEqual([
     "paired-throughput-by-clients",
     "throughput-by-clients",
@@ -46,7 +48,12 @@ test("the report and the terminal name the winner of each load", simulation, () 
 });
 
 test("curves that no replica has limited show no capacity", () => {
-  const text = sweepSummary(sweepLimited("generator"), "brief");
-  expect(text).toMatch(/so the protocol was not saturated[^]*has the highest throughput/);
-  expect(text).not.toContain("With 8 clients per site and 16-byte values");
+  const result = sweepLimited("generator");
+  const [{ alerts, sentences }] = answersOf(result);
+  const texts = [...alerts, ...sentences.map(({ text }) => text)];
+  expect(alerts).toEqual([expect.stringContaining("generator")]);
+  expect(texts).toMatchSnapshot();
+  const screen = sweepSummary(result, "brief");
+  expect(screen.split(alerts[0])[1]).toContain(sentences[0].text);
+  expect(screen).not.toMatch(/8 clients per site\D*16-byte/);
 });

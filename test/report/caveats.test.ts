@@ -16,6 +16,15 @@ const tablesOf = (source) => [...sectionsOf(source).flatMap(({ tables }) => tabl
 const captionOf = ({ spec }) => [spec.title.text, spec.title.subtitle].flat().join(" ");
 const figureOf = (source, prefix) => figuresOf(source).find(({ name }) => name.startsWith(prefix));
 
+/** Expects one text for each pattern of names and numbers, and leaves the words to a snapshot. */
+const expectTexts = (texts: readonly string[], ...facts: RegExp[]): void => {
+  expect(texts).toEqual(facts.map((one) => expect.stringMatching(one)));
+  if (texts.length > 0) expect(texts).toMatchSnapshot();
+};
+
+/** Returns the caveats of a single run, which need not name what they concern. */
+const caveatsAfter = (changes) => caveatsOf([{ name: "A", runs: [run(0, changes)] }]);
+
 /** Returns the runs of a sweep over conflict and clients, with the changes for each point. */
 const grid = (id, changes = (_point) => ({})) =>
   [0, 1].flatMap((conflict) =>
@@ -80,11 +89,8 @@ describe("no exported file lacks a caveat", () => {
   };
   const caveats = [
     /simulated/i,
-    /noisy/,
-    /warm-up too short/,
-    /not saturated/,
     /jitter=7/,
-    /25 % of reads went by log/,
+    ...caveatsAfter(doubtful).map((text) => new RegExp(RegExp.escape(text.split(" (")[0]))),
   ];
 
   test.each(Object.keys(sources))("of %s", simulation, (name) => {
@@ -97,6 +103,7 @@ describe("no exported file lacks a caveat", () => {
           [`${table.name}.csv`, csvOfTable(table)],
         ]),
     ];
+    expectTexts(caveatsAfter(doubtful), /./, /./, /./, /./);
     expect(files.length).toBeGreaterThan(20);
     expect(
       files.flatMap(([file, text]) => caveats.filter((one) => !one.test(text)).map((one) => `${file} ${one}`)),
@@ -119,11 +126,13 @@ describe("a sweep whose highest load the generator limited", () => {
     ...grid(1),
   ]);
 
+  const [unsaturated] = caveatsAfter(limitedBy("generator"));
+
   test("has the limit and the caveat in those rows alone", simulation, () => {
     const rows = parse(csvOfTable(tablesOf(source)[0]), { columns: true });
     const marked = rows.filter((row) => row["limited by"] === "generator");
     expect(marked.map(({ protocol, clients }) => `${protocol} ${clients}`)).toEqual(["Protocol A 4", "Protocol A 4"]);
-    expect(rows.filter(({ caveats }) => caveats.includes("not saturated"))).toEqual(marked);
+    expect(rows.filter(({ caveats }) => caveats.includes(unsaturated))).toEqual(marked);
   });
 
   test(
@@ -138,9 +147,13 @@ describe("a sweep whose highest load the generator limited", () => {
         "conflict rate 100 %: 99th percentile",
       ]);
       expect(figure.spec.data.values.filter(({ limited }) => limited).map(({ load }) => load)).toEqual([4, 4, 4, 4]);
-      expect(captionOf(figure)).toContain("not saturated: Protocol A at clients=4 ");
+      expect(captionOf(figure)).toContain(`${unsaturated}: Protocol A at clients=4 `);
       const warn = vi.spyOn(console, "warn");
-      expect(await toSvg(figure.spec)).toContain(">limited by the load generator: the protocol was not saturated<");
+      const labels = (await toSvg(figure.spec)).match(/(?<=role-legend-label[^>]*><text[^>]*>)[^<]*/g);
+      expectTexts(
+        labels.filter((text) => !text.startsWith("Protocol")),
+        /generator/,
+      );
       expect(warn.mock.calls).toEqual([]);
       warn.mockRestore();
     },
@@ -174,7 +187,7 @@ test.each([
   ["A at conflict=0 clients=2 and conflict=1 clients=1", ({ clients, conflict }) => clients + conflict === 2],
   ["A at 5 of 6 points", ({ clients, conflict }) => clients + conflict > 1],
 ])("a warning names what it concerns: %s", (scope, applies) => {
-  expect(noisyAt(applies)).toEqual([`noisy (other programs): ${scope}`]);
+  expect(noisyAt(applies)).toEqual([`${caveatsAfter(warned("machine"))[0]}: ${scope}`]);
 });
 
 test("non-default options name their series, and leave out what the sweep varies", () => {
@@ -182,31 +195,32 @@ test("non-default options name their series, and leave out what the sweep varies
     name: "AB"[id],
     runs: grid(id, ({ conflict }) => ({ nonDefault: { ...options, conflict, think: 5 } })),
   }));
-  expect(optionsNote(own)).toEqual(["non-default options: think=5; f=2 (A)"]);
+  expectTexts(optionsNote(own), /^[^=]*think=5; f=2 \(A\)$/);
 });
 
 test("a caption leaves out workload parameters that are off by default", () => {
   const workload = { name: "conflict", conflict: 1, keysPerCommand: 1, reads: 0, valueBytes: 16 };
   const caption = (changes) => sectionsOf(sourceOf(resultOf(run(0, { workload, ...changes }))))[0].conditions;
-  expect(caption({ nonDefault: { conflict: 1 } })).toMatch(/workload \(valueBytes 16\).*options: conflict=1$/);
+  expect(caption({ nonDefault: { conflict: 1 } })).toMatch(/workload \(valueBytes 16\).* conflict=1$/);
   expect(caption({})).toContain("keysPerCommand 1");
 });
 
 test.each([
-  [{}, ["without CPU costs (--costs) nothing can saturate"]],
-  [{ limit: undefined }, ["without CPU costs (--costs) no replica can saturate"]],
+  [{}, [/--costs/]],
+  [{ limit: undefined }, [/--costs.*replica/]],
   [{ costs: { name: "even" } }, []],
   [{ links: [] }, []],
   [{ simulated: false }, []],
   [{ varied: { conflict: 1 } }, []],
 ])("rising load with %o is noted as %o", (changes, notes) => {
   const series = ["A", "B"].map((name, id) => ({ name, runs: grid(id, () => changes) }));
-  expect([caveatsOf(series.slice(0, 1)), caveatsOf(series)]).toEqual([notes, notes]);
+  expect(caveatsOf(series.slice(0, 1))).toEqual(caveatsOf(series));
+  expectTexts(caveatsOf(series), ...notes);
 });
 
 test.each([
-  [{ scheduling: "ordinary" }, {}, ["some runs had batch scheduling and others did not"]],
-  [{ v8Options: "" }, {}, ["the runs had different V8 options"]],
+  [{ scheduling: "ordinary" }, {}, [/scheduling/]],
+  [{ v8Options: "" }, {}, [/V8/]],
   [{ scheduling: undefined, v8Options: undefined }, {}, []],
   [{ v8Options: "" }, { nonDefault: { tuning: false } }, []],
   [{ v8Options: "" }, { transport: "inproc" }, []],
@@ -214,15 +228,13 @@ test.each([
   const environment = { ...run(0).environment, scheduling: "batch", v8Options: "--some" };
   const tuned = run(0, { simulated: false, transport: "tcp", environment });
   const other = { ...tuned, environment: { ...environment, ...tuning }, ...changes };
-  expect(caveatsOf([{ name: "A", runs: [tuned, other] }])).toEqual(notes);
+  expectTexts(caveatsOf([{ name: "A", runs: [tuned, other] }]), ...notes);
 });
 
 test("a caveat says how few copies a run kept, and for how long", () => {
   const runs = [1500, 250].map((reducedMs) =>
     run(0, { ...warned("copies"), copies: { configured: 5, fewest: reducedMs > 1000 ? 4 : 3, reducedMs } }),
   );
-  expect(caveatsOf([{ name: "a", runs: runs.slice(1) }])).toEqual([
-    "fewer copies than replicas (down to 3) for 0.25 s",
-  ]);
-  expect(caveatsOf([{ name: "a", runs }])).toEqual(["fewer copies than replicas (down to 3) for up to 1.5 s"]);
+  expectTexts(caveatsOf([{ name: "a", runs: runs.slice(1) }]), / 3\b.* 0\.25 s/);
+  expectTexts(caveatsOf([{ name: "a", runs }]), / 3\b.* 1\.5 s/);
 });

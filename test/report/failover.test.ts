@@ -3,11 +3,13 @@ import type { RunFlags } from "../../src/bench/plan/flags.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { extraWarmupOf, runsOf } from "../../src/bench/plan/planned.ts";
 import { compareResults } from "../../src/bench/result/comparison.ts";
+import type { Reason } from "../../src/bench/result/lead.ts";
 import { longestWait } from "../../src/bench/result/metric.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { healthySites } from "../../src/bench/run/healthy-sites.ts";
 import { planSweep, sweepJobs } from "../../src/bench/sweep/plan.ts";
 import type { Fault } from "../../src/cluster/faults/scenario.ts";
+import { doubtFor } from "../../src/report/findings/reasons.ts";
 import { leaderTable } from "../../src/report/tables/parts.ts";
 import { faultTable } from "../../src/report/tables/tables.ts";
 import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
@@ -20,6 +22,14 @@ const crash = { topology: "epaxos5-aws-2020", scenario: "leader-crash", clients:
 const planned = (flags: Partial<RunFlags>) => planOf(flagsOf({ ...crash, ...flags }), ".");
 const simulated = async (flags: Partial<RunFlags>) => simulatedResults(await planned(flags));
 const reported = (...runs: RunResult[]) => sectionsOf(sourceOf(resultOf(...runs)));
+
+/** Keeps a snapshot from changing with the simulator. */
+const withoutNumbers = (text: string) => text.replaceAll(/\d+([.,]\d+)*/g, "N");
+
+const expectNoWinner = (text: string, reason: Reason) => {
+  expect(text).toContain(doubtFor(reason, []).remedy);
+  expect(text).toMatchSnapshot();
+};
 
 let omni: RunResult[];
 let epaxos: RunResult[];
@@ -65,7 +75,7 @@ test("varied seeds meet the same moments as repeats", async () => {
 
 test("repeats whose fault came at one moment are not ranked", () => {
   const [{ answer }] = reported(...[...omni, ...epaxos].map((run) => ({ ...run, warmupMs: 0, extraWarmupMs: 0 })));
-  expect(answer.sentences[0].text).toMatch(/ names no winner: the fault came at the same moment/);
+  expectNoWinner(answer.sentences[0].text, "sameMoment");
 });
 
 const throughputOf = (a: RunResult[], b: RunResult[]) => compareResults(a, b).points[0].metrics[0];
@@ -85,17 +95,19 @@ test("compare finds a regression in a few repeats that met the faults alike", ()
 
 test("one run with an election names no winner", () => {
   const [{ answer }] = reported(omni[0], epaxos[0]);
-  expect(answer.sentences.map(({ text }) => text)).toEqual([
-    expect.stringMatching(/ names no winner: too few runs to rank after a fault; run with --repeat 5\.$/),
-  ]);
+  expect(answer.sentences).toHaveLength(1);
+  expectNoWinner(answer.sentences[0].text, "tooFew");
 });
 
 test("if one site wins every election, the report names it and ranks only the waits", () => {
   const [{ answer, findings, figures }, ...others] = reported(...omni, ...epaxos);
   expect(others).toEqual([]);
-  expect(answer.sentences[0].text).toMatch(/^EPaxos has the shortest wait/);
-  expect(saidIn(sourceOf(decidedBy("throughput", [...omni, ...epaxos])))[0]).toMatch(/names no winner: one site won/);
-  expect(findings.map(({ text }) => text)).toContain("Last leader elected: always JP in Omni-Paxos.");
+  expect(answer.sentences[0].text).toMatch(/EPaxos.*wait.*Omni-Paxos/);
+  expect(withoutNumbers(answer.sentences[0].text)).toMatchSnapshot("waits");
+  expectNoWinner(saidIn(sourceOf(decidedBy("throughput", [...omni, ...epaxos])))[0], "sameWinner");
+  const elected = findings.map(({ text }) => text).filter((text) => /JP.*Omni-Paxos/.test(text));
+  expect(elected).toHaveLength(1);
+  expect(elected).toMatchSnapshot("elections");
   const rows = figures.find(({ name }) => name === "stalls").spec.concat[0].data.values;
   expect(rows.map(({ repeats }) => repeats)).toContainEqual(omni.map(({ longestWaitMs }) => longestWaitMs));
 });
@@ -202,6 +214,9 @@ const starved = async (flags: Partial<RunFlags>) =>
 
 test("a slow follower starves its own site alone, and distance starves none", simulation, async () => {
   const slow = { protocol: ["epaxos"], conflict: "0", topology: "even-20ms", scenario: "follower-slow" };
-  expect(await starved(slow)).toMatch(/^clients got [\d.]+ ops\/s at \w+, but /);
+  const detail = await starved(slow);
+  // It names the starved site and the busiest one.
+  expect(detail?.match(/\b[A-C]\b/g)).toHaveLength(2);
+  expect(withoutNumbers(detail)).toMatchSnapshot();
   expect(await starved({ scenario: undefined, "read-by": "lease", set: ["reads=0.99"] })).toBeUndefined();
 });

@@ -54,9 +54,9 @@ function sidesOf({ seed, design, repeats, speed, noise, error, trouble }) {
 }
 
 const measures = [
-  [throughputMeasure, "throughput", "highest throughput"],
-  [siteP50Measure, "siteMean.p50", "lowest median latency (mean of sites)"],
-  [siteP99Measure, "siteMean.p99", "lowest p99 latency (mean of sites)"],
+  [throughputMeasure, "throughput"],
+  [siteP50Measure, "siteMean.p50"],
+  [siteP99Measure, "siteMean.p99"],
 ] as const;
 
 const leadOfSecond = (measure, a, b) => leadOf(sampleOf(measure, b), sampleOf(measure, a));
@@ -66,21 +66,36 @@ const saidOf = (name, runs) =>
     .join(" ");
 const compared = (name, a, b) => compareResults(a, b, true).points[0].metrics.find(({ metric }) => metric === name);
 
+const clearLead = sidesOf({
+  seed: 1,
+  design: "simulated",
+  repeats: 3,
+  speed: 0.5,
+  noise: 0,
+  error: 0,
+  trouble: {},
+}).flat();
+
+/** Returns the words that name the winner in a measure, up to its value. */
+const claimFor = (name, winner) => saidOf(name, clearLead).split(/ \d/)[0].replace("Protocol A", winner);
+
 test("all outputs name the same winner, or give the same reason why there is none", simulation, () => {
   const seen = new Set();
+  const claims = Object.fromEntries(measures.map(([, name]) => [name, claimFor(name, "WINNER")]));
+  expect(claims).toMatchSnapshot();
   const property = fc.property(experiments, (experiment) => {
     const [a, b] = sidesOf(experiment);
     const runs = [...a, ...b];
     const texts = [summary(runs), briefSummary(runs), comparisonSummary(compareResults(a, b, true), a, b)];
     const entries = [a, b].map((own) => ({ name: own[0].title, runs: own }));
-    for (const [measure, name, best] of measures) {
+    for (const [measure, name] of measures) {
       const lead = leadOfSecond(measure, a, b);
       seen.add(lead.reason ?? lead.kind);
       const winner = { ahead: "Protocol B", behind: "Protocol A" }[lead.kind];
       const reason = lead.reason && lead.reason !== "noise" ? doubtFor(lead.reason, runs).verdict : undefined;
       const said = saidOf(name, runs);
-      const [, named, claim] = /^(.*) has the ([^:]*):/.exec(said) ?? [];
-      expect([named, claim]).toEqual([winner, winner && best]);
+      const named = entries.find((one) => said.startsWith(claims[name].replace("WINNER", one.name)));
+      expect(named?.name).toBe(winner);
       expect(said).toContain(reason?.replace(/^(not ranked|undecided), as /, "") ?? "");
       expect(outcomeOf(measure, entries, 2).best).toEqual(winner ? [winner] : []);
       // Only `compare` decides differences below the report's margin.
@@ -150,7 +165,7 @@ async function inFiveRegions(changes) {
 
 test("three repeats decide a p99 for which each run has too few requests", simulation, async () => {
   const [runs, a, b] = await inFiveRegions({});
-  expect(saidOf("siteMean.p99", runs)).toContain("MultiPaxos has the lowest p99 latency (mean of sites)");
+  expect(saidOf("siteMean.p99", runs)).toContain(claimFor("siteMean.p99", "MultiPaxos"));
   expect(compared("siteMean.p99", a, b).verdict).toBe("worse");
 });
 
@@ -159,8 +174,11 @@ test("dropped requests leave every latency undecided, and miss a threshold", sim
   const comparison = compareResults(a, b);
   const latencies = comparison.points[0].metrics.filter(({ unit }) => unit === "ms");
   expect(new Set(latencies.map(({ reason }) => reason))).toEqual(new Set(["shedLoad"]));
-  expect(saidIn(sourceOf(resultOf(...runs), []))[0]).toContain("names no winner: requests were dropped");
+  const { verdict, remedy } = doubtFor("shedLoad", runs);
+  const [sentence] = saidIn(sourceOf(resultOf(...runs), []));
+  expect(sentence).toContain(remedy);
+  expect([sentence, verdict]).toMatchSnapshot();
   for (const text of [summary(runs), briefSummary(runs), comparisonSummary(comparison, a, b)])
-    expect(text).toContain("undecided, as requests were dropped");
+    expect(text).toContain(verdict);
   expect(checkThresholds([parseThreshold("response.p99<9s")], a[0])).toMatchObject([{ measured: null, held: false }]);
 });

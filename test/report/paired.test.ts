@@ -3,7 +3,9 @@ import { compareResults } from "../../src/bench/result/comparison.ts";
 import { pairedOf } from "../../src/bench/result/paired.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { toSvg } from "../../src/report/figures/draw.ts";
+import { whyNoRatio } from "../../src/report/findings/paired.ts";
 import { contenders, ranked } from "../../src/report/findings/rank.ts";
+import { doubtFor, doubtText } from "../../src/report/findings/reasons.ts";
 import { throughputMeasure } from "../../src/report/series/measures.ts";
 import { withLabels, withOnly } from "../../src/report/series/selection.ts";
 import type { Source } from "../../src/report/series/source.ts";
@@ -11,14 +13,25 @@ import { answerOfRun, answersOf } from "../../src/report/terminal/answer.ts";
 import { summary } from "../../src/report/terminal/summary.ts";
 import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
-import { decidedBy, figuresOf, noLatency, resultOf, run, saidIn, sectionsOf, sourceOf } from "./fixture.ts";
+import { decidedBy, figuresOf, noLatency, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 import { around, localRun, pairedRuns, pairedSweep } from "./live-runs.ts";
 import { simulation } from "../support/kinds.ts";
 
 const folder = (runs: readonly RunResult[], name = "one"): Source =>
   sourceOf(resultOf(...runs), [], `/results/${name}`);
 
-const findings = (...sources: Source[]): string => saidIn(...sources).join("\n");
+/** Returns the sentences of the answer. */
+const said = (...sources: Source[]): string[] => sectionsOf(...sources)[0]!.answer!.sentences.map(({ text }) => text);
+
+const further = (source: Source): string[] => sectionsOf(source)[0]!.findings.map(({ text }) => text);
+
+const linesWith = (pattern: RegExp, text: string): string[] => text.split("\n").filter((line) => pattern.test(line));
+
+/** Expects one text for each pattern of names and numbers, and leaves the words to a snapshot. */
+const expectTexts = (texts: readonly string[], ...facts: RegExp[]): void => {
+  expect(texts).toEqual(facts.map((one) => expect.stringMatching(one)));
+  expect(texts).toMatchSnapshot();
+};
 
 const ratioRows = (...sources: Source[]) =>
   sectionsOf(...sources)[0]!.tables.find(({ name }) => name.startsWith("paired"))!.rows;
@@ -54,15 +67,18 @@ describe("the terminal", () => {
     });
     vi.spyOn(process, "stdout", "get").mockReturnValue({ isTTY: true, columns: 80 } as typeof process.stdout);
     const text = summary(runs);
+    expectTexts(
+      linesWith(/^paired|starts|^!/, text),
+      /^paired/,
+      /protocol-0.* 6 starts.*95 %/,
+      /^! protocol-0 #0: noisy/,
+    );
     expect(text.split("\n")).toEqual(
       expect.arrayContaining([
-        "paired: the clusters took turns",
-        "ratios to protocol-0 over 6 starts [95 % confidence interval]",
         "protocol-1  0.970 [0.959, 0.981]  slower",
         "protocol-1  1.031 [1.019, 1.043]  slower",
-        "protocol-2  1.020 [0.914, 1.138]  no difference shown",
+        `protocol-2  1.020 [0.914, 1.138]  ${doubtFor("noise", runs).verdict}`,
         "protocol-3  1.300 [1.285, 1.315]  faster",
-        "! protocol-0 #0: noisy; also in all other runs",
       ]),
     );
     expect(text).not.toMatch(/relative|.{81}/);
@@ -70,33 +86,34 @@ describe("the terminal", () => {
 
   test("says when a protocol has no ratio, as the findings do", () => {
     const runs = withoutRatios(three, ({ protocol, repeat }) => protocol === "protocol-2" && repeat > 0);
-    expect(summary(runs)).toMatch(/protocol-2 +– +no ratio +1 of 6\na ratio needs two starts/);
-    expect(findings(folder(runs))).toContain("No ratio from 6 of 18 runs (Protocol C)");
+    expect(summary(runs)).toMatch(new RegExp(`protocol-2 +– +no ratio +1 of 6\n${RegExp.escape(whyNoRatio)}`));
+    expectTexts(
+      further(folder(runs)).filter((text) => text.includes("6 of 18 runs")),
+      /Protocol C/,
+    );
   });
 
   test("says when a repeat had several groups, as a report of some protocols does", () => {
     expect(sweepSummary(pairedSweep())).toMatch(/^0\.4 +protocol-1 +0\.960 .* slower$/m);
-    expect(sweepSummary(pairedSweep())).not.toContain("several groups");
-    expect(sweepSummary(pairedSweep(6))).toContain("several groups of at most 6 clusters");
+    expect(linesWith(/groups/, sweepSummary(pairedSweep()))).toEqual([]);
+    expectTexts(linesWith(/groups/, sweepSummary(pairedSweep(6))), /6 clusters/);
     const selected = withOnly(new Set(["protocol-1"]), sourceOf(pairedSweep(6)));
-    expect(sectionsOf(selected)[0]!.conditions).toContain("several groups");
+    expect(sectionsOf(selected)[0]!.conditions).toContain("groups");
   });
 });
 
 describe("a report of paired runs", () => {
+  const smallLead = /Protocol A.* 9,500 ops.s.* 3 %.*Protocol B.* 1 to 5 %/;
+
   test("names a winner that drift hides from unpaired runs", simulation, () => {
-    expect(findings(folder(three))).toContain(
-      "Protocol A has the highest throughput: 9,500 ops/s, 3 % above Protocol B (95 % interval: 1 to 5 %).",
-    );
-    expect(findings(folder(unpaired(three)))).toMatch(/^Protocol A, Protocol B and Protocol C are within /);
-    expect(findings(sourceOf(pairedSweep()))).toContain("In throughput, Protocol B falls behind Protocol A between");
+    expectTexts(said(folder(three)), smallLead);
+    expectTexts(said(folder(unpaired(three))), /Protocol A, Protocol B and Protocol C/);
+    expectTexts(further(sourceOf(pairedSweep())).slice(0, 1), /throughput.*Protocol B.*Protocol A/);
   });
 
   test("follows the ratios where another group of clusters had a faster machine", () => {
     const runs = [...of(0, three), ...of(1, three).map((one) => ({ ...one, throughputOpsPerSec: 50_000 }))];
-    expect(findings(folder(runs))).toContain(
-      "Protocol A has the highest throughput: 9,500 ops/s, 3 % above Protocol B (95 % interval: 1 to 5 %).",
-    );
+    expectTexts(said(folder(runs)), smallLead);
   });
 
   test("has the intervals of the JSON, also if only a reference ran without an accident", () => {
@@ -108,8 +125,8 @@ describe("a report of paired runs", () => {
   });
 
   test.each([
-    [1000, "the offered rate", "Protocol A and Protocol B are within", "Protocol A has the lowest median latency"],
-    [50_000, "slower", "Protocol A has the highest", "names no winner: requests were dropped"],
+    [1000, "the offered rate", /Protocol A and Protocol B/, /Protocol A(?! and).*median latency/],
+    [50_000, "slower", /Protocol A(?! and).*throughput/, /^(?!.*Protocol).*dropped/],
   ])("with %d ops/s offered, throughput is %s", simulation, (rate, verdict, winner, inLatency) => {
     const openLoop = {
       rateOpsPerSec: rate,
@@ -124,14 +141,13 @@ describe("a report of paired runs", () => {
     const runs = pairedRuns([around(0.97)], { openLoop });
     const source = folder(runs);
     expect(ratioRows(source)[0]![4]!.text).toBe(verdict);
-    expect(saidIn(sourceOf(decidedBy("throughput", runs), []))[0]).toContain(winner);
-    expect(saidIn(source)[0]).toContain(inLatency);
+    expectTexts([said(sourceOf(decidedBy("throughput", runs), []))[0]!, said(source)[0]!], winner, inLatency);
   });
 
   test("keeps its ratios under selections and labels", simulation, () => {
     const selected = withOnly(new Set(["protocol-1", "protocol-2"]), folder(three));
     expect(pairsIn(selected)).toEqual(["Protocol B, protocol-0, 6", "Protocol C, protocol-0, 6"]);
-    expect(findings(selected)).toMatch(/Protocol B has the highest throughput: .* 8 % above Protocol C/);
+    expectTexts(said(selected), /Protocol B.* 8 %.*Protocol C/);
     expect(pairsIn(withLabels(new Map([["protocol-0", "Ours"]]), folder(three)))[0]).toBe("Protocol B, Ours, 6");
   });
 
@@ -144,9 +160,7 @@ describe("a report of paired runs", () => {
   });
 
   test("pairs no runs of different folders", () => {
-    expect(findings(folder(of(1, three)), folder(of(2, three), "two"))).toContain(
-      "Protocol B and Protocol C are within ",
-    );
+    expectTexts(said(folder(of(1, three)), folder(of(2, three), "two")), /Protocol B and Protocol C/);
   });
 
   test.each([
@@ -184,17 +198,18 @@ describe("unpaired live runs", () => {
     ["that a CPU limits despite distances", { sites, latencyMs, limit: { by: "replica", detail: "" } }, "--repeat 5"],
   ])("single runs %s name no winner", (_, changes, flag) => {
     const runs = [localRun(0, 1, changes), localRun(1, 3, changes)];
-    expect(findings(folder(runs))).toContain(`names no winner: too noisy to rank from single runs; run with ${flag}.`);
-    expect(findings(folder(runs))).not.toMatch(/has the|is ahead|among the best/);
+    const doubt = doubtText(doubtFor("singleRun", runs));
+    expectTexts(said(folder(runs)), new RegExp(`^(?!.*Protocol).*${flag}`));
+    expect(said(folder(runs))[0]).toContain(doubt);
     for (const notes of [[], answersOf(resultOf(...runs)).flatMap(answerOfRun)])
-      expect(summary(runs, notes).split(`too noisy to rank from single runs; run with ${flag}`)).toHaveLength(2);
-    expect(summary(runs.slice(1))).not.toContain("to compare");
+      expect(summary(runs, notes).split(doubt)).toHaveLength(2);
+    expect(summary(runs.slice(1))).not.toContain(doubtFor("singleRun", runs).verdict);
   });
 
   test("single runs name a winner if distances decide", () => {
     const runs = [run(0, { simulated: false }), run(2, { simulated: false })];
-    expect(findings(folder(runs))).toContain("Protocol A has the lowest mean latency");
-    expect(summary(runs)).not.toContain("to compare");
+    expectTexts(said(folder(runs)), /Protocol A.*mean latency.*Protocol C/);
+    expect(summary(runs)).not.toContain(doubtFor("singleRun", runs).verdict);
   });
 
   test("single runs give no crossing", () => {
@@ -202,9 +217,9 @@ describe("unpaired live runs", () => {
       [0, 1].map((one) => localRun(one, one === i ? 3 : 1, { varied: { conflict } })),
     );
     const source = sourceOf({ ...pairedSweep(), runs });
-    expect(findings(source)).not.toContain("falls behind");
+    expect(further(source).filter((text) => /Protocol.*Protocol/.test(text))).toEqual([]);
     expect(sectionsOf(source)[0]!.tables.find(({ name }) => name === "crossings-by-conflict").rows).toEqual([]);
-    expect(sweepSummary(source.result)).toContain("run with --paired");
+    expect(sweepSummary(source.result)).toContain("--paired");
   });
 
   test.each([2, 3, 4])(

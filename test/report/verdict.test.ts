@@ -9,68 +9,71 @@ const linesOf = (source) =>
   notices([source]).flatMap(({ tone, text }) => (text.startsWith("Simulated") ? [] : [`${tone}: ${text}`]));
 const { invariants: _, ...olderChecks } = run(0).checks;
 const live = { simulated: false, sample: { operations: 1500, keys: 3, of: 90_000 } };
-const green = expect.stringMatching(/^good: ✓ Checks passed in /);
-const grey = expect.stringMatching(/^plain: No check failed in /);
+const like = (facts) => expect.stringMatching(facts);
+const green = like(/^good: ✓ /);
+const grey = like(/^plain: [^✓✗?]/);
+
+/** Expects each line's tone, mark, names and numbers, and leaves the words to a snapshot. */
+const expectLines = (source, lines) => {
+  expect(linesOf(source)).toEqual(lines);
+  expect(linesOf(source)).toMatchSnapshot();
+};
 
 test.each([
   [
     "all checks passed",
     [run(0), run(1)],
     [
-      "good: ✓ Checks passed in 2 simulated runs: linearizable, reads, ledger, converged, exactly once, durable, agreement, leaders, invariants.",
+      like(
+        /^good: ✓ .*2 simulated runs.*linearizable, reads, ledger, converged, exactly once, durable, agreement, leaders, invariants/,
+      ),
     ],
   ],
   [
     "a check does not apply",
     [run(0), checked(1, { leaders: "unknown" })],
-    [green, "minor: – Does not apply: leaders (Protocol B: no leader)."],
+    [green, like(/^minor: – .*leaders.*Protocol B/)],
   ],
   ["only one run changed members", [run(0), checked(1, { liveness: true })], [green]],
   [
     "a live run was checked on a sample",
     [checked(0, { agreement: "unknown", invariants: "unknown" }, live)],
     [
-      "good: ✓ Checks passed in 1 run: linearizable (on a sample after the load), reads, ledger, converged, exactly once, durable, leaders.",
-      "minor: ? Not checked: agreement, invariants (simulator only).",
+      like(/^good: ✓ .*1 run.*linearizable.*sample.*reads, ledger, converged, exactly once, durable, leaders/),
+      like(/^minor: \? .*agreement, invariants/),
     ],
   ],
   [
     "a check is undecided in one repeat",
     [run(0), run(1), checked(1, { converged: "unknown" }, { unknown: 2 })],
-    [
-      expect.stringMatching(/^plain: No check failed in 3 simulated runs. Passed: (?!.*converged)/),
-      "plain: ? Not checked: converged (Protocol B in 1 run: requests left open).",
-    ],
+    [like(/^plain: (?!.*converged).*3 simulated runs/), like(/^plain: \? .*converged.*Protocol B.*1 run/)],
   ],
   [
     "an older result lacks a check",
     [run(0, { checks: olderChecks }), run(1)],
-    [grey, "plain: ? Not checked: invariants (Protocol A: not recorded)."],
+    [grey, like(/^plain: \? .*invariants.*Protocol A/)],
   ],
   ["a run got no replies", [run(0), silent(1)], [grey]],
-  ["only a baseline ran", [baseline(0)], [grey, expect.stringContaining("converged (no order promised)")]],
+  ["only a baseline ran", [baseline(0)], [grey, like(/converged/)]],
   [
     "a check failed",
     [checked(0, { ledger: false }), run(1), run(2)],
-    ["bad: ✗ Checks failed in 1 of 3 runs (Protocol A): ledger."],
+    [like(/^bad: ✗ .*1 of 3 runs.*Protocol A.*ledger/)],
   ],
   [
     "a threshold was missed",
     [run(0), run(1, { thresholds: [{ threshold: "response.p99<50ms", held: false }] })],
-    [green, "bad: ✗ Threshold response.p99<50ms missed in 1 of 2 runs (Protocol B)."],
+    [green, like(/^bad: ✗ .*response.p99<50ms.*1 of 2 runs.*Protocol B/)],
   ],
-])("the verdict if %s", (_name, runs, lines) => expect(linesOf(sourceOf(resultOf(...runs)))).toEqual(lines));
+])("the verdict if %s", (_name, runs, lines) => expectLines(sourceOf(resultOf(...runs)), lines));
 
 test("an incomplete result is not green", () =>
-  expect(linesOf(sourceOf({ ...resultOf(run(0)), incomplete: true }))).toEqual([
-    grey,
-    expect.stringMatching(/^bad: Incomplete/),
-  ]));
+  expectLines(sourceOf({ ...resultOf(run(0)), incomplete: true }), [grey, like(/^bad: /)]));
 
 test("a selection names what it leaves out, and a failure among those runs", () => {
   const source = sourceOf(resultOf(run(0), run(1), checked(2, { ledger: false })));
-  expect(linesOf(withOnly(new Set(["protocol-0"]), source))).toEqual([
-    expect.stringContaining("passed in 1 simulated run:"),
-    "bad: Left out of this report, its verdict and its rankings: Protocol B and Protocol C. There, checks failed in 1 of 2 runs (Protocol C): ledger.",
+  expectLines(withOnly(new Set(["protocol-0"]), source), [
+    like(/^good: ✓ .*1 simulated run\b/),
+    like(/^bad: .*Protocol B.*Protocol C.*1 of 2 runs.*Protocol C.*ledger/),
   ]);
 });

@@ -6,6 +6,7 @@ import { loadProtocols, namedProtocols, withoutSettingsOf } from "../../../src/b
 import { replayOf } from "../../../src/bench/plan/replay.ts";
 import { warned } from "../../../src/bench/result/warning-rules.ts";
 import { simulation } from "../../support/kinds.ts";
+import { expectUsageError } from "../../support/refusal.ts";
 import { simulatedResults } from "../../support/simulated-result.ts";
 
 const brief = { transport: "sim", topology: "even-20ms", clients: "1", duration: "200ms", warmup: "200ms" };
@@ -46,8 +47,6 @@ test("a plan loses the ask of a protocol that the command line has left out", as
 });
 
 test.each([
-  ["raft.ask=all", "raft: ask=all: allowed: nearest, leader"],
-  ["epaxos.ask=leader", "--set epaxos.ask: nothing here has this option"],
-])("%s is refused", async (setting, message) => {
-  await expect(planWith("raft", [setting])).rejects.toThrow(message);
-});
+  ["raft.ask=all", "ask=all"],
+  ["epaxos.ask=leader", "--set epaxos.ask"],
+])("%s is refused", (setting, subject) => expectUsageError(planWith("raft", [setting]), subject));

@@ -10,6 +10,7 @@ import { scenarioNames } from "../../../src/bench/plan/scenario.ts";
 import { askedFor } from "../../../src/bench/plan/upgrade.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { simulation } from "../../support/kinds.ts";
+import { expectUsageError, withoutFolders } from "../../support/refusal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-needed-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -62,21 +63,29 @@ describe("flags that were not given", () => {
     expect((await planned({ scenario })).scenario?.name).toBe(scenario);
   });
 
-  test.each<[Given, RegExp]>([
-    [{ scenario: "leader-crash", transport: "inproc" }, /inproc cannot do that/],
-    [{ scenario: "leader-crash", durability: "none" }, /allowed with --durability wal or fsync$/],
-    [{ scenario: "ring", replicas: "3" }, /no replica "follower3"/],
-    [{ scenario: "ring", topology: "epaxos-sosp13-3" }, /has 3 sites .*\(--scenario ring needs --replicas 5\)$/],
+  const conflicting: [Given, string][] = [
+    [{ scenario: "leader-crash", transport: "inproc" }, "inproc"],
+    [{ scenario: "leader-crash", durability: "none" }, "--durability"],
+    [{ scenario: "ring", replicas: "3" }, "follower3"],
+    [{ scenario: "ring", topology: "epaxos-sosp13-3" }, "--replicas 5"],
     [
       {
         scenario: fileWith("five", { needs: { replicas: 5 }, steps: [{ at: "1s", isolate: 0 }] }),
         topology: "epaxos-sosp13-3",
       },
-      /needs --replicas 5\); its steps also fit --replicas 3$/,
+      "--replicas 3",
     ],
-    [{ costs: "even", protocol: [node] }, /real time.*\(--costs even needs --transport sim\)$/],
-    [{ workload: "zipf", conflict: "0.3" }, /^--conflict 0.3: zipf has no conflict rate/],
-  ])("do not overrule %j", (given, message) => expect(planned(given)).rejects.toThrow(message));
+    [{ costs: "even", protocol: [node] }, "--transport sim"],
+    [{ workload: "zipf", conflict: "0.3" }, "--conflict 0.3"],
+  ];
+
+  // A title is the key of a snapshot, so it must have no path of this machine.
+  const shown = (given: Given) => withoutFolders(JSON.stringify(given).replace(node, "exec:node"));
+
+  test.each(conflicting.map(([given, subject]) => [shown(given), given, subject] as const))(
+    "do not overrule %s",
+    (_, given, subject) => expectUsageError(planned(given), subject),
+  );
 
   test.each<[Given, string, string]>([
     [{}, "durability=none,fsync", "--transport tcp"],
@@ -110,8 +119,8 @@ describe("a plan with other protocols", () => {
   });
 
   test("still refuses a misspelt setting, and one that was typed", async () => {
-    await expect(swept({}, [], planWith({ preVot: true }))).rejects.toThrow("--set preVot:");
-    await expect(swept({ set: ["a.preVote=true"] }, [], planWith({}))).rejects.toThrow("--set a.preVote:");
+    await expectUsageError(swept({}, [], planWith({ preVot: true })), "--set preVot:");
+    await expectUsageError(swept({ set: ["a.preVote=true"] }, [], planWith({})), "--set a.preVote:");
   });
 });
 
@@ -125,12 +134,12 @@ describe("a kind of read that only some protocols have", () => {
   });
 
   test("is refused if it promises less, or labels a point", async () => {
-    await expect(planned({ protocol, "read-by": "local" })).rejects.toThrow("epaxos has no such reads");
-    await expect(swept({ protocol }, ["read-by=log,lease"])).rejects.toThrow("epaxos has no such reads");
+    await expectUsageError(planned({ protocol, "read-by": "local" }), "--read-by");
+    await expectUsageError(swept({ protocol }, ["read-by=log,lease"]), "--read-by");
   });
 });
 
 test("the nodes of exec: take YCSB's load phase, but not its transactions", simulation, async () => {
   expect((await ycsb("a")).workload.name).toBe("ycsb");
-  await expect(ycsb("f")).rejects.toThrow("for txn");
+  await expectUsageError(ycsb("f"), "txn");
 });

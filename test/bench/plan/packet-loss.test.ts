@@ -5,6 +5,7 @@ import { nonDefaultOf, optionsOf } from "../../../src/bench/run/terms.ts";
 import { namer } from "../../../src/report/series/setting.ts";
 import { run } from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";
+import { expectUsageError } from "../../support/refusal.ts";
 import { folderWith } from "../../support/saved.ts";
 
 const files = {
@@ -38,13 +39,11 @@ test("0 needs no topology, and is not listed", async () => {
 });
 
 test.each([
-  ["0.1", { transport: "inproc" }, "allowed with --topology or --sites"],
-  ["0.1", { transport: "tcp", protocol: ["./map.js"], endpoints: "a,b" }, "map is external"],
-  ["0.1", { transport: undefined, protocol: [], cluster: "cluster.yaml" }, "allowed without --cluster"],
-  ["1", {}, "packetLoss=1: allowed: a number in 0..0.5"],
-])("%s with %j is refused", async (share, flags, reason) => {
-  await expect(planWith(share, flags)).rejects.toThrow(reason);
-});
+  ["0.1", { transport: "inproc" }, "--topology"],
+  ["0.1", { transport: "tcp", protocol: ["./map.js"], endpoints: "a,b" }, "packetLoss"],
+  ["0.1", { transport: undefined, protocol: [], cluster: "cluster.yaml" }, "--cluster"],
+  ["1", {}, "packetLoss=1"],
+])("%s with %j is refused", (share, flags, subject) => expectUsageError(planWith(share, flags), subject));
 
 test("a report does not take runs with and without it for repeats", () => {
   const changed = { packetLoss: 0.01 };

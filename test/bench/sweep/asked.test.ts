@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { UsageError } from "paxbench";
 import { afterAll, expect, test } from "vitest";
 import { loadPlan } from "../../../src/bench/sweep/plan-file.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { flagsOf } from "../../support/flags.ts";
+import { expectUsageError } from "../../support/refusal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-asked-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -22,14 +22,11 @@ test.each([
 ])("a plan with %j asks %j", (keys, asked) => expect(askedBy(keys)).toEqual(asked));
 
 test.each([
-  ["question: [one, two]", /^[^\n]*plan\.yaml[^\n]*question[^\n]*allowed: a text$/],
-  ['question: " "', /^[^\n]*question[^\n]*allowed: a text$/],
-  ["measure: speed", /^[^\n]*measure[^\n]*allowed: [^\n]*throughput[^\n]*siteMean\.mean[^\n]*$/],
-  ["measure: [throughput]", /^[^\n]*measure[^\n]*allowed: [^\n]*$/],
-])("%s is refused in one line", (keys, message) => {
-  expect(() => askedBy(keys)).toThrow(UsageError);
-  expect(() => askedBy(keys)).toThrow(message);
-});
+  ["question: [one, two]", "question"],
+  ['question: " "', "question"],
+  ["measure: speed", "measure"],
+  ["measure: [throughput]", "measure"],
+])("%s is refused in one line", (keys, subject) => expectUsageError(() => askedBy(keys), subject));
 
 test("a question about an axis goes if the flags leave it one value, but the measure stays", async () => {
   const given = { flags: flagsOf({ protocol: ["raft"] }), typed: new Set(["protocol"]), plan: "conflict-rate" };

@@ -3,6 +3,7 @@ import type { RunFlags } from "../../../src/bench/plan/flags.ts";
 import type { SweepFlags } from "../../../src/bench/sweep/overrides.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { flagsOf } from "../../support/flags.ts";
+import { expectUsageError } from "../../support/refusal.ts";
 
 const planned = (typed: Partial<RunFlags>, more: Partial<SweepFlags> = {}) =>
   planSweep({ flags: flagsOf(typed), typed: new Set(Object.keys(typed)), vary: [], ...more }, ".");
@@ -37,16 +38,14 @@ test("axes are in the order in which they were typed", async () => {
   expect(axes.map(({ key }) => key)).toEqual(order);
 });
 
-test.each<[Partial<RunFlags>, RegExp]>([
-  [{ rate: "1,000" }, /^--rate 1,000: .*between thousands/],
-  [{ conflict: "0,02" }, /^--conflict 0,02: .*a point before decimals/],
-  [{ conflict: "0,3" }, /^--conflict 0,3: .*a point before decimals/],
-  [{ conflict: "0,0.3,7" }, /--conflict 7: allowed/],
-  [{ conflict: "0..0.5" }, /^--conflict 0\.\.0\.5: .*needs a step/],
-  [{ topology, sites: "CA,VA,EU" }, /^--vary is missing/],
-  [{ topology, sites: "CA,VA,XX" }, /^--sites CA,VA,XX: /],
-  [{ protocol: ["craq"], set: ["order=2,0"] }, /^craq: order=2,0: /],
-  [{ set: ["replicas=3,5"] }, /^--set replicas: nothing here has this option/],
-])("%j is refused", async (typed, message) => {
-  await expect(planned(typed)).rejects.toThrow(message);
-});
+test.each<[Partial<RunFlags>, string]>([
+  [{ rate: "1,000" }, "--rate 1,000"],
+  [{ conflict: "0,02" }, "--conflict 0,02"],
+  [{ conflict: "0,3" }, "--conflict 0,3"],
+  [{ conflict: "0,0.3,7" }, "--conflict 7"],
+  [{ conflict: "0..0.5" }, "--conflict 0..0.5"],
+  [{ topology, sites: "CA,VA,EU" }, "--vary"],
+  [{ topology, sites: "CA,VA,XX" }, "--sites CA,VA,XX"],
+  [{ protocol: ["craq"], set: ["order=2,0"] }, "order=2,0"],
+  [{ set: ["replicas=3,5"] }, "--set replicas"],
+])("%j is refused", (typed, subject) => expectUsageError(planned(typed), subject));

@@ -9,14 +9,14 @@ import { planPoints } from "../../../src/bench/sweep/refine.ts";
 import { createRandom, shuffled } from "../../../src/sdk/core/random.ts";
 import { onNotice } from "../../../src/sdk/text/notices.ts";
 import { simulation } from "../../support/kinds.ts";
+import { expectUsageError } from "../../support/refusal.ts";
 import { seeds } from "../../support/seeds.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-overrides-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-let files = 0;
 const saved = (run: object, vary: object = { clients: [1] }): string => {
-  const path = join(folder, `plan${files++}.json`);
+  const path = join(folder, "plan.json");
   writeFileSync(path, JSON.stringify({ name: "p", run: { protocol: "raft", ...run }, vary }));
   return path;
 };
@@ -101,11 +101,10 @@ test("a qualified name leaves the plan's value to the others", async () => {
 });
 
 test("a label that would be false is refused", async () => {
-  const refusal = /raft.thrifty=true: would also hold in the runs that are labelled thrifty=false; allowed: /;
   const typed = { protocol: ["raft"], set: ["raft.thrifty=true"] };
-  await expect(swept(undefined, typed, ["thrifty=true,false"])).rejects.toThrow(refusal);
+  await expectUsageError(swept(undefined, typed, ["thrifty=true,false"]), "raft.thrifty=true");
   const plan = saved({ set: { "raft.thrifty": true } }, { thrifty: [true, false] });
-  await expect(swept(plan, { seed: "2" })).rejects.toThrow(refusal);
+  await expectUsageError(swept(plan, { seed: "2" }), "raft.thrifty=true");
 });
 
 const timersOf = ({ plan }: { plan: Plan }) =>
@@ -122,14 +121,15 @@ test("timeoutScale multiplies a plan's timers, also at refined points, but not t
   expect(timersOf(points[0]!)).toBe("1000 2000 5000");
 });
 
+const settingsIn = (notice: string) => notice.match(/\S+=\S*\w/g)?.join(" ");
+
 test("a notice says that an alias has lost the setting after which it may be named", async () => {
   const notices: string[] = [];
   onNotice((text) => notices.push(text));
   const plan = saved({ protocol: ["raft", "voting=raft"], set: { "voting.preVote": true, "raft.thrifty": true } });
   await swept(plan, { set: ["preVote=false", "thrifty=false"] });
-  expect(notices).toEqual([
-    "the flags replace the plan's voting.preVote=true, so the name voting may not fit its runs",
-  ]);
+  expect(notices.map(settingsIn)).toEqual(["voting.preVote=true"]);
+  expect(notices).toMatchSnapshot();
 });
 
 describe("flags drop what they make impossible", () => {
@@ -147,7 +147,8 @@ describe("flags drop what they make impossible", () => {
     onNotice((text) => notices.push(text));
     const { points } = await swept(plan, typed);
     expect(points[0]!.plan.typed).toMatchObject(typed);
-    expect(notices).toEqual([`the plan ${plan} runs without ${dropped}, which the flags rule out`]);
+    expect(notices.map(settingsIn)).toEqual([dropped]);
+    expect(notices).toMatchSnapshot();
   });
 
   test("an alias goes with its setting", async () => {
@@ -160,19 +161,22 @@ describe("flags drop what they make impossible", () => {
     expect(points[0]!.plan.protocols.map(({ name }) => name)).toEqual(["raft"]);
   });
 
-  test.each<[string, Partial<RunFlags>, RegExp]>([
-    ["capacity", { costs: "measured", seed: "x" }, /--seed x: .*\(the flags rule out the plan's transport=tcp /],
-    ["failover", { duration: "100ms" }, /after the end of the load; allowed with a longer --duration/],
-    ["conflict-rate", { sites: "JP,VA,XX" }, /topology epaxos5-aws-2020 has no site "XX".*[^)]$/],
-  ])("%s with %j is refused for the flag that is wrong", (plan, typed, refusal) =>
-    expect(swept(plan, typed)).rejects.toThrow(refusal),
+  test.each<[string, Partial<RunFlags>, string]>([
+    ["capacity", { costs: "measured", seed: "x" }, "--seed x"],
+    ["failover", { duration: "100ms" }, "--duration"],
+    ["conflict-rate", { sites: "JP,VA,XX" }, "XX"],
+  ])("%s with %j is refused for the flag that is wrong", (plan, typed, subject) =>
+    expectUsageError(swept(plan, typed), subject),
   );
 
-  test("a refusal of a typed option does not point into the plan", () =>
-    expect(swept("capacity", { set: ["packetLoss=0.01"] })).rejects.toThrow(/^point .*: --set packetLoss=0.01: /));
+  test("a refusal of a typed option does not point into the plan", async () => {
+    const refused = swept("capacity", { set: ["packetLoss=0.01"] });
+    await expect(refused).rejects.not.toThrow(/:\d+:\d+:/);
+    await expectUsageError(refused, "--set packetLoss=0.01");
+  });
 
   test("the plan's own mistakes are still reported", async () => {
     const plan = saved({ transport: "tcp", set: { preVot: true } });
-    await expect(swept(plan, { costs: "even" })).rejects.toThrow("--set preVot:");
+    await expectUsageError(swept(plan, { costs: "even" }), "--set preVot:");
   });
 });

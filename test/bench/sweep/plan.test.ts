@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { UsageError } from "paxbench";
 import type { RunFlags } from "../../../src/bench/plan/flags.ts";
 import { capacityWarning } from "../../../src/bench/sweep/capacity.ts";
 import { loadPlan, planNames } from "../../../src/bench/sweep/plan-file.ts";
@@ -10,13 +9,13 @@ import { planSweep, sweepJobs } from "../../../src/bench/sweep/plan.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 import { simulation } from "../../support/kinds.ts";
+import { expectUsageError } from "../../support/refusal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-sweep-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-let files = 0;
 const file = (text: string): string => {
-  const path = join(folder, `plan${files++}.yaml`);
+  const path = join(folder, "plan.yaml");
   writeFileSync(path, text);
   return path;
 };
@@ -34,22 +33,26 @@ const planned = (vary: readonly string[], typed: Partial<RunFlags> = {}, plan?: 
   );
 
 it.each([
-  ["clients=1,2", {}, "nothing can saturate in this sweep over clients"],
-  ["rate=10,20", {}, "nothing can saturate in this sweep over rate"],
-  ["clients=1,2", { durability: "fsync" }, "no replica can saturate in this sweep over clients"],
+  ["clients=1,2", {}, "about clients"],
+  ["rate=10,20", {}, "about rate"],
+  ["clients=1,2", { durability: "fsync" }, "about clients"],
   ["clients=1,2", { costs: "even" }, null],
   ["clients=1,2", { topology: "lan-100mbps" }, null],
   ["clients=1,2", { transport: "inproc" }, null],
   ["conflict=0,1", {}, null],
 ])("a simulated sweep over %s with %o has the warning %s", async (vary, flags, expected) => {
   const jobs = sweepJobs(await planned([vary], { protocol: ["raft"], transport: "sim", ...flags }));
-  expect(capacityWarning(jobs)?.split(":")[0] ?? null).toBe(expected);
+  const warning = capacityWarning(jobs);
+  expect(warning && `about ${warning.match(/\b(?:clients|rate)\b/)?.[0]}`).toBe(expected);
+  expect(warning).toMatchSnapshot();
 });
 
 it("client-scaling has no warning, but would have one if it asked about throughput", async () => {
   const sweep = await planned([], { protocol: ["raft"] }, "client-scaling");
   expect(capacityWarning(sweepJobs(sweep), sweep.asked!.measure)).toBeNull();
-  expect(capacityWarning(sweepJobs(sweep), "throughput")).toMatch(/^nothing can saturate/);
+  const warning = capacityWarning(sweepJobs(sweep), "throughput");
+  expect(warning).toContain("clients");
+  expect(warning).toMatchSnapshot();
 });
 
 it("live runs go round all points, protocols alternating, before any is repeated", async () => {
@@ -116,113 +119,55 @@ describe("a plan that is written down", () => {
 });
 
 describe("a mistake is told in one line, before anything runs", () => {
-  it.each<[string, readonly string[], Partial<RunFlags>, RegExp]>([
-    ["nothing varies", [], {}, /^--vary is missing: allowed: KEY=LIST, .*, or --plan NAME\|FILE$/],
-    ["a key twice", ["clients=1", "clients=2"], {}, /^--vary clients=2: clients is given twice$/],
-    ["a key that is a flag too", ["clients=1,2"], { clients: "3" }, /^--vary clients=1,2: clients is given twice$/],
-    ["a key that is a setting too", ["batch=1,2"], { set: ["batch=3"] }, /^--vary batch=1,2: batch is given twice$/],
-    [
-      "a value of a later point",
-      ["clients=1,2", "conflict=0,2"],
-      {},
-      /^point clients=1 conflict=2: --conflict 2: allowed: a number in 0\.\.1$/,
-    ],
-    [
-      "an option's value",
-      ["heartbeat=20,soon"],
-      {},
-      /^point heartbeat=soon: raft: heartbeat=soon: allowed: milliseconds/,
-    ],
-    [
-      "a key that nobody knows",
-      ["clint=1,2"],
-      {},
-      /^point clint=1: no flag or option clint; allowed: protocol, workload, .*clients, .*batch, /,
-    ],
-    [
-      "points that don't go together",
-      ["replicas=3,7"],
-      { topology: "epaxos5-aws-2020" },
-      /^point replicas=7: --replicas 7: topology epaxos5-aws-2020 has 5 sites/,
-    ],
-    ["too many", ["seed=1..1000", "clients=1..30"], {}, /^the sweep has 30000 runs of each protocol: allowed: 10000$/],
-  ])("%s", async (_, vary, typed, complaint) => {
-    await expect(planned(vary, typed)).rejects.toThrow(UsageError);
-    await expect(planned(vary, typed)).rejects.toThrow(complaint);
-  });
+  it.each<[string, readonly string[], Partial<RunFlags>, string]>([
+    ["nothing varies", [], {}, "--vary"],
+    ["a key twice", ["clients=1", "clients=2"], {}, "--vary clients=2"],
+    ["a key that is a flag too", ["clients=1,2"], { clients: "3" }, "--vary clients=1,2"],
+    ["a key that is a setting too", ["batch=1,2"], { set: ["batch=3"] }, "--vary batch=1,2"],
+    ["a value of a later point", ["clients=1,2", "conflict=0,2"], {}, "clients=1 conflict=2: --conflict 2"],
+    ["an option's value", ["heartbeat=20,soon"], {}, "heartbeat=soon"],
+    ["a key that nobody knows", ["clint=1,2"], {}, "clint"],
+    ["points that don't go together", ["replicas=3,7"], { topology: "epaxos5-aws-2020" }, "--replicas 7"],
+    ["too many", ["seed=1..1000", "clients=1..30"], {}, "30000"],
+  ])("%s", (_, vary, typed, subject) => expectUsageError(planned(vary, typed), subject));
 
   const head = "name: x\nrun:\n  protocol: raft\n  transport: sim\n";
-  it.each<[string, string, RegExp]>([
-    ["nothing", "", /:1:1: the file is empty/],
-    ["no name", "vary: {}\n", /:1:1: name: is missing: allowed: a text/],
-    ["nothing that varies", "name: x\n", /:1:1: vary: is missing: allowed: a mapping of names to values$/],
-    ["a field too many", `${head}very: {}\nvary: {}\n`, /:5:7: no field very here \(did you mean vary\?\); allowed/],
-    [
-      "a flag that is none",
-      "name: x\nrun:\n  protcol: raft\nvary: {}\n",
-      /:3:12: run: no field protcol here \(did you mean protocol\?\); allowed: protocol, /,
-    ],
-    [
-      "a list that is none",
-      `${head}vary:\n  conflict: []\n`,
-      /:6:13: vary\.conflict: allowed: a list with at least one value$/,
-    ],
-    [
-      "a value that is none",
-      `${head}vary:\n  conflict: [0, {}]\n`,
-      /:6:17: vary\.conflict\.1: allowed: a text, a number, true or false$/,
-    ],
-    ["a value twice", `${head}vary:\n  conflict: [0, 0]\n`, /:6:13: vary\.conflict: 0 is given twice$/],
-    ["a range that falls", `${head}vary:\n  clients: 8..1\n`, /:6:12: vary\.clients: range 8\.\.1: allowed/],
-    [
-      "what cannot vary",
-      `${head}vary:\n  repeat: [1, 2]\n`,
-      /:6:11: vary\.repeat: repeat has one value for all points/,
-    ],
-    [
-      "a value that is not allowed",
-      `${head}vary:\n  clients: [1]\n  conflict: [0, 2]\n`,
-      /:7:13: point clients=1 conflict=2: --conflict 2: allowed: a number in 0\.\.1$/,
-    ],
-    [
-      "an option that nobody has",
-      `${head}vary:\n  clint: [0, 2]\n`,
-      /:6:10: point clint=0: no flag or option clint; allowed/,
-    ],
+  it.each<[string, string, string]>([
+    ["nothing", "", ":1:1:"],
+    ["no name", "vary: {}\n", ":1:1: name:"],
+    ["nothing that varies", "name: x\n", ":1:1: vary:"],
+    ["a field too many", `${head}very: {}\nvary: {}\n`, ":5:7:"],
+    ["a flag that is none", "name: x\nrun:\n  protcol: raft\nvary: {}\n", ":3:12: run:"],
+    ["a list that is none", `${head}vary:\n  conflict: []\n`, ":6:13: vary.conflict:"],
+    ["a value that is none", `${head}vary:\n  conflict: [0, {}]\n`, ":6:17: vary.conflict.1:"],
+    ["a value twice", `${head}vary:\n  conflict: [0, 0]\n`, ":6:13: vary.conflict:"],
+    ["a range that falls", `${head}vary:\n  clients: 8..1\n`, ":6:12: vary.clients:"],
+    ["what cannot vary", `${head}vary:\n  repeat: [1, 2]\n`, ":6:11: vary.repeat:"],
+    ["a value that is not allowed", `${head}vary:\n  clients: [1]\n  conflict: [0, 2]\n`, ":7:13:"],
+    ["an option that nobody has", `${head}vary:\n  clint: [0, 2]\n`, ":6:10:"],
     [
       "a protocol that is not there",
       "name: x\nrun:\n  protocol: rafft\n  transport: sim\nvary:\n  clients: [1]\n",
-      /:3:13: point clients=1: unknown protocol "rafft"/,
+      ":3:13:",
     ],
-    [
-      "a setting's value",
-      `${head}  set:\n    batch: many\nvary:\n  clients: [1]\n`,
-      /:6:12: point clients=1: run: batch=many: allowed: a whole number/,
-    ],
-    ["YAML that is none", `${head}vary:\n\tclients: 1\n`, /:6:1: a tab indents this line/],
-  ])("in a file: %s", async (_, text, complaint) => {
-    await expect(planned([], {}, file(text))).rejects.toThrow(complaint);
-  });
+    ["a setting's value", `${head}  set:\n    batch: many\nvary:\n  clients: [1]\n`, ":6:12:"],
+    ["YAML that is none", `${head}vary:\n\tclients: 1\n`, ":6:1:"],
+  ])("in a file: %s", (_, text, place) => expectUsageError(planned([], {}, file(text)), `plan.yaml${place}`));
 
   it.each([
-    [["conflict=10"], {}, /^point conflict=10: --conflict 10: /],
-    [[], { sites: "a,b,c" }, /^point conflict=0: --sites a,b,c: /],
-    [[], { set: ["batch=many"] }, /^point conflict=0: run: batch=many: /],
-  ])("on the command line, without blaming the plan: %j %j", async (vary, typed, complaint) => {
-    await expect(planned(vary, typed, "conflict-rate")).rejects.toThrow(complaint);
+    [["conflict=10"], {}, "--conflict 10"],
+    [[], { sites: "a,b,c" }, "--sites a,b,c"],
+    [[], { set: ["batch=many"] }, "batch=many"],
+  ])("on the command line, without blaming the plan: %j %j", async (vary, typed, subject) => {
+    const refused = planned(vary, typed, "conflict-rate");
+    await expect(refused).rejects.not.toThrow(/:\d+:\d+:/);
+    await expectUsageError(refused, subject);
   });
 
-  it("seeds that vary and are repeated, too", async () => {
-    await expect(planned(["seed=1..3"], { repeat: "2" })).rejects.toThrow(
-      /^--repeat 2: each repeat takes the next seed, /,
-    );
-  });
+  it("seeds that vary and are repeated, too", () =>
+    expectUsageError(planned(["seed=1..3"], { repeat: "2" }), "--repeat 2"));
 
-  it("a plan that is not there", () => {
-    expect(() => loadPlan("nope")).toThrow(
-      /^--plan nope: no such name or file; allowed: .*conflict-rate, .*, or a file$/,
-    );
-  });
+  it("a plan that is not there", () => expectUsageError(() => loadPlan("nope"), "--plan nope"));
 });
 
 // The YCSB plans take seconds to load.
@@ -257,7 +202,7 @@ it.each([
   const plan = file(`name: p\nrun: { ${run} }\nvary: { clients: [1] }`);
   const { set } = (await planned([], typed, plan)).points[0]!.plan.typed;
   expect(set).toEqual(["think=1", "staleness=1", "records=9"].filter((each) => each !== setting));
-  await expect(planned([], { ...typed, set: [setting] }, plan)).rejects.toThrow(UsageError);
+  await expectUsageError(planned([], { ...typed, set: [setting] }, plan), setting.split("=")[0]!);
 });
 
 it("jitter and diskSync label their points in µs, whatever unit was typed", async () => {
@@ -266,5 +211,5 @@ it("jitter and diskSync label their points in µs, whatever unit was typed", asy
     { jitter: 500, "run.diskSync": 1_000_000 },
     { jitter: 2000, "run.diskSync": 1_000_000 },
   ]);
-  await expect(planned(["jitter=1000,1ms"])).rejects.toThrow("is given twice");
+  await expectUsageError(planned(["jitter=1000,1ms"]), "jitter");
 });

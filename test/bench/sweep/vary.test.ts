@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { UsageError } from "paxbench";
 import { parseAxis, pointsOf } from "../../../src/bench/sweep/vary.ts";
 import { flagsOf } from "../../support/flags.ts";
+import { expectUsageError } from "../../support/refusal.ts";
 
 describe("what varies", () => {
   it.each<[string, string, readonly string[]]>([
@@ -17,25 +17,22 @@ describe("what varies", () => {
     ["tag=a=b", "tag", ["a=b"]],
   ])("%s", (text, key, texts) => expect(parseAxis(text)).toEqual({ key, texts }));
 
-  it.each<[string, RegExp]>([
-    ["conflict", /^--vary conflict: allowed: KEY=VALUE,VALUE,…$/],
-    ["=1", /^--vary =1: allowed: KEY=/],
-    ["conflict=", /: an empty value; allowed: values between commas, and ranges such as 1\.\.8$/],
-    ["conflict=0,,1", /: an empty value/],
-    ["conflict=0,1,0", /: 0 is given twice$/],
-    ["clients=1..3,2", /: 2 is given twice$/],
-    ["clients=8..1", /: range 8\.\.1: allowed: ranges that rise, of at most 10000 values$/],
-    ["clients=1..100000", /: range 1\.\.100000: allowed/],
-    ["conflict=0..0.5", /: range 0\.\.0\.5: a range of fractions needs a step/],
-    ["conflict=0..1:0", /a step above 0$/],
-    ["conflict=0..1:0.0001", /at most 10000 values$/],
-    ["duration=1s..2s:500ms", /one unit for all of its numbers$/],
-    ["repeat=1,2", /: repeat has one value for all points; allowed: protocol, workload, conflict, .*, any option$/],
-    ["out=a,b", /: out has one value for all points/],
-  ])("%s is told", (text, complaint) => {
-    expect(() => parseAxis(text)).toThrow(UsageError);
-    expect(() => parseAxis(text)).toThrow(complaint);
-  });
+  it.each([
+    "conflict",
+    "=1",
+    "conflict=",
+    "conflict=0,,1",
+    "conflict=0,1,0",
+    "clients=1..3,2",
+    "clients=8..1",
+    "clients=1..100000",
+    "conflict=0..0.5",
+    "conflict=0..1:0",
+    "conflict=0..1:0.0001",
+    "duration=1s..2s:500ms",
+    "repeat=1,2",
+    "out=a,b",
+  ])("%s is told", (text) => expectUsageError(() => parseAxis(text), `--vary ${text}:`));
 });
 
 it("points are the cross product, flags as flags and options as settings, the last axis fastest", () => {

@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from "node:util";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { RunResult, Warning, WarningRule } from "../../../src/bench/result/result.ts";
 import { markdownFindings } from "../../../src/report/page/findings-markdown.ts";
@@ -21,7 +22,14 @@ afterEach(() => void vi.restoreAllMocks());
 
 const checked = (changes: Partial<RunResult["checks"]>) => ({ checks: { ...run(0).checks, ...changes } });
 const warned = (rule: WarningRule): { warnings: Warning[] } => ({ warnings: [{ rule, detail: "seen (rule: any)" }] });
-const verdict = (...runs: RunResult[]): string[] => briefVerdict(runs).map((line) => line.replaceAll("\n ", ""));
+const verdict = (...runs: RunResult[]): string[] =>
+  briefVerdict(runs).map((line) => stripVTControlCharacters(line).replaceAll("\n ", ""));
+
+/** Expects one text for each pattern of names and numbers, and leaves the words to a snapshot. */
+const expectTexts = (texts: readonly string[], ...facts: RegExp[]): void => {
+  expect(texts).toEqual(facts.map((one) => expect.stringMatching(one)));
+  expect(texts).toMatchSnapshot();
+};
 
 test("only a terminal without --verbose gets the brief form", () => {
   expect([formOf(false), formOf(true)]).toEqual(["brief", "full"]);
@@ -63,32 +71,30 @@ describe("the verdict", () => {
   test("says how much was checked", () => {
     const sample = { operations: 500, keys: 5, of: 9000 };
     const live = run(0, { simulated: false, sample, ...checked({ agreement: "unknown", invariants: "unknown" }) });
-    expect(verdict(live)).toEqual(["✓ 7 checks passed, linearizable on a sample; 2 more only in the simulator"]);
-    expect(verdict(run(0), run(1, checked({ leaders: "unknown" })))).toEqual([
-      "✓ all checks passed, linearizable on the whole history",
-    ]);
-    expect(verdict(run(0), run(1, { readBy: "local", ...checked({ linearizable: "unknown" }) }))[1]).toBe(
-      "✓ protocol-1: 8 checks passed, without linearizable (local reads are sequentially consistent)",
+    expectTexts(verdict(live), /^✓ 7 checks.*linearizable.*sample.* 2 /);
+    expectTexts(verdict(run(0), run(1, checked({ leaders: "unknown" }))), /^✓ (?!.*sample)\D*linearizable\D*$/);
+    expectTexts(
+      verdict(run(0), run(1, { readBy: "local", ...checked({ linearizable: "unknown" }) })).slice(1),
+      /^✓ protocol-1: 8 checks.*linearizable.*local/,
     );
   });
 
   test.each<[string, Partial<RunResult>]>([
-    ["checks failed: ledger", checked({ ledger: false })],
-    ["durable was not checked (requests left open)", { ...checked({ durable: "unknown" }), unknown: 3 }],
-    ["nothing to examine", { ...checked({ reads: "unknown" }), unexamined: ["reads"] }],
-    ["but seen", { ...checked({ linearizable: "unknown" }), ...warned("history") }],
-    ["but seen", { ...checked({ linearizable: "unknown" }), ...warned("history"), readBy: "local" }],
-    ["no request got a reply", { completed: 0 }],
-    ["the quorum was lost", warned("quorum")],
-    ["promises no order", checked({ ledger: "unknown", linearizable: "unknown" })],
+    ["ledger", checked({ ledger: false })],
+    ["durable", { ...checked({ durable: "unknown" }), unknown: 3 }],
+    ["reads", { ...checked({ reads: "unknown" }), unexamined: ["reads"] }],
+    ["seen", { ...checked({ linearizable: "unknown" }), ...warned("history") }],
+    ["seen", { ...checked({ linearizable: "unknown" }), ...warned("history"), readBy: "local" }],
+    ["reply", { completed: 0 }],
+    ["quorum", warned("quorum")],
+    ["baseline", checked({ ledger: "unknown", linearizable: "unknown" })],
   ])("has no ✓ beside '%s'", (reason, changes) => {
     const doubtful = run(0, { ...changes, varied: { clients: 1 } });
     const sweep = { ...resultOf(doubtful), sweep: { vary: [{ key: "clients", values: [1] }] } };
     expect(briefSummary([doubtful]) + sweepSummary(sweep, "brief")).not.toContain("✓");
-    expect(verdict(run(0), doubtful)).toEqual([
-      expect.stringContaining("✓ protocol-0 (1 of 2 runs): "),
-      expect.stringContaining(reason),
-    ]);
+    const [passed, ...others] = verdict(run(0), doubtful);
+    expect(passed).toContain("✓ protocol-0 (1 of 2 runs): ");
+    expectTexts(others, new RegExp(`^[✗?] .*${reason}`));
   });
 
   test("does not lend one protocol's checks to another", () => {
@@ -103,7 +109,7 @@ describe("the verdict", () => {
   });
 
   test("names a replica that it does not cover", () => {
-    expect(briefSummary([run(0, { gone: [2] })])).toMatch(/✓ .*\n {2}checked without replica 2/);
+    expectTexts(briefSummary([run(0, { gone: [2] })]).match(/(?<=✓ .*\n {2}).*/g)!, /replica 2/);
   });
 });
 
@@ -112,18 +118,16 @@ test("every warning is one line with a remedy, whichever runs have it", () => {
     const runs = Array.from({ length: 24 }, (_, index) => run(index % 4, index < 13 ? warned(rule) : {}));
     expect(briefWarnings(runs)).toEqual([expect.stringMatching(/^! 13 of 24 runs: .+; .+$/)]);
   }
-  expect(briefWarnings([run(0), run(1, warned("warmup"))])).toEqual([
-    "! protocol-1: throughput was still rising; use a longer --warmup",
-  ]);
+  expectTexts(briefWarnings([run(0), run(1, warned("warmup"))]), /^! protocol-1: .*--warmup/);
 });
 
 test("findings.md states a warning before the answer, and its figures once", () => {
   const warnings: Warning[] = [{ rule: "machine", detail: "noisy: other programs used 1.2 cores (rule: any)" }];
   const source = sourceOf(resultOf(run(0, { warnings }), run(1, { warnings })));
-  const text = markdownFindings(sectionsOf(source), [source]);
-  expect(text.match(/other programs used 1.2|other programs|A has the lowest/g)).toEqual([
-    "other programs",
-    "A has the lowest",
-    "other programs used 1.2",
-  ]);
+  const sections = sectionsOf(source);
+  const { alerts, sentences } = sections[0]!.answer!;
+  const parts = [alerts[0]!, sentences[0]!.text, "other programs used 1.2"];
+  const pattern = new RegExp(parts.map((part) => RegExp.escape(part)).join("|"), "g");
+  expectTexts(alerts, /other programs/);
+  expect(markdownFindings(sections, [source]).match(pattern)).toEqual(parts);
 });

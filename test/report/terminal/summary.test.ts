@@ -11,17 +11,24 @@ const without = (...checks: (keyof RunResult["checks"])[]): Partial<RunResult> =
 const cells = (line: string | undefined): string[] => line!.split(/ {2,}/);
 const linesOf = (...runs: RunResult[]): string[] => summary(runs).split("\n");
 
+/** Expects one text for each pattern of names and numbers, and leaves the words to a snapshot. */
+const expectTexts = (texts: readonly string[], ...facts: RegExp[]): void => {
+  expect(texts).toEqual(facts.map((one) => expect.stringMatching(one)));
+  expect(texts).toMatchSnapshot();
+};
+
 test("checks that held in all runs are one line, and what was not checked has its reason", () => {
   const live = { simulated: false, machine: { cores: 2, usedCores: 1, ownCores: 1 } };
   const lines = linesOf(
     run(0, { ...live, ...without("linearizable", "agreement", "invariants", "leaders") }),
     run(1, { ...live, ...without("linearizable", "agreement", "invariants") }),
   );
-  expect(lines.filter((line) => /^[✓✗?–]/.test(line))).toEqual([
-    "✓ reads, ledger, converged, exactly once, durable, leaders",
-    "? not checked: linearizable (--history); agreement, invariants (simulator only)",
-    "– does not apply: leaders (protocol-0: no leader)",
-  ]);
+  expectTexts(
+    lines.filter((line) => /^[✓✗?–]/.test(line)),
+    /^✓ reads, ledger, converged, exactly once, durable, leaders$/,
+    /^\? .*linearizable.*--history.*agreement, invariants/,
+    /^– .*leaders.*protocol-0/,
+  );
 });
 
 test("a check in which runs differ is a column", () => {
@@ -34,8 +41,11 @@ test("a check in which runs differ is a column", () => {
     "protocol-0       ✓        ?",
     "protocol-1       ✗        ✓",
   ]);
-  expect(lines).toContain("? not checked: durable (protocol-0: requests left open)");
-  expect(lines).toContain("protocol-0: 3 requests were still open at the end");
+  expectTexts(
+    lines.filter((line) => /^(\?|protocol-0:) /.test(line)),
+    /durable.*protocol-0/,
+    /^protocol-0: 3 requests/,
+  );
 });
 
 test("a check that is broken in all runs is a line, red where colours are wanted", () => {
@@ -77,7 +87,7 @@ test("after a scenario stand the first reply, and throughput before and after", 
     return lines.slice(lines.findIndex((line) => line.startsWith("faults"))).slice(0, 3);
   };
   const [header, , row] = told({});
-  expect(cells(header).slice(3)).toEqual(["first reply after healing", "ops/s before", "ops/s after"]);
+  expectTexts(cells(header).slice(3), /reply/, /before/, /after/);
   expect(cells(row)).toEqual(["protocol-0", "1 × crash, 1 × restart", "42.0 ms", "5.92 ms", "600", "300"]);
   expect(cells(told({ recoveredAfterMs: null })[2]).slice(3)).toEqual(["–", "600", "–"]);
 });
@@ -108,18 +118,8 @@ test("a replica that was away has a row: how long it took to catch up, and what 
   const faults = { injected: {}, excluded: {}, events: [], recoveredAfterMs: null };
   const lines = linesOf(run(0, { faults: { ...faults, catchUps } }));
   const from = lines.findIndex((line) => line.startsWith("catching up"));
-  expect(lines.slice(from, from + 4).map(cells)).toEqual([
-    [
-      "catching up",
-      "replica",
-      "back at",
-      "caught up after",
-      "leader sent",
-      "others sent",
-      "ops/s before faults",
-      "ops/s meanwhile",
-    ],
-    expect.any(Array),
+  expect(cells(lines[from])).toMatchSnapshot();
+  expect(lines.slice(from + 2, from + 4).map(cells)).toEqual([
     ["protocol-0", "1", "5 s", "120 ms", "3 MiB", "1.5 KiB", "600", "450"],
     ["protocol-0", "2", "9 s", "not in 1 s", "–", "–", "–", "–"],
   ]);
@@ -158,9 +158,10 @@ test("a change of members has a row: how long it took, and what that cost", () =
 
 test("a warning that several runs have is told once", () => {
   const noisy = { warnings: [{ rule: "machine", detail: "noisy: other programs" }] } as const;
-  expect(linesOf(run(0, noisy), run(1), run(2, noisy)).filter((line) => line.startsWith("!"))).toEqual([
-    "! protocol-0: noisy: other programs; also in protocol-2",
-  ]);
+  expectTexts(
+    linesOf(run(0, noisy), run(1), run(2, noisy)).filter((line) => line.startsWith("!")),
+    /^! protocol-0: noisy: other programs\D*protocol-2$/,
+  );
 });
 
 const repeated = (protocol: number, ...throughputs: number[]): RunResult[] =>
@@ -168,14 +169,17 @@ const repeated = (protocol: number, ...throughputs: number[]): RunResult[] =>
 
 test("repeats are one row, with the median, its range and the speed relative to the fastest protocol", () => {
   const lines = linesOf(...repeated(0, 100, 400, 110), ...repeated(1, 500, 440, 430), ...repeated(2, 431, 396, 300));
-  expect(lines).toContain("medians of 3 runs [smallest to largest]");
+  expectTexts(
+    lines.filter((line) => line.includes("median")),
+    /3 runs/,
+  );
   const from = lines.findIndex((line) => line.startsWith("protocol "));
   expect(lines.slice(from + 2, from + 5).map((line) => cells(line).slice(0, 3))).toEqual([
     ["protocol-0", "110 [100, 400]", "0.25"],
     ["protocol-1", "440 [430, 500]", "1.00"],
     ["protocol-2", "396 [300, 431]", "~0.90"],
   ]);
-  expect(lines[from + 5]).toMatch(/^relative: throughput as a ratio to protocol-1; ~ /);
+  expectTexts([lines[from + 5]!], /throughput.*protocol-1.*~/);
   expect(lines.join()).not.toContain("#");
 });
 
@@ -203,13 +207,15 @@ test("a repeat without replies is not left out of the median latency", () => {
   expect(cells(row).slice(1, 4)).toEqual(["100 [0.00, 100]", "–", "–"]);
 });
 
+const notesOn = (...runs: RunResult[]) => linesOf(...runs).filter((line) => /^\S+: /.test(line) && /commit/.test(line));
+
 test("a commit latency above the response latency is explained, unless reads account for it", () => {
   const { response } = run(0).latencyMs;
   const commit = { ...response, p50: 1.1 * response.p50 };
   const latencyMs = { response, commit, execute: commit };
-  expect(summary([run(0, { latencyMs }), run(1)])).toMatch(/^protocol-0: commit p50 is above response p50, because/m);
+  expectTexts(notesOn(run(0, { latencyMs }), run(1)), /^protocol-0: .*commit p50.*response p50/);
   const byOperation = { read: response, write: commit };
-  expect(summary([run(0, { latencyMs: { ...latencyMs, byOperation } })])).not.toContain("commit p50 is above");
+  expect(notesOn(run(0, { latencyMs: { ...latencyMs, byOperation } }), run(1))).toEqual([]);
 });
 
 test("a sweep's table has no ✓ for a run with an undecided check", () => {
