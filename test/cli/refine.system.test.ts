@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { runCommand } from "../support/terminal.ts";
+import { expectRefusal } from "../support/refusal.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-refine-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -38,19 +39,17 @@ it("a finished sweep can be refined, unless its files have changed", async () =>
   write(1);
   await sweep(`${pair} --topology even-20ms --scenario ${file} --vary conflict=0,1 --out later`);
   write(2);
-  const refusal = { code: 2, stderr: expect.stringContaining("a file that the sweep names has changed") };
-  expect(await attempt("--resume later --refine")).toMatchObject(refusal);
+  expectRefusal(await attempt("--resume later --refine"), "--refine");
   write(1);
   expect((await sweep("--resume later --refine")).incomplete).toBe(false);
 });
 
 it.each([
-  [`${pair} --vary conflict=0,1 --shard 1/2`, "after merging"],
-  [`${pair} --vary think=0ms,5ms`, "without a unit"],
-  ["-p raft --transport sim --vary conflict=0,1", "two or more"],
-  ["-p raft,epaxos --vary conflict=0,1", "--paired"],
-])("%s is refused before anything is written", async (flags, remedy) => {
-  const { code, stderr } = await attempt(`${flags} --refine --out refused`);
-  expect([code, existsSync(join(folder, "refused"))]).toEqual([2, false]);
-  expect(stderr).toMatch(new RegExp(`^paxbench: --refine: .*; allowed .*${remedy}.*\n$`));
+  `${pair} --vary conflict=0,1 --shard 1/2`,
+  `${pair} --vary think=0ms,5ms`,
+  "-p raft --transport sim --vary conflict=0,1",
+  "-p raft,epaxos --vary conflict=0,1",
+])("%s is refused before anything is written", async (flags) => {
+  expectRefusal(await attempt(`${flags} --refine --out refused`), "--refine");
+  expect(existsSync(join(folder, "refused"))).toBe(false);
 });

@@ -18,6 +18,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 import { launcher, runNode, type Ended } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
+import { expectRefusal } from "../support/refusal.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-cli-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -207,43 +208,36 @@ describe("paxbench run", () => {
     expect([readlinkSync(join(results, "latest")), readdirSync(results)]).toEqual(before);
   });
 
-  it.concurrent.each(["run", "sweep --vary seed=1,2"])(
-    "%s keeps nothing after Ctrl-C in the warm-up",
-    async (words) => {
-      const cwd = mkdtempSync(join(folder, "warm-up-"));
-      const flags = "-p raft --replicas 1 --clients 1 --set think=100ms --warmup 5m";
-      const child = spawn(process.execPath, [launcher, ...`${words} ${flags}`.split(" ")], { cwd });
-      child.stderr.on("data", (text: Buffer) => text.includes("warm-up") && child.kill("SIGINT"));
-      expect(await once(child, "close")).toEqual([130, null]);
-      expect(readdirSync(cwd)).toEqual([]);
-    },
-  );
+  it.each(["run", "sweep --vary seed=1,2"])("%s keeps nothing after Ctrl-C in the warm-up", async (words) => {
+    const cwd = mkdtempSync(join(folder, "warm-up-"));
+    const flags = "-p raft --replicas 1 --clients 1 --set think=100ms --warmup 5m";
+    const child = spawn(process.execPath, [launcher, ...`${words} ${flags}`.split(" ")], { cwd });
+    child.stderr.on("data", (text: Buffer) => text.includes("warm-up") && child.kill("SIGINT"));
+    expect(await once(child, "close")).toEqual([130, null]);
+    expect(readdirSync(cwd)).toEqual([]);
+  });
 
-  const mistakes: readonly (readonly [string, RegExp])[] = [
-    ["run", /^paxbench: .*protocol/],
-    ["run -p nope", /^paxbench: unknown protocol "nope": allowed/],
-    ["run -p rfat", /^paxbench: unknown protocol "rfat" \(did you mean raft\?\): allowed/],
-    ["run raft epaxos", /^paxbench: run: unexpected raft epaxos \(did you mean -p raft,epaxos\?\)/],
-    ["test -p two-histories", /^paxbench: unknown protocol "two-histories" \(did you mean \.\/two-histories\?\)/],
-    ["run -p raft --topology lna", /^paxbench: --topology lna: .* \(did you mean lan\?\); allowed: lan, /],
-    ["run -p raft --set btach=1", /^paxbench: --set btach: .* \(did you mean batch\?\); allowed: /],
-    ["run --hlep", /^paxbench: no flag --hlep \(did you mean --help\?\); see paxbench run --help$/m],
-    ["run -p raft --conflict 1.5", /^paxbench: --conflict 1\.5: allowed/],
-    ["run -p raft --colour 9", /^paxbench: no flag --colour: run takes .*--seed/],
-    ["run -p raft --out /proc/results", /^paxbench: --out \/proc\/results: cannot write there/],
-    ["run -p raft --out .", /^paxbench: --out \.: the folder is not empty/],
-    ["rnu -p raft", /^paxbench: no command rnu \(did you mean run\?\): there are /],
-    ["list everything", /^paxbench: nothing is named everything; /],
-    ["list rfat", /^paxbench: nothing is named rfat \(did you mean raft\?\); /],
-    ["check", /^paxbench: check needs a history, as in: paxbench check results/],
-    ["check histograms-only", /^paxbench: histograms-only has no history: paxbench run --history /],
-    ["check two-histories", /^paxbench: two-histories has 2 histories; allowed: one of two-histories\/0-/],
-  ];
-  it.each(mistakes)("%s: one line, exit code 2", async (words, message) => {
-    const { code, stdout, stderr } = await runCommand(words.split(" "), folder);
-    expect([code, stdout]).toEqual([2, ""]);
-    expect(stderr).toMatch(message);
-    expect(stderr.trim()).not.toContain("\n");
+  it.each([
+    ["run", "--protocol"],
+    ["run -p nope", '"nope"'],
+    ["run -p rfat", "raft?"],
+    ["run raft epaxos", "-p raft,epaxos"],
+    ["test -p two-histories", "./two-histories"],
+    ["run -p raft --topology lna", "--topology lna"],
+    ["run -p raft --set btach=1", "--set btach"],
+    ["run --hlep", "--hlep"],
+    ["run -p raft --conflict 1.5", "--conflict 1.5"],
+    ["run -p raft --colour 9", "--colour"],
+    ["run -p raft --out /proc/results", "--out /proc/results"],
+    ["run -p raft --out .", "--out ."],
+    ["rnu -p raft", "rnu"],
+    ["list everything", "everything"],
+    ["list rfat", "raft?"],
+    ["check", "paxbench check"],
+    ["check histograms-only", "--history"],
+    ["check two-histories", "two-histories/0-"],
+  ])("%s is refused", async (words, subject) => {
+    expectRefusal(await inTerminal(words), subject);
   });
 });
 

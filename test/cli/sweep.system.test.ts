@@ -16,6 +16,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
+import { expectRefusal } from "../support/refusal.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-sweep-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -87,27 +88,24 @@ describe("paxbench sweep", () => {
   it("refuses what it cannot go on with", async () => {
     const small = "sweep -p raft --transport sim --duration 100ms --warmup 0s --clients 1 --vary seed=1..2 --no-report";
     expect((await paxbench(`${small} --out small`)).code).toBe(0);
-    const refused = async (words: string, complaint: RegExp): Promise<void> => {
-      const { code, stderr } = await paxbench(words);
-      expect([code, stderr]).toEqual([2, expect.stringMatching(complaint)]);
-    };
-    await refused(`${small} --leader 1 --out small`, /^paxbench: --out small: the folder has another sweep; .*\n$/);
+    const expectRefused = async (words: string, subject: string) => expectRefusal(await paxbench(words), subject);
+    await expectRefused(`${small} --leader 1 --out small`, "--out small");
     const plan = (clients: number): void =>
       writeFileSync(join(folder, "changing.json"), JSON.stringify({ name: "changing", vary: { clients: [clients] } }));
     const planned = `${small.replace("--clients 1", "--plan changing.json")} --out changing`;
     plan(1);
     expect((await paxbench(planned)).code).toBe(0);
     plan(2);
-    await refused(planned, /has changed since this command began it; .* --resume changing/);
-    await refused("sweep --resume small --seed 2", /^paxbench: --seed with --resume: .*\n$/);
-    await refused("sweep --resume none", /^paxbench: no sweep in none: there is no sweep\.json; .*\n$/);
+    await expectRefused(planned, "--resume changing");
+    await expectRefused("sweep --resume small --seed 2", "--seed");
+    await expectRefused("sweep --resume none", "none");
     writeFileSync(
       join(folder, "small/runs/1.json"),
       readFileSync(join(folder, "small/runs/1.json"), "utf8").replace(/"completed":\d/, '"completed":9'),
     );
-    await refused("sweep --resume small", /^paxbench: \S*small\/runs\/1\.json: damaged, or changed by hand; .*\n$/);
+    await expectRefused("sweep --resume small", "small/runs/1.json");
     writeFileSync(join(folder, "small/sweep.json"), "{");
-    await refused("sweep --resume small", /^paxbench: small\/sweep\.json: damaged, or changed by hand; .*\n$/);
+    await expectRefused("sweep --resume small", "small/sweep.json");
   });
 
   it("goes on with a protocol whose code has changed, and tells points of the two apart", async () => {

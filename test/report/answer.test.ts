@@ -11,6 +11,7 @@ import { simulation } from "../support/kinds.ts";
 import { seeds } from "../support/seeds.ts";
 import { baseline, decidedBy, noLatency, resultOf, run, sectionsOf, silent, sourceOf } from "./fixture.ts";
 import { around, localRun, pairedRuns } from "./live-runs.ts";
+import { expectTexts } from "../support/texts.ts";
 
 const { isTTY, columns } = process.stdout;
 afterEach(() => void Object.assign(process.stdout, { isTTY, columns }));
@@ -21,12 +22,6 @@ function inTerminal() {
 const answerOf = (result) => answersOf(result)[0];
 const said = (result) => answerOf(result).sentences.map(({ text }) => text);
 const screenOf = (result) => answerScreen(result, answerOf(result));
-
-/** Expects one text for each pattern of names and numbers, and leaves the words to a snapshot. */
-const expectTexts = (texts: readonly string[], ...facts: RegExp[]): void => {
-  expect(texts).toEqual(facts.map((one) => expect.stringMatching(one)));
-  expect(texts).toMatchSnapshot();
-};
 
 const bare = (text) => text.replaceAll(/<[^>]+>|\s/g, "");
 

@@ -7,6 +7,7 @@ import { csvOfTable, markdownOf } from "../../src/report/tables/table.ts";
 import { caveatsOf, optionsNote } from "../../src/bench/result/caveats.ts";
 import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 import { simulation } from "../support/kinds.ts";
+import { expectTexts } from "../support/texts.ts";
 
 const warned = (...rules) => ({ warnings: rules.map((rule) => ({ rule, detail: "" })) });
 const limitedBy = (by) => ({ limit: { by, detail: "" } });
@@ -15,12 +16,6 @@ const sweepOf = (vary, runs) =>
 const tablesOf = (source) => [...sectionsOf(source).flatMap(({ tables }) => tables), ...overallTables([source])];
 const captionOf = ({ spec }) => [spec.title.text, spec.title.subtitle].flat().join(" ");
 const figureOf = (source, prefix) => figuresOf(source).find(({ name }) => name.startsWith(prefix));
-
-/** Expects one text for each pattern of names and numbers, and leaves the words to a snapshot. */
-const expectTexts = (texts: readonly string[], ...facts: RegExp[]): void => {
-  expect(texts).toEqual(facts.map((one) => expect.stringMatching(one)));
-  if (texts.length > 0) expect(texts).toMatchSnapshot();
-};
 
 /** Returns the caveats of a single run, which need not name what they concern. */
 const caveatsAfter = (changes) => caveatsOf([{ name: "A", runs: [run(0, changes)] }]);

@@ -16,6 +16,7 @@ import { createRandom } from "../../src/sdk/core/random.ts";
 import { decidedBy, figuresOf, noLatency, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 import { around, localRun, pairedRuns, pairedSweep } from "./live-runs.ts";
 import { simulation } from "../support/kinds.ts";
+import { expectTexts } from "../support/texts.ts";
 
 const folder = (runs: readonly RunResult[], name = "one"): Source =>
   sourceOf(resultOf(...runs), [], `/results/${name}`);
@@ -26,12 +27,6 @@ const said = (...sources: Source[]): string[] => sectionsOf(...sources)[0]!.answ
 const further = (source: Source): string[] => sectionsOf(source)[0]!.findings.map(({ text }) => text);
 
 const linesWith = (pattern: RegExp, text: string): string[] => text.split("\n").filter((line) => pattern.test(line));
-
-/** Expects one text for each pattern of names and numbers, and leaves the words to a snapshot. */
-const expectTexts = (texts: readonly string[], ...facts: RegExp[]): void => {
-  expect(texts).toEqual(facts.map((one) => expect.stringMatching(one)));
-  expect(texts).toMatchSnapshot();
-};
 
 const ratioRows = (...sources: Source[]) =>
   sectionsOf(...sources)[0]!.tables.find(({ name }) => name.startsWith("paired"))!.rows;

@@ -8,6 +8,9 @@ import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../../src/hosts/runtime/processes/ports.ts";
 import { Service } from "../../support/service.ts";
 import { EtcdClient } from "./etcd-client.ts";
+import { expectRefusal } from "../../support/refusal.ts";
+import { folderWith } from "../../support/saved.ts";
+import { runCommand } from "../../support/terminal.ts";
 
 const bytes = (text) => Buffer.from(text);
 
@@ -139,9 +142,9 @@ test("a client that does not read holds up no other, and later gets every event"
 });
 
 test.each([
-  [["--etcd-listen", "0.0.0.0:2379"], "allowed with --tls-cert, --tls-key and --etcd-client-ca"],
-  [["--etcd-listen", "2379", "--partitions", "2"], "allowed without partitions"],
-  [["--etcd-quota", "1"], "allowed with --etcd-listen"],
-])("serve %j is refused", async (args, message) => {
-  await expect(Service.start(["-p", "raft", ...args], tmpdir())).rejects.toThrow(message);
+  ["--etcd-listen 0.0.0.0:2379", "--etcd-client-ca"],
+  ["--etcd-listen 2379 --partitions 2", "--etcd-listen"],
+  ["--etcd-quota 1", "--etcd-quota"],
+])("serve %s is refused", async (flags, subject) => {
+  expectRefusal(await runCommand(`serve -p raft ${flags}`.split(" "), folderWith()), subject);
 });

@@ -11,6 +11,7 @@ import { sweepSummary } from "../../../src/report/terminal/sweep-summary.ts";
 import { formOf } from "../../../src/report/terminal/terminal.ts";
 import { resultOf, run, sectionsOf, sourceOf, world } from "../fixture.ts";
 import { around, pairedRuns } from "../live-runs.ts";
+import { expectTexts } from "../../support/texts.ts";
 
 const useStdout = (isTTY: boolean): void =>
   void vi
@@ -24,12 +25,6 @@ const checked = (changes: Partial<RunResult["checks"]>) => ({ checks: { ...run(0
 const warned = (rule: WarningRule): { warnings: Warning[] } => ({ warnings: [{ rule, detail: "seen (rule: any)" }] });
 const verdict = (...runs: RunResult[]): string[] =>
   briefVerdict(runs).map((line) => stripVTControlCharacters(line).replaceAll("\n ", ""));
-
-/** Expects one text for each pattern of names and numbers, and leaves the words to a snapshot. */
-const expectTexts = (texts: readonly string[], ...facts: RegExp[]): void => {
-  expect(texts).toEqual(facts.map((one) => expect.stringMatching(one)));
-  expect(texts).toMatchSnapshot();
-};
 
 test("only a terminal without --verbose gets the brief form", () => {
   expect([formOf(false), formOf(true)]).toEqual(["brief", "full"]);

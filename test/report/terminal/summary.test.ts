@@ -3,6 +3,7 @@ import { sweepSummary } from "../../../src/report/terminal/sweep-summary.ts";
 import { summary } from "../../../src/report/terminal/summary.ts";
 import type { RunResult } from "../../../src/bench/result/result.ts";
 import { run, silent } from "../fixture.ts";
+import { expectTexts } from "../../support/texts.ts";
 
 const held = run(0).checks;
 const without = (...checks: (keyof RunResult["checks"])[]): Partial<RunResult> => ({
@@ -10,12 +11,6 @@ const without = (...checks: (keyof RunResult["checks"])[]): Partial<RunResult> =
 });
 const cells = (line: string | undefined): string[] => line!.split(/ {2,}/);
 const linesOf = (...runs: RunResult[]): string[] => summary(runs).split("\n");
-
-/** Expects one text for each pattern of names and numbers, and leaves the words to a snapshot. */
-const expectTexts = (texts: readonly string[], ...facts: RegExp[]): void => {
-  expect(texts).toEqual(facts.map((one) => expect.stringMatching(one)));
-  expect(texts).toMatchSnapshot();
-};
 
 test("checks that held in all runs are one line, and what was not checked has its reason", () => {
   const live = { simulated: false, machine: { cores: 2, usedCores: 1, ownCores: 1 } };
