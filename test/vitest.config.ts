@@ -4,11 +4,13 @@ import { defineConfig, type TestUserConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { expensiveFiles } from "./support/expensive-files.ts";
 import { firstCommand } from "./support/kinds.ts";
+import { filesOutsideSlice } from "./support/slice.ts";
 import { longRunOptions, shortRunOptions } from "./support/v8-options.ts";
 
 const all = "test/**/*.test.ts";
 const programs = "test/programs/*.test.ts";
 const system = "test/**/*.system.test.ts";
+const outsideSlice = filesOutsideSlice(fileURLToPath(new URL("../", import.meta.url)));
 
 /** On two cores, Vitest would use only one. */
 const workers = Math.max(2, availableParallelism() - 1);
@@ -32,21 +34,25 @@ class FirstCommandFirst extends BaseSequencer {
 const kinds: Record<string, TestUserConfig> = {
   quick: {
     include: ["test/**/!(*.system|*.simulation).test.ts", firstCommand],
-    tagsFilter: ["!simulation"],
+    tagsFilter: ["!simulation && !wide"],
     sequence: { sequencer: FirstCommandFirst },
     reporters: ["default", expensiveFiles, { onTestRunEnd: () => console.log(leftOut) }],
   },
-  simulation: { exclude: [programs, system], tagsFilter: ["simulation"], execArgv: longRunOptions },
-  system: { include: [system], exclude: [firstCommand] },
-  programs: { include: [programs], exclude: [] },
+  simulation: {
+    exclude: [programs, system, ...outsideSlice],
+    tagsFilter: ["simulation || wide"],
+    execArgv: longRunOptions,
+  },
+  system: { include: [system], exclude: [firstCommand, ...outsideSlice] },
+  programs: { include: [programs], exclude: outsideSlice },
 };
 
 export default defineConfig(({ mode }) => ({
   test: {
     include: [all],
-    exclude: [programs],
+    exclude: [programs, ...outsideSlice],
     // If a recorded seed is outdated, the search for another may take minutes.
-    tags: [{ name: "simulation", timeout: 1_200_000 }],
+    tags: [{ name: "simulation", timeout: 1_200_000 }, { name: "wide" }],
     provide: { isQuick: mode === "quick" },
     env: {
       // Tests start hundreds of threads and processes. Without the cache each strips and compiles the sources again.
@@ -54,7 +60,7 @@ export default defineConfig(({ mode }) => ({
     },
     execArgv: shortRunOptions,
     reporters: ["default", expensiveFiles],
-    setupFiles: ["test/support/cpu-meter.ts", "test/equality.ts", "test/support/guard.ts"],
+    setupFiles: ["test/support/cpu-meter.ts", "test/equality.ts", "test/support/guard.ts", "test/support/skip-wide.ts"],
     // Only against what hangs: a busy machine may take its time.
     testTimeout: 120_000,
     hookTimeout: 120_000,
