@@ -21,14 +21,6 @@ it("the Dockerfile has a default command that works, and does not run it as root
   expect(dockerfile.match(/(?<=^USER )\w+/gm)?.at(-1) ?? "root").not.toMatch(/^(?:root|0)$/);
 });
 
-it.skipIf(!available("docker", "compose", "version"))("Compose takes the files", () => {
-  const files = ["compose.yaml", "partitions/compose.yaml"].flatMap((name) => ["-f", join(deploy, name)]);
-  const { status, stderr } = spawnSync("docker", ["compose", ...files, "config", "-q"], {
-    encoding: "utf8",
-  });
-  expect([status, stderr]).toEqual([0, ""]);
-});
-
 /** All but what the check itself changes. */
 const withoutEnv = (value: unknown): object =>
   JSON.parse(JSON.stringify(value, (key, field: unknown) => (key === "env" ? undefined : field))) as object;

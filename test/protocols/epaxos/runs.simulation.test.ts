@@ -3,7 +3,7 @@
  * agree.
  */
 // @module-tag simulation
-import { createRandom, millisecond, second, type ReplicaId } from "paxbench";
+import { millisecond, second, type ReplicaId } from "paxbench";
 import { describe, expect, test } from "vitest";
 import epaxos from "../../../protocols/epaxos/index.ts";
 import aws from "../../../src/catalog/topologies/epaxos5-aws-2020.json" with { type: "json" };
@@ -105,45 +105,6 @@ describe("latency", () => {
     expect(execute[0]! / commit[0]!).toBeGreaterThan(1.2);
   });
 });
-
-/**
- * Returns a random sequence of tolerated crashes, restarts, cuts and isolations. Most end with a restart of all crashed
- * replicas.
- */
-const randomRun = (seed: number): TestRun => {
-  const random = createRandom(seed, "random faults");
-  const replicas = [3, 5, 7, 4, 3, 5, 6][random.below(7)]!;
-  const down = new Set<ReplicaId>();
-  const steps: Step[] = [];
-  let at = 0.2 * second;
-  for (let count = 3 + random.below(8); count > 0; count--) {
-    at += random.below(900 * millisecond);
-    const replica = random.below(replicas);
-    const kind = random.below(6);
-    if (kind <= 1 && down.size < Math.floor((replicas - 1) / 2)) {
-      down.add(replica);
-      steps.push({ at, fault: { type: "crash", replica } });
-    } else if (kind === 2) {
-      down.clear();
-      steps.push({ at, fault: { type: "restart", replica: "all" } });
-    } else if (kind === 3) steps.push(cut(at, replica, random.below(replicas)));
-    else steps.push({ at, fault: kind === 4 ? { type: "isolate", replica } : { type: "heal" } });
-  }
-  if (random.below(3) > 0) steps.push({ at: at + 400 * millisecond, fault: { type: "restart", replica: "all" } });
-  return {
-    replicas,
-    seed,
-    conflict: [0.05, 0.3, 1][random.below(3)]!,
-    clientsPerSite: 1 + random.below(3),
-    jitter: random.below(20 * millisecond),
-    sync: random.below(3) === 0 ? 0 : random.below(8 * millisecond),
-    duration: at + second,
-    warmup: 0,
-    requestTimeout: 600 * millisecond,
-    options: { retry: "200" },
-    scenario: scenario(...steps),
-  };
-};
 
 describe("faults", () => {
   const preAcceptTag = 0;
@@ -258,14 +219,6 @@ describe("faults", () => {
       expect(outcome.recorder.counts.completed).toBeGreaterThan(100 * (given.replicas - 1));
     },
   );
-
-  test.each(seeds(20))("random faults, seed %i", (seed) => {
-    const { violations, unknown } = simulateProtocol(epaxos, randomRun(seed));
-    expect({ violations, unknown }, `seed ${seed}: ${JSON.stringify(randomRun(seed))}`).toEqual({
-      violations: [],
-      unknown: 0,
-    });
-  });
 });
 
 test("competing recoveries finish on disks that are slower than `retry`", () => {

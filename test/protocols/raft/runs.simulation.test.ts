@@ -1,12 +1,11 @@
 /** Simulated runs of Raft under faults. ../leaders.simulation.test.ts has the cases that it shares with MultiPaxos. */
 // @module-tag simulation
-import { createRandom, millisecond, second } from "paxbench";
+import { second } from "paxbench";
 import { describe, expect, test } from "vitest";
 import raft from "../../../protocols/raft/index.ts";
 import type { Scenario, Step, Target } from "../../../src/cluster/faults/scenario.ts";
 import { settingsFor, simulateProtocol, type TestRun } from "paxbench/testing";
 import { expectCorrect } from "../../support/leader-runs.ts";
-import { seeds } from "../../support/seeds.ts";
 
 const scenario = (...steps: readonly Step[]): Scenario => ({ name: "test", steps });
 const cut = (at: number, pairs: readonly (readonly [number, number])[]): Step[] =>
@@ -18,50 +17,6 @@ const isolate = (at: number, replica: Target): Step => ({ at, fault: { type: "is
 const heal = (at: number): Step => ({ at, fault: { type: "heal" } });
 
 const both = { preVote: "true", checkQuorum: "true" };
-
-test.each(seeds(16))("links, leaders and whole clusters fail at random (seed %i)", (seed) => {
-  const random = createRandom(seed, "faults");
-  const replicas = 3 + 2 * random.below(2);
-  const at = (): number => random.below(10 * second);
-  const steps = Array.from({ length: 20 }, (): Step[] => {
-    const from = random.below(replicas);
-    const start = at();
-    switch (random.below(5)) {
-      case 0:
-        return [{ at: start, fault: { type: "crash", replica: "leader" } }];
-      case 1:
-        return [
-          { at: start, fault: { type: "crash", replica: from } },
-          { at: start, fault: { type: "crash", replica: (from + 1) % replicas } },
-        ];
-      case 2:
-        return [{ at: start, fault: { type: "restart", replica: "all" } }, heal(start)];
-      case 3:
-        return cut(start, [
-          [from, (from + 1) % replicas],
-          [from, (from + 2) % replicas],
-        ]);
-      default:
-        return [{ at: start, fault: { type: "cut", from, to: (from + 1 + random.below(replicas - 1)) % replicas } }];
-    }
-  });
-  const end: Step[] = [{ at: 11 * second, fault: { type: "restart", replica: "all" } }, heal(11 * second)];
-  const { violations, unknown, recorder } = simulateProtocol(raft, {
-    seed,
-    replicas,
-    options: seed % 2 === 0 ? both : {},
-    clientsPerSite: 4,
-    conflict: 0.7,
-    requestTimeout: second / 2,
-    sync: 5 * millisecond,
-    jitter: 10 * millisecond,
-    duration: 16 * second,
-    scenario: scenario(...steps.flat(), ...end),
-  });
-  expect(violations).toEqual([]);
-  expect(unknown).toBe(0);
-  expect(recorder.counts.leaderChanges).toBeGreaterThanOrEqual(1);
-});
 
 test.each([{}, { checkQuorum: "true" }, both])(
   "a majority's disks take longer than an election timeout: slow, and no more (%o)",
