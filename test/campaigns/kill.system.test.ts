@@ -1,16 +1,13 @@
-import { describe, expect, test } from "vitest";
-import { killRound, victims, type Victims } from "./killing.ts";
+/** Runs single rounds of kill.ts. hosts/runtime/restart.system.test.ts has those in which a majority stays up. */
+// @module-tag wide
+import { expect, test } from "vitest";
+import { killRound, victims } from "./killing.ts";
 
-/** One round of one protocol; `node test/campaigns/kill.ts` runs more of all. */
-describe("kill -9 under load with fsync", () => {
-  test.each(Object.keys(victims) as Victims[])(
-    "of %s: progress or a clean stall, linearizable, nothing lost",
-    async (whom) => {
-      // Only a majority that is left needs the time to elect a leader and serve.
-      const down = whom === "follower" || whom === "leader" ? 4000 : 1500;
-      const { complaints, result } = await killRound("raft", whom, 1, down, 2);
-      expect(complaints).toEqual([]);
-      expect(result.faults!.injected.crash).toBe(victims[whom].length);
-    },
-  );
-});
+test.each(["majority", "all"] as const)(
+  "kill -9 of %s under load with fsync: a clean stall, linearizable, nothing lost",
+  async (whom) => {
+    const { complaints, result } = await killRound("raft", whom, 1, 1500, 2);
+    expect(complaints).toEqual([]);
+    expect(result.faults!.injected.crash).toBe(victims[whom].length);
+  },
+);

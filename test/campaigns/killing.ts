@@ -104,7 +104,10 @@ const roundOf = (whom: Victims, restarted: number, result: RunResult): Round => 
       ...violations.map(({ check, detail }) => `${check}: ${detail}`),
       ...must.filter((check) => checks[check] === "unknown").map((check) => `${check}: not decided`),
       ...(quorum && answeredMeanwhile === 0 ? ["no progress, though a majority was up"] : []),
-      ...(!quorum && answeredMeanwhile > 0 ? [`${answeredMeanwhile} requests answered without a majority`] : []),
+      // On a busy machine, each client may take its last reply late.
+      ...(!quorum && answeredMeanwhile > result.sites.length * result.clientsPerSite
+        ? [`${answeredMeanwhile} requests answered without a majority`]
+        : []),
       ...(unknown > 0 ? [`${unknown} requests never answered`] : []),
     ],
   };

@@ -31,9 +31,12 @@ const accidentsIn = (out: string) =>
 
 const journaled = "-p raft --transport tcp --durability wal --topology even-20ms --replicas 3 --warmup 0s";
 
+/** Waits until a journal has grown by many requests. Its file is filled with zeros in advance. */
 const underLoad = (out: string): Promise<void> => {
   const journal = join(folder, out, "cluster", "data", "replica-0", "journal");
-  return until(() => existsSync(journal) && readFileSync(journal).filter(Boolean).length > 5000);
+  const size = () => (existsSync(journal) ? readFileSync(journal).filter(Boolean).length : 0);
+  const before = size();
+  return until(() => size() > before + 5000);
 };
 
 /** Returns the shell's words that make the command begin with this code. */
@@ -86,7 +89,7 @@ describe.skipIf(process.platform !== "linux")("a command", () => {
     signal("SIGSTOP");
     await setTimeout(1000);
     signal("SIGCONT");
-    await setTimeout(500);
+    await underLoad("stopped");
     signal("SIGHUP");
     expect([(await ended)[0], accidentsIn("stopped")]).toEqual([130, ["suspended"]]);
   });

@@ -8,6 +8,8 @@ import { shortRunOptions } from "./v8-options.ts";
 export interface CommandOptions {
   /** The window of each live run lasts its `--duration`, and longer until it has this many replies. */
   readonly replies?: number;
+  /** With `replies`, the warm-up also lasts until it has this many, so that a fault finds a cluster with data. */
+  readonly repliesInWarmup?: number;
 }
 
 /** This process runs one command at a time, and ends with its parent. */

@@ -1,5 +1,5 @@
 /** Protocols that break the contract, by path: fuzz says what is wrong, and always comes to an end. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -8,6 +8,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { fuzz, type FuzzOutcome } from "../../../src/extras/fuzz/fuzz.ts";
 import { loadProtocol, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
 import { launcher, runNode } from "../../support/command.ts";
+import { until } from "../../support/cluster.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-strangers-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -132,9 +133,11 @@ describe("fuzz finds a protocol that", () => {
 
   it("does not return, when interrupted: which seeds were under way", async () => {
     const interrupt = new AbortController();
-    const file = stranger({ start: "while (true);" });
-    const outcome = fuzzed(file, { signal: interrupt.signal, timeout: 3000 });
-    setTimeout(() => interrupt.abort(), 1000);
+    const started = join(folder, "started");
+    const source = stranger({ start: `writeFileSync(${JSON.stringify(started)}, ""); while (true);` });
+    const outcome = fuzzed(`import { writeFileSync } from "node:fs"; ${source}`, { signal: interrupt.signal });
+    await until(() => existsSync(started));
+    interrupt.abort();
     expect(await outcome).toMatchObject({ interrupted: [5], failures: [] });
   });
 });

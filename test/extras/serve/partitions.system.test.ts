@@ -9,7 +9,7 @@ import { eventsOf, Service } from "../../support/service.ts";
 test("clients and a watcher miss nothing through moves and crashes, and a dead partition stops only its range", async () => {
   const folder = mkdtempSync(join(tmpdir(), "paxbench-serve-"));
   const cluster = ["-p", "raft", "--partitions", "2", "--spread", "--spares", "0", "--durability", "wal"];
-  const service = await Service.start([...cluster, "--timeout", "3s"], folder);
+  const service = await Service.start([...cluster, "--data", "data", "--timeout", "60s"], folder);
   let isOver = false;
   onTestFinished(async () => {
     isOver = true;
@@ -68,12 +68,19 @@ test("clients and a watcher miss nothing through moves and crashes, and a dead p
   expect(watched).toEqual({ a: counted("a"), z: counted("z") });
   for (const key of ["a", "z"]) expect(sums[key].toSorted((a, b) => a - b)).toEqual(counted(key));
 
+  // Only the requests that must time out go to this gateway.
+  const impatient = await Service.start(["--cluster", "data/cluster.yaml", "--timeout", "2s"], folder);
+  onTestFinished(() => impatient.stop());
+  await until(async () => (await impatient.ask("GET", "/v1/keys")).status === 200);
   await step("partition=1", { crash: "leader" });
   await until(async () => (await service.cluster()).groups[1].state === "no-quorum");
-  const dead = [service.ask("PUT", "/v1/kv/z", ""), service.ask("GET", "/v1/keys")];
+  // This write waits for the restart, and must not hold up the other range at its gateway.
+  const waiting = service.ask("PUT", "/v1/kv/z", "");
+  const dead = [impatient.ask("PUT", "/v1/kv/z", ""), impatient.ask("GET", "/v1/keys")];
   expect((await insist("GET", "/v1/keys?to=m")).keys).toEqual(["a"]);
   expect((await Promise.all(dead)).map(({ status }) => status)).toEqual([504, 503]);
   await service.step({ restart: "all" });
+  expect((await waiting).status).toBe(200);
   await until(async () => (await service.cluster()).state === "serving");
   expect((await insist("GET", "/v1/keys")).keys).toEqual(["a", "z"]);
 });

@@ -10,16 +10,16 @@ import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { until } from "../../support/cluster.ts";
-import { launcher, runNode } from "../../support/command.ts";
 import { Service, Subscriber } from "../../support/service.ts";
 import { askDescribed } from "./described.ts";
 import { runCommand } from "../../support/terminal.ts";
+import { expectRefusal } from "../../support/refusal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-serve-"));
 let service;
 beforeAll(async () => {
-  service = await Service.start(["-p", "epaxos", "--data", "data", "--timeout", "3s"], folder);
-}, 60_000);
+  service = await Service.start(["-p", "epaxos", "--data", "data", "--timeout", "60s"], folder);
+});
 afterAll(async () => {
   await service.stop();
   rmSync(folder, { recursive: true });
@@ -95,20 +95,24 @@ describe("keys", () => {
 });
 
 test("without a quorum a sequential read is answered, and the others say what to do", async () => {
+  // Only the requests that must time out go to this gateway.
+  const impatient = await Service.start(["--cluster", "data/cluster.yaml", "--timeout", "2s"], folder);
+  onTestFinished(() => impatient.stop());
+  await until(async () => (await impatient.ask("GET", "/health")).status === 200);
   await ask("PUT", "/v1/kv/stale", "v");
   await service.step({ only: [] });
   await until(async () => (await service.cluster()).replicas.every(({ reaches }) => reaches.length === 0));
-  const stream = fetch(`${service.url}/v1/watch`, { headers: { Accept: "text/event-stream" } });
+  expect((await ask("GET", "/v1/kv/stale?consistency=sequential")).status).toBe(200);
+  const stream = fetch(`${impatient.url}/v1/watch`, { headers: { Accept: "text/event-stream" } });
   const asked = [
-    ["GET", "/v1/kv/stale?consistency=sequential"],
     ["GET", "/v1/kv/stale"],
     ["PUT", "/v1/kv/late", "v"],
     ["GET", "/health", undefined, { Accept: "text/event-stream" }],
     ["GET", "/v1/kv/stale", undefined, { Accept: "text/event-stream" }],
   ];
-  const answers = await Promise.all(asked.map((each) => ask(...each)));
-  expect(answers.map(({ status }) => status)).toEqual([200, 503, 504, 503, 503]);
-  expect(answers[2].json.message).toMatch(/Idempotency-Key/);
+  const answers = await Promise.all(asked.map((each) => askDescribed(impatient, ...each)));
+  expect(answers.map(({ status }) => status)).toEqual([503, 504, 503, 503]);
+  expect(answers[1].json.message).toMatch(/Idempotency-Key/);
   // An EventSource comes again after that, and not after a 503.
   expect([(await stream).status, await (await stream).text()]).toEqual([200, expect.stringMatching(/^event: error/)]);
   await service.step({ heal: "all" });
@@ -293,54 +297,34 @@ test("the description names each operation once, and has the steps that this ser
 
 test("a run on its cluster is checked while its clients go on, also at a starting replica", async () => {
   await service.step({ crash: 2 });
-  const run = runNode(
-    [
-      launcher,
-      "run",
-      "--cluster",
-      "data/cluster.yaml",
-      "--duration",
-      "500ms",
-      "--warmup",
-      "0",
-      "--rate",
-      "200",
-      "--json",
-      "--no-report",
-      "--out",
-      "beside",
-    ],
-    folder,
-  );
-  // The run is waiting by then, so it attaches as soon as the replica listens.
+  await until(async () => !(await service.cluster()).replicas[2].reachable);
+  const flags = "--cluster data/cluster.yaml --duration 500ms --warmup 0 --rate 200 --json --no-report --out beside";
+  const run = runCommand(["run", ...flags.split(" ")], folder, { replies: 50 });
+  // The run cannot begin without the replica, and attaches as soon as that listens.
   await until(() => existsSync(join(folder, "beside")));
   await service.step({ restart: 2 });
   while ((await Promise.race([run, ask("POST", "/v1/increment/beside")])).code === undefined);
-  const { code, stdout } = await run;
-  expect([code, JSON.parse(stdout).runs[0].checks]).toMatchObject([
-    0,
-    { ledger: true, converged: true, durable: true },
-  ]);
+  const { code, stdout, stderr } = await run;
+  expect(code, stdout + stderr).toBe(0);
+  expect(JSON.parse(stdout).runs[0].checks).toMatchObject({ ledger: true, converged: true, durable: true });
 });
 
 test.each([
-  [["--data", "data"], /--data data: another service runs there/],
-  [["-p", "raft", "--data", "data"], /--protocol raft: the data in data were written with --protocol epaxos/],
-  [["--data", "data", "--replicas", "5"], /were written with --replicas 3/],
-  [[], /--protocol is missing/],
-  [["-p", "floor"], /orders no commands/],
-  [["-p", "raft", "--listen", "0.0.0.0:0"], /allowed with --tls-cert, --tls-key and --tokens/],
-  [["-p", "raft", "--set", "f=1"], /--set f: raft has no such option/],
-  [["--cluster", "data/cluster.yaml", "--replicas", "3"], /--replicas with --cluster/],
-])("serve %j is refused in one line", async (args, message) => {
-  const { code, stderr } = await runCommand(["serve", ...args], folder);
-  expect([code, stderr.trimEnd().split("\n")]).toEqual([2, [expect.stringMatching(message)]]);
+  ["--data data", "--data"],
+  ["-p raft --data data", "--protocol"],
+  ["--data data --replicas 5", "--replicas"],
+  ["", "--protocol"],
+  ["-p floor", "floor"],
+  ["-p raft --listen 0.0.0.0:0", "--tls-cert"],
+  ["-p raft --set f=1", "--set f"],
+  ["--cluster data/cluster.yaml --replicas 3", "--replicas"],
+])("serve %s is refused", async (flags, subject) => {
+  expectRefusal(await runCommand(`serve ${flags}`.trim().split(" "), folder), subject);
 });
 
-test("a data folder that takes no file is refused in one line", async () => {
+test("a data folder that takes no file is refused", async () => {
   mkdirSync(join(folder, "blocked", "cluster.yaml.new"), { recursive: true });
-  const { code, stderr } = await runCommand(["serve", "-p", "raft", "--data", "blocked"], folder);
-  expect([code, stderr]).toEqual([2, expect.stringMatching(/^paxbench: --data blocked: cannot be written.*\n$/)]);
+  expectRefusal(await runCommand(["serve", "-p", "raft", "--data", "blocked"], folder), "--data blocked");
 });
 
 const hasLinks = async (count) => (await service.cluster()).replicas.every(({ reaches }) => reaches.length === count);

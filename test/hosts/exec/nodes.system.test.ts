@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { launcher } from "../../support/command.ts";
 import { runCommand } from "../../support/terminal.ts";
+import { expectFiguresToAgree } from "../../support/figures.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "paxbench-exec-"));
 afterAll(() => rmSync(scratch, { recursive: true }));
@@ -19,13 +20,15 @@ const small =
     " ",
   );
 
-const run = async (protocol, duration, { steps = null, replies } = {}) => {
+const run = async (protocol, duration, { steps = null, ...options } = {}) => {
   const folder = mkdtempSync(join(scratch, "run-"));
   if (steps !== null) writeFileSync(join(folder, "steps.json"), JSON.stringify({ name: "steps", steps }));
   const scenario = steps === null ? [] : ["--scenario", "steps.json"];
-  const ended = await runCommand(["run", "-p", protocol, ...small, "--duration", duration, ...scenario], folder, {
-    replies,
-  });
+  const ended = await runCommand(
+    ["run", "-p", protocol, ...small, "--duration", duration, ...scenario],
+    folder,
+    options,
+  );
   const read = (file) => readFileSync(join(folder, "out", file), "utf8");
   return { ...ended, read, runs: JSON.parse(read("result.json")).runs };
 };
@@ -33,9 +36,7 @@ const run = async (protocol, duration, { steps = null, replies } = {}) => {
 /** A fault shows only after enough operations. */
 const runFor = (mode) => run(specOf(mode), "1s", { replies: 400 });
 
-const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
-
-describe.concurrent("run", { timeout }, () => {
+describe("run", { timeout }, () => {
   test("a correct node stands beside a protocol, with delays and counts", async () => {
     const { code, stdout, runs } = await run(`raft,${specOf("correct")}`, "1s", { replies: 100 });
     expect(code).toBe(0);
@@ -46,31 +47,10 @@ describe.concurrent("run", { timeout }, () => {
     expect(stdout).toContain("nodes of mine pay for JSON and pipes");
   });
 
-  test.each([
-    ["without faults", null],
-    ["with a pause", [{ at: "500ms", pause: { replica: 0, for: "700ms" } }]],
-  ])("the figures of a run %s agree with its timeline", async (_, steps) => {
-    const [result] = (await run(specOf("correct"), "2s", { steps })).runs;
-    const { timeline, completed, measuredMs, longestStallMs, latencyMs, sites } = result;
-    const { windowMs } = timeline;
-    const silences = timeline.completed
-      .map((count) => (count === 0 ? "0" : " "))
-      .join("")
-      .split(" ");
-    const silentMs = Math.max(...silences.map(({ length }) => length)) * windowMs;
-    // The timeline omits the last, partial window. Each of the four clients may get one more reply after the end.
-    const omittedMs = Math.min(measuredMs, 2000) - timeline.completed.length * windowMs; // A busy machine ends late.
-    expect(omittedMs).toBeLessThan(windowMs);
-    expect(longestStallMs).toBeGreaterThanOrEqual(silentMs);
-    expect(longestStallMs).toBeLessThanOrEqual(silentMs + 2 * windowMs);
-    expect(completed).toBeGreaterThanOrEqual(sum(timeline.completed));
-    expect(completed).toBeLessThanOrEqual(sum(timeline.completed) + 2 * Math.max(...timeline.completed));
-    expect(latencyMs.response.count - completed).toBeOneOf([0, 1, 2, 3, 4]);
-    const perSecond = (1000 * completed) / measuredMs;
-    expect(result.throughputOpsPerSec).toBeCloseTo(perSecond, 1);
-    expect(sum(sites.map((site) => site.throughputOpsPerSec))).toBeCloseTo(perSecond, 1);
-    expect(sum(Object.values(result.throughputByOperation))).toBeCloseTo(perSecond, 1);
-    expect(result.messages.perCommand).toBeCloseTo(result.messages.count / completed);
+  test("the figures of a run with a pause agree with each other", async () => {
+    const steps = [{ at: "200ms", pause: { replica: 0, for: "300ms" } }];
+    const [result] = (await run(specOf("correct"), "1s", { steps, replies: 20 })).runs;
+    expectFiguresToAgree(result);
   });
 
   test("stale reads leave a timeline, a diagram and each node's standard error", async () => {
@@ -102,14 +82,15 @@ describe.concurrent("run", { timeout }, () => {
     [
       "restart",
       [
-        { at: "1s", crash: 0 },
-        { at: "1100ms", restart: 0 },
+        { at: "0s", crash: 0 },
+        { at: "100ms", restart: 0 },
       ],
       " with data",
     ],
-    ["wipe", [{ at: "1s", wipe: 0 }], ""],
+    ["wipe", [{ at: "0s", wipe: 0 }], ""],
   ])("a node's files after a %s", async (_, steps, found) => {
-    const { read } = await run(specOf("durable"), "2s", { steps });
+    // Only n0 replies, so the run lasts until it has started again.
+    const { read } = await run(specOf("durable"), "500ms", { steps, repliesInWarmup: 50, replies: 20 });
     expect(read("n0.stderr.log")).toBe(`n0 has started\nn0 has started${found}\n`);
   });
 
@@ -149,7 +130,7 @@ test.runIf(process.platform === "linux")("no node and no child of one outlives k
   await vi.waitFor(() => expect(readdirSync(pids).filter(isRunning)).toEqual([]), timeout);
 });
 
-describe.concurrent("fuzz and test", { timeout }, () => {
+describe("fuzz and test", { timeout }, () => {
   test("a campaign passes a correct node, and says that timing is not repeated", async () => {
     const { code, stdout } = await runCommand(
       ["fuzz", "-p", specOf("durable"), "--seeds", "1", "--duration", "2s"],

@@ -70,7 +70,7 @@ test("in threads a manager that is cut off moves a range only after the heal", a
   expect((await expectCorrect(outcome))[0].frozen).toBeGreaterThan(healed.at);
 });
 
-describe.concurrent("over TCP", () => {
+describe("over TCP", () => {
   const root = mkdtempSync(join(tmpdir(), "paxbench-"));
   afterAll(() => rmSync(root, { recursive: true }));
 

@@ -7,12 +7,15 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { readCluster } from "../../../src/bench/plan/cluster-file.ts";
+import type { ClusterFactory } from "../../../src/hosts/runtime/coordinator/coordinate.ts";
 import type { Step } from "../../../src/cluster/faults/scenario.ts";
 import { freePorts } from "../../../src/hosts/runtime/processes/ports.ts";
 import { processes } from "../../../src/hosts/runtime/processes/run.ts";
 import type { Durability } from "../../../src/hosts/runtime/node/settings.ts";
 import { settingsWith } from "./fixtures/settings.ts";
 import { runUntilServed } from "../../support/windows.ts";
+import { until } from "../../support/cluster.ts";
+import { sampled } from "../../support/wide.ts";
 
 const protocolFile = (name: string): string =>
   fileURLToPath(new URL(`../../../protocols/${name}/index.ts`, import.meta.url));
@@ -32,7 +35,7 @@ const writeCluster = async (protocol: string, durability: Durability) => {
   return { file, folder };
 };
 
-const runWith = async (name: string, durability: Durability, steps: readonly Step[], mayStall = false) => {
+const clusterWith = async (name: string, durability: Durability, steps: readonly Step[]) => {
   const protocol = protocolFile(name);
   const { file, folder } = await writeCluster(protocol, durability);
   const settings = settingsWith({
@@ -43,7 +46,12 @@ const runWith = async (name: string, durability: Durability, steps: readonly Ste
     duration: steps.at(-1)!.at + 1.5 * second,
     requestTimeout: second / 2,
   });
-  return { ...(await runUntilServed(processes(await readCluster(file)), settings, { mayStall })), folder };
+  return { create: processes(await readCluster(file)), settings, folder };
+};
+
+const runWith = async (name: string, durability: Durability, steps: readonly Step[], mayStall = false) => {
+  const { create, settings, folder } = await clusterWith(name, durability, steps);
+  return { ...(await runUntilServed(create, settings, { mayStall })), folder };
 };
 
 /** Restarted after half a second: in time, on a slow machine too. */
@@ -53,7 +61,7 @@ const killed = (at: number, ...replicas: readonly number[]): Step[] =>
     { at: at + second / 2, fault: { type: "restart", replica } },
   ]);
 
-describe.concurrent("killed under load and restarted: everything acknowledged is there, everybody catches up", () => {
+describe("killed under load and restarted: everything acknowledged is there, everybody catches up", () => {
   test.each<readonly [string, string, Durability, readonly Step[]]>([
     ["a follower, and again before it is back", "raft", "wal", [...killed(second / 2, 1), ...killed(second * 1.05, 1)]],
     // OmniPaxos relies on the events of its connections, and EPaxos has no leader. The simulator restarts every protocol.
@@ -86,13 +94,43 @@ describe.concurrent("killed under load and restarted: everything acknowledged is
   });
 });
 
+sampled(test, [
+  ["the leader", 0],
+  ["a follower", 1],
+])("the others serve while %s is down, and it catches up after its restart", async (_, victim) => {
+  const { create, settings } = await clusterWith("raft", "fsync", killed(second / 2, victim));
+  let isRestarted = false;
+  const restartedAfterReplies: ClusterFactory = (given, listener) => {
+    const cluster = create(given, listener);
+    const restart = cluster.machines!.restart.bind(cluster.machines);
+    cluster.machines!.restart = async (replica) => {
+      // The first rise of the count may be for replies from before the crash.
+      for (let rises = 0; rises < 2; rises++) {
+        const before = cluster.completed;
+        await until(() => cluster.completed > before);
+      }
+      restart(replica);
+      isRestarted = true;
+    };
+    return cluster;
+  };
+  const { violations, unknown, gone, executedCommands, examined } = await runUntilServed(
+    restartedAfterReplies,
+    settings,
+    { after: () => isRestarted },
+  );
+  expect({ violations, unknown, gone }).toEqual({ violations: [], unknown: 0, gone: [] });
+  expect(new Set(executedCommands).size).toBe(1);
+  expect(examined.durable).toBeGreaterThan(0);
+});
+
 const withoutPower = (...replicas: readonly number[]): Step[] =>
   killed(second, ...replicas).map(({ at, fault }) => ({
     at,
     fault: fault.type === "crash" ? { ...fault, unsynced: "lost" } : fault,
   }));
 
-describe.concurrent("a machine that loses its power", () => {
+describe("a machine that loses its power", () => {
   test("has all that was acknowledged, with fsync", async () => {
     const { violations, examined, unknown, gone } = await runWith("raft", "fsync", withoutPower(0, 1, 2));
     expect({ violations, unknown, gone }).toEqual({ violations: [], unknown: 0, gone: [] });
@@ -112,7 +150,7 @@ describe.concurrent("a machine that loses its power", () => {
   });
 });
 
-test.concurrent("a replica whose journal is damaged names file and byte and does not start; the others go on", async () => {
+test("a replica whose journal is damaged names file and byte and does not start; the others go on", async () => {
   const { violations, unknown, gone, lost, recorder } = await runWith("raft", "fsync", [
     { at: second, fault: { type: "damage", replica: 1 } },
     { at: 1.5 * second, fault: { type: "restart", replica: 1 } },

@@ -113,14 +113,14 @@ describe("a run in worker threads", () => {
     );
   });
 
-  test.concurrent("works without clients: there is what the protocol's timer sends", async () => {
+  test("works without clients: there is what the protocol's timer sends", async () => {
     const { recorder, ...outcome } = await runInThreads(settingsWith({ clientsPerSite: 0, duration: 2_000_000 }));
     expect(outcome).toMatchObject({ violations: [], unknown: 0, executedCommands: [0, 0, 0], interrupted: false });
     expect(recorder.counts.completed).toBe(0);
     expect(recorder.counts.messages).toBeGreaterThan(0);
   });
 
-  test.concurrent("checks: a replica that leaves out others' commands does not converge", async () => {
+  test("checks: a replica that leaves out others' commands does not converge", async () => {
     const { violations, examined, unknown } = await runInThreads(settingsWith(prepared, "deaf"));
     const diverged = violations.filter(({ check }) => check === "converged");
     expect(diverged).toHaveLength(1);
@@ -129,12 +129,12 @@ describe("a run in worker threads", () => {
     expect(unknown).toBe(0);
   });
 
-  test.concurrent("checks: two that lead in one ballot are seen", async () => {
+  test("checks: two that lead in one ballot are seen", async () => {
     const { violations } = await runInThreads(settingsWith(prepared, "usurp"));
     expect(violations).toEqual([{ check: "leaders", detail: "ballot 1: replica 1 leads, but replica 0 did before" }]);
   });
 
-  test.concurrent("can be cut short, and gives what it has", async () => {
+  test("can be cut short, and gives what it has", async () => {
     const controller = new AbortController();
     let before = Infinity;
     const progress = ({ phase, completed }: Progress): void => {
@@ -149,7 +149,7 @@ describe("a run in worker threads", () => {
     expect(outcome.measured).toBeGreaterThan(0);
   });
 
-  test.concurrent("says which requests are open, and does not check convergence, when cut short", async () => {
+  test("says which requests are open, and does not check convergence, when cut short", async () => {
     const controller = new AbortController();
     const { unknown, violations, examined, interrupted } = await runInThreads(
       settingsWith({ duration: endless, clientsPerSite: 1, requestTimeout: endless }, "mute"),

@@ -59,7 +59,7 @@ const both = (cluster: Cluster, condition: Condition): void => {
     cluster.impose(from, [{ to, condition }]);
 };
 
-describe.concurrent.each(places)("a run in %s", (_, placed) => {
+describe.each(places)("a run in %s", (_, placed) => {
   /** `steps`: one after the other while load runs, each at a look at the progress. */
   const run = async (settings: RunSettings, steps: readonly ((cluster: Cluster) => void)[]): Promise<RunOutcome> => {
     const create = await placed(settings);
@@ -93,7 +93,7 @@ describe.concurrent.each(places)("a run in %s", (_, placed) => {
     }
   });
 
-  test("with packet loss: most writes wait for a retransmission", { concurrent: false }, async () => {
+  test("with packet loss: most writes wait for a retransmission", async () => {
     // A write takes a round trip of 40 ms. Half of them lose a packet, which adds 45 ms, and others wait behind those.
     const lossy = { topology: evenTopology(2, 40), replicas: 2, packetLoss: 0.3, clientsPerSite: 4 };
     const latencies = createHistogram();
