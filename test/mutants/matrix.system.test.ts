@@ -9,6 +9,7 @@ import { Service } from "../support/service.ts";
 import type { CommandOptions } from "../support/terminal.ts";
 import { files, matrix, type Column, type Row } from "./matrix.ts";
 import { withTerminal, type Terminal } from "./terminal.ts";
+import { rowsWith, sampled, wide } from "../support/wide.ts";
 
 /** This only guards against hanging. */
 const timeout = 600_000;
@@ -18,6 +19,8 @@ const network = "--topology even-20ms --replicas 3";
 const maxSeeds = 200;
 /** A live run lasts until it has this many replies, so a busy machine gives a mutant as many chances as an idle one. */
 const replies = { correct: 30, mutant: 500 };
+
+type Host = "simulated" | "live";
 
 const withFiles = <T>(mutant: Row["mutant"], use: (paxbench: Terminal) => Promise<T>): Promise<T> =>
   withTerminal(mutant, (paxbench, folder) => {
@@ -38,12 +41,14 @@ const run = async (paxbench: Terminal, flags: string, atLeast = replies.correct)
 };
 
 /** Returns the flags of the row's runs. The one with a history comes last, so that it is `results/latest`. */
-const runsOf = ({ run: flags, except = {} }: Row): string[] => {
+const runsOf = ({ run: flags, except = {} }: Row, host: Host): string[] => {
   const live = `${flags} ${network}`;
   const simulated = `${live} --transport sim`;
   const history = `${"simulated" in except ? live : simulated} --history`;
   const columns = { simulated, live, history } satisfies Partial<Record<Column, string>>;
-  return Object.entries(columns).flatMap(([column, words]) => (column in except ? [] : [words]));
+  return Object.entries(columns)
+    .flatMap(([column, words]) => (column in except ? [] : [words]))
+    .filter((words) => words.startsWith(simulated) === (host === "simulated"));
 };
 
 const expectCheckFinds = async (paxbench: Terminal, { check, detail = /./, except = {} }: Row): Promise<void> => {
@@ -63,62 +68,68 @@ const savedCase = async (paxbench: Terminal, row: Row) => {
   throw new Error(`fuzz ${fuzz}: ${check} held for ${maxSeeds} seeds`);
 };
 
-test.concurrent(
-  "correct code passes the same runs, and says what it examined",
-  () =>
-    withFiles(unchanged, async (paxbench) => {
-      const rows = Object.values<Row>(matrix);
-      for (const flags of new Set(rows.flatMap(runsOf))) {
+const expectPasses = async (paxbench: Terminal, rows: readonly Row[], host: Host): Promise<void> => {
+  for (const flags of new Set(rows.flatMap((row) => runsOf(row, host)))) {
+    const { code, line, violations, examined } = await run(paxbench, flags);
+    expect([code, violations], `paxbench ${line}`).toEqual([0, []]);
+    for (const { check } of rows.filter((row) => runsOf(row, host).includes(flags)))
+      expect(examined![check], `${line}: ${check}`).toBeGreaterThan(0);
+    if (!flags.endsWith("--history")) continue;
+    expect(await paxbench("check results/latest")).toMatchObject({ code: 0 });
+  }
+};
+
+const expectRunsFind = async (paxbench: Terminal, row: Row, host: Host): Promise<void> => {
+  const { check, detail = /./ } = row;
+  for (const flags of runsOf(row, host)) {
+    const { code, line, checks, examined, violations } = await run(paxbench, flags, replies.mutant);
+    expect([code, checks[check], examined![check]], `paxbench ${line}`).toEqual([1, false, undefined]);
+    expect(violations, `paxbench ${line}`).toContainEqual({ check, detail: expect.stringMatching(detail) });
+    if (flags.endsWith("--history")) await expectCheckFinds(paxbench, row);
+  }
+};
+
+const rows = Object.entries<Row>(matrix);
+const liveRows = rows.filter(([, row]) => runsOf(row, "live").length > 0);
+
+test.each<Host>(["simulated", "live"])(
+  "correct code passes the %s runs, and says what it examined",
+  { timeout },
+  (host) => withFiles(unchanged, (paxbench) => expectPasses(paxbench, Object.values<Row>(matrix), host)),
+);
+
+test.each(rows)("%s: each simulated command finds the mutant", { timeout }, (_, row) =>
+  withFiles(row.mutant, async (paxbench) => {
+    await expectRunsFind(paxbench, row, "simulated");
+    const saved = await savedCase(paxbench, row);
+    expect(await json(paxbench, `fuzz --case ${saved.case}`)).toMatchObject({
+      code: 1,
+      violations: [{ kind: saved.kind, detail: saved.detail }],
+      replayed: { followed: true },
+    });
+  }),
+);
+
+// Only a live run reaches the mistake of staleValues.
+sampled(test, liveRows, rowsWith("staleValues"))("%s: a live run finds the mutant", { timeout }, (_, row) =>
+  withFiles(row.mutant, (paxbench) => expectRunsFind(paxbench, row, "live")),
+);
+
+test("a healthy cluster passes ten runs in a row", { ...wide, timeout }, () =>
+  withTerminal(unchanged, async (paxbench, folder) => {
+    const shape = "-p raft --replicas 1 --partitions 2 --manager-replicas 1 --spares 0 --durability none --data data";
+    const service = await Service.start(shape.split(" "), folder);
+    try {
+      await until(async () => (await service.ask("GET", "/health")).status === 200);
+      const load = "--cluster data/cluster.yaml --workload mixed --set scans=0.3 --clients 4 --set think=2ms";
+      for (let number = 0; number < 10; number++) {
+        const flags = `${load} --read-by ${number % 3 === 2 ? "log" : "snapshot"} ${number % 2 === 0 ? "" : "--history"}`;
         const { code, line, violations, examined } = await run(paxbench, flags);
         expect([code, violations], `paxbench ${line}`).toEqual([0, []]);
-        for (const { check } of rows.filter((row) => runsOf(row).includes(flags)))
-          expect(examined![check], `${line}: ${check}`).toBeGreaterThan(0);
-        if (!flags.endsWith("--history")) continue;
-        expect(await paxbench("check results/latest")).toMatchObject({ code: 0 });
+        expect(examined!.linearizable, `paxbench ${line}`).toBeGreaterThan(0);
       }
-    }),
-  timeout,
-);
-
-test.concurrent.each(Object.entries<Row>(matrix))(
-  "%s: each command finds the mutant",
-  (_, row) =>
-    withFiles(row.mutant, async (paxbench) => {
-      const { check, detail = /./, except = {} } = row;
-      for (const flags of runsOf(row)) {
-        const { code, line, checks, examined, violations } = await run(paxbench, flags, replies.mutant);
-        expect([code, checks[check], examined![check]], `paxbench ${line}`).toEqual([1, false, undefined]);
-        expect(violations, `paxbench ${line}`).toContainEqual({ check, detail: expect.stringMatching(detail) });
-      }
-      if (!("history" in except)) await expectCheckFinds(paxbench, row);
-      const saved = await savedCase(paxbench, row);
-      expect(await json(paxbench, `fuzz --case ${saved.case}`)).toMatchObject({
-        code: 1,
-        violations: [{ kind: saved.kind, detail: saved.detail }],
-        replayed: { followed: true },
-      });
-    }),
-  timeout,
-);
-
-test.concurrent(
-  "a healthy cluster passes ten runs in a row",
-  () =>
-    withTerminal(unchanged, async (paxbench, folder) => {
-      const shape = "-p raft --replicas 1 --partitions 2 --manager-replicas 1 --spares 0 --durability none --data data";
-      const service = await Service.start(shape.split(" "), folder);
-      try {
-        await until(async () => (await service.ask("GET", "/health")).status === 200);
-        const load = "--cluster data/cluster.yaml --workload mixed --set scans=0.3 --clients 4 --set think=2ms";
-        for (let number = 0; number < 10; number++) {
-          const flags = `${load} --read-by ${number % 3 === 2 ? "log" : "snapshot"} ${number % 2 === 0 ? "" : "--history"}`;
-          const { code, line, violations, examined } = await run(paxbench, flags);
-          expect([code, violations], `paxbench ${line}`).toEqual([0, []]);
-          expect(examined!.linearizable, `paxbench ${line}`).toBeGreaterThan(0);
-        }
-      } finally {
-        await service.stop();
-      }
-    }),
-  timeout,
+    } finally {
+      await service.stop();
+    }
+  }),
 );

@@ -37,6 +37,8 @@ export interface Mutant {
   readonly edits: readonly Edit[];
   /** One of these checks must fail. If only others do, they have found a different mistake, perhaps in the edits. */
   readonly caughtBy: readonly Check[];
+  /** These checks fail in its runs even without the mistake, because the runs ask for what the correct code refuses. */
+  readonly failsAnyway?: readonly Check[];
   /**
    * This says how many seeds, from 1 on, the search may take to find it. Use ten times what was measured or more,
    * because any change of a protocol or of the faults reshuffles the seeds. It is null if the tests rely on `schedule`

@@ -4,13 +4,14 @@ import { describe, expect, test } from "vitest";
 import { mutants } from "./catalog.ts";
 import { hunt, mutantSeeds, scheduleFailures, search } from "./hunt.ts";
 import { firstFailure } from "./hunter.ts";
-import { callMutated, mutated, type Mutant } from "./mutant.ts";
+import { callMutated, mutated, type Check, type Mutant } from "./mutant.ts";
 import * as epaxos from "./epaxos.ts";
 import * as multipaxos from "./multipaxos.ts";
 import { small, smallSync, smallWindow } from "./omnipaxos.ts";
 import * as raft from "./raft.ts";
 import { page, withTable } from "./table.ts";
 import { simulation } from "../support/kinds.ts";
+import { raftAndEPaxos, sampled, wide } from "../support/wide.ts";
 
 const byId = (id: string): Mutant => mutants.find((mutant) => mutant.id === id)!;
 const hunted = mutants.filter(({ bound }) => bound !== null);
@@ -40,6 +41,10 @@ describe("the catalog", () => {
     expect(mutants.filter((mutant) => !hunted.includes(mutant) && !scripted.includes(mutant))).toEqual([]);
   });
 
+  test("each mutant that is fuzzed has a recorded seed", () => {
+    expect(hunted.map(({ id }) => id).filter((id) => !mutantSeeds.has(id))).toEqual([]);
+  });
+
   test("README.md has the table that record.ts writes", () => {
     const text = readFileSync(page, "utf8");
     expect(text).toBe(withTable(text));
@@ -51,13 +56,39 @@ describe("the catalog", () => {
   });
 });
 
+/** These mutants run every time, to show that each check can fail. The others are wide. */
+const byCheck = {
+  agreement: "MP-1",
+  converged: "SV-2",
+  durable: "SW-7",
+  exactlyOnce: "KT-3",
+  invariants: "R-28",
+  leaders: "MP-7",
+  ledger: "PM-7",
+  linearizable: "PM-6",
+  liveness: "MP-10",
+  progress: "PG-1",
+  reads: "GW-10",
+  serializable: "TX-16",
+} satisfies Partial<Record<Check, string>>;
+
+const expectCaught = async (mutant: Mutant, checks: readonly string[]): Promise<void> => {
+  const { seed, findings } = await hunt(mutant);
+  expect(findings).toContainEqual(expect.objectContaining({ kind: expect.toBeOneOf([...checks]) }));
+  if (seed !== mutantSeeds.get(mutant.id))
+    console.warn(`${mutant.id} needed a search. To save that time, run: npx node test/mutants/record.ts`);
+};
+
+test("each check that catches mutants has one that runs every time", () => {
+  // No mutant relies on an exception, which extras/fuzz/strangers.system.test.ts provokes instead.
+  expect(new Set([...Object.keys(byCheck), "exception"])).toEqual(new Set(hunted.flatMap(({ caughtBy }) => caughtBy)));
+});
+
 describe("the expected check fails", simulation, () => {
-  test.concurrent.each(hunted)("$id: $what", async (mutant) => {
-    const { seed, findings } = await hunt(mutant);
-    expect(findings).toContainEqual(expect.objectContaining({ kind: expect.toBeOneOf([...mutant.caughtBy]) }));
-    if (seed !== mutantSeeds.get(mutant.id))
-      console.warn(`${mutant.id} needed a search. To save that time, run: npx node test/mutants/record.ts`);
-  });
+  test.each(Object.entries(byCheck))("%s finds %s", (check, id) => expectCaught(byId(id), [check]));
+
+  const others = hunted.filter(({ id }) => !Object.values(byCheck).includes(id));
+  test.each(others)("$id: $what", wide, (mutant) => expectCaught(mutant, mutant.caughtBy));
 });
 
 describe("a hunt", simulation, () => {
@@ -74,39 +105,54 @@ describe("a hunt", simulation, () => {
 });
 
 describe("no check fails without a mistake", simulation, () => {
-  test.concurrent.each(["multipaxos", "raft", "omnipaxos", "epaxos", "atlas", "mencius"])("%s", async (protocol) => {
+  sampled(
+    test,
+    ["multipaxos", "raft", "omnipaxos", "epaxos", "atlas", "mencius"],
+    raftAndEPaxos,
+  )("%s", async (protocol) => {
     // With this option the protocol compacts its log in every run.
     expect(await firstFailure({ protocol, set: { trim: "1" } }, 1, 12)).toBeNull();
   });
 
-  test("omnipaxos, where what a replica lacks is fetched in small parts, and followers are left out soon", async () => {
-    expect(await search({ ...byId("O-16"), edits: [smallSync, ...smallWindow], set: small }, 1, 100)).toBeNull();
-  });
+  const smallQueue = {
+    file: "src/sdk/kit/waiting.ts",
+    find: "const maxBytes = 32 * mebibyte;",
+    replace: "const maxBytes = mebibyte / 512;",
+  };
 
-  const smallBounds = [
+  // Each row has the first seed, and the number of seeds.
+  sampled(test, [
+    [1, 15],
+    [16, 85],
+  ])(
+    "omnipaxos, where what a replica lacks is fetched in small parts, and followers are left out soon, from seed %i",
+    async (first, count) => {
+      expect(
+        await search({ ...byId("O-16"), edits: [smallSync, ...smallWindow], set: small }, first, count),
+      ).toBeNull();
+    },
+  );
+
+  describe.each([
     { of: "R-1", window: raft.smallWindow },
     { of: "MP-2", window: multipaxos.smallWindow },
     { of: "E-1", window: epaxos.smallWindow },
-  ];
-  test.each(smallBounds)(
-    "$of's protocol, where few commands are under way, and the others wait or are rejected",
-    async ({ of, window }) => {
-      const small = {
-        file: "src/sdk/kit/waiting.ts",
-        find: "const maxBytes = 32 * mebibyte;",
-        replace: "const maxBytes = mebibyte / 512;",
-      };
-      expect(await search({ ...byId(of), edits: [...window, small] }, 1, 50)).toBeNull();
-    },
-  );
+  ])("$of's protocol, where few commands are under way, and the others wait or are rejected", ({ of, window }) => {
+    sampled(test, [
+      [1, 10],
+      [11, 40],
+    ])("from seed %i", async (first, count) => {
+      expect(await search({ ...byId(of), edits: [...window, smallQueue] }, first, count)).toBeNull();
+    });
+  });
 });
 
 describe("the schedule fails", simulation, () => {
-  test.concurrent.each(scripted)("$id: $what", async (mutant) => {
+  sampled(test, scripted)("$id: $what", async (mutant) => {
     expect(await scheduleFailures(mutant, [mutant.schedule!])).not.toEqual([]);
   });
 
-  test("but none does without a mistake", async () => {
+  test("but none does without a mistake", wide, async () => {
     const schedules = [
       ...new Map(scripted.map(({ schedule }) => [schedule!.file + schedule!.test, schedule!])).values(),
     ];

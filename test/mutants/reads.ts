@@ -123,6 +123,7 @@ export const mutants: readonly Mutant[] = [
     what: "EPaxos has local reads, and calls them sequentially consistent",
     edits: [edit("protocols/epaxos/index.ts", 'local: "its', 'local: true || "its')],
     ...of("local", null, 150, "epaxos"),
+    failsAnyway: ["liveness"],
   },
   {
     id: "RD-11",

@@ -9,7 +9,7 @@ import { enableCompileCache } from "node:module";
 import { goals, reach, stateSeeds } from "../extras/fuzz/coverage.ts";
 import { mutants } from "./catalog.ts";
 import { hunt, mutantSeeds } from "./hunt.ts";
-import { firstFailure } from "./hunter.ts";
+import { controlFindings } from "./hunter.ts";
 import { page, withTable } from "./table.ts";
 
 // The threads inherit the cache through the environment.
@@ -37,9 +37,7 @@ writeFileSync(page, withTable(readFileSync(page, "utf8")));
 for (const mutant of hunted.filter(isChosen)) {
   try {
     const { seed } = await hunt(mutant);
-    // Other checks may fail, because RD-10 asks for a kind of read that the correct protocol does not answer.
-    const control = await firstFailure(mutant, seed, 1);
-    if (control?.findings.some(({ kind }) => mutant.caughtBy.includes(kind)) === true)
+    if ((await controlFindings(mutant, seed)).length > 0)
       throw new Error(`${mutant.id}: seed ${seed} also fails without the mistake`);
     mutantSeeds.set(mutant.id, seed).save(hunted.map(({ id }) => id));
     console.log(`${mutant.id}: seed ${seed}`);

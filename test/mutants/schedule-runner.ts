@@ -10,38 +10,40 @@ export * from "vitest";
 
 type Body = (...args: unknown[]) => unknown;
 
-const newSuite = (title: string) => ({ title, before: [] as Body[], after: [] as Body[] });
+const newSuite = (title: string, isWide = false) => ({ title, isWide, before: [] as Body[], after: [] as Body[] });
 let file = "";
 /** These are the suites that are being declared, from the file inwards. */
 let suites = [newSuite("")];
 /** The body of a suite may be asynchronous, so these run one at a time once the file has loaded. */
 const undeclared: { suites: typeof suites; body: Body }[] = [];
-const tests: { file: string; name: string; suites: typeof suites; body: Body }[] = [];
+const tests: { file: string; name: string; isWide: boolean; suites: typeof suites; body: Body }[] = [];
 
 const titleOf = (template: string, args: unknown[]): string =>
   format(template, ...args.slice(0, template.match(/%[sdifjo]/g)?.length ?? 0)).replace(/\$(\w+)/g, (_, key: string) =>
     String((args[0] as Record<string, unknown>)[key]),
   );
 
-/** The body comes after any options. Those are ignored, because a schedule is run by its name, whatever its kind. */
+/** The body comes after any options. A schedule is run by its name, whatever its kind. */
 const bodyIn = (args: unknown[]) => args.find((arg) => typeof arg === "function") as Body;
+const isWideIn = ([options]: unknown[]): boolean => (options as { tags?: string[] }).tags?.includes("wide") ?? false;
 
-const withEach = (declare: (title: string, body: Body) => void) =>
-  Object.assign((title: string, ...rest: unknown[]) => declare(title, bodyIn(rest)), {
+const withEach = (declare: (title: string, body: Body, isWide: boolean) => void) =>
+  Object.assign((title: string, ...rest: unknown[]) => declare(title, bodyIn(rest), isWideIn(rest)), {
     each:
       (rows: readonly unknown[]) =>
       (template: string, ...rest: unknown[]) => {
         for (const args of rows.every(Array.isArray) ? rows : rows.map((row) => [row]))
-          declare(titleOf(template, args), () => bodyIn(rest)(...args));
+          declare(titleOf(template, args), () => bodyIn(rest)(...args), isWideIn(rest));
       },
   });
 
-export const describe = withEach((title, body) => {
-  undeclared.push({ suites: [...suites, newSuite(title)], body });
+export const describe = withEach((title, body, isWide) => {
+  undeclared.push({ suites: [...suites, newSuite(title, isWide)], body });
 });
 
-export const test = withEach((title, body) => {
-  tests.push({ file, name: [...suites.map((suite) => suite.title), title].join(" "), suites, body });
+export const test = withEach((title, body, isWide) => {
+  const name = [...suites.map((suite) => suite.title), title].join(" ");
+  tests.push({ file, name, isWide: isWide || suites.some((suite) => suite.isWide), suites, body });
 });
 
 export const beforeEach = (hook: Body): number => suites.at(-1)!.before.push(hook);
@@ -64,9 +66,10 @@ export const failuresOf = async (schedules: readonly Schedule[]): Promise<string
       suites = next.suites;
       await next.body();
     }
-    // There may be one for each protocol.
-    const named = tests.filter((each) => each.file === schedule.file && each.name.endsWith(schedule.test));
-    if (named.length === 0) throw new Error(`${file} has no test whose name ends in "${schedule.test}"`);
+    // There may be one for each protocol. A wide one does not count, because most commits would not meet it.
+    const named = tests.filter((each) => each.file === file && !each.isWide && each.name.endsWith(schedule.test));
+    if (named.length === 0)
+      throw new Error(`${file} has no test that is not wide and whose name ends in "${schedule.test}"`);
     for (const each of named) {
       for (const hook of each.suites.flatMap(({ before }) => before)) await hook();
       try {
