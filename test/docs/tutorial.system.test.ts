@@ -3,21 +3,26 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { codeBlocks } from "../support/code-blocks.ts";
 import { runNode, type Ended } from "../support/command.ts";
 import { root } from "./markdown.ts";
+import { sampled } from "../support/wide.ts";
 
-const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-tutorial-")));
-afterAll(() => rmSync(folder, { recursive: true }));
-writeFileSync(join(folder, "package.json"), '{ "type": "commonjs" }'); // as npm init has it
-mkdirSync(join(folder, "node_modules"));
-symlinkSync(root, join(folder, "node_modules/paxbench"));
-
+let folder: string;
 let output = "";
 let replay = "";
-
 const written = new Map<string, string>();
+
+const beginProject = () => {
+  folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-tutorial-")));
+  writeFileSync(join(folder, "package.json"), '{ "type": "commonjs" }'); // as npm init has it
+  mkdirSync(join(folder, "node_modules"));
+  symlinkSync(root, join(folder, "node_modules/paxbench"));
+  written.clear();
+  return () => rmSync(folder, { recursive: true });
+};
+
 const write = (file: string, text: string): void => {
   written.set(file, text);
   writeFileSync(join(folder, file), text);
@@ -42,6 +47,12 @@ const run = (line: string): Promise<Ended> => {
   return runNode(name === "node" ? words : [join(root, "bin/run.js"), ...words], folder);
 };
 
+/** Seeds, measurements and elapsed times vary. The delays of a request's steps and the numbers of cases do not. */
+const varyingIn = (page: string, line: string): RegExp => {
+  if (page.includes("check-a-history")) return /\d+\\\.\d/g;
+  return /→|request at|cases passed|link patterns/.test(line) ? /(?!)/g : /[\d.\\]*\d/g;
+};
+
 /** In the returned pattern, … stands for any text, and the numbers that match `varying` for any number. */
 const patternOf = (line: string, varying: RegExp): RegExp => {
   const literal = line.trim().replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
@@ -49,15 +60,31 @@ const patternOf = (line: string, varying: RegExp): RegExp => {
   return new RegExp(flexible.replaceAll("…", ".*"), "m");
 };
 
-describe.each([
-  ["guides/write-a-protocol.md", /[\d.\\]*\d/g], // Seeds and measurements vary.
-  ["guides/check-a-history.md", /\d+\\\.\d/g], // Only the elapsed time varies.
-])("%s", (page, varying) => {
+/** The brief form of a guide runs one case of `test`, and only the first seeds. */
+const shortened = (text: string): string =>
+  text
+    .replace(/paxbench test .*/, "$& --only dies")
+    .replace("--seeds 50", "--seeds 3")
+    .replace(/^! link patterns.*\n/m, "")
+    .replace(/all \d+ cases passed/, "… passed");
+
+const guides = [
+  ["guides/write-a-protocol.md", "in brief"],
+  ["guides/check-a-history.md", "in full"],
+  ["guides/write-a-protocol.md", "in full"],
+];
+
+sampled(
+  describe,
+  guides,
+  (_, index) => index < 2,
+)("%s, %s", (page, form) => {
+  beforeAll(beginProject);
   const blocks = codeBlocks(page);
 
   const step = async (index: number): Promise<void> => {
     const { language, file, text } = blocks[index]!;
-    const lines = text.trimEnd().split("\n");
+    const lines = (form === "in brief" ? shortened(text) : text).trimEnd().split("\n");
     switch (language) {
       case "ts":
       case "json":
@@ -65,7 +92,7 @@ describe.each([
       case "diff":
         return edit(lines);
       case "text":
-        return lines.forEach((line) => assert.match(output, patternOf(line, varying)));
+        return lines.forEach((line) => assert.match(output, patternOf(line, varyingIn(page, line))));
       case "sh": {
         const shown = blocks[index + 1];
         const expected = shown?.language === "text" && /✗|^not /.test(shown.text) ? 1 : 0;

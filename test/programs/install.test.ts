@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
+import { sampled } from "../support/wide.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "paxbench-install-"));
@@ -28,7 +29,7 @@ const gitUrl = async () => {
   return `git+${pathToFileURL(repository).href}`;
 };
 
-test.each([
+sampled(test, [
   ["a tarball", tarball],
   ["a git URL", gitUrl],
 ])("the README's first command runs after an installation from %s", { timeout: 600_000 }, async (name, source) => {
@@ -38,7 +39,8 @@ test.each([
   await run(project, "npm install --prefer-offline --no-audit", await source());
   expect(await run(project, "npm ls --all")).toMatch(/ pdfkit@.* protobufjs@.* vega@.* zod@/s);
 
+  // test/first-command.system.test.ts runs the command at its full length.
   const [, words] = /npx (paxbench [^#\n]+)/.exec(readFileSync(join(root, "README.md"), "utf8"));
-  expect(await run(project, `npx --no -- ${words.trim()}`)).toMatch(/^✓ /m);
+  expect(await run(project, `npx --no -- ${words.trim()} --warmup 200ms --duration 1s`)).toMatch(/^✓ /m);
   expect(readFileSync(join(project, "results/latest/report.html"), "utf8")).toContain("<svg");
 });

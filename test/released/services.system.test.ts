@@ -7,6 +7,7 @@ import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
 import { restoredService, sendWrites } from "./services.ts";
 import { gunzipJournals } from "./stores.ts";
+import { rowsWith, sampled } from "../support/wide.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const stored = fileURLToPath(new URL("0.3.0/services/", import.meta.url));
@@ -24,7 +25,11 @@ it.each(protocols)("%s: every replica restores what it restored then", async (pr
   expect(await restoredService(root, data)).toEqual(expected.replicas);
 });
 
-it.each(protocols)("%s: the service starts and recognizes retried requests", async (protocol) => {
+sampled(
+  it,
+  protocols,
+  rowsWith("raft"),
+)("%s: the service starts and recognizes retried requests", async (protocol) => {
   const { data, expected } = unpacked(protocol);
   const service = await Service.start(["--data", data, "--timeout", "60s"], data);
   onTestFinished(async () => void (await service.stop()));

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { parse } from "csv-parse/sync";
 import { describe, expect, it } from "vitest";
-import { launcher } from "../support/command.ts";
 import { Service } from "../support/service.ts";
 import { commands, metricsIn, scrape, services, valuesOf } from "./values.ts";
+import { runCommand } from "../support/terminal.ts";
 
 const json = (path: string) => JSON.parse(readFileSync(new URL(path, import.meta.url), "utf8"));
 
@@ -35,7 +35,7 @@ const withVerdictOfReport = (_, value) => {
 describe.each(Object.keys(commands))("%s", (release) => {
   it.each(commands[release])("%s", async (words) => {
     const { tables = {}, ...rest } = json(`${release}/values.json`)[words];
-    const today = await valuesOf(launcher, release, words);
+    const today = await valuesOf(runCommand, release, words);
     expect(today).toMatchObject(JSON.parse(JSON.stringify(rest), withVerdictOfReport));
     for (const [file, lines] of Object.entries(tables)) {
       const [before, after] = [rowsOf(lines).map(corrected), rowsOf(today.tables[file])];

@@ -2,7 +2,7 @@
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runNode } from "../support/command.ts";
+import type { Ended } from "../support/command.ts";
 
 /** Each release has run these commands in its own folder. */
 export const commands = {
@@ -23,11 +23,15 @@ const stable = (key: string, value: unknown) =>
   key === "elapsedMs" || (typeof value === "string" && value.includes(" ")) ? undefined : value;
 
 /** Returns the exit code, and either the lines of each CSV file that the command writes, or else its JSON. */
-export const valuesOf = async (launcher: string, release: string, words: string) => {
+export const valuesOf = async (
+  run: (words: string[], folder: string) => Promise<Ended>,
+  release: string,
+  words: string,
+) => {
   const folder = mkdtempSync(join(tmpdir(), "paxbench-values-"));
   try {
     cpSync(new URL(release, import.meta.url), folder, { recursive: true });
-    const { code, stdout, stderr } = await runNode([launcher, ...words.split(" "), "--json"], folder);
+    const { code, stdout, stderr } = await run([...words.split(" "), "--json"], folder);
     if (stdout === "") throw new Error(`paxbench ${words}: ${stderr}`);
     const files = globSync("out/**/*.csv", { cwd: folder }).sort();
     if (files.length === 0) return { code, json: JSON.parse(JSON.stringify(JSON.parse(stdout), stable)) };

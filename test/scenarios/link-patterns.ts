@@ -43,7 +43,7 @@ export interface PatternResult extends Service {
 export const failingPatterns = async (
   name: string,
   options: Readonly<Record<string, string>>,
-  { changing = false, all = false, seed = 1 } = {},
+  { changing = false, all = false, onlyRegressions = false, seed = 1 } = {},
 ): Promise<PatternResult[]> => {
   const protocol = await loadProtocol(resolvePlugin("protocol", name, "."));
   const values = parseOptions<object>(name, protocol.options, new Map(Object.entries(options)));
@@ -60,8 +60,9 @@ export const failingPatterns = async (
   );
   return patterns
     .filter((pattern) => all || sample.has(pattern) || isRegression(pattern))
-    .map((pattern, index) => {
+    .flatMap((pattern, index) => {
       const sequence = changing ? [patterns[random.below(patterns.length)]!, pattern] : [pattern];
+      if (onlyRegressions && !isRegression(pattern)) return [];
       const run = { replicas, options, seed, readBy: changing ? kinds[index % kinds.length] : undefined };
       const replay = `${name} ${JSON.stringify(run)}: ${sequence.map(patternText).join(", then ")}`;
       return { ...serviceUnder(protocol, sequence, run), replay };

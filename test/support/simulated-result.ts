@@ -18,7 +18,7 @@ export const simulatedResult = async (
 ): Promise<RunResult> => {
   const { recording, ...rest } = await simulateTask({ plan, run, progress: { postMessage: onProgress } }, stoppedClock);
   const outcome = { ...rest, recorder: recorderOf(recording), measured: plan.duration };
-  return resultOf(plan, run, withApplicableChecks(run, outcome), environment);
+  return resultOf(plan, run, withApplicableChecks(run, outcome), { ...environment, durability: plan.durability });
 };
 
 export const simulatedResults = async (plan: Plan): Promise<RunResult[]> => {

@@ -7,6 +7,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { commands, metricsIn, scrape, services, valuesOf } from "../values.ts";
+import { runNode } from "../../support/command.ts";
 
 const checkout = resolve(process.argv[2]);
 const { version } = JSON.parse(readFileSync(join(checkout, "package.json"), "utf8"));
@@ -17,7 +18,8 @@ const record = async (file: string, all: readonly string[], run: (words: string)
   writeFileSync(new URL(`../${version}/${file}`, import.meta.url), `${JSON.stringify(recorded, null, 1)}\n`);
 };
 
-await record("values.json", commands[version], (words) => valuesOf(join(checkout, "bin/run.js"), version, words));
+const runReleased = (words: string[], folder: string) => runNode([join(checkout, "bin/run.js"), ...words], folder);
+await record("values.json", commands[version], (words) => valuesOf(runReleased, version, words));
 if (version in services) {
   const { Service } = await import(pathToFileURL(join(checkout, "test/support/service.ts")).href);
   await record("metrics.json", services[version], async (flags) => metricsIn(await scrape(Service, flags)));
