@@ -249,7 +249,8 @@ class Coordinator implements ClusterListener {
     if (this.#isAborted()) await waiter.until(this.#isDrained, interruptedDrainLimit);
     const isOver = (): boolean => {
       if (!this.#groups.every(({ isSettled }) => isSettled)) return this.#isAborted();
-      this.#freezeMembers(); // A report of new members may follow in the same read as the last state.
+      // A report of new members, or of another state, may follow in the same read.
+      for (const group of this.#groups) group.agreed();
       return true;
     };
     await waiter.until(isOver, drainLimit);
@@ -261,7 +262,7 @@ class Coordinator implements ClusterListener {
   }
 
   async #stop(): Promise<void> {
-    this.#freezeMembers();
+    for (const { members } of this.#groups) members.freeze();
     this.#cluster.enter(phase.stop);
     if (await this.#waiter.until(() => this.#cluster.running === 0, stopLimit)) return;
     // A node that has sent its last report and still runs is held by a timer of its own. `terminate` ends it.
@@ -483,10 +484,6 @@ class Coordinator implements ClusterListener {
   #setShare(share: number): void {
     if ((this.#settings.replicaCpu ?? 1) === 1) return;
     for (let node = 0; node < this.#layout.nodes; node++) this.#cluster.setSpeed!(node, { share });
-  }
-
-  #freezeMembers(): void {
-    for (const { members } of this.#groups) members.freeze();
   }
 
   #progress(): Progress {

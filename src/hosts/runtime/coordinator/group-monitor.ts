@@ -45,6 +45,7 @@ export class GroupMonitor {
   readonly #incarnations: number[];
   /** The latest digest of each replica that is settling. */
   readonly #digests = new Map<ReplicaId, string>();
+  #hasAgreed = false;
 
   constructor(group: GroupSettings, run: MonitoredRun, partition?: PartitionOf) {
     const { nodes, witnesses, orders } = group;
@@ -86,7 +87,7 @@ export class GroupMonitor {
       case "dropped":
         return this.#dropped(replica, report);
       case "settled":
-        this.#digests.set(replica, report.digest);
+        if (!this.#hasAgreed || !this.#digests.has(replica)) this.#digests.set(replica, report.digest);
         this.executedCommands[replica] = report.executedCommands;
         return this.#releaseExecutions();
     }
@@ -156,6 +157,15 @@ export class GroupMonitor {
   get isSettled(): boolean {
     this.#backlog.flush();
     return this.#haveAllReported && this.#checks.isSettled(this.#state);
+  }
+
+  /**
+   * Makes the present members and their equal states the final ones. A manager may still decide a step of a move, which some
+   * of its replicas would execute before they stop, and others would not.
+   */
+  agreed(): void {
+    this.#hasAgreed = true;
+    this.members.freeze();
   }
 
   /** `lagging` says that the states differ because a replica was still at work, which is no violation. */
