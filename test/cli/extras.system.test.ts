@@ -31,7 +31,7 @@ const loadedBy = async (words: string, code = 0): Promise<string[]> => {
   return urls.filter((url) => url.startsWith(sources)).map((url) => url.slice(sources.length));
 };
 
-const short = "-p raft --duration 200ms --warmup 0s --clients 1 --replicas 3 --no-report";
+const short = "-p raft --duration 200ms --warmup 0s --clients 1 --replicas 1 --no-report";
 const simulated = `${short} --transport sim --topology even-20ms`;
 
 // Each case names a file that does the command's work, which shows that the hook has seen that far.

@@ -5,6 +5,7 @@ import { afterAll, expect, it } from "vitest";
 import { launcher, runNode } from "../support/command.ts";
 import { hearsay } from "../support/hearsay.ts";
 import { runCommand } from "../support/terminal.ts";
+import { sampled } from "../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-no-report-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -19,9 +20,9 @@ writeFileSync(
   } });`,
 );
 
-const paxbench = (words: string, ...nodeFlags: string[]) =>
-  runNode([...nodeFlags, launcher, ...words.split(" ")], folder);
-const withoutDrawing = (words: string) => paxbench(words, "--import", "./no-drawing.mjs");
+const withoutDrawing = (words: string) =>
+  runNode(["--import", "./no-drawing.mjs", launcher, ...words.split(" ")], folder);
+
 const short = "-p raft --transport sim --topology epaxos5-aws-2020 --duration 500ms --warmup 0s --clients 1";
 
 const reportIn = (out: string): [string, string][] =>
@@ -35,7 +36,11 @@ const commands = [
   ["saturate", " --costs ppm --from 100 --to 200"],
 ];
 
-it.each(commands)("%s --no-report writes the data without loading the report", async (command, more) => {
+sampled(
+  it,
+  commands,
+  (_, index) => index < 2,
+)("%s --no-report writes the data without loading the report", async (command, more) => {
   const { code, stdout, stderr } = await withoutDrawing(`${command} ${short}${more} --no-report --out ${command}`);
   expect([code, stderr]).toEqual([0, ""]);
   expect(stdout).toContain(`results in ${command}: result.json, runs.csv, histograms/`);
@@ -53,14 +58,17 @@ it("report draws from the data alone what the run would have drawn", async () =>
   expect(drawn.length).toBeGreaterThan(4);
   for (const name of ["report.html", "findings.md", "plots", "tables"])
     rmSync(join(folder, "later", name), { recursive: true });
-  expect((await paxbench("report later")).code).toBe(0);
+  expect((await runCommand(["report", "later"], folder)).code).toBe(0);
   expect(reportIn("later")).toEqual(drawn);
 });
 
 it("keeps the timeline of a history that is not linearizable, which report could not draw later", async () => {
   writeFileSync(join(folder, "hearsay.mjs"), hearsay);
-  const { code, stdout } = await paxbench(
-    "run -p ./hearsay.mjs --transport sim --topology epaxos5-aws-2020 --workload mixed --duration 100ms --warmup 0s --clients 2 --history --no-report --out stale",
+  const { code, stdout } = await runCommand(
+    "run -p ./hearsay.mjs --transport sim --topology epaxos5-aws-2020 --workload mixed --duration 100ms --warmup 0s --clients 2 --history --no-report --out stale".split(
+      " ",
+    ),
+    folder,
   );
   expect(code).toBe(1);
   expect(stdout).toContain("not linearizable, as a timeline: stale/linearizability.html");

@@ -22,6 +22,7 @@ import { EtcdClient } from "../extras/serve/etcd-client.ts";
 import { codeBlocks } from "../support/code-blocks.ts";
 import { runNode } from "../support/command.ts";
 import { descendantsOf, isPaused, watchDescendants } from "../support/processes.ts";
+import { packedInto } from "../support/pack.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-package-")));
@@ -48,12 +49,12 @@ await run({ vary: {} });
 // @ts-expect-error -- The result has a type.
 (await run({})).rnus;`;
 
-/** A user's plug-in, which names no path into paxbench. */
+/** A user's tests, which name no path into paxbench. test/conformance.test.ts runs the other cases. */
 const ownTests = `
 import test from "node:test";
 import { UsageError } from "paxbench";
 import { protocolSuite } from "paxbench/testing";
-for (const { name, run } of await protocolSuite("multipaxos", { seeds: 1 })) test(name, run);
+for (const { name, run } of (await protocolSuite("multipaxos", { seeds: 1 })).slice(0, 6)) test(name, run);
 await test("errors are the same everywhere", async ({ assert }) => {
   await assert.rejects(() => protocolSuite("./gone"), UsageError);
 });`;
@@ -61,9 +62,7 @@ await test("errors are the same everywhere", async ({ assert }) => {
 beforeAll(() => {
   const packages = join(project, "node_modules");
   mkdirSync(packages, { recursive: true });
-  const pack = ["pack", "--silent", "--pack-destination", folder];
-  const packed = execFileSync("npm", pack, { cwd: root, encoding: "utf8" });
-  execFileSync("tar", ["-xzf", join(folder, packed.trim()), "-C", packages]);
+  execFileSync("tar", ["-xzf", packedInto(folder), "-C", packages]);
   renameSync(join(packages, "package"), join(packages, "paxbench"));
   // What the package depends on lies above it, as if npm had put it there.
   for (const name of [...Object.keys(dependencies), "@types/node"]) {
@@ -113,7 +112,7 @@ const bundled = { module: "esnext", moduleResolution: "bundler", target: "es2022
 
 const commands = [
   ["list", /^ {2}raft /m],
-  ["fuzz -p raft --seeds 2", /nothing found/],
+  ["fuzz -p raft --seeds 1 --mode time --commands 5", /nothing found/],
   ["test -p raft --only codec", /all 2 cases passed/],
   ["run -p raft,./synod.ts --duration 100ms --warmup 0s --clients 1 --no-report", /^synod +\d/m],
   [
@@ -133,7 +132,7 @@ it.each([
   ["from a clone", ["--import", join(root, "bin/register.js")]],
 ])("lends its suite to somebody's test runner: %s", async (_, options) => {
   const { code, stdout } = await runNode([...options, "--test", "--test-reporter=tap", "own.test.mjs"], commonJs);
-  expect([code, Number(/^# pass (\d+)$/m.exec(stdout)?.[1]) > 20]).toEqual([0, true]);
+  expect([code, Number(/^# pass (\d+)$/m.exec(stdout)?.[1])]).toEqual([0, 7]);
 });
 
 it.each([

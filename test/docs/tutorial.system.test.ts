@@ -8,6 +8,7 @@ import { codeBlocks } from "../support/code-blocks.ts";
 import { runNode, type Ended } from "../support/command.ts";
 import { root } from "./markdown.ts";
 import { sampled } from "../support/wide.ts";
+import { runCommand } from "../support/terminal.ts";
 
 let folder: string;
 let output = "";
@@ -44,7 +45,7 @@ const edit = (lines: readonly string[]): void => {
 const run = (line: string): Promise<Ended> => {
   const command = line.includes("--seed ") ? replay : line.replace(/^npx /, "");
   const [name, ...words] = command.split(" ");
-  return runNode(name === "node" ? words : [join(root, "bin/run.js"), ...words], folder);
+  return name === "node" ? runNode(words, folder) : runCommand(words, folder);
 };
 
 /** Seeds, measurements and elapsed times vary. The delays of a request's steps and the numbers of cases do not. */

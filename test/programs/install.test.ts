@@ -7,6 +7,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import { sampled } from "../support/wide.ts";
+import { packedInto } from "../support/pack.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "paxbench-install-"));
@@ -17,7 +18,7 @@ const run = async (cwd: string, words: string, ...paths: string[]): Promise<stri
   return (await promisify(execFile)(program, [...args, ...paths], { cwd })).stdout.trim();
 };
 
-const tarball = async () => join(folder, await run(root, "npm pack --silent --pack-destination", folder));
+const tarball = () => packedInto(folder);
 
 /** The repository is a new one, so that it has the changes that are not yet committed. */
 const gitUrl = async () => {

@@ -6,7 +6,8 @@ import { launcher } from "./command.ts";
 import type { CommandOptions } from "./terminal.ts";
 
 const home = new URL("../../", import.meta.url).href;
-let isClean = true;
+/** These are the modules from outside the repository that the present command has loaded. */
+const plugins: string[] = [];
 
 registerHooks({
   resolve(specifier, context, next) {
@@ -14,7 +15,7 @@ registerHooks({
     return next(isSimulator ? `${home}test/support/kept-pool.ts` : specifier, context);
   },
   load(url, context, next) {
-    if (url.startsWith("file:") && !url.startsWith(home)) isClean = false;
+    if (url.startsWith("file:") && !url.startsWith(home)) plugins.push(url);
     return next(url, context);
   },
 });
@@ -36,7 +37,7 @@ const run = async ({ words, cwd, replies, repliesInWarmup }: { words: string[]; 
   flushCompileCache();
   process.stdout.write("\0");
   process.stderr.write("\0");
-  process.send!({ code: process.exitCode ?? 0, isClean });
+  process.send!({ code: process.exitCode ?? 0, plugins: plugins.splice(0) });
 };
 
 process.on("message", (command) => void run(command));

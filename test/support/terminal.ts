@@ -1,6 +1,7 @@
 /** Runs many commands in one process, because starting paxbench costs more than most commands of a test. */
 import { fork } from "node:child_process";
 import { once } from "node:events";
+import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { withoutProgress, type Ended } from "./command.ts";
 import { shortRunOptions } from "./v8-options.ts";
@@ -12,10 +13,14 @@ export interface CommandOptions {
   readonly repliesInWarmup?: number;
 }
 
+const contentOf = (url: string): string | null =>
+  existsSync(new URL(url)) ? readFileSync(new URL(url), "latin1") : null;
+
 /** This process runs one command at a time, and ends with its parent. */
 export class Terminal {
-  /** False once the process has ended, or has loaded a user's module, which it would never read again. */
-  isClean = true;
+  /** These are the users' modules that the process has loaded, with their contents. It would never read them again. */
+  readonly #plugins = new Map<string, string | null>();
+  #hasEnded = false;
   readonly #child;
   readonly #closed;
   #output = { stdout: "", stderr: "" };
@@ -28,16 +33,24 @@ export class Terminal {
     });
     for (const name of ["stdout", "stderr"] as const)
       this.#child[name]!.setEncoding("utf8").on("data", (text: string) => (this.#output[name] += text));
-    this.#closed = once(this.#child, "close").then(([code, signal]) => ({ code: signal ?? code, isClean: false }));
+    this.#closed = once(this.#child, "close").then(([code, signal]) => {
+      this.#hasEnded = true;
+      return { code: signal ?? code, plugins: [] };
+    });
+  }
+
+  /** Returns whether a command would meet the same code as in a new process. */
+  get isCurrent(): boolean {
+    return !this.#hasEnded && this.#plugins.entries().every(([url, content]) => contentOf(url) === content);
   }
 
   /** `words` is what a user would type after `paxbench`. */
   async run(words: readonly string[], cwd: string, options?: CommandOptions): Promise<Ended> {
     this.#child.send({ words, cwd: resolve(cwd), ...options });
-    const { code, isClean } = await Promise.race([this.#reply(), this.#closed]);
+    const { code, plugins } = await Promise.race([this.#reply(), this.#closed]);
     const { stdout, stderr } = this.#output;
     this.#output = { stdout: "", stderr: "" };
-    this.isClean = isClean;
+    for (const url of plugins) this.#plugins.set(url, contentOf(url));
     return { code, stdout, stderr: withoutProgress(stderr) };
   }
 
@@ -61,9 +74,12 @@ const idle: Terminal[] = [];
 
 /** Runs a command in a terminal that the tests of this worker share. ../README.md says which commands cannot. */
 export const runCommand = async (words: readonly string[], cwd: string, options?: CommandOptions): Promise<Ended> => {
-  const terminal = idle.pop() ?? new Terminal(shortRunOptions);
+  let terminal = idle.pop();
+  if (terminal?.isCurrent !== true) {
+    await terminal?.close();
+    terminal = new Terminal(shortRunOptions);
+  }
   const ended = await terminal.run(words, cwd, options);
-  if (terminal.isClean) idle.push(terminal);
-  else await terminal.close();
+  idle.push(terminal);
   return ended;
 };

@@ -295,18 +295,27 @@ test("the description names each operation once, and has the steps that this ser
   expect(schema.anyOf.flatMap(({ required }) => required)).toEqual((await service.cluster()).steps);
 });
 
-test("a run on its cluster is checked while its clients go on, also at a starting replica", async () => {
+/** Starts a run while a replica is down, and then the replica. */
+const runBesideRestart = async (out) => {
   await service.step({ crash: 2 });
   await until(async () => !(await service.cluster()).replicas[2].reachable);
-  const flags = "--cluster data/cluster.yaml --duration 500ms --warmup 0 --rate 200 --json --no-report --out beside";
-  const run = runCommand(["run", ...flags.split(" ")], folder, { replies: 50 });
+  const flags = `--cluster data/cluster.yaml --duration 500ms --warmup 0 --rate 200 --json --no-report --out ${out}`;
+  let ended;
+  void runCommand(["run", ...flags.split(" ")], folder, { replies: 50 }).then((outcome) => (ended = outcome));
+  const hasEnded = () => ended !== undefined;
   // The run cannot begin without the replica, and attaches as soon as that listens.
-  await until(() => existsSync(join(folder, "beside")));
+  await until(() => existsSync(join(folder, out)) || hasEnded());
   await service.step({ restart: 2 });
-  while ((await Promise.race([run, ask("POST", "/v1/increment/beside")])).code === undefined);
-  const { code, stdout, stderr } = await run;
-  expect(code, stdout + stderr).toBe(0);
-  expect(JSON.parse(stdout).runs[0].checks).toMatchObject({ ledger: true, converged: true, durable: true });
+  while (!hasEnded()) await ask("POST", "/v1/increment/beside");
+  return ended;
+};
+
+test("a run on its cluster is checked while its clients go on, also at a starting replica", async () => {
+  let ended = await runBesideRestart("beside");
+  // A run waits 10 s for its nodes, and then exits with 2. On a busy machine, the replica's start can take longer.
+  for (let tries = 1; ended.code === 2 && tries < 3; tries++) ended = await runBesideRestart(`beside-${tries}`);
+  expect(ended.code, ended.stdout + ended.stderr).toBe(0);
+  expect(JSON.parse(ended.stdout).runs[0].checks).toMatchObject({ ledger: true, converged: true, durable: true });
 });
 
 test.each([

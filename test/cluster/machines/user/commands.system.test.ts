@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { codeBlocks } from "../../../support/code-blocks.ts";
-import { launcher, runNode } from "../../../support/command.ts";
 import { Service } from "../../../support/service.ts";
+import { rowsWith, sampled } from "../../../support/wide.ts";
+import { runCommand } from "../../../support/terminal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-machine-"));
 afterAll(() => rmSync(folder, { recursive: true }));
-const timeout = 60_000;
 
 writeFileSync(
   join(folder, "counter.ts"),
@@ -22,22 +22,22 @@ writeFileSync(
 
 writeFileSync(join(folder, "bank.ts"), `export { default } from "${new URL("bank.ts", import.meta.url).href}";\n`);
 
-const paxbench = (line) => runNode([launcher, ...line.split(" ")], folder);
+const paxbench = (line) => runCommand(line.split(" "), folder);
 const briefly = "--duration 500ms --warmup 0s --no-report --json";
 
-test.each(["-p epaxos --transport tcp", "-p raft --read-by index"])(
-  "the counter passes the checks with %s",
-  { timeout },
-  async (flags) => {
-    const { code, stdout } = await paxbench(`run ${flags} --machine ./counter.ts ${briefly}`);
-    expect(code).toBe(0);
-    expect(JSON.parse(stdout).runs).toMatchObject([
-      { stateMachine: { name: "counter" }, checks: { linearizable: true, converged: true } },
-    ]);
-  },
-);
+sampled(
+  test,
+  ["-p epaxos --transport tcp", "-p raft --read-by index"],
+  rowsWith("-p raft --read-by index"),
+)("the counter passes the checks with %s", async (flags) => {
+  const { code, stdout } = await paxbench(`run ${flags} --machine ./counter.ts ${briefly}`);
+  expect(code).toBe(0);
+  expect(JSON.parse(stdout).runs).toMatchObject([
+    { stateMachine: { name: "counter" }, checks: { linearizable: true, converged: true } },
+  ]);
+});
 
-test("an undeclared key is named by run, even on Raft, and by serve", { timeout }, async () => {
+test("an undeclared key is named by run, even on Raft, and by serve", async () => {
   const [run, serve] = [
     await paxbench(`run -p raft --transport sim --topology even-20ms --machine ./wrong.ts ${briefly}`),
     await paxbench("serve -p raft --machine ./wrong.ts"),
@@ -49,8 +49,11 @@ test("an undeclared key is named by run, even on Raft, and by serve", { timeout 
 
 const add = async (service, amount) => service.ask("POST", "/v1/machine", { type: "add", name: "visits", amount });
 
-test("a service keeps its machine's state through restarts", { timeout }, async () => {
-  let service = await Service.start("-p raft --spares 0 --machine ./counter.ts --data data".split(" "), folder);
+test("a service keeps its machine's state through restarts", async () => {
+  let service = await Service.start(
+    "-p raft --replicas 1 --spares 0 --machine ./counter.ts --data data".split(" "),
+    folder,
+  );
   onTestFinished(() => service.stop());
   expect((await add(service, 2)).json).toEqual({ result: 2 });
   expect(await add(service, "x")).toMatchObject({ status: 422, json: { message: "the amount must be an integer" } });
