@@ -3,12 +3,21 @@ import { describe, expect, it } from "vitest";
 import { protocolSuite, type ConformanceCase } from "paxbench/testing";
 import { listPlugins, resolvePlugin } from "../src/hosts/plugins/modules.ts";
 import { simulation } from "./support/kinds.ts";
+import { raftAndEPaxos, wide } from "./support/wide.ts";
 
 const hasPatterns = ({ name }: ConformanceCase): boolean => name.startsWith("link patterns");
 
-/** With these cases, the quick tests take every protocol through conflicts, crashes, a lost link and all checkers. */
-const quick =
-  /survive the codec|^three replicas$|every command on one key|a leader that dies, with a disk|the whole cluster down|a link that is cut one way/;
+/** With these cases, the quick tests take every protocol through conflicts, a crash and all checkers. */
+const quick = /survive the codec|^three replicas$|every command on one key|a leader that dies, with a disk/;
+
+/** These cases repeat others with more replicas, clients or time. Only Raft and EPaxos meet them every time. */
+const repeated =
+  /^(?:four|seven) replicas|many clients|two of five|each replica down|the same run with|a follower that re|conflicts and|reads under faults/;
+
+const optionsOf = (protocol: string, { name }: ConformanceCase): object => {
+  if (quick.test(name)) return {};
+  return repeated.test(name) && !raftAndEPaxos(protocol) ? wide : simulation;
+};
 
 describe.each(listPlugins("protocol"))("%s", async (name) => {
   const remarks: string[] = [];
@@ -18,7 +27,7 @@ describe.each(listPlugins("protocol"))("%s", async (name) => {
   const cases = [...(await suiteOf(5)).filter((each) => !hasPatterns(each)), ...(await suiteOf(2)).filter(hasPatterns)];
 
   for (const each of cases)
-    it.each([each])("$name", quick.test(each.name) ? {} : simulation, async () => {
+    it.each([each])("$name", optionsOf(name, each), async () => {
       await expect(each.run()).resolves.toBeUndefined();
       // Without PreVote and CheckQuorum, a Raft server that cannot hear the leader keeps deposing it.
       expect(remarks.splice(0).filter((remark) => name !== "raft" || !remark.includes("interrupting"))).toEqual([]);

@@ -11,6 +11,7 @@ import { describe, expect, test } from "vitest";
 import type { Fault, Unsynced } from "../src/cluster/faults/scenario.ts";
 import { subjects, T } from "./scenarios/measure.ts";
 import { seeds } from "./support/seeds.ts";
+import { raftAndEPaxos, sampled } from "./support/wide.ts";
 
 /** T; above the worst that six seeds of each pattern have shown. */
 const bounds = { omnipaxos: 5, raft: 4, multipaxos: 3, epaxos: 7, atlas: 7, mencius: 7, chain: 4 } as const;
@@ -116,7 +117,11 @@ const cases = (Object.keys(bounds) as (keyof typeof bounds)[]).flatMap((name) =>
   [3, 5].map((replicas) => ({ name, replicas, subject: subjects[name], bound: bounds[name] })),
 );
 
-describe.each(cases)("$name, $replicas replicas, within $bound T", ({ subject, replicas, bound }) => {
+sampled(
+  describe,
+  cases,
+  (row) => row.replicas === 3 && raftAndEPaxos(row),
+)("$name, $replicas replicas, within $bound T", ({ subject, replicas, bound }) => {
   test.each(patterns)(
     "$title",
     ({ title, steps, load, clientsPerSite = 1, conflict = 0.3, commands = 0, outage = false }) => {

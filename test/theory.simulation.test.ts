@@ -24,6 +24,7 @@ import { loadCosts } from "../src/bench/plan/load-costs.ts";
 import { topologyFor } from "../src/bench/plan/topology.ts";
 import { noCosts } from "../src/hosts/sim/costs.ts";
 import { simulateProtocol, type AnyProtocol, type TestRun } from "paxbench/testing";
+import { rowsWith, sampled } from "./support/wide.ts";
 
 /**
  * Round trips of 10 to 300 ms, each direction drawn for itself if `asymmetric`. `clients`: sites that have some, of
@@ -101,8 +102,10 @@ describe.each(theories)("$protocol.name $options", (subject) => {
     expect(sites.reduce((a, b) => a + b) / 5000).toBeCloseTo(mean, 0);
   });
 
-  it.each(
+  sampled(
+    it,
     possible.map((spread) => [spread.topology.name, spread.replicas, spread.topology.sites.length, spread] as const),
+    (row, index) => index === 0 || row[3] === spreads[8],
   )("answers on %s, %i replicas, %i sites, as theory says", (_name, _replicas, _sites, spread) => {
     const { topology, replicas, leader, ask } = spread;
     const run = {
@@ -169,7 +172,11 @@ describe.each<{ protocol: AnyProtocol; options: Record<string, string>; conflict
   const seeds = [114, 121, 100, 101, 103, 110].filter(
     (seed) => drawnSpread(seed).replicas > 2 * Number(options["f"] ?? 0),
   );
-  it.each(seeds)("has the medians of its closed form on matrix %i", (seed) => {
+  sampled(
+    it,
+    seeds,
+    rowsWith(114, 121),
+  )("has the medians of its closed form on matrix %i", (seed) => {
     const spread = drawnSpread(seed);
     const { recorder, violations } = simulateProtocol(protocol, {
       ...spread,
@@ -195,7 +202,11 @@ describe.each<{ protocol: AnyProtocol; options: Record<string, string>; conflict
 
 describe.each(["false", "true"])("pbft with tentative=%s", (tentative) => {
   const cases = [4, 5, 7].flatMap((replicas) => [0, 1, 2].map((seed) => [replicas, seed] as const));
-  it.each(cases)("has the medians of its closed form with %i replicas on matrix %i", (replicas, seed) => {
+  sampled(
+    it,
+    cases,
+    (_, index) => index % 4 === 0,
+  )("has the medians of its closed form with %i replicas on matrix %i", (replicas, seed) => {
     const topology = drawn(replicas + 1, seed, seed !== 1);
     const spread: Spread = { topology, replicas, leader: (seed + 2) % replicas, ask: "nearest" };
     // Slots execute in order. Without the triangle inequality some take longer than others, so one site asks at a time.
@@ -234,7 +245,11 @@ describe.each([
   const cases = spreads.flatMap((spread) =>
     orders(spread.replicas).map((options) => [spread.topology.name, options, spread] as const),
   );
-  it.each(cases)("answers on %s, %j, as theory says", (_name, options, spread) => {
+  sampled(
+    it,
+    cases,
+    (_, index) => index % 5 === 0,
+  )("answers on %s, %j, as theory says", (_name, options, spread) => {
     const { topology, replicas, leader, ask } = spread;
     const { recorder, violations } = simulateProtocol(protocol, {
       topology,
@@ -282,12 +297,16 @@ const p50At = (protocol: AnyProtocol, kind: "commit" | "response", site: number,
   ).p50;
 
 describe("closed forms beyond those of a single round", () => {
-  it.each([
-    [3, 0],
-    [3, 2],
-    [5, 0],
-    [5, 4],
-  ])("%i sites where every command conflicts: a second round, if more than one answers; site %i", (sites, site) => {
+  sampled(
+    it,
+    [
+      [3, 0],
+      [3, 2],
+      [5, 0],
+      [5, 4],
+    ],
+    (_, index) => index % 2 === 0,
+  )("%i sites where every command conflicts: a second round, if more than one answers; site %i", (sites, site) => {
     const topology = drawn(sites, 11, false);
     const run = { topology, replicas: sites, conflict: 1, clientsPerSite: 10, duration: 20 * second };
     const ratio =

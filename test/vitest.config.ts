@@ -10,7 +10,8 @@ import { longRunOptions, shortRunOptions } from "./support/v8-options.ts";
 const all = "test/**/*.test.ts";
 const programs = "test/programs/*.test.ts";
 const system = "test/**/*.system.test.ts";
-const outsideSlice = filesOutsideSlice(fileURLToPath(new URL("../", import.meta.url)));
+const root = fileURLToPath(new URL("../", import.meta.url));
+const outsideSlice = filesOutsideSlice(root);
 
 /** On two cores, Vitest would use only one. */
 const workers = Math.max(2, availableParallelism() - 1);
@@ -30,6 +31,40 @@ class FirstCommandFirst extends BaseSequencer {
   }
 }
 
+const common: TestUserConfig = {
+  include: [all],
+  exclude: [programs, ...outsideSlice],
+  // If a recorded seed is outdated, the search for another may take minutes.
+  tags: [{ name: "simulation", timeout: 1_200_000 }, { name: "wide" }],
+  env: {
+    // Tests start hundreds of threads and processes. Without the cache each strips and compiles the sources again.
+    NODE_COMPILE_CACHE: fileURLToPath(new URL("../node_modules/.cache/paxbench-tests", import.meta.url)),
+  },
+  execArgv: shortRunOptions,
+  setupFiles: ["test/support/cpu-meter.ts", "test/equality.ts", "test/support/guard.ts", "test/support/skip-wide.ts"],
+  // Only against what hangs: a busy machine may take its time.
+  testTimeout: 240_000,
+  hookTimeout: 240_000,
+  // Files of tests take turns in a worker: one of its own would load and compile all sources anew, a third of the CPU
+  // time.
+  isolate: false,
+  maxWorkers: workers,
+  // Clusters that start side by side run into each other's timeouts, so a worker runs one test at a time.
+  maxConcurrency: 1,
+  // Node runs the tests as it runs paxbench: no bundler between, "paxbench" resolves to this package, workers start
+  // from the sources.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+};
+
+/** V8 optimizes the simulator worse once it has seen many tests, so these files gain more from a new worker than it costs. */
+const longFiles = ["test/**/*.simulation.test.ts", "test/conformance.test.ts", "test/extras/studies/rank/*.test.ts"];
+
+const simulations = (name: string, own: TestUserConfig) => ({
+  root,
+  extends: false,
+  test: { ...common, name, execArgv: longRunOptions, ...own },
+});
+
 /** `--mode` chooses one of these, and each test belongs to exactly one. README.md describes them. */
 const kinds: Record<string, TestUserConfig> = {
   quick: {
@@ -39,40 +74,16 @@ const kinds: Record<string, TestUserConfig> = {
     reporters: ["default", expensiveFiles, { onTestRunEnd: () => console.log(leftOut) }],
   },
   simulation: {
-    exclude: [programs, system, ...outsideSlice],
     tagsFilter: ["simulation || wide"],
-    execArgv: longRunOptions,
+    projects: [
+      simulations("long", { include: longFiles, isolate: true }),
+      simulations("short", { exclude: [...common.exclude!, system, ...longFiles] }),
+    ],
   },
   system: { include: [system], exclude: [firstCommand, ...outsideSlice] },
   programs: { include: [programs], exclude: outsideSlice },
 };
 
 export default defineConfig(({ mode }) => ({
-  test: {
-    include: [all],
-    exclude: [programs, ...outsideSlice],
-    // If a recorded seed is outdated, the search for another may take minutes.
-    tags: [{ name: "simulation", timeout: 1_200_000 }, { name: "wide" }],
-    provide: { isQuick: mode === "quick" },
-    env: {
-      // Tests start hundreds of threads and processes. Without the cache each strips and compiles the sources again.
-      NODE_COMPILE_CACHE: fileURLToPath(new URL("../node_modules/.cache/paxbench-tests", import.meta.url)),
-    },
-    execArgv: shortRunOptions,
-    reporters: ["default", expensiveFiles],
-    setupFiles: ["test/support/cpu-meter.ts", "test/equality.ts", "test/support/guard.ts", "test/support/skip-wide.ts"],
-    // Only against what hangs: a busy machine may take its time.
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
-    // Files of tests take turns in a worker: one of its own would load and compile all sources anew, a third of the CPU
-    // time.
-    isolate: false,
-    maxWorkers: workers,
-    // Clusters that start side by side run into each other's timeouts, so a worker runs one test at a time.
-    maxConcurrency: 1,
-    // Node runs the tests as it runs paxbench: no bundler between, "paxbench" resolves to this package, workers start
-    // from the sources.
-    experimental: { viteModuleRunner: false, nodeLoader: false },
-    ...kinds[mode],
-  },
+  test: { ...common, provide: { isQuick: mode === "quick" }, reporters: ["default", expensiveFiles], ...kinds[mode] },
 }));

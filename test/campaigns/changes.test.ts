@@ -2,13 +2,18 @@ import { createRandom } from "paxbench";
 import { describe, expect, test } from "vitest";
 import { changeOf, changingProtocols, complaintsOf, exists, kinds, leaders, nameOf, quietRun } from "./changing.ts";
 import { simulation } from "../support/kinds.ts";
+import { rowsWith, sampled } from "../support/wide.ts";
 
 test("there are 98 kinds of change among 7 replicas", () => {
   expect(new Set(kinds.map(nameOf)).size).toBe(98);
 });
 
 /** Some kinds, with one crash each; `node test/campaigns/changes.ts` has them all. */
-describe.each(await changingProtocols())("members of $spec change, and a replica crashes", ({ protocol }) => {
+sampled(
+  describe,
+  await changingProtocols(),
+  rowsWith("raft"),
+)("members of $spec change, and a replica crashes", ({ protocol }) => {
   test.each(leaders)("led by one that %s", simulation, (leader) => {
     const random = createRandom(2, leader);
     const failures = Array.from({ length: 15 }, () => kinds[random.below(kinds.length)]!).flatMap((kind) => {

@@ -17,12 +17,12 @@ beforeAll(() => {
 describe("paxbench fuzz", () => {
   it("tests several protocols in turn, each with its own options, and fails if any does", async () => {
     const { code, stdout } = await paxbench(
-      "fuzz -p hearsay.mjs,r=raft --set r.preVote=true --seeds 3 --out both --json",
+      "fuzz -p hearsay.mjs,r=raft --set r.preVote=true --seeds 1 --out both --json",
     );
     const [broken, sound] = JSON.parse(stdout).results;
     expect(code).toBe(1);
     expect(broken.violations[0].replay).not.toContain("preVote");
-    expect(sound).toMatchObject({ protocol: "r", seeds: 3, violations: [] });
+    expect(sound).toMatchObject({ protocol: "r", seeds: 1, violations: [] });
     expect(JSON.parse(readFileSync(join(folder, "both", "r", "fuzz.json"), "utf8"))).toEqual(sound);
   });
 

@@ -9,6 +9,7 @@ import { NodeProcess, until, written } from "../support/cluster.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { keysOf } from "../support/stored-keys.ts";
 import { runCommand } from "../support/terminal.ts";
+import { wide } from "../support/wide.ts";
 
 let folder: string;
 let file: string;
@@ -56,42 +57,51 @@ it("journals of version 3 open with their keys and their map, and the loss of th
   await expect.poll(complaint, { timeout: 60_000 }).toContain("knows a later epoch of range 1 than the manager");
 });
 
-it("nothing is lost if all nodes are killed during a move, and again after it", { timeout: 240_000 }, async () => {
-  const all = await addresses(5);
-  const cluster = { replicas: all.slice(0, 3), manager: { replicas: [all[3]] }, loads: [all[4]], durability: "fsync" };
-  file = written(folder, "cluster.yaml", { name: "test", protocol: "raft", partitions: 2, ...cluster });
-  const config = await readCluster(file);
-  const acknowledged = new Map<string, string>();
-  /** Starts all nodes, checks every key that was acknowledged, and writes more. */
-  const resume = async (round: string, bytes: number) => {
-    await start("replica 0", "replica 1", "replica 2", "manager 0");
-    const keys = await keysOf(config);
-    try {
-      for (const [key, value] of acknowledged)
-        expect((await keys.get(key)) === value, `the value of ${key}`).toBe(true);
-      for (let index = 0; index < 32; index++) {
-        const [key, value] = [`${index % 8 === 0 ? "a" : "z"}-${round}-${index}`, `${index} `.padEnd(bytes, round)];
-        await keys.put(key, value);
-        acknowledged.set(key, value);
+it(
+  "nothing is lost if all nodes are killed during a move, and again after it",
+  { ...wide, timeout: 240_000 },
+  async () => {
+    const all = await addresses(5);
+    const cluster = {
+      replicas: all.slice(0, 3),
+      manager: { replicas: [all[3]] },
+      loads: [all[4]],
+      durability: "fsync",
+    };
+    file = written(folder, "cluster.yaml", { name: "test", protocol: "raft", partitions: 2, ...cluster });
+    const config = await readCluster(file);
+    const acknowledged = new Map<string, string>();
+    /** Starts all nodes, checks every key that was acknowledged, and writes more. */
+    const resume = async (round: string, bytes: number) => {
+      await start("replica 0", "replica 1", "replica 2", "manager 0");
+      const keys = await keysOf(config);
+      try {
+        for (const [key, value] of acknowledged)
+          expect((await keys.get(key)) === value, `the value of ${key}`).toBe(true);
+        for (let index = 0; index < 32; index++) {
+          const [key, value] = [`${index % 8 === 0 ? "a" : "z"}-${round}-${index}`, `${index} `.padEnd(bytes, round)];
+          await keys.put(key, value);
+          acknowledged.set(key, value);
+        }
+      } finally {
+        keys.close();
       }
-    } finally {
-      keys.close();
-    }
-  };
-  await resume("first", 2 ** 18);
-  const size = (): number => statSync(join(folder, "data/replica-0/journal")).size;
-  const before = size();
-  let isKilled = false;
-  const moving = runNode([launcher, ..."partitions move 1 0 --cluster".split(" "), file], folder, () => isKilled);
-  await until(() => size() > before + 2 ** 19); // The target has stored the first of about thirty parts.
-  await killAll();
-  isKilled = true;
-  await moving;
-  await resume("second", 10);
-  expect(await owners()).toEqual([0, 0]);
-  await killAll();
-  await resume("third", 10);
-});
+    };
+    await resume("first", 2 ** 18);
+    const size = (): number => statSync(join(folder, "data/replica-0/journal")).size;
+    const before = size();
+    let isKilled = false;
+    const moving = runNode([launcher, ..."partitions move 1 0 --cluster".split(" "), file], folder, () => isKilled);
+    await until(() => size() > before + 2 ** 19); // The target has stored the first of about thirty parts.
+    await killAll();
+    isKilled = true;
+    await moving;
+    await resume("second", 10);
+    expect(await owners()).toEqual([0, 0]);
+    await killAll();
+    await resume("third", 10);
+  },
+);
 
 it(
   "serves runs before and after a move and changes of members, on nodes of their own",

@@ -7,6 +7,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
+import { sampled } from "../support/wide.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-tcp-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -68,7 +69,11 @@ describe.skipIf(process.platform !== "linux")("paxbench run --transport tcp", ()
     expect(nodes()).toEqual([]);
   });
 
-  it.each(["create", "restore", "start"])("says what a protocol threw in %s, and where", async (method) => {
+  sampled(
+    it,
+    ["create", "restore", "start"],
+    (_, index) => index % 2 === 0,
+  )("says what a protocol threw in %s, and where", async (method) => {
     const body = `{ restore() {}, start() {}, onRequest() {}, onMessage() {}, onTimer() {}, status: () => ({})${method === "create" ? "" : `, ${method}() { throw new TypeError("boom"); }`} }`;
     writeFileSync(
       join(folder, "thrower.mjs"),
@@ -79,8 +84,8 @@ export default defineProtocol({
   create() { ${method === "create" ? 'throw new TypeError("boom");' : `return ${body};`} },
 });`,
     );
-    const { code, stderr } = await runNode(
-      [launcher, ..."run -p ./thrower.mjs --transport tcp --replicas 1 --duration 1s --clients 1".split(" ")],
+    const { code, stderr } = await runCommand(
+      "run -p ./thrower.mjs --transport tcp --replicas 1 --duration 1s --clients 1".split(" "),
       folder,
     );
     expect(code).toBe(1);
@@ -101,7 +106,7 @@ export default defineProtocol({
         "name: pause\nsteps:\n  - { at: 200ms, pause: { replica: leader, for: 300ms } }\n  - { at: 700ms, cut: [follower1, leader] }\n",
       );
       const words = `run -p ${protocol} --transport ${transport} --workload mixed --scenario pause.yaml --duration 1s --warmup 200ms --clients 2 --set think=2 --history --json --no-report --out paused-${transport}`;
-      const { code, stdout, stderr } = await runNode([launcher, ...words.split(" ")], folder);
+      const { code, stdout, stderr } = await runCommand(words.split(" "), folder);
       expect([code, stderr]).toEqual([0, ""]);
       for (const { faults, timeline, checks, unknown } of (JSON.parse(stdout) as ResultFile).runs) {
         expect(faults!.injected).toEqual({ pause: 1, cut: 1 });

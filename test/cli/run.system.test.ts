@@ -19,12 +19,13 @@ import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 import { launcher, runNode, type Ended } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
 import { expectRefusal } from "../support/refusal.ts";
+import { sampled } from "../support/wide.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-cli-")));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** `interrupt` sends Ctrl-C after that many ms, or once it returns true. */
-const paxbench = (words: string, interrupt?: number | (() => boolean)): Promise<Ended> =>
+/** `interrupt` sends Ctrl-C once it returns true. */
+const paxbench = (words: string, interrupt?: () => boolean): Promise<Ended> =>
   runNode([launcher, ...words.split(" ")], folder, interrupt);
 
 const inTerminal = (words: string): Promise<Ended> => runCommand(words.split(" "), folder);
@@ -105,11 +106,11 @@ describe("paxbench run", () => {
   });
 
   it("gives the same bytes for the same seed, the environment aside", async () => {
-    const [one, two, other] = await Promise.all([
-      paxbench(`${simulated} --out one --json --no-report`),
-      paxbench(`${simulated} --out two --json --no-report`),
-      inTerminal(`${simulated} --out other --json --no-report --seed 2`),
-    ]);
+    const [one, two, other] = [
+      await paxbench(`${simulated} --out one --json --no-report`),
+      await inTerminal(`${simulated} --out two --json --no-report`),
+      await inTerminal(`${simulated} --out other --json --no-report --seed 2`),
+    ];
     expect(withoutEnvironment(one)).toBe(withoutEnvironment(two));
     expect(withoutEnvironment(other)).not.toBe(withoutEnvironment(one));
     expect(JSON.parse(one.stdout)).toEqual(resultIn("one"));
@@ -131,7 +132,7 @@ describe("paxbench run", () => {
   });
 
   it("ends with 1 when a check fails, and says which, where and how to see it again", async () => {
-    const { code, stdout } = await paxbench(
+    const { code, stdout } = await inTerminal(
       "run -p ./hearsay.mjs --transport sim --conflict 1 --duration 200ms --warmup 0s --clients 2 --out hearsay --no-report",
     );
     expect(code).toBe(1);
@@ -139,13 +140,13 @@ describe("paxbench run", () => {
       /ledger: key "shared-key" position \d+: replica \d executed \d+\.\d+, but replica \d executed \d+\.\d+ there before/,
     );
     const replay = /replay: paxbench (.*)$/m.exec(stdout)![1]!;
-    const again = await paxbench(`${replay} --out again --no-report`);
+    const again = await inTerminal(`${replay} --out again --no-report`);
     expect(linesOn("ledger", again.stdout)).toEqual(linesOn("ledger", stdout));
     expect(resultIn("hearsay").runs[0]!.checks.ledger).toBe(false);
   });
 
   it("draws why a history is not linearizable, with lines as they are in its file", async () => {
-    const { code, stdout } = await paxbench(
+    const { code, stdout } = await inTerminal(
       "run -p ./hearsay.mjs --transport sim --topology epaxos5-aws-2020 --workload mixed --duration 100ms --warmup 0s --clients 2 --history --out stale",
     );
     expect(code).toBe(1);
@@ -159,7 +160,7 @@ describe("paxbench run", () => {
   });
 
   it("ends with 1 when a protocol throws in sim: the replica stops, and the run is checked", async () => {
-    const { code, stdout } = await paxbench(
+    const { code, stdout } = await inTerminal(
       "run -p ./thrower.mjs --transport sim --duration 300ms --warmup 100ms --clients 1 --out thrown-sim --no-report",
     );
     expect(code).toBe(1);
@@ -167,11 +168,11 @@ describe("paxbench run", () => {
     expect(resultIn("thrown-sim").runs[0]!.checks.invariants).toBe(false);
   });
 
-  it.each(["inproc", "tcp"])(
+  sampled(it, ["inproc", "tcp"])(
     "ends with 1 when a protocol throws in %s, and keeps the runs before it",
     async (transport) => {
       const out = `thrown-${transport}`;
-      const { code, stderr } = await paxbench(
+      const { code, stderr } = await inTerminal(
         `run -p raft,./thrower.mjs --transport ${transport} --replicas 1 --duration 300ms --warmup 100ms --clients 1 --out ${out} --no-report`,
       );
       expect(code).toBe(1);
@@ -208,7 +209,7 @@ describe("paxbench run", () => {
     expect([readlinkSync(join(results, "latest")), readdirSync(results)]).toEqual(before);
   });
 
-  it.each(["run", "sweep --vary seed=1,2"])("%s keeps nothing after Ctrl-C in the warm-up", async (words) => {
+  sampled(it, ["run", "sweep --vary seed=1,2"])("%s keeps nothing after Ctrl-C in the warm-up", async (words) => {
     const cwd = mkdtempSync(join(folder, "warm-up-"));
     const flags = "-p raft --replicas 1 --clients 1 --set think=100ms --warmup 5m";
     const child = spawn(process.execPath, [launcher, ...`${words} ${flags}`.split(" ")], { cwd });

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runCommand } from "../support/terminal.ts";
 import { hearsay } from "../support/hearsay.ts";
+import { rowsWith, sampled } from "../support/wide.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-shards-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -72,10 +73,14 @@ describe("shards of a sweep", () => {
 describe("shards of fuzz", () => {
   beforeAll(() => writeFileSync(join(folder, "hearsay.mjs"), hearsay));
 
-  it.each([
-    ["finds nothing", "raft", "-p raft --seed 5 --seeds 4 --mode time --duration 2s --commands 5", 0, 0],
-    ["stops at its tenth failure", "hearsay", "-p ./hearsay.mjs --seeds 20 --mode steps", 1, 10],
-  ])("merge into the bytes of one campaign that %s", async (_, name, flags, code, violations) => {
+  sampled(
+    it,
+    [
+      ["finds nothing", "raft", "-p raft --seed 5 --seeds 4 --mode time --duration 2s --commands 5", 0, 0],
+      ["stops at its tenth failure", "hearsay", "-p ./hearsay.mjs --seeds 20 --mode steps", 1, 10],
+    ],
+    rowsWith("raft"),
+  )("merge into the bytes of one campaign that %s", async (_, name, flags, code, violations) => {
     expect((await paxbench(`fuzz ${flags} --out ${name}`)).code).toBe(code);
     for (const part of [1, 2, 3]) expect((await paxbench(`fuzz ${flags} --shard ${part}/3`)).code).toBe(code);
     const [first, second, third] = [1, 2, 3].map((part) => `results/fuzz/${name}-shard-${part}-of-3`);

@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { readResult } from "../../src/bench/read-result.ts";
 import { folderWith } from "../support/saved.ts";
 import { runCommand } from "../support/terminal.ts";
+import { sampled } from "../support/wide.ts";
 
 const scenario = `name: steps
 steps:
@@ -14,11 +15,15 @@ steps:
   - { at: 1600ms, heal: all }
 `;
 
-test.each([
-  ["sim", "none", null],
-  ["inproc", "none", "there is no journal to compact"],
-  ["tcp", "wal", null],
-])("%s", async (transport, durability, note) => {
+sampled(
+  test,
+  [
+    ["sim", "none", null],
+    ["inproc", "none", "there is no journal to compact"],
+    ["tcp", "wal", null],
+  ],
+  (_, index) => index < 2,
+)("%s", async (transport, durability, note) => {
   const folder = folderWith({ "steps.yaml": scenario });
   const flags = `-p raft --transport ${transport} --durability ${durability} --scenario steps.yaml --out out --no-report`;
   const load =

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { readResult } from "../../src/bench/read-result.ts";
 import { folderWith } from "../support/saved.ts";
 import { runCommand } from "../support/terminal.ts";
+import { sampled } from "../support/wide.ts";
 
 const run = async (transport: string, steps: readonly string[]) => {
   const scenario = `name: traitors\nsteps: [${steps.map((step) => `{ at: 0s, ${step} }`).join(", ")}]\n`;
@@ -13,7 +14,7 @@ const run = async (transport: string, steps: readonly string[]) => {
   return { ...ended, ...readResult("out", folder).runs[0] };
 };
 
-test.each(["sim", "tcp"])("%s: one traitor of four breaks nothing", async (transport) => {
+sampled(test, ["sim", "tcp"])("%s: one traitor of four breaks nothing", async (transport) => {
   const { code, stdout, checks, traitors } = await run(transport, ["lie: 3", "corrupt: 3", "twin: 3"]);
   expect(code).toBe(0);
   expect(checks).toMatchObject({ linearizable: true, ledger: true, converged: true, durable: true });

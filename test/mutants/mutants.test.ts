@@ -91,7 +91,7 @@ describe("the expected check fails", simulation, () => {
   test.each(others)("$id: $what", wide, (mutant) => expectCaught(mutant, mutant.caughtBy));
 });
 
-describe("a hunt", simulation, () => {
+describe("a hunt", wide, () => {
   test("searches if the recorded seed finds nothing", async () => {
     const mutant = byId("R-4");
     expect(await search(mutant, 1, 1)).toBeNull();
@@ -139,8 +139,8 @@ describe("no check fails without a mistake", simulation, () => {
     { of: "E-1", window: epaxos.smallWindow },
   ])("$of's protocol, where few commands are under way, and the others wait or are rejected", ({ of, window }) => {
     sampled(test, [
-      [1, 10],
-      [11, 40],
+      [1, 5],
+      [6, 45],
     ])("from seed %i", async (first, count) => {
       expect(await search({ ...byId(of), edits: [...window, smallQueue] }, first, count)).toBeNull();
     });

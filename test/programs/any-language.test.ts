@@ -1,4 +1,5 @@
 /** Follows docs/guides/any-language.md as a reader would. It needs python3 on the PATH. */
+// @module-tag wide
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,5 @@
 /** The adapter of the manual, against Consul itself. */
+// @module-tag wide
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { runsOf, withFaults } from "./support.ts";

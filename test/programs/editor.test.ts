@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { launcher, runNode } from "../support/command.ts";
 import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
+import { wide } from "../support/wide.ts";
 
 const example = fileURLToPath(new URL("../../docs/examples/editor/", import.meta.url));
 /** The service announces the address of the machine's page. */
@@ -53,7 +54,7 @@ test("its machine passes fuzz", async () => {
 
 test(
   "two browsers type while the leader is killed, and through a restart of everything",
-  { timeout: 240_000 },
+  { ...wide, timeout: 240_000 },
   async () => {
     const folder = folderWith({});
     let service = await started(["-p", "raft", "--data", "data", ...machine], folder);

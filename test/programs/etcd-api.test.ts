@@ -12,6 +12,7 @@ import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
 import { bytes, EtcdClient } from "./etcd-client.ts";
 import { Requests } from "./etcd-requests.ts";
+import { wide } from "../support/wide.ts";
 
 const startEtcd = async (): Promise<string> => {
   const members = await localMembers(etcd.program!, { file: "etcd", version: "unknown" }, 1, folderWith());
@@ -212,7 +213,7 @@ describe("etcdctl", () => {
     });
   });
 
-  test("takes turns at a lock and in an election, and describes the cluster", async () => {
+  test("takes turns at a lock and in an election, and describes the cluster", wide, async () => {
     const client = new EtcdClient(await startOurs("raft"));
     onTestFinished(() => client.close());
     for (const [name, words] of [

@@ -6,6 +6,7 @@ import { localMembers, untilReady } from "../../src/hosts/external/members.ts";
 import { startPrograms } from "../../src/hosts/external/programs.ts";
 import { folderWith } from "../support/saved.ts";
 import { run, runsOf, withFaults } from "./support.ts";
+import { sampled } from "../support/wide.ts";
 
 const sound = { linearizable: true, converged: true };
 
@@ -50,7 +51,7 @@ const shared = async (count: number, ...flags: string[]) => {
 };
 
 describe("a shared cluster", () => {
-  test.each([
+  sampled(test, [
     [1, "--clients 200 --set valueBytes=100000"],
     [3, "--clients 1 --set valueBytes=100000 --set think=500ms"],
     [1, "--clients 20 --workload conflict-revisited"],

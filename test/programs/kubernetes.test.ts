@@ -1,4 +1,5 @@
 /** Runs the commands of the Kubernetes example, on free ports. */
+// @module-tag wide
 import { execFile, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { promisify } from "node:util";

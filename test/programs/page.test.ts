@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { until } from "../support/cluster.ts";
 import { launcher } from "../support/command.ts";
 import { Service } from "../support/service.ts";
+import { sampled, wide } from "../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-page-"));
 let browser;
@@ -103,7 +104,7 @@ test("its buttons crash, pause, cut, heal and change members", async () => {
   expect(oddities).toEqual([]);
 });
 
-test("a visitor writes a key, starts the load, and sees an outage and its end", async () => {
+test("a visitor writes a key, starts the load, and sees an outage and its end", wide, async () => {
   const service = await Service.start(["-p", "raft", "--timeout", "3s", "--data", "outage"], folder);
   onTestFinished(() => service.stop());
   const { page, oddities, shows, press, says, lists, counts } = await opened(service.url);
@@ -141,7 +142,7 @@ test("a visitor writes a key, starts the load, and sees an outage and its end", 
   expect([service.log, oddities]).toEqual([expect.stringContaining("load started"), []]);
 });
 
-test.each(["chain", "epaxos"])("it shows outages from pauses, cut links and slow links: %s", async (protocol) => {
+test.each(["chain", "epaxos"])("it shows outages from pauses, cut links and slow links: %s", wide, async (protocol) => {
   const service = await Service.start(["-p", protocol], folder);
   onTestFinished(() => service.stop());
   const { says, oddities } = await opened(service.url);
@@ -193,7 +194,7 @@ test("it asks for a token, offers what its role allows, and shows markup as text
   expect([page.url().includes("0123456789"), oddities]).toEqual([false, []]);
 });
 
-test("an EventSource misses nothing across a restart, also if it comes while there is no quorum", async () => {
+test("an EventSource misses nothing across a restart, also if it comes while there is no quorum", wide, async () => {
   const args = ["-p", "raft", "--data", "restarted"];
   let service = await Service.start(args, folder);
   onTestFinished(() => service.stop());
@@ -219,7 +220,7 @@ test("an EventSource misses nothing across a restart, also if it comes while the
   expect(await page.evaluate("got")).toEqual(["before", "after"]);
 });
 
-test.each(["inproc", "tcp"])("run --watch shows a benchmark: %s", async (transport) => {
+sampled(test, ["inproc", "tcp"])("run --watch shows a benchmark: %s", async (transport) => {
   const args = ["run", "-p", "multipaxos", "--watch", "--transport", transport, "--rate", "300", "--duration", "2m"];
   writeFileSync(join(folder, "split.yaml"), "name: split\nsteps: [{ at: 4s, partition: [[0], [1], [2]] }]");
   const run = spawn(process.execPath, [launcher, ...args, "--scenario", "split.yaml"], { cwd: folder });

@@ -9,6 +9,7 @@ import { sectionsOf } from "../report/fixture.ts";
 import { oddRun, sweepOf } from "../report/paper/sources.ts";
 import { folderWith } from "../support/saved.ts";
 import { runCommand } from "../support/terminal.ts";
+import { sampled, wide } from "../support/wide.ts";
 
 /** Compiles the sample document, checks its layout and its fonts, and returns its text. */
 const compiled = (folder) => {
@@ -26,7 +27,7 @@ const compiled = (folder) => {
   return output("pdftotext", "-raw", "sample.pdf", "-");
 };
 
-test.each([
+sampled(test, [
   ["odd names, faults and caveats", oddRun, "far too long"],
   [
     "two axes with repeats",
@@ -40,7 +41,7 @@ test.each([
   expect(compiled(folder)).toContain(text);
 });
 
-test("so does that of a ramp with a label and results of both releases", { timeout: 300_000 }, async () => {
+test("so does that of a ramp with a label and results of both releases", { ...wide, timeout: 300_000 }, async () => {
   const folder = folderWith({});
   const paxbench = async (...words) => {
     const { code, stderr } = await runCommand(words, folder);

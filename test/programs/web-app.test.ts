@@ -6,6 +6,7 @@ import { chromium } from "playwright-core";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
+import { sampled, wide } from "../support/wide.ts";
 
 const token = "writer-0123456789";
 const site = createServer((_, response) => response.setHeader("Content-Type", "text/html").end("<title>app</title>"));
@@ -67,7 +68,7 @@ const useService = async ({ url, secret }) => {
   ];
 };
 
-test.each([
+sampled(test, [
   ["without tokens", "", "blocked"],
   // A WebSocket has no CORS, and a token is proof enough.
   ["with tokens", token, "progress"],
@@ -86,7 +87,7 @@ test.each([
   expect(await other.evaluate(useService, { url, secret })).toEqual(["blocked", "blocked", foreignSocket]);
 });
 
-test("an EventSource gets gone once from a new store that is ahead of it, and then closes", async () => {
+test("an EventSource gets gone once from a new store that is ahead of it, and then closes", wide, async () => {
   const first = await started();
   const page = await opened(origin);
   await page.evaluate((url) => {

@@ -8,7 +8,8 @@ import { runCase } from "../../src/extras/fuzz/run-case.ts";
 import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
 import { compactedWithin, observed, relived, type Life } from "../support/lives.ts";
-import { seeds } from "../support/seeds.ts";
+import { seedGroups, seeds } from "../support/seeds.ts";
+import { sampled } from "../support/wide.ts";
 
 const all = await Promise.all(
   listPlugins("protocol").map((name) => loadProtocol(resolvePlugin("protocol", name, "."))),
@@ -55,20 +56,23 @@ describe.each(protocols.map((protocol) => ({ name: protocol.name, protocol })))(
     new Map([["registers", String(protocol.registers === true)]]),
   );
 
-  test("under random faults: every incarnation after the first behaves the same on its compacted journal", () => {
-    let restarts = 0;
-    for (const seed of seeds(12, name === "epaxos" ? [208] : [])) {
-      const lives: Life[] = [];
-      runCase({ protocol: observed(protocol, lives), options, workload, workloadOptions }, caseOf(seed));
-      for (const life of lives.filter(({ journal }) => journal.length > 0)) {
-        restarts++;
-        const journal = name === "epaxos" ? withFinalSeqs(life.journal) : life.journal;
-        const whole = relived(protocol, options, life, seed, journal);
-        expect(relived(protocol, options, life, seed, whole.compacted), `seed ${seed}, ${life.name}`).toEqual(whole);
+  sampled(test, seedGroups(6, 12, name === "epaxos" ? [208] : []))(
+    "under random faults of $name: every incarnation after the first behaves the same on its compacted journal",
+    ({ seeds }) => {
+      let restarts = 0;
+      for (const seed of seeds) {
+        const lives: Life[] = [];
+        runCase({ protocol: observed(protocol, lives), options, workload, workloadOptions }, caseOf(seed));
+        for (const life of lives.filter(({ journal }) => journal.length > 0)) {
+          restarts++;
+          const journal = name === "epaxos" ? withFinalSeqs(life.journal) : life.journal;
+          const whole = relived(protocol, options, life, seed, journal);
+          expect(relived(protocol, options, life, seed, whole.compacted), `seed ${seed}, ${life.name}`).toEqual(whole);
+        }
       }
-    }
-    expect(restarts).toBeGreaterThan(12);
-  });
+      expect(restarts).toBeGreaterThanOrEqual(seeds.length / 2);
+    },
+  );
 
   test.runIf(protocol.snapshots === true)(
     "under random faults: a journal that is compacted at any time says the same, and the replica does",

@@ -10,6 +10,7 @@ import { summarize } from "../../src/cluster/measure/latency.ts";
 import { nearestFirst, roundTrip, type Topology } from "../../src/cluster/network/topology.ts";
 import { expectCorrect, scenario } from "../support/leader-runs.ts";
 import { seeds } from "../support/seeds.ts";
+import { sampled } from "../support/wide.ts";
 
 /** Five distant sites. The round trips, in ms, are slightly asymmetric, as measured ones are. */
 const world: Topology = {
@@ -77,19 +78,24 @@ describe.each([
     expect(longestStall).toBeLessThan(100 * millisecond);
   });
 
-  test.each(runs.flatMap((run) => [3, 5, 7].map((replicas) => ({ ...run, replicas }))))(
-    "replaces a crashed leader, which catches up when it returns (%o)",
-    (run) => {
-      const steps = scenario([1, { type: "crash", replica: "leader" }], [5, { type: "restart", replica: "all" }]);
-      const { leaderChanges, longestStall } = countsOf({ ...run, ...rough, duration: 8 * second, scenario: steps });
-      expect(leaderChanges).toBeGreaterThanOrEqual(1);
-      // An election starts within two timeouts, and clients may still wait for a reply from the crashed leader.
-      expect(longestStall).toBeGreaterThan(0.9 * second);
-      expect(longestStall).toBeLessThan(3 * second);
-    },
-  );
+  sampled(
+    test,
+    runs.flatMap((run) => [3, 5, 7].map((replicas) => ({ ...run, replicas }))),
+    ({ seed }) => seed === 1,
+  )("replaces a crashed leader, which catches up when it returns (%o)", (run) => {
+    const steps = scenario([1, { type: "crash", replica: "leader" }], [5, { type: "restart", replica: "all" }]);
+    const { leaderChanges, longestStall } = countsOf({ ...run, ...rough, duration: 8 * second, scenario: steps });
+    expect(leaderChanges).toBeGreaterThanOrEqual(1);
+    // An election starts within two timeouts, and clients may still wait for a reply from the crashed leader.
+    expect(longestStall).toBeGreaterThan(0.9 * second);
+    expect(longestStall).toBeLessThan(3 * second);
+  });
 
-  test.each(runs)("replaces an isolated leader (%o)", (run) => {
+  sampled(
+    test,
+    runs,
+    ({ seed }) => seed === 1,
+  )("replaces an isolated leader (%o)", (run) => {
     const steps = scenario([1, { type: "isolate", replica: "leader" }], [6, { type: "heal" }]);
     const counts = countsOf({ ...run, ...rough, replicas: 5, duration: 10 * second, scenario: steps });
     expect(counts.leaderChanges).toBeGreaterThanOrEqual(1);

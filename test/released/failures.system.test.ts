@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest";
 import { failures } from "../support/cases.ts";
 import { runCommand } from "../support/terminal.ts";
 import { folderWith, saved } from "../support/saved.ts";
+import { sampled } from "../support/wide.ts";
 
 const fuzz = (...words: string[]) => runCommand(["fuzz", "--out", folderWith(), ...words], failures);
 
@@ -32,10 +33,14 @@ describe("fuzz --case", () => {
     expect(JSON.parse(stdout).replayed).toMatchObject({ followed: false, similarRunFails: true });
   });
 
-  it.each([
-    "--read-by snapshot --set staleness=5ms --mode time --commands 20 --seeds 16",
-    "--machine ../../cluster/machines/user/bank.ts --mode steps --seeds 4",
-  ])("needs none of the flags %s again", async (typed) => {
+  sampled(
+    it,
+    [
+      "--read-by snapshot --set staleness=5ms --mode time --commands 20 --seeds 16",
+      "--machine ../../cluster/machines/user/bank.ts --mode steps --seeds 4",
+    ],
+    (flags) => flags.startsWith("--machine"),
+  )("needs none of the flags %s again", async (typed) => {
     const flags = `-p ./hasty.mjs ${typed} --json`;
     const [first] = JSON.parse((await fuzz(...flags.split(" "))).stdout).violations;
     expect(JSON.parse((await fuzz("--case", first.case, "--json")).stdout)).toMatchObject({

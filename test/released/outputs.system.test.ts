@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import { launcher } from "../support/command.ts";
 import { examples, outputsOf, type Shape } from "./outputs.ts";
 import { runCommand } from "../support/terminal.ts";
+import { sampled } from "../support/wide.ts";
 
 const releases = ["0.2.0", "0.3.0", "0.4.0", "0.6.0"].map((release) => ({
   release,
@@ -37,6 +38,10 @@ const missingFrom = async (name: string, words: string): Promise<string[]> => {
   );
 };
 
-it.each(Object.keys(examples))("%s", async (name) => {
+sampled(
+  it,
+  Object.keys(examples),
+  (name) => name !== "calibrate",
+)("%s", async (name) => {
   expect(await missingFrom(name, examples[name].words)).toEqual([]);
 });

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { runCommand } from "../support/terminal.ts";
+import { sampled } from "../support/wide.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-released-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -37,7 +38,7 @@ it("a sweep is reported as it was left", async () => {
   ]);
 });
 
-it.each([
+sampled(it, [
   ["with --resume", "sweep --resume resumed", "resumed"],
   [
     "by the same command",

@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest";
 import { Service } from "../support/service.ts";
 import { commands, metricsIn, scrape, services, valuesOf } from "./values.ts";
 import { runCommand } from "../support/terminal.ts";
+import { sampled } from "../support/wide.ts";
 
 const json = (path: string) => JSON.parse(readFileSync(new URL(path, import.meta.url), "utf8"));
 
@@ -52,7 +53,7 @@ describe.each(Object.keys(commands))("%s", (release) => {
 // Some metrics of the process exist only on Linux.
 const applies = (metric: string) => process.platform === "linux" || !metric.startsWith("process_");
 
-it.each([...new Set(Object.values(services).flat())])("serve %s has the metrics of all releases", async (flags) => {
+sampled(it, [...new Set(Object.values(services).flat())])("serve %s has the metrics of all releases", async (flags) => {
   const text = await scrape(Service, flags);
   const released = Object.keys(services).flatMap((release) => json(`${release}/metrics.json`)[flags] ?? []);
   expect(released).toContain("paxbench_revision gauge");

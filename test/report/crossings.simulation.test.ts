@@ -8,6 +8,7 @@ import { flagsOf } from "../support/flags.ts";
 import { simulatedResults } from "../support/simulated-result.ts";
 import { seeds } from "../support/seeds.ts";
 import { resultOf } from "./fixture.ts";
+import { sampled } from "../support/wide.ts";
 
 const siteMean = (which: string) => (run) => run.sites.reduce((sum, site) => sum + site.latencyMs.response[which], 0);
 const costs = {
@@ -17,7 +18,7 @@ const costs = {
   mean: siteMean("mean"),
 };
 
-it.each(seeds(2))("runs with another seed agree on both sides of each crossing (seed %d)", async (seed) => {
+sampled(it, seeds(2))("runs with another seed agree on both sides of each crossing (seed %d)", async (seed) => {
   const random = createRandom(seed, "crossings");
   const pick = (...choices: (string | undefined)[]) => shuffled(choices, random)[0];
   const flags = flagsOf({

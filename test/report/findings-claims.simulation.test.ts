@@ -5,6 +5,7 @@ import { markdownFindings } from "../../src/report/page/findings-markdown.ts";
 import { seeds } from "../support/seeds.ts";
 import { checkClaims, measureNames } from "./claims.ts";
 import { baseline, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
+import { wide } from "../support/wide.ts";
 
 const titles = ["Alpha (f=2)", 'Béta, "fast" and 50 %', "Gamma 7", "Delta; or not"];
 const faults = { injected: {}, excluded: {}, events: [], recoveredAfterMs: null };
@@ -73,19 +74,29 @@ function randomResult(seed: number): ResultFile {
   return { ...resultOf(...runs), sweep: { vary, measure } };
 }
 
-test("every sentence and every cell of the answers to random results agrees with the runs", () => {
+/** Returns the kinds of sentence that the answers had. */
+const expectTrueClaims = (chosen: readonly number[]): string[] => {
   const kinds = new Set<string>();
-  for (const seed of seeds(100, [102])) {
+  for (const seed of chosen) {
     const result = randomResult(seed);
     const source = sourceOf(result, []);
     const { checked, wrong } = checkClaims(markdownFindings(sectionsOf(source), [source]), result);
     expect.soft(wrong, `replay: randomResult(${seed})`).toEqual([]);
     for (const kind of checked) kinds.add(kind);
   }
-  // A sentence that the checker cannot read would appear here.
-  expect([...kinds].sort()).toEqual(
-    "best,cell,close,count,crossing,including,limit,near,no winner,same,site example,sites,trend,unplaced,value".split(
-      ",",
-    ),
+  return [...kinds].sort();
+};
+
+/** A sentence that the checker cannot read would appear as a further kind. */
+const kinds =
+  "best,cell,close,count,crossing,including,limit,near,no winner,same,site example,sites,trend,unplaced,value".split(
+    ",",
   );
+
+test("every sentence and every cell of the answers to random results agrees with the runs", () => {
+  expect(kinds).toEqual(expect.arrayContaining(expectTrueClaims(seeds(20, [102]))));
+});
+
+test("so they do for a hundred results, which have all kinds of sentence", wide, () => {
+  expect(expectTrueClaims(seeds(100, [102]))).toEqual(kinds);
 });

@@ -21,6 +21,7 @@ import { flagsOf } from "../support/flags.ts";
 import { simulation } from "../support/kinds.ts";
 import { simulatedResults } from "../support/simulated-result.ts";
 import { decidedBy, resultOf, run, saidIn, sectionsOf, sourceOf } from "./fixture.ts";
+import { sampled } from "../support/wide.ts";
 
 const experiments = fc.record({
   seed: fc.nat(),
@@ -79,41 +80,47 @@ const clearLead = sidesOf({
 /** Returns the words that name the winner in a measure, up to its value. */
 const claimFor = (name, winner) => saidOf(name, clearLead).split(/ \d/)[0].replace("Protocol A", winner);
 
-test("all outputs name the same winner, or give the same reason why there is none", simulation, () => {
-  const seen = new Set();
-  const claims = Object.fromEntries(measures.map(([, name]) => [name, claimFor(name, "WINNER")]));
-  expect(claims).toMatchSnapshot();
-  const property = fc.property(experiments, (experiment) => {
-    const [a, b] = sidesOf(experiment);
-    const runs = [...a, ...b];
-    const texts = [summary(runs), briefSummary(runs), comparisonSummary(compareResults(a, b, true), a, b)];
-    const entries = [a, b].map((own) => ({ name: own[0].title, runs: own }));
-    for (const [measure, name] of measures) {
-      const lead = leadOfSecond(measure, a, b);
-      seen.add(lead.reason ?? lead.kind);
-      const winner = { ahead: "Protocol B", behind: "Protocol A" }[lead.kind];
-      const reason = lead.reason && lead.reason !== "noise" ? doubtFor(lead.reason, runs).verdict : undefined;
-      const said = saidOf(name, runs);
-      const named = entries.find((one) => said.startsWith(claims[name].replace("WINNER", one.name)));
-      expect(named?.name).toBe(winner);
-      expect(said).toContain(reason?.replace(/^(not ranked|undecided), as /, "") ?? "");
-      expect(outcomeOf(measure, entries, 2).best).toEqual(winner ? [winner] : []);
-      // Only `compare` decides differences below the report's margin.
-      if (Math.min(lead.ratio, 1 / lead.ratio) > 1 - notable && experiment.design !== "paired") continue;
-      expect([compared(name, a, b).verdict, compared(name, a, b).reason]).toEqual([verdictOf(lead), lead.reason]);
-      for (const text of texts) expect(text).toContain(reason ?? "");
-    }
-    if (experiment.repeats === 1) return;
-    const lead = leadOfSecond(throughputMeasure, a, b);
-    const isDecided =
-      experiment.design === "paired"
-        ? /^protocol-1 +(better|worse) /m.test(texts[1])
-        : !relativeSpeeds([a, b]).cells.join().includes("~");
-    expect(isDecided).toBe(lead.kind === "ahead" || lead.kind === "behind");
-  });
-  fc.assert(property, { seed: 1, numRuns: 400 });
-  expect(seen).toEqual(new Set(["ahead", "behind", "level", "noise", "singleRun", "shedLoad", "failedCheck"]));
-});
+const claimsOfWinner = () => Object.fromEntries(measures.map(([, name]) => [name, claimFor(name, "WINNER")]));
+
+test("each measure has its words for a winner", () => expect(claimsOfWinner()).toMatchSnapshot());
+
+sampled(test, [100, 400])(
+  "all outputs name the same winner, or give the same reason why there is none, in %i cases",
+  simulation,
+  (numRuns) => {
+    const [seen, claims] = [new Set(), claimsOfWinner()];
+    const property = fc.property(experiments, (experiment) => {
+      const [a, b] = sidesOf(experiment);
+      const runs = [...a, ...b];
+      const texts = [summary(runs), briefSummary(runs), comparisonSummary(compareResults(a, b, true), a, b)];
+      const entries = [a, b].map((own) => ({ name: own[0].title, runs: own }));
+      for (const [measure, name] of measures) {
+        const lead = leadOfSecond(measure, a, b);
+        seen.add(lead.reason ?? lead.kind);
+        const winner = { ahead: "Protocol B", behind: "Protocol A" }[lead.kind];
+        const reason = lead.reason && lead.reason !== "noise" ? doubtFor(lead.reason, runs).verdict : undefined;
+        const said = saidOf(name, runs);
+        const named = entries.find((one) => said.startsWith(claims[name].replace("WINNER", one.name)));
+        expect(named?.name).toBe(winner);
+        expect(said).toContain(reason?.replace(/^(not ranked|undecided), as /, "") ?? "");
+        expect(outcomeOf(measure, entries, 2).best).toEqual(winner ? [winner] : []);
+        // Only `compare` decides differences below the report's margin.
+        if (Math.min(lead.ratio, 1 / lead.ratio) > 1 - notable && experiment.design !== "paired") continue;
+        expect([compared(name, a, b).verdict, compared(name, a, b).reason]).toEqual([verdictOf(lead), lead.reason]);
+        for (const text of texts) expect(text).toContain(reason ?? "");
+      }
+      if (experiment.repeats === 1) return;
+      const lead = leadOfSecond(throughputMeasure, a, b);
+      const isDecided =
+        experiment.design === "paired"
+          ? /^protocol-1 +(better|worse) /m.test(texts[1])
+          : !relativeSpeeds([a, b]).cells.join().includes("~");
+      expect(isDecided).toBe(lead.kind === "ahead" || lead.kind === "behind");
+    });
+    fc.assert(property, { seed: 1, numRuns });
+    expect(seen).toEqual(new Set(["ahead", "behind", "level", "noise", "singleRun", "shedLoad", "failedCheck"]));
+  },
+);
 
 test("the terminal, the page and findings.md have the same question, sentences and table", simulation, () => {
   const property = fc.property(experiments, fc.constantFrom(...measures), (experiment, [, name]) => {

@@ -6,6 +6,7 @@ import type { RunFlags } from "../../src/bench/plan/flags.ts";
 import { flagsOf } from "../support/flags.ts";
 import { simulatedResult } from "../support/simulated-result.ts";
 import { predictionOf } from "./closed-forms.ts";
+import { wide } from "../support/wide.ts";
 
 /** Runs one point of a built-in plan. */
 const pointOf = async (name: string, protocol: string, setting: string, changes: Partial<RunFlags> = {}) => {
@@ -36,15 +37,11 @@ test.each([
 test.each([
   ["raft", 0.25],
   ["raft", 1],
-])(
-  "%s with crossGroup=%d has the mean latency and the throughput of the study",
-  async (protocol, share) => {
-    const { result, predicted } = await pointOf("cross-group", protocol, `crossGroup=${share}`);
-    expect(errorOf(result.latencyMs.response.mean, predicted.mean)).toBeLessThan(0.01);
-    expect(errorOf(result.transactions!.commitsPerSec, predicted.throughput)).toBeLessThan(0.01);
-  },
-  120_000,
-);
+])("%s with crossGroup=%d has the mean latency and the throughput of the study", wide, async (protocol, share) => {
+  const { result, predicted } = await pointOf("cross-group", protocol, `crossGroup=${share}`);
+  expect(errorOf(result.latencyMs.response.mean, predicted.mean)).toBeLessThan(0.01);
+  expect(errorOf(result.transactions!.commitsPerSec, predicted.throughput)).toBeLessThan(0.01);
+});
 
 test.each([
   [4, [20, 40, 40, 40, 40]],

@@ -4,7 +4,8 @@ import type { describe, test } from "vitest";
 /** These options make one test or suite wide: `test("title", wide, () => …)`. */
 export const wide = { tags: ["wide"] };
 
-type Keeps<Row> = (row: Row, index: number) => boolean;
+type Body = (...row: never[]) => unknown;
+type Keeps<Row> = (row: Row, index?: number) => boolean;
 
 /**
  * Declares a table as `test.each` or `describe.each` does, but only the rows that `keeps` accepts run every time, by
@@ -12,7 +13,7 @@ type Keeps<Row> = (row: Row, index: number) => boolean;
  */
 export const sampled =
   <Row>(declare: typeof test | typeof describe, rows: readonly Row[], keeps: Keeps<Row> = (_, index) => index === 0) =>
-  (title: string, ...rest: [object, (...row: any[]) => unknown] | [(...row: any[]) => unknown]): void => {
+  (title: string, ...rest: [object, Body] | [Body]): void => {
     const [options, body] = rest.length === 1 ? [{}, rest[0]] : rest;
     if (!rows.some(keeps)) throw new Error(`all rows of "${title}" would be wide`);
     for (const [index, row] of rows.entries()) {

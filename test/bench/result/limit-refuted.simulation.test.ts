@@ -8,6 +8,7 @@ import { drawnCluster } from "../../support/drawn-cluster.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 import { seeds } from "../../support/seeds.ts";
+import { wide } from "../../support/wide.ts";
 
 const measured = async (flags) => simulatedResult(await planOf(flags, "."));
 
@@ -16,22 +17,32 @@ const expectGain = (from: RunResult, to: RunResult) =>
 
 const relief = { replica: { costs: 0.25 }, network: { bandwidth: 4 } };
 
-test("twice the load helps if latency is the limit, and otherwise relief does", { timeout: 300_000 }, async () => {
-  const verdicts = [];
-  for (const seed of seeds(30, [3033])) {
-    const { loaded, remove } = drawnCluster(seed);
-    const run = await measured(loaded());
-    const by = run.limit.by;
-    verdicts.push(by);
-    if (by === "latency") expectGain(run, await measured(loaded({ load: 2 }))).toBeGreaterThan(1.25);
-    else if (by !== "unknown") {
-      const doubled = await measured(loaded({ load: 2 }));
-      expectGain(run, doubled).toBeLessThan(1.5);
-      // Relief shows only if there is load to use it.
-      expectGain(doubled, await measured(loaded({ load: 2, ...relief[by] }))).toBeGreaterThan(1.1);
-    }
-    remove();
+/** Returns the limit that the run of a drawn cluster names. */
+const expectUnrefuted = async (seed: number) => {
+  const { loaded, remove } = drawnCluster(seed);
+  const run = await measured(loaded());
+  const by = run.limit.by;
+  if (by === "latency") expectGain(run, await measured(loaded({ load: 2 }))).toBeGreaterThan(1.25);
+  else if (by !== "unknown") {
+    const doubled = await measured(loaded({ load: 2 }));
+    expectGain(run, doubled).toBeLessThan(1.5);
+    // Relief shows only if there is load to use it.
+    expectGain(doubled, await measured(loaded({ load: 2, ...relief[by] }))).toBeGreaterThan(1.1);
   }
+  remove();
+  return by;
+};
+
+test.each(seeds(4, [3033]))(
+  "twice the load helps if latency is the limit, and otherwise relief does: seed %i",
+  async (seed) => {
+    await expectUnrefuted(seed);
+  },
+);
+
+test("the same holds for thirty clusters, of which most name a limit", wide, async () => {
+  const verdicts = [];
+  for (const seed of seeds(30)) verdicts.push(await expectUnrefuted(seed));
   // Saying nothing could not be refuted.
   expect(verdicts.filter((by) => by !== "unknown").length).toBeGreaterThanOrEqual(0.7 * verdicts.length);
   expect(verdicts).toEqual(expect.arrayContaining(["latency", "replica", "network"]));

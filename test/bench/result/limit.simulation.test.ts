@@ -38,6 +38,9 @@ const measured = async (flags: Partial<RunFlags>, clients: number): Promise<RunR
   return result;
 };
 
+/** Without a limit, a run has so many requests that a short one suffices. */
+const brief = { warmup: "10ms", duration: "30ms" };
+
 const gain = (from: RunResult, to: RunResult): number => to.throughputOpsPerSec / from.throughputOpsPerSec;
 
 test.each([
@@ -47,7 +50,7 @@ test.each([
   [
     "network",
     { topology: "lan-100mbps", set: ["valueBytes=1024"] },
-    { topology: "lan-10gbps", set: ["valueBytes=1024"] },
+    { topology: "lan-10gbps", set: ["valueBytes=1024"], ...brief },
   ],
 ])("a saturated %s yields to relief, but not to more clients", async (by, flags, relieved) => {
   const run = await measured(flags, 16);

@@ -1,4 +1,5 @@
 // @module-tag simulation
+// @module-tag wide
 import { expect, test } from "vitest";
 import { meanRatio, pooledRatio } from "../../../src/bench/result/interval.ts";
 import { createRandom } from "../../../src/sdk/core/random.ts";

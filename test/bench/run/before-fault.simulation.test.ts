@@ -9,6 +9,7 @@ import { runsOf } from "../../../src/bench/plan/planned.ts";
 import simulateTask from "../../../src/bench/run/simulate-task.ts";
 import { listPlugins } from "../../../src/hosts/plugins/modules.ts";
 import { flagsOf } from "../../support/flags.ts";
+import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-before-fault-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -33,7 +34,11 @@ const eventsOf = async (flags) => {
   return history.jsonLines.trim().split("\n").map(JSON.parse);
 };
 
-describe.each(listPlugins("protocol"))("%s", (protocol) => {
+sampled(
+  describe,
+  listPlugins("protocol"),
+  raftAndEPaxos,
+)("%s", (protocol) => {
   test.each(situations)("serves its clients alike until the first fault, %s", async (_, faultMs, situation) => {
     const flags = { ...situation, protocol: [protocol], duration: `${faultMs + 50}ms` };
     const steps = `[{ at: ${faultMs}ms, crash: 0 }, { at: ${faultMs + 20}ms, restart: 0 }]`;

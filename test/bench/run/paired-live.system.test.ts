@@ -8,13 +8,14 @@ import { runsOf } from "../../../src/bench/plan/planned.ts";
 import { jobsOf, runExperiment } from "../../../src/bench/run/experiment.ts";
 import { hostOf } from "../../../src/bench/run/host.ts";
 import { phase } from "../../../src/hosts/runtime/node/phase.ts";
-import { launcher, runNode } from "../../support/command.ts";
 import { flagsOf } from "../../support/flags.ts";
+import { runCommand } from "../../support/terminal.ts";
+import { sampled } from "../../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-paired-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it.each(["inproc", "tcp"])("the clocks of a waiting cluster stand still: %s", async (transport) => {
+sampled(it, ["inproc", "tcp"])("the clocks of a waiting cluster stand still: %s", async (transport) => {
   const load = {
     rate: "200",
     warmup: "100ms",
@@ -44,12 +45,12 @@ it.each(["inproc", "tcp"])("the clocks of a waiting cluster stand still: %s", as
 
 it("a paired sweep checks each run, names its points, and pairs a run that it repeats", async () => {
   const sweep = async (words) => {
-    const { code, stdout } = await runNode([launcher, ...`sweep ${words} --json --no-report`.split(" ")], folder);
+    const { code, stdout } = await runCommand(`sweep ${words} --json --no-report`.split(" "), folder);
     expect(code).toBe(0);
     return JSON.parse(stdout);
   };
   const first = await sweep(
-    "-p raft,epaxos --vary conflict=0,1 --paired --repeat 2 --set think=20 --warmup 200ms --duration 800ms --out sweep",
+    "-p raft,epaxos --replicas 1 --vary conflict=0,1 --paired --repeat 2 --set think=20 --warmup 200ms --duration 800ms --out sweep",
   );
   expect(first.runs).toHaveLength(8);
   for (const run of first.runs)

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runCommand } from "../../support/terminal.ts";
+import { sampled } from "../../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-serializable-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -81,7 +82,7 @@ test.each(["sim", "inproc"])("stale reads find all loaded records in %s", async 
   expect(transactions.audits).toBeGreaterThan(0);
 });
 
-test.each(["inproc", "tcp"])("holds in a live run with the transport %s", async (transport) => {
+sampled(test, ["inproc", "tcp"])("holds in a live run with the transport %s", async (transport) => {
   const live = { transport, topology: undefined, "read-by": "snapshot" };
   const { checks, transactions } = await runWith({ ...live, workload: "bank", set: { crossGroup: 0.5, audits: 0.1 } });
   expect(checks).toMatchObject({ serializable: true, ledger: true, converged: true, durable: true });

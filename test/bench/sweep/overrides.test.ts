@@ -11,6 +11,7 @@ import { onNotice } from "../../../src/sdk/text/notices.ts";
 import { simulation } from "../../support/kinds.ts";
 import { expectUsageError } from "../../support/refusal.ts";
 import { seeds } from "../../support/seeds.ts";
+import { sampled } from "../../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-overrides-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -80,18 +81,22 @@ describe("drawn plans and flags", () => {
     return { file: side(), typed: side() };
   };
 
-  test.each(seeds(60))("seed %i: labels are true, and what is typed holds", simulation, async (seed) => {
-    const { file, typed } = drawn(seed);
-    const run = { protocol: ["raft", "b=multipaxos"], ...file.flags, set: Object.fromEntries(file.set) };
-    const set = typed.set.map(([key, value]) => `${key}=${value}`);
-    const vary = typed.vary.map(([key, values]) => `${key}=${values.join(",")}`);
-    const { points } = await swept(saved(run, Object.fromEntries(file.vary)), { ...typed.flags, set }, vary);
-    for (const { varied, plan } of points)
-      for (const [key, value] of [...Object.entries({ ...varied, ...typed.flags }), ...typed.set])
-        expect([key, ...new Set(valuesIn(plan, key))]).toEqual([key, `${value}`]);
-    for (const [key, values] of typed.vary)
-      expect(new Set(points.map(({ varied }) => `${varied[key]}`))).toEqual(new Set(values));
-  });
+  sampled(test, seeds(60), (_, index) => index < 20)(
+    "seed %i: labels are true, and what is typed holds",
+    simulation,
+    async (seed) => {
+      const { file, typed } = drawn(seed);
+      const run = { protocol: ["raft", "b=multipaxos"], ...file.flags, set: Object.fromEntries(file.set) };
+      const set = typed.set.map(([key, value]) => `${key}=${value}`);
+      const vary = typed.vary.map(([key, values]) => `${key}=${values.join(",")}`);
+      const { points } = await swept(saved(run, Object.fromEntries(file.vary)), { ...typed.flags, set }, vary);
+      for (const { varied, plan } of points)
+        for (const [key, value] of [...Object.entries({ ...varied, ...typed.flags }), ...typed.set])
+          expect([key, ...new Set(valuesIn(plan, key))]).toEqual([key, `${value}`]);
+      for (const [key, values] of typed.vary)
+        expect(new Set(points.map(({ varied }) => `${varied[key]}`))).toEqual(new Set(values));
+    },
+  );
 });
 
 test("a qualified name leaves the plan's value to the others", async () => {

@@ -10,6 +10,7 @@ import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 import { simulation } from "../../support/kinds.ts";
 import { expectUsageError } from "../../support/refusal.ts";
+import { sampled } from "../../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-sweep-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -171,13 +172,17 @@ describe("a mistake is told in one line, before anything runs", () => {
 });
 
 // The YCSB plans take seconds to load.
-it.each(planNames())("the plan %s can be run", simulation, async (name) => {
-  const { points } = await planned([], {}, name);
-  expect(points.length).toBeGreaterThanOrEqual(["failover", "slow-replica"].includes(name) ? 2 : 5);
-  // Each has all protocols, unless it varies the kind of read, which not all have, or is about transactions and not protocols.
-  const isExempt = points.every(({ plan }) => plan.typed["read-by"] !== undefined || plan.transactions !== undefined);
-  expect(isExempt || points.every(({ plan }) => plan.protocols.length >= 4)).toBe(true);
-});
+sampled(it, planNames(), (name) => !name.startsWith("ycsb") || name === "ycsb-reads")(
+  "the plan %s can be run",
+  simulation,
+  async (name) => {
+    const { points } = await planned([], {}, name);
+    expect(points.length).toBeGreaterThanOrEqual(["failover", "slow-replica"].includes(name) ? 2 : 5);
+    // Each has all protocols, unless it varies the kind of read, which not all have, or is about transactions and not protocols.
+    const isExempt = points.every(({ plan }) => plan.typed["read-by"] !== undefined || plan.transactions !== undefined);
+    expect(isExempt || points.every(({ plan }) => plan.protocols.length >= 4)).toBe(true);
+  },
+);
 
 it.each(planNames())("the plan %s has a summary, a question that fits a line, and a measure", (name) => {
   expect(loadPlan(name)).toMatchObject({

@@ -1,5 +1,6 @@
 // @module-tag simulation
 /** The built-in plans must name the same winners whatever the settings that should not matter. */
+// @module-tag wide
 import { expect, test } from "vitest";
 import type { RunFlags } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";

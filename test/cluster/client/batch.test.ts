@@ -9,6 +9,7 @@ import { readReply, writeReply, writeRoutingHint } from "../../../src/sdk/core/r
 import { ReplyTable } from "../../../src/sdk/core/reply-table.ts";
 import { readRequest, writeRequest, writeRequests } from "../../../src/sdk/core/request.ts";
 import { simulation } from "../../support/kinds.ts";
+import { sampled } from "../../support/wide.ts";
 
 const seeds = Array.from({ length: 100 }, (_, seed) => seed);
 const oneOf = (random, ...choices) => choices[random.below(choices.length)];
@@ -23,7 +24,11 @@ const operationOf = (random) => {
   return type === "get" ? { type, key } : { type, key, value: valueOf(random) };
 };
 
-test.each(seeds)("requests are encoded together as they are one by one: seed %i", (seed) => {
+sampled(
+  test,
+  seeds,
+  (_, index) => index < 50,
+)("requests are encoded together as they are one by one: seed %i", (seed) => {
   const random = createRandom(seed, "requests");
   const flags = ["wantsVersions", "exclusive", "multicast", "failedOver"];
   const requests = Array.from({ length: 1000 }, () => ({
@@ -39,39 +44,40 @@ test.each(seeds)("requests are encoded together as they are one by one: seed %i"
   expect(Buffer.compare(together.copy(), single.copy())).toBe(0);
 });
 
-test.each(seeds)(
-  "a table has the replies that are read one by one, and refuses one that is cut off: seed %i",
-  (seed) => {
-    const random = createRandom(seed, "replies");
-    const writer = new Writer();
-    for (let i = 0; i < 300; i++) {
-      const ofKey = { ok: random.below(4) > 0, value: oneOf(random, null, valueOf(random)) };
-      const header = { position: numberOf(random), mark: 0, versions: [numberOf(random)] };
-      const unusual = oneOf(random, { mark: 1 }, { versions: [] }, { versions: [1, 2] }, { vote: valueOf(random) });
-      writeReply(writer, {
-        client: numberOf(random),
-        sequence: numberOf(random) * oneOf(random, 1, -1),
-        result: oneOf(random, ofKey, ofKey, ofKey, null, { ok: true, results: [ofKey] }),
-        header: oneOf(random, undefined, header, { ...header, ...unusual }),
-      });
+sampled(
+  test,
+  seeds,
+  (_, index) => index < 50,
+)("a table has the replies that are read one by one, and refuses one that is cut off: seed %i", (seed) => {
+  const random = createRandom(seed, "replies");
+  const writer = new Writer();
+  for (let i = 0; i < 300; i++) {
+    const ofKey = { ok: random.below(4) > 0, value: oneOf(random, null, valueOf(random)) };
+    const header = { position: numberOf(random), mark: 0, versions: [numberOf(random)] };
+    const unusual = oneOf(random, { mark: 1 }, { versions: [] }, { versions: [1, 2] }, { vote: valueOf(random) });
+    writeReply(writer, {
+      client: numberOf(random),
+      sequence: numberOf(random) * oneOf(random, 1, -1),
+      result: oneOf(random, ofKey, ofKey, ofKey, null, { ok: true, results: [ofKey] }),
+      header: oneOf(random, undefined, header, { ...header, ...unusual }),
+    });
+  }
+  const [table, rows, others, single] = [new ReplyTable(), [], [], []];
+  for (const reader = new Reader(writer.copy()); table.read(reader) > 0; others.push(...table.others.map(textOf)))
+    for (let row = 0; row < table.count; row++) {
+      const [client, sequence] = [table.clients[row], table.sequences[row]];
+      rows.push(textOf({ client, sequence, result: table.resultOf(row, true), header: table.headerOf(row) }));
     }
-    const [table, rows, others, single] = [new ReplyTable(), [], [], []];
-    for (const reader = new Reader(writer.copy()); table.read(reader) > 0; others.push(...table.others.map(textOf)))
-      for (let row = 0; row < table.count; row++) {
-        const [client, sequence] = [table.clients[row], table.sequences[row]];
-        rows.push(textOf({ client, sequence, result: table.resultOf(row, true), header: table.headerOf(row) }));
-      }
-    for (const reader = new Reader(writer.copy()); !reader.done;) {
-      const start = reader.position;
-      single.push(textOf(readReply(reader)));
-      const cut = new Reader(reader.bytes, start, reader.position - 1 - random.below(2));
-      if (single.length >= 40) continue;
-      expect(() => table.read(cut)).toThrow(DecodeError);
-    }
-    expect([...rows, ...others].toSorted(ascending)).toEqual(single.toSorted(ascending));
-    expect(rows.length).toBeGreaterThan(20);
-  },
-);
+  for (const reader = new Reader(writer.copy()); !reader.done;) {
+    const start = reader.position;
+    single.push(textOf(readReply(reader)));
+    const cut = new Reader(reader.bytes, start, reader.position - 1 - random.below(2));
+    if (single.length >= 40) continue;
+    expect(() => table.read(cut)).toThrow(DecodeError);
+  }
+  expect([...rows, ...others].toSorted(ascending)).toEqual(single.toSorted(ascending));
+  expect(rows.length).toBeGreaterThan(20);
+});
 
 const encode = (operation) => {
   const writer = new Writer();
@@ -168,10 +174,14 @@ const outcomeOf = (seed, inBatches) => {
   return { batched, examined: examinedReads[0], stale: violations[0].length, same: { sent, figures, history } };
 };
 
-test.each(seeds)("clients in batches send, measure and find what they do one by one: seed %i", simulation, (seed) => {
-  const [batches, single] = [outcomeOf(seed, true), outcomeOf(seed, false)];
-  expect(batches.same).toEqual(single.same);
-  expect([batches.batched > 0, single.batched]).toEqual([seed % 6 !== 1, 0]);
-  expect(batches.examined).toBeGreaterThanOrEqual(single.examined);
-  expect(batches.stale).toBeGreaterThanOrEqual(Math.max(1, single.stale));
-});
+sampled(test, seeds, (_, index) => index < 25)(
+  "clients in batches send, measure and find what they do one by one: seed %i",
+  simulation,
+  (seed) => {
+    const [batches, single] = [outcomeOf(seed, true), outcomeOf(seed, false)];
+    expect(batches.same).toEqual(single.same);
+    expect([batches.batched > 0, single.batched]).toEqual([seed % 6 !== 1, 0]);
+    expect(batches.examined).toBeGreaterThanOrEqual(single.examined);
+    expect(batches.stale).toBeGreaterThanOrEqual(Math.max(1, single.stale));
+  },
+);

@@ -14,6 +14,7 @@ import ycsb from "../../../workloads/ycsb/index.ts";
 import zipf from "../../../workloads/zipf/index.ts";
 import { seeds } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
+import { sampled } from "../../support/wide.ts";
 
 const short = { warmup: 0, duration: second / 2 };
 const loadOf = (workload, given) => {
@@ -69,18 +70,22 @@ test.each([
   ).toBeGreaterThan(0);
 });
 
-test.each(seeds(48))("the sample of a correct protocol passes, seed %i", simulation, async (seed) => {
-  const mixed = { keys: ["2", "30", "700"][seed % 3], txns: "0.3", reads: "0.1" };
-  const openLoop = seed % 4 === 0 ? { rate: 1000, arrivals: "poisson", outstanding: 4 } : null;
-  const sample = await sampleOf(seed % 2 === 0 ? raft : epaxos, {
-    seed,
-    mixed,
-    openLoop,
-    clientsPerSite: 10,
-    jitter: 9000,
-  });
-  expect(sample).toMatchObject({ violations: [], undecided: null });
-});
+sampled(test, seeds(48), (_, index) => index < 16)(
+  "the sample of a correct protocol passes, seed %i",
+  simulation,
+  async (seed) => {
+    const mixed = { keys: ["2", "30", "700"][seed % 3], txns: "0.3", reads: "0.1" };
+    const openLoop = seed % 4 === 0 ? { rate: 1000, arrivals: "poisson", outstanding: 4 } : null;
+    const sample = await sampleOf(seed % 2 === 0 ? raft : epaxos, {
+      seed,
+      mixed,
+      openLoop,
+      clientsPerSite: 10,
+      jitter: 9000,
+    });
+    expect(sample).toMatchObject({ violations: [], undecided: null });
+  },
+);
 
 test.each([
   { readBy: "local" },

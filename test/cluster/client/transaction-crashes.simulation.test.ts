@@ -14,6 +14,7 @@ import { simulate } from "../../../src/hosts/sim/simulation.ts";
 import { Trace } from "../../../src/hosts/sim/trace.ts";
 import { randomDeaths } from "../../../src/hosts/sim/watched-transactions.ts";
 import bank from "../../../workloads/bank/index.ts";
+import { sampled } from "../../support/wide.ts";
 
 const protocols = [raft, epaxos].map((protocol) => ({ protocol, name: protocol.name }));
 
@@ -112,7 +113,11 @@ describe.each(protocols)("with $name, a transaction takes effect once in both ra
     }
   });
 
-  test.each(deaths)("if its client dies at $step, with calls sent to the ranges $ranges", (death) => {
+  sampled(
+    test,
+    deaths,
+    (_, index) => index % 2 === 0,
+  )("if its client dies at $step, with calls sent to the ranges $ranges", (death) => {
     const offset = deaths.indexOf(death);
     const together = crashes.filter((_, index) => index % deaths.length === offset);
     for (const steps of [[], ...together.map((step) => [step])]) {
@@ -143,7 +148,7 @@ const faultsUntil = (end) => {
   }).flat();
 };
 
-test.each([
+sampled(test, [
   { ...protocols[0], readBy: "snapshot" },
   { ...protocols[1], readBy: "log" },
 ])(

@@ -14,6 +14,7 @@ import bank from "../../../workloads/bank/index.ts";
 import listAppend from "../../../workloads/list-append/index.ts";
 import { seeds } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
+import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 
 const all = await Promise.all(listPlugins("protocol").map((name) => loadProtocol(builtInPlugin("protocol", name))));
 const protocols = all.filter((protocol) => capabilitiesOf(protocol).transactions);
@@ -55,7 +56,7 @@ describe.each(["log", "snapshot"])("with %s reads", (readBy) => {
   ];
   const cases = protocols.flatMap((protocol) => seeds(2).map((seed) => ({ protocol, name: protocol.name, seed })));
 
-  test.each(cases)(
+  sampled(test, cases, (row) => row.seed === 1 && raftAndEPaxos(row))(
     "$name stays strictly serializable through moves and a crash, seed $seed",
     simulation,
     ({ protocol, seed }) => {

@@ -10,6 +10,7 @@ import { faultsOf } from "../../../src/bench/result/faults.ts";
 import { livenessOf } from "../../../src/bench/result/liveness.ts";
 import { simulate } from "../../../src/hosts/sim/simulation.ts";
 import { simulation } from "../../support/kinds.ts";
+import { sampled } from "../../support/wide.ts";
 
 /** The keys k0 to k5 lie in three ranges. */
 const partitioning = { splits: ["k2", "k4"], spread: true, managers: 3 };
@@ -175,13 +176,18 @@ describe("a move under load survives a crash at any step", () => {
     expect(interval).toBeLessThan(20 * millisecond);
   });
 
-  test.each([
+  describe.each([
     ["the source's leader", (at) => crash(at, { partition: 1 }, "leader")],
     ["the target's leader", (at) => crash(at, { partition: 0 }, "leader")],
     ["the node that moves it", (at) => crash(at, manager, 0)],
     ["everything", (at) => [...crash(at, { unsynced: "lost" }, "all"), step(at + 0.2, "restart", { replica: "all" })]],
   ])("of %s", simulation, (_, stepsAt) => {
-    for (const at of times)
-      expect(run([requested, ...stepsAt(at)], settings), `at ${at} s`).toMatchObject({ ...allHeld, owners: [0, 0, 2] });
+    sampled(test, [0, 1, 2, 3, 4, 5])("at every sixth moment from number %i on", (first) => {
+      for (const at of times.filter((_, index) => index % 6 === first))
+        expect(run([requested, ...stepsAt(at)], settings), `at ${at} s`).toMatchObject({
+          ...allHeld,
+          owners: [0, 0, 2],
+        });
+    });
   });
 });

@@ -8,6 +8,7 @@ import { call, callVersion, etcdKey, reply } from "../../../src/cluster/machines
 import { etcdOf, ServiceMachine } from "../../../src/cluster/machines/service/machine.ts";
 import { seeds } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
+import { sampled } from "../../support/wide.ts";
 
 class Replica {
   machine = new ServiceMachine();
@@ -91,44 +92,48 @@ test("a full store refuses puts without effect, and takes them again after a del
   expect(replica.run(put("b", "0", 600_000))).toMatchObject({ type: "put", revision: 4 });
 });
 
-test.each(seeds(100))("snapshots change no answer, and compactions no later revision, seed %i", simulation, (seed) => {
-  const random = createRandom(seed, "etcd");
-  const [steady, restarted] = [new Replica(), new Replica()];
-  const [states, changes] = [[], []];
-  const key = () => "abcde"[random.below(5)];
-  const id = () => String(1 + random.below(2));
-  const draws = [
-    () => put(key(), random.below(2) === 0 ? "0" : id()),
-    () => put(key()),
-    () => remove(key(), random.below(2) === 0 ? "" : key()),
-    () => txn(put("a"), remove("b", "d"), put("e", id())),
-    () => ({ type: "grant", id: id(), ttl: 5 }),
-    () => ({ type: "revoke", id: id() }),
-    () => ({ type: "compact", revision: random.below(states.length + 1) }),
-  ];
-  for (let step = 0; step < 150; step++) {
-    const request = draws[random.below(draws.length)]();
-    expect(restarted.run(request)).toEqual(steady.run(request));
-    if (random.below(3) === 0) restarted.restart();
-    const { status } = etcdOf(steady.machine);
-    expect([etcdOf(restarted.machine).status, restarted.machine.etcd.digest()]).toEqual([
-      status,
-      steady.machine.etcd.digest(),
-    ]);
-    states[status.revision] ??= keysAt(steady, 0);
-    const changesFrom = (first) => {
-      if (first > status.revision) return [];
-      const { events, last } = steady.ask("recentEvents", { ...everything, first });
-      return [...events.map(({ change }) => change), ...changesFrom(last + 1)];
-    };
-    changes.push(...changesFrom((changes.at(-1)?.modified ?? 1) + 1));
-    expect(changesFrom(1)).toEqual(changes);
-    const past = status.compacted + random.below(status.revision - status.compacted + 1);
-    if (past <= 1) continue;
-    expect(keysAt(restarted, past)).toEqual(states[past]);
-  }
-  expect(etcdOf(steady.machine).status.compacted).toBeGreaterThan(1);
-});
+sampled(test, seeds(100), (_, index) => index < 30)(
+  "snapshots change no answer, and compactions no later revision, seed %i",
+  simulation,
+  (seed) => {
+    const random = createRandom(seed, "etcd");
+    const [steady, restarted] = [new Replica(), new Replica()];
+    const [states, changes] = [[], []];
+    const key = () => "abcde"[random.below(5)];
+    const id = () => String(1 + random.below(2));
+    const draws = [
+      () => put(key(), random.below(2) === 0 ? "0" : id()),
+      () => put(key()),
+      () => remove(key(), random.below(2) === 0 ? "" : key()),
+      () => txn(put("a"), remove("b", "d"), put("e", id())),
+      () => ({ type: "grant", id: id(), ttl: 5 }),
+      () => ({ type: "revoke", id: id() }),
+      () => ({ type: "compact", revision: random.below(states.length + 1) }),
+    ];
+    for (let step = 0; step < 150; step++) {
+      const request = draws[random.below(draws.length)]();
+      expect(restarted.run(request)).toEqual(steady.run(request));
+      if (random.below(3) === 0) restarted.restart();
+      const { status } = etcdOf(steady.machine);
+      expect([etcdOf(restarted.machine).status, restarted.machine.etcd.digest()]).toEqual([
+        status,
+        steady.machine.etcd.digest(),
+      ]);
+      states[status.revision] ??= keysAt(steady, 0);
+      const changesFrom = (first) => {
+        if (first > status.revision) return [];
+        const { events, last } = steady.ask("recentEvents", { ...everything, first });
+        return [...events.map(({ change }) => change), ...changesFrom(last + 1)];
+      };
+      changes.push(...changesFrom((changes.at(-1)?.modified ?? 1) + 1));
+      expect(changesFrom(1)).toEqual(changes);
+      const past = status.compacted + random.below(status.revision - status.compacted + 1);
+      if (past <= 1) continue;
+      expect(keysAt(restarted, past)).toEqual(states[past]);
+    }
+    expect(etcdOf(steady.machine).status.compacted).toBeGreaterThan(1);
+  },
+);
 
 test("deleting and compacting frees the quota, except for the calls in old journals", () => {
   const replica = Object.assign(new Replica(), { quota: 1000, version: undefined });

@@ -15,29 +15,34 @@ import { specOf } from "../../support/cases.ts";
 import { saved } from "../../support/saved.ts";
 import { seeds } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
+import { rowsWith, sampled } from "../../support/wide.ts";
 
 const stored = (kept: Kept) =>
   readCase(saved(caseText({ protocol: "any", workload: "mixed", set: [] }, { kept, findings: [] }), "case.json"));
 
-it.each(listPlugins("protocol"))("drawn cases of %s come back equal from their files", simulation, async (name) => {
-  const spec = await specOf(name);
-  const [protocol, workload] = [await loadProtocol(spec.protocol), await loadWorkload(spec.workload)];
-  const subject = { ...spec, protocol, workload };
-  const plain = limitsFor(protocol, spec.options);
-  const large: CaseLimits = {
-    ...plain,
-    partitions: 2,
-    transactions: capabilitiesOf(protocol).transactions ? "all" : undefined,
-  };
-  for (const limits of [plain, large]) {
-    const kinds = kindsOf(subject, limits);
-    const cases = [
-      ...seeds(20).map((seed) => ({ run: { ...timedCaseOf(subject, seed, limits), faults: [] } })),
-      ...Array.from(new Set(kinds), (kind) => ({ walk: walkOnce(subject, 2, kinds.indexOf(kind), limits).walk! })),
-    ];
-    for (const kept of cases) expect(stored(kept).kept).toEqual(kept);
-  }
-});
+sampled(it, listPlugins("protocol"), rowsWith("raft", "epaxos", "pbft"))(
+  "drawn cases of %s come back equal from their files",
+  simulation,
+  async (name) => {
+    const spec = await specOf(name);
+    const [protocol, workload] = [await loadProtocol(spec.protocol), await loadWorkload(spec.workload)];
+    const subject = { ...spec, protocol, workload };
+    const plain = limitsFor(protocol, spec.options);
+    const large: CaseLimits = {
+      ...plain,
+      partitions: 2,
+      transactions: capabilitiesOf(protocol).transactions ? "all" : undefined,
+    };
+    for (const limits of [plain, large]) {
+      const kinds = kindsOf(subject, limits);
+      const cases = [
+        ...seeds(20).map((seed) => ({ run: { ...timedCaseOf(subject, seed, limits), faults: [] } })),
+        ...Array.from(new Set(kinds), (kind) => ({ walk: walkOnce(subject, 2, kinds.indexOf(kind), limits).walk! })),
+      ];
+      for (const kept of cases) expect(stored(kept).kept).toEqual(kept);
+    }
+  },
+);
 
 it("some seeds start with a minority down, which is back before the end", () => {
   const counts = seeds(400).map((seed) => {

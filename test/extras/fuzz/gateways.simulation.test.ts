@@ -11,6 +11,7 @@ import { limitsOf, trace } from "../../../src/extras/fuzz/task.ts";
 import { timedCaseOf } from "../../../src/extras/fuzz/timed.ts";
 import { listPlugins, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
 import { loadSubject } from "../../mutants/hunter.ts";
+import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 
 const raft = await loadSubject({ protocol: "raft" });
 const withGateways = (limits): number[] =>
@@ -26,7 +27,11 @@ test("a campaign has gateways only in seeds with the service", async () => {
     expect(withGateways(limits)).toEqual([]);
 });
 
-test.each(listPlugins("protocol").filter((name) => name !== "abd"))("gateways pass on %s", async (protocol) => {
+sampled(
+  test,
+  listPlugins("protocol").filter((name) => name !== "abd"),
+  raftAndEPaxos,
+)("gateways pass on %s", async (protocol) => {
   const subject = await loadSubject({ protocol });
   const limits = { ...limitsFor(subject.protocol, subject.options), mode: "gateways" } as const;
   for (const partitions of protocol === "epaxos" ? [1, 2] : [1])

@@ -21,6 +21,7 @@ import { Walk } from "../../../src/extras/walk/walk.ts";
 import { saved } from "../../support/saved.ts";
 import { seeds } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
+import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 
 const subjectOf = async (name: string): Promise<Subject> => {
   const protocol = await loadProtocol(resolvePlugin("protocol", name, "."));
@@ -120,7 +121,7 @@ describe("chance decides", () => {
     }
   });
 
-  test.each(["raft", "multipaxos", "omnipaxos", "epaxos"])(
+  sampled(test, ["raft", "multipaxos", "omnipaxos", "epaxos"], raftAndEPaxos)(
     "%s: a walk goes the same way again from what was kept of it",
     simulation,
     async (name) => {

@@ -18,6 +18,7 @@ import { loadProtocol, loadWorkload, resolvePlugin } from "../../../src/hosts/pl
 import { callMutated } from "../../mutants/mutant.ts";
 import { progress } from "../../mutants/progress.ts";
 import { simulation } from "../../support/kinds.ts";
+import { sampled } from "../../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "progress-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -134,7 +135,7 @@ test("a failure shrinks, and its saved case replays it, but not for a fixed prot
   expect(await trace({ ...task, subject: frugal, kept })).toMatchObject({ findings: [], remarks: [] });
 });
 
-test.each(progress)("the suite finds $id: $what", simulation, async (mutant) => {
+sampled(test, progress)("the suite finds $id: $what", simulation, async (mutant) => {
   const suite = import.meta.resolve("../../mutants/suite-case.ts");
   await expect(callMutated(mutant, suite, "runSuiteCase", mutant.protocol, mutant.suiteCase)).rejects.toThrow(
     /^\s*progress: /m,

@@ -19,6 +19,7 @@ import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../..
 import { Coverage } from "../../../src/hosts/sim/coverage.ts";
 import { seeds } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
+import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 
 const workloadUrl = resolvePlugin("workload", "mixed", ".");
 const workload = await loadWorkload(workloadUrl);
@@ -43,7 +44,7 @@ test("some seeds have the service, and it changes none of their other draws", as
   expect(timedCaseOf(abd, 1, { service: true }).service).toBeUndefined();
 });
 
-test.each(listPlugins("protocol"))("the service passes on %s", simulation, async (name) => {
+sampled(test, listPlugins("protocol"), raftAndEPaxos)("the service passes on %s", simulation, async (name) => {
   const subject = await subjectOf(name);
   const { protocol, options } = subject;
   const limits = limitsFor(protocol, options);

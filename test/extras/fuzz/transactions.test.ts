@@ -17,6 +17,7 @@ import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../..
 import { spacetimePage } from "../../../src/report/spacetime/page.ts";
 import { statesOf } from "../../../src/hosts/sim/coverage.ts";
 import { simulation } from "../../support/kinds.ts";
+import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 
 const subjectOf = async (name: string, workloadName = "mixed") => {
   const protocol = await loadProtocol(resolvePlugin("protocol", name, "."));
@@ -99,7 +100,7 @@ test.each(modes)(
   },
 );
 
-test.each(modes)("the mode %s reaches all rare states of transactions by itself", simulation, (mode) => {
+sampled(test, modes)("the mode %s reaches all rare states of transactions by itself", simulation, (mode) => {
   const { protocol } = raft;
   const missing = new Set(statesOf(protocol, true, true)).difference(new Set(statesOf(protocol, true)));
   for (let seed = 1; missing.size > 0 && seed <= 300; seed++) {
@@ -110,7 +111,7 @@ test.each(modes)("the mode %s reaches all rare states of transactions by itself"
   expect([...missing]).toEqual([]);
 });
 
-test.each(listPlugins("protocol"))(
+sampled(test, listPlugins("protocol"), raftAndEPaxos)(
   "%s passes with each workload of transactions, if it orders commands",
   simulation,
   async (name) => {

@@ -16,6 +16,7 @@ import { readingPart, SplitCall } from "../../../src/extras/serve/gateway/parts.
 import { digestOf } from "../../../src/extras/serve/http/calls.ts";
 import { seeds } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
+import { sampled } from "../../support/wide.ts";
 
 const keys = ["a1", "a2", "b1", "b2", "c1", "c2"];
 const rangeOf = (key) => "abc".indexOf(key[0]);
@@ -121,107 +122,117 @@ const randomCall = (random, name) => {
   return callOf(steps, random.below(3) === 0 ? null : name, conditions);
 };
 
-test.each(seeds(60))("calls and reads get the answers of one store, whatever dies (seed %i)", simulation, (seed) => {
-  const random = createRandom(seed, "service");
-  const ranges = new Ranges();
-  // The model runs a transaction when it is decided, which is between its request and its reply.
-  const model = new ServiceState();
-  const modelled = (asked) => shown(decode(reply, model.execute(encode(call, asked))));
-  const checkListing = (range) =>
-    expect(contentOf(ranges.find(range, listing))).toEqual(contentOf(model.find({ ...listing, prefix: "abc"[range] })));
-  /** The calls and timers that are under way. Those of a dead gateway still arrive. */
-  const events = [];
-  const later = (each) => events.push(() => ranges.send(each));
-  const answers = new Map();
-  let [open, crashes] = [0, 0];
-
-  const drive = (task, asked, done, died) => {
-    let expected;
-    const advance = (step) => {
-      if (step.done) return done(step.value, expected);
-      // A sleep lets some time pass, or most waiters would die of their many polls before any timeout.
-      if (typeof step.value === "number") return events.push(() => ((ranges.now += 30), advance(task.next([]))));
-      const replies = [];
-      const dies = random.below(25) === 0;
-      if (dies) crashes++;
-      if (dies) events.push(died);
-      for (const [index, each] of step.value.entries())
-        if (!dies || random.below(2) === 0)
-          events.push(() => {
-            const found = (replies[index] = ranges.send(each));
-            const isProposal = each.operation.type === "swap" && decodePhase(each.operation.value).type === "decide";
-            if (isProposal && found.commit !== null) expected = modelled(asked);
-            if (!dies && replies.filter(Boolean).length === step.value.length) advance(task.next(replies));
-          });
-    };
-    open++;
-    advance(task.next());
-  };
-
-  const answered = (asked, outcome, expected) => {
-    expect(shown(outcome)).toEqual(expected);
-    const changed = outcome.results?.filter(({ revision }, index) => asked.steps[index].type !== "get" && revision > 0);
-    for (const { key, revision } of changed ?? [])
-      expect(ranges.find(rangeOf(key), { type: "changes", after: revision - 1 }).changes[0].key).toBe(key);
-    if (asked.idempotency === null || !("revision" in outcome)) return;
-    const seen = [outcome.revision, outcome.results?.map(({ revision }) => revision), shown(outcome).entries];
-    expect(seen).toEqual(answers.get(asked) ?? seen);
-    answers.set(asked, seen);
-  };
-
-  const idle = [];
-  const request = (asked) => {
-    const direct = split(asked).parts.length === 1 ? ranges.call(asked) : null;
-    if (direct !== null) return answered(asked, direct, modelled(asked));
-    const coordinator = idle.pop() ?? ranges.coordinator(later);
-    const done = (outcome, expected) => (open--, idle.push(coordinator), answered(asked, outcome, expected));
-    drive(
-      coordinator.commit(split(asked), ranges.now),
-      asked,
-      done,
-      () => (open--, asked.idempotency && request(asked)),
-    );
-  };
-
-  const list = (range) => {
-    if (ranges.find(range, listing).attempts === undefined) return checkListing(range);
-    const [coordinator, parts] = [ranges.coordinator(later), [readingPart(range, listing)]];
-    const locked = ({ ticket }) => {
-      open--;
-      expect(ranges.find(range, listing).attempts).toBeUndefined();
-      checkListing(range);
-      coordinator.unlock(ticket, parts);
-    };
-    drive(coordinator.lock(parts, ranges.now), null, locked, () => open--);
-  };
-
-  const sent = [];
-  const step = () => {
-    ranges.now += 10;
-    events.splice(random.below(events.length || 1), 1)[0]?.();
-  };
-  while (sent.length < 80) {
-    step();
-    if (random.below(100) === 0) ranges.restore(random.below(3));
-    if (open >= 5 || random.below(3) > 0) continue;
-    if (random.below(4) === 0) list(random.below(3));
-    else {
-      sent.push(
-        random.below(5) === 0 && sent.length > 0 ? pick(random, sent.slice(-4)) : randomCall(random, `${sent.length}`),
+sampled(test, seeds(60), (_, index) => index < 20)(
+  "calls and reads get the answers of one store, whatever dies (seed %i)",
+  simulation,
+  (seed) => {
+    const random = createRandom(seed, "service");
+    const ranges = new Ranges();
+    // The model runs a transaction when it is decided, which is between its request and its reply.
+    const model = new ServiceState();
+    const modelled = (asked) => shown(decode(reply, model.execute(encode(call, asked))));
+    const checkListing = (range) =>
+      expect(contentOf(ranges.find(range, listing))).toEqual(
+        contentOf(model.find({ ...listing, prefix: "abc"[range] })),
       );
-      request(sent.at(-1));
+    /** The calls and timers that are under way. Those of a dead gateway still arrive. */
+    const events = [];
+    const later = (each) => events.push(() => ranges.send(each));
+    const answers = new Map();
+    let [open, crashes] = [0, 0];
+
+    const drive = (task, asked, done, died) => {
+      let expected;
+      const advance = (step) => {
+        if (step.done) return done(step.value, expected);
+        // A sleep lets some time pass, or most waiters would die of their many polls before any timeout.
+        if (typeof step.value === "number") return events.push(() => ((ranges.now += 30), advance(task.next([]))));
+        const replies = [];
+        const dies = random.below(25) === 0;
+        if (dies) crashes++;
+        if (dies) events.push(died);
+        for (const [index, each] of step.value.entries())
+          if (!dies || random.below(2) === 0)
+            events.push(() => {
+              const found = (replies[index] = ranges.send(each));
+              const isProposal = each.operation.type === "swap" && decodePhase(each.operation.value).type === "decide";
+              if (isProposal && found.commit !== null) expected = modelled(asked);
+              if (!dies && replies.filter(Boolean).length === step.value.length) advance(task.next(replies));
+            });
+      };
+      open++;
+      advance(task.next());
+    };
+
+    const answered = (asked, outcome, expected) => {
+      expect(shown(outcome)).toEqual(expected);
+      const changed = outcome.results?.filter(
+        ({ revision }, index) => asked.steps[index].type !== "get" && revision > 0,
+      );
+      for (const { key, revision } of changed ?? [])
+        expect(ranges.find(rangeOf(key), { type: "changes", after: revision - 1 }).changes[0].key).toBe(key);
+      if (asked.idempotency === null || !("revision" in outcome)) return;
+      const seen = [outcome.revision, outcome.results?.map(({ revision }) => revision), shown(outcome).entries];
+      expect(seen).toEqual(answers.get(asked) ?? seen);
+      answers.set(asked, seen);
+    };
+
+    const idle = [];
+    const request = (asked) => {
+      const direct = split(asked).parts.length === 1 ? ranges.call(asked) : null;
+      if (direct !== null) return answered(asked, direct, modelled(asked));
+      const coordinator = idle.pop() ?? ranges.coordinator(later);
+      const done = (outcome, expected) => (open--, idle.push(coordinator), answered(asked, outcome, expected));
+      drive(
+        coordinator.commit(split(asked), ranges.now),
+        asked,
+        done,
+        () => (open--, asked.idempotency && request(asked)),
+      );
+    };
+
+    const list = (range) => {
+      if (ranges.find(range, listing).attempts === undefined) return checkListing(range);
+      const [coordinator, parts] = [ranges.coordinator(later), [readingPart(range, listing)]];
+      const locked = ({ ticket }) => {
+        open--;
+        expect(ranges.find(range, listing).attempts).toBeUndefined();
+        checkListing(range);
+        coordinator.unlock(ticket, parts);
+      };
+      drive(coordinator.lock(parts, ranges.now), null, locked, () => open--);
+    };
+
+    const sent = [];
+    const step = () => {
+      ranges.now += 10;
+      events.splice(random.below(events.length || 1), 1)[0]?.();
+    };
+    while (sent.length < 80) {
+      step();
+      if (random.below(100) === 0) ranges.restore(random.below(3));
+      if (open >= 5 || random.below(3) > 0) continue;
+      if (random.below(4) === 0) list(random.below(3));
+      else {
+        sent.push(
+          random.below(5) === 0 && sent.length > 0
+            ? pick(random, sent.slice(-4))
+            : randomCall(random, `${sent.length}`),
+        );
+        request(sent.at(-1));
+      }
     }
-  }
-  for (let left = 100_000; events.length > 0 && left > 0; left--) step();
-  expect([open, crashes > 0]).toEqual([0, true]);
-  for (const range of [0, 1, 2]) {
-    for (const ticket of ranges.find(range, { type: "attempts" }).attempts)
-      ranges.run(removeLocks([{ ticket, range, keys: [] }]));
-    expect(ranges.find(range, { type: "attempts" }).attempts).toEqual([]);
-    checkListing(range);
-  }
-  expect(ranges.machines.reduce((sum, { extension }) => sum + extension.revision, 0)).toBe(model.revision);
-});
+    for (let left = 100_000; events.length > 0 && left > 0; left--) step();
+    expect([open, crashes > 0]).toEqual([0, true]);
+    for (const range of [0, 1, 2]) {
+      for (const ticket of ranges.find(range, { type: "attempts" }).attempts)
+        ranges.run(removeLocks([{ ticket, range, keys: [] }]));
+      expect(ranges.find(range, { type: "attempts" }).attempts).toEqual([]);
+      checkListing(range);
+    }
+    expect(ranges.machines.reduce((sum, { extension }) => sum + extension.revision, 0)).toBe(model.revision);
+  },
+);
 
 test("a gateway gets the revisions of a commit that another one has applied", () => {
   const ranges = new Ranges();

@@ -1,4 +1,5 @@
 /** Several gateways of one cluster, as etcd's clients see them. */
+// @module-tag wide
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

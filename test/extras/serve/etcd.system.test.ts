@@ -11,6 +11,7 @@ import { EtcdClient } from "./etcd-client.ts";
 import { expectRefusal } from "../../support/refusal.ts";
 import { folderWith } from "../../support/saved.ts";
 import { runCommand } from "../../support/terminal.ts";
+import { sampled, wide } from "../../support/wide.ts";
 
 const bytes = (text) => Buffer.from(text);
 
@@ -32,7 +33,7 @@ const started = async (...args) => {
   return world;
 };
 
-test.each(["raft", "epaxos"])(
+sampled(test, ["raft", "epaxos"])(
   "%s: locks exclude each other and a watch misses nothing, through crashes",
   async (protocol) => {
     const world = await started("-p", protocol);
@@ -122,7 +123,7 @@ test("a client that cancels many calls keeps its connection", async () => {
   (await answered(kept)).cancel();
 });
 
-test("a client that does not read holds up no other, and later gets every event", async () => {
+test("a client that does not read holds up no other, and later gets every event", wide, async () => {
   const { client, port } = await started("-p", "raft", "--replicas", "1", "--durability", "wal");
   const slow = new EtcdClient(port);
   onTestFinished(() => slow.close());

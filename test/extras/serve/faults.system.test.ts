@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { ordeal } from "./ordeal.ts";
+import { sampled } from "../../support/wide.ts";
 
 // test/campaigns/serve.ts has all protocols, and a thousand subscribers.
 const services = [
@@ -11,7 +12,7 @@ const services = [
   ["craq", []],
 ] as const;
 
-test.each(services)(
+sampled(test, services)(
   "%s: through crashes, cuts and the end of all, no client and no subscriber misses anything",
   async (protocol, more) => {
     const folder = mkdtempSync(join(tmpdir(), "paxbench-serve-"));

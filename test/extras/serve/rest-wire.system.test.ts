@@ -5,6 +5,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { createRandom } from "../../../src/sdk/core/random.ts";
 import { folderWith } from "../../support/saved.ts";
 import { Service } from "../../support/service.ts";
+import { wide } from "../../support/wide.ts";
 
 const usual = { string: ["a", "b", "1", "a/b"], integer: [0, 0, 1], number: [0, 0.5], boolean: [true, false] };
 const oddTexts = ["", "*", '"1"', "1.5", "-1", "0:1", "..", "%", "\0", "\ud800", "é", "__proto__", "all", "1ms"];
@@ -82,7 +83,7 @@ const send = async (service, { bytes, isDamaged }) => {
 
 const isStep = ({ path }) => path === "/v1/cluster/steps";
 
-test.each([1])("seed %i: any bytes get a response or a refusal, and the service restarts", async (seed) => {
+test.each([1])("seed %i: any bytes get a response or a refusal, and the service restarts", wide, async (seed) => {
   const folder = folderWith();
   const start = () => Service.start("-p raft --replicas 1 --spares 0 --durability wal --data data".split(" "), folder);
   let service = await start();

@@ -16,6 +16,7 @@ import { SplitCall } from "../../../src/extras/serve/gateway/parts.ts";
 import { Store } from "../../../src/extras/serve/gateway/store.ts";
 import { until } from "../../support/cluster.ts";
 import { Service } from "../../support/service.ts";
+import { wide } from "../../support/wide.ts";
 
 const rounds = Number(process.env.BANK_ROUNDS ?? 1);
 const accounts = ["a", "b", "j", "k", "s", "t"];
@@ -83,7 +84,7 @@ test("the transactions of a dead gateway end, whether a request needs their keys
 // A campaign of several rounds also runs a protocol without a leader.
 test.for(rounds > 1 ? ["raft", "epaxos"] : ["raft"])(
   "a bank on %s keeps its total through crashes, moves and kill -9",
-  { timeout: rounds * 120_000 },
+  { ...wide, timeout: rounds * 120_000 },
   async (protocol) => {
     const folder = mkdtempSync(join(tmpdir(), "paxbench-serve-"));
     const start = () => Service.start(["-p", protocol, ...small, "--timeout", "2s"], folder);

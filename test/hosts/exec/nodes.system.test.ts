@@ -8,6 +8,7 @@ import { afterAll, describe, expect, test, vi } from "vitest";
 import { launcher } from "../../support/command.ts";
 import { runCommand } from "../../support/terminal.ts";
 import { expectFiguresToAgree } from "../../support/figures.ts";
+import { sampled } from "../../support/wide.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "paxbench-exec-"));
 afterAll(() => rmSync(scratch, { recursive: true }));
@@ -161,7 +162,7 @@ describe("fuzz and test", { timeout }, () => {
     expect((await runCommand(["test", "-p", specOf(mode), "--only", only], folder)).stdout).toMatch(text);
   });
 
-  test.each([
+  sampled(test, [
     [[], 20],
     [["--set", "keys=30"], 30],
   ])("with the flags %j, a restart looks for lost data in %i keys", async (flags, keys) => {

@@ -7,6 +7,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { ShortLines } from "../../../src/sdk/text/long-lines.ts";
 import { folderWith, notices, saved } from "../../support/saved.ts";
 import { described, opened, openedFile, replayed, sourceOf } from "../../support/traces.ts";
+import { sampled } from "../../support/wide.ts";
 
 const useTemporary = (folder: string): void => {
   vi.stubEnv("TMPDIR", folder);
@@ -86,15 +87,11 @@ const run = (file: string, transport: string) => {
   return { status, stderr: String(stderr), history: () => readFileSync(join(out, "history.jsonl"), "utf8") };
 };
 
-test.each(["inproc", "tcp"])(
-  "the clients of %s read the copy that the plan made",
-  (transport) => {
-    const { status, history } = run(saved("0,ours,4,12,1,set,0\n"), transport);
-    expect(status).toBe(0);
-    expect(history()).toContain('"key":"ours"');
-  },
-  60_000,
-);
+sampled(test, ["inproc", "tcp"])("the clients of %s read the copy that the plan made", (transport) => {
+  const { status, history } = run(saved("0,ours,4,12,1,set,0\n"), transport);
+  expect(status).toBe(0);
+  expect(history()).toContain('"key":"ours"');
+});
 
 test("a trace that is larger than the heap runs, also inside an object, and a single record of that size is refused", () => {
   const record = JSON.stringify({ f: "write", key: "ours", value: "v".repeat(1000) });
@@ -109,4 +106,4 @@ test("a trace that is larger than the heap runs, also inside an object, and a si
       /^paxbench: \S+ line 1: the record is too large for the heap; allowed: \d+ MiB.*\n$/,
     ) as unknown,
   });
-}, 60_000);
+});

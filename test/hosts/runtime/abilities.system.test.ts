@@ -7,6 +7,7 @@ import { jobsOf, runExperiment } from "../../../src/bench/run/experiment.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { withReplies } from "../../support/late-windows.ts";
+import { wide } from "../../support/wide.ts";
 
 const planFor = (flags) => planOf(flagsOf({ transport: "inproc", warmup: "200ms", clients: "2", ...flags }), ".");
 
@@ -36,7 +37,7 @@ const run = async (flags) => {
 /** No client retries, and no replica is suspected, however busy the machine is. */
 const patient = ["requestTimeout=60000", "suspect=60000"];
 
-test("over TCP clients ask the head, and have their answers from the tail", async () => {
+test("over TCP clients ask the head, and have their answers from the tail", wide, async () => {
   const { sites } = await run({ protocol: ["chain"], transport: "tcp", set: [...patient, "order=1,2,0"] });
   // Commit latency is that of the replica that was asked.
   expect(sites.map(({ latencyMs }) => latencyMs.commit.count > 0)).toEqual([false, true, false]);

@@ -18,6 +18,7 @@ import { threads } from "../../../src/hosts/runtime/threads/run.ts";
 import type { Members } from "../../../src/sdk/core/replies.ts";
 import { settingsWith } from "./fixtures/settings.ts";
 import { runUntilServed } from "../../support/windows.ts";
+import { sampled } from "../../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-members-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -89,13 +90,17 @@ const allReplaced: readonly Fault[] = [
   { type: "remove", replica: 2 },
 ];
 
-test.each<readonly [string, typeof inProcesses, readonly Fault[], readonly number[]]>([
-  ["one is added, in threads", inThreads, [{ type: "add", replica: 3 }], [0, 1, 2, 3]],
-  ["the leader is replaced, in threads", inThreads, [{ type: "replace", old: "leader", new: 4 }], [1, 2, 4]],
-  ["all leave, one after the other, in threads", inThreads, allReplaced, [3, 4]],
-  ["all leave, and report late what is in the snapshots of the new members", withLateLeavers, allReplaced, [3, 4]],
-  ["all leave, one after the other, in processes", inProcesses, allReplaced, [3, 4]],
-])("%s", async (_, placed, faults, expected) => {
+sampled<readonly [string, typeof inProcesses, readonly Fault[], readonly number[]]>(
+  test,
+  [
+    ["one is added, in threads", inThreads, [{ type: "add", replica: 3 }], [0, 1, 2, 3]],
+    ["the leader is replaced, in threads", inThreads, [{ type: "replace", old: "leader", new: 4 }], [1, 2, 4]],
+    ["all leave, one after the other, in threads", inThreads, allReplaced, [3, 4]],
+    ["all leave, and report late what is in the snapshots of the new members", withLateLeavers, allReplaced, [3, 4]],
+    ["all leave, one after the other, in processes", inProcesses, allReplaced, [3, 4]],
+  ],
+  (_, index) => index === 1 || index === 3,
+)("%s", async (_, placed, faults, expected) => {
   const outcome = await run(placed, faults);
   const { members, violations, examined, failed, unknown, gone, lost, executedCommands, recorder } = outcome;
   expect({ members, violations, failed, unknown, gone, lost }).toEqual({

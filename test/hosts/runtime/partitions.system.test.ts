@@ -13,6 +13,7 @@ import { processes } from "../../../src/hosts/runtime/processes/run.ts";
 import { threads } from "../../../src/hosts/runtime/threads/run.ts";
 import { settingsWith } from "./fixtures/settings.ts";
 import { runUntilServed } from "../../support/windows.ts";
+import { sampled, wide } from "../../support/wide.ts";
 
 const use = async (name) => {
   const protocol = resolvePlugin("protocol", name, ".");
@@ -54,7 +55,7 @@ const move = (at) => ({ at, fault: { type: "move", range: 1, to: 0 } });
 const crash = (replica) => ({ at: second, fault: { type: "crash", replica, unsynced: "lost" } });
 const restart = (replica) => ({ at: 2 * second, fault: { type: "restart", replica } });
 
-test.each([false, true])("in threads a range moves under load, with spread %s", async (spread) => {
+sampled(test, [false, true])("in threads a range moves under load, with spread %s", async (spread) => {
   expect(
     await expectCorrect(await runUntilServed(threads, settingsFor([move(second / 5)], second / 2, spread))),
   ).toMatchObject(moved);
@@ -85,13 +86,13 @@ describe("over TCP", () => {
 
   const powerCut = [0, 1, 2].flatMap((replica) => [crash(replica), restart(replica)]);
 
-  test("a range moves although the node of its target's leader has crashed", async () => {
+  test("a range moves although the node of its target's leader has crashed", wide, async () => {
     const outcome = await run(settingsFor([crash(0), move(second)], 3 * second));
     expect(await expectCorrect(outcome)).toMatchObject(moved);
     expect(outcome.gone).toEqual([0]);
   });
 
-  test("a range moves although a node of the manager and its source's leader have crashed", async () => {
+  test("a range moves although a node of the manager and its source's leader have crashed", wide, async () => {
     const crashes = [{ manager: true }, { partition: 1 }].map((scope) => ({
       at: second,
       fault: { type: "crash", replica: "leader", ...scope },
@@ -107,7 +108,7 @@ describe("over TCP", () => {
     );
   });
 
-  test("without fsync that power cut loses writes of both partitions", async () => {
+  test("without fsync that power cut loses writes of both partitions", wide, async () => {
     const { violations } = await run(settingsFor(powerCut, 4 * second), "wal");
     expect(violations).toEqual(
       [0, 1].map((group) => ({

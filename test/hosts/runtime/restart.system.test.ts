@@ -15,7 +15,7 @@ import type { Durability } from "../../../src/hosts/runtime/node/settings.ts";
 import { settingsWith } from "./fixtures/settings.ts";
 import { runUntilServed } from "../../support/windows.ts";
 import { until } from "../../support/cluster.ts";
-import { sampled } from "../../support/wide.ts";
+import { rowsWith, sampled, wide } from "../../support/wide.ts";
 
 const protocolFile = (name: string): string =>
   fileURLToPath(new URL(`../../../protocols/${name}/index.ts`, import.meta.url));
@@ -62,19 +62,28 @@ const killed = (at: number, ...replicas: readonly number[]): Step[] =>
   ]);
 
 describe("killed under load and restarted: everything acknowledged is there, everybody catches up", () => {
-  test.each<readonly [string, string, Durability, readonly Step[]]>([
-    ["a follower, and again before it is back", "raft", "wal", [...killed(second / 2, 1), ...killed(second * 1.05, 1)]],
-    // OmniPaxos relies on the events of its connections, and EPaxos has no leader. The simulator restarts every protocol.
-    ...["epaxos", "omnipaxos"].map(
-      (name) =>
-        [
-          "the leader, then all at once",
-          name,
-          "fsync",
-          [...killed(second / 2, 0), ...killed(3 * second, 0, 1, 2)],
-        ] as const,
-    ),
-  ])("%s, %s, %s", async (_, name, durability, steps) => {
+  sampled<readonly [string, string, Durability, readonly Step[]]>(
+    test,
+    [
+      [
+        "a follower, and again before it is back",
+        "raft",
+        "wal",
+        [...killed(second / 2, 1), ...killed(second * 1.05, 1)],
+      ],
+      // OmniPaxos relies on the events of its connections, and EPaxos has no leader. The simulator restarts every protocol.
+      ...["epaxos", "omnipaxos"].map(
+        (name) =>
+          [
+            "the leader, then all at once",
+            name,
+            "fsync",
+            [...killed(second / 2, 0), ...killed(3 * second, 0, 1, 2)],
+          ] as const,
+      ),
+    ],
+    rowsWith("epaxos"),
+  )("%s, %s, %s", async (_, name, durability, steps) => {
     const { violations, examined, unknown, gone, messagesCounted, recorder, executedCommands, folder } = await runWith(
       name,
       durability,
@@ -94,10 +103,11 @@ describe("killed under load and restarted: everything acknowledged is there, eve
   });
 });
 
-sampled(test, [
+// cli/run-tcp.system.test.ts kills a leader of Raft every time.
+test.each([
   ["the leader", 0],
   ["a follower", 1],
-])("the others serve while %s is down, and it catches up after its restart", async (_, victim) => {
+])("the others serve while %s is down, and it catches up after its restart", wide, async (_, victim) => {
   const { create, settings } = await clusterWith("raft", "fsync", killed(second / 2, victim));
   let isRestarted = false;
   const restartedAfterReplies: ClusterFactory = (given, listener) => {
@@ -174,6 +184,7 @@ const canMount = spawnSync("unshare", [...small, tmpdir(), "true"]).status === 0
 
 test.skipIf(!canMount)(
   "a replica whose disk is full stops and says so; the others go on, nothing acknowledged is lost",
+  wide,
   async () => {
     const { file, folder } = await writeCluster(protocolFile("raft"), "fsync");
     const disk = join(folder, "data", "replica-1");

@@ -18,6 +18,7 @@ import type { RunSettings } from "../../../src/hosts/runtime/node/settings.ts";
 import omnipaxos from "../../../protocols/omnipaxos/index.ts";
 import { prepared, settingsWith } from "./fixtures/settings.ts";
 import { runUntilServed } from "../../support/windows.ts";
+import { wide } from "../../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-shaped-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -59,7 +60,10 @@ const both = (cluster: Cluster, condition: Condition): void => {
     cluster.impose(from, [{ to, condition }]);
 };
 
-describe.each(places)("a run in %s", (_, placed) => {
+describe.each(places)("a run in %s", (place, placed) => {
+  // Both transports share the code that these tests are about.
+  const repeated = place === "threads" ? {} : wide;
+
   /** `steps`: one after the other while load runs, each at a look at the progress. */
   const run = async (settings: RunSettings, steps: readonly ((cluster: Cluster) => void)[]): Promise<RunOutcome> => {
     const create = await placed(settings);
@@ -77,7 +81,7 @@ describe.each(places)("a run in %s", (_, placed) => {
     );
   };
 
-  test("on a topology: no reply comes sooner than a round trip", async () => {
+  test("on a topology: no reply comes sooner than a round trip", repeated, async () => {
     const unanswered = new Set([1, 2]);
     // On a busy machine a short run may be over before clients of both sites were answered: then another one follows.
     while (unanswered.size > 0) {
@@ -93,7 +97,7 @@ describe.each(places)("a run in %s", (_, placed) => {
     }
   });
 
-  test("with packet loss: most writes wait for a retransmission", async () => {
+  test("with packet loss: most writes wait for a retransmission", repeated, async () => {
     // A write takes a round trip of 40 ms. Half of them lose a packet, which adds 45 ms, and others wait behind those.
     const lossy = { topology: evenTopology(2, 40), replicas: 2, packetLoss: 0.3, clientsPerSite: 4 };
     const latencies = createHistogram();
@@ -105,7 +109,7 @@ describe.each(places)("a run in %s", (_, placed) => {
     expect(latencies.getValueAtPercentile(70)).toBeGreaterThanOrEqual(85_000);
   });
 
-  test("a link that is cut carries nothing, in that direction", async () => {
+  test("a link that is cut carries nothing, in that direction", repeated, async () => {
     const { violations, recorder } = await run(settingsWith({ duration: 1_500_000, requestTimeout: 100_000 }), [
       (cluster) => cluster.impose(0, [{ to: 1, condition: { ...healthy, cut: true } }]),
     ]);
@@ -115,7 +119,7 @@ describe.each(places)("a run in %s", (_, placed) => {
     expect(recorder.histogram("response", 2).totalCount).toBeGreaterThan(0);
   });
 
-  test("replicas say how far they are if something is to affect it", async () => {
+  test("replicas say how far they are if something is to affect it", repeated, async () => {
     const settings = settingsWith({ ...prepared, faults: { steps: [] } });
     const create = await placed(settings);
     const reached = new Map<number, number>();

@@ -15,6 +15,7 @@ import { specOf } from "../../support/cases.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { folderWith } from "../../support/saved.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
+import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 
 const usual = { topology: "epaxos5-aws-2020", clients: "1", conflict: "0", duration: "3s", explain: true };
 const planFor = (flags: Partial<RunFlags>) => planOf(flagsOf({ ...usual, ...flags }), import.meta.dirname);
@@ -124,26 +125,27 @@ test.each<Partial<RunFlags>>([
   expect(meanMs.unknown).toBeLessThan(0.02 * run.latencyMs.response.mean);
 });
 
-test.each(listPlugins("protocol").map((name, index) => [name, index + 1] as const))(
-  "%s: the fuzzer's cases of seed %i can be explained",
-  async (name, seed) => {
-    const spec = await specOf(name);
-    const subject = {
-      ...spec,
-      protocol: await loadProtocol(spec.protocol),
-      workload: await loadWorkload(spec.workload),
-    };
-    for (const limits of limitsOf({ mode: "time" }, seed)) {
-      const [plain, { explanation, ...outcome }] = [false, true].map((explain) => {
-        const { settings, hooks } = prepareCase(subject, timedCaseOf(subject, seed, limits), { explain });
-        return simulate({ ...settings, measured: true }, hooks);
-      });
-      expect([outcome.violations, outcome.events]).toEqual([[], plain.events]);
-      expect(explanation.requests.length).toBeGreaterThan(0);
-      for (const { steps, latencyMs } of explanation.requests) expect(total(steps)).toBeCloseTo(latencyMs, 6);
-    }
-  },
-);
+sampled(
+  test,
+  listPlugins("protocol").map((name, index) => [name, index + 1] as const),
+  raftAndEPaxos,
+)("%s: the fuzzer's cases of seed %i can be explained", async (name, seed) => {
+  const spec = await specOf(name);
+  const subject = {
+    ...spec,
+    protocol: await loadProtocol(spec.protocol),
+    workload: await loadWorkload(spec.workload),
+  };
+  for (const limits of limitsOf({ mode: "time" }, seed)) {
+    const [plain, { explanation, ...outcome }] = [false, true].map((explain) => {
+      const { settings, hooks } = prepareCase(subject, timedCaseOf(subject, seed, limits), { explain });
+      return simulate({ ...settings, measured: true }, hooks);
+    });
+    expect([outcome.violations, outcome.events]).toEqual([[], plain.events]);
+    expect(explanation.requests.length).toBeGreaterThan(0);
+    for (const { steps, latencyMs } of explanation.requests) expect(total(steps)).toBeCloseTo(latencyMs, 6);
+  }
+});
 
 test("a live run is refused", async () => {
   await expect(planFor({ transport: "tcp" })).rejects.toThrow(/^--explain: .* allowed with --transport sim$/);

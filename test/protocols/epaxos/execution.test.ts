@@ -36,6 +36,7 @@ import {
 } from "./support.ts";
 import { seeds } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
+import { sampled } from "../../support/wide.ts";
 
 interface Node {
   readonly leader: ReplicaId;
@@ -331,7 +332,7 @@ const interruptedFailureOf = (rule: Rule, seed: number): string | null => {
   return stores.every(({ applied }) => applied.length === length) ? null : "not every command is executed once";
 };
 
-describe.each(rules)(
+sampled(describe, rules)(
   "%s: random graphs with reads, commands on several keys and on all, no-ops, any order of arrival",
   (rule) => {
     test("are executed as the definition says", simulation, () => {
@@ -481,7 +482,7 @@ describe.each(rules)("%s, thousands of instances: no deep recursion, and work in
     ),
   );
 
-  test.each(cases)(
+  sampled(test, cases, (_, index) => index % 5 === 0)(
     "$leaders leaders, cycles: $cycles, committed $order, pre-accepted before: $known",
     simulation,
     ({ leaders, cycles, order, known }) => {

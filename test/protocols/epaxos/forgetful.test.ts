@@ -9,8 +9,9 @@ import { runSeed } from "../../../src/extras/fuzz/run-seed.ts";
 import mixed from "../../../workloads/mixed/index.ts";
 import { preAcceptAt, recordsOf, writeOf } from "./support.ts";
 import { Stage } from "./stage.ts";
-import { seeds } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
+import { seedGroups } from "../../support/seeds.ts";
+import { sampled } from "../../support/wide.ts";
 
 const forgotten = (): Stage => {
   const stage = new Stage(3, "told");
@@ -56,15 +57,19 @@ describe("replica 0 of three commits on the fast path with replica 1, and crashe
   });
 });
 
-test("under any faults, no check fails as long as all replicas return in the end", simulation, () => {
-  const subject = {
-    protocol: epaxos,
-    options: parseOptions("epaxos", epaxos.options, new Map([["fastCommit", "told"]])),
-    workload: mixed,
-    workloadOptions: parseOptions("mixed", mixed.options, new Map()),
-  };
-  for (const seed of seeds(20)) {
-    for (const mode of modes)
-      expect(runSeed(subject, seed, { mode }).findings, `fastCommit=told, seed ${seed}, ${mode}`).toEqual([]);
-  }
-});
+sampled(test, seedGroups(4, 20))(
+  "under the faults of $name, no check fails as long as all replicas return in the end",
+  simulation,
+  ({ seeds }) => {
+    const subject = {
+      protocol: epaxos,
+      options: parseOptions("epaxos", epaxos.options, new Map([["fastCommit", "told"]])),
+      workload: mixed,
+      workloadOptions: parseOptions("mixed", mixed.options, new Map()),
+    };
+    for (const seed of seeds) {
+      for (const mode of modes)
+        expect(runSeed(subject, seed, { mode }).findings, `fastCommit=told, seed ${seed}, ${mode}`).toEqual([]);
+    }
+  },
+);

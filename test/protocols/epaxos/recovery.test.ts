@@ -25,6 +25,7 @@ import {
   type EPaxosCluster,
 } from "./support.ts";
 import { simulation } from "../../support/kinds.ts";
+import { sampled } from "../../support/wide.ts";
 
 const key = 7;
 
@@ -309,7 +310,7 @@ describe("the command leader crashes after any number of messages", () => {
     ),
   );
 
-  test.each(rows)("%o", simulation, ({ replicas, slow, lost, linkDown }) => {
+  sampled(test, rows, (_, index) => index % 3 === 0)("%o", simulation, ({ replicas, slow, lost, linkDown }) => {
     for (let delivered = 0; delivered < 40; delivered++) {
       const cluster = newCluster(replicas);
       if (slow) preAcceptAt(cluster, [1, replicas - 1], { leader: replicas - 1, number: 1, command: writeOf(60, key) });

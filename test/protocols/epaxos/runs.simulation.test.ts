@@ -14,6 +14,7 @@ import type { SimulationOutcome } from "../../../src/hosts/sim/simulation.ts";
 import { nearestFirst, roundTrip } from "../../../src/cluster/network/topology.ts";
 import { settingsFor, simulateProtocol, type TestRun } from "paxbench/testing";
 import { seeds } from "../../support/seeds.ts";
+import { sampled } from "../../support/wide.ts";
 
 const scenario = (...steps: readonly Step[]): Scenario => ({ name: "test", summary: "faults of one test", steps });
 
@@ -41,7 +42,11 @@ describe("without faults", () => {
     [0, 0.3, 1].flatMap((conflict) => ways.map((way): TestRun => ({ ...way, replicas, conflict }))),
   );
 
-  test.each(runs)("%o", (run) => {
+  sampled(
+    test,
+    runs,
+    ({ replicas }) => replicas <= 3 || replicas === 5,
+  )("%o", (run) => {
     const outcome = simulateProtocol(epaxos, run);
     expect(verdictOf(outcome)).toEqual(healthy);
     expect(fastRate(outcome)).toBeGreaterThanOrEqual(run.replicas! <= 3 || run.conflict === 0 ? 1 : 0);
@@ -133,7 +138,11 @@ describe("faults", () => {
     [0.3, 1].flatMap((conflict) => [1, 2, 3].map((seed) => ({ replicas, conflict, seed }))),
   );
 
-  test.each(crashes)("a replica without open instances crashes; it returns and catches up (%o)", (given) => {
+  sampled(
+    test,
+    crashes,
+    ({ seed }) => seed === 1,
+  )("a replica without open instances crashes; it returns and catches up (%o)", (given) => {
     const run: TestRun = { ...given, clientsPerSite: 1, sync: 500, duration: 8 * second };
     const crashed = given.replicas - 1;
     const at =
@@ -153,7 +162,11 @@ describe("faults", () => {
 
   const settings = [3, 5, 7].flatMap((replicas) => [0, 0.3, 1].map((conflict) => ({ replicas, conflict })));
 
-  test.each(settings)("a replica is cut off and returns (%o)", (given) => {
+  sampled(
+    test,
+    settings,
+    ({ replicas }) => replicas < 7,
+  )("a replica is cut off and returns (%o)", (given) => {
     let slow = 0;
     for (const seed of [1, 2]) {
       const outcome = simulateProtocol(epaxos, {
@@ -176,7 +189,11 @@ describe("faults", () => {
     expect(slow).toBeGreaterThan(0);
   });
 
-  test.each(cuts)("single links fail, one way (%o)", (given) => {
+  sampled(
+    test,
+    cuts,
+    ({ replicas, seed }) => replicas < 7 && seed === 1,
+  )("single links fail, one way (%o)", (given) => {
     const outcome = simulateProtocol(epaxos, {
       ...given,
       jitter: 5 * millisecond,
@@ -198,27 +215,28 @@ describe("faults", () => {
     ),
   );
 
-  test.each(leaderCrashes)(
-    "a command leader crashes with open instances; others finish them (%o)",
-    ({ returns, ...given }) => {
-      const crash: Step = { at: second, fault: { type: "crash", replica: 1 } };
-      const restart: Step = { at: 2.5 * second, fault: { type: "restart", replica: 1 } };
-      const outcome = simulateProtocol(epaxos, {
-        ...given,
-        jitter: 5 * millisecond,
-        clientsPerSite: 3,
-        duration: 5 * second,
-        options: { retry: "200" },
-        scenario: returns ? scenario(crash, restart) : scenario(crash),
-      });
-      expect(outcome.violations).toEqual([]);
-      expect(outcome.unknown).toBe(0);
-      const alike = outcome.executedCommands.filter((_, replica) => returns || replica !== 1);
-      expect(new Set(alike).size).toBe(1);
-      // The others' clients go on.
-      expect(outcome.recorder.counts.completed).toBeGreaterThan(100 * (given.replicas - 1));
-    },
-  );
+  sampled(
+    test,
+    leaderCrashes,
+    ({ replicas }) => replicas < 7,
+  )("a command leader crashes with open instances; others finish them (%o)", ({ returns, ...given }) => {
+    const crash: Step = { at: second, fault: { type: "crash", replica: 1 } };
+    const restart: Step = { at: 2.5 * second, fault: { type: "restart", replica: 1 } };
+    const outcome = simulateProtocol(epaxos, {
+      ...given,
+      jitter: 5 * millisecond,
+      clientsPerSite: 3,
+      duration: 5 * second,
+      options: { retry: "200" },
+      scenario: returns ? scenario(crash, restart) : scenario(crash),
+    });
+    expect(outcome.violations).toEqual([]);
+    expect(outcome.unknown).toBe(0);
+    const alike = outcome.executedCommands.filter((_, replica) => returns || replica !== 1);
+    expect(new Set(alike).size).toBe(1);
+    // The others' clients go on.
+    expect(outcome.recorder.counts.completed).toBeGreaterThan(100 * (given.replicas - 1));
+  });
 });
 
 test("competing recoveries finish on disks that are slower than `retry`", () => {

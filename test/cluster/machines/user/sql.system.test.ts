@@ -1,4 +1,5 @@
 /** The SQL database of docs/examples/sql, on clusters and through its shell. */
+// @module-tag wide
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";

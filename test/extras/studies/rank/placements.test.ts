@@ -11,6 +11,7 @@ import { flagsOf } from "../../../support/flags.ts";
 import { simulation } from "../../../support/kinds.ts";
 import { folderWith } from "../../../support/saved.ts";
 import { simulatedResult } from "../../../support/simulated-result.ts";
+import { sampled, wide } from "../../../support/wide.ts";
 
 const simulate = async (jobs, results) => {
   for (const { index, plan } of jobs) results.set(index, await simulatedResult(plan));
@@ -32,7 +33,7 @@ const fileOf = (rttMs: number[][]) => {
 };
 const onLine = (...places: number[]) => fileOf(places.map((a) => places.map((b) => Math.abs(a - b))));
 
-test.each([1, 2])("no placement and leader beats the chosen one, with seed %i", simulation, async (seed) => {
+test.each([1, 2])("no placement and leader beats the chosen one, with seed %i", wide, async (seed) => {
   const [random, sites] = [createRandom(seed, "places"), ["A", "B", "C", "D", "E", "F"]];
   const places = sites.map(() => [random.below(200), random.below(200)] as const);
   const topology = fileOf(places.map(([x, y]) => places.map(([u, v]) => Math.hypot(x - u, y - v))));
@@ -88,7 +89,7 @@ test("among equals, the advice names the protocol that tolerates more failures",
   expect(advice[0]).toMatch(/choose epaxos: .* tolerating 2 failures/);
 });
 
-test.each([[[0, 0.2, 0.4]], [[0, 0.2, 100]], [[0, 150, 300]]])(
+sampled(test, [[[0, 0.2, 0.4]], [[0, 0.2, 100]], [[0, 150, 300]]])(
   "sites at %j all get a bounded number of samples",
   simulation,
   async (places) => {
