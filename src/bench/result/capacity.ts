@@ -84,15 +84,10 @@ export function compareCapacities(series: readonly NamedRuns[], boundMs: number)
   });
   const bestFirst = measured.toSorted((a, b) => b.opsPerSec - a.opsPerSec);
   const best = bestFirst.find(({ runs }) => runs.some(hasLeader)) ?? bestFirst[0]!;
-  const blocks = Map.groupBy(
-    measured.flatMap(({ runs }) => runs),
-    startOf,
-  );
   const pairedWithBest = (run: RunResult): RunResult => {
     if (run.pairing === undefined) return run;
-    const block = blocks.get(startOf(run))!;
-    const reference = block.find((one) => best.runs.includes(one));
-    return { ...run, pairing: pairingOf(run, reference, best.runs[0]!.protocol, run.pairing.clusters, block) };
+    const reference = best.runs.find((one) => startOf(one) === startOf(run));
+    return { ...run, pairing: pairingOf(run, reference, best.runs[0]!.protocol, run.pairing.clusters) };
   };
   const samples = measured.map(({ runs }) => sampleOf(metricNamed("throughput"), runs.map(pairedWithBest)));
   return measured.map((one, index) => ({

@@ -14,41 +14,6 @@ export const meanRatio = (ratios: readonly number[]): Ratio => {
   return around(mean(logarithms), variance(logarithms) / ratios.length, ratios.length - 1);
 };
 
-/** The values of two protocols in one start, and by their names those of the others that took turns with them. */
-export interface Block {
-  readonly ours: number;
-  readonly theirs: number;
-  readonly others: Readonly<Record<string, number>>;
-}
-
-/**
- * Returns the geometric mean of `ours` / `theirs` over two or more blocks. From three on, its variance is pooled with that of
- * the others, as in the analysis of a randomized block design. That analysis assumes equal noise, and covers the ratio of a
- * noisy protocol in only 80 % of all tries. So the pair keeps its own variance if that is larger, and the others add
- * degrees of freedom only as far as they are as noisy. The tests measure the coverage on drawn data.
- */
-export function pooledRatio(blocks: readonly Block[]): Ratio {
-  const logarithms = (of: (block: Block) => number): number[] => blocks.map((block) => Math.log(of(block)));
-  const pair = [logarithms(({ ours }) => ours), logarithms(({ theirs }) => theirs)];
-  const complete = Object.keys(blocks[0]!.others)
-    .map((name) => logarithms(({ others }) => others[name]!))
-    .filter((values) => values.every(Number.isFinite));
-  if (blocks.length < 3 || complete.length === 0) return meanRatio(blocks.map(({ ours, theirs }) => ours / theirs));
-  // A third protocol that causes most of the variance says nothing about this pair.
-  const all = [...pair, ...complete];
-  const dominates = (one: number[]): boolean => residual(all) > 4 * residual(all.filter((other) => other !== one));
-  const others = complete.filter((one) => complete.length === 1 || !dominates(one));
-  const own = residual(pair);
-  const likeness = Math.min(1, ...pair.map((one) => residual([one, ...others]) / own)) || 0;
-  const freedom = (blocks.length - 1) * (1 + Math.min(2, others.length) * likeness ** 3);
-  const pooled = Math.max(own, residual([...pair, ...others]));
-  return around(mean(pair[0]!) - mean(pair[1]!), pooled / blocks.length, Math.floor(freedom * 100) / 100);
-}
-
-/** Returns the mean variance of the differences between each two series, which is twice the residual mean square. */
-const residual = (series: readonly (readonly number[])[]): number =>
-  mean(series.flatMap((a, index) => series.slice(0, index).map((b) => variance(a.map((value, i) => value - b[i]!)))));
-
 /** Returns the ratio of two geometric means with Welch's interval, or null without two positive values on each side. */
 export const unpairedRatio = (ours: readonly number[], theirs: readonly number[]): Ratio | null => {
   const [a, b] = [ours.map(Math.log), theirs.map(Math.log)];

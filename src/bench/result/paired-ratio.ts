@@ -1,5 +1,5 @@
 /** Compares any two protocols of a paired experiment by any metric, start by start. */
-import { type Block, pooledRatio, type Ratio } from "./interval.ts";
+import { meanRatio, type Ratio } from "./interval.ts";
 import { type Metric, withAnswersOnly } from "./metric.ts";
 import type { PairedMetric, RunResult } from "./result.ts";
 
@@ -24,31 +24,17 @@ export const pairedRatio = (
   others: readonly PairedRun[],
 ): PairedRatio | null => {
   const usable = [...runs, ...others].filter(({ pairing }) => pairing?.ratios);
-  const blocks = [...Map.groupBy(usable, (run) => `${pointOf(run)} ${run.repeat}`).values()].flatMap((start) => {
+  const ratios = [...Map.groupBy(usable, (run) => `${pointOf(run)} ${run.repeat}`).values()].flatMap((start) => {
     const [ours, theirs] = [valueIn(start, runs, metric), valueIn(start, others, metric)];
-    return ours && theirs ? { ours, theirs, others: othersIn(start, stored[metric.name]) } : [];
+    return ours && theirs ? ours / theirs : [];
   });
-  return blocks.length < 2 ? null : { ...pooledRatio(blocks), starts: blocks.length };
+  return ratios.length < 2 ? null : { ...meanRatio(ratios), starts: ratios.length };
 };
 
 /** Returns the ratio of a protocol to the first one, or null if fewer than two of its starts have one. */
 export const ratioToBaseline = (key: PairedMetric, runs: readonly RunResult[]): Ratio | null => {
-  const blocks = runs.flatMap((run) =>
-    run.pairing?.ratios ? { ours: run.pairing.ratios[key], theirs: 1, others: othersIn([run], key) } : [],
-  );
-  return blocks.length < 2 ? null : pooledRatio(blocks);
-};
-
-/** Returns the ratios of those that took turns with a pair. A single run forms a pair with the first protocol. */
-const othersIn = (pair: readonly RunResult[], key: PairedMetric | undefined): Block["others"] => {
-  const { baseline } = pair[0]!.pairing!;
-  const names = [pair[0]!.protocol, pair[1]?.protocol ?? baseline];
-  const all = pair.flatMap(({ protocol, pairing }) =>
-    protocol === baseline ? [] : Object.entries(pairing!.block ?? {}),
-  );
-  return Object.fromEntries(
-    all.flatMap(([name, ratios]) => (key && !names.includes(name) ? [[name, ratios[key]]] : [])),
-  );
+  const ratios = runs.flatMap(({ pairing }) => pairing?.ratios?.[key] ?? []);
+  return ratios.length < 2 ? null : meanRatio(ratios);
 };
 
 const valueIn = (start: readonly PairedRun[], side: readonly PairedRun[], metric: Metric): number | null => {

@@ -32,7 +32,7 @@ const block = (curves, clients, seed) =>
         latencyMs: { ...run.latencyMs, response: { ...run.latencyMs.response, mean } },
       };
     })
-    .map((run, _, all) => ({ ...run, pairing: pairingOf(run, all[0], all[0].protocol, all.length, all) }));
+    .map((run, _, all) => ({ ...run, pairing: pairingOf(run, all[0], all[0].protocol, all.length) }));
 
 const swept = (curves, some = [50, 250]) =>
   [0, 1, 2].flatMap((seed) => some.flatMap((clients) => block(curves, clients, seed)));
