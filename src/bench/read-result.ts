@@ -317,6 +317,7 @@ const run = z.looseObject({
   stateMachine: z.looseObject({ name: label, source: line.nullable() }).exactOptional(),
   exec: z.literal(true).exactOptional(),
   multicast: z.literal(true).exactOptional(),
+  splitsBatches: z.boolean().exactOptional(),
   readPaths: z.partialRecord(z.enum(readKinds), count).exactOptional(),
   disks: z.array(z.looseObject({ replica: count, busy: count, syncMs: count })).exactOptional(),
   links: z.array(z.looseObject({ from: count, to: count, utilization: count })).exactOptional(),

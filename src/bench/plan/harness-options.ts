@@ -139,6 +139,6 @@ export const harnessOptions: Options<HarnessOptions> = {
   split: oneOf(
     "always",
     splits,
-    "leaderless protocols get separate commands for hot keys; never saves CPU time in an even LAN; auto means always",
+    "leaderless protocols get separate commands for hot keys; never saves CPU time in an even LAN; auto means always; NAME.split sets it for one protocol",
   ),
 };

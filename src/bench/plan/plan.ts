@@ -19,7 +19,7 @@ import type { Partitioning } from "../../cluster/group/layout.ts";
 import { unnamedSites } from "../../cluster/network/topology.ts";
 import { compileLimit } from "../../hosts/runtime/coordinator/limits.ts";
 import { shapeOf } from "../../hosts/runtime/processes/config.ts";
-import { askForPlacement, askKeyOf, withAsk } from "./ask.ts";
+import { askForPlacement, perProtocol, withPerProtocol } from "./per-protocol.ts";
 import { endpointsOf, isOwnOption, isProtocol, type SubjectUse } from "./subject.ts";
 import { refuseGenerators } from "./generators.ts";
 import { closedLoopOptions, harnessOptions, type HarnessOptions } from "./harness-options.ts";
@@ -129,7 +129,7 @@ const resolveOptions = async (flags: RunFlags, inputs: After<typeof loadInputs>)
     ...systems,
   ];
   const subjects = cluster === null ? own : [await declared(await protocolOf(cluster.config), replicas)];
-  const protocols = subjects.map((use) => withAsk(use, settings));
+  const protocols = subjects.map((use) => withPerProtocol(use, settings));
   const harness = {
     ...parseOptions(harnessName, harnessOptions, withTimeoutScale("clients", harnessOptions, ofHarness, timeoutScale)),
     timeoutScale,
@@ -143,10 +143,11 @@ type Configured = After<typeof resolveOptions>;
 
 const refuseIdleOptions = (flags: RunFlags, configured: Configured): void => {
   const { cluster, settings, workload, ofHarness, own, protocols, harness } = configured;
-  if (cluster !== null && ofHarness.has("split"))
+  if (cluster !== null && (ofHarness.has("split") || protocols[0]!.split !== undefined))
     throw new UsageError(`--set split with --cluster: ${cluster.file} decides that; allowed without --cluster`);
   const unclaimed = new Map([...settings].filter(([name]) => workload.properties?.includes(name) !== true));
-  for (const use of protocols) if (use.ask !== undefined) unclaimed.delete(askKeyOf(use));
+  for (const use of protocols)
+    for (const option of perProtocol) if (use[option] !== undefined) unclaimed.delete(`${use.name}.${option}`);
   const hasConflict = [...own, workload].some(({ options }) => Object.hasOwn(options, "conflict"));
   if (flags.conflict !== undefined && unclaimed.has("conflict") && !hasConflict)
     throw new UsageError(

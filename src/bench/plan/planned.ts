@@ -10,7 +10,7 @@ import type { Spread } from "../../cluster/network/closed-forms.ts";
 import type { Topology } from "../../cluster/network/topology.ts";
 import type { ClusterConfig } from "../../hosts/runtime/processes/config.ts";
 import type { Preload } from "../../hosts/plugins/demand.ts";
-import { askOf } from "./ask.ts";
+import { askOf, splitOf } from "./per-protocol.ts";
 import type { CostFile } from "./cost-file.ts";
 import type { PluginUse, SubjectUse } from "./subject.ts";
 import type { HarnessOptions } from "./harness-options.ts";
@@ -193,7 +193,7 @@ export const loadSettingsOf = (plan: Plan, run: PlannedRun): LoadSettings => ({
   think: plan.harness.think * millisecond,
   shift: plan.harness.shift * millisecond,
   batch: plan.harness.batch,
-  split: plan.harness.split,
+  split: splitOf(plan.harness, run.protocol),
 });
 
 /** Returns whether the plan takes this value of a flag or an option as a name, so that `01` is not `1`. */

@@ -15,7 +15,7 @@ import {
 } from "../../hosts/plugins/modules.ts";
 import { protocolSets, setNames } from "../../hosts/plugins/protocol-sets.ts";
 import { notice } from "../../sdk/text/notices.ts";
-import { askKeyOf } from "./ask.ts";
+import { perProtocolKeys } from "./per-protocol.ts";
 import { harnessOptions } from "./harness-options.ts";
 import { hasOption, overriddenOptions, without, type Loaded, type Settings } from "./precedence.ts";
 import { declaredBy, isOwnOption, useOf, type SubjectUse } from "./subject.ts";
@@ -104,7 +104,7 @@ export const withoutSettingsOf = (
     const takes = (each: Loaded | LoadedProtocol): boolean =>
       hasOption(each, key) ||
       ("name" in each &&
-        (key === askKeyOf(each) || isOwnOption({ name: each.name, options: each.module.options }, key)));
+        (perProtocolKeys(each).includes(key) || isOwnOption({ name: each.name, options: each.module.options }, key)));
     return !absent.some(takes) || present.some(takes) || Object.hasOwn(harnessOptions, key);
   });
 

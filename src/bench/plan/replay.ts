@@ -1,7 +1,7 @@
 /** Builds the command that repeats one run of a plan. Every result stores it. */
 import type { Micros } from "../../sdk/core/ids.ts";
 import { quoted } from "../../sdk/text/shell.ts";
-import { askForPlacement, askKeyOf, askOf } from "./ask.ts";
+import { askForPlacement, askOf, perProtocolKeys } from "./per-protocol.ts";
 import { extraWarmupOf, type Plan, type PlannedRun } from "./planned.ts";
 import { harnessName, reachesHarness } from "./precedence.ts";
 import { endpointsOf, isOwnOption, type PluginUse } from "./subject.ts";
@@ -58,7 +58,7 @@ export const replayOf = (plan: Plan, run: PlannedRun, took?: Micros): string => 
   if (typed.explain === true) words.push("--explain");
   const names = typed.set.map((setting) => setting.split("=", 1)[0]!.trim());
   for (const [index, name] of names.entries()) {
-    const isOwn = takes(protocol, name) || isOwnOption(protocol, name) || name === askKeyOf(protocol);
+    const isOwn = takes(protocol, name) || isOwnOption(protocol, name) || perProtocolKeys(protocol).includes(name);
     if (!isOwn && !takes(workload, name) && !reachesHarness(name, protocols, workload)) continue;
     flag("set", typed.set[index]);
     // Without the other plug-ins in the command, the protocol might take a setting that is meant for the workload.

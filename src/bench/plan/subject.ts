@@ -42,8 +42,11 @@ export interface SubjectUse extends PluginUse {
   readonly registers?: true;
   /** The protocol's default kind of read, if the user chose none and the workload reads. */
   readonly readBy?: ReadKind;
-  /** This is set by `--set NAME.ask`, and replaces the option of the harness. */
+  /** These are set by `--set NAME.ask` and `--set NAME.split`, and replace the options of the harness. */
   readonly ask?: HarnessOptions["ask"];
+  readonly split?: HarnessOptions["split"];
+  /** Only the batches of such a protocol are ever split. */
+  readonly commutative?: true;
   /** See `RunResult.toleratedFailures`. */
   readonly toleratedFailures?: number | null;
   /** See `RunResult.multicast`. */
@@ -94,12 +97,20 @@ export const declaredBy = (
   options: object,
 ): Pick<
   SubjectUse,
-  "defaults" | "former" | "toleratedFailures" | "failureDetection" | "multicast" | "byzantine" | "alwaysFast"
+  | "defaults"
+  | "former"
+  | "toleratedFailures"
+  | "failureDetection"
+  | "multicast"
+  | "commutative"
+  | "byzantine"
+  | "alwaysFast"
 > => ({
   defaults: defaultsOf(protocol),
   former: formerValuesOf(protocol),
   toleratedFailures: capabilitiesOf(protocol).toleratedFailures(members, options),
   ...(capabilitiesOf(protocol).multicast && { multicast: true }),
+  ...(capabilitiesOf(protocol).commutative && { commutative: true }),
   ...(capabilitiesOf(protocol).byzantine && { byzantine: true }),
   ...(protocol.alwaysFast !== undefined && { alwaysFast: protocol.alwaysFast(members, options) }),
   ...(protocol.failureDetection !== undefined && { failureDetection: protocol.failureDetection(options) }),

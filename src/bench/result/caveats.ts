@@ -238,6 +238,22 @@ export function quorumNote(series: readonly NamedRuns[]): string[] {
     : [];
 }
 
+/** Splitting costs the most at middle conflict rates, so it shapes a curve over them if CPU time decides that. */
+export const isShapedBySplits = ({ simulated, splitsBatches, limit, varied = {} }: RunResult): boolean =>
+  !simulated &&
+  splitsBatches === true &&
+  Object.hasOwn(varied, "conflict") &&
+  (limit?.by === "replica" || limit?.by === "generator" || limit?.by === "unknown");
+
+/** Returns one note on what it costs to split batches, and to keep them whole, if any series splits them. */
+export function splitNote(series: readonly NamedRuns[]): string[] {
+  const names = series.flatMap(({ name, runs }) => (runs.some(({ splitsBatches }) => splitsBatches) ? name : []));
+  if (names.length === 0) return [];
+  return [
+    `splitting hot keys from the batches of ${names.join(", ")} costs CPU time; with --set split=never batches stay whole, but one slow replica then holds up all keys`,
+  ];
+}
+
 const faultsIn = ({ faults }: RunResult): string[] =>
   Object.entries(faults?.injected ?? {}).flatMap(([type, count]) => (count > 0 ? [type] : []));
 

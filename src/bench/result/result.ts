@@ -333,6 +333,8 @@ export interface RunResult extends Verdicts {
   readonly ownReads?: true;
   /** This is set if clients send to all replicas. Only the protocol can then batch requests, and `messages` lacks theirs. */
   readonly multicast?: true;
+  /** Whether requests on hot keys got commands of their own. It is absent if `split` has no effect, and in older results. */
+  readonly splitsBatches?: boolean;
   /** Reads in the measured window by the path that they took, which may differ from `readBy`. Absent without reads. */
   readonly readPaths?: Readonly<Partial<Record<ReadKind, number>>>;
   /** The number of clients at each site that has any. */

@@ -7,6 +7,7 @@ import { layoutOf } from "../plan/planned.ts";
 import { choosesBatch, schedulingNow, workAsBatch } from "../../hosts/runtime/tuning/scheduling.ts";
 import { configOf, nodesInFile } from "../plan/cluster-config.ts";
 import { inScratch, type LiveRun } from "./live.ts";
+import { splitOf } from "../plan/per-protocol.ts";
 
 export const inProcesses = async ({
   plan,
@@ -33,7 +34,7 @@ export const inProcesses = async ({
     leader: plan.initialLeader,
     seed: run.seed,
     batch: plan.harness.batch,
-    split: plan.harness.split,
+    split: splitOf(plan.harness, run.protocol),
     durability: plan.durability,
     data: "data",
     insecure: false,

@@ -5,7 +5,7 @@ import type { OptionValue } from "../../sdk/core/option.ts";
 import { readKinds, type ReadKind } from "../../sdk/core/read-kind.ts";
 import { isFailure } from "../../cluster/faults/scenario.ts";
 import type { Counts } from "../../cluster/measure/recorder.ts";
-import { askOf } from "../plan/ask.ts";
+import { askOf, splitOf } from "../plan/per-protocol.ts";
 import { harnessOptions } from "../plan/harness-options.ts";
 import { limitsOf } from "../plan/hosts.ts";
 import { readByOfRun, type Plan, type PlannedRun } from "../plan/planned.ts";
@@ -16,7 +16,7 @@ import type { Outcome } from "./outcome.ts";
 
 type Terms = Pick<
   RunResult,
-  "nonDefault" | "toleratedFailures" | "multicast" | "readPaths" | "failureDetection" | "alwaysFast"
+  "nonDefault" | "toleratedFailures" | "multicast" | "splitsBatches" | "readPaths" | "failureDetection" | "alwaysFast"
 >;
 type Values = Readonly<Record<string, OptionValue>>;
 
@@ -24,6 +24,8 @@ export const termsOf = (plan: Plan, run: PlannedRun, { recorder, replicasReporte
   nonDefault: nonDefaultOf(plan, run.protocol),
   toleratedFailures: run.protocol.toleratedFailures ?? null,
   ...(run.protocol.multicast && { multicast: true }),
+  ...(run.protocol.commutative &&
+    plan.harness.batch > 1 && { splitsBatches: splitOf(plan.harness, run.protocol) !== "never" }),
   ...(run.protocol.alwaysFast && { alwaysFast: run.protocol.alwaysFast }),
   ...(replicasReported && readPathsOf(readByOfRun(plan, run), recorder.counts)),
   ...(plan.scenario?.steps.some(({ fault }) => isFailure(fault)) === true && {
@@ -40,15 +42,16 @@ const readPathsOf = (readBy: ReadKind, counts: Counts): Pick<Terms, "readPaths">
 
 /** Returns the options that a result lists. Those of an open loop have their own section. */
 export const optionsOf = ({ harness, typed, cluster }: Plan, subject: SubjectUse): Values => {
-  const { arrivals: _, outstanding: __, generators, split, packetLoss, ...others } = harness;
+  const { arrivals: _, outstanding: __, generators, split: ___, packetLoss, ...others } = harness;
   const loss = packetLoss > 0 && { packetLoss };
-  const isSplitGiven = cluster?.config.split !== undefined || typed.set.some((each) => /^(run\.)?split=/.test(each));
+  const isSplitGiven =
+    (subject.split ?? cluster?.config.split) !== undefined || typed.set.some((each) => /^(run\.)?split=/.test(each));
   const listed = {
     ...others,
     ...loss,
     ask: askOf(harness, subject),
     ...(generators > 0 && { generators }),
-    ...(isSplitGiven && { split }),
+    ...(isSplitGiven && { split: splitOf(harness, subject) }),
   };
   if (isProtocol(subject)) return { ...subject.options, ...listed, ...shadowingOptions(subject, harness) };
   const { requestTimeout, think, shift } = harness;
@@ -61,7 +64,7 @@ export const optionsOf = ({ harness, typed, cluster }: Plan, subject: SubjectUse
  */
 export const nonDefaultOf = (plan: Plan, protocol: SubjectUse): Values => {
   const { workload } = plan;
-  const harness = { ...plan.harness, ask: askOf(plan.harness, protocol) };
+  const harness = { ...plan.harness, ask: askOf(plan.harness, protocol), split: splitOf(plan.harness, protocol) };
   const only: readonly string[] | undefined = limitsOf(plan, protocol).harness;
   const inForce = Object.entries(harness).filter(([name]) => only?.includes(name) ?? true);
   const owners: readonly { prefix: string; options: Values; defaults?: Values }[] = [

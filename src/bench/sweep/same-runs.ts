@@ -1,7 +1,7 @@
 /** Decides whether two shards ran the same experiment, however it was typed and whichever versions planned them. */
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { OptionValue } from "../../sdk/core/option.ts";
-import { askKeyOf, askOf } from "../plan/ask.ts";
+import { perProtocol } from "../plan/per-protocol.ts";
 import { harnessOptions } from "../plan/harness-options.ts";
 import type { Plan } from "../plan/planned.ts";
 import { harnessName } from "../plan/precedence.ts";
@@ -89,10 +89,13 @@ const ofPlugins = (a: Plan, b: Plan): Difference[] => {
   const ofProtocols = a.protocols.flatMap((one, index): Difference[] => {
     const two = b.protocols[index]!;
     const counts = (name: string): boolean => isRetyped || Object.hasOwn({ ...one.former, ...two.former }, name);
-    const values = [askOf(a.harness, one), askOf(b.harness, two)] as const;
-    const isAskOwn = (one.ask ?? two.ask) !== undefined && values[0] !== values[1];
-    const ask = { name: askKeyOf(one), key: askKeyOf(one), values, isSecondOlder: false };
-    return [...differencesIn(`${one.name}.`, one, two, counts), ...(isAskOwn ? [ask] : [])];
+    const own = perProtocol.flatMap((option) => {
+      const values = [one[option] ?? a.harness[option], two[option] ?? b.harness[option]] as const;
+      const key = `${one.name}.${option}`;
+      const differs = (one[option] ?? two[option]) !== undefined && values[0] !== values[1];
+      return differs ? { name: key, key, values, isSecondOlder: false } : [];
+    });
+    return [...differencesIn(`${one.name}.`, one, two, counts), ...own];
   });
   const counts = (name: string): boolean => isRetyped && !isSameFile(a.workload, b.workload, name);
   return [...ofProtocols, ...differencesIn("", a.workload, b.workload, counts)];

@@ -5,7 +5,7 @@ measure: throughput
 latencyBound: 10ms
 summary: "the highest throughput of four protocols, with small and large values: live, as if each replica had its own machine"
 run:
-  protocol: [multipaxos, raft, omnipaxos, epaxos]
+  protocol: [multipaxos, raft, omnipaxos, epaxos, epaxos-whole=epaxos]
   transport: tcp
   replicas: 5
   replica-cpu: auto
@@ -18,6 +18,8 @@ run:
     multipaxos.thrifty: true
     raft.thrifty: true
     omnipaxos.thrifty: true
+    # By default, requests on a hot key get commands of their own. The code of EPaxos' authors keeps batches whole.
+    epaxos-whole.split: never
 vary:
   # The sweep begins in the middle, and runs only the loads that it needs to enclose the bound.
   clients: [2, 10, 50, 220, 800, 3200, 10000]

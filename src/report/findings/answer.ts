@@ -1,5 +1,5 @@
 /** The answer to an experiment's question. The terminal, the page, findings.md and papers only format it. */
-import { accidentNotes, caveatsOf } from "../../bench/result/caveats.ts";
+import { accidentNotes, caveatsOf, isShapedBySplits, splitNote } from "../../bench/result/caveats.ts";
 import { fastPathNotes, isTooSmallForSlowPath } from "../../bench/result/fast-path.ts";
 import { type Outage, outageIn } from "../../bench/result/outage.ts";
 import type { RunResult } from "../../bench/result/result.ts";
@@ -65,6 +65,7 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
   const alwaysFast = fastPathNotes(series, (run) => isTooSmallForSlowPath(run) && !run.alwaysFast!.unless.options);
   const isAlone = seriesAt(all).length === 1;
   const capacity = asked.latencyBoundMs && key === "clients" ? capacityAnswer(setting, asked.latencyBoundMs) : null;
+  if (capacity !== null || setting.runs.some(isShapedBySplits)) caveats.unshift(...splitNote(series));
   const doubts = [...caveats.map(capitalized), ...alwaysFast].map((text) => `${text}.`);
   return {
     question: (!isReplaced && asked.question) || questionFor(metric, all),

@@ -1,0 +1,30 @@
+/** Resolves `--set NAME.ask=…` and `--set NAME.split=…`, the options of the harness that a protocol can have for itself. */
+import { parseOptions } from "../../sdk/core/option.ts";
+import { harnessOptions, type HarnessOptions } from "./harness-options.ts";
+import { isProtocol, type SubjectUse } from "./subject.ts";
+
+export const perProtocol = ["ask", "split"] as const;
+
+export const perProtocolKeys = ({ name }: { readonly name: string }): string[] =>
+  perProtocol.map((option) => `${name}.${option}`);
+
+/** A plug-in's own option of such a name takes precedence. May throw a `UsageError`. */
+export const withPerProtocol = (use: SubjectUse, settings: ReadonlyMap<string, string>): SubjectUse => {
+  const given = perProtocol.flatMap((option) => {
+    const text = settings.get(`${use.name}.${option}`);
+    return text === undefined || !isProtocol(use) || Object.hasOwn(use.options, option)
+      ? []
+      : [[option, text] as const];
+  });
+  const values = parseOptions(use.name, harnessOptions, new Map(given));
+  return { ...use, ...Object.fromEntries(given.map(([option]) => [option, values[option]])) };
+};
+
+export const askOf = (harness: HarnessOptions, use: SubjectUse): HarnessOptions["ask"] => use.ask ?? harness.ask;
+
+export const splitOf = (harness: HarnessOptions, use: SubjectUse): HarnessOptions["split"] =>
+  use.split ?? harness.split;
+
+/** All protocols get the same leader, so `--leader best` places it for the clients that ask it, if there are any. */
+export const askForPlacement = (harness: HarnessOptions, uses: readonly SubjectUse[]): HarnessOptions["ask"] =>
+  uses.some((use) => askOf(harness, use) === "leader") ? "leader" : "nearest";

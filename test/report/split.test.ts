@@ -1,0 +1,36 @@
+import { expect, test } from "vitest";
+import { answersOf } from "../../src/report/terminal/answer.ts";
+import { expectTexts } from "../support/texts.ts";
+import { resultOf } from "./fixture.ts";
+import { localRun } from "./live-runs.ts";
+
+/** Returns the alerts that name the flag, in a sweep in which only the second protocol may split its batches. */
+const notesIn = (key, changes, asked = {}) => {
+  const values = key === "conflict" ? [0.2, 1] : [1, 8];
+  const runs = values.flatMap((value) =>
+    [0, 1].map((protocol) =>
+      localRun(protocol, 1, {
+        varied: { [key]: value },
+        limit: { by: "replica", detail: "" },
+        ...(protocol === 1 && { splitsBatches: true, ...changes }),
+      }),
+    ),
+  );
+  const [{ alerts }] = answersOf({ ...resultOf(...runs), sweep: { vary: [{ key, values }], ...asked } });
+  return alerts.filter((text) => text.includes("split=never"));
+};
+
+test("a saturated live sweep over conflicts, and a capacity, name splitting and its flag", () => {
+  const notes = notesIn("conflict", {});
+  expectTexts(notes, /Protocol B/);
+  expect(notesIn("clients", {}, { latencyBoundMs: 10 })).toEqual(notes);
+});
+
+test.each([
+  ["conflict", { splitsBatches: false }],
+  ["conflict", { splitsBatches: undefined }],
+  ["conflict", { limit: { by: "latency", detail: "" } }],
+  ["clients", {}],
+])("a sweep over %s with %j does not", (key, changes) => {
+  expect(notesIn(key, changes)).toEqual([]);
+});
