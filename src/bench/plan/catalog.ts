@@ -8,7 +8,7 @@ import { didYouMean } from "../../sdk/text/did-you-mean.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { spelled } from "../../sdk/core/spelling.ts";
 import { firstRelease } from "../../hosts/plugins/first-release.ts";
-import { lan } from "./flags.ts";
+import { keyOfFlag, lan } from "./flags.ts";
 
 /** Returns the files in a folder of the catalog, by their names without the extension. */
 export const builtIn = (folder: "topologies" | "scenarios" | "plans" | "costs" | "published"): Map<string, string> => {
@@ -37,7 +37,7 @@ export const fileOf = (
   const names = [...others, ...known.keys()];
   throw new UsageError(
     `${flag} ${spec}: no such name or file${didYouMean(spec, names)}; allowed: ${names.join(", ")}, or a file`,
-  );
+  ).about(keyOfFlag(flag));
 };
 
 /** Returns whether the valid `spec` is a file of the user. A topology may precede the sites of its clients. */

@@ -33,10 +33,10 @@ export const fitted = (
       if (load.url.endsWith(ofMachine))
         throw new UsageError(
           `--machine ${load.spec}: ${use.name} has only registers; allowed: a protocol that orders commands`,
-        );
+        ).about("machine", "protocol");
       const hint = "registers" in load.options ? ", as with --set registers=true" : "";
       throw new UsageError(
         `--workload ${load.spec}: ${use.name} has registers and no ${other.type}; allowed: get, put and delete${hint}`,
-      );
+      ).about("workload", "protocol");
     }),
   );

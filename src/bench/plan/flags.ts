@@ -1,6 +1,7 @@
 import { existsSync, statSync, type Stats } from "node:fs";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { spelled } from "../../sdk/core/spelling.ts";
+import { didYouMean } from "../../sdk/text/did-you-mean.ts";
 
 /** The flags of `run` as unparsed strings, with their defaults. A flag that has no default may be undefined. */
 export interface RunFlags {
@@ -100,8 +101,34 @@ export class NeedsFlags extends UsageError {
     this.needed = needed;
     this.neededBy = neededBy;
     this.alternative = alternative;
+    this.about(keyOfFlag(neededBy), ...Object.keys(needed));
   }
 }
+
+/** Refuses an option that nothing has. */
+export class UnknownOption extends UsageError {
+  readonly known: readonly string[];
+
+  constructor(name: string, known: readonly string[]) {
+    super(
+      `--set ${name}: nothing here has this option${didYouMean(name, known)}; allowed: ${known.toSorted().join(", ")}`,
+    );
+    this.known = known;
+    this.about(name);
+  }
+}
+
+/** Returns `scenario` for `--scenario ring`. */
+export const keyOfFlag = (flag: string): string => flag.split(/[ :]/)[0]!.replace(/^--/, "");
+
+/** Gives `keys` to a refusal that has none, because it comes from a plug-in or from the reader of a file. */
+export const concerning = async <T>(keys: readonly string[], step: () => Promise<T>): Promise<T> => {
+  try {
+    return await step();
+  } catch (error) {
+    throw error instanceof UsageError && error.keys.length === 0 ? error.about(...keys) : error;
+  }
+};
 
 /**
  * Calls `plan` again for as long as it asks for flags that are not `given`. Only a refusal changes a flag, so a command
@@ -128,11 +155,11 @@ export const withNeededFlags = async <T>(
       const needed = error instanceof NeedsFlags ? Object.entries(error.needed) : [];
       const untried = needed.filter((flag) => !given.has(flag[0]) && !causes.has(flagText(flag)));
       if (untried.length === 0) {
-        const blamed = words.find((word) => error.message.includes(word));
+        const blamed = words.find((word) => error.keys.includes(keyOfFlag(word)));
         if (blamed === undefined) throw error;
         const { neededBy, alternative } = causes.get(blamed)!;
         error.message += ` (${neededBy} needs ${blamed})${alternative === undefined ? "" : `; ${alternative}`}`;
-        throw error;
+        throw error.about(keyOfFlag(neededBy));
       }
       for (const [name, value] of untried) {
         // The simulator restarts replicas without this flag. Keeping it would let the order of a sweep's points matter.

@@ -39,9 +39,12 @@ export const refuseGenerators = (plan: Plan): void => {
   const { generators } = plan.harness;
   if (generators <= 1) return;
   const [flag, obstacle, counts] = [`--set generators=${generators}`, obstacleOf(plan), generatorCounts(plan)];
-  if (obstacle !== null) throw new UsageError(`${flag}: not possible with ${obstacle}; allowed: 0 or 1`);
+  if (obstacle !== null)
+    throw new UsageError(`${flag}: not possible with ${obstacle}; allowed: 0 or 1`).about("generators", "read-by");
   if (!counts.includes(generators))
-    throw new UsageError(`${flag}: each needs clients at all ${plan.replicas} sites; allowed: 0, ${counts.join(", ")}`);
+    throw new UsageError(
+      `${flag}: each needs clients at all ${plan.replicas} sites; allowed: 0, ${counts.join(", ")}`,
+    ).about("generators");
 };
 
 /** Returns the flags that can relieve the generator of this live run, and that its command would accept. */

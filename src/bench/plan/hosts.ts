@@ -104,7 +104,7 @@ export const refuseFaults = (
   // Systems come first, because no other flag lifts their limits. They keep their data whatever `--durability` says.
   for (const subject of plan.protocols.filter((each) => !isProtocol(each))) {
     const step = refusedStep(scenario, limitsOf(plan, subject), true);
-    if (step !== null) throw new UsageError(`${flag}: ${step}`);
+    if (step !== null) throw new UsageError(`${flag}: ${step}`).about("scenario", "protocol");
   }
   for (const subject of plan.protocols.filter(isProtocol)) {
     // Released commands with the step `slow` are simulated, so it is live only if the user has asked for TCP.

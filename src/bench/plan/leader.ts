@@ -21,7 +21,7 @@ export function leaderOf(
   if (place === undefined)
     throw new UsageError(
       `--leader ${text}: allowed: a site (${sites.join(", ")}) or a replica in 0..${sites.length - 1}, or best or worst`,
-    );
+    ).about("leader");
   if (topology === null) return 0;
   const totals = sites.map((_, leader) => totalLatency({ topology, replicas: sites.length, leader, ask }));
   return totals.indexOf(place === "best" ? Math.min(...totals) : Math.max(...totals));

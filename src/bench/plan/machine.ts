@@ -3,7 +3,7 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { parseSettings } from "../../sdk/core/option.ts";
 import { parseWhole } from "../../sdk/core/spelling.ts";
 import { loadWorkloadOfMachine, resolveMachine } from "../../hosts/plugins/machine.ts";
-import { runDefaults, type RunFlags } from "./flags.ts";
+import { keyOfFlag, runDefaults, type RunFlags } from "./flags.ts";
 import type { Refusal } from "./hosts.ts";
 import type { LoadedWorkload } from "./workload.ts";
 
@@ -30,6 +30,10 @@ export const findMachine = async (
     refusal !== undefined && `--protocol ${refusal.name}: ${refusal.reason}`,
   ];
   const conflict = conflicts.find((each) => each !== false);
-  if (conflict !== undefined) throw new UsageError(`--machine with ${conflict}; allowed: one of the two`);
+  if (conflict !== undefined)
+    throw new UsageError(`--machine with ${conflict}; allowed: one of the two`).about(
+      "machine",
+      keyOfFlag(conflict.replace("--set ", "")),
+    );
   return { spec, isFile: false, url, module };
 };

@@ -23,7 +23,7 @@ export const refuseFixedMembers = async (
     const why = reason === null ? "" : `, because ${reason}`;
     throw new UsageError(
       `--protocol ${subject.name}: its members do not change${why}; allowed without --spares, and without such steps`,
-    );
+    ).about("protocol", spares > 0 ? "spares" : "scenario");
   }
 };
 
@@ -34,7 +34,7 @@ export const refuseNoMembers = ({ name, steps }: Scenario, replicas: number): vo
   if (emptying === undefined) return;
   throw new UsageError(
     `--scenario ${name}: ${emptying.fault.type} at ${emptying.at / millisecond}ms leaves no member; allowed: replacing the last one`,
-  );
+  ).about("scenario", "replicas");
 };
 
 /** Throws a `UsageError` if a range is to move, and a protocol cannot order that move with the requests. */
@@ -43,5 +43,5 @@ export const refuseUnorderedMoves = (protocols: readonly SubjectUse[], { name, s
   if (unordered === undefined || !steps.some(({ fault }) => fault.type === "move")) return;
   throw new UsageError(
     `--scenario ${name}: no range can move, because ${unordered.name} does not order commands; allowed with a protocol that does`,
-  );
+  ).about("scenario", "protocol");
 };

@@ -10,11 +10,15 @@ export const refusePacketLoss = (plan: Plan): void => {
   const flag = `--set packetLoss=${harness.packetLoss}`;
   // These two come first, because they would refuse the topology that the last message asks for.
   if (cluster !== null)
-    throw new UsageError(`${flag} with --cluster: its machines have real links; allowed without --cluster`);
+    throw new UsageError(`${flag} with --cluster: its machines have real links; allowed without --cluster`).about(
+      "packetLoss",
+      "cluster",
+    );
   const refusal = refusalOf(plan, "topology");
-  if (refusal !== undefined) throw new UsageError(`${flag}: ${refusal.name} ${refusal.reason}; allowed: 0`);
+  if (refusal !== undefined)
+    throw new UsageError(`${flag}: ${refusal.name} ${refusal.reason}; allowed: 0`).about("packetLoss", "protocol");
   if (topology === null)
     throw new UsageError(
       `${flag}: a loss costs a round trip between sites, and this run has none; allowed with --topology or --sites`,
-    );
+    ).about("packetLoss");
 };

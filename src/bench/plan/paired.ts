@@ -12,21 +12,39 @@ type Known = Pick<Plan, "typed" | "transport" | "cluster" | "protocols" | "topol
 
 /** Throws a `UsageError` if `--paired` makes no sense for the plan. */
 export const refuseUnpairable = (plan: Known): void => {
-  const reason = reasonOf(plan);
-  if (reason !== null) throw new UsageError(`--paired: ${reason}`);
+  const [key, reason] = reasonOf(plan) ?? [];
+  if (key !== undefined) throw new UsageError(`--paired: ${reason}`).about("paired", key);
 };
 
-const reasonOf = ({ typed, transport, cluster, protocols, topology, repeats }: Known): string | null => {
+const reasonOf = ({
+  typed,
+  transport,
+  cluster,
+  protocols,
+  topology,
+  repeats,
+}: Known): [key: string, reason: string] | null => {
   const system = protocols.find((subject) => !isProtocol(subject));
   const roundTripMs = Math.max(0, ...(topology?.rttMs.flat() ?? []));
   if (transport === "sim")
-    return "the machine's speed does not affect a simulation (--transport sim); allowed with --transport inproc or tcp";
-  if (typed.scenario !== undefined) return "the steps of a scenario happen in real time; allowed without --scenario";
-  if (cluster !== null) return "a running cluster cannot be frozen between turns; allowed without --cluster";
-  if (system !== undefined) return `${system.name} cannot be frozen between turns; allowed with protocols of paxbench`;
+    return [
+      "transport",
+      "the machine's speed does not affect a simulation (--transport sim); allowed with --transport inproc or tcp",
+    ];
+  if (typed.scenario !== undefined)
+    return ["scenario", "the steps of a scenario happen in real time; allowed without --scenario"];
+  if (cluster !== null)
+    return ["cluster", "a running cluster cannot be frozen between turns; allowed without --cluster"];
+  if (system !== undefined)
+    return ["protocol", `${system.name} cannot be frozen between turns; allowed with protocols of paxbench`];
   if (roundTripMs > maxRoundTripMs)
-    return `round trips of up to ${roundTripMs} ms decide this result, not the machine's speed; allowed up to ${maxRoundTripMs} ms, with another --topology`;
-  if (typed.cpuProf !== undefined) return "a profile would include the wait for each turn; allowed without --cpu-prof";
-  if (repeats === 1) return "one start does not show how much starts differ; allowed with --repeat 2 or more";
+    return [
+      "topology",
+      `round trips of up to ${roundTripMs} ms decide this result, not the machine's speed; allowed up to ${maxRoundTripMs} ms, with another --topology`,
+    ];
+  if (typed.cpuProf !== undefined)
+    return ["cpu-prof", "a profile would include the wait for each turn; allowed without --cpu-prof"];
+  if (repeats === 1)
+    return ["repeat", "one start does not show how much starts differ; allowed with --repeat 2 or more"];
   return null;
 };

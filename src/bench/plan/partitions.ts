@@ -20,7 +20,10 @@ export const partitionFlagsOf = (
 ): (Omit<Partitioning, "splits"> & { readonly count: number }) | undefined => {
   const { partitions, spread = false, "manager-replicas": typed } = flags;
   if (partitions === undefined && (spread || typed !== undefined))
-    throw new UsageError(`--${spread ? "spread" : `manager-replicas ${typed}`}: allowed with --partitions`);
+    throw new UsageError(`--${spread ? "spread" : `manager-replicas ${typed}`}: allowed with --partitions`).about(
+      spread ? "spread" : "manager-replicas",
+      "partitions",
+    );
   const count = wholeNumber("--partitions", partitions ?? "1", 1, maxPartitions);
   const managers = typed === undefined ? members : wholeNumber("--manager-replicas", typed, 1, maxReplicas);
   return count === 1 ? undefined : { count, spread, managers };
@@ -39,9 +42,13 @@ export const partitioningOf = async (
   if (plan.readBy === "local")
     throw new UsageError(
       `${flag}: local reads of several partitions are not sequentially consistent together; allowed with another --read-by`,
-    );
+    ).about("partitions", "read-by");
   const refusal = refusalOf(plan, "partitions");
-  if (refusal !== undefined) throw new UsageError(`${flag}: ${refusal.name} ${refusal.reason}; allowed with protocols`);
+  if (refusal !== undefined)
+    throw new UsageError(`${flag}: ${refusal.name} ${refusal.reason}; allowed with protocols`).about(
+      "partitions",
+      "protocol",
+    );
   if (running === undefined)
     for (const { url, options } of plan.protocols) await requireManager(url, options, managers);
   const sites = topology?.clients?.length ?? replicas;
@@ -49,7 +56,7 @@ export const partitioningOf = async (
   if (clients * (openLoop?.outstanding ?? 1) * count > 8 * maxClients)
     throw new UsageError(
       `${flag}: each of ${clients * (openLoop?.outstanding ?? 1)} sessions has a part in every range; allowed: ${8 * maxClients} parts in all`,
-    );
+    ).about("partitions");
   const workload = await loadWorkload(plan.workload.url);
   const workloadOptions = withFiles(workload, plan.workload.options);
   // A run has keys of its own, so even on a running cluster it chooses which of them go to which range.
@@ -63,6 +70,8 @@ export const requireManager = async (url: string, options: object, managers: num
   try {
     validateOptions(await loadProtocol(url), managers, options);
   } catch (error) {
-    throw error instanceof UsageError ? new UsageError(`--manager-replicas ${managers}: ${error.message}`) : error;
+    throw error instanceof UsageError
+      ? new UsageError(`--manager-replicas ${managers}: ${error.message}`).about("manager-replicas", ...error.keys)
+      : error;
   }
 };

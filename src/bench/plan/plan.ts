@@ -6,7 +6,6 @@
  */
 import { resolve } from "node:path";
 import type { OpenLoopSettings } from "../../cluster/client/open-loop.ts";
-import { didYouMean } from "../../sdk/text/did-you-mean.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { maxReplicas, millisecond, second, type Micros } from "../../sdk/core/ids.ts";
 import { inputLimits } from "../../sdk/core/limits.ts";
@@ -33,11 +32,11 @@ import { refusePacketLoss } from "./packet-loss.ts";
 import { refuseUnpairable } from "./paired.ts";
 import { nodesOf, refuseUnslowable, replicaCpuOf, timeoutScaleFor } from "./replica-cpu.ts";
 import { readByOf, readersOf } from "./read-by.ts";
-import { lan, liveWarmup, NeedsFlags, topologyHints, type RunFlags } from "./flags.ts";
+import { concerning, lan, liveWarmup, NeedsFlags, topologyHints, UnknownOption, type RunFlags } from "./flags.ts";
 import { parseThreshold } from "../result/threshold.ts";
 import { refuseUnfit, systemsOf } from "./systems.ts";
 import { leaderOf } from "./leader.ts";
-import { harnessName, harnessSettings } from "./precedence.ts";
+import { harnessName, harnessSettings, hasOption } from "./precedence.ts";
 import { withTimeoutScale } from "./timers.ts";
 import { declared, loadProtocols, namedProtocols, protocolOf, withOptions } from "./protocols.ts";
 import { transactionsOf } from "./transactions.ts";
@@ -56,9 +55,10 @@ export const planOf = async (flags: RunFlags, cwd: string): Promise<Plan> => {
   refuseIdleOptions(flags, configured);
   const load = resolveLoad(flags, configured);
   const length = await checkFaults(flags, configured);
-  const plan = await withPreload(await assemble(flags, configured, { ...load, duration: length }, cwd));
-  await refuseUnfit(host.systems, plan.workload);
-  return completed(await withPartitions(plan, inputs));
+  const assembled = await assemble(flags, configured, { ...load, duration: length }, cwd);
+  const plan = await concerning(inputs.ofWorkload, () => withPreload(assembled));
+  await concerning(["workload", "protocol"], () => refuseUnfit(host.systems, plan.workload));
+  return completed(await concerning(["partitions", ...inputs.ofWorkload], () => withPartitions(plan, inputs)));
 };
 
 /** Each of the first steps returns what it was given, and what it has found. */
@@ -93,7 +93,7 @@ const placeReplicas = async (flags: RunFlags, host: After<typeof chooseHost>) =>
     (cluster && shapeOf(cluster.config).replicas - spares) ?? systems.map(endpointsOf).find(Boolean)?.length ?? asked;
   const durability = cluster?.config.durability ?? oneOf("--durability", flags.durability, durabilities);
   refuseWhatIsMissing(transport, durability, flags.costs);
-  const { topology, replicas } = await placementOf(flags, transport, given, spares);
+  const { topology, replicas } = await concerning(["topology"], () => placementOf(flags, transport, given, spares));
   const sites = topology?.sites ?? unnamedSites(replicas + spares);
   return { ...host, durability, topology, replicas, spares, sites };
 };
@@ -105,11 +105,15 @@ const loadInputs = async (flags: RunFlags, placed: After<typeof placeReplicas>, 
   const loaded = cluster === null ? await loadProtocols(ours, systems, cwd) : [];
   const load = await findLoad(flags, refusalOf({ transport, cluster, protocols: systems }, "machine"), cwd);
   const modules = [...loaded, load];
-  const workload = await workloadOf(load, modules, settings, cwd);
+  const ofWorkload = [...parseSettings(flags.set).keys()].filter((name) => name === "file" || hasOption(load, name));
+  const workload = await concerning(ofWorkload, () => workloadOf(load, modules, settings, cwd));
   const owners = [...loaded.map(({ name, url, module }) => ({ name, url, options: module.options })), ...systems];
   const ofHarness = harnessSettings(settings, owners, workload);
-  const scenario = flags.scenario === undefined ? null : await scenarioOf(flags, replicaSites, replicas);
-  return { ...placed, settings, loaded, load, modules, workload, ofHarness, scenario };
+  const scenario =
+    flags.scenario === undefined
+      ? null
+      : await concerning(["scenario"], () => scenarioOf(flags, replicaSites, replicas));
+  return { ...placed, settings, loaded, load, modules, workload, ofWorkload, ofHarness, scenario };
 };
 
 const resolveOptions = async (flags: RunFlags, inputs: After<typeof loadInputs>) => {
@@ -122,7 +126,7 @@ const resolveOptions = async (flags: RunFlags, inputs: After<typeof loadInputs>)
   if (timeoutScale !== 1 && (cluster !== null || systems.length > 0))
     throw new UsageError(
       `--set timeoutScale=${timeoutScale}: ${cluster?.file ?? systems[0]!.name} has timeouts of its own; allowed for protocols that the run starts`,
-    );
+    ).about("timeoutScale", "replica-cpu");
   const scaledBy = ofHarness.has("timeoutScale") ? "--set" : `--replica-cpu ${cpu}, which implies --set`;
   const own = [
     ...loaded.map((each) => withOptions(each, modules, settings, replicas, timeoutScale, scaledBy)),
@@ -144,7 +148,10 @@ type Configured = After<typeof resolveOptions>;
 const refuseIdleOptions = (flags: RunFlags, configured: Configured): void => {
   const { cluster, settings, workload, ofHarness, own, protocols, harness } = configured;
   if (cluster !== null && (ofHarness.has("split") || protocols[0]!.split !== undefined))
-    throw new UsageError(`--set split with --cluster: ${cluster.file} decides that; allowed without --cluster`);
+    throw new UsageError(`--set split with --cluster: ${cluster.file} decides that; allowed without --cluster`).about(
+      "split",
+      "cluster",
+    );
   const unclaimed = new Map([...settings].filter(([name]) => workload.properties?.includes(name) !== true));
   for (const use of protocols)
     for (const option of perProtocol) if (use[option] !== undefined) unclaimed.delete(`${use.name}.${option}`);
@@ -152,10 +159,13 @@ const refuseIdleOptions = (flags: RunFlags, configured: Configured): void => {
   if (flags.conflict !== undefined && unclaimed.has("conflict") && !hasConflict)
     throw new UsageError(
       `--conflict ${flags.conflict}: ${workload.name} has no conflict rate; allowed with --workload conflict, or see paxbench list ${workload.spec}`,
-    );
+    ).about("conflict", "workload");
   refuseUnclaimed(unclaimed, [...own, { name: harnessName, options: harness }], workload.options);
   if (harness.cores > 0 && flags.costs === undefined)
-    throw new UsageError(`--set cores=${harness.cores}: without costs, work uses no cores; allowed with --costs`);
+    throw new UsageError(`--set cores=${harness.cores}: without costs, work uses no cores; allowed with --costs`).about(
+      "cores",
+      "costs",
+    );
 };
 
 const resolveLoad = (flags: RunFlags, configured: Configured) => {
@@ -261,7 +271,9 @@ const placementOf = async (
   const { topology: spec, sites } = flags;
   const hint = topologyHints.find((flag) => (flags[flag] ?? false) !== false);
   if (hint !== undefined && (spec ?? lan).toLowerCase() === lan)
-    throw new UsageError(`--${hint}: there is no topology file for it to describe; allowed with --topology FILE`);
+    throw new UsageError(`--${hint}: there is no topology file for it to describe; allowed with --topology FILE`).about(
+      hint,
+    );
   // Only the simulator needs a topology. Live links have their real delays.
   if (spec === undefined && sites === undefined && transport !== "sim") return { topology: null, replicas: given ?? 3 };
   const { topologyAt, topologyFor } = await import("./topology.ts");
@@ -303,14 +315,14 @@ const runningCluster = async (flags: RunFlags, file: string): Promise<RunningClu
   if (refused !== undefined)
     throw new UsageError(
       `--${refused[0]} with --cluster: ${file} and its machines decide that; allowed without --cluster`,
-    );
+    ).about(refused[0].replace("set ", ""), "cluster");
   const { discovery } = flags;
   const config = await (await import("./discovery.ts")).measuredCluster(file, discovery);
   if (config.loads.length === 0) throw new UsageError(`${file}: loads: missing; allowed: a list of addresses`);
   if (flags.history === true && config.loads.length > 1) {
     throw new UsageError(
       `--history: ${file} has ${config.loads.length} loads, whose clocks cannot be compared; allowed with one`,
-    );
+    ).about("history", "cluster");
   }
   return { file, config, ...(discovery !== undefined && { discovery }) };
 };
@@ -343,7 +355,7 @@ const warmupOf = (text: string): Pick<Plan, "warmup" | "untilSteady"> => {
   if (micros !== undefined && micros <= longestTime) return { warmup: micros, untilSteady: false };
   throw new UsageError(
     `--warmup ${text}: allowed: a time such as 500ms, 10s or 1m30s, at most a day, or auto, or auto:TIME, or jit`,
-  );
+  ).about("warmup");
 };
 
 /** Returns the folder in which the nodes write their profiles. May throw a `UsageError`. */
@@ -375,8 +387,11 @@ const settingsOf = ({ set, conflict }: RunFlags): Map<string, string> => {
   if (conflict === undefined) return settings;
   const probability = share(0, "");
   if (probability.parse(conflict) === undefined)
-    throw new UsageError(`--conflict ${conflict}: allowed: ${probability.allowed}${punctuationHint(conflict)}`);
-  if (settings.has("conflict")) throw new UsageError(`--conflict ${conflict}: conflict is given twice`);
+    throw new UsageError(`--conflict ${conflict}: allowed: ${probability.allowed}${punctuationHint(conflict)}`).about(
+      "conflict",
+    );
+  if (settings.has("conflict"))
+    throw new UsageError(`--conflict ${conflict}: conflict is given twice`).about("conflict");
   return settings.set("conflict", conflict);
 };
 
@@ -395,24 +410,24 @@ const openLoopOf = (
     if (idle !== undefined)
       throw new UsageError(
         `--set ${idle}=${settings.get(idle)}: this is an option of the open loop; allowed with --rate`,
-      );
+      ).about(idle, "rate");
     return null;
   }
   const rate = parseNumber(flag);
   if (rate === undefined || rate <= 0 || rate > maxRate) {
     throw new UsageError(
       `--rate ${flag}: allowed: a number of operations per second over all clients, above 0, at most ${maxRate}${punctuationHint(flag)}`,
-    );
+    ).about("rate");
   }
   const pause = closedLoopOptions.find((name) => settings.has(name));
   if (pause !== undefined)
     throw new UsageError(
       `--set ${pause}=${settings.get(pause)}: --rate determines when requests are sent; allowed without it`,
-    );
+    ).about(pause, "rate");
   if (clients * outstanding > maxSessions) {
     throw new UsageError(
       `--rate ${flag}: ${clients} clients with up to ${outstanding} open requests each; allowed: ${maxSessions} in all: fewer --clients, or a smaller --set outstanding`,
-    );
+    ).about("rate", "clients", "outstanding");
   }
   return { rate, arrivals, outstanding };
 };
@@ -430,9 +445,7 @@ const refuseUnclaimed = (
     if (meant !== undefined)
       throw new UsageError(
         `--set ${name}: ${meant.name} has no such option; allowed: ${Object.keys(meant.options).sort().join(", ") || "none"}`,
-      );
-    throw new UsageError(
-      `--set ${name}: nothing here has this option${didYouMean(name, [...taken])}; allowed: ${[...taken].sort().join(", ")}`,
-    );
+      ).about(name);
+    throw new UnknownOption(name, [...taken]);
   }
 };

@@ -124,7 +124,7 @@ export const withOptions = (
   const use = useOf(spec, url, alias === null ? module : { name, title: name, options: module.options }, own);
   const scaled = scaledTimers(module, replicas, use.options, typed);
   const options = { ...use.options, ...scaled };
-  validateOptions(module, replicas, options);
+  validateOptions(module, replicas, options, undefined, name);
   for (const [timer, value] of Object.entries(scaled))
     notice(`${name}: ${timer}=${value}, in proportion to the timers that were set`);
   return {

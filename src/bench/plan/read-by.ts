@@ -34,18 +34,21 @@ export const readByOf = async (
   replicas: number,
 ): Promise<ReadKind> => {
   const kind = readKinds.find((each) => each === (typed?.toLowerCase() ?? "log"));
-  if (kind === undefined) throw new UsageError(`--read-by ${typed}: allowed: ${readKinds.join(", ")}`);
+  if (kind === undefined) throw new UsageError(`--read-by ${typed}: allowed: ${readKinds.join(", ")}`).about("read-by");
   if (kind === "log") return kind;
   for (const subject of protocols) {
     const { name, url, options } = subject;
     const reads = await readsOf(subject);
     const has = reads[kind];
     if (has === true && isProtocol(subject) && kind !== "snapshot")
-      validateOptions(await loadProtocol(url), replicas, options, kind);
+      validateOptions(await loadProtocol(url), replicas, options, kind, name);
     if (has === true) continue;
     const why = typeof has === "string" ? `, because ${has}` : "";
     const allowed = readKinds.filter((each) => each === "log" || reads[each] === true);
-    throw new UsageError(`--read-by ${typed}: ${name} has no such reads${why}; allowed: ${allowed.join(", ")}`);
+    throw new UsageError(`--read-by ${typed}: ${name} has no such reads${why}; allowed: ${allowed.join(", ")}`).about(
+      "read-by",
+      "protocol",
+    );
   }
   return kind;
 };

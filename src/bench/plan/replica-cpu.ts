@@ -44,13 +44,13 @@ export const replicaCpuOf = (
   if (!(share >= smallestShare && share <= 1))
     throw new UsageError(
       `${flag}: allowed: auto, or a share of a core in ${smallestShare}..1, such as 0.125, 12.5% or 1/8${punctuationHint(text)}`,
-    );
+    ).about("replica-cpu");
   // The load needs at least as much as one replica.
   const most = roundedDown(threads / (nodes + 1), 10_000);
   if (share > most)
     throw new UsageError(
       `${flag}: ${nodes} × ${share} cores and the load do not fit into this machine's ${threads}; allowed: ${most < smallestShare ? "fewer replicas" : `auto, or at most ${most}`}`,
-    );
+    ).about("replica-cpu");
   if (share > cores / (nodes + 1))
     notice(
       `${flag}: ${nodes} × ${share} cores and the load exceed this machine's ${cores}, so busy replicas share a core's hardware threads and slow each other down`,
@@ -73,7 +73,7 @@ export const refuseUnslowable = (text: string, transport: Transport, [system]: r
     process.threadCpuUsage === undefined &&
       `Node ${process.versions.node} cannot measure a thread's CPU time; allowed with Node 22.19, 24 or later`,
   ].find(Boolean);
-  if (reason) throw new UsageError(`--replica-cpu ${text}: ${reason}`);
+  if (reason) throw new UsageError(`--replica-cpu ${text}: ${reason}`).about("replica-cpu", "transport");
 };
 
 /**

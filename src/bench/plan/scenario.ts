@@ -282,7 +282,9 @@ export const loadScenario = (
     if (replica === undefined)
       throw new UsageError(`--scenario ${spec}: no replica is there; allowed: ${sites.join(", ")}`);
     if ((groups?.count ?? 1) > 1)
-      throw new UsageError(`--scenario ${spec}: it crashes the replicas of one group; allowed without --partitions`);
+      throw new UsageError(
+        `--scenario ${spec}: it crashes the replicas of one group; allowed without --partitions`,
+      ).about("scenario", "partitions");
     return regionDown(sites[replica]!, sites);
   }
   const file = fileOf("--scenario", spec, builtIn("scenarios"));

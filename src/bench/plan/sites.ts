@@ -11,6 +11,8 @@ const clouds = { AWS: "fantoch-aws-19-2020-06-05", GCP: "fantoch-gcp-20" };
 
 const loadBuiltIn = (name: string): TopologyFile => readTopology(builtIn("topologies").get(name)!);
 
+export const cloudRegions = (count: number): string[] => loadBuiltIn(clouds.GCP).sites.slice(0, count);
+
 /** Splits a list of sites at commas, and at plus signs, which `--vary` needs. `sites` may have plus signs in their names. */
 export const siteList = (typed: string, sites: readonly string[] = []): string[] =>
   parseList(typed).flatMap((part) =>
@@ -28,7 +30,8 @@ export const builtInWith = (names: readonly string[]): string | undefined =>
 export const similarSite = (typed: string, sites: readonly string[]): string =>
   typed.length > 1 ? didYouMean(typed, sites) : "";
 
-const refusal = (typed: string, why: string): UsageError => new UsageError(`--sites ${excerpt(typed, 200)}: ${why}`);
+const refusal = (typed: string, why: string): UsageError =>
+  new UsageError(`--sites ${excerpt(typed, 200)}: ${why}`).about("sites");
 
 /** Returns the built-in topology of the cloud whose regions are named. May throw a `UsageError`. */
 export const cloudOf = (typed: string): TopologyFile => {

@@ -10,7 +10,7 @@ import { listPlugins, loadWorkload } from "../../hosts/plugins/modules.ts";
 import { withFiles } from "../../hosts/plugins/option-files.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";
 import type { RunResult } from "../result/result.ts";
-import type { RunFlags } from "./flags.ts";
+import { keyOfFlag, type RunFlags } from "./flags.ts";
 import { hostLimits } from "./hosts.ts";
 import type { Named } from "./protocols.ts";
 import type { PluginUse, SubjectUse } from "./subject.ts";
@@ -127,11 +127,16 @@ const subjectOf = async (flags: RunFlags, url: string, spec: string): Promise<Su
     refuse(`--transport ${transport}: ${name} is external and has its own processes and sockets`, "allowed: tcp");
   for (const flag of ["topology", "sites"] as const)
     if (flags[flag] !== undefined)
-      refuse(`--${flag} ${flags[flag]}: ${name} ${hostLimits.external.refuses[flag]}`, "allowed without it");
+      refuse(
+        `--${flag} ${flags[flag]}: ${name} ${hostLimits.external.refuses[flag]}`,
+        "allowed without it",
+        "protocol",
+      );
   if (scenario !== undefined && endpoints !== undefined)
     refuse(
       `--scenario ${scenario}: paxbench injects no faults into the members at --endpoints`,
       "allowed without --endpoints",
+      "endpoints",
     );
   const members = endpoints === undefined ? null : parseEndpoints(endpoints);
   if (members !== null && replicas !== undefined && parseWhole(replicas) !== members.length)
@@ -141,8 +146,8 @@ const subjectOf = async (flags: RunFlags, url: string, spec: string): Promise<Su
   return { spec, name, title, url, source: null, options: {}, external, orders: true };
 };
 
-const refuse = (what: string, allowed: string): never => {
-  throw new UsageError(`${what}; ${allowed}`);
+const refuse = (what: string, allowed: string, ...lifting: string[]): never => {
+  throw new UsageError(`${what}; ${allowed}`).about(keyOfFlag(what), ...lifting);
 };
 
 const parseEndpoints = (typed: string): readonly string[] => {

@@ -36,7 +36,7 @@ export const withTimeoutScale = (
     if (timer.parse(text) !== undefined) return [name, text] as const;
     throw new UsageError(
       `${scaledBy} timeoutScale=${scale}: gives ${owner} ${name}=${text}; allowed: ${timer.allowed}`,
-    );
+    ).about("timeoutScale", "replica-cpu");
   });
   return new Map([...settings, ...scaled]);
 };

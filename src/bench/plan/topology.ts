@@ -82,7 +82,7 @@ export const topologyFor = (spec: string, given: number | null, spares = 0, hint
   if (all > maxReplicas)
     throw new UsageError(
       `--topology ${spec}: ${all} sites for replicas; allowed: ${maxReplicas}: choose them with --sites, or the first with --replicas`,
-    );
+    ).about("topology", "replicas");
   if (all > replicaSites.length && spelled(spec, [even]) !== undefined && !existsSync(spec)) {
     const named = Array.from({ length: all }, (_, site) => sites[site] ?? `S${site}`);
     return { topology: { ...evenTopology(all, file.rttMs[0]![1]!), sites: named }, replicas };
@@ -90,7 +90,7 @@ export const topologyFor = (spec: string, given: number | null, spares = 0, hint
   if (all > replicaSites.length) {
     throw new UsageError(
       `--replicas ${replicas}${spares > 0 ? ` --spares ${spares}` : ""}: topology ${name} has ${replicaSites.length} sites for them, and a replica has one of its own`,
-    );
+    ).about("replicas", "spares", "topology");
   }
   return { topology: restricted(file, replicaSites.slice(0, all)), replicas };
 };
@@ -106,11 +106,14 @@ export const topologyAt = (
   spares: number,
   hints: Hints,
 ): Placement => {
-  const refuse = (why: string): never => {
-    throw new UsageError(`--sites ${typed}: ${why}`);
+  const refuse = (why: string, ...lifting: string[]): never => {
+    throw new UsageError(`--sites ${typed}: ${why}`).about("sites", ...lifting);
   };
   if (spec?.toLowerCase() === lan)
-    refuse(`topology ${lan} has no sites of its own; allowed with another topology, or with none for cloud regions`);
+    refuse(
+      `topology ${lan} has no sites of its own; allowed with another topology, or with none for cloud regions`,
+      "topology",
+    );
   const file = spec === undefined ? cloudOf(typed) : withClients(spec, hints);
   const sites = chosenSites(typed, file);
   const replicas = sites.length - spares;
@@ -118,13 +121,18 @@ export const topologyAt = (
   const withSpares = spares > 0 ? ` and --spares ${spares}` : "";
   if (sites.length > maxReplicas) refuse(`${count}; allowed: at most ${maxReplicas}`);
   if (given !== null && given !== replicas)
-    refuse(`${count} for --replicas ${given}${withSpares}; allowed: ${given + spares} sites, or no --replicas`);
+    refuse(
+      `${count} for --replicas ${given}${withSpares}; allowed: ${given + spares} sites, or no --replicas`,
+      "replicas",
+      "spares",
+    );
   // A user who names one region most likely expects a whole cluster in it.
   if (given === null && replicas < 2)
     refuse(
       spares > 0
         ? `${count}${withSpares}, but each spare takes one of the sites; allowed: ${spares + 2} sites or more`
         : `one site gets one replica; allowed: two sites or more, or --topology ${lan} for one data centre`,
+      "spares",
     );
   return { topology: restricted(file, sites), replicas };
 };

@@ -31,35 +31,39 @@ export const transactionsOf = async (
   if (idle !== undefined && readBy !== "snapshot")
     throw new UsageError(
       `--set ${idle}=${typed.get(idle)}: this is an option of snapshot reads; allowed with --read-by snapshot`,
-    );
+    ).about(idle, "read-by");
   if (staleness >= versions)
     throw new UsageError(
       `--set staleness=${staleness}ms: replicas drop old versions after ${versions}ms, so every read would be refused; allowed: less than --set versions`,
-    );
+    ).about("staleness", "versions");
   const reasons = [
-    [readBy === "snapshot", "--read-by snapshot"],
-    [epsilon > 0, `--set epsilon=${typed.get("epsilon")}`],
-    [harness.transactions, "--set transactions"],
-    [spansRanges || (model !== undefined && partitioning !== undefined), `--workload ${name} with partitions`],
+    [readBy === "snapshot", "--read-by snapshot", "read-by"],
+    [epsilon > 0, `--set epsilon=${typed.get("epsilon")}`, "epsilon"],
+    [harness.transactions, "--set transactions", "transactions"],
+    [
+      spansRanges || (model !== undefined && partitioning !== undefined),
+      `--workload ${name} with partitions`,
+      "workload",
+    ],
   ] as const;
-  const reason = reasons.find(([holds]) => holds)?.[1];
+  const [, reason, key = "workload"] = reasons.find(([holds]) => holds) ?? [];
   if (reason === undefined && model === undefined) return undefined;
   if (readBy === "local")
     throw new UsageError(
       `--read-by local: such reads are not strictly serializable, which ${reason ?? `--workload ${name}`} is for; allowed: another kind, such as snapshot`,
-    );
+    ).about("read-by", key);
   const sessions =
     (plan.topology?.clients?.length ?? plan.replicas) * plan.clientsPerSite * (plan.openLoop?.outstanding ?? 1);
   if (sessions > maxSessions)
     throw new UsageError(
       `--clients ${plan.clientsPerSite}: that makes ${sessions} sessions in all; allowed with transactions: ${maxSessions}`,
-    );
+    ).about("clients", "transactions");
   for (const protocol of reason === undefined ? [] : plan.protocols) {
     const refusal = limitsOf(plan, protocol).refuses.transactions;
     if (refusal !== undefined || !capabilitiesOf(await loadProtocol(protocol.url)).transactions)
       throw new UsageError(
         `${reason}: transactions are commands in a log, and ${protocol.name} ${refusal ?? "orders none"}; allowed with protocols that order commands`,
-      );
+      ).about(key, "protocol");
   }
   const [bound, age, kept] = [epsilon, staleness, versions].map((ms) => Math.round(ms * millisecond));
   return { epsilon: bound!, staleness: age!, versions: kept!, ...(model && { model }) };

@@ -1,13 +1,15 @@
 /**
  * Drops the settings of a plan file that the command line makes impossible. Planning owns the rules of what goes together,
- * and its refusals name what they are about. So a setting is dropped if a refusal names it and ends without it.
+ * and its refusals have the keys that they are about. So a setting is dropped if a refusal has its key and ends without it.
  */
 import { UsageError } from "../../sdk/core/errors.ts";
+import { parseList } from "../../sdk/core/spelling.ts";
 import { notice } from "../../sdk/text/notices.ts";
-import { NeedsFlags } from "../plan/flags.ts";
 import { keyOf } from "./overrides.ts";
 import type { PlanFile } from "./plan-file.ts";
-import { isOptionKey } from "./vary.ts";
+
+/** What a plan is about. Without one of these it would answer another question, so only the user replaces them. */
+export const experimentKeys = ["protocol", "topology", "sites", "workload", "scenario"] as const;
 
 /** A flag or an option that a plan sets, or one of the values that it varies. */
 interface Setting {
@@ -23,10 +25,15 @@ type Dropped = ReadonlyMap<Setting, UsageError>;
 
 /**
  * Returns what `plan` makes of as much of the file as it accepts. `planAlone` plans a file without the command line, because a
- * mistake of the file itself must be reported. May throw a `UsageError`.
+ * mistake of the file itself must be reported. `typed` has the keys of the command line. May throw a `UsageError`.
  */
-export const withoutImpossible = async <T>(file: PlanFile, plan: Planner<T>, planAlone: Planner<T>): Promise<T> => {
-  const settings = settingsOf(file);
+export const withoutImpossible = async <T>(
+  file: PlanFile,
+  typed: readonly string[],
+  plan: Planner<T>,
+  planAlone: Planner<T>,
+): Promise<T> => {
+  const settings = droppable(file, typed);
   const { outcome, dropped } = await dropUntilAccepted(file, settings, plan);
   if (outcome instanceof UsageError) throw mostTelling(outcome, dropped);
   if (dropped.size === 0) return outcome;
@@ -39,9 +46,6 @@ export const withoutImpossible = async <T>(file: PlanFile, plan: Planner<T>, pla
     if (!(again instanceof UsageError)) [result, gone] = [again, others];
     else if (mistakes.has(setting)) throw again;
   }
-  // Without any of its faults, a plan would answer another question.
-  const scenarios = settings.filter(({ key }) => key === "scenario");
-  if (scenarios.length > 0 && scenarios.every((each) => gone.includes(each))) throw dropped.get(scenarios[0]!)!;
   notice(`the plan ${file.name} runs without ${listOf(gone)}, which the flags rule out`);
   return result;
 };
@@ -63,7 +67,7 @@ const dropUntilAccepted = async <T>(
   for (const group of byKey.length > 1 ? [...byKey, named] : byKey) {
     const more = new Map([...dropped, ...group.map((setting) => [setting, outcome] as const)]);
     const next = await attempt(plan(without(file, [...more.keys()])));
-    if (!(next instanceof UsageError) || reasonOf(next) !== reasonOf(outcome))
+    if (!(next instanceof UsageError) || !haveSameKeys(next, outcome))
       return dropUntilAccepted(file, settings, plan, more, next);
   }
   return { outcome, dropped };
@@ -76,38 +80,36 @@ export const attempt = <T>(planning: Promise<T>): Promise<T | UsageError> =>
     throw error;
   });
 
-/** The refusals of single points, and where in each message the reason begins. */
-const reasonStarts = new WeakMap<UsageError, number>();
+type Point = Readonly<Record<string, string>>;
 
-/** Puts `where` before the message of a point's refusal. */
-export const atPoint = (refusal: UsageError, where: readonly string[]): UsageError => {
-  const start = where.map((part) => `${part}: `).join("");
-  reasonStarts.set(refusal, start.length);
-  refusal.message = start + refusal.message;
+const points = new WeakMap<UsageError, Point>();
+
+/** Returns the varied values of the point that was refused, as they were typed. */
+export const pointOf = (refusal: UsageError): Point => points.get(refusal) ?? {};
+
+/** Records the point of a refusal, and puts it and the `location` in the plan file before the message. */
+export const atPoint = (refusal: UsageError, point: Point, location: string | undefined): UsageError => {
+  const values = Object.entries(point).map(([key, text]) => `${key}=${text}`);
+  points.set(refusal, point);
+  refusal.message = [location, values.length > 0 && `point ${values.join(" ")}`, refusal.message]
+    .filter(Boolean)
+    .join(": ");
   return refusal;
 };
 
-const reasonOf = (refusal: UsageError): string => refusal.message.slice(reasonStarts.get(refusal));
+/** An option may be named with or without its owner, as `NAME.heartbeat` or `heartbeat`. */
+export const isSameKey = (a: string, b: string): boolean => a === b || a.endsWith(`.${b}`) || b.endsWith(`.${a}`);
 
-/**
- * Returns where a refusal names the setting, or -1. It begins with what it refuses, and goes on to what would lift it. The
- * values of its point count last.
- */
-const placeIn = (refusal: UsageError, { key, text, section }: Setting): number => {
-  const needs =
-    refusal instanceof NeedsFlags ? [refusal.neededBy, ...Object.keys(refusal.needed).map((flag) => `--${flag}`)] : [];
-  const reason = ` ${[reasonOf(refusal), ...needs].join(" ")} `.replaceAll(/[^\w-]+/g, " ");
-  const isOption = section === "set" || (section === "vary" && isOptionKey(key, []));
-  const names = [`--${key}`, isOption ? key.split(".").at(-1)! : `${key} ${text.split(/[^\w-]/)[0]}`];
-  const place = names.map((name) => reason.indexOf(` ${name} `)).find((each) => each >= 0);
-  return place ?? (section === "vary" && reasonStarts.has(refusal) ? reason.length : -1);
-};
+export const haveSameKeys = (a: UsageError, b: UsageError): boolean =>
+  a.keys.length === b.keys.length && a.keys.every((key) => b.keys.includes(key));
 
-const subjectOf = (refusal: UsageError): string => reasonOf(refusal).split(": ")[0]!;
+/** Returns the place of the setting among the keys of a refusal, or -1. The values of its point count last. */
+const placeIn = (refusal: UsageError, { key }: Setting): number =>
+  [...refusal.keys, ...Object.keys(pointOf(refusal))].findIndex((each) => isSameKey(each, key));
 
-/** If dropping settings has only reworded the refusal of a flag, its first wording fits what the user had in mind. */
+/** If dropping settings has only led back to a refusal, its first wording fits what the user had in mind. */
 const mostTelling = (last: UsageError, dropped: Dropped): UsageError => {
-  const refusal = [...dropped.values()].find((each) => subjectOf(each) === subjectOf(last)) ?? last;
+  const refusal = [...dropped.values()].find((each) => haveSameKeys(each, last)) ?? last;
   const index = [...dropped.values(), last].indexOf(refusal);
   if (index > 0) refusal.message += ` (the flags rule out the plan's ${listOf([...dropped.keys()].slice(0, index))})`;
   return refusal;
@@ -119,36 +121,42 @@ const listOf = (settings: readonly Setting[]): string =>
     ([key, values]) => `${key}=${values.map(({ text }) => text).join(",")}`,
   ).join(" ");
 
-/** The protocols are what a plan is about, so only `-p` replaces them. */
-const settingsOf = ({ run: { set = [], ...run }, axes }: PlanFile): Setting[] =>
-  [
+const droppable = (file: PlanFile, typed: readonly string[]): Setting[] => {
+  const { set = [], ...run } = file.run;
+  // A plan's sites are those of its own topology, which the user may have replaced.
+  const kept: readonly string[] = experimentKeys.filter((key) => key !== "sites" || !typed.includes("topology"));
+  // An alias is a protocol with its settings.
+  const aliases = textsIn(file, "protocol")
+    .flatMap(parseList)
+    .filter((item) => item.includes("="))
+    .map(keyOf);
+  return [
     ...Object.entries(run).map(([key, value]): Setting => ({ key, text: String(value), section: "run" })),
     ...set.map((each): Setting => ({ key: keyOf(each), text: each.slice(each.indexOf("=") + 1), section: "set" })),
-    ...axes.flatMap(({ key, texts }) => texts.map((text): Setting => ({ key, text, section: "vary" }))),
-  ].filter(({ key }) => key !== "protocol");
+    ...file.axes.flatMap(({ key, texts }) => texts.map((text): Setting => ({ key, text, section: "vary" }))),
+  ].filter(({ key, section }) =>
+    section === "set" ? !aliases.some((alias) => key.startsWith(`${alias}.`)) : !kept.includes(key),
+  );
+};
+
+/** Returns the values that a plan sets or varies for a flag. */
+export const textsIn = ({ run, axes }: PlanFile, key: (typeof experimentKeys)[number]): readonly string[] =>
+  axes.find((axis) => axis.key === key)?.texts ?? [run[key] ?? []].flat();
 
 const without = (file: PlanFile, dropped: readonly Setting[]): PlanFile => {
   const keeps = (section: Setting["section"], key: string, text?: string): boolean =>
     !dropped.some((each) => each.section === section && each.key === key && (text ?? each.text) === each.text);
-  // An alias is named after its settings, so it goes with any of them.
-  const keepsProtocol = (item: string): boolean =>
-    !item.includes("=") || !dropped.some(({ key, section }) => section === "set" && key.startsWith(`${keyOf(item)}.`));
-  const { set, protocol } = file.run;
-  const aliases = (protocol ?? []).filter((item) => !keepsProtocol(item)).map((item) => `${keyOf(item)}.`);
-  const keepsSetting = (each: string): boolean =>
-    keeps("set", keyOf(each)) && !aliases.some((alias) => each.startsWith(alias));
+  const { set } = file.run;
   const axes = file.axes
     .map(({ key, texts }) => ({ key, texts: texts.filter((text) => keeps("vary", key, text)) }))
     .filter(({ texts }) => texts.length > 0);
-  // Without one of its axes or its workload, a plan cannot answer its question.
-  const keepsQuestion = axes.length === file.axes.length && keeps("run", "workload");
   return {
     ...file,
-    asked: keepsQuestion ? file.asked : {},
+    // Without one of its axes, a plan cannot answer its question.
+    asked: axes.length === file.axes.length ? file.asked : {},
     run: {
       ...Object.fromEntries(Object.entries(file.run).filter(([key]) => keeps("run", key))),
-      ...(set && { set: set.filter(keepsSetting) }),
-      ...(protocol && { protocol: protocol.filter(keepsProtocol) }),
+      ...(set && { set: set.filter((each) => keeps("set", keyOf(each))) }),
     },
     axes,
   };

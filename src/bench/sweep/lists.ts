@@ -2,6 +2,7 @@
 import { UsageError } from "../../sdk/core/errors.ts";
 import { notice } from "../../sdk/text/notices.ts";
 import { runDefaults } from "../plan/flags.ts";
+import { haveSameKeys, isSameKey, pointOf } from "./impossible.ts";
 import { keyOf, textOf, type SweepFlags } from "./overrides.ts";
 import { problemOfKey, valuesOf, variedFlags } from "./vary.ts";
 
@@ -54,10 +55,12 @@ export const withVaried = (given: SweepFlags, list: List): SweepFlags => {
   };
 };
 
-/** Returns true if the refusal of one of its values suggests that the text was meant as one, such as 0,3 for 0.3. */
-export const wasOneValue = ({ key, text }: List, refusal: string): boolean => {
-  const reason = refusal.slice(refusal.indexOf(": ", refusal.indexOf("point ")));
+/** Returns the list that a refusal is about. */
+export const refusedList = ({ keys }: UsageError, lists: readonly List[]): List | undefined =>
+  keys.flatMap((key) => lists.filter((list) => isSameKey(list.key, key)))[0];
+
+/** Returns true if one of its values is refused as the whole was, which suggests that it was meant as one, such as 0,3 for 0.3. */
+export const wasOneValue = ({ key, text }: List, ofWhole: UsageError, ofValue: UsageError): boolean => {
   const suspects = text.split(",").slice(0, /^\d+,\d+\D*$/.test(text) ? 2 : 1);
-  const name = key.split(".").at(-1)!;
-  return suspects.some((value) => [`--${name} ${value}:`, ` ${name}=${value}:`].some((each) => reason.includes(each)));
+  return haveSameKeys(ofWhole, ofValue) && suspects.some((value) => value.trim() === pointOf(ofValue)[key]);
 };

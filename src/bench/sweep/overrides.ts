@@ -25,6 +25,8 @@ export interface SweepFlags {
   readonly order?: readonly string[];
   /** A built-in name or a file. */
   readonly plan?: string | undefined;
+  /** If this is set, a long sweep gets only its first points and its last. That suffices for a hint. */
+  readonly sampled?: true;
 }
 
 export interface Merged {
@@ -150,7 +152,7 @@ export const refuseHiddenAxes = ({ flags, axes }: Merged, modules: Modules): voi
       if (label === undefined) continue;
       throw new UsageError(
         `--${setting === undefined ? "vary" : "set"} ${name}=${own.join(",")}: would also hold in the runs that are labelled ${key}=${label}; allowed: only one of the two, or varying NAME.${key} for single protocols`,
-      );
+      ).about(name);
     }
 };
 

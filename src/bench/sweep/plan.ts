@@ -1,12 +1,14 @@
 /** Expands the flags and the plan file of a sweep into all of its runs, and validates each before any starts. */
 import { UsageError } from "../../sdk/core/errors.ts";
 import { inputLimits } from "../../sdk/core/limits.ts";
-import { parseWhole, spelled } from "../../sdk/core/spelling.ts";
+import { onOneLine, parseWhole, spelled } from "../../sdk/core/spelling.ts";
+import { didYouMean } from "../../sdk/text/did-you-mean.ts";
+import { withoutNotices } from "../../sdk/text/notices.ts";
 import { shardText, type Shard } from "../../sdk/text/shard.ts";
 import type { Job } from "../run/job.ts";
 import { planOf } from "../plan/plan.ts";
 import { faultDelayOf, runsOf, takesAsName, type Plan } from "../plan/planned.ts";
-import { runDefaults, withFittingDefaults, withNeededFlags, type RunFlags } from "../plan/flags.ts";
+import { runDefaults, UnknownOption, withFittingDefaults, withNeededFlags, type RunFlags } from "../plan/flags.ts";
 import { harnessName, hasOption } from "../plan/precedence.ts";
 import { readByOf } from "../plan/read-by.ts";
 import { isAutomatic } from "../plan/replica-cpu.ts";
@@ -15,8 +17,8 @@ import type { ResultFile, Varied } from "../result/result.ts";
 import { loadPlan, type Asked, type PlanFile } from "./plan-file.ts";
 import { isOptionKey, laterKeys, parseAxis, pointsOf, variedFlags, type Axis, type PointFlags } from "./vary.ts";
 import { generatorCounts } from "../plan/generators.ts";
-import { atPoint, attempt, withoutImpossible } from "./impossible.ts";
-import { listsIn, mayHaveLists, wasOneValue, withVaried, type List } from "./lists.ts";
+import { atPoint, attempt, isSameKey, withoutImpossible } from "./impossible.ts";
+import { listsIn, mayHaveLists, refusedList, wasOneValue, withVaried } from "./lists.ts";
 import {
   keyOf,
   merged,
@@ -32,6 +34,7 @@ import {
   type SweepFlags,
   type Timers,
 } from "./overrides.ts";
+import { remedyFor } from "./remedy.ts";
 
 /** One combination of the varied values. */
 export interface SweepPoint {
@@ -65,8 +68,24 @@ export interface SweepJob extends Job {
 }
 
 /** Paths are relative to `cwd`. May throw a `UsageError`. */
-export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPlan> =>
-  sweepWithLists(given, given.plan === undefined ? null : loadPlan(given.plan), cwd);
+export const planSweep = async (given: SweepFlags, cwd: string): Promise<SweepPlan> => {
+  if (given.plan === undefined) return sweepWithLists(given, null, cwd);
+  const file = loadPlan(given.plan);
+  const swept = await attempt(sweepWithLists(given, file, cwd));
+  if (!(swept instanceof UsageError)) return swept;
+  const accepts = async (other: SweepFlags): Promise<boolean> =>
+    !((await withoutNotices(() => attempt(sweepWithLists(other, file, cwd)))) instanceof UsageError);
+  const remedy = await remedyFor(swept, { given, file, cwd, accepts });
+  // No flag is to blame for a mistake of the file itself.
+  if (remedy !== null && (await accepts(alone(given)))) swept.message += `; ${remedy}`;
+  throw swept;
+};
+
+/** Returns a command line that leaves everything to the plan file, except for protocols, which it may lack. */
+const alone = ({ flags, vary }: SweepFlags): SweepFlags => {
+  const { protocol } = withProtocols({ flags, axes: vary.map((text) => parseAxis(text)) });
+  return { flags: { ...runDefaults, protocol, set: [] }, typed: new Set(), vary: [] };
+};
 
 const sweepWithLists = async (given: SweepFlags, file: PlanFile | null, cwd: string): Promise<SweepPlan> => {
   const missing = new UsageError("--vary is missing: allowed: KEY=LIST, such as conflict=0,0.1,1, or --plan NAME|FILE");
@@ -78,27 +97,23 @@ const sweepWithLists = async (given: SweepFlags, file: PlanFile | null, cwd: str
     if (variesNothing) throw missing;
     return asTyped;
   }
-  const list = refusedList(asTyped.message, listsIn(given));
+  const list = refusedList(asTyped, listsIn(given));
   if (list === undefined) throw asTyped;
   const varying = withVaried(given, list);
   // A plug-in may have an option with the name of a flag, and `--vary` can mean only one of the two.
   const isOption = isOptionKey(list.key, await shadowedKeys(varying, file, cwd));
   if (isOption !== (list.setting !== undefined) && list.key !== "conflict") throw asTyped;
   const swept = await attempt(sweepWithLists(varying, file, cwd));
-  if (swept instanceof UsageError) throw wasOneValue(list, swept.message) ? asTyped : swept;
+  if (swept instanceof UsageError) throw wasOneValue(list, asTyped, swept) ? asTyped : swept;
   return swept;
 };
 
-const refusedList = (message: string, lists: readonly List[]): List | undefined =>
-  lists.find(({ key }) => culprit(message, [key, key.split(".").at(-1)!]) !== undefined) ??
-  lists.find(({ text }) => message.includes(text));
-
 const sweepAsTyped = async (given: SweepFlags, file: PlanFile | null, cwd: string): Promise<SweepPlan> => {
   if (file === null) return sweepWith(given, null, cwd);
-  const { protocol } = withProtocols({ flags: given.flags, axes: given.vary.map((text) => parseAxis(text)) });
-  const untyped = { flags: { ...runDefaults, protocol, set: [] }, typed: new Set<string>(), vary: [] };
+  const untyped = alone(given);
   return withoutImpossible(
     file,
+    [...given.typed, ...given.vary.map(keyOf)],
     (rest) => sweepWith(given, rest, cwd),
     (rest) => sweepWith(untyped, rest, cwd),
   );
@@ -126,10 +141,13 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
     const ofPoints = pointsOf(needed, axes, shadowed).map((point) => point.flags);
     const flags = withFittingDefaults(needed, explicit, ofPoints);
     refuseRepeatedSeeds(axes, flags);
-    const expanded = pointsOf(flags, axes, shadowed);
+    const expanded = pointsOf(flags, axes, shadowed).filter(
+      (_, index) => !given.sampled || index < 10 || index === ofPoints.length - 1,
+    );
+    const hasSnapshots = expanded.some(readsSnapshots);
     const plans = await withOneShare(expanded, (point) => {
       const scaled = { ...point, flags: withScaledTimers(point.flags, timers || {}) };
-      return planOfPoint(withoutIdle(scaled, expanded, shadowed), file, typedKeys, cwd);
+      return planOfPoint(hasSnapshots ? withoutIdle(scaled, shadowed) : scaled, file, typedKeys, cwd);
     });
     const planned = plans.map((plan, index) => ({ varied: variedOf(expanded[index]!, plan, typedAxes), plan }));
     refuseEqualValues(expanded, planned);
@@ -140,7 +158,7 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
   if (asked?.latencyBoundMs !== undefined && points.some(({ plan }) => plan.openLoop !== null))
     throw new UsageError(
       `--rate: the latencyBound of plan ${name} is for a closed loop; allowed: no rate, or paxbench saturate`,
-    );
+    ).about("rate");
   const searches = asked?.latencyBoundMs !== undefined && !typedKeys.includes("clients");
   return { name, ...(asked && { asked }), ...(searches && { searches }), axes, points, ...(timers && { timers }) };
 };
@@ -178,8 +196,10 @@ const variedOf = ({ flags, varied, texts }: PointFlags, plan: Plan, typedAxes: r
     const isInPlan = !typedAxes.some((axis) => axis.key === key);
     return isInPlan && /^(?:true|false)$/i.test(text) ? text.toLowerCase() : varied[key]!;
   };
-  return Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, labelOf(key, text)]));
+  return Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, shown(labelOf(key, text))]));
 };
+
+const shown = (label: string | number): string | number => (typeof label === "string" ? onOneLine(label) : label);
 
 /** Only the planned points show whether `1.1` and `1.10` are one number or two names. */
 const refuseEqualValues = (typed: readonly PointFlags[], points: readonly SweepPoint[]): void => {
@@ -198,11 +218,11 @@ const refuseRepeatedSeeds = (axes: readonly Axis[], flags: RunFlags): void => {
   if (variesSeed && flags.paired === true)
     throw new UsageError(
       "--paired: each of its repeats takes the next seed; allowed with --repeat instead of --vary seed",
-    );
+    ).about("paired", "seed");
   if (variesSeed && parseWhole(flags.repeat) !== 1) {
     throw new UsageError(
       `--repeat ${flags.repeat}: each repeat takes the next seed, which --vary seed has, too, and one run would count twice; allowed: one of them`,
-    );
+    ).about("repeat", "seed");
   }
 };
 
@@ -247,6 +267,8 @@ export const sweepOf = ({ asked, axes, points, shard }: SweepPlan): NonNullable<
   vary: axes.map(({ key }) => ({ key, values: [...new Set(points.map(({ varied }) => varied[key]!))] })),
   ...(shard && { shard: shardText(shard) }),
   ...asked,
+  // A stored plan may be of a version that kept control characters.
+  ...(asked?.question !== undefined && { question: onOneLine(asked.question) }),
 });
 
 /** Returns those of `laterKeys` and `snapshotOptions` that are options of the sweep's protocols or workloads. */
@@ -277,8 +299,8 @@ const typedAxesOf = ({ vary, flags, typed }: SweepFlags, shadowed: readonly stri
 const readsSnapshots = ({ flags }: PointFlags): boolean => spelled(flags["read-by"] ?? "", ["snapshot"]) !== undefined;
 
 /** In a sweep that compares snapshot reads with other kinds, their options reach only the points that have them. */
-const withoutIdle = (point: PointFlags, all: readonly PointFlags[], shadowed: readonly string[]): PointFlags => {
-  if (readsSnapshots(point) || !all.some(readsSnapshots)) return point;
+const withoutIdle = (point: PointFlags, shadowed: readonly string[]): PointFlags => {
+  if (readsSnapshots(point)) return point;
   const idle = snapshotOptions.flatMap((name) => [
     ...(shadowed.includes(name) ? [] : [name]),
     `${harnessName}.${name}`,
@@ -307,39 +329,15 @@ const planOfPoint = async (
     return plan;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    const point = Object.entries(texts)
-      .map(([key, value]) => `${key}=${value}`)
-      .join(" ");
-    const isInFile = file !== null && culprit(error.message, typedKeys) === undefined;
-    const location = isInFile ? [file.locationOf(culprit(error.message, keysIn(file)))] : [];
-    const where = [...location, ...(point === "" ? [] : [`point ${point}`])];
-    error.message = rewordUnknownKey(error.message, varied);
-    throw atPoint(error, where);
+    const [subject = ""] = error.keys;
+    const isSubject = (key: string): boolean => isSameKey(key, subject);
+    const location = typedKeys.some(isSubject) ? undefined : file?.locationOf(keysIn(file).find(isSubject));
+    // A varied key that resembles no option may have been meant as a flag.
+    if (error instanceof UnknownOption && Object.hasOwn(varied, subject) && didYouMean(subject, error.known) === "")
+      error.message = `no flag or option ${subject}; allowed: protocol, ${[...variedFlags, ...error.known.toSorted()].join(", ")}`;
+    throw atPoint(error, texts, location);
   }
 };
-
-/** Rewords the error for an unknown option, because a varied key may also have been meant as a flag. */
-const rewordUnknownKey = (message: string, varied: Varied): string => {
-  const [, key, allowed] = /^--set (\S+): nothing here has this option; allowed: (.*)$/.exec(message) ?? [];
-  return key !== undefined && Object.hasOwn(varied, key)
-    ? `no flag or option ${key}; allowed: protocol, ${[...variedFlags, allowed].join(", ")}`
-    : message;
-};
-
-const errorPrefixes = (key: string): string[] => [
-  `--${key} `,
-  `--set ${key}:`,
-  `--set ${key}=`,
-  `unknown ${key} `,
-  `no ${key} `,
-  `cannot load ${key} `,
-];
-
-/** Returns the key that an error is about, as in `--key value: …`, `--set key: …` or `owner: key=value: …`. */
-const culprit = (message: string, keys: readonly string[]): string | undefined =>
-  keys
-    .filter((key) => key !== "set")
-    .find((key) => errorPrefixes(key).some((start) => message.startsWith(start)) || message.includes(`: ${key}=`));
 
 const keysIn = ({ axes, run }: PlanFile): string[] => [
   ...axes.map(({ key }) => key),

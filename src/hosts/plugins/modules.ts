@@ -10,6 +10,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import "../../../bin/register.js";
 import { didYouMean } from "../../sdk/text/did-you-mean.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
+import type { Option } from "../../sdk/core/option.ts";
 import type { Protocol } from "../../sdk/core/protocol.ts";
 import { type ReadKind } from "../../sdk/core/read-kind.ts";
 import { spelled } from "../../sdk/core/spelling.ts";
@@ -96,7 +97,9 @@ export const resolvePlugin = (kind: PluginKind, spec: string, cwd: string): stri
     const isPath = spec !== "" && existsSync(resolve(cwd, spec));
     if (isPath && /\.[cm]?[jt]s$/.test(spec)) return resolvePlugin(kind, `./${spec}`, cwd);
     const hint = isPath ? ` (did you mean ./${spec}?)` : didYouMean(spec, [...builtIn, ...sets]);
-    throw new UsageError(`unknown ${kind} "${spec}"${hint}: allowed: ${builtIn.join(", ")}, a path or a package`);
+    throw new UsageError(`unknown ${kind} "${spec}"${hint}: allowed: ${builtIn.join(", ")}, a path or a package`).about(
+      kind,
+    );
   }
 };
 
@@ -137,26 +140,44 @@ export const loadProtocol = async (url: string): Promise<Protocol> =>
     validate: optional(method),
   })) as Protocol;
 
-/** Calls the protocol's `validate`. Throws a `UsageError` if that refuses the settings, or fails for another reason. */
-export const validateOptions = (protocol: Protocol, replicas: number, options: object, readBy?: ReadKind): void => {
+const refusalBy = (protocol: Protocol, replicas: number, options: object, readBy?: ReadKind): UsageError | null => {
   try {
     protocol.validate?.(replicas, options, readBy);
+    return null;
   } catch (error) {
-    throw error instanceof UsageError
+    return error instanceof UsageError
       ? error
       : new UsageError(`${protocol.name}: its validate failed: ${reasonOf(error)}`);
   }
 };
 
-/** Returns whether the protocol's `validate` accepts these settings. */
-export const accepts = (protocol: Protocol, options: object, replicas: number, readBy?: ReadKind): boolean => {
-  try {
-    validateOptions(protocol, replicas, options, readBy);
-    return true;
-  } catch {
-    return false;
-  }
+/**
+ * Calls the `validate` of the protocol, which runs as `name`. Throws a `UsageError` if that refuses the settings, or fails
+ * for another reason. The refusal is about the protocol's options, and first about those whose default would lift it.
+ */
+export const validateOptions = (
+  protocol: Protocol,
+  replicas: number,
+  options: object,
+  readBy?: ReadKind,
+  name = protocol.name,
+): void => {
+  const refusal = refusalBy(protocol, replicas, options, readBy);
+  if (refusal === null) return;
+  const all = Object.entries(protocol.options as Readonly<Record<string, Option>>);
+  const lifting = all.filter(([key, option]) =>
+    accepts(protocol, { ...options, [key]: option.default }, replicas, readBy),
+  );
+  throw refusal.about(
+    ...[...lifting, ...all].map(([key]) => `${name}.${key}`),
+    "protocol",
+    ...(readBy ? ["read-by"] : []),
+  );
 };
+
+/** Returns whether the protocol's `validate` accepts these settings. */
+export const accepts = (protocol: Protocol, options: object, replicas: number, readBy?: ReadKind): boolean =>
+  refusalBy(protocol, replicas, options, readBy) === null;
 
 /** The URL of a machine's workload is that of its module with this ending. */
 export const ofMachine = "#machine";
@@ -196,11 +217,12 @@ export const packageInPlaceOf = (kind: PluginKind, name: string, cwd: string): s
 export const fileAt = (kind: ModuleKind, spec: string, cwd: string): string => {
   const path = spec.startsWith("file:") ? pathOf(kind, spec) : resolve(cwd, spec);
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) throw new UsageError(`no ${kind} at ${spec}: there is no such file or folder`);
+  if (stats === undefined) throw new UsageError(`no ${kind} at ${spec}: there is no such file or folder`).about(kind);
   if (!stats.isDirectory()) return path;
   const entries = [declaredEntry(path), "index.ts", "index.js"].filter((entry) => entry !== undefined);
   const entry = entries.map((name) => join(path, name)).find((file) => existsSync(file));
-  if (entry === undefined) throw new UsageError(`no ${kind} at ${spec}: the folder has no ${entries.join(", ")}`);
+  if (entry === undefined)
+    throw new UsageError(`no ${kind} at ${spec}: the folder has no ${entries.join(", ")}`).about(kind);
   return entry;
 };
 
@@ -208,7 +230,7 @@ const pathOf = (kind: ModuleKind, url: string): string => {
   try {
     return fileURLToPath(url);
   } catch (error) {
-    throw new UsageError(`no ${kind} at ${url}: ${reasonOf(error)}`);
+    throw new UsageError(`no ${kind} at ${url}: ${reasonOf(error)}`).about(kind);
   }
 };
 
@@ -263,7 +285,7 @@ export const loadDefault = async (
   } catch (error) {
     const isProgram = kind === "protocol" && isObject(error) && error["code"] === "ERR_UNKNOWN_FILE_EXTENSION";
     const hint = isProgram ? '; allowed: TypeScript, JavaScript, or "exec:COMMAND" for another language' : "";
-    throw new UsageError(`cannot load ${kind} ${where}: ${reasonOf(error, where)}${hint}`);
+    throw new UsageError(`cannot load ${kind} ${where}: ${reasonOf(error, where)}${hint}`).about(kind);
   }
   const found = module.default;
   if (found === undefined)

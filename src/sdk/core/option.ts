@@ -148,7 +148,7 @@ export const parseSettings = (set: readonly string[]): Map<string, string> => {
   for (const setting of set) {
     const [, name, text] = /^([^=]+)=(.*)$/.exec(setting)?.map((part) => part.trim()) ?? [];
     if (name === undefined || text === undefined) throw new UsageError(`--set ${setting}: allowed: name=value`);
-    if (settings.has(name)) throw new UsageError(`--set ${setting}: ${name} is given twice`);
+    if (settings.has(name)) throw new UsageError(`--set ${setting}: ${name} is given twice`).about(name);
     settings.set(name, text);
   }
   return settings;
@@ -166,7 +166,9 @@ export const parseOptions = <O>(owner: string, options: Options<O>, given: Reado
     const text = given.get(name);
     const value = text === undefined ? option.default : option.parse(text);
     if (value === undefined)
-      throw new UsageError(`${owner}: ${name}=${text}: allowed: ${option.allowed}${punctuationHint(text!)}`);
+      throw new UsageError(`${owner}: ${name}=${text}: allowed: ${option.allowed}${punctuationHint(text!)}`).about(
+        `${owner}.${name}`,
+      );
     values[name] = value;
   }
   return values as O;

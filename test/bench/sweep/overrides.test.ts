@@ -4,8 +4,11 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
 import type { Plan } from "../../../src/bench/plan/planned.ts";
+import { experimentKeys, textsIn } from "../../../src/bench/sweep/impossible.ts";
+import { loadPlan } from "../../../src/bench/sweep/plan-file.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { planPoints } from "../../../src/bench/sweep/refine.ts";
+import { builtInPlugin } from "../../../src/hosts/plugins/modules.ts";
 import { createRandom, shuffled } from "../../../src/sdk/core/random.ts";
 import { onNotice } from "../../../src/sdk/text/notices.ts";
 import { simulation } from "../../support/kinds.ts";
@@ -150,27 +153,41 @@ describe("flags drop what they make impossible", () => {
   ])("%s with %j runs without %s", simulation, async (plan, typed, dropped) => {
     const notices: string[] = [];
     onNotice((text) => notices.push(text));
-    const { points } = await swept(plan, typed);
+    const { points, asked } = await swept(plan, typed);
     expect(points[0]!.plan.typed).toMatchObject(typed);
+    // The question still fits, because each thing that it is about is the plan's or the user's.
+    const file = loadPlan(plan);
+    expect(asked).toEqual(file.asked);
+    for (const key of experimentKeys.filter((each) => !(each in typed) && textsIn(file, each).length > 0))
+      expect(new Set(points.flatMap((point) => point.plan.typed[key]))).toEqual(new Set(textsIn(file, key)));
     expect(notices.map(settingsIn)).toEqual([dropped]);
     expect(notices).toMatchSnapshot();
   });
 
-  test("an alias goes with its setting", async () => {
-    const plan = saved({
-      protocol: ["raft", "a=raft", "b=raft"],
-      replicas: 5,
-      set: { "a.phase2Quorum": 4, "a.preVote": true, "b.phase2Quorum": 4 },
-    });
+  test("a plug-in's refusal, whatever it says, costs only the option that caused it", async () => {
+    writeFileSync(
+      join(folder, "picky.ts"),
+      `import { UsageError } from "paxbench";
+      import raft from ${JSON.stringify(builtInPlugin("protocol", "raft"))};
+      export default { ...raft, name: "picky", validate(replicas, { thrifty }) {
+        if (thrifty && replicas < 5) throw new UsageError("too few for --leader or preVote");
+      } };`,
+    );
+    const plan = saved({ protocol: "./picky.ts", replicas: 5, leader: 1, set: { preVote: true, thrifty: true } });
     const { points } = await swept(plan, { replicas: "3" });
-    expect(points[0]!.plan.protocols.map(({ name }) => name)).toEqual(["raft"]);
+    expect(points[0]!.plan.typed).toMatchObject({ leader: "1", set: ["preVote=true"] });
+  });
+
+  test("a plan's sites go with the topology that the user replaces", async () => {
+    const plan = saved({ topology: "epaxos5-aws-2020", sites: ["JP", "VA", "EU"] });
+    expect((await swept(plan, { topology: "even-20ms" })).points[0]!.plan.topology!.name).toBe("even-20ms");
   });
 
   test.each<[string, Partial<RunFlags>, string]>([
     ["capacity", { costs: "measured", seed: "x" }, "--seed x"],
     ["failover", { duration: "100ms" }, "--duration"],
     ["conflict-rate", { sites: "JP,VA,XX" }, "XX"],
-  ])("%s with %j is refused for the flag that is wrong", (plan, typed, subject) =>
+  ])("%s with %j is refused for the flag that is wrong", simulation, (plan, typed, subject) =>
     expectUsageError(swept(plan, typed), subject),
   );
 
@@ -184,4 +201,57 @@ describe("flags drop what they make impossible", () => {
     const plan = saved({ transport: "tcp", set: { preVot: true } });
     await expectUsageError(swept(plan, { costs: "even" }), "--set preVot:");
   });
+});
+
+describe("flags never drop what a plan is about", () => {
+  const regions = "us-east-1,us-west-2,eu-west-1,eu-central-1,ap-northeast-1,ap-south-1,sa-east-1";
+
+  test("who-wins with seven replicas needs seven regions", simulation, async () => {
+    const typed = { replicas: "7", protocol: ["raft"], rate: "30", leader: "best" };
+    await expectUsageError(swept("who-wins", typed), "--sites or another --topology with 7 sites");
+    for (const placement of [{ sites: regions }, { topology: "fantoch-gcp-20" }]) {
+      const { points, asked } = await swept("who-wins", { ...typed, ...placement });
+      expect(asked!.question).toContain("between regions");
+      expect(Math.min(...points[0]!.plan.topology!.rttMs[0]!.slice(1))).toBeGreaterThan(10);
+      expect(points[0]!.plan.replicas).toBe(7);
+    }
+  });
+
+  const aliases = { protocol: ["raft", "a=raft", "b=raft"], set: { "a.phase2Quorum": 4, "b.preVote": true } };
+  const five = "epaxos5-aws-2020";
+
+  test.each<[string, object, object, Partial<RunFlags>, string]>([
+    ["an alias", { ...aliases, replicas: 5 }, {}, { replicas: "3" }, "-p raft,b=raft"],
+    [
+      "a varied alias",
+      { set: aliases.set, replicas: 5 },
+      { protocol: aliases.protocol },
+      { replicas: "3" },
+      "-p raft,b=raft",
+    ],
+    ["a protocol", { protocol: ["epaxos", "raft"] }, {}, { spares: "1" }, "-p raft"],
+    ["the sites", { sites: regions }, {}, { replicas: "4" }, "other --sites"],
+    ["one placement", { topology: five }, { sites: ["CA+VA", "CA+VA+EU"] }, { replicas: "3" }, "--vary sites=CA+VA+EU"],
+    ["one topology", {}, { topology: ["epaxos-sosp13-3", five] }, { replicas: "5" }, `--vary topology=${five}`],
+    [
+      "a topology without these sites",
+      {},
+      { topology: ["even-20ms", five] },
+      { sites: "CA,JP" },
+      `--vary topology=${five}`,
+    ],
+    ["the workload", { workload: "zipf" }, {}, { conflict: "0.3" }, "another --workload"],
+    ["one workload", {}, { workload: ["zipf", "conflict"] }, { conflict: "0.3" }, "--vary workload=conflict"],
+    ["one scenario", {}, { scenario: ["ring", "leader-deaf"] }, { replicas: "3" }, "--vary scenario=leader-deaf"],
+    ["any scenario", { scenario: "leader-isolated" }, {}, { paired: true }, "--plan"],
+  ])("%s", simulation, async (_, run, vary, typed, remedy) => {
+    const plan = saved({ transport: "sim", ...run }, { clients: [1], ...vary });
+    await expectUsageError(swept(plan, typed), remedy);
+    const [flag, value] = remedy.split(" ") as [string, string];
+    if (flag === "-p") await swept(plan, { ...typed, protocol: [value] });
+    if (flag === "--vary") await swept(plan, typed, [value]);
+  });
+
+  test("a list is refused for its value that does not fit", () =>
+    expectUsageError(swept(saved({ topology: five }), { replicas: "5,7" }), "--replicas 7"));
 });

@@ -21,7 +21,7 @@ export const noHints: Hints = { fields: {} };
 /** May throw a `UsageError`. */
 export const hintsOf = ({ "one-way": isOneWay = false, "topology-fields": typed }: RunFlags): Hints => {
   const refuse = (allowed: string): never => {
-    throw new UsageError(`--topology-fields ${excerpt(typed!, 100)}: allowed: ${allowed}`);
+    throw new UsageError(`--topology-fields ${excerpt(typed!, 100)}: allowed: ${allowed}`).about("topology-fields");
   };
   const given: Partial<Record<Role | "unit" | "kind", string>> = {};
   for (const item of typed === undefined ? [] : parseList(typed)) {
