@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from "node:util";
 import type { CLIError } from "@oclif/core/errors";
 import { UsageError } from "../sdk/core/errors.ts";
-import { excerpt } from "../sdk/core/spelling.ts";
+import { excerpt, onOneLine } from "../sdk/core/spelling.ts";
 import { outOfMemory } from "../sdk/core/thrown.ts";
 
 export const badUsage = 2;
@@ -55,5 +55,5 @@ export function oneLine(message: string): string {
     .filter((line) => line !== "")
     .join("; ")
     .replaceAll(":; ", ": ")
-    .replaceAll(/\S+/g, (word) => excerpt(word, longestWord));
+    .replaceAll(/\S+/g, (word) => onOneLine(excerpt(word, longestWord)));
 }

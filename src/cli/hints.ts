@@ -5,7 +5,7 @@ import type { SweepFlags } from "../bench/sweep/overrides.ts";
 import { harnessOptions } from "../bench/plan/harness-options.ts";
 import { builtInPlugin, listPlugins, loadProtocol, loadWorkload } from "../hosts/plugins/modules.ts";
 import { didYouMean } from "../sdk/text/did-you-mean.ts";
-import { onNotice } from "../sdk/text/notices.ts";
+import { withoutNotices } from "../sdk/text/notices.ts";
 import { quoted } from "../sdk/text/shell.ts";
 import { valuesOfFlag } from "./built-in-names.ts";
 
@@ -71,9 +71,9 @@ export function argumentHint(words: readonly string[], flags: Flags, argv: reado
 /** Returns the refusal of a `run`, with the command of a sweep if that accepts the flags because of their lists. */
 export async function withSweepHint(refusal: string, given: SweepFlags, argv: readonly string[]): Promise<string> {
   if (listsIn(given).length === 0) return refusal;
-  onNotice(() => {}); // They would be about a sweep that does not run.
   const { planSweep } = await import("../bench/sweep/plan.ts");
-  if ((await planSweep(given, process.cwd()).catch(() => null)) === null) return refusal;
+  const sweep = withoutNotices(() => planSweep({ ...given, sampled: true }, process.cwd()));
+  if ((await sweep.catch(() => null)) === null) return refusal;
   // "0,1" may also be a decimal comma, so the advice on punctuation stays for it.
   const isNumber = listsIn(given).some(({ text }) => /^\d+,\d+$/.test(text));
   const problem = isNumber ? refusal : refusal.replace(/ \(one value, [^)]*\)/, "");

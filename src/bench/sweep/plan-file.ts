@@ -6,6 +6,7 @@ import { allowedOf, decidingMetrics } from "../result/metric.ts";
 import type { ResultFile } from "../result/result.ts";
 import { millisecond } from "../../sdk/core/ids.ts";
 import { parseDuration } from "../../sdk/core/option.ts";
+import { onOneLine } from "../../sdk/core/spelling.ts";
 import { fields, nameField, readLocated } from "../../sdk/text/shaped.ts";
 import { withPath } from "./plan-paths.ts";
 import { problemOfKey, valuesOf, variedFlags, type Axis } from "./vary.ts";
@@ -81,7 +82,7 @@ export const runFields = fields({
     .optional(),
 });
 
-const text = z.string(said("allowed: a text"));
+const text = z.string(said("allowed: a text")).overwrite(onOneLine);
 const measures = decidingMetrics.map(({ name }) => name);
 const aTime = said("allowed: a time above zero, such as 10ms");
 const shape = fields({
