@@ -54,7 +54,9 @@ export class Path {
     let trip = this.trip + (this.#jitter === 0 ? 0 : this.#random.below(this.#jitter + 1));
     if (this.packetLoss !== null) {
       const resent = drawRetransmissionDelay(this.packetLoss, this.#random);
-      this.queued = now - at + Math.max(resent, this.#lastArrival - now - trip);
+      // The delay of a fault is part of the way, and not a wait.
+      const behindOthers = this.#lastArrival - now - trip - this.condition.delay;
+      this.queued = (this.isNarrow ? this.queued : 0) + Math.max(resent, behindOthers);
       trip += resent;
     }
     if (this.condition === healthy) return (this.#lastArrival = Math.max(now + trip, this.#lastArrival));

@@ -134,7 +134,7 @@ export class Network {
       return now + oneWay(topology, sites[from]!, sites[to]!);
     const path = this.#clientPaths.get(from * sites.length + to) ?? this.#connect(from, to);
     path.copies(); // There is always one, but a recorded schedule counts messages by this call.
-    if (message === undefined || topology.mbps === undefined) return path.arrival(now, 0);
+    if (message === undefined || (topology.mbps === undefined && path.packetLoss === null)) return path.arrival(now, 0);
     const arrival = path.arrival(now, "operation" in message ? requestBytes(message) : replyBytes(message));
     this.queued = path.queued;
     return arrival;

@@ -298,8 +298,9 @@ export class SimulatedNode implements Actor {
   /** All records of a step or turn share one sync. */
   #beginSync(): void {
     if (!this.disk.needsSync) return;
-    const { queue } = this.#world;
+    const { queue, causes } = this.#world;
     this.disk.beginSync();
+    causes?.syncing(this);
     queue.push(queue.now + this.disk.sync, this, nodeEvent.synced, this.incarnation);
   }
 

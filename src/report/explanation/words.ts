@@ -22,7 +22,7 @@ export function stepText({ kind, name, from, to, site, partial, command }: Expla
   const texts = {
     message: `${name}, ${from} → ${to}`,
     link: `${name} held up by the link from ${site}`,
-    disk: `sync of the disk at ${site}`,
+    disk: `${name === "queue" ? "wait for an earlier sync" : "sync"} of the disk at ${site}`,
     cpu: `${name === "queue" ? "queue for" : "work of"} the CPU at ${site}`,
     timer: `timer ${name} at ${site}`,
     wait: site === undefined || name === partTitles.unknown ? name : `wait at ${site} for ${name}`,

@@ -72,12 +72,32 @@ test("a slow disk costs the follower's sync, beside which the leader's runs", as
   expect(meanMs).toMatchObject({ disks: expect.closeTo(9, 0), rounds: 20, unknown: 0 });
 });
 
-test("10 kB take 80 ms on a link of 1 Mbit/s", async () => {
+test.each([undefined, "measured"])("the wait for an earlier sync is a step of its own (costs: %s)", async (costs) => {
+  const { requests } = await explained({ topology: "lan", durability: "fsync", set: ["diskSync=75ms"], costs });
+  const steps = requests.flatMap((request) => ofKind(request, "disk"));
+  const longest = (name) => Math.max(...steps.filter((step) => step.name === name).map(({ ms }) => ms));
+  expect([longest("queue"), longest("sync")]).toEqual([expect.closeTo(75, -0.5), 75]);
+});
+
+/** Returns the file of three sites that are 20 ms apart, with links of 1 Mbit/s. */
+const narrow = (): string => {
   const rttMs = [0, 1, 2].map((a) => [0, 1, 2].map((b) => (a === b ? 0 : 20)));
-  const folder = folderWith({
-    "narrow.json": JSON.stringify({ name: "narrow", sites: ["A", "B", "C"], rttMs, mbps: 1 }),
+  const text = JSON.stringify({ name: "narrow", sites: ["A", "B", "C"], rttMs, mbps: 1 });
+  return join(folderWith({ "narrow.json": text }), "narrow.json");
+};
+
+test("a full link is the cause, also on the way of another command", async () => {
+  const { meanMs, run } = await explained({
+    topology: narrow(),
+    clients: "8",
+    set: ["valueBytes=10000"],
+    duration: "20s",
   });
-  const { requests } = await explained({ topology: `${join(folder, "narrow.json")}@A`, set: ["valueBytes=10000"] });
+  expect(meanMs.links).toBeGreaterThan(0.8 * run.latencyMs.response.mean);
+});
+
+test("10 kB take 80 ms on a link of 1 Mbit/s", async () => {
+  const { requests } = await explained({ topology: `${narrow()}@A`, set: ["valueBytes=10000"] });
   expect(total(ofKind(requests[0]!, "link")) / 80).toBeCloseTo(1, 1);
   expect(total(ofKind(requests[0]!, "message"))).toBe(20);
 });
@@ -103,6 +123,11 @@ test.each<[string, Partial<RunFlags>, object]>([
   ],
   ["a read's way to the leader", { "read-by": "index", set: ["reads=1"] }, { leader: 20, rounds: 20 }],
   ["retransmissions", { set: ["packetLoss=0.1"] }, { leader: expect.closeTo(20, 0), rounds: expect.closeTo(20, 0) }],
+  [
+    "a client's retransmissions",
+    { set: ["packetLoss=0.1", "ask=leader"] },
+    { leader: 20, rounds: 20, links: expect.closeTo(6, -1) },
+  ],
 ])("%s and the round trips are told apart", async (_, flags, parts) => {
   expect((await explained({ topology: "even-20ms@1", ...flags })).meanMs).toMatchObject(parts);
 });

@@ -26,6 +26,13 @@ export interface Trip {
   readonly arrival: Micros;
 }
 
+/** A sync of a disk, and the end of the one before it. */
+interface Sync {
+  readonly after: Micros;
+  readonly start: Micros;
+  readonly end: Micros;
+}
+
 /** Heartbeats cause each other for ever, and an operation may never end, so chains and visits have a limit. */
 const longestChain = 2048;
 const mostVisits = 512;
@@ -42,9 +49,11 @@ export class Causes extends EventQueue {
   #order = 0;
   /** The open operation of each client. */
   readonly #open = new Map<Place, Operation>();
-  /** When the present turn will end, which is known only after its steps, and when each node's latest sync ended. */
+  /** When the present turn will end, which is known only after its steps. */
   #turn = { end: 0 };
-  readonly #synced: Micros[] = [];
+  /** For each node, when its latest sync began, and the latest that has ended. */
+  readonly #syncingSince: Micros[] = [];
+  readonly #synced: Sync[] = [];
 
   constructor(cargo: readonly Cargo[]) {
     super();
@@ -92,18 +101,30 @@ export class Causes extends EventQueue {
     this.#enter({ ...this.#after(parent, "timer", name, this.now, owners), isTimeout });
   }
 
-  /** A sync begins after the turn that wrote its records, and its end waits in the inbox like any input. */
+  /** A sync begins at the end of a turn, once the earlier sync has ended. Its own end waits in the inbox like any input. */
   holdForSync(): Resume {
     const [held, turn] = [this.#current!, this.#turn];
     return () => {
-      const synced = Math.max(held.end, this.#synced[held.place.id]!);
-      const worked = this.#after(held, "cpu", "work", Math.min(synced, Math.max(held.end, turn.end)));
-      this.#enter(this.#after(this.#after(worked, "disk", "sync", synced), "cpu", "queue"));
+      const { after, start, end } = this.#synced[held.place.id] ?? { after: 0, start: 0, end: 0 };
+      let last = held;
+      for (const [kind, name, until] of [
+        ["cpu", "work", Math.min(turn.end, end)],
+        ["disk", "queue", after],
+        ["cpu", "queue", start],
+        ["disk", "sync", end],
+      ] as const)
+        if (until > last.end) last = this.#after(last, kind, name, until);
+      this.#enter(this.#after(last, "cpu", "queue"));
     };
   }
 
+  syncing(node: Place): void {
+    this.#syncingSince[node.id] = this.now;
+  }
+
   synced(node: Place): void {
-    this.#synced[node.id] = this.now;
+    const { id } = node;
+    this.#synced[id] = { after: this.#synced[id]?.end ?? 0, start: this.#syncingSince[id]!, end: this.now };
     this.ensure(node, "sync", "disk");
   }
 

@@ -42,7 +42,8 @@ type Span = Pick<Cause, "kind" | "name" | "from" | "place" | "start" | "end">;
 
 function stepOf({ kind, name, from, place, start, end }: Span, since: Micros, own: boolean, awaited?: Operation): Step {
   let part: TimePart = name === unknownCause ? "unknown" : partOfKind[kind];
-  if (awaited !== undefined && kind !== "timer") part = "commands";
+  // A disk, CPU, link or timer is the cause of a delay, whichever command's way it is on.
+  if (awaited !== undefined && (kind === "message" || kind === "wait")) part = "commands";
   else if (!own && kind === "message") part = "other";
   return { kind, name, from, place, time: end - Math.max(start, since), own, isPartial: start < since, awaited, part };
 }
