@@ -111,7 +111,7 @@ export const harnessOptions: Options<HarnessOptions> = {
   ),
   packetLoss: shareUpTo(
     maxPacketLoss,
-    "sim, or with a topology: this share of messages between sites is late, as after a retransmission by TCP",
+    "sim, or with a topology: this share of packets between sites is lost, and resent after about a round trip",
   ),
   jitter: microseconds(0, 0, 10 * second, "sim: each message is late by up to this much, uniformly, µs"),
   diskSync: microseconds(200, 1, 10 * second, "sim, with --durability fsync: time to make records durable, µs"),

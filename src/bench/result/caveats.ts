@@ -135,7 +135,7 @@ export function faultNotes(series: readonly NamedRuns[]): string[] {
 }
 
 const lossNote =
-  "the step loss tests correctness, and its tail latencies show timeouts; --set packetLoss delays messages as TCP does";
+  "the step loss tests correctness, and its tail latencies show timeouts; --set packetLoss models retransmissions instead";
 
 function noteOn(series: readonly NamedRuns[], text: string, applies: (run: RunResult) => boolean): string[] {
   if (!series.some(({ runs }) => runs.some(applies))) return [];

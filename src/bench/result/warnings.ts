@@ -3,12 +3,14 @@
  * effects of a scenario's faults are intended, so they cause a warning only if the usual figures hide them.
  */
 import { neverSucceeded } from "../../check/operation-counts.ts";
+import type { LossyUsage } from "../../cluster/measure/usage.ts";
 import { cryptoKinds } from "../../cluster/measure/work.ts";
 import { accidentRules } from "./accidents.ts";
 import { hadFaults, isUndisturbed, signOfFailover } from "./degraded.ts";
 import { byChance, mean, sum, variance } from "./interval.ts";
 import { answeredOfOffered, isBehind } from "./limit.ts";
 import { maintenanceText } from "./maintenance.ts";
+import { packetLossRules } from "./packet-loss.ts";
 import { nodeNameIn } from "./partitions.ts";
 import { wholePercent } from "./percent.ts";
 import type { RunResult, Warning } from "./result.ts";
@@ -137,6 +139,7 @@ const ordered = named({
     advice: "links may have exceeded their bandwidth; use --transport sim",
     caveat: "clients' requests did not share the links' bandwidth with replicas",
   },
+  ...packetLossRules,
   unsteady: {
     detail: ({ steady }) =>
       steady === null || steady.found
@@ -445,6 +448,7 @@ type Observed = Measured & {
   readonly requestTimeoutMs?: number;
   /** This is the largest share of a link's bandwidth that a live load's requests needed. */
   readonly requestShare?: number;
+  readonly lossy?: readonly LossyUsage[] | undefined;
   /** True if the load moves from site to site, so that throughput varies and leaders may follow it. */
   readonly loadMoves?: boolean;
   /** This is true if the user has set the share of reads to 0, as at the first point of a sweep over it. */

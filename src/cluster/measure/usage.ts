@@ -36,6 +36,15 @@ export interface LinkTime {
   readonly time: Micros;
 }
 
+/** The traffic of one direction of a lossy connection, which shows whether the model holds for it. */
+export interface LossyUsage {
+  readonly packets: number;
+  /** The time in which a packet was waiting for its first acknowledgement. */
+  readonly inFlight: Micros;
+  /** The time that TCP's congestion control would need for the bytes. */
+  readonly needed: Micros;
+}
+
 /** The use of disks and links in the measured window. */
 export interface IoUsage {
   /** Each replica's disk time, or null if it is unknown. */
@@ -48,6 +57,8 @@ export interface IoUsage {
   readonly requests?: readonly LinkTime[];
   /** These are the times of the links of sites that have only clients. */
   readonly clientLinks?: readonly Micros[];
+  /** This has each connection that loses packets, in no particular order. */
+  readonly lossy?: readonly LossyUsage[];
 }
 
 /** The CPU time on the cores that the coordinator may use, in the measured window. */

@@ -1,33 +1,85 @@
 /** Models how TCP repairs the loss of a packet. docs/inputs.md#packet-loss says what the model leaves out. */
 import type { Micros } from "../../sdk/core/ids.ts";
 import type { Random } from "../../sdk/core/random.ts";
+import type { LossyUsage } from "../measure/usage.ts";
 import { roundTrip, type Topology } from "./topology.ts";
 
 export interface PacketLoss {
   /** The probability that a transmission is lost, whether it is the first or a later one. */
   readonly share: number;
-  /** The time from a lost transmission to the next. */
-  readonly recovery: Micros;
+  readonly roundTrip: Micros;
+  /** Makes each message one packet, whatever its size, as old fuzz cases need. */
+  readonly perMessage?: boolean;
 }
 
 /** At 1 no message would ever arrive, and real connections break long before that. */
 export const maxPacketLoss = 0.5;
 
+/** The payload of a TCP segment with timestamps, in an Ethernet frame. */
+const packetBytes = 1448;
+
 /**
- * The acknowledgement of a later packet reveals the loss after a round trip (RACK, RFC 8985). Linux then allows an eighth of a
- * round trip for reordering (`tcp_rack_reo_wnd`).
+ * The acknowledgement of a later packet reveals the loss after a round trip (RACK, RFC 8985). Linux may wait up to a quarter more,
+ * in case the packets were only reordered, and the model takes the middle.
  */
 const recoveryOf = (roundTripTime: Micros): Micros => Math.round((9 * roundTripTime) / 8);
 
+/** A sender that halves its window at each loss gets so many packets through in a round trip (Mathis et al., 1997). */
+const windowAt = (share: number): number => 1.22 / Math.sqrt(share);
+
 /** Returns null if nothing is lost, as within a site. */
 export const packetLossBetween = (topology: Topology | null, from: number, to: number, share = 0): PacketLoss | null =>
-  topology === null || share === 0 || from === to
-    ? null
-    : { share, recovery: recoveryOf(roundTrip(topology, from, to)) };
+  topology === null || share === 0 || from === to ? null : { share, roundTrip: roundTrip(topology, from, to) };
 
-/** Returns the time from a message's first transmission to the one that arrives. */
-export const drawRetransmissionDelay = ({ share, recovery }: PacketLoss, random: Random): Micros => {
-  let delay = 0;
-  while (random.unit() < share) delay += recovery;
-  return delay;
-};
+/** Cuts what one direction of a connection sends into packets, and loses some. What leaves at one instant shares its packets. */
+export class Packets {
+  readonly #loss: PacketLoss;
+  readonly #random: Random;
+  /** When the latest packet left, the bytes that still fit into it, and how late it is. */
+  #sentAt: Micros = -Infinity;
+  #room = 0;
+  #delay: Micros = 0;
+  #used = { packets: 0, bytes: 0, inFlight: 0 };
+
+  constructor(loss: PacketLoss, random: Random) {
+    this.#loss = loss;
+    this.#random = random;
+  }
+
+  /** Returns the time from a message's first transmission to that of the last of its packets to get through. */
+  send(at: Micros, bytes: number): Micros {
+    const { roundTrip: roundTripTime, perMessage } = this.#loss;
+    if (perMessage === true) return this.#drawDelay();
+    if (at > this.#sentAt) {
+      this.#used.inFlight += Math.min(at - this.#sentAt, roundTripTime);
+      [this.#sentAt, this.#room] = [at, 0];
+    }
+    this.#used.bytes += bytes;
+    let delay = this.#room > 0 ? this.#delay : 0;
+    // A notice, whose size is not counted, needs a packet too.
+    for (this.#room -= Math.max(1, bytes); this.#room < 0; this.#room += packetBytes) {
+      this.#used.packets++;
+      this.#delay = this.#drawDelay();
+      delay = Math.max(delay, this.#delay);
+    }
+    return delay;
+  }
+
+  /** Keeps later messages out of the packets of a connection that has broken. */
+  clear(): void {
+    this.#room = 0;
+  }
+
+  /** Returns the usage since the last call. */
+  takeUsage(): LossyUsage {
+    const { packets, bytes, inFlight } = this.#used;
+    this.#used = { packets: 0, bytes: 0, inFlight: 0 };
+    return { packets, inFlight, needed: (bytes / packetBytes / windowAt(this.#loss.share)) * this.#loss.roundTrip };
+  }
+
+  #drawDelay(): Micros {
+    let losses = 0;
+    while (this.#random.unit() < this.#loss.share) losses++;
+    return losses * recoveryOf(this.#loss.roundTrip);
+  }
+}

@@ -1,8 +1,9 @@
 /** Models one direction of a link, in virtual or in real time: how many copies of a message arrive, and when. */
 import { millisecond, type Micros } from "../../sdk/core/ids.ts";
 import type { Random } from "../../sdk/core/random.ts";
+import type { LossyUsage } from "../measure/usage.ts";
 import { healthy, type Condition } from "./condition.ts";
-import { drawRetransmissionDelay, type PacketLoss } from "./packet-loss.ts";
+import { Packets, type PacketLoss } from "./packet-loss.ts";
 
 export type Senders = "replicas" | "clients";
 
@@ -12,6 +13,7 @@ export class Path {
   /** The one-way propagation delay. */
   readonly trip: Micros;
   readonly packetLoss: PacketLoss | null;
+  readonly packets: Packets | null;
   /** How long the link needs to transmit all that was sent so far, µs. */
   transmitting = 0;
   /** How long the latest message waited for the link and for retransmissions, and took to transmit. */
@@ -30,6 +32,7 @@ export class Path {
   constructor(trip: Micros, random: Random, jitter: Micros = 0, perByte = 0, packetLoss: PacketLoss | null = null) {
     this.trip = trip;
     this.packetLoss = packetLoss;
+    this.packets = packetLoss && new Packets(packetLoss, random);
     this.#random = random;
     this.#jitter = jitter;
     this.#perByte = perByte;
@@ -52,8 +55,8 @@ export class Path {
   arrival(at: Micros, bytes: number): Micros {
     const now = this.leaves(at, bytes);
     let trip = this.trip + (this.#jitter === 0 ? 0 : this.#random.below(this.#jitter + 1));
-    if (this.packetLoss !== null) {
-      const resent = drawRetransmissionDelay(this.packetLoss, this.#random);
+    if (this.packets !== null) {
+      const resent = this.packets.send(at, bytes);
       // The delay of a fault is part of the way, and not a wait.
       const behindOthers = this.#lastArrival - now - trip - this.condition.delay;
       this.queued = (this.isNarrow ? this.queued : 0) + Math.max(resent, behindOthers);
@@ -70,6 +73,7 @@ export class Path {
   /** Forgets the messages in flight, which are lost and delay nothing any more. */
   clear(): void {
     this.#free = this.#freeOfReplicas = this.#lastArrival = 0;
+    this.packets?.clear();
   }
 
   /**
@@ -94,6 +98,10 @@ export class Path {
     return share > 0 && this.#random.unit() < share;
   }
 }
+
+/** Returns what the lossy ones of these paths have carried since the last call. */
+export const takeLossyUsage = (paths: readonly Path[]): LossyUsage[] =>
+  paths.flatMap(({ packets }) => packets?.takeUsage() ?? []);
 
 /**
  * Represents a connection of clients over a link between two sites. It shares the link's bandwidth, and has its delay and

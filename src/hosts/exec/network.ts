@@ -6,9 +6,10 @@ import { bucketsOf, createHistogram } from "../../cluster/measure/histograms.ts"
 import { record } from "../../cluster/measure/latency.ts";
 import { Recorder } from "../../cluster/measure/recorder.ts";
 import { recordingOf } from "../../cluster/measure/recording.ts";
+import type { LossyUsage } from "../../cluster/measure/usage.ts";
 import type { Condition } from "../../cluster/network/condition.ts";
 import { packetLossBetween } from "../../cluster/network/packet-loss.ts";
-import { ClientPath, Path } from "../../cluster/network/path.ts";
+import { ClientPath, Path, takeLossyUsage } from "../../cluster/network/path.ts";
 import { microsPerByte, oneWay, type Topology } from "../../cluster/network/topology.ts";
 import { Alarm } from "../runtime/node/alarm.ts";
 import type { Report } from "../runtime/node/reports.ts";
@@ -69,6 +70,7 @@ export class Network implements Actor {
   readonly #timing: readonly { late: Micros; leftAt: Micros }[];
   #isMeasuring = false;
   #transmitting: Micros[][] = [];
+  #lossy: LossyUsage[] = [];
   #now: Micros = 0;
 
   /** `wake` must call `deliverDue`. */
@@ -138,6 +140,7 @@ export class Network implements Actor {
     this.#isMeasuring = true;
     this.#recorder.open(now);
     for (const { path } of this.#links.flat()) path.transmitting = 0;
+    this.#takeLossyUsage();
   }
 
   endMeasuring(now: Micros): void {
@@ -145,13 +148,15 @@ export class Network implements Actor {
     this.#recorder.close(now);
     this.#recorder.counts.longestStall = 0; // A stall is a gap between replies, which only the clients' recorder sees.
     this.#transmitting = this.#links.map((links) => links.map(({ path }) => path.transmitting));
+    this.#lossy = this.#takeLossyUsage();
   }
 
   /** Returns what a node of paxbench's own would report at the end. The first one reports the totals. */
   reportsOf(replica: ReplicaId): Report[] {
     const [lateness, recorder] = replica === 0 ? [this.#lateness, this.#recorder] : [createHistogram(), new Recorder()];
+    const lossy = replica === 0 ? this.#lossy : [];
     return [
-      { type: "lateness", histogram: bucketsOf(lateness), transmitting: this.#transmitting[replica] ?? [] },
+      { type: "lateness", histogram: bucketsOf(lateness), transmitting: this.#transmitting[replica] ?? [], lossy },
       { type: "replica", recording: recordingOf(recorder), work: null },
     ];
   }
@@ -172,6 +177,10 @@ export class Network implements Actor {
   }
 
   // --- Helpers. ---
+
+  #takeLossyUsage(): LossyUsage[] {
+    return takeLossyUsage(this.#links.flat().flatMap(({ path, clients }) => [path, clients]));
+  }
 
   /**
    * Returns when a node would have sent if its latest input had come on time, so that lateness does not add up over the hops of a request.

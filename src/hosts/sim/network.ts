@@ -99,6 +99,11 @@ export class Network {
     return this.#links.values().reduce((sum, { path }) => sum + path.transmitting, 0);
   }
 
+  /** The connections between nodes, and those that clients have used. */
+  get paths(): Path[] {
+    return [...this.#links.values().map(({ path }) => path), ...this.#clientPaths.values()];
+  }
+
   /** Sets the fields of the link's condition that `change` has. */
   impair(from: NodeId, to: NodeId, change: Partial<Condition>): void {
     const path = this.path(from, to);
@@ -163,7 +168,8 @@ export class Network {
     const sites = [this.#sites[from]!, this.#sites[to]!] as const;
     const trip = from !== to && sites[0] === sites[1] ? tripWithinSite : oneWay(topology, ...sites);
     const loss = packetLossBetween(topology, ...sites, packetLoss);
-    return new Path(trip, this.#random, jitter, microsPerByte(topology, ...sites), loss);
+    const perMessage = !behaviourOf(this.#settings).losesPackets;
+    return new Path(trip, this.#random, jitter, microsPerByte(topology, ...sites), loss && { ...loss, perMessage });
   }
 
   /** Makes a path replay its part of a saved schedule, and record a new one, if the run does so. */

@@ -23,6 +23,8 @@ export interface Behaviour {
   readonly probes: boolean;
   /** A waiting transaction renews its ticket, and polls by its place in line. Otherwise others abort it after their timeout. */
   readonly waitsInLine: boolean;
+  /** `packetLoss` hits packets, which small messages share. Otherwise it hits each message once, whatever its size. */
+  readonly losesPackets: boolean;
 }
 
 const lowestAmongEquals = (topology: Topology, replicas: number, site: number): ReplicaId[] =>
@@ -40,12 +42,14 @@ const revision0: Behaviour = {
   sharesTurns: false,
   probes: false,
   waitsInLine: false,
+  losesPackets: false,
 };
 const revision1: Behaviour = { ...revision0, noticesCrashes: true, nearestFirst };
 const revision2: Behaviour = { ...revision1, competes: true };
 const revision3: Behaviour = { ...revision2, shapesClients: true, sharesTurns: true, probes: true };
 const revision4: Behaviour = { ...revision3, waitsInLine: true };
-const revisions = [revision0, revision1, revision2, revision3, revision4];
+const revision5: Behaviour = { ...revision4, losesPackets: true };
+const revisions = [revision0, revision1, revision2, revision3, revision4, revision5];
 
 export const latestRevision = revisions.length - 1;
 

@@ -1,6 +1,7 @@
 /** Measures how much the nodes of a simulation use their CPUs, disks and links. */
 import { diskTimeSince, type IoUsage } from "../../cluster/measure/usage.ts";
 import { workSince, type WorkDone } from "../../cluster/measure/work.ts";
+import { takeLossyUsage } from "../../cluster/network/path.ts";
 import type { World } from "./world.ts";
 
 export interface SimulatedUsage {
@@ -14,6 +15,7 @@ export interface SimulatedUsage {
 /** Returns a function that returns the usage from now until it is called. */
 export const usageMeter = (world: World): (() => SimulatedUsage) => {
   const before = read(world);
+  takeLossyUsage(world.network.paths);
   return () => {
     const { work, harness, disks, links, clientLinks } = read(world);
     return {
@@ -26,6 +28,7 @@ export const usageMeter = (world: World): (() => SimulatedUsage) => {
         disks: disks.map((later, replica) => diskTimeSince(before.disks[replica]!, later)),
         clientLinks: clientLinks.map((later, link) => later - (before.clientLinks[link] ?? 0)),
         links: links.map((row, from) => row.map((later, to) => later - before.links[from]![to]!)),
+        lossy: takeLossyUsage(world.network.paths),
       },
     };
   };

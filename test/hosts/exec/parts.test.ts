@@ -161,6 +161,17 @@ describe("the network", simulation, () => {
     expect(late / 1000).toBeCloseTo(0.25, 1);
   });
 
+  test("packs the lines of an instant, and reports the packets of the measured window once", () => {
+    const { network, a, b } = linked(0.25);
+    network.send(a, b, "early", 0);
+    network.beginMeasuring(1);
+    for (let sent = 0; sent < 20; sent++) network.send(a, b, "x".repeat(99), 1);
+    network.send({ name: "c1", site: 0, isClient: true }, b, "x".repeat(4096), 1);
+    network.endMeasuring(2);
+    const lossy = [0, 1].flatMap((replica) => network.reportsOf(replica)[0].lossy);
+    expect(lossy.flatMap(({ packets }) => packets || [])).toEqual([2, 3]);
+  });
+
   test("applies delay and bandwidth, and counts bytes between nodes only", () => {
     const { network, arrived, a, b } = linked();
     network.beginMeasuring(0);

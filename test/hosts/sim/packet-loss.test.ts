@@ -6,6 +6,7 @@ import { second } from "../../../src/sdk/core/ids.ts";
 import { createRandom } from "../../../src/sdk/core/random.ts";
 import { Layout } from "../../../src/cluster/group/layout.ts";
 import { summarize } from "../../../src/cluster/measure/latency.ts";
+import { takeLossyUsage } from "../../../src/cluster/network/path.ts";
 import { evenTopology } from "../../../src/cluster/network/topology.ts";
 import { Network } from "../../../src/hosts/sim/network.ts";
 import { simulateProtocol } from "../../../src/extras/testing/simulation.ts";
@@ -60,6 +61,46 @@ describe.each([
     expect(send(networkOf(0, false, random), 0)).toBe(trip);
     expect(random.unit()).toBe(createRandom(1, "network").unit());
   });
+});
+
+test.each([
+  [[10, 10, 10], 1, 3],
+  [[1000, 448], 1, 2],
+  [[1000, 449], 2, 2],
+  [[4096], 3, 1],
+])("messages of %j bytes that leave together have %i packets, and had %i in revision 4", (sizes, ...packets) => {
+  for (const [index, revision] of [undefined, 4].entries()) {
+    const settings = { topology: evenTopology(2, 20), jitter: 0, packetLoss: 0.2, revision };
+    const layout = new Layout({ replicas: 2, initialLeader: 0 });
+    const path = new Network(settings, layout, createRandom(1, "network"), false).path(0, 1);
+    const times = Array.from({ length: 2000 }, (_, i) => i * second);
+    const onTime = times.filter((at) => sizes.map((bytes) => path.arrival(at, bytes)).at(-1) === at + trip);
+    expect(onTime.length / 2000).toBeCloseTo(0.8 ** packets[index], 1);
+  }
+});
+
+test("a client's large request needs several packets, although bandwidth is unlimited", () => {
+  const network = networkOf(0.01);
+  network.fromSite(0, 1, 0, { client: 0, sequence: 1, operation: { type: "put", key: "k", value: "v".repeat(4096) } });
+  expect(takeLossyUsage(network.paths).flatMap(({ packets }) => packets || [])).toEqual([3]);
+});
+
+test("a connection counts its packets, its time in flight, and the time that TCP would need", () => {
+  const path = networkOf(0.01).path(0, 1);
+  // At 1 % loss, TCP sends 12.2 packets in a round trip.
+  for (const at of [0, 5000, second]) path.arrival(at, 61 * 1448);
+  expect(takeLossyUsage([path])).toEqual([{ packets: 183, inFlight: 45_000, needed: expect.closeTo(15 * 20_000) }]);
+  expect(takeLossyUsage([path])).toEqual([{ packets: 0, inFlight: 0, needed: 0 }]);
+});
+
+test("the delay of a fault is no wait for a retransmission", () => {
+  const network = networkOf(1e-9);
+  network.impair(0, 1, { delay: 50_000 });
+  for (const now of [0, 1]) {
+    betweenReplicas(network, now);
+    network.fromSite(0, 1, now, { client: 0, sequence: 1, operation: { type: "get", key: "k" } });
+  }
+  expect([network.path(0, 1).queued, network.queued]).toEqual([0, 0]);
 });
 
 test("nothing is lost within a site", () => {

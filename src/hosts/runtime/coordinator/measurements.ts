@@ -5,7 +5,7 @@ import { nodeCountOf } from "../../../cluster/group/layout.ts";
 import { addBuckets, createHistogram } from "../../../cluster/measure/histograms.ts";
 import { Recorder } from "../../../cluster/measure/recorder.ts";
 import { recorderOf } from "../../../cluster/measure/recording.ts";
-import type { IoUsage, LinkTime, Usage } from "../../../cluster/measure/usage.ts";
+import type { IoUsage, LinkTime, LossyUsage, Usage } from "../../../cluster/measure/usage.ts";
 import type { WorkDone } from "../../../cluster/measure/work.ts";
 import type { MeasurementReport } from "../node/reports.ts";
 import { nodesIn, type NodeCounts } from "../nodes.ts";
@@ -29,6 +29,7 @@ export class Measurements {
   readonly #replicas: number;
   readonly #links: (readonly Micros[])[] = [];
   readonly #requests: LinkTime[] = [];
+  readonly #lossy: LossyUsage[] = [];
 
   constructor(counts: NodeCounts) {
     this.#replicas = nodeCountOf(counts);
@@ -44,6 +45,7 @@ export class Measurements {
       disks: this.usage.slice(0, this.#replicas).map((usage) => usage?.disk ?? null),
       links,
       requests: this.#requests,
+      lossy: this.#lossy,
     };
   }
 
@@ -59,6 +61,7 @@ export class Measurements {
       case "lateness":
         this.#links[node] = report.transmitting;
         this.#requests.push(...(report.requests ?? []));
+        this.#lossy.push(...(report.lossy ?? []));
         return void addBuckets(this.lateness, report.histogram);
       case "replica":
         this.replicaWork[node] = report.work;

@@ -11,7 +11,7 @@ import type { RangeMap } from "../../../cluster/group/range-map.ts";
 import type { GroupId, NodeId } from "../../../cluster/group/spec.ts";
 import type { Buckets } from "../../../cluster/measure/histograms.ts";
 import type { Recording } from "../../../cluster/measure/recording.ts";
-import type { LinkTime, Usage } from "../../../cluster/measure/usage.ts";
+import type { LinkTime, LossyUsage, Usage } from "../../../cluster/measure/usage.ts";
 import type { WorkDone } from "../../../cluster/measure/work.ts";
 import type { Members, Reply } from "../../../sdk/core/replies.ts";
 import type { ExecutionChunk } from "./executions.ts";
@@ -91,6 +91,7 @@ export type MeasurementReport =
       readonly histogram: Buckets;
       readonly transmitting: readonly Micros[];
       readonly requests?: readonly LinkTime[];
+      readonly lossy?: readonly LossyUsage[];
     }
   | { readonly type: "usage"; readonly usage: Usage }
   /** This is the last report of a node that holds replicas. */

@@ -5,10 +5,10 @@ import { nodesIn } from "../nodes.ts";
 import { createRandom } from "../../../sdk/core/random.ts";
 import { bucketsOf, createHistogram } from "../../../cluster/measure/histograms.ts";
 import { record } from "../../../cluster/measure/latency.ts";
-import type { LinkTime } from "../../../cluster/measure/usage.ts";
+import type { LinkTime, LossyUsage } from "../../../cluster/measure/usage.ts";
 import { healthy, type LinkCondition } from "../../../cluster/network/condition.ts";
 import { packetLossBetween, type PacketLoss } from "../../../cluster/network/packet-loss.ts";
-import { ClientPath, Path } from "../../../cluster/network/path.ts";
+import { ClientPath, Path, takeLossyUsage } from "../../../cluster/network/path.ts";
 import { microsPerByte, oneWay } from "../../../cluster/network/topology.ts";
 import type { FrameQueue } from "../../transport/frames.ts";
 import { Shaper } from "../../transport/shaper.ts";
@@ -45,6 +45,7 @@ export class Shaping {
   #transmitting: Micros[] = [];
   /** This does the same for the requests of a load. */
   #requests: LinkTime[] = [];
+  #lossy: LossyUsage[] = [];
 
   constructor(self: number, settings: ReplicaSettings) {
     const { replicas } = settings;
@@ -123,7 +124,9 @@ export class Shaping {
   enter(entered: Phase): void {
     this.#measuring = entered === phase.measure;
     if (this.#measuring) for (const { path } of this.#lanes) path.transmitting = 0;
+    const lossy = takeLossyUsage(this.#lanes.map(({ path }) => path));
     if (entered !== phase.drain) return;
+    this.#lossy = lossy;
     if (this.#self >= this.#layout.nodes) {
       this.#requests = this.#lanes.flatMap(({ to, site, path }) => {
         const from = path.transmitting === 0 ? undefined : this.#layout.peerAt(to, site);
@@ -143,6 +146,7 @@ export class Shaping {
       histogram: bucketsOf(this.#lateness),
       transmitting: this.#transmitting,
       requests: this.#requests,
+      lossy: this.#lossy,
     };
   }
 

@@ -123,7 +123,7 @@ describe("packet loss", () => {
     expect(losses.filter((count) => count > 0).length / 1000).toBeCloseTo(0.25, 1);
   });
 
-  test("is drawn for each frame of a turn, and holds up those behind it", () => {
+  test("is drawn once for the small frames of a turn, which stay in order", () => {
     const shaping = new Shaping(0, lossy);
     let onTime = 0;
     for (let turn = 0; turn < 1000; turn++) {
@@ -135,7 +135,17 @@ describe("packet loss", () => {
       shaping.finish(() => out);
       expect(out.takeAll()).toEqual(sent.takeAll());
     }
-    expect(onTime / 1000).toBeCloseTo(0.75 ** 3, 1);
+    expect(onTime / 1000).toBeCloseTo(0.75, 1);
+  });
+
+  test("reports the packets of the measured window", () => {
+    const shaping = new Shaping(0, lossy);
+    send(shaping, 1, 0);
+    shaping.clear(1);
+    shaping.enter(phase.measure);
+    for (let sent = 0; sent < 3; sent++) send(shaping, 1, 0);
+    for (const entered of [phase.drain, phase.stop]) shaping.enter(entered);
+    expect(shaping.report().lossy.flatMap(({ packets }) => packets || [])).toEqual([3]);
   });
 
   test("spares the clients beside a replica", () => {
