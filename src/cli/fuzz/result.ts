@@ -104,7 +104,7 @@ export const showFuzz = (
   if (replayed?.similarRunFails === true) command.log("! the failure above is that of a similar run");
   if (underWay !== null) command.log(`- interrupted; still running: seed ${underWay.join(", ") || "none"}`);
   else if (seeds < asked) command.log(`- stopped: ${asked - seeds} of ${asked} seeds were not run`);
-  else if (violations.length === 0 && result.undecided === 0) command.log(prose(nothingFound(replayed)));
+  else if (violations.length === 0 && result.undecided === 0) command.log(prose(nothingFound(result)));
   if (result.undecided > 0) command.log(`? linearizability of ${result.undecided} histories was not decided`);
   process.exitCode = exitCodeOf(violations.length > 0, underWay !== null, result.undecided > 0);
 };
@@ -124,7 +124,9 @@ const exitCodeOf = (hasFailed: boolean, isInterrupted: boolean, isUndecided: boo
   hasFailed ? violationFound : isInterrupted ? interrupted : isUndecided ? undecided : 0;
 
 /** A fix usually changes the run, but so may a change that only hides the bug. Only the same run earns a ✓. */
-const nothingFound = (replayed: Replayed | undefined): string => {
+const nothingFound = ({ replayed, remarks }: FuzzResult): string => {
+  // Only runs of `exec:` nodes have no mode. Their remarks say that evidence is missing, and the others that progress was slow.
+  if (remarks.some(({ mode }) => mode === "")) return "! nothing found, but see the remarks above";
   if (replayed === undefined || replayed.followed === true) return "✓ nothing found";
   const doubt =
     replayed.followed === false
