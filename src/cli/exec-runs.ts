@@ -8,7 +8,6 @@ import { second } from "../sdk/core/ids.ts";
 import { flag, parseOptions, parseSettings } from "../sdk/core/option.ts";
 import type { FaultyRun } from "../hosts/exec/faults.ts";
 import { NodeFailure, type NodeLogs } from "../hosts/exec/outcome.ts";
-import { enoughOperations } from "../hosts/exec/service-watch.ts";
 import { jobsOf, runExperiment } from "../bench/run/experiment.ts";
 import { RunFailure } from "../bench/run/job.ts";
 import type { Outcome } from "../bench/run/outcome.ts";
@@ -17,6 +16,7 @@ import { runDefaults } from "../bench/plan/flags.ts";
 import { planOf } from "../bench/plan/plan.ts";
 import type { Plan } from "../bench/plan/planned.ts";
 import type { RunResult } from "../bench/result/result.ts";
+import { noteOf, weakEvidenceOf } from "./exec-remarks.ts";
 import { nodeFiles } from "./show-results.ts";
 
 export const realTimeNote = "these nodes run in real time: a seed repeats the faults, but not the timing";
@@ -45,6 +45,9 @@ export interface Verdict {
   /** These take its place then. */
   readonly logs?: NodeLogs;
   readonly finding: { readonly kind: "node" | "linearizable" | "liveness"; readonly detail: string } | null;
+  /** Only a run without a finding has these. */
+  readonly remarks?: readonly string[];
+  readonly note?: string | undefined;
 }
 
 export class NodeRuns {
@@ -56,6 +59,8 @@ export class NodeRuns {
   #restarts: boolean | undefined;
   /** This file of a node has switched restarts on. */
   #file: string | null = null;
+  /** This follows the first run without faults. */
+  #followersRefuse: boolean | undefined;
 
   /** Throws a `UsageError`. */
   static async of(given: NodeFlags, signal: AbortSignal): Promise<NodeRuns> {
@@ -83,9 +88,9 @@ export class NodeRuns {
     this.#signal = signal;
   }
 
-  /** This is undefined until it is known whether the nodes may be restarted. */
+  /** Says whether the nodes may be restarted. This is undefined while a run without faults must come first. */
   get restarts(): boolean | undefined {
-    return this.#restarts;
+    return this.#restarts === true && this.#followersRefuse === undefined ? undefined : this.#restarts;
   }
 
   /** Returns a line for a failed run with restarts that the user has not asked for. The file may be just a log. */
@@ -97,7 +102,8 @@ export class NodeRuns {
   }
 
   /** Returns null if the run was interrupted. */
-  async run({ seed, replicas, rttMs, steps, healedAt, losesNodes, keys, warmsUp }: FaultyRun): Promise<Verdict | null> {
+  async run(run: FaultyRun): Promise<Verdict | null> {
+    const { seed, replicas, rttMs, steps, healedAt, losesNodes, keys, warmsUp } = run;
     const { set } = this.#flags;
     const own = keys === undefined || parseSettings(set).has("keys") ? [] : [`keys=${keys}`];
     const planned = await planFor({ ...this.#flags, set: [...set, ...own] }, replicas);
@@ -124,26 +130,23 @@ export class NodeRuns {
       return { ended: null, ...logs, finding: { kind: "node", detail: (error.cause as Error).message } };
     }
     const { result, outcome } = ended!;
-    if (this.#restarts === undefined) this.#file = outcome.programs!.file;
+    const service = outcome.programs!;
+    if (steps.length === 0) this.#followersRefuse ??= service.onlyOneServes;
+    if (this.#restarts === undefined) this.#file = service.file;
     this.#restarts ??= this.#file !== null;
     if (result.violations.length > 0)
       return { ended, finding: { kind: "linearizable", detail: result.violations[0]!.detail } };
     const unserved = steps.length === 0 ? unservedIn(result) : null;
     if (unserved !== null) return { ended, finding: { kind: "liveness", detail: unserved } };
-    if (outcome.programs!.haveRecovered || losesNodes) return { ended, finding: null };
-    const detail = `the nodes did not serve reads and writes within ${recoveryLimit / second} s after all faults were healed`;
-    return { ended, finding: { kind: "liveness", detail } };
+    if (!service.haveRecovered && !losesNodes) {
+      const detail = `the nodes did not serve reads and writes within ${recoveryLimit / second} s after all faults were healed`;
+      return { ended, finding: { kind: "liveness", detail } };
+    }
+    const fault = result.faults?.events[0]?.fault;
+    const evidence = { run, fault, service, followersRefuse: this.#followersRefuse === true };
+    return { ended, finding: null, remarks: weakEvidenceOf(evidence), note: noteOf(evidence) };
   }
 }
-
-/** Returns a remark if a run has passed on too few operations. */
-export const weakEvidenceOf = ({ ended, finding }: Verdict): string | null => {
-  if (finding !== null) return null;
-  const { haveRecovered, servedTooLittle } = ended!.outcome.programs!;
-  if (!haveRecovered || servedTooLittle === null) return null;
-  const when = ended!.plan.scenario === null ? "" : ` ${servedTooLittle} the faults`;
-  return `the wait for ${enoughOperations} operations${when} timed out, so a bug could go unseen`;
-};
 
 /** Names the kinds of operation that never succeeded. Mismatches alone are no fault, because the check has accepted each of them. */
 const unservedIn = ({ operations = {} }: RunResult): string | null =>

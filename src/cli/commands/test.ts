@@ -68,12 +68,18 @@ export default class Test extends Command {
     const onRemark = (remark: string): void => void pending.push(remark);
     const notes: string[] = [];
     const onNote = (note: string): void => void notes.push(note);
+    const skipped = new Set<number>();
+    const cases: TestResult["cases"][number][] = [];
+    const onSkip = (reason: string): void => {
+      skipped.add(cases.length);
+      onRemark(`not run, because ${reason}`);
+    };
     const seeds = isExec(spec) && metadata.flags["seeds"]?.setFromDefault === true ? 3 : seedsOf(flags.seeds);
     const options = Object.fromEntries(parseSettings(flags.set));
     const suite = isExec(spec)
       ? await (
           await import("../exec-suite.ts")
-        ).nodeSuite(flags.protocol, flags.set, seeds, onRemark, onNote, flags.out)
+        ).nodeSuite(flags.protocol, flags.set, seeds, { onRemark, onNote, onSkip }, flags.out)
       : await (
           await import("../../extras/testing/suite.ts")
         ).protocolSuite(flags.protocol, { options, seeds, onRemark });
@@ -85,7 +91,6 @@ export default class Test extends Command {
     const { writableFolder, writeWhole } = await import("../../bench/run/result-folder.ts");
     if (flags.out !== undefined) writableFolder("--out", flags.out);
     if (isExec(spec)) this.log((await import("../exec-runs.ts")).realTimeNote);
-    const cases: TestResult["cases"][number][] = [];
     for (const { name, run } of chosen) {
       const detail = await run().then(() => null, messageOf);
       const remarks = [...new Set(pending.splice(0))];
@@ -102,18 +107,25 @@ export default class Test extends Command {
         ...(note !== undefined && { note }),
       });
     }
-    const failed = cases.filter(({ passed }) => !passed).length;
-    const notRun = cases.filter(({ remarks }) => remarks?.[0]?.startsWith("not run")).length;
-    const passed =
-      notRun === 0 ? `all ${cases.length} cases passed` : `${cases.length - notRun} cases passed, ${notRun} not run`;
-    this.log(`\n${protocol}: ${failed === 0 ? passed : `${failed} of ${cases.length} cases failed`}`);
-    process.exitCode = failed === 0 ? 0 : caseFailed;
+    const ran = cases.filter((_, index) => !skipped.has(index));
+    this.log(`\n${protocol}: ${summaryOf(ran, skipped.size)}`);
+    process.exitCode = cases.every(({ passed }) => passed) ? 0 : caseFailed;
     const result = { schema: "paxbench.test/1", protocol, cases } as const;
     if (flags.out !== undefined)
       writeWhole("--out", join(flags.out, "test.json"), `${JSON.stringify(result, null, 2)}\n`);
     return result;
   }
 }
+
+/** Many read only the last line, so it counts the remarks too. */
+const summaryOf = (run: TestResult["cases"], skipped: number): string => {
+  const failed = run.filter(({ passed }) => !passed).length;
+  const remarked = run.filter(({ passed, remarks }) => passed && remarks !== undefined).length;
+  if (failed > 0)
+    return `${failed} of ${run.length + skipped} cases failed${remarked === 0 ? "" : `, ${remarked} passed with remarks`}`;
+  const passed = `${run.length} cases passed${remarked === 0 ? "" : `, ${remarked} with remarks`}`;
+  return skipped === 0 ? `all ${passed}` : `${passed}, ${skipped} not run`;
+};
 
 const seedsOf = (text: string): number => {
   const option = wholeNumber(50, 1, 1_000_000, "");

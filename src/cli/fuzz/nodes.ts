@@ -9,7 +9,7 @@ import { wholeNumber } from "../../bench/plan/flag-values.ts";
 import { parseShard, seedsOfShard, shardSuffix } from "../../sdk/text/shard.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import type { Command } from "../command.ts";
-import { keepEvidence, NodeRuns, realTimeNote, weakEvidenceOf, type Verdict } from "../exec-runs.ts";
+import { keepEvidence, NodeRuns, realTimeNote, type Verdict } from "../exec-runs.ts";
 import { prepareFuzzFolder, writeFuzzFolder } from "./folder.ts";
 import { fuzzResult, showFuzz, type FuzzResult } from "./result.ts";
 import { onInterrupt } from "../interrupt.ts";
@@ -54,12 +54,14 @@ export const fuzzNodes = async (command: Command, flags: TypedFlags): Promise<Fu
   let run = faultless(replicas ?? 3);
   let verdict = await runs.run(run);
   const isFaultless = verdict?.finding !== null;
+  // The run without faults has no seed, but the replay of any seed repeats it.
+  const earlier = [...(verdict?.remarks ?? [])];
   while (verdict?.finding === null && tallies.length < asked) {
     seed = first + tallies.length;
     line.show(`${bar(tallies.length / asked)}  seed ${seed}`);
     run = drawnRun(seed, { replicas, duration, restarts: runs.restarts!, duplicates: runs.duplicates });
     verdict = await runs.run(run);
-    if (verdict !== null) tallies.push(tallyOf(verdict, seed));
+    if (verdict !== null) tallies.push(tallyOf(verdict, seed, earlier.splice(0)));
   }
   line.clear();
 
@@ -90,16 +92,12 @@ export const fuzzNodes = async (command: Command, flags: TypedFlags): Promise<Fu
   return result;
 };
 
-const tallyOf = (verdict: Verdict, seed: number): Tally => {
-  const { ended } = verdict;
-  const detail = weakEvidenceOf(verdict);
-  return {
-    seeds: 1,
-    commands: ended?.outcome.history?.operations ?? 0,
-    undecided: ended?.result.checks.linearizable === "unknown" ? 1 : 0,
-    faults: ended?.result.faults?.injected ?? {},
-    excluded: {},
-    coverage: {},
-    remarks: detail === null ? [] : [{ seed, mode: "", kind: "progress", detail }],
-  };
-};
+const tallyOf = ({ ended, remarks = [] }: Verdict, seed: number, earlier: readonly string[]): Tally => ({
+  seeds: 1,
+  commands: ended?.outcome.history?.operations ?? 0,
+  undecided: ended?.result.checks.linearizable === "unknown" ? 1 : 0,
+  faults: ended?.result.faults?.injected ?? {},
+  excluded: {},
+  coverage: {},
+  remarks: [...new Set([...remarks, ...earlier])].map((detail) => ({ seed, mode: "", kind: "progress", detail })),
+});

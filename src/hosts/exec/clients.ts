@@ -36,6 +36,8 @@ export class LinKvClients {
   readonly failures = new Failures();
   /** See `Workload.stickyClients`. */
   areSticky = false;
+  /** For each node that was asked, the reads that succeeded since the last that ended in an error. Any node may have replied. */
+  readonly readsInRow: number[] = [];
   readonly #byName = new Map<string, Caller>();
   readonly #byNumber = new Map<number, Caller>();
   /** When the latest write was sent, and for each node the latest one that has succeeded. */
@@ -139,6 +141,7 @@ export class LinKvClients {
     caller.open = null;
     if (caller.repliers.at(-1)?.node !== node) caller.repliers.push({ since: now * 1000, node });
     const result = this.#resultOf(operation, body);
+    if (operation.type === "get") this.readsInRow[to] = result === null ? 0 : (this.readsInRow[to] ?? 0) + 1;
     if (result !== null && operation.type === "put") this.#doneWriteAt[to] = Math.max(this.#doneWriteAt[to] ?? 0, at);
     if (result !== null) return load.answered({ client, sequence, result });
     this.failures.add(to, now, quote(line), this.areSticky && operation.type !== "get" ? stickyBackoff : undefined);

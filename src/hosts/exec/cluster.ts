@@ -98,7 +98,7 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
   }
 
   get isDone(): boolean {
-    return this.watches[this.#phase]?.hasServedEnough === true;
+    return this.watches[this.#phase]?.isDone === true;
   }
 
   enter(entered: Phase): void {
@@ -150,7 +150,10 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
   }
 
   restart(replica: ReplicaId): void {
-    this.#then(replica, (node) => node.start());
+    this.#then(replica, (node) => {
+      this.clients.readsInRow[replica] = 0;
+      node.start();
+    });
   }
 
   pause(replica: ReplicaId): void {

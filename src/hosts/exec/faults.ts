@@ -17,6 +17,8 @@ export interface FaultyRun {
   readonly keys?: number;
   /** If this is true, the times of the steps count from when the nodes have served enough; see service-watch.ts. */
   readonly warmsUp?: boolean;
+  /** If this is true, the nodes that the first fault spares should serve while it lasts. Drawn faults overlap, or are too short. */
+  readonly expectsMajority?: boolean;
 }
 
 export interface FaultLimits {
@@ -88,6 +90,7 @@ const fixedRun = (
   ],
   healedAt: second / 2 + length,
   losesNodes: ends.length === 0 && faults.length > 0,
+  expectsMajority: true,
 });
 
 /**
@@ -96,7 +99,11 @@ const fixedRun = (
  */
 const restartCase = (replica: "leader" | "all", length: Micros): Omit<FixedCase, "name"> => {
   const early = fixedRun(3, length, [{ type: "crash", replica }], [restartAll]);
-  return { run: { ...early, keys: 20, warmsUp: true }, secondRun: early, needs: "restarts" };
+  return {
+    run: { ...early, keys: 20, warmsUp: true },
+    secondRun: { ...early, expectsMajority: false },
+    needs: "restarts",
+  };
 };
 
 /** This run also shows whether the nodes keep files. */

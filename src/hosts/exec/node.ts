@@ -39,6 +39,7 @@ export class ExecNode implements Endpoint, ProcessListener {
   readonly errors = new ErrorLog();
   state: "down" | "starting" | "up" = "down";
   hasFailed = false;
+  starts = 0;
   /** The lines that the current start has been sent after `init`, and has written after `init_ok`. */
   received = 0;
   written = 0;
@@ -69,6 +70,7 @@ export class ExecNode implements Endpoint, ProcessListener {
   start(): void {
     const { words, replicas } = this.#host;
     mkdirSync(this.#folder, { recursive: true });
+    this.starts++;
     const started = (this.#process = new NodeProcess(words, this.#folder, this));
     [this.state, this.#isPaused, this.#runningSince] = ["starting", false, performance.now()];
     this.received = this.written = this.#lineNumber = this.#prompts = 0;

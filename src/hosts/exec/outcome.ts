@@ -9,15 +9,25 @@ export interface NodeLogs {
   readonly trace: { readonly messages: string; readonly faults: string } | null;
 }
 
-export interface NodesOutcome extends NodeLogs {
-  /** This names a file that some node has left in its folder, if there is one. */
-  readonly file: string | null;
+/** This says how the nodes have served in a run of `fuzz` or `test`. */
+export interface Service {
   /** These nodes were asked for a write after the first fault, which succeeded before the next heal or restart. */
   readonly writersInFault: readonly ReplicaId[];
   /** See `ExecSetup.healedAfter`. This is true if replies came after that time. */
   readonly haveRecovered: boolean;
   /** This says on which side of the faults a time limit came before the nodes had served enough. */
   readonly servedTooLittle: "before" | "after" | null;
+  /** A write succeeded in the warm-up, or during the load if the run has no warm-up. */
+  readonly hadData: boolean;
+  /** These restarted nodes had served too few reads when the time limit came. */
+  readonly unproven: readonly ReplicaId[];
+  /** In the end all nodes but one refused reads. */
+  readonly onlyOneServes: boolean;
+}
+
+export interface NodesOutcome extends NodeLogs, Service {
+  /** This names a file that some node has left in its folder, if there is one. */
+  readonly file: string | null;
   /** This has the messages around a violation of linearizability, if there is one. */
   readonly diagram: TracedRun | null;
 }

@@ -9,6 +9,8 @@ let me = "";
 let requests = 0;
 /** A late node refuses writes until this time, as if it waited for an election. */
 let writableAt;
+/** After a restart, a node that rejoins refuses this many reads, as if it caught up, and then finds no key. */
+let refusals = mode === "rejoins" && existsSync("debug.log") ? Number(detail) : null;
 
 const send = (dest, body, src = me) => process.stdout.write(`${JSON.stringify({ src, dest, body })}\n`);
 const reply = ({ src, body }, answer) => send(src, { ...answer, in_reply_to: body.msg_id });
@@ -58,7 +60,10 @@ const onRequest = (request) => {
   if (mode === "refuses" && body.type !== "read") return reply(request, { type: "error", code: 10 });
   if (mode === "late" && body.type !== "read" && performance.now() < (writableAt ??= performance.now() + 1500))
     return reply(request, { type: "error", code: 14 });
-  if (mode === "proxy") return send(detail, { ...body, msg_id: `${src} ${body.msg_id}` });
+  if (refusals !== null && body.type === "read")
+    return reply(request, { type: "error", code: refusals-- > 0 ? 11 : 20 });
+  if (mode === "proxy" || mode === "rejoins")
+    return send(mode === "proxy" ? detail : "lin-kv", { ...body, msg_id: `${src} ${body.msg_id}` });
   // A request goes around all three nodes before n0 executes it.
   if (mode === "unanimous" && (body.hops ?? 0) < 3)
     return send(`n${(Number(me[1]) + 1) % 3}`, { ...body, hops: (body.hops ?? 0) + 1 }, src);
@@ -73,7 +78,7 @@ if (mode === "lingers") {
   writeFileSync(`${detail}/${process.pid}`, "");
   writeFileSync(`${detail}/${child.pid}`, "");
 }
-if (mode === "logs") writeFileSync("debug.log", "");
+if (mode === "logs" || mode === "rejoins") writeFileSync("debug.log", "");
 setInterval(() => {}, 1000); // The node must not end with its input.
 
 for await (const line of createInterface({ input: process.stdin })) {

@@ -131,6 +131,9 @@ test.runIf(process.platform === "linux")("no node and no child of one outlives k
   await vi.waitFor(() => expect(readdirSync(pids).filter(isRunning)).toEqual([]), timeout);
 });
 
+/** Returns the output from the first ✓ or ! on. The numbers of nodes depend on who is taken to lead. */
+const verdictsIn = (stdout) => stdout.slice(stdout.search(/^[✓!]/m)).replaceAll(/\bn\d\b/g, "nX");
+
 describe("fuzz and test", { timeout }, () => {
   test("a campaign passes a correct node, and says that timing is not repeated", async () => {
     const { code, stdout } = await runCommand(
@@ -155,11 +158,31 @@ describe("fuzz and test", { timeout }, () => {
   test.each([
     ["exits", "three nodes", /standard error: .*n1.stderr.log/],
     ["logs", "a restart of all", /they write debug.log; .* --set restarts=false[^]*faults.jsonl/],
-    ["proxy lin-kv", "an isolated follower", /✓ an isolated follower: the majority \(n\d, n\d\) served/],
-    ["unanimous", "an isolated follower", /! an isolated follower\n +the majority .* served no write/],
   ])("the output explains the node %s in the case of %s", async (mode, only, text) => {
     const folder = mkdtempSync(join(scratch, "run-"));
     expect((await runCommand(["test", "-p", specOf(mode), "--only", only], folder)).stdout).toMatch(text);
+  });
+
+  test.each([
+    ["proxy lin-kv", "✓"],
+    ["unanimous", "!"],
+  ])("with an isolated follower, the node %s gets a %s", async (mode, sign) => {
+    const { code, stdout } = await runCommand(["test", "-p", specOf(mode), "--only", "an isolated follower"], scratch);
+    expect([code, verdictsIn(stdout)[0]]).toEqual([0, sign]);
+    expect(verdictsIn(stdout)).toMatchSnapshot();
+  });
+
+  test("a case waits for a restarted node that refuses reads while the others serve", async () => {
+    const words = ["test", "-p", specOf("rejoins 5"), "--only", "a restart of the leader"];
+    const { code, stdout } = await runCommand(words, mkdtempSync(join(scratch, "run-")));
+    expect([code, stdout]).toEqual([1, expect.stringContaining("linearizable: ")]);
+  });
+
+  test("a campaign without writes gets no ✓", async () => {
+    const flags = "--seed 3 --seeds 1 --replicas 2 --duration 1s --set reads=1".split(" ");
+    const { code, stdout } = await runCommand(["fuzz", "-p", specOf("correct"), ...flags], scratch);
+    expect([code, stdout.includes("✓")]).toEqual([0, false]);
+    expect(verdictsIn(stdout)).toMatchSnapshot();
   });
 
   sampled(test, [
@@ -181,9 +204,9 @@ describe("fuzz and test", { timeout }, () => {
 
   test("a case with few operations gets no ✓", async () => {
     const words = ["test", "-p", specOf("correct"), "--only", "three nodes", "--set", "think=2000"];
-    expect((await runCommand(words, scratch)).stdout).toMatch(
-      /! three nodes.*\n.*the wait for 100 operations timed out/,
-    );
+    const { code, stdout } = await runCommand(words, scratch);
+    expect([code, stdout.includes("✓")]).toEqual([0, false]);
+    expect(verdictsIn(stdout)).toMatchSnapshot();
   });
 
   test("a case fails for a node with stale reads", async () => {

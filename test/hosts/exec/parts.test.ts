@@ -257,6 +257,17 @@ test("nodes have not recovered while they serve reads alone", () => {
   expect([write(1, { type: "error", code: 13 }), write(2, { type: "write_ok" })]).toEqual([false, true]);
 });
 
+test("a read counts for the node that was asked, until that refuses one", () => {
+  const clients = new LinKvClients(new Numbering(), { now: 0, load: { answered: () => {} }, send: () => {} });
+  const counts = [20, 20, 11, 20].map((code, sequence) => {
+    clients.send(1, { client: 0, sequence, operation: { type: "get", key: "1" } }, 0);
+    const body = { type: "error", code, in_reply_to: sequence + 1 };
+    clients.named("c1").take(JSON.stringify({ src: "n0", dest: "c1", body }), { name: "n0" });
+    return clients.readsInRow[1];
+  });
+  expect(counts).toEqual([1, 2, 0, 1]);
+});
+
 test.each([
   ["cas", [20, 22], "mismatched"],
   ["cas", [1, 10, 12, 14, 21, 30], "failed"],

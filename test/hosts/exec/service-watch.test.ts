@@ -5,10 +5,16 @@ import { ServiceWatch } from "../../../src/hosts/exec/service-watch.ts";
 const watched = () => {
   const cluster = {};
   const watch = new ServiceWatch(cluster, { from: 10, clients: 6, length: 5 });
-  return (now, completed, { state = "up", writes = true } = {}) => {
-    Object.assign(cluster, { completed, nodes: [{ state: "up" }, { state }], clients: { writeSince: () => writes } });
+  return (now, completed, { state = "up", writes = true, starts = 1, reads = 0 } = {}) => {
+    const nodes = [
+      { state: "up", starts: 1 },
+      { state, starts },
+    ];
+    const clients = { writeSince: () => writes, writersSince: () => [0], readsInRow: [0, reads] };
+    Object.assign(cluster, { completed, nodes, clients });
     watch.update(now);
-    return watch.hasServedEnough ? "enough" : watch.hasServed ? "some" : "none";
+    if (watch.isDone) return "enough";
+    return watch.hasServedEnough ? watch.unproven : watch.hasServed ? "some" : "none";
   };
 };
 
@@ -30,7 +36,28 @@ test.each([{ writes: false }, { state: "starting" }])("the count begins again af
   expect([at(20, 500, obstacle), at(30, 600), at(40, 700)]).toEqual(["some", "some", "enough"]);
 });
 
-test("a node that stays down is not waited for", () => {
+test.each([1, 2])("a node that stays down after %i starts is not waited for", (starts) => {
   const at = watched();
-  expect([0, 10, 110].map((count) => at(10 + count, count, { state: "down" }))).toEqual(["none", "some", "enough"]);
+  expect([0, 10, 110].map((count) => at(10 + count, count, { state: "down", starts }))).toEqual([
+    "none",
+    "some",
+    "enough",
+  ]);
+});
+
+test("a restarted node is waited for until it has served ten reads, however much the others serve", () => {
+  const at = watched();
+  at(10, 0);
+  at(11, 10);
+  expect([0, 9, 10].map((reads) => at(20 + reads, 5000, { starts: 2, reads }))).toEqual([[1], [1], "enough"]);
+});
+
+test.each([
+  [[], false],
+  [[2], true],
+])("with writes at the nodes %j before the watch began, there is data: %s", (writers, hasData) => {
+  const clients = { writeSince: () => true, writersSince: (time) => (time < 10 ? writers : []) };
+  const watch = new ServiceWatch({ completed: 500, nodes: [], clients }, { from: 10, clients: 6, length: 5 });
+  watch.update(10);
+  expect(watch.hasData).toBe(hasData);
 });
