@@ -4,7 +4,7 @@ import type { describe, test } from "vitest";
 /** These options make one test or suite wide: `test("title", wide, () => …)`. */
 export const wide = { tags: ["wide"] };
 
-type Body = (...row: never[]) => unknown;
+type Body<Row> = (...cells: Row extends readonly unknown[] ? Row : [Row]) => unknown;
 type Keeps<Row> = (row: Row, index?: number) => boolean;
 
 /**
@@ -13,7 +13,7 @@ type Keeps<Row> = (row: Row, index?: number) => boolean;
  */
 export const sampled =
   <Row>(declare: typeof test | typeof describe, rows: readonly Row[], keeps: Keeps<Row> = (_, index) => index === 0) =>
-  (title: string, ...rest: [object, Body] | [Body]): void => {
+  (title: string, ...rest: [object, Body<Row>] | [Body<Row>]): void => {
     const [options, body] = rest.length === 1 ? [{}, rest[0]] : rest;
     if (!rows.some(keeps)) throw new Error(`all rows of "${title}" would be wide`);
     for (const [index, row] of rows.entries()) {

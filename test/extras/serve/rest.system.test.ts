@@ -314,7 +314,7 @@ test("a run on its cluster is checked while its clients go on, also at a startin
   let ended = await runBesideRestart("beside");
   // A run waits 10 s for its nodes, and then exits with 2. On a busy machine, the replica's start can take longer.
   for (let tries = 1; ended.code === 2 && tries < 3; tries++) ended = await runBesideRestart(`beside-${tries}`);
-  expect(ended.code, ended.stdout + ended.stderr).toBe(0);
+  expect(ended.code, `${ended.stdout}${ended.stderr}`).toBe(0);
   expect(JSON.parse(ended.stdout).runs[0].checks).toMatchObject({ ledger: true, converged: true, durable: true });
 });
 
