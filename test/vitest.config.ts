@@ -57,7 +57,12 @@ const common: TestUserConfig = {
 };
 
 /** V8 optimizes the simulator worse once it has seen many tests, so these files gain more from a new worker than it costs. */
-const longFiles = ["test/**/*.simulation.test.ts", "test/conformance.test.ts", "test/extras/studies/rank/*.test.ts"];
+const longFiles = [
+  "test/**/*.simulation.test.ts",
+  "test/bench/run/partitions.test.ts",
+  "test/conformance.test.ts",
+  "test/extras/studies/rank/*.test.ts",
+];
 
 const simulations = (name: string, own: TestUserConfig) => ({
   root,

@@ -9,7 +9,6 @@ import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";
 import { launcher } from "../support/command.ts";
 import { Service } from "../support/service.ts";
 import { runCommand } from "../support/terminal.ts";
-import { wide } from "../support/wide.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-quorum-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -40,7 +39,7 @@ test("the command refuses to remove a live member while another is dead, unless 
   expect((await members("list")).stdout).toMatch(/^1 +stands by/m);
 });
 
-test("the service refuses it too, and a forced change can take the place of one that hangs", wide, async () => {
+test("the service refuses it too, and a forced change can take the place of one that hangs", async () => {
   const service = await Service.start(["-p", "multipaxos", "--replicas", "3", "--spares", "1"], folder);
   onTestFinished(() => service.stop());
   const post = (step: object, query = "") => service.ask("POST", `/v1/cluster/steps${query}`, step);

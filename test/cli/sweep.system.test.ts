@@ -17,7 +17,7 @@ import type { ResultFile } from "../../src/bench/result/result.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
 import { expectRefusal } from "../support/refusal.ts";
-import { sampled, wide } from "../support/wide.ts";
+import { sampled } from "../support/wide.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-sweep-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -109,7 +109,7 @@ describe("paxbench sweep", () => {
     await expectRefused("sweep --resume small", "small/sweep.json");
   });
 
-  it("goes on with a protocol whose code has changed, and tells points of the two apart", wide, async () => {
+  it("goes on with a protocol whose code has changed, and tells points of the two apart", async () => {
     cpSync(new URL("../../protocols/raft", import.meta.url), join(folder, "mine"), { recursive: true });
     const mine = "sweep -p ./mine --transport sim --duration 100ms --warmup 0s --vary clients=1..3 --out edited";
     expect((await paxbench(`${mine} --no-report`)).code).toBe(0);

@@ -52,7 +52,9 @@ describe("the catalog", () => {
 
   test.each(scripted)("$id: its schedule is there", ({ protocol, schedule }) => {
     const test = schedule!.test.replace(/: (slow|refuted)$/, "").replace(`${protocol} `, "");
-    expect(readFileSync(new URL(`../../${schedule!.file}`, import.meta.url), "utf8")).toContain(test);
+    const text = readFileSync(new URL(`../../${schedule!.file}`, import.meta.url), "utf8");
+    expect(text).toContain(test);
+    expect(text).not.toMatch(/@module[-]tag wide/);
   });
 });
 
@@ -152,11 +154,16 @@ describe("the schedule fails", simulation, () => {
     expect(await scheduleFailures(mutant, [mutant.schedule!])).not.toEqual([]);
   });
 
+  const unchanged = { id: "unchanged", edits: [] };
+  const schedules = [...new Map(scripted.map(({ schedule }) => [schedule!.file + schedule!.test, schedule!])).values()];
+
+  test("and each is a test that is not wide", async () => {
+    const runner = import.meta.resolve("./schedule-runner.ts");
+    await expect(callMutated(unchanged, runner, "failuresOf", schedules, true)).resolves.toEqual([]);
+  });
+
   test("but none does without a mistake", wide, async () => {
-    const schedules = [
-      ...new Map(scripted.map(({ schedule }) => [schedule!.file + schedule!.test, schedule!])).values(),
-    ];
-    expect(await scheduleFailures({ id: "unchanged", edits: [] }, schedules)).toEqual([]);
+    expect(await scheduleFailures(unchanged, schedules)).toEqual([]);
   });
 });
 

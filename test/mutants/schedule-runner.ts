@@ -51,8 +51,11 @@ export const afterEach = (hook: Body): number => suites.at(-1)!.after.push(hook)
 // Each test runs as if it were the only one of its file.
 export { afterEach as afterAll, beforeEach as beforeAll };
 
-/** Returns a line for each named test that fails. An error outside a test's body is thrown, so it never counts as one. */
-export const failuresOf = async (schedules: readonly Schedule[]): Promise<string[]> => {
+/**
+ * Returns a line for each named test that fails. An error outside a test's body is thrown, so it never counts as one. With
+ * `onlyFinds`, it runs none of them.
+ */
+export const failuresOf = async (schedules: readonly Schedule[], onlyFinds = false): Promise<string[]> => {
   await import("../equality.ts");
   registerHooks({
     resolve: (specifier, context, next) => next(specifier === "vitest" ? import.meta.url : specifier, context),
@@ -70,7 +73,7 @@ export const failuresOf = async (schedules: readonly Schedule[]): Promise<string
     const named = tests.filter((each) => each.file === file && !each.isWide && each.name.endsWith(schedule.test));
     if (named.length === 0)
       throw new Error(`${file} has no test that is not wide and whose name ends in "${schedule.test}"`);
-    for (const each of named) {
+    for (const each of onlyFinds ? [] : named) {
       for (const hook of each.suites.flatMap(({ before }) => before)) await hook();
       try {
         await each.body();

@@ -132,51 +132,46 @@ test("replicas find each other, elect at once when the leader's lease ends, and 
   expect((await service.ask("GET", "/v1/kv/key")).json.value).toBe("after the election");
 }, 180_000);
 
-test(
-  "a healthy cluster ignores an etcd that is down, wiped, or out of one replica's reach",
-  wide,
-  async () => {
-    const lab = await realEtcd();
-    const etcd = lab.startEtcd();
-    const sockets = new Set();
-    const proxy = createServer((near) => {
-      const far = connect(Number(new URL(lab.url).port), "127.0.0.1");
-      for (const socket of [near, far]) sockets.add(socket.on("error", () => near.destroy()));
-      near.pipe(far).pipe(near);
-    }).listen(0, "127.0.0.1");
-    await once(proxy, "listening");
-    onTestFinished(() => void proxy.close());
-    const replicas = [0, 1, 2, 3].map((id) =>
-      lab.replica(id, id === 0 ? `http://127.0.0.1:${proxy.address().port}` : lab.url),
-    );
-    const service = await lab.gateway();
-    await untilLinked(lab, [0, 1, 2, 3]);
+test("a healthy cluster ignores an etcd that is down, wiped, or out of one replica's reach", wide, async () => {
+  const lab = await realEtcd();
+  const etcd = lab.startEtcd();
+  const sockets = new Set();
+  const proxy = createServer((near) => {
+    const far = connect(Number(new URL(lab.url).port), "127.0.0.1");
+    for (const socket of [near, far]) sockets.add(socket.on("error", () => near.destroy()));
+    near.pipe(far).pipe(near);
+  }).listen(0, "127.0.0.1");
+  await once(proxy, "listening");
+  onTestFinished(() => void proxy.close());
+  const replicas = [0, 1, 2, 3].map((id) =>
+    lab.replica(id, id === 0 ? `http://127.0.0.1:${proxy.address().port}` : lab.url),
+  );
+  const service = await lab.gateway();
+  await untilLinked(lab, [0, 1, 2, 3]);
 
-    proxy.close();
-    for (const socket of sockets) socket.destroy();
-    await eventually(async () => expect(await lab.keys()).not.toHaveProperty("replicas/0"));
-    const twice = await lab.run(
-      `replica --cluster ${join(folderWith({ "lab.yaml": clusterFile() }), "lab.yaml")} --id 0`,
-    );
-    expect(twice.stderr).toContain("replica 0 of cluster lab already runs");
-    await etcd.stop("SIGKILL");
-    await eventually(() => expect(service.log).toContain("etcd is unavailable"));
-    await write(service, "without etcd");
-    rmSync(join(lab.folder, "etcd"), { recursive: true });
-    lab.startEtcd();
+  proxy.close();
+  for (const socket of sockets) socket.destroy();
+  await eventually(async () => expect(await lab.keys()).not.toHaveProperty("replicas/0"));
+  const twice = await lab.run(
+    `replica --cluster ${join(folderWith({ "lab.yaml": clusterFile() }), "lab.yaml")} --id 0`,
+  );
+  expect(twice.stderr).toContain("replica 0 of cluster lab already runs");
+  await etcd.stop("SIGKILL");
+  await eventually(() => expect(service.log).toContain("etcd is unavailable"));
+  await write(service, "without etcd");
+  rmSync(join(lab.folder, "etcd"), { recursive: true });
+  lab.startEtcd();
 
-    // The spare stops after the leader has lost its lease, so its grace period is the later one to end.
-    await eventually(async () => expect(await lab.keys()).toHaveProperty("replicas/3"));
-    await replicas[3].stop("SIGKILL");
-    const healthy = { dead: [3], groups: { 0: { members: [0, 1, 2], changes: 0 } } };
-    await eventually(async () =>
-      expect(await lab.keys()).toMatchObject({ "replicas/1": healthy, "replicas/2": healthy }),
-    );
-    await write(service, "with an empty etcd");
-    for (const { log } of replicas) expect(log).not.toMatch(/replica [012] is down|replacement/);
-  },
-  180_000,
-);
+  // The spare stops after the leader has lost its lease, so its grace period is the later one to end.
+  await eventually(async () => expect(await lab.keys()).toHaveProperty("replicas/3"));
+  await replicas[3].stop("SIGKILL");
+  const healthy = { dead: [3], groups: { 0: { members: [0, 1, 2], changes: 0 } } };
+  await eventually(async () =>
+    expect(await lab.keys()).toMatchObject({ "replicas/1": healthy, "replicas/2": healthy }),
+  );
+  await write(service, "with an empty etcd");
+  for (const { log } of replicas) expect(log).not.toMatch(/replica [012] is down|replacement/);
+});
 
 test(
   "a service registers its replicas in another service's etcd, and a spare replaces one that has crashed",
@@ -199,5 +194,4 @@ test(
     await service.stop();
     expect(Object.keys(await lab.keys()).filter((key) => key.startsWith("replicas/"))).toEqual([]);
   },
-  180_000,
 );

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { runCommand } from "../support/terminal.ts";
-import { sampled } from "../support/wide.ts";
+import { rowsWith, sampled } from "../support/wide.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-released-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -38,14 +38,18 @@ it("a sweep is reported as it was left", async () => {
   ]);
 });
 
-sampled(it, [
-  ["with --resume", "sweep --resume resumed", "resumed"],
+sampled(
+  it,
   [
-    "by the same command",
-    "sweep -p multipaxos,epaxos --transport sim --clients 1 --duration 3s --warmup 0s --set keep=512 --vary conflict=0,0.25,0.5,1 --out again",
-    "again",
+    ["with --resume", "sweep --resume resumed", "resumed"],
+    [
+      "by the same command",
+      "sweep -p multipaxos,epaxos --transport sim --clients 1 --duration 3s --warmup 0s --set keep=512 --vary conflict=0,0.25,0.5,1 --out again",
+      "again",
+    ],
   ],
-])("a sweep goes on %s: no line joins points of two versions", async (_, words, name) => {
+  rowsWith("again"),
+)("a sweep goes on %s: no line joins points of two versions", async (_, words, name) => {
   copied(name);
   const { code, stdout, stderr } = await paxbench(words);
   expect([code, stderr]).toEqual([0, "paxbench: resuming: 2 of 8 runs are finished\n"]);

@@ -15,6 +15,7 @@ export const sampled =
   <Row>(declare: typeof test | typeof describe, rows: readonly Row[], keeps: Keeps<Row> = (_, index) => index === 0) =>
   (title: string, ...rest: [object, Body<Row>] | [Body<Row>]): void => {
     const [options, body] = rest.length === 1 ? [{}, rest[0]] : rest;
+    if (typeof body !== "function") throw new TypeError(`"${title}": options must come before the body`);
     if (!rows.some(keeps)) throw new Error(`all rows of "${title}" would be wide`);
     for (const [index, row] of rows.entries()) {
       const tags = [...(options.tags ?? []), ...(keeps(row, index) ? [] : wide.tags)];

@@ -17,7 +17,7 @@ import { csvOf } from "../../../src/bench/result/result-csv.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 import { simulation } from "../../support/kinds.ts";
-import { raftAndEPaxos, sampled, wide } from "../../support/wide.ts";
+import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-partitions-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -132,7 +132,7 @@ describe("with CPU costs and nodes of their own", () => {
     },
   );
 
-  test("work and routes grow linearly with groups and load", wide, async () => {
+  test("work and routes grow linearly with groups and load", simulation, async () => {
     const [few, many] = [await perGroup(4), await perGroup(64)];
     for (const [index, count] of few.entries()) expect(Math.abs(many[index] / count - 1)).toBeLessThan(0.25);
   });

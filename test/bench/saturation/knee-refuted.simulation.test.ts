@@ -11,7 +11,7 @@ import { drawnCluster } from "../../support/drawn-cluster.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 import { seeds } from "../../support/seeds.ts";
-import { rowsWith, sampled, wide } from "../../support/wide.ts";
+import { rowsWith, sampled } from "../../support/wide.ts";
 
 const rule = { factor: 10, thresholds: [] };
 const short = { clients: "1", warmup: "400ms", duration: "600ms" };
@@ -60,7 +60,7 @@ test("a limit that the user has set stays, and is not taken for the protocol's",
   expect(row).toContain("at least");
 });
 
-test("a knee from short steps between distant sites is sustained", { ...wide, timeout: 240_000 }, async () => {
+test("a knee from short steps between distant sites is sustained", { timeout: 240_000 }, async () => {
   const flags = { ...distant, warmup: "500ms", duration: "1s" };
   const [{ rateOpsPerSec: rate }] = (await ramped(flags, 6700, 8000)).knees;
   const long = await simulatedResult(await planAt({ ...flags, clients: "64", seed: "9", duration: "6s" }, rate, "."));

@@ -151,32 +151,28 @@ const faultsUntil = (end) => {
 sampled(test, [
   { ...protocols[0], readBy: "snapshot" },
   { ...protocols[1], readBy: "log" },
-])(
-  "$name keeps the bank's total through a minute of faults and moves, with $readBy reads",
-  ({ protocol, readBy }) => {
-    const duration = 60 * second;
-    const options = new Map(Object.entries({ accounts: "30", audits: "0.1", crossGroup: "0.7" }));
-    const workloadOptions = parseOptions(bank.name, bank.options, options);
-    const coverage = new Coverage(firstReplicas(3));
-    const { violations, unknown, recorder } = simulate(
-      {
-        ...settingsFor(protocol, { warmup: 0, duration, jitter: 2000, sync: 500, requestTimeout: second / 2 }),
-        workload: bank,
-        workloadOptions,
-        partitioning: { splits: bank.splits(3, workloadOptions), spread: true, managers: 3 },
-        readBy,
-        transactions: { ...defaultTransactions, epsilon: 7 * millisecond, versions: second },
-        death: randomDeaths(0.005, 1),
-        compacts: true,
-        scenario: { name: "faults", steps: faultsUntil(duration) },
-      },
-      { coverage },
-    );
-    // An audit with a wrong total is a violation.
-    expect({ violations, unknown }).toEqual({ violations: [], unknown: 0 });
-    expect(Math.min(recorder.counts.audits, recorder.counts.crossGroup)).toBeGreaterThan(50);
-    for (const fault of ["crash", "move"])
-      expect(coverage.counts.get(`${fault} between prepare and commit`)).toBeGreaterThan(0);
-  },
-  120_000,
-);
+])("$name keeps the bank's total through a minute of faults and moves, with $readBy reads", ({ protocol, readBy }) => {
+  const duration = 60 * second;
+  const options = new Map(Object.entries({ accounts: "30", audits: "0.1", crossGroup: "0.7" }));
+  const workloadOptions = parseOptions(bank.name, bank.options, options);
+  const coverage = new Coverage(firstReplicas(3));
+  const { violations, unknown, recorder } = simulate(
+    {
+      ...settingsFor(protocol, { warmup: 0, duration, jitter: 2000, sync: 500, requestTimeout: second / 2 }),
+      workload: bank,
+      workloadOptions,
+      partitioning: { splits: bank.splits(3, workloadOptions), spread: true, managers: 3 },
+      readBy,
+      transactions: { ...defaultTransactions, epsilon: 7 * millisecond, versions: second },
+      death: randomDeaths(0.005, 1),
+      compacts: true,
+      scenario: { name: "faults", steps: faultsUntil(duration) },
+    },
+    { coverage },
+  );
+  // An audit with a wrong total is a violation.
+  expect({ violations, unknown }).toEqual({ violations: [], unknown: 0 });
+  expect(Math.min(recorder.counts.audits, recorder.counts.crossGroup)).toBeGreaterThan(50);
+  for (const fault of ["crash", "move"])
+    expect(coverage.counts.get(`${fault} between prepare and commit`)).toBeGreaterThan(0);
+});

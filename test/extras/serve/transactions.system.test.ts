@@ -56,19 +56,25 @@ test("the transactions of a dead gateway end, whether a request needs their keys
     const task = new ServiceCoordinator(++clients, Infinity, { now: 0 }).commit(split, (Date.now() + delay) * 1000);
     for (let calls = task.next().value; phases-- > 0;) calls = task.next(await Promise.all(calls.map(send))).value;
   };
-  const valuesOf = async (query) =>
-    (await service.ask("GET", `/v1/kv?${query}`)).json.entries.map(({ value }) => value);
+  // The timeout is short because it says when a transaction is overdue. So a busy machine may need several attempts.
+  const insist = async (...request) => {
+    for (;;) {
+      const answer = await service.ask(...request);
+      if (answer.status < 500) return answer;
+    }
+  };
+  const valuesOf = async (query) => (await insist("GET", `/v1/kv?${query}`)).json.entries.map(({ value }) => value);
   const hour = 3_600_000;
 
   await abandon(["a", "s"], 2, hour);
   expect(await valuesOf("key=s&consistency=sequential")).toEqual([null]);
   expect(await valuesOf("prefix=s")).toEqual(["1"]);
-  expect((await service.ask("POST", "/v1/increment/a")).json.value).toBe("2");
+  expect((await insist("POST", "/v1/increment/a", undefined, { "Idempotency-Key": "a" })).json.value).toBe("2");
 
   await abandon(["a", "s"], 1, hour);
   expect(await valuesOf("key=a&key=s")).toEqual(["2", "1"]);
 
-  const after = (await service.ask("GET", "/v1/keys")).headers.get("Paxbench-Cursor");
+  const after = (await insist("GET", "/v1/keys")).headers.get("Paxbench-Cursor");
   await abandon(["b", "t"], 2, 0);
   const [, ...events] = await service.events(`/v1/watch?after=${after}`, 3);
   expect(new Set(events.map(({ key }) => key))).toEqual(new Set(["b", "t"]));

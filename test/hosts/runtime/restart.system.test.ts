@@ -15,7 +15,7 @@ import type { Durability } from "../../../src/hosts/runtime/node/settings.ts";
 import { settingsWith } from "./fixtures/settings.ts";
 import { runUntilServed } from "../../support/windows.ts";
 import { until } from "../../support/cluster.ts";
-import { rowsWith, sampled, wide } from "../../support/wide.ts";
+import { raftAndEPaxos, sampled, wide } from "../../support/wide.ts";
 
 const protocolFile = (name: string): string =>
   fileURLToPath(new URL(`../../../protocols/${name}/index.ts`, import.meta.url));
@@ -82,7 +82,7 @@ describe("killed under load and restarted: everything acknowledged is there, eve
           ] as const,
       ),
     ],
-    rowsWith("epaxos"),
+    raftAndEPaxos,
   )("%s, %s, %s", async (_, name, durability, steps) => {
     const { violations, examined, unknown, gone, messagesCounted, recorder, executedCommands, folder } = await runWith(
       name,

@@ -9,7 +9,7 @@ import { describe, expect, test } from "vitest";
 import multipaxos from "../../../protocols/multipaxos/index.ts";
 import type { Fault } from "../../../src/cluster/faults/scenario.ts";
 import { encoded } from "../../../src/extras/testing/codecs.ts";
-import { sampled } from "../../support/wide.ts";
+import { rowsWith, sampled } from "../../support/wide.ts";
 
 /** What the frames of promises begin with. */
 const [promise] = encoded(multipaxos.messages, {
@@ -68,7 +68,11 @@ const correct: ReturnType<typeof summaryOf> = {
   promises: true,
 };
 
-sampled(describe, [1, 7.5, 60])("cut off for %d s", (seconds) => {
+sampled(
+  describe,
+  [1, 7.5, 60],
+  rowsWith(7.5),
+)("cut off for %d s", (seconds) => {
   // A minute takes long, so only the case in which the laggard must lead has it.
   test.runIf(seconds < 60)("and back beside a leader that dies: whichever of the two left comes to lead", () => {
     const outcome = cutOff(seconds, 3, [{ type: "crash", replica: 0 }]);
