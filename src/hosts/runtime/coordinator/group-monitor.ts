@@ -45,7 +45,8 @@ export class GroupMonitor {
   readonly #incarnations: number[];
   /** The latest digest of each replica that is settling. */
   readonly #digests = new Map<ReplicaId, string>();
-  #hasAgreed = false;
+  /** The state in which all members agreed at the end of the run. */
+  #agreed: GroupState | undefined;
 
   constructor(group: GroupSettings, run: MonitoredRun, partition?: PartitionOf) {
     const { nodes, witnesses, orders } = group;
@@ -87,7 +88,7 @@ export class GroupMonitor {
       case "dropped":
         return this.#dropped(replica, report);
       case "settled":
-        if (!this.#hasAgreed || !this.#digests.has(replica)) this.#digests.set(replica, report.digest);
+        this.#digests.set(replica, report.digest);
         this.executedCommands[replica] = report.executedCommands;
         return this.#releaseExecutions();
     }
@@ -159,20 +160,19 @@ export class GroupMonitor {
     return this.#haveAllReported && this.#checks.isSettled(this.#state);
   }
 
-  /**
-   * Makes the present members and their equal states the final ones. A manager may still decide a step of a move, which some
-   * of its replicas would execute before they stop, and others would not.
-   */
+  /** Makes the present members the final ones, and keeps the state in which they agree. */
   agreed(): void {
-    this.#hasAgreed = true;
     this.members.freeze();
+    this.#agreed = this.#state;
   }
 
   /** `lagging` says that the states differ because a replica was still at work, which is no violation. */
   verdict({ interrupted, failed, unknown, hasQuorum = true }: RunEnd): Evidence & { readonly lagging: boolean } {
     this.#backlog.flush();
     const checks = this.#checks;
-    const state = this.#state;
+    // A late command, such as the last step of a move, may have reached only some replicas before they stopped.
+    const counts = new Set(this.#state.states.values().map(({ executedCommands }) => executedCommands));
+    const state = (counts.size > 1 ? this.#agreed : undefined) ?? this.#state;
     const wasRestarted = this.#incarnations.some((incarnation) => incarnation > 0);
     const lagging =
       checks.divergences(state).length > 0 &&

@@ -104,20 +104,22 @@ test("a run waits for a replica that lacks a command, though a repeated request 
   expect({ violations, executedCommands }).toEqual({ violations: [], executedCommands: [2, 2] });
 });
 
-test("a command that only some replicas execute before they stop is no divergence", async () => {
-  const { violations, examined } = await outcomeOf(
+test.each([
+  ["only some replicas execute before they stop is no divergence", [1], []],
+  ["leaves the replicas in different states is a divergence", [0, 1], [{ check: "converged" }]],
+])("a late command that %s", async (_, executing, expected) => {
+  const { violations } = await outcomeOf(
     class extends Script {
       override entered(entered: Phase): void {
         if (entered === phase.drain) this.answered();
         if (entered === phase.settle) for (const replica of replicas) this.settled(replica, 1);
-        if (entered === phase.stop)
-          this.listener.reported(1, { type: "settled", digest: "later", executedCommands: 2 });
+        for (const replica of entered === phase.stop ? executing : [])
+          this.listener.reported(replica, { type: "settled", digest: `that of ${replica}`, executedCommands: 2 });
         super.entered(entered);
       }
     },
   );
-  expect(violations).toEqual([]);
-  expect(examined.converged).toBeGreaterThan(0);
+  expect(violations).toMatchObject(expected);
 });
 
 test("requests have their time once restarted replicas are up, however long those took to start", async () => {
