@@ -103,9 +103,15 @@ export const isSameKey = (a: string, b: string): boolean => a === b || a.endsWit
 export const haveSameKeys = (a: UsageError, b: UsageError): boolean =>
   a.keys.length === b.keys.length && a.keys.every((key) => b.keys.includes(key));
 
+/** Returns the varied keys that may have caused a refusal of the workload. Their values are workloads too, as `mix=e` is. */
+export const workloadAxesOf = (refusal: UsageError): string[] =>
+  refusal.keys[0] === "workload" ? Object.keys(pointOf(refusal)) : [];
+
 /** Returns the place of the setting among the keys of a refusal, or -1. The values of its point count last. */
 const placeIn = (refusal: UsageError, { key }: Setting): number =>
-  [...refusal.keys, ...Object.keys(pointOf(refusal))].findIndex((each) => isSameKey(each, key));
+  workloadAxesOf(refusal).includes(key)
+    ? -1
+    : [...refusal.keys, ...Object.keys(pointOf(refusal))].findIndex((each) => isSameKey(each, key));
 
 /** If dropping settings has only led back to a refusal, its first wording fits what the user had in mind. */
 const mostTelling = (last: UsageError, dropped: Dropped): UsageError => {
@@ -150,10 +156,11 @@ const without = (file: PlanFile, dropped: readonly Setting[]): PlanFile => {
   const axes = file.axes
     .map(({ key, texts }) => ({ key, texts: texts.filter((text) => keeps("vary", key, text)) }))
     .filter(({ texts }) => texts.length > 0);
+  const { question: _, ...unasked } = file.asked;
   return {
     ...file,
-    // Without one of its axes, a plan cannot answer its question.
-    asked: axes.length === file.axes.length ? file.asked : {},
+    // Without one of its axes or its sites, a plan cannot answer its question.
+    asked: axes.length < file.axes.length ? {} : keeps("run", "sites") ? file.asked : unasked,
     run: {
       ...Object.fromEntries(Object.entries(file.run).filter(([key]) => keeps("run", key))),
       ...(set && { set: set.filter((each) => keeps("set", keyOf(each))) }),

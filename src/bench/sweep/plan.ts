@@ -8,7 +8,7 @@ import { shardText, type Shard } from "../../sdk/text/shard.ts";
 import type { Job } from "../run/job.ts";
 import { planOf } from "../plan/plan.ts";
 import { faultDelayOf, runsOf, takesAsName, type Plan } from "../plan/planned.ts";
-import { runDefaults, UnknownOption, withFittingDefaults, withNeededFlags, type RunFlags } from "../plan/flags.ts";
+import { lan, runDefaults, UnknownOption, withFittingDefaults, withNeededFlags, type RunFlags } from "../plan/flags.ts";
 import { harnessName, hasOption } from "../plan/precedence.ts";
 import { readByOf } from "../plan/read-by.ts";
 import { isAutomatic } from "../plan/replica-cpu.ts";
@@ -17,7 +17,7 @@ import type { ResultFile, Varied } from "../result/result.ts";
 import { loadPlan, type Asked, type PlanFile } from "./plan-file.ts";
 import { isOptionKey, laterKeys, parseAxis, pointsOf, variedFlags, type Axis, type PointFlags } from "./vary.ts";
 import { generatorCounts } from "../plan/generators.ts";
-import { atPoint, attempt, isSameKey, withoutImpossible } from "./impossible.ts";
+import { atPoint, attempt, isSameKey, textsIn, withoutImpossible } from "./impossible.ts";
 import { listsIn, mayHaveLists, refusedList, wasOneValue, withVaried } from "./lists.ts";
 import {
   keyOf,
@@ -111,9 +111,10 @@ const sweepWithLists = async (given: SweepFlags, file: PlanFile | null, cwd: str
 const sweepAsTyped = async (given: SweepFlags, file: PlanFile | null, cwd: string): Promise<SweepPlan> => {
   if (file === null) return sweepWith(given, null, cwd);
   const untyped = alone(given);
+  const changed = [...given.typed].filter((key) => key !== "topology" || given.flags.topology !== file.run.topology);
   return withoutImpossible(
     file,
-    [...given.typed, ...given.vary.map(keyOf)],
+    [...changed, ...given.vary.map(keyOf)],
     (rest) => sweepWith(given, rest, cwd),
     (rest) => sweepWith(untyped, rest, cwd),
   );
@@ -154,7 +155,7 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
     return planned;
   });
   const name = file?.name ?? all.axes.map(({ key }) => key).join("-");
-  const asked = file && askedOf(file, axes);
+  const asked = file && askedOf(file, axes, points);
   if (asked?.latencyBoundMs !== undefined && points.some(({ plan }) => plan.openLoop !== null))
     throw new UsageError(
       `--rate: the latencyBound of plan ${name} is for a closed loop; allowed: no rate, or paxbench saturate`,
@@ -163,11 +164,19 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
   return { name, ...(asked && { asked }), ...(searches && { searches }), axes, points, ...(timers && { timers }) };
 };
 
-/** A plan's question is about its first axis, so it does not fit if the flags have left that one value. */
-const askedOf = ({ asked, axes: [first] }: PlanFile, axes: readonly Axis[]): Asked => {
-  const { question: _, latencyBoundMs: __, ...rest } = asked;
+/**
+ * A plan's question is about its first axis and its regions. It does not fit if the flags have left that axis one value,
+ * or have moved the plan to a LAN.
+ */
+const askedOf = (file: PlanFile, axes: readonly Axis[], points: readonly SweepPoint[]): Asked => {
+  const { asked } = file;
+  const [first] = file.axes;
+  const { question: _, ...unasked } = asked;
+  const { latencyBoundMs: __, ...rest } = unasked;
   const left = axes.find(({ key }) => key === first?.key)?.texts.length ?? 1;
-  return first !== undefined && first.key !== "protocol" && first.texts.length > 1 && left === 1 ? rest : asked;
+  if (first !== undefined && first.key !== "protocol" && first.texts.length > 1 && left === 1) return rest;
+  const hasRegions = textsIn(file, "topology").some((text) => text !== lan);
+  return hasRegions && points.every(({ plan }) => plan.typed.topology === lan) ? unasked : asked;
 };
 
 /** Plans the points. All those with `--replica-cpu auto` get the share of the largest cluster, so that they compare. */

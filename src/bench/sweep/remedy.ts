@@ -7,7 +7,7 @@ import { namedProtocols } from "../plan/protocols.ts";
 import { scenarioNames } from "../plan/scenario.ts";
 import { cloudRegions } from "../plan/sites.ts";
 import { topologyNames } from "../plan/topology.ts";
-import { experimentKeys, pointOf, textsIn } from "./impossible.ts";
+import { experimentKeys, pointOf, textsIn, workloadAxesOf } from "./impossible.ts";
 import { keyOf, type SweepFlags } from "./overrides.ts";
 import type { PlanFile } from "./plan-file.ts";
 
@@ -29,6 +29,10 @@ export const remedyFor = async (refusal: UsageError, refused: Refused): Promise<
   const named = own.filter((key) => refusal.keys.includes(key));
   const keeps = (key: Key): string =>
     `the plan ${file.name} keeps its ${key === "protocol" ? "protocols" : key === "scenario" ? "scenarios" : key}`;
+  for (const { key, texts } of file.axes.filter((axis) => workloadAxesOf(refusal).includes(axis.key))) {
+    const flags = typed.includes(key) ? null : await someOf(key, texts, refused);
+    if (flags !== null) return `${keeps("workload")}, unless you give ${flags}`;
+  }
   for (const key of new Set([...named, ...own.filter((each) => each in pointOf(refusal))])) {
     const flags = (await someOwn(key, refused)) ?? (named.includes(key) ? await another(key, refused) : null);
     if (flags !== null) return `${keeps(key)}, unless you give ${flags}`;
@@ -44,12 +48,15 @@ const withFlag = (given: SweepFlags, key: Key, value: string | readonly string[]
   typed: new Set([...given.typed, key]),
 });
 
+const someOwn = (key: Key, refused: Refused): Promise<string | null> => {
+  const texts = textsIn(refused.file, key);
+  const protocols = (): string[] =>
+    namedProtocols(texts, refused.cwd).map(({ alias, spec }) => (alias === null ? spec : `${alias}=${spec}`));
+  return someOf(key, key === "protocol" ? protocols() : texts, refused);
+};
+
 /** Returns the flag that chooses those of the plan's own values that go with the others. */
-const someOwn = async (key: Key, { given, file, cwd, accepts }: Refused): Promise<string | null> => {
-  const texts =
-    key === "protocol"
-      ? namedProtocols(textsIn(file, key), cwd).map(({ alias, spec }) => (alias === null ? spec : `${alias}=${spec}`))
-      : textsIn(file, key);
+const someOf = async (key: string, texts: readonly string[], { given, accepts }: Refused): Promise<string | null> => {
   const choosing = (values: readonly string[]): SweepFlags =>
     key === "protocol"
       ? withFlag(given, key, values)

@@ -181,6 +181,7 @@ describe("flags drop what they make impossible", () => {
   test("a plan's sites go with the topology that the user replaces", async () => {
     const plan = saved({ topology: "epaxos5-aws-2020", sites: ["JP", "VA", "EU"] });
     expect((await swept(plan, { topology: "even-20ms" })).points[0]!.plan.topology!.name).toBe("even-20ms");
+    await expectUsageError(swept(plan, { topology: "epaxos5-aws-2020", replicas: "5" }), "3 sites");
   });
 
   test.each<[string, Partial<RunFlags>, string]>([
@@ -215,6 +216,18 @@ describe("flags never drop what a plan is about", () => {
       expect(Math.min(...points[0]!.plan.topology!.rttMs[0]!.slice(1))).toBeGreaterThan(10);
       expect(points[0]!.plan.replicas).toBe(7);
     }
+  });
+
+  test("on a LAN, who-wins does not ask about regions", simulation, async () => {
+    const { asked } = await swept("who-wins", { replicas: "7", protocol: ["raft"], topology: "lan" });
+    expect(asked!.question).toBeUndefined();
+    expect(asked!.measure).toEqual(loadPlan("who-wins").asked.measure);
+  });
+
+  test("the values of a workload's option are workloads", simulation, async () => {
+    await expectUsageError(swept("ycsb-mixes", { protocol: ["abd"] }), "--vary mix=a,b,c,d");
+    const { points } = await swept("ycsb-mixes", { protocol: ["abd"] }, ["mix=a,b,c,d"]);
+    expect(new Set(points.map(({ varied }) => varied.mix))).toEqual(new Set("abcd"));
   });
 
   const aliases = { protocol: ["raft", "a=raft", "b=raft"], set: { "a.phase2Quorum": 4, "b.preVote": true } };
