@@ -9,7 +9,8 @@ interface Observed {
   readonly lossy?: readonly LossyUsage[] | undefined;
 }
 
-const mostlyIdle = 0.5;
+/** A single client in a closed loop keeps its connections in use, but a third of its packets are the last for a round trip. */
+const loneShare = 0.25;
 
 export const packetLossRules = {
   congestion: {
@@ -23,14 +24,11 @@ export const packetLossRules = {
     caveat: "links carried more than TCP can at this packet loss",
   },
   idle: {
-    detail: ({ lossy = [], measuredMs = 0 }) => {
-      const all = sum(lossy.map(({ packets }) => packets));
-      if (all === 0 || measuredMs === 0) return null;
-      // A connection counts by its packets, so that those with only heartbeats do not outweigh the ones that requests use.
-      const idle = 1 - sum(lossy.map(({ packets, inFlight }) => packets * inFlight)) / (all * 1000 * measuredMs);
-      return idle <= mostlyIdle
+    detail: ({ lossy = [] }) => {
+      const share = sum(lossy.map(({ lone }) => lone)) / Math.max(1, sum(lossy.map(({ packets }) => packets)));
+      return share <= loneShare
         ? null
-        : `the connections had no packet in flight for ${wholePercent(idle)} of the time, so the latencies are lower bounds: the model resends a lost packet after 9/8 of a round trip, but Linux needs a later packet to notice the loss, or else up to two round trips and 200 ms (rule: more than ${wholePercent(mostlyIdle)}, weighted by packets)`;
+        : `after ${wholePercent(share)} of the packets, their connection was idle for a round trip, so the latencies are lower bounds: the model resends a lost packet after 9/8 of a round trip, but Linux needs a later packet to notice the loss, or else up to two round trips and 200 ms (rule: more than ${wholePercent(loneShare)})`;
     },
     advice: "idle TCP notices packetLoss later; expect longer tails",
     caveat: "idle connections notice a lost packet later than modelled",

@@ -39,8 +39,8 @@ export interface LinkTime {
 /** The traffic of one direction of a lossy connection, which shows whether the model holds for it. */
 export interface LossyUsage {
   readonly packets: number;
-  /** The time in which a packet was waiting for its first acknowledgement. */
-  readonly inFlight: Micros;
+  /** The packets after which the connection was silent for a round trip, so that TCP might not notice their loss. */
+  readonly lone: number;
   /** The time that TCP's congestion control would need for the bytes. */
   readonly needed: Micros;
 }

@@ -39,7 +39,9 @@ export class Packets {
   #sentAt: Micros = -Infinity;
   #room = 0;
   #delay: Micros = 0;
-  #used = { packets: 0, bytes: 0, inFlight: 0 };
+  /** The packets that left at that instant. */
+  #atOnce = 0;
+  #used = { packets: 0, bytes: 0, lone: 0 };
 
   constructor(loss: PacketLoss, random: Random) {
     this.#loss = loss;
@@ -51,14 +53,15 @@ export class Packets {
     const { roundTrip: roundTripTime, perMessage } = this.#loss;
     if (perMessage === true) return this.#drawDelay();
     if (at > this.#sentAt) {
-      this.#used.inFlight += Math.min(at - this.#sentAt, roundTripTime);
-      [this.#sentAt, this.#room] = [at, 0];
+      if (at - this.#sentAt >= roundTripTime) this.#used.lone += this.#atOnce;
+      [this.#sentAt, this.#room, this.#atOnce] = [at, 0, 0];
     }
     this.#used.bytes += bytes;
     let delay = this.#room > 0 ? this.#delay : 0;
     // A notice, whose size is not counted, needs a packet too.
     for (this.#room -= Math.max(1, bytes); this.#room < 0; this.#room += packetBytes) {
       this.#used.packets++;
+      this.#atOnce++;
       this.#delay = this.#drawDelay();
       delay = Math.max(delay, this.#delay);
     }
@@ -72,9 +75,9 @@ export class Packets {
 
   /** Returns the usage since the last call. */
   takeUsage(): LossyUsage {
-    const { packets, bytes, inFlight } = this.#used;
-    this.#used = { packets: 0, bytes: 0, inFlight: 0 };
-    return { packets, inFlight, needed: (bytes / packetBytes / windowAt(this.#loss.share)) * this.#loss.roundTrip };
+    const { packets, bytes, lone } = this.#used;
+    this.#used = { packets: 0, bytes: 0, lone: 0 };
+    return { packets, lone, needed: (bytes / packetBytes / windowAt(this.#loss.share)) * this.#loss.roundTrip };
   }
 
   #drawDelay(): Micros {

@@ -6,15 +6,15 @@ import { flagsOf } from "../../support/flags.ts";
 import { simulation } from "../../support/kinds.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 
-const busy = { packets: 100, inFlight: 1_000_000, needed: 0 };
+const busy = { packets: 100, lone: 0, needed: 0 };
 
 test.each([
   [[], []],
   [[{ ...busy, needed: 1_000_000 }], []],
   [[busy, { ...busy, needed: 1_000_001 }], ["congestion"]],
-  [[{ ...busy, inFlight: 500_000 }], []],
-  [[{ ...busy, inFlight: 499_999 }], ["idle"]],
-  [[busy, ...Array.from({ length: 9 }, () => ({ packets: 1, inFlight: 1000, needed: 0 }))], []],
+  [[{ ...busy, lone: 25 }], []],
+  [[{ ...busy, lone: 26 }], ["idle"]],
+  [[busy, ...Array.from({ length: 9 }, () => ({ packets: 1, lone: 1, needed: 0 }))], []],
 ])("a second of %j warns of %j", (lossy, expected) => {
   const warned = Object.entries(packetLossRules).filter(([, { detail }]) => detail({ lossy, measuredMs: 1000 }));
   expect(warned.map(([rule]) => rule)).toEqual(expected);
@@ -24,6 +24,7 @@ test.each<[Partial<RunFlags>, string[]]>([
   [{ set: ["packetLoss=0.01"] }, []],
   [{ set: ["packetLoss=0.01", "valueBytes=4096"] }, ["congestion"]],
   [{ set: ["packetLoss=0.1"], topology: "lan", clients: "1", rate: "100" }, ["idle"]],
+  [{ set: ["packetLoss=0.1"], topology: "lan", clients: "1", duration: "200ms", warmup: "100ms" }, ["idle"]],
   [{ topology: "lan", clients: "1", rate: "100" }, []],
 ])("a run with %j warns of %j", simulation, async (flags, expected) => {
   const usual = { topology: "epaxos5-aws-2020", clients: "10", duration: "2s" };

@@ -85,12 +85,12 @@ test("a client's large request needs several packets, although bandwidth is unli
   expect(takeLossyUsage(network.paths).flatMap(({ packets }) => packets || [])).toEqual([3]);
 });
 
-test("a connection counts its packets, its time in flight, and the time that TCP would need", () => {
+test("a connection counts its packets, those that are alone, and the time that TCP would need", () => {
   const path = networkOf(0.01).path(0, 1);
   // At 1 % loss, TCP sends 12.2 packets in a round trip.
   for (const at of [0, 5000, second]) path.arrival(at, 61 * 1448);
-  expect(takeLossyUsage([path])).toEqual([{ packets: 183, inFlight: 45_000, needed: expect.closeTo(15 * 20_000) }]);
-  expect(takeLossyUsage([path])).toEqual([{ packets: 0, inFlight: 0, needed: 0 }]);
+  expect(takeLossyUsage([path])).toEqual([{ packets: 183, lone: 61, needed: expect.closeTo(15 * 20_000) }]);
+  expect(takeLossyUsage([path])).toEqual([{ packets: 0, lone: 0, needed: 0 }]);
 });
 
 test("the delay of a fault is no wait for a retransmission", () => {
