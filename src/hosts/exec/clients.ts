@@ -38,6 +38,8 @@ export class LinKvClients {
   areSticky = false;
   /** For each node that was asked, the reads that succeeded since the last that ended in an error. Any node may have replied. */
   readonly readsInRow: number[] = [];
+  /** For each node that was asked, whether any read succeeded. */
+  readonly hasServedRead: boolean[] = [];
   readonly #byName = new Map<string, Caller>();
   readonly #byNumber = new Map<number, Caller>();
   /** When the latest write was sent, and for each node the latest one that has succeeded. */
@@ -141,7 +143,10 @@ export class LinKvClients {
     caller.open = null;
     if (caller.repliers.at(-1)?.node !== node) caller.repliers.push({ since: now * 1000, node });
     const result = this.#resultOf(operation, body);
-    if (operation.type === "get") this.readsInRow[to] = result === null ? 0 : (this.readsInRow[to] ?? 0) + 1;
+    if (operation.type === "get") {
+      this.readsInRow[to] = result === null ? 0 : (this.readsInRow[to] ?? 0) + 1;
+      this.hasServedRead[to] ||= result !== null;
+    }
     if (result !== null && operation.type === "put") this.#doneWriteAt[to] = Math.max(this.#doneWriteAt[to] ?? 0, at);
     if (result !== null) return load.answered({ client, sequence, result });
     this.failures.add(to, now, quote(line), this.areSticky && operation.type !== "get" ? stickyBackoff : undefined);

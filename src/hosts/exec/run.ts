@@ -69,7 +69,7 @@ export const runNodes = async <T extends { readonly history: { readonly witness:
       servedTooLittle: timedOut(phase.warmUp) ? "before" : timedOut(phase.measure) ? "after" : null,
       hadData: (watches[phase.warmUp] ?? watches[phase.measure])?.hasData === true,
       unproven: watches[phase.measure]?.unproven ?? [],
-      onlyOneServes: clients.readsInRow.filter((reads) => reads === 0).length >= Math.max(1, nodes.length - 1),
+      onlyOneServes: clients.hasServedRead.filter((served) => !served).length >= Math.max(1, nodes.length - 1),
       diagram: witness && diagramOf(log, witness, settings.replicas, faults),
     };
     return { ...checked, programs };
