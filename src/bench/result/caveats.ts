@@ -249,8 +249,10 @@ export const isShapedBySplits = ({ simulated, splitsBatches, limit, varied = {} 
 export function splitNote(series: readonly NamedRuns[]): string[] {
   const names = series.flatMap(({ name, runs }) => (runs.some(({ splitsBatches }) => splitsBatches) ? name : []));
   if (names.length === 0) return [];
+  const whole = series.flatMap(({ name, runs }) => (runs.some((run) => run.splitsBatches === false) ? name : []));
+  const example = whole.length === 0 ? "" : `, as in ${whole.join(", ")},`;
   return [
-    `splitting hot keys from the batches of ${names.join(", ")} costs CPU time; with --set split=never batches stay whole, but one slow replica then holds up all keys`,
+    `splitting hot keys from the batches of ${names.join(", ")} costs CPU time; with --set split=never${example} batches stay whole, but one slow replica then holds up all keys`,
   ];
 }
 
