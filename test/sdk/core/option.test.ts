@@ -32,7 +32,7 @@ describe("parseOptions", () => {
   ])("%s: %j are refused, with what is allowed", (name, texts, allowed) => {
     for (const text of texts) {
       expect(() => parseOptions("owner", options, new Map([[name, text]])), `"${text}"`).toThrow(
-        new UsageError(`owner: ${name}=${text}: allowed: ${allowed}`),
+        new UsageError(`owner: ${name}=${text}: allowed: ${allowed}`).about(`owner.${name}`),
       );
     }
   });
