@@ -192,7 +192,7 @@ describe("bad input", () => {
       ["GET", "/v2", undefined, 404, /openapi/],
       ["POST", "/v1/cluster/steps", { crash: "; rm x" }, 400, /no replica/],
       ["POST", "/v1/cluster/steps", { crsh: 1 }, 400, /did you mean crash.*one of crash, restart, pause, cut, .*heal$/],
-      ["POST", "/v1/cluster/steps", `{"crash":${"[".repeat(20_000)}${"]".repeat(20_000)}}`, 400, /./],
+      ["POST", "/v1/cluster/steps", `{"crash":${"[".repeat(20_000)}${"]".repeat(20_000)}}`, 413, /levels/],
       ["POST", "/v1/cluster/steps", {}, 400, /has 0 steps.*heal$/],
       ["POST", "/v1/cluster/steps", { wipe: 1 }, 409, /a service cannot do that/],
       ["PUT", "/v1/kv", '{"entries":[{"key":12345678901234567890,"value":"x"}]}', 400, /key: allowed: a text in/],
