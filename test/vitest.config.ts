@@ -67,7 +67,7 @@ const longFiles = [
 const simulations = (name: string, own: TestUserConfig) => ({
   root,
   extends: false,
-  test: { ...common, name, execArgv: longRunOptions, ...own },
+  test: { ...common, name, execArgv: longRunOptions, tagsFilter: ["simulation || wide"], ...own },
 });
 
 /** `--mode` chooses one of these, and each test belongs to exactly one. README.md describes them. */
@@ -79,7 +79,6 @@ const kinds: Record<string, TestUserConfig> = {
     reporters: ["default", expensiveFiles, { onTestRunEnd: () => console.log(leftOut) }],
   },
   simulation: {
-    tagsFilter: ["simulation || wide"],
     projects: [
       simulations("long", { include: longFiles, isolate: true }),
       simulations("short", { exclude: [...common.exclude!, system, ...longFiles] }),
