@@ -8,7 +8,7 @@ import { notice } from "../../sdk/text/notices.ts";
 import { keyOf } from "./overrides.ts";
 import type { PlanFile } from "./plan-file.ts";
 
-/** What a plan is about. Without one of these it would answer another question, so only the user replaces them. */
+/** These flags define the experiment of a plan. A sweep never drops them, because its results would answer a different question. */
 export const experimentKeys = ["protocol", "topology", "sites", "workload", "scenario"] as const;
 
 /** A flag or an option that a plan sets, or one of the values that it varies. */
