@@ -7,17 +7,18 @@ import { ratioToBaseline } from "./paired-ratio.ts";
 import type { PairedResult, Pairing, RunResult } from "./result.ts";
 import { latencyOf } from "./metric.ts";
 
-/** Relates a run to the run of the first protocol, `name`. */
+/** Relates a run to the run of the first protocol, `name`. `block` has all runs of its point that took turns. */
 export const pairingOf = (
   run: RunResult,
   baseline: RunResult | undefined,
   name: string,
   clusters: number,
-): Pairing => ({
-  baseline: name,
-  clusters,
-  ratios: ratiosOf(run, baseline),
-});
+  block: readonly RunResult[] = [],
+): Pairing => {
+  const all = block.map((one) => [one.protocol, ratiosOf(one, baseline)!] as const).filter(([, ratios]) => ratios);
+  const ratios = ratiosOf(run, baseline);
+  return { baseline: name, clusters, ratios, ...(all.length > 2 && { block: Object.fromEntries(all) }) };
+};
 
 const ratiosOf = (run: RunResult, baseline: RunResult | undefined): Pairing["ratios"] =>
   baseline !== undefined && isComparable(run) && isComparable(baseline)

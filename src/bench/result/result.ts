@@ -264,7 +264,7 @@ export interface Pairing {
   readonly clusters: number;
   /** This is null if either run failed a check, had an accident or answered nothing. */
   readonly ratios: Readonly<Record<PairedMetric, number>> | null;
-  /** Only version 0.7.0 wrote this. It has the ratios of all protocols that took turns at this point, and is not used. */
+  /** The ratios of all protocols that took turns at this point, if they were three or more. No interval uses them. */
   readonly block?: Readonly<Record<string, Readonly<Record<PairedMetric, number>>>>;
 }
 
