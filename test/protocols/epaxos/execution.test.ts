@@ -332,7 +332,7 @@ const interruptedFailureOf = (rule: Rule, seed: number): string | null => {
   return stores.every(({ applied }) => applied.length === length) ? null : "not every command is executed once";
 };
 
-sampled(describe, rules)(
+describe.each(rules)(
   "%s: random graphs with reads, commands on several keys and on all, no-ops, any order of arrival",
   (rule) => {
     test("are executed as the definition says", simulation, () => {
