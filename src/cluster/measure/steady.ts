@@ -6,7 +6,6 @@ export const steadyWindow: Micros = 40_000;
 const batch = 5;
 /** No decision is made before this many batches, which take 2 s. */
 const fewest = 10;
-export const shortestWarmup: Micros = fewest * batch * steadyWindow;
 
 export const steadyRule =
   "MSER-5 over replies in windows of 40 ms: the truncation point that leaves the smallest error of the mean lies in the first half of at least 2 s, " +

@@ -3,7 +3,7 @@
  * as the compiler's threads keep the nodes from their cores.
  */
 import { readdirSync } from "node:fs";
-import { millisecond, type Micros } from "../../../sdk/core/ids.ts";
+import { millisecond, second, type Micros } from "../../../sdk/core/ids.ts";
 import { linux } from "./machine.ts";
 
 const interval = 200 * millisecond;
@@ -12,8 +12,14 @@ const intervalsOf = (isWarm: boolean): number => (isWarm ? 1 : 3);
 /** The same threads also collect garbage, so they are never quite idle. */
 const [maxShare, negligibleCores] = [0.15, 0.03];
 
+/**
+ * When its threads first become idle, throughput is still about a tenth lower than later. V8 goes on to replace hot code as
+ * rare paths are first taken and counters outgrow their types.
+ */
+export const shortestCompilation: Micros = 4 * second;
+
 export const compilerRule = (isWarm: boolean): string =>
-  `${isWarm ? "in processes that an earlier run has warmed up" : "after at least 2 s"}, V8's background threads have used at most ${maxShare * 100} % of the run's CPU time in the last ${(intervalsOf(isWarm) * interval) / millisecond} ms`;
+  `${isWarm ? "in processes that an earlier run has warmed up" : `after at least ${shortestCompilation / second} s`}, V8's background threads have used at most ${maxShare * 100} % of the run's CPU time in the last ${(intervalsOf(isWarm) * interval) / millisecond} ms`;
 
 /** Represents the CPU time so far of V8's background threads, and of all threads. */
 export interface ThreadTimes {

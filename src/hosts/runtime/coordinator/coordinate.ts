@@ -13,13 +13,13 @@ import { Layout } from "../../../cluster/group/layout.ts";
 import { decodeMap, type RangeMap } from "../../../cluster/group/range-map.ts";
 import { replicaOn, type GroupId, type NodeId } from "../../../cluster/group/spec.ts";
 import { LeaderHistory } from "../../../cluster/measure/leaders.ts";
-import { shortestWarmup, type WarmedUp } from "../../../cluster/measure/steady.ts";
+import type { WarmedUp } from "../../../cluster/measure/steady.ts";
 import { phase } from "../node/phase.ts";
 import type { GroupReport, Report } from "../node/reports.ts";
 import { groupsOf, type RunSettings } from "../node/settings.ts";
 import { nodeName, nodesIn } from "../nodes.ts";
 import type { Cluster, ClusterListener } from "./cluster.ts";
-import { compilerRule, ThreadMeter, watchCompiler } from "./compiler-watch.ts";
+import { compilerRule, shortestCompilation, ThreadMeter, watchCompiler } from "./compiler-watch.ts";
 import { GroupMonitor } from "./group-monitor.ts";
 import {
   compileLimit,
@@ -215,7 +215,7 @@ class Coordinator implements ClusterListener {
     const steady = (): boolean => {
       if (isCompiled === null) return isLevel();
       const { now } = this.#clock;
-      hasCompiled ||= isCompiled(now) && (isWarm || now - began >= shortestWarmup);
+      hasCompiled ||= isCompiled(now) && (isWarm || now - began >= shortestCompilation);
       return untilSteady === "jit" ? hasCompiled : isLevel() && (hasCompiled || now - began >= compileLimit);
     };
     const isCutShort = (): boolean => this.#cluster.isDone === true || this.#endedByBudget.has("warm-up");
