@@ -85,6 +85,16 @@ describe("paxbench fuzz", () => {
     expect(stderr).toMatch(/^paxbench: --diagram hearsay\.mjs\/x\.html: cannot write there \(ENOTDIR\); .*\n$/);
   });
 
+  it("prints one failure of each check, and counts the others", async () => {
+    const { stdout } = await paxbench("fuzz -p ./hearsay.mjs --seeds 12 --out counted");
+    const { violations } = JSON.parse(readFileSync(join(folder, "counted/fuzz.json"), "utf8"));
+    const byKind = [...Map.groupBy(violations, ({ kind }) => kind).values()];
+    expect(violations.length).toBeGreaterThan(byKind.length);
+    expect(stdout.match(/^✗ .*/gm)).toEqual(byKind.map(([{ seed, kind }]) => `✗ seed ${seed}, ${kind}`));
+    const counts = byKind.flatMap(({ length }) => (length > 1 ? String(length - 1) : []));
+    expect(stdout.match(/\d+(?= more seed)/g)).toEqual(counts);
+  });
+
   it("says so when its replay finds nothing", async () => {
     writeFileSync(
       join(folder, "moody.mjs"),

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Replayed } from "../../extras/fuzz/case-file.ts";
 import type { Tally } from "../../extras/fuzz/tally.ts";
 import type { Command } from "../command.ts";
+import { plural } from "../../report/text.ts";
 import { table } from "../../report/terminal/table.ts";
 import { failure, prose } from "../../report/terminal/terminal.ts";
 
@@ -91,8 +92,12 @@ export const showFuzz = (
     command.log(`reached ${states - missed} of ${states} rare states; --verbose lists them`);
   for (const { seed, mode, kind, detail } of result.remarks)
     command.log(`! remark on --seed ${seed} --seeds 1${mode && ` --mode ${mode}`}\n${indented(`${kind}: ${detail}`)}`);
-  for (const { seed, kind, detail, replay } of violations)
+  for (const [kind, [first, ...others]] of Map.groupBy(violations, (violation) => violation.kind)) {
+    const { seed, detail, replay } = first!;
     command.log(`\n${failure(`seed ${seed}, ${kind}\n${indented(detail)}\n  replay: ${replay}`)}`);
+    const more = `${plural(others.length, "more seed")} failed this check: ${others.map((other) => other.seed).join(", ")}`;
+    if (others.length > 0) command.log(prose(`  ${more}`));
+  }
   if (violations.length > 0 && unrepeatable) {
     command.log(
       prose(
