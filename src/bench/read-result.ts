@@ -399,6 +399,7 @@ const fields = z.looseObject({
       vary: z.array(z.looseObject({ key: label, values: z.array(z.union([label, z.number()])) })),
       shard: label.exactOptional(),
       question: label.exactOptional(),
+      versus: z.array(label).exactOptional(),
       measure: label.exactOptional(),
       latencyBoundMs: z.number().positive().exactOptional(),
     })

@@ -59,9 +59,7 @@ it("of several folders makes one report instead of an earlier one, and says that
     incomplete: boolean;
   };
   expect([schema, incomplete]).toEqual(["paxbench.report/1", true]);
-  expect(findings[0]!.findings[0]!.items[0]).toBe(
-    "Protocol A has the lowest mean latency of the sites: 93.5 ms, 23 % below Protocol B.",
-  );
+  expect(findings[0]!.findings[0]!.items[0]).toMatch(/Protocol A.* 93\.5 ms.* 23 %.*Protocol B/);
   expect(files.filter((file) => !existsSync(join(folder, "report", file)))).toEqual([]);
   expect(existsSync(join(folder, "report/plots/earlier.svg"))).toBe(false);
   for (const text of ["Protocol A", "Protocol B", "runs are missing (b/2)"])

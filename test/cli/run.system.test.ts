@@ -219,7 +219,6 @@ describe("paxbench run", () => {
   });
 
   it.each([
-    ["run", "--protocol"],
     ["run -p nope", '"nope"'],
     ["run -p rfat", "raft?"],
     ["run raft epaxos", "-p raft,epaxos"],

@@ -48,8 +48,7 @@ test("the first screen has the verdict, the conditions in a line, the answer and
   }
   expect((await boxOf(".setup")).height).toBeLessThan(25);
   const said = await page.locator(".said > p").allInnerTexts();
-  expect(said.length).toBeLessThanOrEqual(3);
-  expect(said.join()).toMatch(/Protocol A has the highest throughput: .*Protocol C has the highest throughput: /);
+  expect(said).toEqual([expect.stringMatching(/100\s%.*Protocol C.*throughput/)]);
 });
 
 test.each([400, 1280])("at %i px the answer and the figures are on the screen, and readable", async (width) => {

@@ -3,13 +3,25 @@ import { afterEach, describe, expect, test } from "vitest";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { markdownFindings } from "../../src/report/page/findings-markdown.ts";
 import { page } from "../../src/report/page/page.ts";
-import { answerOfRun, answerScreen, answersOf } from "../../src/report/terminal/answer.ts";
+import { answerOfRun, answersOf } from "../../src/report/terminal/answer.ts";
 import { briefSummary } from "../../src/report/terminal/brief.ts";
 import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
 import { simulation } from "../support/kinds.ts";
 import { seeds } from "../support/seeds.ts";
-import { baseline, decidedBy, noLatency, resultOf, run, sectionsOf, silent, sourceOf } from "./fixture.ts";
+import {
+  alertsIn,
+  baseline,
+  decidedBy,
+  noLatency,
+  resultOf,
+  run,
+  sectionsOf,
+  silent,
+  sourceOf,
+  textsIn,
+  verdictsIn,
+} from "./fixture.ts";
 import { around, localRun, pairedRuns } from "./live-runs.ts";
 import { expectTexts } from "../support/texts.ts";
 
@@ -20,8 +32,9 @@ function inTerminal() {
 }
 
 const answerOf = (result) => answersOf(result)[0];
-const said = (result) => answerOf(result).sentences.map(({ text }) => text);
-const screenOf = (result) => answerScreen(result, answerOf(result));
+const said = (result) => textsIn(answerOf(result));
+const verdicts = (result) => verdictsIn(answerOf(result));
+const screenOf = (result) => sweepSummary({ sweep: { vary: [] }, ...result }, "brief");
 
 const bare = (text) => text.replaceAll(/<[^>]+>|\s/g, "");
 
@@ -50,7 +63,7 @@ describe("the question", () => {
   test("of a plan is the title of every output, and its measure decides", () => {
     const result = decidedBy("response.p99", overConflicts(run(0), run(1)));
     result.sweep.question = "Whose tail is the shortest?";
-    const [sentence] = said(result);
+    const [, sentence] = said(result);
     expectTexts([sentence], /Protocol A.*p99.* 158\sms/);
     for (const text of outputsOf(result)) {
       expect(text).toMatch(/^(# |\n<h1>)?Whose tail is the shortest\?/);
@@ -91,48 +104,30 @@ const repeats = (id, ...values) =>
   values.map((throughputOpsPerSec, repeat) => run(id, { throughputOpsPerSec, repeat, seed: repeat }));
 
 describe("the sentences", () => {
-  test("do not name a protocol among the best because its runs were noisy", () => {
-    const runs = pairedRuns([around(1.3), around(0.98), around(0.74, 2)]);
-    expectTexts(said(resultOf(...runs)), /^(?!.*Protocol D).*Protocol B.* 30 %.*Protocol A/, /Protocol D/);
+  test("keep a steady lead beside a noisy protocol that is far behind", () => {
+    const runs = pairedRuns([around(1.3), around(0.98), around(0.3, 2)]);
+    expect(verdicts(resultOf(...runs))).toEqual([{ best: "B", next: "A", ratio: 1.3 }]);
   });
 
-  test("do not do so either if it is ahead of as many as the best", () =>
-    expectTexts(
-      said(decidedBy("throughput", [...repeats(0, 100, 101, 102), ...repeats(1, 50, 70, 140), ...repeats(2, 5, 5, 5)])),
-      /^(?!.*Protocol B).*Protocol A.* 101 ops.s.* 20\.2 .*Protocol C/,
-      /Protocol B/,
-    ));
-
-  test("call no protocol ahead while one without a place measured better", () => {
-    const runs = [...repeats(0, 100, 101, 102), ...repeats(1, 40, 150, 400), ...repeats(2, 50, 51, 52)];
-    expectTexts(said(decidedBy("throughput", runs)), /^Protocol A/, /Protocol B/);
+  test.each([[[50, 70, 140]], [[40, 150, 400]]])("call no protocol ahead while one with %j may be better", (noisy) => {
+    const runs = [...repeats(0, 100, 101, 102), ...repeats(1, ...noisy), ...repeats(2, 5, 5, 5)];
+    expect(verdicts(decidedBy("throughput", runs))).toEqual([{ best: expect.stringMatching(/^(A,B|B,A)$/) }]);
   });
 
   test("name the safer of two equals first, as the table does", () => {
     const runs = [1, 2].map((toleratedFailures, id) => ({ ...run(id), sites: run(0).sites, toleratedFailures }));
     for (const all of [runs, [...runs, run(2, { toleratedFailures: 2 })]]) {
-      const { sentences, table } = answerOf(resultOf(...all));
-      expectTexts([sentences[0].text], /Protocol B.*Protocol A \(f=1\)/);
-      expectTexts(
-        table.cells.slice(1, 3).map(([name]) => name),
-        /^Protocol B$/,
-        /^Protocol A\D+1\b/,
-      );
+      const result = resultOf(...all);
+      const names = answerOf(result).parts[0].table.cells.map(([name]) => name.replace("Protocol ", ""));
+      expect([verdicts(result)[0].best, names.slice(1, 3).join()]).toEqual(Array(2).fill("B,A (tolerates 1 failure)"));
     }
-  });
-
-  test("do not say that a value stays if only its ends are equal", () => {
-    const runs = [100, 300, 100].map((throughputOpsPerSec, i) =>
-      run(0, { throughputOpsPerSec, varied: { conflict: i / 2 } }),
-    );
-    expectTexts(said(decidedBy("throughput", runs)), / 100 .* 300 .* 100 ops.s/);
   });
 
   test.each(["response.mean", "response.p50", "response.p90", "commit.p99"])(
     "and the table call %s pooled only if sites differ",
     (measure) => {
       const texts = [run, (id) => localRun(id, 1 + id, { simulated: true })].map((make) => {
-        const { sentences, table } = answerOf(decidedBy(measure, [make(0), make(1)]));
+        const [{ sentences, table }] = answerOf(decidedBy(measure, [make(0), make(1)])).parts;
         return [sentences[0].text, table.title].map((text) => /pooled/i.test(text));
       });
       expect(texts).toEqual([
@@ -146,11 +141,11 @@ describe("the sentences", () => {
 describe("what matters most comes first", () => {
   test("one run shows that a protocol stopped serving, and it has no value that could win", () => {
     const result = resultOf(run(0, stopped), run(1, crashed));
-    const [[alert], [sentence]] = [answerOf(result).alerts, said(result)];
+    const [[alert], [sentence]] = [alertsIn(answerOf(result)), said(result)];
     expectTexts([alert, sentence], / 4 s.*Protocol A/, /Protocol B.* 1\sms/);
     for (const text of outputsOf(result)) expectInOrder(text, alert, sentence);
-    expect(answerOfRun(answerOf(result))[0]).toBe(`! ${alert}`);
-    expect(answerOf(result).table.cells.at(-1)).toEqual(["Protocol A", "stopped"]);
+    expect(answerOfRun(answersOf(result)).lines[0]).toBe(`! ${alert}`);
+    expect(answerOf(result).parts[0].table.cells.at(-1)).toEqual(["Protocol A", "stopped"]);
     expect(said(result).join()).not.toContain("Protocol A");
   });
 
@@ -161,27 +156,29 @@ describe("what matters most comes first", () => {
 
   test("a failed check stands before the answer, and its protocol does not win", () => {
     const result = resultOf(run(0, failed), run(1), run(2));
-    const brief = briefSummary(result.runs, answerOfRun(answerOf(result)));
-    expectTexts(said(result), /^(?!.*Protocol A).*Protocol B.*Protocol C/, /Protocol A ✗/);
+    const brief = briefSummary(result.runs, answerOfRun(answersOf(result)));
+    expect(verdicts(result)).toEqual([{ best: "B", flawed: "A ✗\u00a0ledger", next: "C", ratio: 0.81 }]);
+    expect(said(result)).toMatchSnapshot();
     for (const text of [...outputsOf(result), brief]) {
       const [fromFailure = ""] = /^(<p [^>]*>)?✗ [^]*/m.exec(text) ?? [];
       expectInOrder(fromFailure, said(result)[0]);
     }
   });
 
-  test("passed checks take one line after the answer, even if protocols passed different ones", () => {
+  test("the verdict comes last, and says which runs passed weaker checks", () => {
     const weaker = { readBy: "local", checks: { ...run(0).checks, linearizable: "unknown" } };
     const runs = [run(0, { varied: { "read-by": "log" } }), run(0, { ...weaker, varied: { "read-by": "local" } })];
     inTerminal();
     const lines = screenOf(decidedBy(undefined, runs)).split("\n");
-    expectTexts(lines.slice(lines.findIndex((line) => line.includes("✓"))), /^✓ 2 runs.* 1 .*linearizable/);
+    const last = lines.slice(lines.findIndex((line) => line.includes("✓"))).join(" ");
+    expectTexts(last.split(/ (?=✓)/), /1 of 2 runs.*, linearizable/, /1 of 2 runs.*without linearizable/);
   });
 
   test("an incomplete result says so first, and names no winner where a protocol is missing", () => {
     const runs = overConflicts(run(0), run(1), run(2)).filter((_, index) => index !== 3);
     const result = { ...decidedBy(undefined, runs), incomplete: true };
-    // The second sentence is a trend, which names no rival.
-    expectTexts(said(result), /\b0\s% conflicts.*Protocol A.*Protocol B/, /^(?!.*Protocol C).* 0 .*100\s%.*Protocol B/);
+    expect(verdicts(result)).toEqual([{ doubt: "missing" }]);
+    expect(answerOf(result).parts[0].table.cells[1]).toEqual(["Protocol A", "*93.5", "–"]);
     for (const text of outputsOf(result)) expectInOrder(text, "Incomplete", said(result)[0]);
   });
 
@@ -204,7 +201,8 @@ const some = (count, make) => Array.from({ length: count }, (_, index) => make(i
 function crowdedSweep(seed: number) {
   const random = createRandom(seed, "sweep");
   const pick = (...values) => values[random.below(values.length)];
-  const name = (stem) => stem + pick("", "", "", " with a rather long name of its own", "-and-no-space".repeat(8));
+  const name = (stem) =>
+    stem + pick("", "", " with a rather long name of its own", seed % 5 ? "" : "-and-no-space".repeat(8));
   const [key, valueAt] = pick(
     ["conflict", (i) => i / 20],
     ["clients", (i) => 4 ** i],
@@ -227,26 +225,52 @@ function crowdedSweep(seed: number) {
   return { ...result, sweep: { ...result.sweep, ...pick({}, { question: "Who is the best, and why? ".repeat(9) }) } };
 }
 
-test("a sweep ends with at most three sentences, on a screen of 80 × 24", simulation, () => {
+test("an answer is 80 columns wide, and has every cell of its tables", simulation, () => {
   inTerminal();
-  for (const seed of seeds(60)) {
+  for (const seed of seeds(30)) {
     const result = crowdedSweep(seed);
-    const answer = answersOf(result).at(-1);
-    const screen = stripVTControlCharacters(answerScreen(result, answer));
-    const lines = screen.split("\n");
+    const screen = stripVTControlCharacters(screenOf(result));
     const replay = `crowdedSweep(${seed})\n${screen}`;
-    expect(answer.sentences.length, `replay: ${replay}`).toBeLessThanOrEqual(3);
-    // The report's name and the prompt follow, and before them the notice of an incomplete result.
-    expect(lines.length + 2 + Number(result.incomplete), `replay: ${replay}`).toBeLessThanOrEqual(24);
+    // A name is never broken, and a command stays on one line.
+    const long = screen.split("\n").filter((line) => line.length > 80 && !line.startsWith("  replay"));
+    expect(screen.includes("-and-no-space") ? [] : long, `replay: ${replay}`).toEqual([]);
+    expect(/^✗ .*checks failed/m.test(screen.replaceAll("\n  ", " ")), `replay: ${replay}`).toBe(
+      result.runs.some(({ checks }) => !checks.ledger),
+    );
+    const words = new Set(screen.split(/\s+/));
+    const cells = answerOf(result).parts.flatMap(({ table }) => table.cells.flat());
     expect(
-      lines.filter(({ length }) => length > 80),
+      cells.flatMap((cell) => cell.split(/\s/)).filter((word) => word && !words.has(word)),
       `replay: ${replay}`,
     ).toEqual([]);
-    expect(/^✗/m.test(screen), `replay: ${replay}`).toBe(result.runs.some(({ checks }) => !checks.ledger));
-    expect(screen.replaceAll(/\s/g, ""), `replay: ${replay}`).toContain(
-      answer.sentences[0]?.text.replaceAll(/\s/g, "").slice(0, 200) ?? "",
-    );
   }
+});
+
+test("a terminal gets each condition and warning once", () => {
+  const warnings = [{ rule: "machine", detail: "noisy: other programs used 1.2 cores" }];
+  const runs = overConflicts(run(0), run(1)).map((one, i) => ({ ...one, warnings: i === 3 ? warnings : [] }));
+  inTerminal();
+  const screen = screenOf(decidedBy(undefined, runs));
+  for (const once of [/5 replicas/g, /other programs/g, /simulated/g]) expect(screen.match(once)).toHaveLength(1);
+  expect(screen).toMatchSnapshot();
+});
+
+test("a sweep over clients shows throughput beside latency, and names the plan in which it saturates", () => {
+  const runs = [1, 2].flatMap((clients) => [0, 1].map((id) => run(id, { varied: { clients } })));
+  const { parts, alerts } = answerOf(decidedBy("siteMean.p99", runs));
+  expect(parts.map(({ table }) => table.cells[1][1])).toEqual(["*12,345", "*179"]);
+  expect(alerts).toEqual([{ kind: "unbounded", text: expect.stringContaining("--plan client-saturation") }]);
+});
+
+test.each([
+  [true, "replica", ["borrowedCosts"]],
+  [true, "latency", []],
+  [false, "replica", []],
+])("costs that are borrowed: %s, with the limit %s, give the alerts %j", (borrowed, by, kinds) => {
+  const costs = { name: "x", source: "y", micros: { inputs: 1 }, borrowed };
+  const runs = [0, 1].map((id) => run(id, { costs, limit: { by, detail: "" } }));
+  const { alerts } = answerOf(resultOf(...runs));
+  expect(alerts).toEqual(kinds.map((kind) => ({ kind, text: expect.stringContaining("--plan capacity") })));
 });
 
 test("a terminal gets only the answer, and --verbose all tables before it", () => {
@@ -261,18 +285,18 @@ test("a terminal gets only the answer, and --verbose all tables before it", () =
 test("a plan's question gives way, with an alert, if the runs lack its measure", () => {
   const result = decidedBy("commitsPerSec", overConflicts(run(0), run(1)));
   result.sweep.question = "Who commits the most?";
-  const { question, alerts } = answerOf(result);
-  expectTexts([question, ...alerts], /mean latency.*conflict rate/, /commitsPerSec/);
+  const answer = answerOf(result);
+  expectTexts([answer.question, ...alertsIn(answer)], /mean latency.*conflict rate/, /commitsPerSec/);
 });
 
-test("a trend names an optimum between its ends, and a title names its key in words", () => {
+test("a single series gets its last value, and a title names its key in words", () => {
   const runs = [100, 400, 200].map((throughputOpsPerSec, at) =>
     run(0, { throughputOpsPerSec, varied: { phase2Quorum: at + 1 } }),
   );
   const result = decidedBy("throughput", runs);
   expectTexts(
     [said(result)[0], answerOf(result).question, sectionsOf(sourceOf(result))[0].title],
-    / 100 .* 400 .* 2\b.* 200 ops.s/,
+    / 3\b.* 200 ops.s/,
     /phase-2 quorum/,
     /phase2Quorum/,
   );

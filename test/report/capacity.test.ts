@@ -1,8 +1,7 @@
 import { expect, test } from "vitest";
 import { answersOf } from "../../src/report/terminal/answer.ts";
-import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
 import { simulation } from "../support/kinds.ts";
-import { resultOf, sectionsOf, sourceOf } from "./fixture.ts";
+import { ordersIn, resultOf, sectionsOf, sourceOf } from "./fixture.ts";
 import { around, pairedRuns } from "./live-runs.ts";
 
 const vary = [
@@ -25,16 +24,10 @@ const sweepLimited = (by) => {
   return { ...resultOf(...runs), sweep: { vary } };
 };
 
-test("the report and the terminal name the winner of each load", simulation, () => {
+test("the report names the winner of each load", simulation, () => {
   const result = sweepLimited("replica");
   const [{ answer, figures }] = sectionsOf(sourceOf(result, []));
-  const texts = answer.sentences.map(({ text }) => text);
-  expect(texts).toEqual([
-    expect.stringMatching(/3 of 4 .* 1 client.*Protocol A.* ops.s.* 60 %/),
-    expect.stringMatching(/8 clients.*4 KiB.*Protocol B.* ops.s.* 50 %/),
-  ]);
-  expect(texts).toMatchSnapshot();
-  for (const text of texts) expect(sweepSummary(result, "brief")).toContain(text);
+  expect(ordersIn(answer)).toEqual(["A against B: ahead ahead", "A against B: ahead behind"]);
   expect(figures.slice(0, 5).map(({ name }) => name)).toEqual([
     "paired-throughput-by-clients",
     "throughput-by-clients",
@@ -49,11 +42,9 @@ test("the report and the terminal name the winner of each load", simulation, () 
 
 test("curves that no replica has limited show no capacity", () => {
   const result = sweepLimited("generator");
-  const [{ alerts, sentences }] = answersOf(result);
-  const texts = [...alerts, ...sentences.map(({ text }) => text)];
-  expect(alerts).toEqual([expect.stringContaining("generator")]);
-  expect(texts).toMatchSnapshot();
-  const screen = sweepSummary(result, "brief");
-  expect(screen.split(alerts[0])[1]).toContain(sentences[0].text);
-  expect(screen).not.toMatch(/8 clients per site\D*16-byte/);
+  const [{ alerts, capacities }] = answersOf(result);
+  expect([alerts, capacities]).toEqual([
+    [{ kind: "warning", text: expect.stringMatching(/generator.*clients=8/) }],
+    undefined,
+  ]);
 });

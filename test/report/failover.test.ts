@@ -3,19 +3,17 @@ import type { RunFlags } from "../../src/bench/plan/flags.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { extraWarmupOf, runsOf } from "../../src/bench/plan/planned.ts";
 import { compareResults } from "../../src/bench/result/comparison.ts";
-import type { Reason } from "../../src/bench/result/lead.ts";
 import { longestWait } from "../../src/bench/result/metric.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { healthySites } from "../../src/bench/run/healthy-sites.ts";
 import { planSweep, sweepJobs } from "../../src/bench/sweep/plan.ts";
 import type { Fault } from "../../src/cluster/faults/scenario.ts";
-import { doubtFor } from "../../src/report/findings/reasons.ts";
 import { leaderTable } from "../../src/report/tables/parts.ts";
 import { faultTable } from "../../src/report/tables/tables.ts";
 import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
 import { flagsOf } from "../support/flags.ts";
 import { simulatedResults } from "../support/simulated-result.ts";
-import { decidedBy, resultOf, saidIn, sectionsOf, sourceOf } from "./fixture.ts";
+import { decidedBy, resultOf, sectionsOf, sourceOf, verdictsIn } from "./fixture.ts";
 import { simulation } from "../support/kinds.ts";
 
 const crash = { topology: "epaxos5-aws-2020", scenario: "leader-crash", clients: "1", warmup: "2s", duration: "6s" };
@@ -25,11 +23,6 @@ const reported = (...runs: RunResult[]) => sectionsOf(sourceOf(resultOf(...runs)
 
 /** Keeps a snapshot from changing with the simulator. */
 const withoutNumbers = (text: string) => text.replaceAll(/\d+([.,]\d+)*/g, "N");
-
-const expectNoWinner = (text: string, reason: Reason) => {
-  expect(text).toContain(doubtFor(reason, []).remedy);
-  expect(text).toMatchSnapshot();
-};
 
 let omni: RunResult[];
 let epaxos: RunResult[];
@@ -75,7 +68,7 @@ test("varied seeds meet the same moments as repeats", async () => {
 
 test("repeats whose fault came at one moment are not ranked", () => {
   const [{ answer }] = reported(...[...omni, ...epaxos].map((run) => ({ ...run, warmupMs: 0, extraWarmupMs: 0 })));
-  expectNoWinner(answer.sentences[0].text, "sameMoment");
+  expect(verdictsIn(answer)).toEqual([{ doubt: "sameMoment" }]);
 });
 
 const throughputOf = (a: RunResult[], b: RunResult[]) => compareResults(a, b).points[0].metrics[0];
@@ -95,16 +88,15 @@ test("compare finds a regression in a few repeats that met the faults alike", ()
 
 test("one run with an election names no winner", () => {
   const [{ answer }] = reported(omni[0], epaxos[0]);
-  expect(answer.sentences).toHaveLength(1);
-  expectNoWinner(answer.sentences[0].text, "tooFew");
+  expect(verdictsIn(answer)).toEqual([{ doubt: "tooFew" }]);
 });
 
 test("if one site wins every election, the report names it and ranks only the waits", () => {
   const [{ answer, findings, figures }, ...others] = reported(...omni, ...epaxos);
   expect(others).toEqual([]);
-  expect(answer.sentences[0].text).toMatch(/EPaxos.*wait.*Omni-Paxos/);
-  expect(withoutNumbers(answer.sentences[0].text)).toMatchSnapshot("waits");
-  expectNoWinner(saidIn(sourceOf(decidedBy("throughput", [...omni, ...epaxos])))[0], "sameWinner");
+  expect(verdictsIn(answer)).toMatchObject([{ best: "EPaxos", next: "Omni-Paxos" }]);
+  const [byThroughput] = sectionsOf(sourceOf(decidedBy("throughput", [...omni, ...epaxos])));
+  expect(verdictsIn(byThroughput.answer)).toEqual([{ doubt: "sameWinner" }]);
   const elected = findings.map(({ text }) => text).filter((text) => /JP.*Omni-Paxos/.test(text));
   expect(elected).toHaveLength(1);
   expect(elected).toMatchSnapshot("elections");

@@ -1,11 +1,10 @@
 // @module-tag simulation
 import { expect, test } from "vitest";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
-import { markdownFindings } from "../../src/report/page/findings-markdown.ts";
+import { answersOf } from "../../src/report/terminal/answer.ts";
 import { seeds } from "../support/seeds.ts";
 import { checkClaims, measureNames } from "./claims.ts";
-import { baseline, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
-import { wide } from "../support/wide.ts";
+import { baseline, resultOf, run } from "./fixture.ts";
 
 const titles = ["Alpha (f=2)", 'Béta, "fast" and 50 %', "Gamma 7", "Delta; or not"];
 const faults = { injected: {}, excluded: {}, events: [], recoveredAfterMs: null };
@@ -71,32 +70,17 @@ function randomResult(seed: number): ResultFile {
     { key, values },
     { key: "batch", values: panels },
   ];
-  return { ...resultOf(...runs), sweep: { vary, measure } };
+  return { ...resultOf(...runs), sweep: { vary, measure, ...(seed % 2 && { versus: ["protocol-1", "protocol-0"] }) } };
 }
 
-/** Returns the kinds of sentence that the answers had. */
-const expectTrueClaims = (chosen: readonly number[]): string[] => {
+test("every sentence and every cell of the answers to random results agrees with the runs", () => {
   const kinds = new Set<string>();
-  for (const seed of chosen) {
+  for (const seed of seeds(100, [102])) {
     const result = randomResult(seed);
-    const source = sourceOf(result, []);
-    const { checked, wrong } = checkClaims(markdownFindings(sectionsOf(source), [source]), result);
+    const { checked, wrong } = checkClaims(answersOf(result)[0]!, result);
     expect.soft(wrong, `replay: randomResult(${seed})`).toEqual([]);
     for (const kind of checked) kinds.add(kind);
   }
-  return [...kinds].sort();
-};
-
-/** A sentence that the checker cannot read would appear as a further kind. */
-const kinds =
-  "best,cell,close,count,crossing,including,limit,near,no winner,same,site example,sites,trend,unplaced,value".split(
-    ",",
-  );
-
-test("every sentence and every cell of the answers to random results agrees with the runs", () => {
-  expect(kinds).toEqual(expect.arrayContaining(expectTrueClaims(seeds(20, [102]))));
-});
-
-test("so they do for a hundred results, which have all kinds of sentence", wide, () => {
-  expect(expectTrueClaims(seeds(100, [102]))).toEqual(kinds);
+  // Otherwise a part of the checker would never run.
+  expect(kinds.size).toBe(15);
 });

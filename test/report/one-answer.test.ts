@@ -10,7 +10,7 @@ import { doubtFor } from "../../src/report/findings/reasons.ts";
 import { markdownFindings } from "../../src/report/page/findings-markdown.ts";
 import { page } from "../../src/report/page/page.ts";
 import { answerScreen, answersOf } from "../../src/report/terminal/answer.ts";
-import { outcomeOf } from "../../src/report/findings/winners.ts";
+import { winnersOf } from "../../src/report/findings/winners.ts";
 import { siteP50Measure, siteP99Measure, throughputMeasure } from "../../src/report/series/measures.ts";
 import { briefSummary } from "../../src/report/terminal/brief.ts";
 import { comparisonSummary } from "../../src/report/terminal/comparison-summary.ts";
@@ -20,7 +20,7 @@ import { createRandom } from "../../src/sdk/core/random.ts";
 import { flagsOf } from "../support/flags.ts";
 import { simulation } from "../support/kinds.ts";
 import { simulatedResults } from "../support/simulated-result.ts";
-import { decidedBy, resultOf, run, saidIn, sectionsOf, sourceOf } from "./fixture.ts";
+import { decidedBy, resultOf, run, sectionsOf, sourceOf, verdictsIn } from "./fixture.ts";
 import { sampled } from "../support/wide.ts";
 
 const experiments = fc.record({
@@ -61,49 +61,31 @@ const measures = [
 ] as const;
 
 const leadOfSecond = (measure, a, b) => leadOf(sampleOf(measure, b), sampleOf(measure, a));
-const saidOf = (name, runs) =>
-  answersOf(decidedBy(name, runs))[0]
-    .sentences.map(({ text }) => text)
-    .join(" ");
+const partOf = (name, runs) => answersOf(decidedBy(name, runs))[0].parts[0];
 const compared = (name, a, b) => compareResults(a, b, true).points[0].metrics.find(({ metric }) => metric === name);
-
-const clearLead = sidesOf({
-  seed: 1,
-  design: "simulated",
-  repeats: 3,
-  speed: 0.5,
-  noise: 0,
-  error: 0,
-  trouble: {},
-}).flat();
-
-/** Returns the words that name the winner in a measure, up to its value. */
-const claimFor = (name, winner) => saidOf(name, clearLead).split(/ \d/)[0].replace("Protocol A", winner);
-
-const claimsOfWinner = () => Object.fromEntries(measures.map(([, name]) => [name, claimFor(name, "WINNER")]));
-
-test("each measure has its words for a winner", () => expect(claimsOfWinner()).toMatchSnapshot());
 
 sampled(test, [100, 400])(
   "all outputs name the same winner, or give the same reason why there is none, in %i cases",
   simulation,
   (numRuns) => {
-    const [seen, claims] = [new Set(), claimsOfWinner()];
+    const seen = new Set();
     const property = fc.property(experiments, (experiment) => {
       const [a, b] = sidesOf(experiment);
       const runs = [...a, ...b];
       const texts = [summary(runs), briefSummary(runs), comparisonSummary(compareResults(a, b, true), a, b)];
-      const entries = [a, b].map((own) => ({ name: own[0].title, runs: own }));
       for (const [measure, name] of measures) {
         const lead = leadOfSecond(measure, a, b);
         seen.add(lead.reason ?? lead.kind);
         const winner = { ahead: "Protocol B", behind: "Protocol A" }[lead.kind];
         const reason = lead.reason && lead.reason !== "noise" ? doubtFor(lead.reason, runs).verdict : undefined;
-        const said = saidOf(name, runs);
-        const named = entries.find((one) => said.startsWith(claims[name].replace("WINNER", one.name)));
-        expect(named?.name).toBe(winner);
-        expect(said).toContain(reason?.replace(/^(not ranked|undecided), as /, "") ?? "");
-        expect(outcomeOf(measure, entries, 2).best).toEqual(winner ? [winner] : []);
+        const { table, sentences } = partOf(name, runs);
+        const [{ standing, text }] = sentences;
+        const marked = table.cells.flatMap(([who, cell]) => (cell.startsWith("*") ? who.split(", ") : []));
+        const best = standing.best.map((one) => one.name);
+        expect(best.length === 1 ? best[0] : undefined).toBe(winner);
+        expect(marked.sort()).toEqual(best.sort());
+        expect(text).toContain(reason ?? "");
+        expect(winnersOf(standing).who.startsWith("Protocol")).toBe(winner !== undefined);
         // Only `compare` decides differences below the report's margin.
         if (Math.min(lead.ratio, 1 / lead.ratio) > 1 - notable && experiment.design !== "paired") continue;
         expect([compared(name, a, b).verdict, compared(name, a, b).reason]).toEqual([verdictOf(lead), lead.reason]);
@@ -127,11 +109,11 @@ test("the terminal, the page and findings.md have the same question, sentences a
     const result = decidedBy(name, sidesOf(experiment).flat());
     const sources = [sourceOf(result, [])];
     const sections = sectionsOf(...sources).map((section) => ({ ...section, figures: [] }));
-    const { question, sentences, table } = sections[0].answer;
+    const [{ question }, { sentences, table }] = [sections[0].answer, sections[0].answer.parts[0]];
     const html = page({ sources, sections, drawings: new Map(), timelines: new Map() }).replaceAll(/<[^>]+>/g, "");
-    for (const output of [answerScreen(result, answersOf(result)[0]), html, markdownFindings(sections, sources)])
+    for (const output of [answerScreen(result), html, markdownFindings(sections, sources)])
       for (const part of [question, ...sentences.map(({ text }) => text), ...table.cells.map((row) => row.join(""))])
-        expect(output.replaceAll(/[\s|]/g, "")).toContain(part.replaceAll(/\s/g, ""));
+        expect(output.replaceAll(/[\s|\\]/g, "")).toContain(part.replaceAll(/\s/g, ""));
   });
   fc.assert(property, { seed: 1, numRuns: 20 });
 });
@@ -170,9 +152,16 @@ async function inFiveRegions(changes) {
   return [runs, ...flags.protocol.map((name) => runs.filter(({ protocol }) => protocol === name))];
 }
 
+test("one run with too few requests for a p99 marks nobody as the best", simulation, async () => {
+  const [runs] = await inFiveRegions({});
+  const single = runs.filter(({ repeat }) => repeat === 0);
+  const [{ standing }] = answersOf(decidedBy("siteMean.p99", single))[0].parts[0].sentences;
+  expect(standing).toMatchObject({ best: [], doubt: { reason: "fewRequests" } });
+});
+
 test("three repeats decide a p99 for which each run has too few requests", simulation, async () => {
   const [runs, a, b] = await inFiveRegions({});
-  expect(saidOf("siteMean.p99", runs)).toContain(claimFor("siteMean.p99", "MultiPaxos"));
+  expect(verdictsIn(answersOf(decidedBy("siteMean.p99", runs))[0])).toMatchObject([{ best: "MultiPaxos" }]);
   expect(compared("siteMean.p99", a, b).verdict).toBe("worse");
 });
 
@@ -181,10 +170,8 @@ test("dropped requests leave every latency undecided, and miss a threshold", sim
   const comparison = compareResults(a, b);
   const latencies = comparison.points[0].metrics.filter(({ unit }) => unit === "ms");
   expect(new Set(latencies.map(({ reason }) => reason))).toEqual(new Set(["shedLoad"]));
-  const { verdict, remedy } = doubtFor("shedLoad", runs);
-  const [sentence] = saidIn(sourceOf(resultOf(...runs), []));
-  expect(sentence).toContain(remedy);
-  expect([sentence, verdict]).toMatchSnapshot();
+  const { verdict } = doubtFor("shedLoad", runs);
+  expect(verdictsIn(answersOf(resultOf(...runs))[0])).toEqual([{ doubt: "shedLoad" }]);
   for (const text of [summary(runs), briefSummary(runs), comparisonSummary(comparison, a, b)])
     expect(text).toContain(verdict);
   expect(checkThresholds([parseThreshold("response.p99<9s")], a[0])).toMatchObject([{ measured: null, held: false }]);

@@ -4,7 +4,6 @@ import { pairedOf } from "../../src/bench/result/paired.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import { whyNoRatio } from "../../src/report/findings/paired.ts";
-import { contenders, ranked } from "../../src/report/findings/rank.ts";
 import { doubtFor, doubtText } from "../../src/report/findings/reasons.ts";
 import { throughputMeasure } from "../../src/report/series/measures.ts";
 import { withLabels, withOnly } from "../../src/report/series/selection.ts";
@@ -13,7 +12,18 @@ import { answerOfRun, answersOf } from "../../src/report/terminal/answer.ts";
 import { summary } from "../../src/report/terminal/summary.ts";
 import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
-import { decidedBy, figuresOf, noLatency, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
+import {
+  decidedBy,
+  figuresOf,
+  noLatency,
+  ordersIn,
+  resultOf,
+  run,
+  sectionsOf,
+  sourceOf,
+  standingOf,
+  verdictsIn,
+} from "./fixture.ts";
 import { around, localRun, pairedRuns, pairedSweep } from "./live-runs.ts";
 import { simulation } from "../support/kinds.ts";
 import { expectTexts } from "../support/texts.ts";
@@ -21,8 +31,7 @@ import { expectTexts } from "../support/texts.ts";
 const folder = (runs: readonly RunResult[], name = "one"): Source =>
   sourceOf(resultOf(...runs), [], `/results/${name}`);
 
-/** Returns the sentences of the answer. */
-const said = (...sources: Source[]): string[] => sectionsOf(...sources)[0]!.answer!.sentences.map(({ text }) => text);
+const verdicts = (...sources: Source[]) => verdictsIn(sectionsOf(...sources)[0]!.answer!);
 
 const further = (source: Source): string[] => sectionsOf(source)[0]!.findings.map(({ text }) => text);
 
@@ -98,17 +107,18 @@ describe("the terminal", () => {
 });
 
 describe("a report of paired runs", () => {
-  const smallLead = /Protocol A.* 9,500 ops.s.* 3 %.*Protocol B.* 1 to 5 %/;
+  const smallLead = [{ best: "A", next: "B", ratio: 1.03 }];
 
   test("names a winner that drift hides from unpaired runs", simulation, () => {
-    expectTexts(said(folder(three)), smallLead);
-    expectTexts(said(folder(unpaired(three))), /Protocol A, Protocol B and Protocol C/);
-    expectTexts(further(sourceOf(pairedSweep())).slice(0, 1), /throughput.*Protocol B.*Protocol A/);
+    expect(verdicts(folder(three))).toEqual(smallLead);
+    expect(verdicts(folder(unpaired(three)))).toEqual([{ best: "A,B,C" }]);
+    const result = { ...pairedSweep(), sweep: { ...pairedSweep().sweep!, versus: ["protocol-1", "protocol-0"] } };
+    expect(ordersIn(answersOf(result)[0]!)).toEqual(["B against A: ahead close behind"]);
   });
 
   test("follows the ratios where another group of clusters had a faster machine", () => {
     const runs = [...of(0, three), ...of(1, three).map((one) => ({ ...one, throughputOpsPerSec: 50_000 }))];
-    expectTexts(said(folder(runs)), smallLead);
+    expect(verdicts(folder(runs))).toEqual(smallLead);
   });
 
   test("has the intervals of the JSON, also if only a reference ran without an accident", () => {
@@ -120,8 +130,8 @@ describe("a report of paired runs", () => {
   });
 
   test.each([
-    [1000, "the offered rate", /Protocol A and Protocol B/, /Protocol A(?! and).*median latency/],
-    [50_000, "slower", /Protocol A(?! and).*throughput/, /^(?!.*Protocol).*dropped/],
+    [1000, "the offered rate", { best: "A,B" }, { best: "A" }],
+    [50_000, "slower", { best: "A" }, { doubt: "shedLoad" }],
   ])("with %d ops/s offered, throughput is %s", simulation, (rate, verdict, winner, inLatency) => {
     const openLoop = {
       rateOpsPerSec: rate,
@@ -136,13 +146,16 @@ describe("a report of paired runs", () => {
     const runs = pairedRuns([around(0.97)], { openLoop });
     const source = folder(runs);
     expect(ratioRows(source)[0]![4]!.text).toBe(verdict);
-    expectTexts([said(sourceOf(decidedBy("throughput", runs), []))[0]!, said(source)[0]!], winner, inLatency);
+    expect([sourceOf(decidedBy("throughput", runs), []), source].flatMap((one) => verdicts(one))).toMatchObject([
+      winner,
+      inLatency,
+    ]);
   });
 
   test("keeps its ratios under selections and labels", simulation, () => {
     const selected = withOnly(new Set(["protocol-1", "protocol-2"]), folder(three));
     expect(pairsIn(selected)).toEqual(["Protocol B, protocol-0, 6", "Protocol C, protocol-0, 6"]);
-    expectTexts(said(selected), /Protocol B.* 8 %.*Protocol C/);
+    expect(verdicts(selected)).toEqual([{ best: "B", next: "C", ratio: 1.08 }]);
     expect(pairsIn(withLabels(new Map([["protocol-0", "Ours"]]), folder(three)))[0]).toBe("Protocol B, Ours, 6");
   });
 
@@ -155,7 +168,7 @@ describe("a report of paired runs", () => {
   });
 
   test("pairs no runs of different folders", () => {
-    expectTexts(said(folder(of(1, three)), folder(of(2, three), "two")), /Protocol B and Protocol C/);
+    expect(verdicts(folder(of(1, three)), folder(of(2, three), "two"))).toEqual([{ best: "B,C" }]);
   });
 
   test.each([
@@ -194,16 +207,15 @@ describe("unpaired live runs", () => {
   ])("single runs %s name no winner", (_, changes, flag) => {
     const runs = [localRun(0, 1, changes), localRun(1, 3, changes)];
     const doubt = doubtText(doubtFor("singleRun", runs));
-    expectTexts(said(folder(runs)), new RegExp(`^(?!.*Protocol).*${flag}`));
-    expect(said(folder(runs))[0]).toContain(doubt);
-    for (const notes of [[], answersOf(resultOf(...runs)).flatMap(answerOfRun)])
-      expect(summary(runs, notes).split(doubt)).toHaveLength(2);
+    expect([verdicts(folder(runs)), doubt]).toEqual([[{ doubt: "singleRun" }], expect.stringContaining(flag)]);
+    for (const said of [undefined, answerOfRun(answersOf(resultOf(...runs)))])
+      expect(summary(runs, said).split(doubt)).toHaveLength(2);
     expect(summary(runs.slice(1))).not.toContain(doubtFor("singleRun", runs).verdict);
   });
 
   test("single runs name a winner if distances decide", () => {
     const runs = [run(0, { simulated: false }), run(2, { simulated: false })];
-    expectTexts(said(folder(runs)), /Protocol A.*mean latency.*Protocol C/);
+    expect(verdicts(folder(runs))).toMatchObject([{ best: "A", next: "C" }]);
     expect(summary(runs)).not.toContain(doubtFor("singleRun", runs).verdict);
   });
 
@@ -212,7 +224,7 @@ describe("unpaired live runs", () => {
       [0, 1].map((one) => localRun(one, one === i ? 3 : 1, { varied: { conflict } })),
     );
     const source = sourceOf({ ...pairedSweep(), runs });
-    expect(further(source).filter((text) => /Protocol.*Protocol/.test(text))).toEqual([]);
+    expect(ordersIn(answersOf(source.result)[0]!)).toEqual([]);
     expect(sectionsOf(source)[0]!.tables.find(({ name }) => name === "crossings-by-conflict").rows).toEqual([]);
     expect(sweepSummary(source.result)).toContain("--paired");
   });
@@ -232,8 +244,8 @@ describe("unpaired live runs", () => {
         })),
       });
       const separated = (speed: number): number =>
-        Array.from({ length: 1000 }, () => contenders(throughputMeasure, [entry(1), entry(speed)])).filter(
-          (all) => ranked(all)!.others.length > 0,
+        Array.from({ length: 1000 }, () => standingOf(throughputMeasure, [entry(1), entry(speed)])).filter(
+          ({ behind }) => behind.length > 0,
         ).length;
       expect(separated(1)).toBeLessThan(50);
       expect(separated(10)).toBeGreaterThan(700);

@@ -17,12 +17,12 @@ const notesIn = (key, changes, asked = {}) => {
     ),
   );
   const [{ alerts }] = answersOf({ ...resultOf(...runs), sweep: { vary: [{ key, values }], ...asked } });
-  return alerts.filter((text) => text.includes("split=never"));
+  return alerts.flatMap(({ kind, text }) => (kind === "split" ? text : []));
 };
 
 test("a saturated live sweep over conflicts, and a capacity, name splitting and its flag", () => {
   const notes = notesIn("conflict", {});
-  expectTexts(notes, /Protocol B/);
+  expectTexts(notes, /Protocol B.*split=never/);
   expect(notesIn("clients", {}, { latencyBoundMs: 10 })).toEqual(notes);
 });
 

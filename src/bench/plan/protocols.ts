@@ -15,6 +15,7 @@ import {
 } from "../../hosts/plugins/modules.ts";
 import { protocolSets, setNames } from "../../hosts/plugins/protocol-sets.ts";
 import { notice } from "../../sdk/text/notices.ts";
+import type { RunFlags } from "./flags.ts";
 import { perProtocolKeys } from "./per-protocol.ts";
 import { harnessOptions } from "./harness-options.ts";
 import { hasOption, overriddenOptions, without, type Loaded, type Settings } from "./precedence.ts";
@@ -53,6 +54,10 @@ export const namedProtocols = (typed: readonly string[], cwd: string): Named[] =
     return isSet ? protocolSets.get(set)!.map((name) => memberOf(set, name)) : { ...aliased(spec), impliedBy: null };
   });
 };
+
+/** Without `-p` and without a cluster, `run` and `sweep` compare the set `main`. */
+export const withUsualProtocols = (flags: RunFlags): RunFlags =>
+  flags.protocol.length > 0 || flags.cluster !== undefined ? flags : { ...flags, protocol: protocolSets.get("main")! };
 
 /** Loads each protocol once. A plug-in or an alias replaces the member of a set that has its name. May throw a `UsageError`. */
 export const loadProtocols = async (

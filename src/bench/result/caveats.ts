@@ -78,8 +78,16 @@ export const lockstepNote = (series: readonly NamedRuns[]): string[] =>
 export const isTuned = ({ simulated, external, nonDefault }: RunResult): boolean =>
   !simulated && !external && nonDefault?.["tuning"] !== false;
 
+export interface Caveat {
+  /** A `warning` repeats one that the runs have stored, and a `detour` is a read that took another path. */
+  readonly kind: "accident" | "fault" | "warning" | "unbounded" | "unequal" | "detour";
+  readonly text: string;
+}
+
+export const caveatsOf = (series: readonly NamedRuns[]): string[] => caveatsIn(series).map(({ text }) => text);
+
 /** Returns one note for each reason to doubt the numbers, with the series and points that it concerns. */
-export function caveatsOf(series: readonly NamedRuns[]): string[] {
+export function caveatsIn(series: readonly NamedRuns[]): Caveat[] {
   const runs = series.flatMap((one) => one.runs);
   const note = (text: string, applies: (run: RunResult) => boolean): string[] => noteOn(series, text, applies);
   const unbounded = `without CPU costs (--costs) ${unsaturable(runs)} can saturate`;
@@ -89,26 +97,27 @@ export function caveatsOf(series: readonly NamedRuns[]): string[] {
   );
   const phraseOf = (rule: string): string => textOf(ruleNamed(rule).caveat, runs)!;
   const detours = Map.groupBy(runs.flatMap(detoursOf), ({ text }) => text);
-  return [
-    ...accidentNotes(series, "not ranked"),
-    ...faultNotes(series),
-    ...note("limited by the load generator, so the protocol was not saturated", isGeneratorLimited),
-    ...(runs.length > 0 && runs.every(cannotSaturate) ? [unbounded] : note(unbounded, cannotSaturate)),
-    ...unequalTuning(runs),
-    ...clientsNote(series),
-    ...note(`noisy (${noise.map(phraseOf).join(", ")})`, hadNoise),
-    ...plain.flatMap((rule) => note(phraseOf(rule), (run) => warned(run, rule))),
-    ...[...detours].flatMap(([text, own]) => {
-      const shares = distinct(
-        own
-          .map(({ share }) => share)
-          .sort((a, b) => a - b)
-          .map(percent),
-      );
-      const share = shares.length === 1 ? shares[0] : `up to ${shares.at(-1)}`;
-      return note(`${share} of reads ${text}`, (run) => own.some((detour) => detour.run === run));
-    }),
+  const detourNotes = [...detours].flatMap(([text, own]) => {
+    const shares = distinct(
+      own
+        .map(({ share }) => share)
+        .sort((a, b) => a - b)
+        .map(percent),
+    );
+    const share = shares.length === 1 ? shares[0] : `up to ${shares.at(-1)}`;
+    return note(`${share} of reads ${text}`, (run) => own.some((detour) => detour.run === run));
+  });
+  const all: [Caveat["kind"], string[]][] = [
+    ["accident", accidentNotes(series, "not ranked")],
+    ["fault", faultNotes(series)],
+    ["warning", note("limited by the load generator, so the protocol was not saturated", isGeneratorLimited)],
+    ["unbounded", runs.length > 0 && runs.every(cannotSaturate) ? [unbounded] : note(unbounded, cannotSaturate)],
+    ["unequal", [...unequalTuning(runs), ...clientsNote(series)]],
+    ["warning", note(`noisy (${noise.map(phraseOf).join(", ")})`, hadNoise)],
+    ["warning", plain.flatMap((rule) => note(phraseOf(rule), (run) => warned(run, rule)))],
+    ["detour", detourNotes],
   ];
+  return all.flatMap(([kind, texts]) => texts.map((text) => ({ kind, text })));
 }
 
 /** Returns a note for each kind of accident, as in "suspended, so not ranked: Raft at clients=4". */
@@ -296,7 +305,7 @@ function span(all: readonly (string | number | boolean)[]): string {
 }
 
 /** Returns, for example, "Raft, EPaxos at clients=32, 64; Atlas". */
-function scopeOf(series: readonly NamedRuns[], applies: (run: RunResult) => boolean): string {
+export function scopeOf(series: readonly NamedRuns[], applies: (run: RunResult) => boolean): string {
   const affected = series.filter(({ runs }) => runs.some(applies));
   return [...Map.groupBy(affected, ({ runs }) => pointsOf(runs, applies))]
     .map(([points, own]) => {

@@ -495,6 +495,8 @@ export interface ResultFile {
     /** The question of its plan, and the metric that decides it, if the plan states them. */
     readonly question?: string;
     readonly measure?: string;
+    /** The two protocols or aliases whose order along the axis the answer states. */
+    readonly versus?: readonly string[];
     /** The mean latency up to which throughput counts as capacity, for cores of full speed. */
     readonly latencyBoundMs?: number;
   };

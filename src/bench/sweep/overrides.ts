@@ -7,7 +7,13 @@ import { harnessOptions } from "../plan/harness-options.ts";
 import { leaderPlaces } from "../plan/leader.ts";
 import { findLoad } from "../plan/plan.ts";
 import { harnessName, overriddenOptions, reachesHarness, type Loaded } from "../plan/precedence.ts";
-import { loadProtocols, namedProtocols, withoutSettingsOf, type LoadedProtocol } from "../plan/protocols.ts";
+import {
+  loadProtocols,
+  namedProtocols,
+  withoutSettingsOf,
+  withUsualProtocols,
+  type LoadedProtocol,
+} from "../plan/protocols.ts";
 import { siteList } from "../plan/sites.ts";
 import { timerValueOf } from "../plan/timers.ts";
 import { lacksSites } from "../plan/topology.ts";
@@ -85,7 +91,7 @@ export const textOf = (setting: string): string => setting.slice(setting.indexOf
 /** Every point is run with each protocol, so varying the protocol is the same as naming several. */
 export const withProtocols = ({ flags, axes }: Merged): RunFlags => {
   const axis = axes.find(({ key }) => key === "protocol");
-  return axis === undefined ? flags : { ...flags, protocol: axis.texts };
+  return axis === undefined ? withUsualProtocols(flags) : { ...flags, protocol: axis.texts };
 };
 
 /** Leaves out modules that fail to load, because planning their point reports the error. */
@@ -125,12 +131,13 @@ const qualifiedNames = (name: string, modules: Modules): string[] => {
 };
 
 /** Removes from a plan its values for the `typed` options under other names, which would take precedence or clash. */
-export const withoutTyped = (file: PlanFile, typed: readonly string[], modules: Modules): PlanFile => {
+export const withoutTyped = (file: PlanFile, typed: readonly string[], given: RunFlags, modules: Modules): PlanFile => {
   const hiding = new Set(typed.flatMap((name) => qualifiedNames(name, modules)).filter((key) => !typed.includes(key)));
   const { conflict, set, ...run } = file.run;
   for (const alias of (run.protocol ?? []).filter((item) => item.includes("=")).map(keyOf))
     for (const setting of (set ?? []).filter((each) => each.startsWith(`${alias}.`) && hiding.has(keyOf(each))))
-      notice(`the flags replace the plan's ${setting}, so the name ${alias} may not fit its runs`);
+      if (!given.set.some((each) => `${alias}.${each}` === setting))
+        notice(`the flags replace the plan's ${setting}, so the name ${alias} may not fit its runs`);
   return {
     ...file,
     run: {

@@ -6,12 +6,12 @@ import { allowedOf, decidingMetrics } from "../result/metric.ts";
 import type { ResultFile } from "../result/result.ts";
 import { millisecond } from "../../sdk/core/ids.ts";
 import { parseDuration } from "../../sdk/core/option.ts";
-import { onOneLine } from "../../sdk/core/spelling.ts";
+import { onOneLine, parseList } from "../../sdk/core/spelling.ts";
 import { fields, nameField, readLocated } from "../../sdk/text/shaped.ts";
 import { withPath } from "./plan-paths.ts";
 import { problemOfKey, valuesOf, variedFlags, type Axis } from "./vary.ts";
 
-export type Asked = Pick<NonNullable<ResultFile["sweep"]>, "question" | "measure" | "latencyBoundMs">;
+export type Asked = Pick<NonNullable<ResultFile["sweep"]>, "question" | "measure" | "versus" | "latencyBoundMs">;
 
 export interface PlanFile {
   readonly name: string;
@@ -85,11 +85,16 @@ export const runFields = fields({
 const text = z.string(said("allowed: a text")).overwrite(onOneLine);
 const measures = decidingMetrics.map(({ name }) => name);
 const aTime = said("allowed: a time above zero, such as 10ms");
+const aPair = said("allowed: the names of two protocols or aliases, such as [a, b]");
 const shape = fields({
   name: nameField,
   summary: text.default(""),
   question: text.trim().min(1, { error: "allowed: a text" }).optional(),
   measure: z.enum(measures, { error: `allowed: ${allowedOf(decidingMetrics)}` }).optional(),
+  versus: z
+    .preprocess((given) => (typeof given === "string" ? parseList(given) : given), z.array(scalar, aPair))
+    .refine((names) => names.length === 2 && names[0]!.toLowerCase() !== names[1]!.toLowerCase(), aPair)
+    .optional(),
   latencyBound: z
     .string(aTime)
     .transform((time) => (parseDuration(time) ?? 0) / millisecond)
@@ -110,11 +115,16 @@ export const loadPlan = (spec: string): PlanFile => {
     if (Array.isArray(value)) return value.map((each: string) => withPath(file, key, each)) as T;
     return typeof value === "string" ? (withPath(file, key, value) as T) : value;
   };
-  const { name, summary, question, measure, latencyBound: latencyBoundMs, vary: varied } = content;
+  const { name, summary, question, measure, versus, latencyBound: latencyBoundMs, vary: varied } = content;
   return {
     name,
     summary,
-    asked: { ...(question && { question }), ...(measure && { measure }), ...(latencyBoundMs && { latencyBoundMs }) },
+    asked: {
+      ...(question && { question }),
+      ...(measure && { measure }),
+      ...(versus && { versus }),
+      ...(latencyBoundMs && { latencyBoundMs }),
+    },
     run: Object.fromEntries(
       Object.entries(content.run)
         .filter(([, value]) => value !== undefined)
@@ -129,7 +139,9 @@ export const loadPlan = (spec: string): PlanFile => {
             ? ["vary", key]
             : key in content.run
               ? ["run", key]
-              : ["run", "set", key],
+              : key === "versus"
+                ? [key]
+                : ["run", "set", key],
       ),
   };
 };

@@ -129,7 +129,7 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
   const options = [...typedAxes.filter(isOption).map(({ key }) => key), ...given.flags.set.map(keyOf)];
   const whole = merged(given, file, typedAxes);
   const modules = await modulesOf(whole, cwd);
-  const fitting = file && withoutTyped(await withoutAbsent(file, whole, cwd), options, modules);
+  const fitting = file && withoutTyped(await withoutAbsent(file, whole, cwd), options, given.flags, modules);
   const all = merged(given, fitting, typedAxes);
   refuseHiddenAxes({ ...all, axes: all.axes.filter(isOption) }, modules);
   const timers = fitting && options.some((key) => scaleKeys.includes(key)) && timersIn(fitting, all, options, modules);
@@ -155,7 +155,7 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
     return planned;
   });
   const name = file?.name ?? all.axes.map(({ key }) => key).join("-");
-  const asked = file && askedOf(file, axes, points);
+  const asked = file && withPair(askedOf(file, axes, points), file, points[0]!.plan, typedKeys.includes("protocol"));
   if (asked?.latencyBoundMs !== undefined && points.some(({ plan }) => plan.openLoop !== null))
     throw new UsageError(
       `--rate: the latencyBound of plan ${name} is for a closed loop; allowed: no rate, or paxbench saturate`,
@@ -177,6 +177,17 @@ const askedOf = (file: PlanFile, axes: readonly Axis[], points: readonly SweepPo
   if (first !== undefined && first.key !== "protocol" && first.texts.length > 1 && left === 1) return rest;
   const hasRegions = textsIn(file, "topology").some((text) => text !== lan);
   return hasRegions && points.every(({ plan }) => plan.typed.topology === lan) ? unasked : asked;
+};
+
+/** Spells the names in `versus` as the runs do. The pair is left out if the flags have replaced one of its protocols. */
+const withPair = ({ versus, ...rest }: Asked, file: PlanFile, { protocols }: Plan, areTyped: boolean): Asked => {
+  const names = protocols.map(({ name }) => name);
+  const unknown = versus?.find((name) => spelled(name, names) === undefined);
+  if (unknown === undefined) return { ...rest, ...(versus && { versus: versus.map((name) => spelled(name, names)!) }) };
+  if (areTyped) return rest;
+  throw new UsageError(
+    `${file.locationOf("versus")}: versus: the plan does not run ${unknown}; allowed: ${names.join(", ")}`,
+  );
 };
 
 /** Plans the points. All those with `--replica-cpu auto` get the share of the largest cluster, so that they compare. */

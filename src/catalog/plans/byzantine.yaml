@@ -1,6 +1,7 @@
 name: byzantine
 question: How much throughput does PBFT cost, also with tentative or signed messages?
 measure: throughput
+versus: [pbft, multipaxos]
 summary: "latency over throughput of MultiPaxos and PBFT, also tentative and signed: four replicas in a LAN, simulated with CPU costs"
 run:
   protocol: [multipaxos, pbft, tentative=pbft, signed=pbft]

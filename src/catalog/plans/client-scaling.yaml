@@ -1,7 +1,8 @@
 name: client-scaling
-question: How does latency between regions change as clients are added?
-measure: siteMean.mean
-summary: "latency as more clients contend for one key, on five sites, simulated; for throughput see capacity and client-saturation"
+question: Who has the lowest tail latency between regions as clients are added?
+measure: response.p99
+versus: [epaxos, multipaxos]
+summary: "p99 latency and throughput as more clients contend for one key, on five sites, simulated; see also client-saturation"
 run:
   protocol: [all, swiftpaxos]
   transport: sim

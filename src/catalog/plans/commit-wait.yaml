@@ -1,6 +1,7 @@
 name: commit-wait
 question: How much do uncertain clocks slow down writes?
 measure: siteMean.mean
+versus: [epaxos, raft]
 summary: "write latency by the clocks' uncertainty, on five sites 20 ms apart; Raft and EPaxos, simulated"
 run:
   protocol: [raft, epaxos]

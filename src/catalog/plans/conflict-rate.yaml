@@ -1,6 +1,7 @@
 name: conflict-rate
 question: Who has the lowest latency as conflicts rise?
 measure: siteMean.mean
+versus: [epaxos, multipaxos]
 summary: "throughput, latency and fast path as conflicts rise: nine protocols on five sites, simulated"
 run:
   protocol: [all, swiftpaxos]

@@ -1,6 +1,7 @@
 name: conflict-tails
 question: How slow are the slowest requests as conflicts rise?
 measure: siteMean.p99
+versus: [epaxos, omnipaxos]
 summary: "tail latency as conflicts rise: protocols that tolerate two failures of five, with and without a leader; simulated"
 run:
   protocol: [omnipaxos, swiftpaxos, epaxos, atlas-f2=atlas, tempo-f2=tempo]

@@ -1,6 +1,7 @@
 name: cross-group
 question: How much slower are transactions that span several groups of replicas?
 measure: siteMean.mean
+versus: [epaxos, raft]
 summary: "latency and throughput by share of cross-group transactions, without conflicts; four groups on five sites, simulated"
 run:
   protocol: [raft, epaxos]

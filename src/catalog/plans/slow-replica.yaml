@@ -1,6 +1,7 @@
 name: slow-replica
 question: Who has the lowest latency with one slow replica, counting its clients?
 measure: siteMean.mean
+versus: [epaxos, multipaxos]
 summary: "latency at each site while the leader or a follower is slow but does not fail, with and without conflicts; simulated"
 run:
   protocol: [multipaxos, raft, omnipaxos, epaxos]

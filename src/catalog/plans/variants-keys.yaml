@@ -1,6 +1,7 @@
 name: variants-keys
 question: Who has the lowest latency as commands touch more keys?
 measure: siteMean.mean
+versus: [epaxos, multipaxos]
 summary: "latency as commands touch more keys, for the protocols of the plan variants; simulated"
 run:
   protocol: [all, atlas-f2=atlas, mencius-ooo=mencius, paxos-2b=multipaxos, paxos-flexible=multipaxos]

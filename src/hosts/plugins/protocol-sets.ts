@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 
 const listed = JSON.parse(
   readFileSync(new URL("../../catalog/protocol-sets.json", import.meta.url), "utf8"),
-) as Readonly<Record<"all" | "leaders" | "leaderless", readonly string[]>>;
+) as Readonly<Record<"all" | "main" | "leaders" | "leaderless", readonly string[]>>;
 
 /** `all` keeps the protocols that it had in the releases, so that existing experiments stay the same. */
 export const protocolSets: ReadonlyMap<string, readonly string[]> = new Map(

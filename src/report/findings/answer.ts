@@ -1,36 +1,27 @@
 /** The answer to an experiment's question. The terminal, the page, findings.md and papers only format it. */
-import { accidentNotes, caveatsOf, isShapedBySplits, splitNote } from "../../bench/result/caveats.ts";
-import { fastPathNotes, isTooSmallForSlowPath } from "../../bench/result/fast-path.ts";
-import { type Outage, outageIn } from "../../bench/result/outage.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import type { Asked } from "../../bench/sweep/plan-file.ts";
 import { median } from "../list.ts";
 import { p50Measure, p99Measure, sitesDiffer, throughputMeasure } from "../series/measures.ts";
-import { namedSeries } from "../series/notes.ts";
 import { briefPhrases } from "../series/phrases.ts";
 import type { Setting } from "../series/setting.ts";
 import { valueNamed } from "../series/spoken.ts";
-import { type AnswerTable, answerTable } from "../tables/answer.ts";
-import { duration, number } from "../text.ts";
+import { type AnswerTable, answerTable, curvesIn, mapTable } from "../tables/answer.ts";
+import { duration, number, plural } from "../text.ts";
+import { type Alert, doubtsAbout, outages, survivors } from "./alerts.ts";
 import { type Capacities, capacityAnswer } from "./capacity.ts";
-import type { Finding } from "./finding.ts";
-import { type Metric, metricFor, metricIn } from "./metrics.ts";
-import {
-  affected,
-  byPanel,
-  byValue,
-  type Entry,
-  type Point,
-  pointsOf,
-  runsAt,
-  seriesAt,
-  where,
-  withoutBaselines,
-} from "./points.ts";
+import { type Metric, metricFor, metricIn, throughput } from "./metrics.ts";
+import { pairOrder, type Sides } from "./pair.ts";
+import { byPanel, byValue, type Point, pointsOf, runsAt, seriesAt, withoutBaselines } from "./points.ts";
 import { questionFor } from "./question.ts";
-import { contenders, hasStopped } from "./rank.ts";
-import { rankingOf, trendOf, valuesOf } from "./sentences.ts";
-import { capitalized, list, phrase } from "./words.ts";
+import { contenders, hasStopped, type Standing, standings } from "./rank.ts";
+import { aboutPair, aboutPoint, type Sentence } from "./sentences.ts";
+
+/** One table of an answer, and what is said about it. */
+export interface Part {
+  readonly table: AnswerTable | null;
+  readonly sentences: readonly Sentence[];
+}
 
 export interface Answer {
   readonly question: string;
@@ -38,16 +29,21 @@ export interface Answer {
   readonly conditions: readonly string[];
   /** The one statistic of the sentences, the table and the first figure. */
   readonly metric: Metric;
-  /** Outages and reasons to doubt the numbers. They stand before the sentences. */
-  readonly alerts: readonly string[];
-  /** There are at most three. */
-  readonly sentences: readonly Finding[];
-  /** A single series without a sweep has its main figures in place of sentences and a table. */
+  /** Outages come first, and then the reasons to doubt the numbers. */
+  readonly alerts: readonly Alert[];
+  /** A single series without a sweep has its main figures in place of a table. */
   readonly headline: readonly (readonly [value: string, label: string])[];
-  readonly table: AnswerTable | null;
+  readonly parts: readonly Part[];
+  /** This is true if the sweep has so many panels that the only part is the map of winners. */
+  readonly isMap: boolean;
   /** If the plan has a bound on latency, these decide the question, and the first figure shows them. */
   readonly capacities?: Capacities;
 }
+
+/** Up to this many panels get a table each. */
+const maxPanels = 3;
+
+export const sentencesIn = ({ parts }: Answer): Sentence[] => parts.flatMap(({ sentences }) => sentences);
 
 /** `key` is null if nothing varies. */
 export function answerTo(asked: Asked, setting: Setting, key: string | null): Answer {
@@ -55,27 +51,38 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
   const metric = metricIn(setting.runs, asked.measure) ?? metricFor(setting.runs);
   const isReplaced = asked.measure !== undefined && !metricIn(setting.runs, asked.measure);
   const isSingle = key === null && setting.series.length === 1;
-  const isAboutRates = metric.measure.unit.endsWith("/s");
-  const series = namedSeries(setting);
-  // Accidents stand among the notices, and only a rate says less if nothing saturated.
-  const caveats = caveatsOf(series)
-    .slice(accidentNotes(series, "").length)
-    .filter((text) => isAboutRates || !text.startsWith("without CPU"));
-  if (isReplaced) caveats.unshift(`the plan asks for ${asked.measure}, which these runs did not measure`);
-  const alwaysFast = fastPathNotes(series, (run) => isTooSmallForSlowPath(run) && !run.alwaysFast!.unless.options);
-  const isAlone = seriesAt(all).length === 1;
+  // With one protocol, a reader compares its settings.
+  const isAlone =
+    key !== null && setting.series.length === 1 && all.some(({ panel, x }) => panel || typeof x === "string");
+  const points = isAlone ? bySetting(all) : withTolerances(all);
+  const isMap = byPanel(points).length > maxPanels;
   const capacity = asked.latencyBoundMs && key === "clients" ? capacityAnswer(setting, asked.latencyBoundMs) : null;
-  if (capacity !== null || setting.runs.some(isShapedBySplits)) caveats.unshift(...splitNote(series));
-  const doubts = [...caveats.map(capitalized), ...alwaysFast].map((text) => `${text}.`);
+  const isAboutRates = metric.measure.unit.endsWith("/s");
+  // Clients in a closed loop are added to raise the throughput, so the answer shows it too.
+  const addsRate = key === "clients" && !isAboutRates && !isMap && setting.runs.every(({ openLoop }) => !openLoop);
+  const partsOf = (): Part[] => {
+    if (isMap) return [{ table: mapTable(metric, standings(metric.measure, points)), sentences: [] }];
+    if (isSingle) return [{ table: null, sentences: metric.best === "shortest" ? sentencesOn(metric, points) : [] }];
+    return byPanel(points).flatMap((own) => [
+      ...(addsRate ? [{ table: tableOf(throughput, own, points), sentences: [] }] : []),
+      { table: tableOf(metric, own, points), sentences: sentencesOn(metric, own, points, asked.versus) },
+    ]);
+  };
+  const replaced = `The plan asks for ${asked.measure}, which these runs did not measure.`;
   return {
     question: (!isReplaced && asked.question) || questionFor(metric, all),
     conditions: conditionsIn(setting.runs),
     metric,
-    sentences: isSingle && metric.best !== "shortest" ? [] : sentencesOn(metric, withoutBaselines(all)),
+    alerts: [
+      ...outages(all),
+      ...(capacity?.alerts ?? []),
+      ...(isReplaced ? [{ kind: "measure", text: replaced } as const] : []),
+      ...doubtsAbout(setting, key, isAboutRates || addsRate, capacity !== null),
+    ],
     headline: isSingle ? headlineOf(all[0]!) : [],
-    table: isSingle ? null : answerTable(metric, isAlone && all.some(({ panel }) => panel) ? bySetting(all) : all),
-    ...capacity,
-    alerts: [...outages(all), ...(capacity?.alerts ?? []), ...doubts],
+    parts: capacity?.parts ?? partsOf(),
+    isMap: isMap && capacity === null,
+    ...(capacity && { capacities: capacity.capacities }),
   };
 }
 
@@ -86,29 +93,53 @@ export function conditionsIn(runs: readonly RunResult[]): string[] {
     .map((text) => text.replaceAll(/\bsim(?= on )/g, "simulated"));
 }
 
-const tolerated = ({ runs }: Entry): number => runs[0]!.toleratedFailures ?? 0;
+const standingsAt = ({ measure }: Metric, some: readonly Point[], all: readonly Point[]): Standing[] =>
+  standings(measure, some, seriesAt(withoutBaselines(all)).length);
 
-export function sentencesOn(metric: Metric, given: readonly Point[]): Finding[] {
-  // Among equals, the one that tolerates more failures is the better choice.
-  const points = given.map((one) => ({ ...one, entries: one.entries.toSorted((a, b) => tolerated(b) - tolerated(a)) }));
-  // A protocol that stopped serving at one point is no choice at another.
-  const stopped = seriesAt(points).flatMap(([name, own]) => (own.some(hasStopped) ? name : []));
-  const serving = points.map((one) => ({ ...one, entries: one.entries.filter(({ name }) => !stopped.includes(name)) }));
-  const { wins, rest } = rankingOf(metric, serving);
-  // If the protocols do not differ, the settings are what a reader compares.
-  const settings = wins.length === 0 ? bySetting(points) : [];
-  const ranks = [...wins, ...rest, ...rankingOf(metric, settings).wins];
-  const told = [...survivors(points), ...(stopped.length > 0 ? amongSurvivors(ranks) : ranks)];
-  const trend = [points, settings].flatMap((own) => trendOf(metric, own)).slice(0, 1);
-  const said = told.length + trend.length > 0 ? [...told, ...trend] : valuesOf(metric, points);
-  return said.slice(0, stopped.length > 0 ? 2 : 3);
+/** The points of `--refine` would crowd a table. */
+function tableOf(metric: Metric, panel: readonly Point[], all: readonly Point[]): AnswerTable {
+  const typed = panel.filter((point) => runsAt([point]).some(({ refined }) => !refined));
+  return answerTable(metric, standingsAt(metric, typed.length > 0 ? typed : panel, all));
 }
+
+/** Returns the sentences on one `panel` among `all` points. `versus` has the names of a pair of protocols. */
+export function sentencesOn(
+  metric: Metric,
+  panel: readonly Point[],
+  all = panel,
+  versus: readonly string[] = [],
+): Sentence[] {
+  if (panel.some(({ entries }) => entries.some(hasStopped))) return survivors(withoutBaselines(panel));
+  const axis = standingsAt(metric, panel, all);
+  const sides = sidesOf(metric, axis, versus);
+  return [...(sides ? aboutPair(pairOrder(sides, axis)) : []), ...aboutPoint(metric, axis.at(-1)!)];
+}
+
+/** Without the pair that the plan names, only two curves make a pair. */
+function sidesOf(metric: Metric, axis: readonly Standing[], versus: readonly string[]): Sides | null {
+  const series = seriesAt(axis.map(({ point }) => point));
+  const [a, b] = versus.map((protocol) =>
+    series.flatMap(([name, [first]]) => (first!.runs[0]!.protocol === protocol ? name : [])),
+  );
+  if (a?.length === 1 && b?.length === 1) return [a, b];
+  const curves = curvesIn(metric, axis).filter(({ isBaseline }) => !isBaseline);
+  return curves.length === 2 ? [curves[0]!.names, curves[1]!.names] : null;
+}
+
+/** An answer has no legend that would explain "f=1". */
+const withTolerances = (points: readonly Point[]): Point[] =>
+  points.map((point) => ({
+    ...point,
+    entries: point.entries.map(({ name, runs }) => {
+      const failures = runs[0]!.toleratedFailures ?? 0;
+      return { name: name.replace(`(f=${failures})`, `(tolerates ${plural(failures, "failure")})`), runs };
+    }),
+  }));
 
 /** Makes the first protocol's settings the series: the panels of a numeric key, or else the values of the key. */
 function bySetting(points: readonly Point[]): Point[] {
   const [[protocol] = []] = seriesAt(points);
   const isNumeric = typeof points[0]?.x === "number" && points[0].key !== "leader";
-  if (!points[0]?.key) return [];
   return (isNumeric ? byValue(points) : byPanel(points)).map((own) => {
     const { key, x, settings } = own[0]!;
     const entries = own.flatMap((point) => {
@@ -118,44 +149,6 @@ function bySetting(points: readonly Point[]): Point[] {
     const place = isNumeric ? { key, x } : { key: settings === "" ? null : "", x: settings };
     return { ...place, panel: "", settings: "", entries };
   });
-}
-
-function outages(points: readonly Point[]): string[] {
-  const kinds = ["until the run ended", "until the fault ended", "some healthy site throughout the fault"];
-  const kindOf = (outage: Outage | null) => outage && kinds[outage.isPartial ? 2 : +outage.recovered];
-  return kinds.flatMap((kind) => {
-    const found = affected(points, (run) => kindOf(outageIn(run)) === kind);
-    if (found === null) return [];
-    const longest = duration(Math.max(...found.runs.map(({ run }) => outageIn(run)!.ms)));
-    return `Stopped serving ${kind}, for ${found.runs.length > 1 ? "up to " : ""}${longest}: ${found.locations}.`;
-  });
-}
-
-/** If some series stopped serving, it matters more who did not than who is the fastest. */
-function survivors(points: readonly Point[]): Finding[] {
-  const all = seriesAt(points);
-  const names = all.flatMap(([name, own]) => (own.length < points.length || own.some(hasStopped) ? [] : name));
-  const { length: stopped } = all.filter(([, own]) => own.some(hasStopped));
-  if (all.length < 2 || stopped === 0 || (names.length === 0 && stopped < all.length)) return [];
-  const runs = all.flatMap(([name, own]) => (names.includes(name) ? own.flatMap((one) => one.runs) : []));
-  const wait = Math.max(...runs.map(({ longestWaitMs }) => longestWaitMs ?? NaN));
-  const text = phrase(
-    names.length > 0 ? `Only ${list(names)}` : "No protocol",
-    "went on serving",
-    where(points, points),
-  );
-  return [
-    {
-      text: `${text}${wait > 0 ? `, with waits of up to ${duration(wait)}${runs.some(({ repeat }) => repeat > 0) ? " in the worst run" : ""}` : ""}.`,
-      exact: "",
-    },
-  ];
-}
-
-/** Beside the outages there is room for one sentence, and one of several would praise only some of the survivors. */
-function amongSurvivors([one, ...more]: readonly Finding[]): Finding[] {
-  const rest = one?.text.replace(/^(In|At|With|The|All) /, (word) => word.toLowerCase());
-  return one && more.length === 0 ? [{ ...one, text: `Among these, ${rest}` }] : [];
 }
 
 function headlineOf(point: Point): Answer["headline"] {

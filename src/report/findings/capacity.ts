@@ -1,22 +1,22 @@
 /** Answers a sweep over clients that has a bound on latency: it gives each capacity as a ratio to that of the best leader. */
-import { boundFor, type Capacity, compareCapacities, hasLeader } from "../../bench/result/capacity.ts";
+import { boundFor, type Capacity, compareCapacities } from "../../bench/result/capacity.ts";
 import { distinct } from "../list.ts";
+import { throughputMeasure } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
+import { type AnswerTable, bestMark } from "../tables/answer.ts";
 import { duration, number } from "../text.ts";
 import { isBaseline } from "../verdict.ts";
-import type { Answer } from "./answer.ts";
-import { byPanel, pointsOf, seriesAt } from "./points.ts";
+import type { Alert } from "./alerts.ts";
+import { byPanel, type Point, pointsOf, seriesAt } from "./points.ts";
+import { standings } from "./rank.ts";
 import { doubtFor } from "./reasons.ts";
-import { atMost, capitalized, list, phrase } from "./words.ts";
+import { capitalized, list, phrase } from "./words.ts";
 
 export interface Capacities {
   /** For example, "a mean latency of 50 ms". */
   readonly bound: string;
   readonly panels: readonly { readonly settings: string; readonly all: readonly Capacity[] }[];
 }
-
-/** A wider interval that names no winner says too little to be given as a bound. */
-const widestBound = 0.3;
 
 const say = (settings: string, text: string) => `${capitalized(phrase(settings && `with ${settings},`, text))}.`;
 
@@ -26,7 +26,7 @@ export function capacityAnswer(setting: Setting, boundMs: number) {
     const series = seriesAt(points).map(([name, own]) => ({ name, runs: own.flatMap(({ runs }) => runs) }));
     const all = compareCapacities(series, boundMs);
     const lacking = series.filter(({ name }) => !all.some((one) => one.name === name));
-    return { settings: points[0]!.settings, all, lacking };
+    return { ...points[0]!, all, lacking };
   });
   const doubts = panels.flatMap(({ settings, all, lacking }) => {
     const [short, without] = [namesOf(all.filter((one) => !one.reachedBound)), namesOf(lacking)];
@@ -37,23 +37,44 @@ export function capacityAnswer(setting: Setting, boundMs: number) {
   });
   const alerts = Array.from(
     Map.groupBy(doubts, ({ text }) => text),
-    ([text, own]) => say(own.length < panels.length ? list(own.map(({ settings }) => settings)) : "", text),
+    ([text, own]): Alert => {
+      const settings = own.length < panels.length ? list(own.map((one) => one.settings)) : "";
+      return { kind: "capacity", text: say(settings, text) };
+    },
   );
   const measured = panels.filter(({ all }) => all.length > 0);
-  const rows = distinct(panels.flatMap(({ all }) => all.map(({ name }) => name))).map((name) => [
-    name,
-    ...panels.map(({ all }) => cellOf(name, all)),
-  ]);
-  const isLed = measured.every(({ all }) => all.some(({ runs }) => runs.some(hasLeader)));
-  const hasIntervals = rows.flat().some((cell) => cell.endsWith("]"));
-  const best = isLed ? "the best protocol with a leader" : "the best";
-  const title = `Capacity: ops/s at ${bound}, interpolated between loads, and the ratio to ${best}${hasIntervals ? " [95 % interval]" : ""}`;
+  const parts = measured.map((panel) => ({
+    table: tableOf(panel, bound),
+    sentences: [{ text: say(panel.settings, compared(panel.all)), exact: "" }],
+  }));
+  return { alerts, parts, capacities: { bound, panels: measured } };
+}
+
+type Panel = Point & { readonly all: readonly Capacity[]; readonly lacking: readonly { readonly name: string }[] };
+
+/** A lower bound gives no ratio, and leaves open who is the best. */
+function tableOf({ all, lacking, ...point }: Panel, bound: string): AnswerTable {
+  const reference = all.find(({ name, relativeTo }) => name === relativeTo)!;
+  const isKnown = all.every(({ reachedBound }) => reachedBound);
+  const best = isKnown ? standings(throughputMeasure, [{ ...point, entries: all }])[0]!.best : [];
+  const rows = all
+    .toSorted((a, b) => b.opsPerSec - a.opsPerSec)
+    .map((one) => [
+      one.name,
+      (best.some(({ name }) => name === one.name) ? bestMark.sign : "") + rateOf(one),
+      one.reachedBound && reference.reachedBound ? estimateOf(one) : "–",
+    ]);
+  const interval = all.some((one) => one !== reference && one.lead.interval) ? " [95 % interval]" : "";
+  const title = [`Capacity at ${bound}`, point.settings && `with ${point.settings}`, "interpolated between loads"];
   return {
-    alerts,
-    sentences: measured.slice(0, 3).map(({ settings, all }) => ({ text: say(settings, compared(all)), exact: "" })),
-    table: rows.length === 0 ? null : { title, cells: [["", ...panels.map(({ settings }) => settings)], ...rows] },
-    capacities: { bound, panels: measured },
-  } satisfies Partial<Answer>;
+    title: title.filter(Boolean).join(", "),
+    cells: [
+      ["", "ops/s", `ratio to ${reference.name}${interval}`],
+      ...rows,
+      ...lacking.map(({ name }) => [name, "–", "–"]),
+    ],
+    notes: best.length > 0 ? [bestMark.note] : [],
+  };
 }
 
 const namesOf = (all: readonly { readonly name: string }[]): string => list(all.map(({ name }) => name));
@@ -68,40 +89,23 @@ export function estimateOf({ name, relativeTo, lead: { ratio, interval } }: Capa
     : ratio.toFixed(2);
 }
 
-/** A lower bound on either side gives no ratio. */
-function cellOf(name: string, all: readonly Capacity[]): string {
-  const [one, reference] = [name, all[0]?.relativeTo].map((wanted) => all.find((each) => each.name === wanted));
-  return one?.reachedBound && reference!.reachedBound ? `${rateOf(one)} · ${estimateOf(one)}` : one ? rateOf(one) : "–";
-}
-
-/** Returns how far from the reference a capacity may be. */
-const reachOf = ({ lead: { ratio, interval } }: Capacity): number =>
-  Math.max(1 - (interval?.low ?? ratio), (interval?.high ?? ratio) - 1);
-
 function compared(all: readonly Capacity[]): string {
   const reference = all.find(({ name, relativeTo }) => name === relativeTo)!;
   const others = all.filter((one) => one !== reference && !one.runs.some(isBaseline));
-  const {
-    apart = [],
-    near = [],
-    open = [],
-    unknown = [],
-  } = Object.groupBy(
-    others.toSorted((a, b) => b.lead.ratio - a.lead.ratio),
-    (one) => {
-      if (!one.reachedBound || !reference.reachedBound) return "unknown";
-      if (one.lead.kind === "ahead" || one.lead.kind === "behind") return "apart";
-      return one.lead.reason !== "singleRun" && reachOf(one) <= widestBound ? "near" : "open";
-    },
+  const sorted = others.toSorted((a, b) => b.lead.ratio - a.lead.ratio);
+  const { known = [], unknown = [] } = Object.groupBy(sorted, ({ reachedBound }) =>
+    reachedBound && reference.reachedBound ? "known" : "unknown",
   );
-  // The table has those between the highest and the lowest.
-  const [highest, lowest] = [apart[0], apart.slice(1).at(-1)];
+  const apart = known.filter(({ lead }) => lead.kind === "ahead" || lead.kind === "behind");
+  const open = known.filter((one) => !apart.includes(one));
+  const isSingle = open.some(({ lead }) => lead.reason === "singleRun");
   const parts = [
-    highest && `${highest.name} has ${estimateOf(highest)} times the capacity of ${reference.name}`,
-    lowest && `${lowest.name} has ${estimateOf(lowest)} times`,
-    near[0] &&
-      `${namesOf(near)} ${near[1] ? "are" : "is"} within ${atMost(Math.max(...near.map(reachOf)))} of ${reference.name}`,
-    open[0] && `${namesOf(open)} cannot be placed (${doubtFor(open[0].lead.reason ?? "noise", open[0].runs).verdict})`,
+    ...apart.map(
+      (one, index) =>
+        `${one.name} has ${estimateOf(one)} times${index === 0 ? ` the capacity of ${reference.name}` : ""}`,
+    ),
+    open[0] &&
+      `${namesOf(open)} cannot be told from ${reference.name}${isSingle ? ` (${doubtFor("singleRun", open[0].runs).verdict})` : ""}`,
   ];
   const ratios = parts.filter(Boolean);
   const rest = [...unknown, ...(ratios.length === 0 ? [reference] : [])].sort((a, b) => b.opsPerSec - a.opsPerSec);

@@ -6,7 +6,7 @@ import { spread, type Spread } from "../series/spread.ts";
 import { valuesNamed, valueWord } from "../series/spoken.ts";
 import { isInPercent, scaled, withUnit } from "../series/sweep-points.ts";
 import { meanLatencies, type Metric, percentiles } from "./metrics.ts";
-import { byPanel, type Point, withPanels } from "./points.ts";
+import { type Point, withPanels } from "./points.ts";
 import { type Contender, contenders, isAhead, medians, standings } from "./rank.ts";
 import { list, lookEqual, phrase } from "./words.ts";
 
@@ -40,25 +40,15 @@ export interface Crossing extends Crossover {
   readonly isInterpolated: boolean;
 }
 
-/** More panels than this are too many for a sentence each, and for one screen. */
-export const maxPanels = 4;
-
-/** Returns the changes from a series that was the best to one that will be. The table of crossings has all others. */
+/** Returns the changes along one panel from a series that was the best to one that will be. The table of crossings has all others. */
 export function changes(metric: Metric, points: readonly Point[]): string[] {
-  const panels = byPanel(points);
-  if (panels.length > maxPanels) return [];
-  return panels.flatMap((own) => {
-    const all = crossings(metric, own);
-    const ranks = standings(metric.measure, own).filter(({ ranking }) => ranking?.others.length);
-    const leads = (name: string, isAmong: (x: number) => boolean): boolean =>
-      ranks.some(
-        ({ point, ranking }) => isAmong(point.x as number) && ranking!.leaders.some((one) => one.name === name),
-      );
-    const major = all.filter(
-      ({ ahead, behind, from, to }) => leads(behind, (x) => x <= from) && leads(ahead, (x) => x >= to),
-    );
-    return grouped(metric, major, own);
-  });
+  const ranks = standings(metric.measure, points).filter(({ behind }) => behind.length > 0);
+  const leads = (name: string, isAmong: (x: number) => boolean): boolean =>
+    ranks.some(({ point, best }) => isAmong(point.x as number) && best.some((one) => one.name === name));
+  const major = crossings(metric, points).filter(
+    ({ ahead, behind, from, to }) => leads(behind, (x) => x <= from) && leads(ahead, (x) => x >= to),
+  );
+  return grouped(metric, major, points);
 }
 
 /** `points` are those of one panel. Runs that the load generator limited are left out, because they measure it. */

@@ -112,17 +112,22 @@ export function located(point: Point, text: string): string {
   return point.key === null ? `${text}.` : `${capitalized(at(point))}: ${text}.`;
 }
 
-/** Names exactly the points `some` among `all`, or counts them if that would take more than `longest` characters. */
-export function where(some: readonly Point[], all: readonly Point[], longest = 90): string {
-  const { key } = all[0]!;
-  if (key === null) return "";
-  if (some.length === all.length)
-    return all.length === 1 ? at(all[0]!) : `in ${all.length === 2 ? "both" : `all ${all.length}`} cases`;
+/** Names some points of one axis, as in "at 0 to 10 and 100 % conflicts". */
+export const atValues = (some: readonly Point[], axis: readonly Point[]): string =>
+  placed(axis[0]!.key!, spans(some, axis));
+
+/** A longer text names so many points that nobody would read it. */
+const longestPlace = 90;
+
+/** Names exactly the points `some` among `all`, or counts them if that would be too long. */
+export function where(some: readonly Point[], all: readonly Point[]): string {
+  if (all[0]!.key === null) return "";
+  if (some.length === all.length) return all.length === 1 ? at(all[0]!) : "at every point";
   const panels = byPanel(all);
   const locations = panels.flatMap((points) => {
     const own = points.filter((point) => some.includes(point));
     if (own.length === 0) return [];
-    return [{ values: own.length === points.length ? "" : placed(key, spans(own, points)), panel: points[0]! }];
+    return [{ values: own.length === points.length ? "" : atValues(own, points), panel: points[0]! }];
   });
   const text = [...Map.groupBy(locations, ({ values }) => values)]
     .map(([values, own]) =>
@@ -134,20 +139,7 @@ export function where(some: readonly Point[], all: readonly Point[], longest = 9
           ),
     )
     .join(", and ");
-  if (text.length <= longest) return text;
-  // A count does not say where the points are.
-  const axis = byValue(all).map(([point]) => point!);
-  const whole = axis.filter(({ x }) => all.every((other) => other.x !== x || some.includes(other)));
-  const touched = axis.filter(({ x }) => some.some((other) => other.x === x));
-  const shared = some[0]!.settings
-    .split(" and ")
-    .filter((one) => some.every(({ settings }) => settings.split(" and ").includes(one)));
-  const bounds = phrase(
-    touched.length < axis.length ? placed(key, spans(touched, axis)) : "",
-    shared.length > 0 ? `with ${list(shared)}` : "",
-  );
-  const hint = whole.length > 0 ? `including all ${placed(key, spans(whole, axis))}` : bounds && `all ${bounds}`;
-  return `in ${some.length} of ${all.length} cases${panels.length > 1 && hint ? `, ${hint}` : ""}`;
+  return text.length <= longestPlace ? text : `at ${some.length} of ${all.length} points`;
 }
 
 /** Lists values as in "0 to 0.1, 0.5 and 1". Three or more consecutive numbers form a range. */

@@ -4,22 +4,25 @@ import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 
 export interface Doubt {
+  readonly reason: Reason | "missing" | "fewRequests";
   readonly verdict: string;
   readonly remedy: string;
 }
 
 const repeatFlag = "--repeat 5";
 
-export function doubtFor(reason: Reason, runs: readonly RunResult[]): Doubt {
-  const texts: Record<Reason, [string, string]> = {
+export function doubtFor(reason: Doubt["reason"], runs: readonly RunResult[]): Doubt {
+  const texts: Record<Doubt["reason"], [string, string]> = {
     accident: ["not ranked, as every run of one side had an accident", "remove its cause and run again"],
     costs: [
       `their order is within the ${percent(errorOfCosts(runs))} error of the costs`,
       "run with --replica-cpu auto",
     ],
     failedCheck: ["not ranked, as a check failed", "an incorrect protocol may well be faster"],
+    fewRequests: ["not ranked, as there are too few requests for this percentile", "run with a longer --duration"],
     outage: ["not ranked, as a mean over an election depends on the run's length", "compare the longest waits"],
     lockstep: ["clients in lockstep can cause a difference of this size", "run with --set think=1ms or --rate"],
+    missing: ["not ranked, as runs are missing", "run all protocols at this point"],
     noise: ["no difference shown", "a higher --repeat or a longer --duration may show one"],
     offered: ["the offered rate", "saturate finds the highest throughput"],
     sameMoment: [
@@ -42,7 +45,7 @@ export function doubtFor(reason: Reason, runs: readonly RunResult[]): Doubt {
     spared: ["not ranked, as a fault spared some runs", "compare under faults that hit all protocols"],
     tooFew: ["too few runs to rank after a fault", `run with ${repeatFlag}`],
   };
-  return { verdict: texts[reason][0], remedy: texts[reason][1] };
+  return { reason, verdict: texts[reason][0], remedy: texts[reason][1] };
 }
 
 export const doubtText = (doubt: Doubt): string => `${doubt.verdict}; ${doubt.remedy}`;

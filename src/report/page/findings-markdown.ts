@@ -24,13 +24,15 @@ export function markdownFindings(sections: readonly Section[], sources: readonly
 }
 
 function blocksOf({ setup, answer, figures, findings, certainty }: Section): string[] {
-  const { alerts, headline, sentences, table } = answer!;
+  const { alerts, headline, parts } = answer!;
   return [
     inMarkdown(setup.brief),
-    ...alerts.map((text) => `**${inMarkdown(text)}**`),
+    ...alerts.map(({ text }) => `**${inMarkdown(text)}**`),
     headline.map(([value, label]) => `**${value}** ${label}`).join(" · "),
-    inMarkdown(sentences.map(({ text }) => text).join(" ")),
-    ...(table ? [`${inMarkdown(table.title)}:`, markdownTable(gridOf(table))] : []),
+    ...parts.flatMap(({ table, sentences }) => [
+      ...(table ? [`${inMarkdown(table.title)}:`, markdownTable(gridOf(table)), ...table.notes.map(inMarkdown)] : []),
+      inMarkdown(sentences.map(({ text }) => text).join(" ")),
+    ]),
     ...figures.slice(0, 1).map(image),
     findings.flatMap((one) => (one.isNotice ? [] : item(one))).join("\n"),
     ...[`${setup.rest}.`, certainty].map(inMarkdown),

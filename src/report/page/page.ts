@@ -154,7 +154,7 @@ function sectionOf(section: Section, drawings: Content["drawings"], opening: Ope
       .map((figure) => figureOf(figure, drawings.get(figure.name)!)),
   ) as [Html[], Html[]];
   const top = answer
-    ? html`${answer.alerts.map((text) => html`<p class="notice alert">${text}</p>`)}
+    ? html`${answer.alerts.map(({ text }) => html`<p class="notice alert">${text}</p>`)}
 <div class="opening"><div class="said">${answerOf(answer)}</div>
 ${others.shift() ?? ""}</div>
 ${opening?.checks ?? ""}<ul class="findings small">${items(findings.filter(({ isNotice }) => !isNotice))}</ul>`
@@ -168,12 +168,15 @@ ${tables.map(tableWithTitle)}
 `;
 }
 
-function answerOf({ headline, sentences, table }: Answer): Html {
+function answerOf({ headline, parts }: Answer): Html {
   const numbers = headline.map(([value, label]) => html`<p class="headline"><b>${value}</b> ${label}</p>`);
-  const values = table
-    ? html`<div class="answer"><p class="small">${table.title}</p>${htmlOf(gridOf(table))}</div>`
-    : "";
-  return unbroken(html`${numbers}${sentences.map(({ text }) => html`<p>${text}</p>`)}${values}`);
+  const shown = parts.map(({ table, sentences }) => {
+    const values = table
+      ? html`<div class="answer"><p class="small">${table.title}</p>${htmlOf(gridOf(table))}${table.notes.map((note) => html`<p class="small">${note}</p>`)}</div>`
+      : "";
+    return html`${values}${sentences.map(({ text }) => html`<p>${text}</p>`)}`;
+  });
+  return unbroken(html`${numbers}${shown}`);
 }
 
 function figureOf(figure: Figure, { wide, narrow, notes }: Drawing): Html {

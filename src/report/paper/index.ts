@@ -63,10 +63,9 @@ export async function renderPaper(
   };
   for (const { setting, key, answer, tables: own } of sections) {
     const about = aboutSetting(setting);
-    if (answer?.table) {
-      const name = `best${key === null ? "" : endingOf({ key })}${suffix(setting)}`;
-      addTable({ ...gridOf(answer.table), name, title: "" }, [answer.table.title, ...about]);
-    }
+    const name = `best${key === null ? "" : endingOf({ key })}${suffix(setting)}`;
+    for (const { table } of answer?.parts ?? [])
+      if (table) addTable({ ...gridOf(table), name, title: "" }, [table.title, ...table.notes, ...about]);
     for (const table of [...compactTables(setting, key), ...own]) addTable(table, [titleOf(table), ...about]);
   }
   const runs = allRuns(sources);

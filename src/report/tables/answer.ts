@@ -1,14 +1,21 @@
-/** The small table of an answer: one metric for each series and point. */
-import { valueNamed } from "../series/spoken.ts";
+/** The tables of an answer: one metric for each series and point, or the winners of each point. */
 import { isStall } from "../../bench/result/metric.ts";
 import type { Metric } from "../findings/metrics.ts";
-import { byPanel, byValue, type Entry, type Point, runsAt, seriesAt, shownValue } from "../findings/points.ts";
-import { atLeast, contenders, hasStopped, medians } from "../findings/rank.ts";
-import { capitalized, formatOf, list } from "../findings/words.ts";
+import { byPanel, byValue, type Point, runsAt, seriesAt, shownValue, withPanels } from "../findings/points.ts";
+import {
+  contenders,
+  hasStopped,
+  medians,
+  reasonsAmong,
+  type Standing,
+  toleratedBy,
+  valueText,
+} from "../findings/rank.ts";
+import { doubtFor, doubtText } from "../findings/reasons.ts";
+import { keyOfMap, winnersOf } from "../findings/winners.ts";
+import { capitalized, phrase } from "../findings/words.ts";
 import { distinct } from "../list.ts";
-import { keysIn } from "../series/excerpt.ts";
 import { titleOf, withUnit } from "../series/sweep-points.ts";
-import { plural } from "../text.ts";
 import { isBaseline } from "../verdict.ts";
 import { plainCell, plainColumn, type Table } from "./table.ts";
 
@@ -17,6 +24,8 @@ export interface AnswerTable {
   readonly title: string;
   /** The first row has the headings. */
   readonly cells: readonly (readonly string[])[];
+  /** These explain the marks in the cells. */
+  readonly notes: readonly string[];
   /** This is set if the cells have words rather than numbers. */
   readonly words?: true;
 }
@@ -30,64 +39,90 @@ export const gridOf = ({
   ...(words && { words }),
 });
 
-/** A sweep with panels has a row for each point if it has at most so many points and series. Otherwise its cells are ranges. */
-const most = { points: 10, series: 5 };
+export const bestMark = { sign: "*", note: "* the best of its column, or too close to it to tell" };
 
-export function answerTable(metric: Metric, points: readonly Point[]): AnswerTable {
+const headingOf = (point: Point): string => withUnit(point.key!, shownValue(point));
+
+/** `columns` are the points of one panel. */
+export function answerTable(metric: Metric, columns: readonly Standing[]): AnswerTable {
   const { measure, noun } = metric;
-  const { key = null } = points[0] ?? {};
-  const hasPanels = byPanel(points).length > 1;
-  const byPoint = points.map((point) => [point]);
-  const isListed = hasPanels && points.length <= most.points && rowsOf(metric, byPoint).length <= most.series;
-  const columns = isListed ? byPoint : byValue(points);
-  const headings = columns.map(([point]) => {
-    if (isListed) return `${point!.settings}, ${valueNamed(key!, point!.x)}`.replace(/^the /, "");
-    return key === null ? measure.unit : withUnit(key, shownValue(point!));
-  });
-  const cells = [["", ...headings], ...rowsOf(metric, columns)];
-  const others = keysIn({ runs: runsAt(points) }, key ?? "");
+  const points = columns.map(({ point }) => point);
+  const { key } = points[0]!;
+  const isRepeated = points.some(({ entries }) => entries.some(({ runs }) => runs.length > 1));
   const title = [
     (isStall(measure) ? measure.title : capitalized(noun)) + (measure.unit && ` in ${measure.unit}`),
-    key && !isListed && `by ${titleOf(key)}`,
-    hasPanels && !isListed && `lowest to highest over ${list(others.map(titleOf))}`,
+    withPanels(points),
+    key && `by ${titleOf(key)}`,
+    isRepeated && "medians of the repeats",
   ];
+  const flaws = distinct(columns.flatMap(({ flawed }) => flawed.map(({ flaw }) => flaw!)));
+  // A sentence gives the doubt about the last column.
+  const doubts = columns.flatMap(({ doubt }) => (doubt?.reason === columns.at(-1)!.doubt?.reason ? [] : (doubt ?? [])));
+  const ties = columns.slice(0, -1).flatMap(({ best }) => reasonsAmong(best).slice(0, 1));
   return {
     title: title.filter(Boolean).join(", "),
-    cells: isListed ? cells[0]!.map((_, column) => cells.map((row) => row[column]!)) : cells,
+    cells: [
+      ["", ...points.map((point) => (key === null ? measure.unit : headingOf(point)))],
+      ...curvesIn(metric, columns).map(({ names, cells, isBaseline: is }) => [
+        names.join(", ") + (is ? " (baseline)" : ""),
+        ...cells,
+      ]),
+    ],
+    notes: [
+      ...(columns.some(({ best }) => best.length > 0) ? [bestMark.note] : []),
+      ...distinct(ties).map((reason) => `columns with several *: ${doubtText(doubtFor(reason, runsAt(points)))}`),
+      ...flaws.map((flaw) => `† ${doubtFor(flaw, runsAt(points)).verdict}`),
+      ...distinct(doubts.map((doubt) => `columns without *: ${doubtText(doubt)}`)),
+    ],
   };
 }
 
-/** Series with the same values and the same tolerance share a row. The best on average comes first. */
-function rowsOf({ measure }: Metric, columns: readonly (readonly Point[])[]): string[][] {
-  const rows = seriesAt(columns.flat()).map(([name, all]) => {
-    const own = columns.map((points) => points.flatMap(({ entries }) => entries.filter((one) => one.name === name)));
+/** Series with the same cells and the same tolerance are one curve. The best on average comes first. */
+export function curvesIn({ measure }: Metric, columns: readonly Standing[]) {
+  const rows = seriesAt(columns.map(({ point }) => point)).map(([name, all]) => {
     const logs = medians(contenders(measure, all)).map((value) => Math.log(value || 1e-9));
     const mean = (logs.reduce((sum, log) => sum + log, 0) / logs.length) * (measure.better === "less" ? 1 : -1);
-    const [run] = all[0]!.runs;
     return {
-      name: isBaseline(run!)
-        ? `${name} (baseline)`
-        : name.replace(/\(f=(\d+)\)/, (_, f) => `(tolerates ${plural(+f, "failure")})`),
-      cells: own.map((entries) => cellOf(measure, entries)),
+      name,
+      cells: columns.map((column) => cellOf(measure, name, column)),
       order: [all.filter(hasStopped).length, Number.isNaN(mean) ? Infinity : mean] as const,
-      tolerated: run!.toleratedFailures,
+      tolerated: toleratedBy(all[0]!),
+      isBaseline: all[0]!.runs.some(isBaseline),
     };
   });
-  const alike = [...Map.groupBy(rows, ({ cells, tolerated }) => JSON.stringify([cells, tolerated])).values()];
-  const isEqual = (a: (typeof rows)[number], b: typeof a): boolean => String(a.cells) === String(b.cells);
-  return alike
-    .sort(([a], [b]) =>
-      isEqual(a!, b!)
-        ? (b!.tolerated ?? 0) - (a!.tolerated ?? 0)
-        : a!.order[0] - b!.order[0] || a!.order[1] - b!.order[1],
-    )
-    .map((own) => [own.map(({ name }) => name).join(", "), ...own[0]!.cells]);
+  const alike = Map.groupBy(rows, (row) => JSON.stringify([row.cells, row.tolerated, row.isBaseline]));
+  return [...alike.values()]
+    .map((own) => ({ ...own[0]!, names: own.map(({ name }) => name) }))
+    .sort((a, b) =>
+      String(a.cells) === String(b.cells)
+        ? b.tolerated - a.tolerated
+        : a.order[0] - b.order[0] || a.order[1] - b.order[1],
+    );
 }
 
-function cellOf(measure: Metric["measure"], entries: readonly Entry[]): string {
-  if (entries.some(hasStopped)) return "stopped";
-  const found = contenders(measure, entries);
-  if (found.length === 0) return "–";
-  const ends = [Math.min(...medians(found)), Math.max(...medians(found))];
-  return atLeast(...found) + distinct(ends.map(formatOf(measure))).join("–");
+function cellOf(measure: Metric["measure"], name: string, { point, best, flawed }: Standing): string {
+  const own = point.entries.filter((one) => one.name === name);
+  if (own.some(hasStopped)) return "stopped";
+  const [found] = contenders(measure, own);
+  const isIn = (some: Standing["best"]): boolean => some.some((one) => one.name === name);
+  return found === undefined ? "–" : (isIn(best) ? bestMark.sign : isIn(flawed) ? "†" : "") + valueText(found);
+}
+
+/** The map has a row for each panel, and a column for each value of the key. */
+export function mapTable({ noun, best }: Metric, all: readonly Standing[]): AnswerTable {
+  const points = all.map(({ point }) => point);
+  const axis = byValue(points).map(([point]) => point!);
+  const cellAt = (panel: string, x: Point["x"]): string => {
+    const standing = all.find(({ point }) => point.panel === panel && point.x === x);
+    if (standing === undefined) return "–";
+    const { who, lead, signs } = winnersOf(standing);
+    return phrase(who, lead) + signs;
+  };
+  const rows = byPanel(points).map(([first]) => [first!.settings, ...axis.map(({ x }) => cellAt(first!.panel, x))]);
+  return {
+    title: `Who has the ${best} ${noun}, by ${titleOf(axis[0]!.key!)}`,
+    cells: [["", ...axis.map(headingOf)], ...rows],
+    notes: keyOfMap(all),
+    words: true,
+  };
 }

@@ -60,5 +60,5 @@ export function kneeAnswer(sources: readonly Source[]): AnswerTable | null {
   ];
   const headings = ["protocol", "highest sustained rate", "p99 there (pooled)", "next step"];
   const sorted = rows.toSorted((a, b) => b.rank - a.rank).map(({ cells }) => cells);
-  return { title: `Rates · ${notes.join(" · ")}`, cells: [headings, ...sorted], words: true };
+  return { title: `Rates · ${notes.join(" · ")}`, cells: [headings, ...sorted], notes: [], words: true };
 }

@@ -6,14 +6,14 @@ import { withoutRule } from "../../bench/result/warning-rules.ts";
 import { range } from "../findings/words.ts";
 import { checksThat, checkTitle, isBaseline, isConclusive, needsSimulator, skipOf } from "../verdict.ts";
 import { violations } from "./summary.ts";
-import { failure, prose } from "./terminal.ts";
+import { prose, red, terminalWidth } from "./terminal.ts";
 
-export const briefVerdict = (runs: readonly RunResult[]): string[] =>
+export const briefVerdict = (runs: readonly RunResult[], width = terminalWidth()): string[] =>
   [...Map.groupBy(runs, keyOf).values()].map((own) => {
     const [mark, text] = verdictOf(own[0]!);
     const scope = scopeOf(own, runs);
-    if (mark === "✗") return failure(scope + text);
-    return prose(mark === "?" ? `? ${scope}${text}` : `✓ ${scope}${passed(own)}${text}`);
+    if (mark === "✗") return red(prose(`✗ ${scope}${text}`, width));
+    return prose(mark === "?" ? `? ${scope}${text}` : `✓ ${scope}${passed(own)}${text}`, width);
   });
 
 /** Runs share a ✓ only if they passed the same checks, apart from the one that needs a leader. */

@@ -32,18 +32,19 @@ import {
   paragraph,
   protocolRatios,
   remarksOn,
+  type Said,
   thresholds,
 } from "./summary.ts";
 import { figure } from "./table.ts";
 import { prose, terminalWidth } from "./terminal.ts";
 
-/** `notes` come last, after every reason to doubt them. */
-export const briefSummary = (runs: Runs, notes: readonly string[] = []): string => {
+/** The answer comes last, after every reason to doubt it. */
+export const briefSummary = (runs: Runs, said?: Said): string => {
   const rows = byProtocol(runs);
   return [
     header(runs, mediansLine(rows, "brief"), "brief"),
     rows.length === 1 ? listOf(runs) : overview(runs),
-    ...protocolRatios(runs, "brief", notes),
+    ...protocolRatios(runs, "brief", said),
     ...bySite(runs),
     ...briefViolations(runs),
     ...paragraph(alwaysFast(runs)),
@@ -54,7 +55,7 @@ export const briefSummary = (runs: Runs, notes: readonly string[] = []): string 
       ...remarks(runs),
       ...briefWarnings(runs),
     ].join("\n"),
-    ...paragraph(notes),
+    ...paragraph(said?.lines ?? []),
   ].join("\n\n");
 };
 

@@ -15,7 +15,7 @@ import {
 } from "../findings/paired.ts";
 import type { Entry } from "../findings/points.ts";
 import { contenders, doubtOf } from "../findings/rank.ts";
-import { doubtFor, doubtText } from "../findings/reasons.ts";
+import { type Doubt, doubtFor, doubtText } from "../findings/reasons.ts";
 import { latencies, type Metric, throughput } from "../findings/metrics.ts";
 import { distinct } from "../list.ts";
 import { table } from "./table.ts";
@@ -68,13 +68,14 @@ const briefCell = (measure: PairedMeasure, row: Relative): string => {
   return `${verdictOf(lead).padEnd("unclear".length)} ${ratioText(lead.interval)}`;
 };
 
-/** The tables show more measures than the answer ranks. A doubt that it has `said` is not repeated. */
-export const whyUnranked = (points: readonly Point[], said = ""): string[] => {
-  const isNew = (text: string): boolean => !said.includes(text.split(", as ").at(-1)!);
+/** The tables show more measures than the answer ranks. A reason that it has `said` is not repeated. */
+export const whyUnranked = (points: readonly Point[], said: readonly Doubt["reason"][] = []): string[] => {
   const doubtsBy = ({ measure }: Metric) =>
-    points.flatMap(({ entries }) => doubtOf(contenders(measure, entries)) ?? []).map(doubtText);
+    points
+      .flatMap(({ entries }) => doubtOf(contenders(measure, entries)) ?? [])
+      .filter(({ reason }) => !said.includes(reason));
   const general = doubtsBy(throughput);
-  const ofLatency = latencies.flatMap(doubtsBy).filter((text) => !general.includes(text));
-  const all = [...general.filter(isNew), ...ofLatency.filter(isNew).map((text) => `latency: ${text}`)];
+  const ofLatency = latencies.flatMap(doubtsBy).filter(({ reason }) => general.every((one) => one.reason !== reason));
+  const all = [...general.map(doubtText), ...ofLatency.map((doubt) => `latency: ${doubtText(doubt)}`)];
   return distinct(all).map((text) => prose(text));
 };

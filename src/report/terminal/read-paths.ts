@@ -2,7 +2,6 @@
 import { readKinds } from "../../sdk/core/read-kind.ts";
 import { readByIn, type RunResult } from "../../bench/result/result.ts";
 import { figure, table, whole } from "./table.ts";
-import { prose } from "./terminal.ts";
 
 /** Returns a table of counts, unless all reads went through the log as they were asked to. */
 export const readPathTable = (runs: readonly RunResult[], labelOf: (run: RunResult) => string): string[] => {
@@ -28,5 +27,5 @@ export const readFallbacks = (runs: readonly RunResult[]): string[] =>
       .filter(({ kind, reads }) => kind !== asked && reads > 0)
       .map(({ kind, reads }) => `${whole(reads)} (${figure((100 * reads) / total)} %) went by ${kind}`);
     const scope = own.length === 1 ? "" : ` in ${affected.length} of ${own.length} runs`;
-    return [prose(`! ${own[0]!.protocol}: of ${whole(total)} ${asked} reads${scope}, ${others.join(" and ")} instead`)];
+    return [`! ${own[0]!.protocol}: of ${whole(total)} ${asked} reads${scope}, ${others.join(" and ")} instead`];
   });

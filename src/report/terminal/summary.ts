@@ -2,6 +2,7 @@
 import { alignedPercent, wholePercent } from "../../bench/result/percent.ts";
 import { type RunResult } from "../../bench/result/result.ts";
 import { faultList, throughputAround } from "../faults.ts";
+import type { Doubt } from "../findings/reasons.ts";
 import { missingSites, withoutFaults } from "../findings/verdict.ts";
 import type { Listing } from "../tables/by-run.ts";
 import { partitions, tenures, transactionColumns } from "../tables/parts.ts";
@@ -46,14 +47,20 @@ import { figure, table, whole } from "./table.ts";
 import { failure, type Form, prose } from "./terminal.ts";
 import { protocolNamer } from "../series/tolerance.ts";
 
-/** `notes` come last, after every reason to doubt them. */
-export const summary = (runs: Runs, notes: readonly string[] = []): string =>
+/** The answer of a run, and the reasons that it gives for naming no winner. */
+export interface Said {
+  readonly lines: readonly string[];
+  readonly reasons: readonly Doubt["reason"][];
+}
+
+/** The answer comes last, after every reason to doubt it. */
+export const summary = (runs: Runs, said?: Said): string =>
   [
     headerOf(runs, mediansLine(byProtocol(runs))),
     ...thresholds(runs),
     overview(runs),
     ...paragraph([...alwaysFast(runs), ...lateCommits(runs)]),
-    ...protocolRatios(runs, "full", notes),
+    ...protocolRatios(runs, "full", said),
     ...transactions(runs),
     ...byOperation(runs),
     ...readPathTable(runs, (run) => labelOf(run, runs)),
@@ -74,7 +81,7 @@ export const summary = (runs: Runs, notes: readonly string[] = []): string =>
     ...withoutFaults(runs).map(({ text }) => prose(text)),
     ...warnings(runs),
     ...violations(runs),
-    ...paragraph(notes),
+    ...paragraph(said?.lines ?? []),
   ].join("\n\n");
 
 export const paragraph = (lines: readonly string[]): string[] => (lines.length === 0 ? [] : [lines.join("\n")]);
@@ -82,10 +89,10 @@ export const paragraph = (lines: readonly string[]): string[] => (lines.length =
 /** Groups the repeats of each protocol. Tables of measurements show their medians, and tables of events every run. */
 export const byProtocol = (runs: Runs): RunResult[][] => [...Map.groupBy(runs, (run) => run.protocol).values()];
 
-export const protocolRatios = (runs: Runs, form: Form, notes: readonly string[]): string[] => {
+export const protocolRatios = (runs: Runs, form: Form, said?: Said): string[] => {
   const entries = byProtocol(runs).map((own) => ({ name: nameOf(own[0]!, runs), runs: own }));
   const points = [{ values: [], entries }];
-  return [...ratios([], points, form), ...whyUnranked(points, notes.join(" ").replaceAll("\n", " "))];
+  return [...ratios([], points, form), ...whyUnranked(points, said?.reasons)];
 };
 
 /** Returns a table with a row of medians for each protocol. */

@@ -4,9 +4,9 @@ import { explanations } from "../explanation/terminal.ts";
 import { operationMeasures, outageMeasureOf } from "../series/measures.ts";
 import { comparedKeys, sweepCells } from "../series/sweep.ts";
 import { checksThat, checkTitle, isConclusive } from "../verdict.ts";
-import { answerScreen, answersOf } from "./answer.ts";
+import { answerScreen } from "./answer.ts";
 import { briefViolations } from "./brief-verdict.ts";
-import { briefWarnings, otherWarnings } from "./brief-warnings.ts";
+import { otherWarnings } from "./brief-warnings.ts";
 import { reasons } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
 import {
@@ -39,13 +39,11 @@ const transactionColumns = [
 /** Ends with the answer. `notes` stand before it. */
 export const sweepSummary = (result: ResultFile, form: Form = "full", notes: readonly string[] = []): string => {
   const { runs } = result;
-  const brief = () => [headerOf(runs, [], form), ...paragraph(briefWarnings(runs)), ...briefViolations(runs)];
-  const answers = answersOf(result).map((answer) => answerScreen(result, answer));
   return [
-    ...(form === "brief" ? brief() : allTables(result)),
+    ...(form === "brief" ? briefViolations(runs) : allTables(result)),
     ...explanations(runs),
     ...paragraph(notes),
-    ...answers,
+    answerScreen(result, form),
   ].join("\n\n");
 };
 

@@ -13,18 +13,19 @@ const gap = "  ";
 /**
  * Aligns the first column and text to the left, and numbers to the right. The first `names` columns identify a row.
  * Columns that do not fit in `width` continue in a further table below, which repeats those. A cell that is too wide is
- * wrapped, and one that starts with ✗ is red.
+ * wrapped, as is one beyond the `widest` for names or values. One that starts with ✗ is red.
  */
 export const table = (
   header: readonly string[],
   rows: readonly (readonly string[])[],
   names = 1,
   width = terminalWidth(),
+  widest: readonly [names: number, values: number] = [Infinity, Infinity],
 ): string => {
   const texts = header.map((title, column) => [title, ...rows.map((row) => row[column]!)]);
-  const named = texts.slice(0, names).map((cells, column) => columnOf(cells, Infinity, column === 0));
+  const named = texts.slice(0, names).map((cells, column) => columnOf(cells, widest[0], column === 0));
   const room = Math.max(width - named.reduce((sum, column) => sum + column.width + gap.length, 0), narrowest);
-  const columns = texts.slice(names).map((cells) => columnOf(cells, room, false));
+  const columns = texts.slice(names).map((cells) => columnOf(cells, Math.min(room, widest[1]), false));
   return partsOf(columns, room)
     .map((part) => drawn([...named, ...part]))
     .join("\n\n");

@@ -17,7 +17,7 @@ import {
 } from "../../../src/bench/result/accidents.ts";
 import { compareResults } from "../../../src/bench/result/comparison.ts";
 import { warningsOf } from "../../../src/bench/result/warnings.ts";
-import { figuresOf, pageOf, resultOf, run, sectionsOf, sourceOf } from "../../report/fixture.ts";
+import { figuresOf, pageOf, resultOf, run, sectionsOf, sourceOf, textsIn } from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulation } from "../../support/kinds.ts";
 
@@ -85,7 +85,7 @@ describe.each(accidentKinds)("%s", (kind) => {
     expect([point.repeats, point.accidents, Math.round(point.metrics[0].a)]).toEqual([[1, 2], [1, 0], 12_345]);
     const [{ answer, figures, tables, setting }] = sectionsOf(sourceOf(resultOf(...own, ...others)));
     expect(pageOf(sourceOf(resultOf(...own, ...others)))).toContain(`Accident: ${name}`);
-    const inPaper = [answer, aboutSetting(setting)];
+    const inPaper = [answer.parts.map(({ table }) => table), textsIn(answer), aboutSetting(setting)];
     for (const text of [inPaper, ...figures, ...tables.map(markdownOf)].map((one) => JSON.stringify(one))) {
       expect(text).toContain(name);
       expect(text).not.toMatch(/777,?777\b|395,/);
@@ -98,9 +98,10 @@ describe.each(accidentKinds)("%s", (kind) => {
     );
     const result = { ...resultOf(...runs), sweep: { vary: [{ key: "clients", values: [1, 2, 4] }] } };
     const [{ answer, figures }] = sectionsOf(sourceOf(result));
-    expect(answer.sentences[0].text).toMatch(/^With 1 and 4 clients per site, Protocol A has the /);
-    expect(answer.table.cells.find(([row]) => row === "Protocol B")[2]).toBe("–");
-    expect(sweepSummary(result, "brief")).toMatch(new RegExp(`! Accident: ${name}[^]*Protocol A has the `));
+    const { cells } = answer.parts[0].table;
+    expect(cells[1].map((cell) => cell.startsWith("*"))).toEqual([false, true, false, true]);
+    expect(cells.find(([row]) => row === "Protocol B")[2]).toBe("–");
+    expect(sweepSummary(result, "brief")).toContain("! protocol-1 at clients=2: ");
     const figure = JSON.stringify(figures.find((one) => one.name === "throughput-by-clients"));
     expect(figure).toContain(`${name}, so ${hasNumbers ? "not ranked" : "left out"}: Protocol B at clients=2`);
     expect([figure.includes(":777777"), figure.includes("datum.accident")]).toEqual([hasNumbers, hasNumbers]);

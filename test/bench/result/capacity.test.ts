@@ -3,7 +3,8 @@ import { capacityResults } from "../../../src/bench/result/capacity.ts";
 import { pairingOf } from "../../../src/bench/result/paired.ts";
 import { nextLoads } from "../../../src/bench/sweep/search.ts";
 import { answersOf } from "../../../src/report/terminal/answer.ts";
-import { decidedBy, sectionsOf, sourceOf } from "../../report/fixture.ts";
+import { alertsIn, decidedBy, sectionsOf, sourceOf, textsIn } from "../../report/fixture.ts";
+import { expectTexts } from "../../support/texts.ts";
 import { localRun } from "../../report/live-runs.ts";
 import { simulation } from "../../support/kinds.ts";
 
@@ -58,17 +59,22 @@ test("a protocol that collapses under load counts with its peak", () => {
 
 test("the answer gives ratios and bounds, and the first figure shows the same intervals", simulation, () => {
   const [{ answer, figures }] = sectionsOf(sourceOf(bounded(swept(usual)), []));
-  expect(answer.sentences[0].text).toBe(
-    "Protocol C has 1.50 [1.49, 1.51] times the capacity of Protocol B; Protocol A is within 4 % of Protocol B.",
-  );
+  expect(answer.parts[0].table.cells.slice(1, 3).map(String)).toEqual([
+    expect.stringMatching(/^Protocol C,\*[\d,]+,1\.50 \[1\.49, 1\.51\]$/),
+    expect.stringMatching(/^Protocol B,\d/),
+  ]);
+  expectTexts(textsIn(answer), /Protocol C.* 1\.50 .*Protocol B.*Protocol A/);
   const { low, high } = capacityResults(swept(usual), 10)[2];
   expect(figures[0].spec.vconcat[0].data.values[2]).toMatchObject({ series: "Protocol C", low, high });
 });
 
 test("a curve that ends below the bound or begins above it says so, and wins nothing", () => {
-  const [{ alerts, sentences }] = answersOf(bounded(swept([10_000, 1000, 90_000].map(serving))));
-  expect(alerts.join(" ")).toMatch(/Protocol C never reached a mean latency of 50 ms.* Protocol B had no valid run/);
-  expect(sentences[0].text).toMatch(
+  const [answer] = answersOf(bounded(swept([10_000, 1000, 90_000].map(serving))));
+  expect(alertsIn(answer).join(" ")).toMatch(
+    /Protocol C never reached a mean latency of 50 ms.* Protocol B had no valid run/,
+  );
+  expect(answer.parts[0].table.notes).toEqual([]);
+  expect(textsIn(answer)[0]).toMatch(
     /^Protocol C has a capacity of ≥ 71,400 ops.s; Protocol A has a capacity of 10,000/,
   );
 });

@@ -5,12 +5,11 @@ import { caveatsOf } from "../../../src/bench/result/caveats.ts";
 import { compareResults } from "../../../src/bench/result/comparison.ts";
 import { leadOf, sampleOf } from "../../../src/bench/result/lead.ts";
 import { sparedKinds } from "../../../src/bench/result/spared.ts";
-import { outcomeOf } from "../../../src/report/findings/winners.ts";
 import { siteP50Measure } from "../../../src/report/series/measures.ts";
 import { briefSummary } from "../../../src/report/terminal/brief.ts";
 import { comparisonSummary } from "../../../src/report/terminal/comparison-summary.ts";
 import { summary } from "../../../src/report/terminal/summary.ts";
-import { resultOf, run, sectionsOf, sourceOf } from "../../report/fixture.ts";
+import { alertsIn, resultOf, run, sectionsOf, sourceOf, standingOf, verdictOn } from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulation } from "../../support/kinds.ts";
 import { simulatedResults } from "../../support/simulated-result.ts";
@@ -39,7 +38,7 @@ test("every output says who was spared, and that the tails under loss show timeo
   const runs = [runOf(0, 20, spared), runOf(1, 40, had), runOf(2, 80, had)];
   const [a, b] = [[runs[0]], [runs[1]]];
   const entries = runs.map((one) => ({ name: one.protocol, runs: [one] }));
-  const { alerts } = sectionsOf(sourceOf(resultOf(...runs), []))[0].answer;
+  const alerts = alertsIn(sectionsOf(sourceOf(resultOf(...runs), []))[0].answer);
   for (const output of [
     briefSummary(runs),
     summary(runs),
@@ -52,7 +51,7 @@ test("every output says who was spared, and that the tails under loss show timeo
     expect(text).toMatch(/tail latencies show timeouts; --set packetLoss/);
   }
   expect(compareResults(a, b).points[0].spared).toEqual([["loss"], []]);
-  expect(outcomeOf(siteP50Measure, entries, 3)).toMatchObject({ best: ["protocol-1"], excluded: ["protocol-0"] });
+  expect(verdictOn(standingOf(siteP50Measure, entries))).toMatchObject({ best: "protocol-1", flawed: "protocol-0" });
 });
 
 const withSteps = (...faults) => {

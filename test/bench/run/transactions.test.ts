@@ -142,7 +142,7 @@ describe("a sweep", () => {
     expect(figures.map(({ name }) => name)).toEqual(
       expect.arrayContaining(["commits-by-accounts", "aborts-by-accounts", "mean-by-accounts"]),
     );
-    expect(answer.table.title).toMatch(/^Commit rate in txn\/s/);
+    expect(answer.parts[0].table.title).toMatch(/^Commit rate in txn\/s/);
   });
 
   test("gives staleness only to its points with snapshot reads", async () => {

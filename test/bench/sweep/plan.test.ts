@@ -56,6 +56,32 @@ it("client-scaling has no warning, but would have one if it asked about throughp
   expect(warning).toMatchSnapshot();
 });
 
+it("without -p, a sweep runs the set main", async () => {
+  const [byDefault, named] = await Promise.all(
+    [[], ["main"]].map((protocol) => planned(["conflict=0,1"], { protocol })),
+  );
+  for (const { points } of [byDefault, named])
+    expect(points[0]!.plan.protocols.map(({ name }) => name)).toEqual(["multipaxos", "raft", "omnipaxos", "epaxos"]);
+});
+
+const planWith = (pair: string) =>
+  file(
+    `name: x\nversus: ${pair}\nrun: { protocol: [raft, mine=epaxos], transport: sim }\nvary: { conflict: [0, 1] }\n`,
+  );
+
+describe("versus", () => {
+  it.each(["[Mine, Raft]", "mine, raft"])("%s names the runs of a pair", async (pair) =>
+    expect((await planned([], {}, planWith(pair))).asked).toEqual({ versus: ["mine", "raft"] }),
+  );
+
+  it("is ignored if the flags leave one of the two out", async () =>
+    expect((await planned([], { protocol: ["raft"] }, planWith("[mine, raft]"))).asked).toEqual({}));
+
+  it.each(["[raft]", "[raft, raft]", "[raft, mine, atlas]", "[raft, epaxos]", "{ a: b }"])("%s is refused", (pair) =>
+    expect(planned([], {}, planWith(pair))).rejects.toThrow(/plan\.yaml:2:.*versus.*allowed/),
+  );
+});
+
 it("live runs go round all points, protocols alternating, before any is repeated", async () => {
   const jobs = sweepJobs(await planned(["conflict=0,1"], { protocol: ["raft,epaxos"], repeat: "2" }));
   expect(

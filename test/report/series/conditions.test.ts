@@ -1,12 +1,11 @@
 import { expect, test } from "vitest";
 import { runDefaults } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { contenders, ranked } from "../../../src/report/findings/rank.ts";
 import { throughputMeasure } from "../../../src/report/series/measures.ts";
 import { header } from "../../../src/report/terminal/header.ts";
 import { relativeSpeeds } from "../../../src/report/terminal/medians.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
-import { figuresOf, resultOf, run, sourceOf } from "../fixture.ts";
+import { figuresOf, resultOf, run, sourceOf, standingOf } from "../fixture.ts";
 import { simulation } from "../../support/kinds.ts";
 
 const flags = {
@@ -45,9 +44,9 @@ test.each([
     own.map((throughputOpsPerSec, repeat) => run(protocol, { throughputOpsPerSec, repeat })),
   );
   expect(relativeSpeeds(rows)!.cells).toEqual(["1.00", cell]);
-  const all = contenders(
+  const { best } = standingOf(
     throughputMeasure,
     rows.map((runs) => ({ name: runs[0]!.protocol, runs })),
   );
-  expect(ranked(all)!.leaders).toHaveLength(cell.startsWith("~") ? 2 : 1);
+  expect(best).toHaveLength(cell.startsWith("~") ? 2 : 1);
 });

@@ -9,7 +9,7 @@ import { briefSummary } from "../../../src/report/terminal/brief.ts";
 import { marginCell } from "../../../src/report/terminal/medians.ts";
 import { sweepSummary } from "../../../src/report/terminal/sweep-summary.ts";
 import { formOf } from "../../../src/report/terminal/terminal.ts";
-import { resultOf, run, sectionsOf, sourceOf, world } from "../fixture.ts";
+import { alertsIn, resultOf, run, sectionsOf, sourceOf, world, textsIn } from "../fixture.ts";
 import { around, pairedRuns } from "../live-runs.ts";
 import { expectTexts } from "../../support/texts.ts";
 
@@ -120,8 +120,8 @@ test("findings.md states a warning before the answer, and its figures once", () 
   const warnings: Warning[] = [{ rule: "machine", detail: "noisy: other programs used 1.2 cores (rule: any)" }];
   const source = sourceOf(resultOf(run(0, { warnings }), run(1, { warnings })));
   const sections = sectionsOf(source);
-  const { alerts, sentences } = sections[0]!.answer!;
-  const parts = [alerts[0]!, sentences[0]!.text, "other programs used 1.2"];
+  const [alerts, sentences] = [alertsIn(sections[0]!.answer!), textsIn(sections[0]!.answer!)];
+  const parts = [alerts[0]!, sentences[0]!, "other programs used 1.2"];
   const pattern = new RegExp(parts.map((part) => RegExp.escape(part)).join("|"), "g");
   expectTexts(alerts, /other programs/);
   expect(markdownFindings(sections, [source]).match(pattern)).toEqual(parts);
