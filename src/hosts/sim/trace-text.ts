@@ -123,7 +123,7 @@ export const mapText = ({ ranges }: RangeMap): string =>
 /** Returns the name of a request. */
 export type Naming = (client: number, sequence: number) => string;
 
-/** Returns all fields but the type, such as `ballot=1.0 slot=3 command=0.2(1.4 put k1=17)`. */
+/** Returns all fields but the type, such as `ballot=(1,0) slot=3 command=0.2(1.4 put k1=17)`. */
 export const contentOf = (tagged: Tagged, nameOf: Naming = (client, sequence) => `${client}.${sequence}`): string =>
   Object.entries(tagged)
     .filter(([name]) => name !== "type")
@@ -143,7 +143,7 @@ const fieldText = (name: string, value: unknown, nameOf: Naming): string => {
     .join(" ")}}`;
 };
 
-const ballotText = (ballot: Ballot): string => `${roundOf(ballot)}.${proposerOf(ballot)}`;
+const ballotText = (ballot: Ballot): string => `(${roundOf(ballot)},${proposerOf(ballot)})`;
 
 const isCommand = (value: unknown): value is Command =>
   typeof value === "object" && value !== null && "id" in value && "keys" in value && "payload" in value;

@@ -4,10 +4,8 @@ import type { Micros } from "../../sdk/core/ids.ts";
 /** An event that needs a position on the axis. Marks are given in chronological order. */
 export interface Mark {
   readonly at: Micros;
-  /** The column in which it needs a row of its own, or null if it takes no room. */
-  readonly column: number | null;
-  /** The number of rows that it keeps free above it. */
-  readonly above?: number;
+  /** A label needs a row of its own. */
+  readonly hasLabel: boolean;
 }
 
 export interface Axis {
@@ -20,7 +18,7 @@ export interface Axis {
   readonly gaps: readonly { readonly from: Micros; readonly until: Micros; readonly y: number }[];
 }
 
-const row = 15;
+const row = 17;
 /** An idle period longer than this is a gap. */
 const idle: Micros = 300_000;
 const gapHeight = 34;
@@ -30,11 +28,11 @@ const gapHeight = 34;
  * take no more room than a busy moment.
  */
 export const axisOf = (marks: readonly Mark[], top: number): Axis => {
-  const last = new Map<number, number>();
+  let last = -Infinity;
   const gaps: { from: Micros; until: Micros; y: number }[] = [];
   const ys: number[] = [];
   let [y, now] = [top, marks[0]?.at ?? 0];
-  for (const { at, column, above = 0 } of marks) {
+  for (const { at, hasLabel } of marks) {
     const passed = at - now;
     if (passed > idle) {
       gaps.push({ from: now, until: at, y: y + gapHeight / 2 + 4 });
@@ -43,11 +41,7 @@ export const axisOf = (marks: readonly Mark[], top: number): Axis => {
       y += Math.min(26, 3 + passed / 4000);
     }
     now = at;
-    y += above * row;
-    if (column !== null) {
-      y = Math.max(y, (last.get(column) ?? -Infinity) + row);
-      last.set(column, y);
-    }
+    if (hasLabel) last = y = Math.max(y, last + row);
     ys.push(y);
   }
   const yOf = (at: Micros): number => {

@@ -1,9 +1,9 @@
 /** Selects the part of a run that a space-time diagram shows, and computes where everything goes. */
 import type { Micros } from "../../sdk/core/ids.ts";
 import type { Lane, TracedRun, TraceEvent } from "../../hosts/sim/trace.ts";
+import { advance } from "../figures/font.ts";
 import { axisOf, type Axis } from "./axis.ts";
 import { bandsOf } from "./faults.ts";
-import { Room } from "./room.ts";
 import { causesOf } from "./steps.ts";
 
 export interface Scene {
@@ -13,10 +13,14 @@ export interface Scene {
   readonly xs: readonly number[];
   /** The width of the margin. */
   readonly gutter: number;
+  /** The width of the margin and all lanes. The labels begin there. */
   readonly width: number;
-  readonly room: Room;
+  /** The events that have a row for a label. */
+  readonly labelled: ReadonlySet<number>;
+  /** The widths of the labels that have been written so far. */
+  readonly labelWidths: number[];
   readonly matters: readonly boolean[];
-  /** If this is true, clients and all that does not matter are left out, which leaves a row for each event. */
+  /** If this is true, clients and all that does not matter are left out. */
   readonly isFocused: boolean;
   readonly deliveries: ReadonlyMap<number, readonly number[]>;
   /** The events in [first, end) are drawn. */
@@ -34,14 +38,11 @@ const ofFaults = new Set<TraceEvent["type"]>(["fault", "crashed", "started"]);
 
 export const top = 56;
 /** The width of the margin with and without faults. */
-const gutters = { faults: 230, none: 84 };
-/** The window of a small laptop. Sites move closer to fit it, as long as their labels keep some room. */
+const gutters = { faults: 130, none: 76 };
+/** The window of a small laptop. */
 export const windowWidth = 1036;
-const site = { least: 155, most: 313 };
-/** The space after the last site. */
-const edge = 24;
-/** The distance between the clients of a site, and from the last to their replica, relative to a site's width. */
-const clientShare = 0.36;
+/** The room in px for a replica's line and its name. */
+const replicaWidth = 96;
 
 /** With a `focus`, the scene has only those events, and the faults since the first of them. */
 export const sceneOf = (run: TracedRun, focus?: ReadonlySet<number>): Scene => {
@@ -54,19 +55,19 @@ export const sceneOf = (run: TracedRun, focus?: ReadonlySet<number>): Scene => {
   const [first, end] = focus ? [Math.min(...focus), Math.max(...focus) + 1] : windowOf(events, matters);
   const shown: number[] = [];
   for (let index = first; index < end; index++) if (matters[index]!) shown.push(index);
+  const until = events[end - 1]?.at ?? 0;
+  const isLost = (index: number, event = events[index]!): boolean =>
+    event.type === "sent" && !deliveries.has(index) && event.due <= until;
+  const labelled = new Set(shown.filter((index) => hasLabel(run, index, isLost(index), focus !== undefined)));
   const axis = axisOf(
-    shown.map((index) => ({
-      at: events[index]!.at,
-      column: focus && events[index]!.type !== "sent" ? 0 : columnOf(run, index),
-      above: events[index]!.type === "violated" ? 1 : focus && events[index]!.type === "delivered" ? 1.5 : 0,
-    })),
+    shown.map((index) => ({ at: events[index]!.at, hasLabel: labelled.has(index) })),
     top + 24,
   );
   const rows = new Map(shown.map((index, i) => [index, axis.ys[i]!]));
-  const [from, until] = [events[first]?.at ?? 0, events[end - 1]?.at ?? 0];
+  const from = events[first]?.at ?? 0;
   const faulty = bandsOf(run).some((band) => band.until >= from && band.from <= until);
   const gutter = faulty ? gutters.faults : gutters.none;
-  const { xs, width } = lanesOf(focus ? { ...run, clients: replicas } : run, gutter);
+  const { xs, width } = lanesOf(focus ? { ...run, clients: 0 } : run, gutter);
   const y = (index: number): number => {
     if (index < first) return top + 8;
     if (index >= end) return axis.height - 8;
@@ -78,7 +79,8 @@ export const sceneOf = (run: TracedRun, focus?: ReadonlySet<number>): Scene => {
     xs,
     gutter,
     width,
-    room: new Room(width, xs.slice(0, replicas)),
+    labelled,
+    labelWidths: [],
     matters,
     isFocused: focus !== undefined,
     deliveries,
@@ -96,24 +98,25 @@ const windowOf = (events: readonly TraceEvent[], matters: readonly boolean[]): [
   return [last < most ? 0 : shown[last - most + 1]!, end];
 };
 
-/** A site's replica and clients share a column, so their labels need separate rows. Faults use the margin. */
-const columnOf = ({ events, replicas }: TracedRun, index: number): number | null => {
+/** A message between replicas is labelled where it arrives, or else where it was sent. */
+const hasLabel = ({ events, replicas }: TracedRun, index: number, isLost: boolean, isFocused: boolean): boolean => {
   const event = events[index]!;
   switch (event.type) {
-    case "sent":
     case "persisted":
-    case "decided":
     case "synced":
-    case "returned":
-      return null;
+      return false;
+    case "started":
+      return event.at > 0;
+    case "decided":
+      return isFocused;
     case "executed":
-      return executesMore(events, index) ? null : event.lane;
+      return isFocused || !executesMore(events, index);
+    case "sent":
+      return isLost && event.lane < replicas && event.to < replicas;
     case "delivered":
-      return event.lane >= replicas || events[event.message]!.lane >= replicas ? null : event.lane;
-    case "fault":
-      return -1;
+      return event.lane < replicas && events[event.message]!.lane < replicas;
     default:
-      return event.lane >= replicas ? (event.lane - replicas) % replicas : event.lane;
+      return true;
   }
 };
 
@@ -125,21 +128,15 @@ export const executesMore = (events: readonly TraceEvent[], index: number): bool
 };
 
 /** Lays out one site after another, each with its clients and then its replica. */
-const lanesOf = ({ replicas, places, clients }: TracedRun, gutter: number): { xs: number[]; width: number } => {
-  const perSite = places === undefined ? clients / replicas : Math.ceil(clients / replicas);
-  const [least, most] = [site.least, site.most].map((width) => width * (1 + clientShare * Math.max(0, perSite - 1)));
-  const siteWidth = Math.floor(Math.min(most!, Math.max(least!, (windowWidth - gutter - edge) / replicas)));
-  const clientWidth = (siteWidth * clientShare) / (1 + clientShare * Math.max(0, perSite - 1));
-  const left = gutter + 12;
+const lanesOf = ({ replicas, clients, clientNames = [] }: TracedRun, gutter: number) => {
+  const clientWidth = Math.ceil(Math.max(20, ...clientNames.map((name) => advance(name, 13)))) + 6;
+  const forClients = Math.ceil(clients / replicas) * clientWidth;
+  const leftOf = (site: number): number => gutter + site * (forClients + replicaWidth);
   const xs: number[] = [];
-  for (let replica = 0; replica < replicas; replica++)
-    xs[replica] = Math.round(left + replica * siteWidth + perSite * clientWidth);
-  for (let client = 0; client < clients; client++) {
-    xs[replicas + client] = Math.round(
-      left + (client % replicas) * siteWidth + Math.floor(client / replicas) * clientWidth,
-    );
-  }
-  return { xs, width: gutter + replicas * siteWidth + edge };
+  for (let replica = 0; replica < replicas; replica++) xs[replica] = leftOf(replica) + forClients + replicaWidth / 2;
+  for (let client = 0; client < clients; client++)
+    xs[replicas + client] = Math.round(leftOf(client % replicas) + (Math.floor(client / replicas) + 0.5) * clientWidth);
+  return { xs, width: leftOf(replicas) };
 };
 
 /** Returns, for example, `replica 0`, `client 3`, `partition 1, replica 0` or `manager 2`. */

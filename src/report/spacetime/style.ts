@@ -1,9 +1,8 @@
 /** The CSS of the space-time diagram, which is added to the report's, and the styles of its arrows. */
 export const diagramStyle = `
 body { max-width: none; }
-.diagram { max-width: none; font-size: 11px; }
+.diagram { max-width: none; font-size: 12px; }
 .wider { max-height: 94vh; overflow: auto; }
-.diagram text { paint-order: stroke; stroke: white; stroke-width: 3px; stroke-linejoin: round; }
 .diagram .name { font-size: 13px; font-weight: 600; }
 .diagram .client-name { font-weight: 400; fill: #595959; }
 .up { stroke: #1a1a1a; stroke-width: 2; }
@@ -16,7 +15,7 @@ body { max-width: none; }
 .focus .message { display: inline !important; }
 .message.client { opacity: .55; }
 .message.quiet { opacity: .35; stroke-width: .6; }
-.message:hover path { stroke-width: 3; }
+.message:hover path:not(.leader) { stroke-width: 3; }
 .decision { fill: white; stroke: #009e73; stroke-width: 1.5; }
 .record { fill: #1a1a1a; }
 .timer circle { fill: white; stroke: #595959; }
@@ -26,13 +25,13 @@ body { max-width: none; }
 .traitor rect { fill: #882255; opacity: .3; }
 .traitor text { fill: #882255; font-weight: 700; }
 .band { fill: #d55e00; opacity: .6; }
-.onset { stroke: #d55e00; stroke-width: .8; stroke-dasharray: 3 3; }
+.diagram path.leader { stroke: #d0d0d0; stroke-width: .6; }
 .violation path { stroke: #b00020; stroke-width: 1.5; opacity: .4; }
-.violation text { font-weight: 700; font-size: 13px; }
+.violation text { font-weight: 700; }
 .time { fill: #595959; font-variant-numeric: tabular-nums; }
 .tick { stroke: #8a8a8a; }
 .gap rect { fill: #f4f4f4; }
-.gap text { fill: #595959; font-style: italic; }
+.gap text { font-style: italic; }
 .legend { border: 1px solid var(--line); display: flex; flex-wrap: wrap; gap: .2rem 1.2rem; font-size: 13px; }
 .legend svg { margin: 0 .3rem; }
 .key { font-size: 13px; color: var(--muted); }

@@ -143,7 +143,7 @@ describe("words", () => {
       contentOf({ type: "vote", ballot: ballotOf(3, 1), granted: true, entries: [{ term: 1 }], by: null } as {
         type: string;
       }),
-      "ballot=3.1 granted=true entries=[{term=1}] by=–",
+      "ballot=(3,1) granted=true entries=[{term=1}] by=–",
     ],
   ])("%s", (text, expected) => expect(text).toBe(expected));
 });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { messageText } from "../../../src/report/spacetime/labels.ts";
 import { spacetimePage, type Caption } from "../../../src/report/spacetime/page.ts";
 import type { TracedRun, TraceEvent } from "../../../src/hosts/sim/trace.ts";
 
@@ -65,6 +66,21 @@ describe("a space-time diagram", () => {
     expect(page).toContain("0.0 put k=&#60;v&#62; #1");
     expect(page).not.toContain("<v>");
   });
+
+  test("gives each label a row of its own, to the right of all lanes", () => {
+    const page = spacetimePage(runOf(put), caption);
+    const labels = Array.from(page.matchAll(/<text class="label" x="([\d.]+)" y="([\d.]+)"/g), ([, x, y]) => [+x, +y]);
+    const marks = Array.from(page.matchAll(/<circle[^>]* cx="([\d.]+)"/g), ([, x]) => +x);
+    expect([labels.length > 3, marks.length > 0]).toEqual([true, true]);
+    expect(Math.min(...labels.map(([x]) => x))).toBeGreaterThan(Math.max(...marks));
+    const rows = labels.map(([, y]) => y).sort((a, b) => a - b);
+    expect(Math.min(...rows.slice(1).map((y, index) => y - rows[index]))).toBeGreaterThanOrEqual(14);
+  });
+
+  test("keeps the ballots of a message, and leaves out its payloads", () =>
+    expect(messageText("accept", "ballot=(1,0) command=0.1(0.0 txn(get a; get b))")).toBe(
+      "accept ballot=(1,0) command=0.1",
+    ));
 
   test("is the same for the same run", () => {
     expect(spacetimePage(runOf(structuredClone(put)), caption)).toBe(page);

@@ -1,0 +1,36 @@
+/** Writes the labels of a space-time diagram. Each has a row of its own to the right of all lanes, where no line crosses it. */
+import { boldAdvance } from "../figures/font.ts";
+import { html, type Html } from "../html.ts";
+import type { Scene } from "./scene.ts";
+
+/** Returns the label of an event, with a faint line from `x` to it. An event without a row has none. */
+export const label = (scene: Scene, event: number, x: number, text: string, colour: string): Html | string => {
+  if (!scene.labelled.has(event)) return "";
+  const y = tenth(scene.y(event));
+  return html`<path class="leader" d="M${tenth(x)} ${y}H${scene.width - 4}"/>${words(scene, y, text, colour)}`;
+};
+
+export const words = (scene: Scene, y: number, text: string, colour: string): Html => {
+  scene.labelWidths.push(boldAdvance(text, 12));
+  return html`<text class="label" x="${scene.width}" y="${tenth(y + 4)}" fill="${colour}">${text}</text>`;
+};
+
+/** A label is never cut, so one with more characters than this gives way to a shorter one. A tooltip has everything. */
+const longest = { fields: 140, operation: 50 };
+
+/** Returns a message's name and fields, without the requests that its commands carry. */
+export const messageText = (name: string, content: string): string => {
+  const fields = withoutPayloads(content);
+  return `${name} ${fields.length > longest.fields ? "(hover for its fields)" : fields}`.trim();
+};
+
+const withoutPayloads = (text: string): string => {
+  const shorter = text.replaceAll(/(?<=\w)\([^()]*\)/g, "");
+  return shorter === text ? text : withoutPayloads(shorter);
+};
+
+/** Returns an operation or its result, or else `instead`. */
+export const ifShort = (text: string, instead: string): string => (text.length > longest.operation ? instead : text);
+
+/** Rounds to a tenth of a px. */
+export const tenth = (value: number): number => Math.round(value * 10) / 10;
