@@ -4,29 +4,20 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { chromium } from "playwright-core";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { browserOfFile } from "../support/browser.ts";
 import { until } from "../support/cluster.ts";
 import { launcher } from "../support/command.ts";
 import { Service } from "../support/service.ts";
 import { sampled, wide } from "../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-page-"));
-let browser;
-beforeAll(async () => {
-  const executablePath = execFileSync("sh", ["-c", "command -v chromium || command -v chromium-browser"], {
-    encoding: "utf8",
-  }).trim();
-  browser = await chromium.launch({ executablePath });
-}, 60_000);
-afterAll(async () => {
-  await browser.close();
-  rmSync(folder, { recursive: true });
-});
+const browser = browserOfFile();
+afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Opens the page. `oddities` collects the errors of its scripts, and its requests to other places. */
 const opened = async (url) => {
-  const page = await browser.newPage();
+  const page = await browser().newPage();
   const oddities = [];
   page.setDefaultTimeout(60_000);
   page.on("pageerror", (error) => oddities.push(error.message));

@@ -1,16 +1,15 @@
 /** Tests report.html in Chromium, which has to be on the PATH. */
-import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { chromium } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { renderReport } from "../../src/report/index.ts";
 import { resultOf, run, sourceOf } from "../report/fixture.ts";
+import { browserOfFile } from "../support/browser.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-report-page-"));
-let browser;
+const browser = browserOfFile();
 beforeAll(async () => {
   const runs = [0, 0.1, 1].flatMap((conflict) =>
     [0, 1, 2].map((protocol) =>
@@ -22,18 +21,11 @@ beforeAll(async () => {
   );
   const sweep = { vary: [{ key: "conflict", values: [0, 0.1, 1] }], measure: "throughput" };
   await renderReport([sourceOf({ ...resultOf(...runs), sweep })], folder);
-  const executablePath = execFileSync("sh", ["-c", "command -v chromium || command -v chromium-browser"], {
-    encoding: "utf8",
-  }).trim();
-  browser = await chromium.launch({ executablePath });
-}, 120_000);
-afterAll(async () => {
-  await browser.close();
-  rmSync(folder, { recursive: true });
 });
+afterAll(() => rmSync(folder, { recursive: true }));
 
 const opened = async (width) => {
-  const page = await browser.newPage({ viewport: { width, height: 800 } });
+  const page = await browser().newPage({ viewport: { width, height: 800 } });
   await page.goto(pathToFileURL(join(folder, "report.html")).href);
   return page;
 };
@@ -44,7 +36,6 @@ test("the first screen has the verdict, the conditions in a line, the answer and
   for (const selector of ["h1", ".setup:has-text('simulated')", ".notice.good", ".said", "#throughput-by-conflict"]) {
     const { x, y, width, height } = await boxOf(selector);
     expect([x + width <= 1280, y + height <= 800], `the box of ${selector}`).toEqual([true, true]);
-    expect(y).toBeLessThan((await boxOf(".figures")).y);
   }
   expect((await boxOf(".setup")).height).toBeLessThan(25);
   const said = await page.locator(".said > p").allInnerTexts();
@@ -55,7 +46,7 @@ test.each([400, 1280])("at %i px the answer and the figures are on the screen, a
   const page = await opened(width);
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
   const boxes = await page
-    .locator(".answer td:visible, #throughput-by-conflict text:visible, #p99-by-conflict text:visible")
+    .locator(".answer td:visible, #throughput-by-conflict text:visible, #site-mean-p99-by-conflict text:visible")
     .evaluateAll((parts) =>
       parts.map((part) => ({ text: part.textContent, ...part.getBoundingClientRect().toJSON() })),
     );

@@ -31,13 +31,17 @@ test("the report names the winner of each load", simulation, () => {
   expect(figures.slice(0, 5).map(({ name }) => name)).toEqual([
     "paired-throughput-by-clients",
     "throughput-by-clients",
-    "paired-p50-by-clients",
+    "mean-by-clients",
     "latency-over-throughput-by-clients",
-    "replica-cpu-by-clients",
+    "p99-by-clients",
   ]);
-  expect(new Set(figures[4].spec.data.values.map(({ x, median }) => `${x}: ${median}`))).toEqual(
-    new Set(["replica 0: 100", "replica 1: 25"]),
-  );
+  expect(
+    new Set(
+      figures
+        .find(({ name }) => name.startsWith("replica-cpu"))
+        .spec.data.values.map(({ x, median }) => `${x}: ${median}`),
+    ),
+  ).toEqual(new Set(["replica 0: 100", "replica 1: 25"]));
 });
 
 test("curves that no replica has limited show no capacity", () => {

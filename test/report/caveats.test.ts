@@ -14,7 +14,7 @@ const limitedBy = (by) => ({ limit: { by, detail: "" } });
 const sweepOf = (vary, runs) =>
   sourceOf({ ...resultOf(...runs), sweep: { vary: Object.entries(vary).map(([key, values]) => ({ key, values })) } });
 const tablesOf = (source) => [...sectionsOf(source).flatMap(({ tables }) => tables), ...overallTables([source])];
-const captionOf = ({ spec }) => [spec.title.text, spec.title.subtitle].flat().join(" ");
+const captionOf = ({ spec }) => [spec.title.text, spec.title.subtitle, spec.description].flat().join(" ");
 const figureOf = (source, prefix) => figuresOf(source).find(({ name }) => name.startsWith(prefix));
 
 /** Returns the caveats of a single run, which need not name what they concern. */
@@ -142,7 +142,8 @@ describe("a sweep whose highest load the generator limited", () => {
         "conflict rate 100 %: 99th percentile",
       ]);
       expect(figure.spec.data.values.filter(({ limited }) => limited).map(({ load }) => load)).toEqual([4, 4, 4, 4]);
-      expect(captionOf(figure)).toContain(`${unsaturated}: Protocol A at clients=4 `);
+      expect(captionOf(figure)).toContain(`${unsaturated}: Protocol A at clients=4`);
+      expect(figure.spec.title.subtitle).toEqual([expect.stringContaining("warnings")]);
       const warn = vi.spyOn(console, "warn");
       const labels = (await toSvg(figure.spec)).match(/(?<=role-legend-label[^>]*><text[^>]*>)[^<]*/g);
       expectTexts(

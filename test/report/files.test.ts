@@ -154,8 +154,8 @@ it("a p99 that one repeat lacks is in no table or figure, and they say why", sim
   expect(["p50", "p99"].map((kind) => specOf(kind).data.values.length)).toEqual([3, 2]);
   expect(specOf("latency-by-site").data.values.at(-1).high).toBeNull();
   for (const kind of ["p99", "latency-over-throughput", "latency-by-site", "latency-commit-execute"])
-    expect(specOf(kind).title.subtitle.join(" ")).toContain("unanswered: Protocol 0 at 3 clients per site");
-  expect(JSON.stringify(specOf("p50").title)).not.toContain("unanswered");
+    expect(specOf(kind).description).toContain("unanswered: Protocol 0 at 3 clients per site");
+  expect(specOf("p50").description).not.toContain("unanswered");
 });
 
 it("a paired ratio of medians that fall among dropped requests is not exported", simulation, () => {

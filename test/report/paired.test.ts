@@ -184,7 +184,7 @@ describe("a report of paired runs", () => {
 
 test("a wide interval gets a logarithmic axis without a warning from Vega-Lite", simulation, async () => {
   const warn = vi.spyOn(console, "warn");
-  expect(await toSvg(figuresOf(folder(pairedRuns([around(1, 3)])))[0]!.spec)).toContain("logarithmic");
+  expect(await toSvg(figuresOf(folder(pairedRuns([around(1, 3)])))[0]!.spec)).toMatch(/log\sscale/);
   expect(warn).not.toHaveBeenCalled();
 });
 

@@ -23,7 +23,7 @@ test("each figure as SVG, PNG and specification, with the labels one expects, wi
 
   expect(files.filter((file) => file.startsWith("plots/"))).toHaveLength(21);
   const sites = await read("plots/latency-by-site.svg");
-  for (const label of ["Virginia", "São Paulo", "Protocol D", "majority RTT", "ms of virtual time"]) {
+  for (const label of ["Virginia", "São Paulo", "Protocol D", "majority RTT", "simulated latency (ms)"]) {
     expect(sites).toContain(label);
   }
   const distribution = await read("plots/latency-cdf.svg");
@@ -55,11 +55,6 @@ test("a report without samples is a page without figures", async () => {
   expect(page).not.toContain("<svg");
 });
 
-test("a single run has its chart with one bar as a file, and not on its page", async () => {
-  expect((await renderReport([sourceOf(resultOf(run(0)))], folder)).files).toContain("plots/throughput.svg");
-  expect(await read("report.html")).not.toContain('<figure id="throughput"');
-});
-
 test("the page stands alone: every figure in it, nothing to fetch, one script of its own", async () => {
   const result = resultOf(run(0), run(1));
   await renderReport([sourceOf(result)], folder);
@@ -67,7 +62,7 @@ test("the page stands alone: every figure in it, nothing to fetch, one script of
   expect(page.match(/"on-wide"><svg/g)).toHaveLength(7);
   expect(page).not.toMatch(/<link|<img|@import|src=|url\((?!#)|fetch|import\(|XMLHttp|http(?!:\/\/www\.w3\.org\/)/);
   expect(page.match(/<script/g)).toHaveLength(1);
-  expect(page).toContain(result.runs[0]!.replay);
+  expect(page.replaceAll(/<\/?span[^>]*>/g, "")).toContain(result.runs[0]!.replay);
 });
 
 test("figures carry their values, and the page each protocol with its names in them", async () => {

@@ -82,7 +82,7 @@ const overClosedForm = (file: string, name: string, predicted: Iterable<RunResul
   }));
   const mark = { type: "line", color: "#d4d4d4", strokeWidth: 9, strokeJoin: "round", strokeCap: "round" };
   spec.layer[0].layer.unshift({ data: { values }, mark, encoding: { detail: { field: "series" } } });
-  spec.title.subtitle.push("grey: closed form");
+  spec.title.subtitle[0] += " · grey: closed form";
   return toSvg(spec);
 };
 

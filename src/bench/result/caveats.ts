@@ -82,6 +82,8 @@ export interface Caveat {
   /** A `warning` repeats one that the runs have stored, and a `detour` is a read that took another path. */
   readonly kind: "accident" | "fault" | "warning" | "unbounded" | "unequal" | "detour";
   readonly text: string;
+  /** The same in a few words, without options and points. It is null if the conditions imply it. */
+  readonly brief: string | null;
 }
 
 export const caveatsOf = (series: readonly NamedRuns[]): string[] => caveatsIn(series).map(({ text }) => text);
@@ -107,18 +109,22 @@ export function caveatsIn(series: readonly NamedRuns[]): Caveat[] {
     const share = shares.length === 1 ? shares[0] : `up to ${shares.at(-1)}`;
     return note(`${share} of reads ${text}`, (run) => own.some((detour) => detour.run === run));
   });
-  const all: [Caveat["kind"], string[]][] = [
-    ["accident", accidentNotes(series, "not ranked")],
-    ["fault", faultNotes(series)],
-    ["warning", note("limited by the load generator, so the protocol was not saturated", isGeneratorLimited)],
-    ["unbounded", runs.length > 0 && runs.every(cannotSaturate) ? [unbounded] : note(unbounded, cannotSaturate)],
-    ["unequal", [...unequalTuning(runs), ...clientsNote(series)]],
-    ["warning", note(`noisy (${noise.map(phraseOf).join(", ")})`, hadNoise)],
-    ["warning", plain.flatMap((rule) => note(phraseOf(rule), (run) => warned(run, rule)))],
-    ["detour", detourNotes],
+  const warning = (text: string, applies: (run: RunResult) => boolean): Notes => ["warning", text, note(text, applies)];
+  const all: Notes[] = [
+    ["accident", "some runs had accidents", accidentNotes(series, "not ranked")],
+    ["fault", "the faults limit the comparison", faultNotes(series)],
+    warning("limited by the load generator, so the protocol was not saturated", isGeneratorLimited),
+    ["unbounded", null, runs.length > 0 && runs.every(cannotSaturate) ? [unbounded] : note(unbounded, cannotSaturate)],
+    ["unequal", "the runs were tuned differently", unequalTuning(runs)],
+    ["unequal", "the runs have different clients", clientsNote(series)],
+    warning(`noisy (${noise.map(phraseOf).join(", ")})`, hadNoise),
+    ...plain.map((rule) => warning(phraseOf(rule), (run) => warned(run, rule))),
+    ["detour", "some reads took another path", detourNotes],
   ];
-  return all.flatMap(([kind, texts]) => texts.map((text) => ({ kind, text })));
+  return all.flatMap(([kind, brief, texts]) => texts.map((text) => ({ kind, text, brief })));
 }
+
+type Notes = readonly [kind: Caveat["kind"], brief: Caveat["brief"], texts: readonly string[]];
 
 /** Returns a note for each kind of accident, as in "suspended, so not ranked: Raft at clients=4". */
 export function accidentNotes(

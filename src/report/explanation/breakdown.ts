@@ -5,10 +5,11 @@ import { type TimePart, timeParts } from "../../hosts/sim/explain/steps.ts";
 import { hover } from "../figures/hover.ts";
 import { nameRows } from "../figures/labels.ts";
 import { type Medium, partOf } from "../figures/medium.ts";
-import { frame, pooled, unit } from "../figures/theme.ts";
+import { axisTitle, frame, pooled } from "../figures/theme.ts";
 import { valueAxis } from "../figures/value-axis.ts";
 import { pointsOf } from "../findings/points.ts";
 import { distinct } from "../list.ts";
+import { meanMeasure } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
 import { valueNamed } from "../series/spoken.ts";
 import { nameCell, numberCell, plainCell, plainColumn, type Table } from "../tables/table.ts";
@@ -54,15 +55,15 @@ export function timeBreakdown(key: string | null, setting: Setting, medium: Medi
   if (rows.length === 0) return null;
   const used = timeParts.filter((part) => rows.some((row) => row.part === partTitles[part]));
   const scale = { domain: used.map((part) => partTitles[part]), range: used.map((part) => colours[part]) };
-  const color = { field: "part", type: "nominal", scale, legend: { orient: "top", columns: medium.paper ? 1 : 3 } };
-  const x = valueAxis("to", unit("mean latency, ms", setting, medium), [Math.max(...rows.map(({ to }) => to))]);
+  const color = { field: "part", type: "nominal", scale, legend: { orient: "top", columns: medium.paper ? 1 : 2 } };
+  const x = valueAxis("to", axisTitle(meanMeasure, setting), [Math.max(...rows.map(({ to }) => to))]);
   const labels = distinct(rows.map(({ label }) => label));
   const { y, height } = nameRows(labels, medium);
   const panels = [...Map.groupBy(rows, ({ series }) => (key === null ? "" : series))];
   const { shown, parts } = partOf(panels, labels.length * height.step + 60, medium);
   const concat = shown.map(([text, values]) => ({
     ...(text && { title: { text, fontSize: 13, offset: 5, frame: "group" } }),
-    width: medium.width - 60,
+    width: medium.width - (medium.paper ? 60 : 110),
     height,
     data: { values },
     encoding: { x, y: { ...y, field: "label", scale: { domain: labels } } },
@@ -80,7 +81,7 @@ export function timeBreakdown(key: string | null, setting: Setting, medium: Medi
   const title = pooled(`Where the time goes: mean of ${sample} requests`, setting);
   return {
     ...frame(title, setting, medium, { parts }),
-    columns: medium.paper || shown.length === 1 ? 1 : 2,
+    columns: 1,
     concat,
   } as TopLevelSpec;
 }

@@ -10,10 +10,20 @@ import type { Setting } from "../series/setting.ts";
 import { arrowBetween } from "../spacetime/messages.ts";
 import { arrowStyle } from "../spacetime/style.ts";
 import { measured } from "../text.ts";
-import { headingAbove, longestSteps, requestTitle, runTitle, slowestRequests, slowestRun, stepText } from "./words.ts";
+import {
+  type Chain,
+  chainsOf,
+  headingAbove,
+  longestSteps,
+  requestTitle,
+  runTitle,
+  slowestRequests,
+  slowestRun,
+  stepText,
+} from "./words.ts";
 
-/** In px. A step has at least a row, and the whole latency takes `scale`. */
-const [row, scale, top] = [16, 170, 26];
+/** In px. A step has at least a row, and the slowest of all requests takes `tallest`. */
+const [row, tallest, top] = [16, 420, 26];
 /** These keep the page of a large sweep small. */
 const most = { steps: 40, runs: 60 };
 
@@ -22,21 +32,25 @@ export function requestDiagrams(setting: Setting): Html | string {
   const series = namedSeries({ ...setting, runs: setting.runs.filter(({ explanation }) => explanation?.measured) });
   if (series.length === 0) return "";
   const room = Math.ceil(most.runs / series.length);
+  const longestMs = Math.max(
+    ...series.flatMap(({ runs }) => slowestRequests(slowestRun(runs)).map((one) => one.latencyMs)),
+  );
+  const grid = (requests: readonly ExplainedRequest[]): Html =>
+    html`<div class="chains">${chainsOf(requests).map((chain) => diagram(chain, tallest / longestMs))}</div>`;
   const parts = series.map(({ name, runs }) => {
     const slowest = slowestRun(runs);
     const folded = (run: RunResult): Html =>
       html`<details><summary>All sites: ${runTitle(name, run)}</summary>${grid(run.explanation!.requests)}</details>`;
-    return html`<p><b>${runTitle(name, slowest)}, at its slowest site</b></p>${grid(slowestRequests(slowest))}
+    return html`<p><b>${runTitle(name, slowest)}, at the site with the highest p99</b></p>${grid(slowestRequests(slowest))}
 ${runs.slice(0, room).map(folded)}${runs.length > room ? html`<p class="small">result.json has the other runs.</p>` : ""}`;
   });
   return html`<h3>Why single requests took as long as they did</h3>
-<p class="small">Time runs downwards, and the steps add up to the latency. The request's own way is blue, and what it waited for is orange. A bar is time spent at one site.</p>
+<p class="small">Time runs downwards on one scale, but each step has room for its text. The steps add up to the latency, so of a quorum only the last answer is drawn. The request's own way is blue, and what it waited for is orange. A bar is time spent at one site.</p>
 ${parts}`;
 }
 
-const grid = (requests: readonly ExplainedRequest[]): Html => html`<div class="chains">${requests.map(diagram)}</div>`;
-
-function diagram(request: ExplainedRequest): Html {
+/** `scale` is in px per ms. */
+function diagram(request: Chain, scale: number): Html {
   const { kept, rest } = longestSteps(request.steps, most.steps);
   const sites = distinct([request.site, ...kept.flatMap(({ from, to, site }) => [from ?? site!, to ?? site!])]);
   const lane = Math.max(44, ...sites.map((site) => Math.ceil(advance(site, 12)) + 8));
@@ -52,7 +66,7 @@ function diagram(request: ExplainedRequest): Html {
   const steps = kept.map((step, index) => {
     const [style, heading] = [arrowStyle(step.own ? 0 : 1), headingAbove(kept, index)];
     const [y0, above] = [y, heading ? row : 0];
-    y += Math.max(row + above, Math.round((scale * step.ms) / request.latencyMs));
+    y += Math.max(row + above, Math.round(scale * step.ms));
     const [x0, x1] = [xOf(step.from ?? step.site!), xOf(step.to ?? step.site!)];
     const mark =
       x0 === x1
@@ -65,6 +79,6 @@ function diagram(request: ExplainedRequest): Html {
     (site) =>
       html`<text x="${xOf(site)}" y="14" text-anchor="middle">${site}</text><path d="M${xOf(site)} ${top - 6}V${y + 6}" stroke="${muted}" stroke-width=".5"/>`,
   );
-  return html`<div><p>The ${requestTitle(request)}</p><svg width="${width}" height="${y + 8}" viewBox="0 0 ${width} ${y + 8}" font-size="12" stroke-width="1.6">${lanes}${steps}${others}</svg></div>
+  return html`<div class="wide"><p>The ${requestTitle(request)}</p><svg width="${width}" height="${y + 8}" viewBox="0 0 ${width} ${y + 8}" font-size="12" stroke-width="1.6">${lanes}${steps}${others}</svg></div>
 `;
 }

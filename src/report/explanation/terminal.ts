@@ -1,11 +1,12 @@
-/** Prints the two explained requests of each protocol's slowest site, on one screen for each protocol. */
+/** Prints the two explained requests at each protocol's site with the highest p99, on one screen for each protocol. */
 import type { RunResult } from "../../bench/result/result.ts";
-import type { ExplainedRequest } from "../../hosts/sim/explain/explanation.ts";
 import { timeParts } from "../../hosts/sim/explain/steps.ts";
 import { figure } from "../terminal/table.ts";
 import { prose } from "../terminal/terminal.ts";
 import { number } from "../text.ts";
 import {
+  type Chain,
+  chainsOf,
   headingAbove,
   longestSteps,
   partTitles,
@@ -35,18 +36,22 @@ function screenOf(name: string, run: RunResult, count = screenLines): string {
   const text = [
     `${runTitle(name, run)}: where the time goes, in ms`,
     `mean of all requests: ${parts.join(" · ")}`,
-    ...slowestRequests(run).flatMap((request) => linesOf(request, count)),
+    ...chainsOf(slowestRequests(run)).flatMap((request) => linesOf(request, count)),
   ].join("\n");
   return count > 1 && prose(text, 80).split("\n").length > screenLines ? screenOf(name, run, count - 1) : prose(text);
 }
 
 const line = (ms: number, text: string): string => `${figure(ms).padStart(8)}  ${text}`;
 
-function linesOf(request: ExplainedRequest, count: number): string[] {
+function linesOf(request: Chain, count: number): string[] {
   const { kept, rest } = longestSteps(request.steps, count);
   const steps = kept.flatMap((step, index) => {
     const heading = headingAbove(kept, index);
     return [...(heading ? [`  ${heading}`] : []), line(step.ms, stepText(step))];
   });
-  return [`${requestTitle(request)} (the slowest site):`, ...steps, ...rest.map(([ms, text]) => line(ms, text))];
+  return [
+    `${requestTitle(request)} (the site with the highest p99):`,
+    ...steps,
+    ...rest.map(([ms, text]) => line(ms, text)),
+  ];
 }

@@ -42,8 +42,20 @@ export function headingAbove(steps: readonly ExplainedStep[], index: number): st
   return (before ? wayOf(before) === wayOf(step) : step.own) ? "" : `${wayOf(step)}:`;
 }
 
-export const requestTitle = ({ site, percentile, latencyMs }: ExplainedRequest): string =>
-  `${percentile === 50 ? "median" : "p99"} request at ${site}, ${duration(latencyMs)}`;
+/** A request that stands for both percentiles has both names. */
+export type Chain = ExplainedRequest & { readonly names: readonly string[] };
+
+/** Joins the requests of a site whose steps read the same. */
+export const chainsOf = (requests: readonly ExplainedRequest[]): Chain[] =>
+  Array.from(
+    Map.groupBy(requests, ({ site, steps }) =>
+      JSON.stringify([site, steps.map((step) => [wayOf(step), stepText(step), duration(step.ms)])]),
+    ).values(),
+    (own) => ({ ...own[0]!, names: own.map(({ percentile }) => (percentile === 50 ? "median" : "p99")) }),
+  );
+
+export const requestTitle = ({ site, names, latencyMs }: Chain): string =>
+  `${names.join(" and ")} request at ${site}, ${duration(latencyMs)}`;
 
 export const runTitle = (name: string, { varied, seed }: RunResult): string =>
   `${name}${varied ? ` with ${settingsNamed(varied)}` : ""} (simulated, seed ${seed})`;

@@ -4,7 +4,7 @@ import { accidentsText, hadAccident } from "../../bench/result/accidents.ts";
 import { isGeneratorLimited } from "../../bench/result/caveats.ts";
 import { sampleOf } from "../../bench/result/lead.ts";
 import { isStall } from "../../bench/result/metric.ts";
-import { electedText, electionFindings } from "../findings/elections.ts";
+import { electedText } from "../findings/elections.ts";
 import { type Entry, pointsOf } from "../findings/points.ts";
 import { hasStopped } from "../findings/rank.ts";
 import { formatOf, phrase } from "../findings/words.ts";
@@ -16,7 +16,7 @@ import { titleOf } from "../series/sweep-points.ts";
 import { hover, words } from "./hover.ts";
 import { boldRatio, nameRows, spoken, wrap } from "./labels.ts";
 import { type Medium, partOf, smallestText } from "./medium.ts";
-import { alarm, frame, ink, muted, pooled, seriesColour, unit } from "./theme.ts";
+import { axisTitle, alarm, frame, ink, pooled, seriesColour } from "./theme.ts";
 import { axisOver, rangeOf } from "./value-axis.ts";
 
 interface Panel {
@@ -26,7 +26,7 @@ interface Panel {
   readonly entries: readonly (Entry & { readonly label?: string })[];
 }
 
-const mostColumns = 6;
+const mostColumns = 3;
 
 /** Draws a column for each point of a sweep over `key`. A single series has a row for each point instead. */
 export function bars(measure: Measure, key: string | null, setting: Setting, medium: Medium): TopLevelSpec | null {
@@ -38,11 +38,9 @@ export function bars(measure: Measure, key: string | null, setting: Setting, med
   const rows = panels.flatMap(({ heading, entries }) => entries.map((entry) => ({ ...entry, label: heading })));
   const isAlone = key !== null && setting.series.length === 1;
   const title = phrase(measure.title, key === null ? "" : `by ${titleOf(key)}`);
-  const notes = isStall(measure) ? electionFindings(points).map(({ text }) => text) : [];
   const shown = isAlone ? [{ heading: setting.series[0]!.label, measure, entries: rows }] : panels;
   return drawn(
     pooled(title, setting, measure),
-    notes,
     shown,
     isAlone ? 1 : distinct(points.map(({ x }) => x)).length,
     setting,
@@ -55,39 +53,39 @@ export function messages(setting: Setting, medium: Medium): TopLevelSpec | null 
   const { entries } = pointsOf(setting, null)[0]!;
   const panels = [messagesMeasure, bytesMeasure].map((measure) => ({ heading: "", measure, entries }));
   if (!setting.runs.some(messagesMeasure.of) || !setting.runs.some(bytesMeasure.of)) return null;
-  return drawn("Messages and bytes between replicas", [], panels, 2, setting, medium);
+  return drawn("Messages and bytes between replicas", panels, 2, setting, medium);
 }
 
 /** The wait of a series that stopped serving would only show the length of the run, so it has no value. */
-function rowsOf({ heading, measure, entries }: Panel, { paper }: Medium) {
+function rowsOf({ heading, measure, entries }: Panel) {
   return entries.flatMap(({ name: series, label = series, runs }) => {
     const { values, isLowerBound } = sampleOf(measure, runs);
     const stops = runs.filter((run) => hasStopped({ name: series, runs: [run] })).length;
-    const never = stops > 0 && isStall(measure);
-    if (values.length === 0 && !never) return [];
+    const isStopped = stops > 0 && isStall(measure);
+    if (values.length === 0 && !isStopped) return [];
     const limited = measure.timed && runs.some(isGeneratorLimited);
-    const value = never ? "never" : phrase(isLowerBound ? "≥" : "", formatOf(measure)(median(values)));
-    const exact = never ? value : phrase(value, measure.unit);
+    const value = isStopped ? "stopped" : phrase(isLowerBound ? "≥" : "", formatOf(measure)(median(values)));
+    const exact = isStopped ? value : phrase(value, measure.unit);
     const text = phrase(
       heading === "" ? value : exact,
       runs.some(hadAccident) && !label.includes(accidentsText(runs)) ? `(${accidentsText(runs)})` : "",
-      stops > 0 && !never ? "(stopped serving)" : "",
-      never && stops < runs.length ? `(${stops} of ${runs.length})` : "",
-      limited ? (paper ? "(not saturated)" : "(limited by the load generator)") : "",
+      stops > 0 && !isStopped ? "(stopped)" : "",
+      isStopped && stops < runs.length ? `(${stops} of ${runs.length})` : "",
+      limited ? "(not saturated)" : "",
     );
     const elected = isStall(measure) && electedText(runs) ? `elected: ${electedText(runs)}` : "";
-    const ends = never ? { median: 0, max: 0 } : { median: median(values), max: Math.max(...values) };
-    const repeats = never || values.length === 1 ? [] : values;
-    return { series, label, ...ends, repeats, text, exact, elected, never, ...(limited && { limited }) };
+    const ends = isStopped ? { median: 0, max: 0 } : { median: median(values), max: Math.max(...values) };
+    const repeats = isStopped || values.length === 1 ? [] : values;
+    return { series, label, ...ends, repeats, text, exact, elected, isStopped, ...(limited && { limited }) };
   });
 }
 
 const bar = { type: "bar", height: { band: 0.68 } };
 
 /** The circles lie on the lower edge of a bar, so that its value can stand at its end. */
-const overlays = (width: number, columns: number, { paper }: Medium) => [
+const overlays = (width: number, { paper }: Medium) => [
   {
-    transform: [{ filter: "datum.never" }],
+    transform: [{ filter: "datum.isStopped" }],
     mark: { ...bar, color: alarm, opacity: 0.14 },
     encoding: { x: { value: 0 }, x2: { value: width } },
   },
@@ -102,32 +100,27 @@ const overlays = (width: number, columns: number, { paper }: Medium) => [
       align: "left",
       dx: 6,
       fontWeight: 600,
-      color: { expr: `datum.never ? '${alarm}' : '${ink}'` },
+      color: { expr: `datum.isStopped ? '${alarm}' : '${ink}'` },
     },
     encoding: { x: { field: "median", type: "quantitative" }, text: { field: "text" } },
-  },
-  {
-    transform: [{ filter: `datum.elected && ${columns === 1 && !paper}` }],
-    mark: { type: "text", align: "left", color: muted, fontSize: smallestText },
-    encoding: { x: { value: width + 60 }, text: { field: "elected" } },
   },
 ];
 
 /** Puts `across` panels in a row, if so many fit. Narrow ones have no axis, since each bar has its value. */
-function drawn(title: string, remarks: string[], panels: Panel[], across: number, setting: Setting, medium: Medium) {
+function drawn(title: string, panels: Panel[], across: number, setting: Setting, medium: Medium) {
   const columns = medium.paper ? 1 : Math.ceil(across / Math.ceil(across / mostColumns));
   const hasAxis = columns <= 2;
-  const all = panels.map((panel) => ({ ...panel, rows: rowsOf(panel, medium) }));
+  const all = panels.map((panel) => ({ ...panel, rows: rowsOf(panel) }));
   const rows = all.flatMap((panel) => panel.rows);
   if (rows.length === 0) return null;
   const labels = distinct(rows.map(({ label }) => label));
   const { y, height } = nameRows(labels, medium);
-  const width = columns === 1 ? medium.width - 60 : hasAxis ? 185 : 90;
+  const width = columns === 1 ? medium.width - (medium.paper ? 60 : 150) : hasAxis ? 150 : 85;
   const { shown, parts } = partOf(all, labels.length * height.step + 35, medium);
   const color = { ...seriesColour(setting.series), legend: null };
   const concat = shown.map(({ heading, measure, rows: values }, index) => {
     const ends = all.flatMap((panel) => (panel.measure === measure ? panel.rows.map(({ max }) => max) : []));
-    const name = unit(measure.axis, setting, medium, measure.timed);
+    const name = axisTitle(measure, setting);
     const x = axisOver("median", name, rangeOf(ends, Infinity), measure.share ? "~%" : ",~r");
     const isRepeatedBelow = shown[index + columns]?.measure === measure;
     const tip = hover(words(heading || measure.title.toLowerCase()), "trim(datum.exact + ' ' + datum.elected)");
@@ -149,15 +142,16 @@ function drawn(title: string, remarks: string[], panels: Panel[], across: number
           mark: { ...bar, opacity: { expr: "datum.limited ? 0.45 : 1" }, ...tip },
           encoding: { x: hasAxis && !isRepeatedBelow ? x : { ...x, axis: null }, color },
         },
-        ...overlays(width, columns, medium),
+        ...overlays(width, medium),
       ],
     };
   });
   const isRepeated = rows.some(({ repeats }) => repeats.length > 0);
   const notes = [
     ...(isRepeated ? ["Bars show the median, and circles the single runs."] : []),
-    ...(rows.some(({ never }) => never) ? ["Never means that service did not return while the fault lasted."] : []),
-    ...remarks,
+    ...(rows.some(({ isStopped }) => isStopped)
+      ? ["A protocol that stopped did not serve again while the fault lasted."]
+      : []),
   ];
   const framed = frame(isRepeated ? `${title}: median, and every run` : title, setting, medium, { notes, parts });
   return { ...framed, columns, spacing: { row: 12, column: hasAxis ? 30 : 10 }, concat } as TopLevelSpec;

@@ -5,10 +5,10 @@ import { showing } from "../series/excerpt.ts";
 import type { Series, Setting } from "../series/setting.ts";
 import { panelsOf, seriesOf, type SweepPoint, sweepPoints, titleOf, valuesOf } from "../series/sweep-points.ts";
 import { legendOf } from "./labels.ts";
-import { limitedLayer, lineLayer, markLayer, sideBySide, coincidenceNote } from "./lines.ts";
+import { limitedLayer, lineLayer, markLayer, nested } from "./lines.ts";
 import type { Medium } from "./medium.ts";
 import { panels } from "./panels.ts";
-import { twoKinds, frame, pooled, unit } from "./theme.ts";
+import { anyLatency, axisTitle, twoKinds, frame, pooled } from "./theme.ts";
 import { withGaps } from "../series/plotted.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
 import { axisOver, fractionOf, numericAxis, rangeOf } from "./value-axis.ts";
@@ -39,18 +39,18 @@ export function commitExecuteLines(key: string, setting: Setting, medium: Medium
     series.map(({ label, style }) => ({ label, symbol: style.shape })),
     medium,
   );
-  const [width, height] = medium.paper ? [medium.width, 115] : [380, 260];
+  const [width, height] = [medium.width, medium.paper ? 115 : 170];
   const range = rangeOf(points.map((point) => point.median));
-  const rows = sideBySide(points, ({ quantile, kind, series: label, x, median }) => ({
+  const rows = nested(points, ({ quantile, kind, series: label, x, median }) => ({
     panel: `${quantile} ${kind}`,
     line: label,
     x: (width * xs.indexOf(x as number)) / xs.length,
     y: height * fractionOf(range, median),
   }));
   const names = quantiles.map(({ name }) => name);
-  const axis = axisOver("median", unit("latency, ms", setting, medium), range);
+  const axis = axisOver("median", axisTitle(anyLatency, setting), range);
   const tip = hover(sweptPosition(key), `datum.kind + ' ' + ${spreadText("median", "low", "high", "ms")}`);
-  const grid = { field: "quantile", names, columns: medium.paper ? 1 : 2, width, height, y: axis };
+  const grid = { field: "quantile", names, columns: 1, width, height, y: axis };
   const { body } = panels(rows, grid, medium, (y) => ({
     encoding: { x: numericAxis(key, xs), y },
     layer: [
@@ -60,7 +60,7 @@ export function commitExecuteLines(key: string, setting: Setting, medium: Medium
     ],
   }));
   const title = pooled(`Latency to commit and to execution by ${titleOf(key)}`, setting);
-  const notes = ["Only protocols that execute later than they commit are shown.", ...coincidenceNote(rows)];
+  const notes = ["Only protocols that execute later than they commit are shown."];
   return {
     ...body,
     ...frame(title, showing(withGaps(setting, latencyOf("execute", "p99")), series), medium, { notes }),

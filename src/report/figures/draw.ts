@@ -2,6 +2,7 @@
 import { renderAsync } from "@resvg/resvg-js";
 import { parse, renderModule, resetSVGDefIds, textMetrics, View, type DrawnMark } from "vega";
 import { compile, type TopLevelSpec } from "vega-lite";
+import { html } from "../html.ts";
 import { advance, boldAdvance, fontFiles, printable } from "./font.ts";
 import { AnnotatedSvgRenderer } from "./annotated-svg.ts";
 import { legendRows } from "./theme.ts";
@@ -58,8 +59,12 @@ async function inView<T>(spec: TopLevelSpec, draw: (view: View) => Promise<T>): 
   }
 }
 
+/** Vega gives a description only to the element of a page that holds a figure. */
+const described = (svg: string, { description }: TopLevelSpec): string =>
+  description === undefined ? svg : svg.replace(">", () => html`><desc>${description}</desc>`.text);
+
 export const toSvg = (spec: TopLevelSpec): Promise<string> =>
-  inView(spec, async (view) => undisguised(await view.toSVG()));
+  inView(spec, async (view) => described(undisguised(await view.toSVG()), spec));
 
 /**
  * Renders both forms from one view, because compiling and evaluating a figure takes far longer than laying it out
@@ -70,12 +75,12 @@ export const toSvgs = (spec: TopLevelSpec): Promise<Drawn> =>
     const whole = undisguised(await view.toSVG());
     const [frame] = (view.scenegraph() as unknown as Scene).root.items;
     frame.items = frame.items.filter(({ role }) => role !== "title");
-    return { whole, bare: undisguised(await view.padding(4).resize().toSVG()) };
+    return { whole: described(whole, spec), bare: undisguised(await view.padding(4).resize().toSVG()) };
   });
 
 /** Returns the drawing `svg` for a PNG. If our font lacks a character, it is drawn again with code points instead of equal boxes. */
 export const inOurFont = async (spec: TopLevelSpec, svg: string): Promise<string> => {
-  const texts = svg.replaceAll(/<[^>]*>|\s/g, "");
+  const texts = svg.replaceAll(/<desc>.*?<\/desc>|<[^>]*>|\s/g, "");
   return printable(texts) === texts ? svg : toSvg(JSON.parse(printable(JSON.stringify(spec))) as TopLevelSpec);
 };
 

@@ -62,7 +62,7 @@ export function groupedBars(bars: readonly Bar[], chart: BarChart, medium: Mediu
   const names = distinct(rows.map(({ panel }) => panel)).sort(
     (a, b) => panelNames.indexOf(a.trimEnd()) - panelNames.indexOf(b.trimEnd()) || a.length - b.length,
   );
-  const width = medium.paper || names.length < 4 ? medium.width : 400;
+  const { width } = medium;
   const height = (names.length === 1 ? 150 : 100) * (medium.paper ? 1 : 1.5);
   const band = width / perRow;
   const bar = Math.min(thickest, (band * (1 - padding)) / series.length);
@@ -101,7 +101,7 @@ export function groupedBars(bars: readonly Bar[], chart: BarChart, medium: Mediu
   const lowest = (1.5 * chart.y.axis.values!.at(-1)!) / height;
   const whiskered = [{ filter: "datum.high > datum.low" }];
   const size = Math.min(56, Math.max(24, bar ** 2 * 0.8));
-  const grid = { field: "panel", names, columns: medium.paper || names.length < 4 ? 1 : 2, width, height };
+  const grid = { field: "panel", names, columns: 1, width, height };
   const ownAxis = 14 + below + (title === null ? 0 : 20);
   return panels(rows, { ...grid, series, y: chart.y, ownAxis }, medium, (y) => ({
     encoding: { x },

@@ -11,7 +11,7 @@ import { titleOf } from "../series/sweep-points.ts";
 import { type Bar, groupedBars } from "./grouped-bars.ts";
 import { figure, hover, words } from "./hover.ts";
 import type { Medium } from "./medium.ts";
-import { frame, unit } from "./theme.ts";
+import { anyLatency, axisTitle, frame } from "./theme.ts";
 import { type Statistic, statisticOf, unansweredAt } from "../../bench/result/metric.ts";
 import { spreadOver } from "../series/spread.ts";
 import { withGaps } from "../series/plotted.ts";
@@ -57,7 +57,7 @@ export function siteBars(
   if (bars.length === 0) return null;
   const sites = distinct(bars.map(({ x }) => x));
   const floors = bars.flatMap(({ floor }) => floor ?? []);
-  const { note, ...chart } = latencyChart(bars, "datum.x", setting, medium);
+  const { note, ...chart } = latencyChart(bars, "datum.x", setting);
   const extras = [...chart.extras, ...(floors.length > 0 ? [{ label: "majority RTT", symbol: level }] : [])];
   const axis = { series: setting.series, groups: sites, labels: sites, title: null };
   const { body, parts } = groupedBars(bars, { ...chart, ...axis, extras }, medium);
@@ -73,10 +73,10 @@ export function siteBars(
 }
 
 /** Returns the axis and the texts for bars that show a median, with whiskers to the p99. */
-export function latencyChart(bars: readonly Bar[], group: string, setting: Setting, medium: Medium) {
+export function latencyChart(bars: readonly Bar[], group: string, setting: Setting) {
   const [medians, tails] = [bars.map((bar) => bar.median), bars.map((bar) => bar.high ?? bar.median)];
   const values = [...medians, ...tails, ...bars.flatMap(({ floor }) => floor ?? [])];
-  const name = unit("response latency, ms", setting, medium);
+  const name = axisTitle(anyLatency, setting);
   const isLong = Math.max(...tails) > longTail * median(medians);
   const y = isLong ? tailAxis("median", name, values) : axisOver("median", name, rangeOf(values, Infinity));
   const tail = `(isValid(datum.high) ? ${figure("high")} + ' ms' : 'unknown')`;

@@ -16,28 +16,24 @@ export interface Place {
 
 /** Marks that are nearer than this, in px, cover each other. */
 const near = 3.5;
-/** The distance of marks that stand side by side, and the most that all of them take together. */
-const step = 8.5;
-const widest = 34;
-/** A line is flat up to this slope. */
-const flat = 0.15;
 const markWidth = 7.5;
 const innermostWidth = 6;
 
 /** Series that differ by at most this share at every point are one line. */
 const invisible = 0.005;
 
+const isClose = (a: unknown, b: unknown): boolean => a === b || Math.abs(Number(a) / Number(b) - 1) <= invisible;
+const isEqual = (a: unknown[], b: unknown[]): boolean =>
+  a.length === b.length && a.every((one, i) => isClose(one, b[i]));
+
 /**
- * Keeps one line for each set of equal series, and labels it with all their names. `setting` gives each of them that
- * label, by which the page finds the line.
+ * Keeps one line for each set of equal series, and labels it with all their names. It has the style of the one that comes
+ * first in the palette. `setting` gives each of them that label, by which the page finds the line.
  */
 export function joined<T extends { readonly series: string }>(all: readonly T[], whole: Setting) {
   const bySeries = Map.groupBy(all, ({ series }) => series);
   const valuesOf = ({ label }: Series) =>
     bySeries.get(label)!.flatMap((point) => Object.entries({ ...point, series: "" }).flat());
-  const isClose = (a: unknown, b: unknown): boolean => a === b || Math.abs(Number(a) / Number(b) - 1) <= invisible;
-  const isEqual = (a: unknown[], b: unknown[]): boolean =>
-    a.length === b.length && a.every((one, i) => isClose(one, b[i]));
   const sets: Series[][] = [];
   for (const one of whole.series.filter(({ label }) => bySeries.has(label))) {
     const set = sets.find((others) => others.every((other) => isEqual(valuesOf(one), valuesOf(other))));
@@ -55,43 +51,11 @@ export function joined<T extends { readonly series: string }>(all: readonly T[],
     ),
     series: kept.map(relabelled),
     setting: { ...whole, series: whole.series.map(relabelled) },
-    notes: kept.length < labels.size ? [`Series within ${100 * invisible} % of each other share a line.`] : [],
+    notes: kept.length < labels.size ? ["Equal curves share a line."] : [],
   };
 }
 
-/**
- * Gives the marks that would cover each other a horizontal offset `dx` in px, which sets them side by side. Their
- * heights and the lines stay true. This suits an axis of chosen values. The points of a line must be in order.
- */
-export function sideBySide<T extends object>(
-  points: readonly T[],
-  placeOf: (point: T) => Place,
-): (T & { dx?: number })[] {
-  const places = points.map(placeOf);
-  const isSteep = (place: Place): boolean => {
-    const line = places.filter((other) => other.panel === place.panel && other.line === place.line);
-    const [from = place, to = place] = [line[line.indexOf(place) - 1], line[line.indexOf(place) + 1]];
-    return Math.abs(to.y - from.y) > flat * (to.x - from.x);
-  };
-  const offsets = new Map<Place, { dx: number }>();
-  for (const cluster of clustersOf(places)) {
-    let middle = (cluster.length - 1) / 2;
-    // A mark would leave a steep line, so it stays where it is if that line crosses flat ones.
-    const steep = cluster.filter(isSteep);
-    if (steep.length === 1) {
-      middle = Math.floor(middle);
-      cluster.splice(middle, 0, ...cluster.splice(cluster.indexOf(steep[0]!), 1));
-    }
-    const distance = Math.min(step, widest / (cluster.length - 1));
-    for (const [i, place] of cluster.entries()) offsets.set(place, { dx: tenths((i - middle) * distance) });
-  }
-  return points.map((point, index) => ({ ...point, ...offsets.get(places[index]!) }));
-}
-
-/**
- * Gives the marks that would cover each other decreasing widths in px, so that one lies within the other. This suits
- * points of which both coordinates are results, and which therefore must not move.
- */
+/** Gives the marks that would cover each other decreasing widths in px, so that one lies within the other. */
 export function nested<T extends object>(
   points: readonly T[],
   placeOf: (point: T) => Place,
@@ -125,14 +89,6 @@ function clustersOf(places: readonly Place[]): Place[][] {
 
 const tenths = (px: number): number => Math.round(px * 10) / 10;
 
-/** Returns the sentence for a caption that explains the offsets or the widths, if there are any. */
-export function coincidenceNote(points: readonly { readonly dx?: number; readonly width?: number }[]): string[] {
-  if (points.some(({ dx }) => dx !== undefined)) return ["Where series coincide, their marks stand side by side."];
-  return points.some(({ width }) => width !== undefined) ? ["Where series coincide, their marks are nested."] : [];
-}
-
-const xOffset = { expr: "datum.dx || 0" };
-
 type Legend = ReturnType<typeof lineLegend> | null;
 
 export function lineLayer(series: readonly Series[], legend: Legend, encoding: object = {}, tip = {}) {
@@ -145,7 +101,7 @@ export function lineLayer(series: readonly Series[], legend: Legend, encoding: o
 
 export function markLayer(series: readonly Series[], legend: Legend, tip?: ReturnType<typeof hover>) {
   return {
-    mark: { type: "point" as const, filled: true, opacity: 1, xOffset, ...tip },
+    mark: { type: "point" as const, filled: true, opacity: 1, ...tip },
     encoding: {
       color: { ...seriesColour(series), legend },
       shape: seriesStyle(series, "shape"),
@@ -165,7 +121,7 @@ export function boundsLayer(
 ) {
   return {
     transform: [{ filter: "datum.runs > 1" }],
-    mark: { type: "rule" as const, strokeWidth: 1.3, xOffset },
+    mark: { type: "rule" as const, strokeWidth: 1.3 },
     encoding: { color: { ...seriesColour(series), legend }, ...encoding },
   };
 }

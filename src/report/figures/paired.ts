@@ -12,9 +12,9 @@ import type { SweepAxis } from "../series/sweep.ts";
 import { titleOf, valuesIn, valueText } from "../series/sweep-points.ts";
 import { hover, spreadText, sweptPosition, words } from "./hover.ts";
 import { lineLegend, lookUp, nameRows } from "./labels.ts";
-import { boundsLayer, limitedLayer, lineLayer, markLayer, sideBySide } from "./lines.ts";
+import { boundsLayer, limitedLayer, lineLayer, markLayer } from "./lines.ts";
 import type { Medium } from "./medium.ts";
-import { panels } from "./panels.ts";
+import { panels, widthAmong } from "./panels.ts";
 import { frame, muted } from "./theme.ts";
 import { withGaps } from "../series/plotted.ts";
 import { axisOver, numericAxis, ratioRange } from "./value-axis.ts";
@@ -24,7 +24,7 @@ const valueTip = `${spreadText("ratio", "low", "high", "")} + ', ' + datum.verdi
 
 /** Draws a row for each series. */
 export function pairedRows(measure: PairedMeasure, setting: Setting, medium: Medium): TopLevelSpec | null {
-  const chart = chartOf(measure, null, setting, medium);
+  const chart = chartOf(measure, null, setting);
   if (chart === null) return null;
   const { series, title, axis, against } = chart;
   const rows = chart.rows.map((row) => ({ ...row, label: phrase(row.series, against(row.baseline)) }));
@@ -56,7 +56,7 @@ export function capacityRatios(
         limited: one.runs.some(isGeneratorLimited),
       };
     });
-    const axis = ratioAxis(rows, `capacity relative to ${capacities[0]!.relativeTo}, with its 95 % interval`);
+    const axis = ratioAxis(rows, `capacity relative to ${capacities[0]!.relativeTo}`);
     const title = { text: settings, fontSize: 13, offset: 5, frame: "group" as const };
     return { title, ...rowChart(rows, setting.series, axis, "capacity", medium) };
   });
@@ -76,7 +76,8 @@ function rowChart(
     rows.map(({ label }) => label),
     medium,
   );
-  const width = medium.width - 60;
+  // On screen, each row has its verdict on the right.
+  const width = medium.width - (medium.paper ? 60 : 170);
   const verdicts = {
     mark: { type: "text" as const, align: "left" as const, dx: 12 },
     encoding: { x: { value: width }, text: { field: "verdict" } },
@@ -91,7 +92,7 @@ function rowChart(
   return { width, height, data: { values: rows }, layer: [lineAtOne("x"), { encoding, layer }] };
 }
 
-function ratioAxis(rows: readonly { readonly low: number; readonly high: number }[], title: string | string[]) {
+function ratioAxis(rows: readonly { readonly low: number; readonly high: number }[], title: string) {
   const range = ratioRange(rows.flatMap(({ low, high }) => [low, high]));
   const { axis, scale, ...rest } = axisOver("ratio", title, range);
   return { ...rest, axis: { ...axis, grid: true }, scale: { ...scale, ...(!range.logarithmic && { zero: false }) } };
@@ -104,19 +105,23 @@ export function pairedOver(
   setting: Setting,
   medium: Medium,
 ): TopLevelSpec | null {
-  const chart = chartOf(measure, key, setting, medium);
+  const chart = chartOf(measure, key, setting);
   if (chart === null) return null;
   const { series, title, axis, against } = chart;
   const xs = valuesIn(setting.runs, key);
-  // Intervals can cover each other although their marks do not, so all series at a point stand side by side.
-  const rows = sideBySide(
-    chart.rows.map((row) => ({ ...row, panel: phrase(row.panel, against(row.baseline)) })),
-    (row) => ({ panel: `${row.panel} ${row.x}`, line: row.series, x: 0, y: 0 }),
-  );
+  // An axis of words has no positions between its values, so intervals may stand side by side there.
+  const dxOf = (label: string): number =>
+    kind === "lines" ? 0 : 8 * (series.findIndex((one) => one.label === label) - (series.length - 1) / 2);
+  const rows = chart.rows.map((row) => ({
+    ...row,
+    panel: phrase(row.panel, against(row.baseline)),
+    dx: dxOf(row.series),
+  }));
   const names = distinct(rows.map(({ panel }) => panel));
-  const [width, height] = medium.paper ? [medium.width, 140] : names.length === 1 ? [medium.width, 270] : [290, 180];
+  const columns = medium.paper || names.length < 3 ? 1 : 2;
+  const [width, height] = [widthAmong(columns, medium), medium.paper ? 140 : names.length === 1 ? 270 : 170];
   const legend = lineLegend(series, medium);
-  const grid = { field: "panel", names, series, columns: medium.paper ? 1 : 2, width, height, y: axis };
+  const grid = { field: "panel", names, series, columns, width, height, y: axis };
   const { body, parts } = panels(rows, grid, medium, (y) => ({
     layer: [
       lineAtOne("y"),
@@ -127,7 +132,7 @@ export function pairedOver(
           boundsLayer(series, legend),
           markLayer(series, legend, hover(sweptPosition(key), valueTip)),
           ...limitedLayer(rows, {}, medium),
-        ].map((layer) => ({ ...layer, mark: { ...layer.mark, xOffset: { expr: "datum.dx || 0" } } })),
+        ].map((layer) => ({ ...layer, mark: { ...layer.mark, xOffset: { expr: "datum.dx" } } })),
       },
     ],
   }));
@@ -135,7 +140,7 @@ export function pairedOver(
 }
 
 /** Returns what both figures need, or null if there is no ratio to show. */
-function chartOf(measure: PairedMeasure, key: string | null, setting: Setting, { paper }: Medium) {
+function chartOf(measure: PairedMeasure, key: string | null, setting: Setting) {
   if (setting.runs.every(({ pairing }) => !pairing) || isOffered(measure, setting.runs)) return null;
   const rows = pointsOf(setting, key).flatMap(({ x, panel, entries }) =>
     relativesOf(entries).flatMap((one) => {
@@ -161,7 +166,7 @@ function chartOf(measure: PairedMeasure, key: string | null, setting: Setting, {
     rows,
     series: setting.series.filter(({ label }) => rows.some(({ series }) => series === label)),
     title: `${capitalized(nounOf(measure, setting.runs))} relative to ${reference}`,
-    axis: ratioAxis(rows, paper ? `${measure.noun} ratio` : [`ratio, ${direction}`, "bars: 95 % confidence interval"]),
+    axis: ratioAxis(rows, `ratio of ${measure.noun}, ${direction}`),
     against: (baseline: string): string => (baselines.length === 1 ? "" : `relative to ${baseline}`),
   };
 }

@@ -6,6 +6,8 @@ import { type Medium, partOf } from "./medium.ts";
 import type { axisOver } from "./value-axis.ts";
 
 type Axis = ReturnType<typeof axisOver>;
+/** The same with its title broken into lines. */
+type Drawn = Omit<Axis, "axis"> & { readonly axis: Omit<Axis["axis"], "title"> & { readonly title: string[] } };
 
 export interface Grid {
   /** The field of a row that names its panel, and all names in their order. A single name "" gives a plain plot. */
@@ -30,10 +32,10 @@ export const widthAmong = (columns: number, { width }: Medium): number =>
   Math.floor((width - gap.column * (columns - 1)) / columns);
 
 /** Returns the body of a figure, in which `plot` draws a panel with the given vertical axis. */
-export function panels(rows: readonly object[], grid: Grid, medium: Medium, plot: (y: Axis) => object) {
+export function panels(rows: readonly object[], grid: Grid, medium: Medium, plot: (y: Drawn) => object) {
   const { field, names, series = [], width, height, y, ownAxis } = grid;
   if (names.length === 1 && names[0] === "") {
-    const body = { width, height, data: { values: rows }, ...plot(fitted(y, titleLines(y, height, medium), height)) };
+    const body = { width, height, data: { values: rows }, ...plot(fitted(y, titleLines(y, height), height)) };
     return { body: body as TopLevelSpec, parts: 1 };
   }
   const columns = Math.min(grid.columns, names.length);
@@ -45,11 +47,11 @@ export function panels(rows: readonly object[], grid: Grid, medium: Medium, plot
       field,
       type: "nominal",
       sort: shown,
-      title: titleLines(y, Math.ceil(shown.length / columns) * (height + 20), medium),
+      title: titleLines(y, Math.ceil(shown.length / columns) * (height + 20)),
       header: { labelAnchor: "start", labelExpr: lookUp(names, texts), titleOrient: "left" },
     },
     columns,
-    spacing: medium.paper ? gap : { column: 30, row: 16 },
+    spacing: gap,
     spec: { width, height, ...plot(fitted(y, [], height)) },
     resolve: {
       scale: { x: ownAxis === undefined ? "shared" : "independent", y: y.axis.values ? "shared" : "independent" },
@@ -61,17 +63,10 @@ export function panels(rows: readonly object[], grid: Grid, medium: Medium, plot
 }
 
 /** Breaks the title of a vertical axis into lines that are hardly longer than `length`. */
-function titleLines({ axis }: Axis, length: number, { paper }: Medium): string[] {
-  const lines = [axis.title].flat();
-  if (!paper) return lines.flatMap((line) => wrap(line, length + 24));
-  return wrap(
-    lines.join(", ").replace(/\)?, logarithmic/, (end) => `,\u00a0log\u00a0scale${end.startsWith(")") ? ")" : ""}`),
-    length + 24,
-  );
-}
+const titleLines = ({ axis }: Axis, length: number): string[] => wrap(axis.title, length + 24);
 
 /** Returns the axis with this title. If it is logarithmic and its labels would touch, it keeps the powers of ten. */
-function fitted(y: Axis, title: string[], height: number): Axis {
+function fitted(y: Axis, title: string[], height: number): Drawn {
   const { values = [] } = y.axis;
   const powers = values.filter((value) => Number.isInteger(Math.log10(value)));
   const isCrowded = y.scale.type === "log" && height / (values.length - 1) < 16 && powers.length > 1;

@@ -4,6 +4,7 @@ import { partitionCount } from "../../bench/result/partitions.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct, median } from "../list.ts";
 import { panelFor, pointsOf } from "../findings/points.ts";
+import { throughputMeasure } from "../series/measures.ts";
 import { byNumbers, type Setting } from "../series/setting.ts";
 import { type Bar, type BarChart, groupedBars } from "./grouped-bars.ts";
 import { hover, spreadText } from "./hover.ts";
@@ -11,7 +12,7 @@ import { inPanel, latencyBar, latencyChart, level, whisker } from "./latency-by-
 import { type Statistic, statisticOf, unansweredIn } from "../../bench/result/metric.ts";
 import { withGaps } from "../series/plotted.ts";
 import type { Medium } from "./medium.ts";
-import { frame, pooled, unit } from "./theme.ts";
+import { axisTitle, frame, pooled } from "./theme.ts";
 import { axisOver, rangeOf } from "./value-axis.ts";
 
 /** A sweep with more points than this has its partitions only in the table. */
@@ -28,7 +29,7 @@ export function partitionThroughput(key: string | null, setting: Setting, medium
   if (bars.every(({ high }) => high === 0)) return null;
   const highest = bars.map(({ high }) => high!);
   const chart = {
-    y: axisOver("median", unit("operations per second", setting, medium), rangeOf(highest, Infinity)),
+    y: axisOver("median", axisTitle(throughputMeasure, setting), rangeOf(highest, Infinity)),
     tip: hover(inPanel(group), spreadText("median", "low", "high", "ops/s")),
     extras: [
       ...(bars.some(({ low, high }) => high! > low) ? [{ label: "lowest to highest run", symbol: whisker }] : []),
@@ -41,7 +42,7 @@ export function partitionThroughput(key: string | null, setting: Setting, medium
 export function partitionLatency(setting: Setting, medium: Medium): TopLevelSpec | null {
   const bars = barsOf(null, setting, (runs, index) => latencyBar(runs, (run, which) => latency(run, index, which)));
   if (bars.length === 0) return null;
-  const { note, ...chart } = latencyChart(bars, group, setting, medium);
+  const { note, ...chart } = latencyChart(bars, group, setting);
   const tails = (setting.runs[0]!.partitions ?? []).map((_, i) => (run: RunResult) => latency(run, i, "p99"));
   const title = pooled("Response latency by partition", setting);
   return drawn(title, [note], bars, chart, withGaps(setting, ...tails), medium);

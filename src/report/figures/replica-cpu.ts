@@ -47,7 +47,7 @@ export function replicaCpu(key: string | null, setting: Setting, medium: Medium)
     title: null,
     y: axisOver(
       "median",
-      "CPU use, % of the replica's share",
+      "CPU use (% of the replica's share)",
       rangeOf([100, ...bars.map(({ high }) => high)], Infinity),
     ),
     tip: hover(inPanel("datum.x"), spreadText("median", "low", "high", "%")),

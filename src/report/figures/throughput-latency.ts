@@ -9,11 +9,11 @@ import type { Setting } from "../series/setting.ts";
 import { panelsOf, sweepPoints, titleOf, valuesIn } from "../series/sweep-points.ts";
 import { number } from "../text.ts";
 import { lineLegend } from "./labels.ts";
-import { boundsLayer, joined, limitedLayer, lineLayer, markLayer, nested, coincidenceNote } from "./lines.ts";
+import { boundsLayer, joined, limitedLayer, lineLayer, markLayer, nested } from "./lines.ts";
 import type { Medium } from "./medium.ts";
-import { panels } from "./panels.ts";
+import { panels, widthAmong } from "./panels.ts";
 import { boundsNote } from "./sweep-lines.ts";
-import { frame, pooled, unit } from "./theme.ts";
+import { anyLatency, axisTitle, frame, pooled } from "./theme.ts";
 import { withGaps } from "../series/plotted.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
 import { quantiles } from "./commit-execute-lines.ts";
@@ -57,7 +57,7 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
   const steps = distinct(points.map((point) => point.load));
   if (steps.length < 2) return null;
   const legend = lineLegend(series, medium);
-  const [width, height] = medium.paper ? [medium.width, 115] : [380, 300];
+  const [width, height] = medium.paper ? [medium.width, 115] : [widthAmong(2, medium), 210];
   const across = rangeOver(points.map(({ quantile, throughput, to }) => [quantile, throughput, to]));
   const latencies = points.map(({ quantile, latency, low, high }) => [quantile, latency, low, high] as const);
   const up = rangeOver(latencies, wideLatencies);
@@ -67,7 +67,7 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
     x: width * fractionOf(across, throughput, quantile),
     y: -height * fractionOf(up, latency, quantile),
   }));
-  const x = axisOver("throughput", unit("operations per second", setting, medium), across);
+  const x = axisOver("throughput", axisTitle(throughputMeasure, setting), across);
   const value = `${figure("throughput")} + ' ops/s, ' + ${spreadText("latency", "low", "high", "ms")}`;
   const grid = {
     field: "quantile",
@@ -77,7 +77,7 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
     columns: medium.paper ? 1 : 2,
     width,
     height,
-    y: axisOver("latency", unit("response latency, ms", setting, medium), up),
+    y: axisOver("latency", axisTitle(anyLatency, setting), up),
   };
   const { body, parts } = panels(rows, grid, medium, (y) => ({
     encoding: { x, y },
@@ -90,7 +90,7 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
     ],
   }));
   const loads = `${number(Math.min(...steps))} to ${number(Math.max(...steps))} ${titleOf(key)}`;
-  const notes = [...boundsNote(Math.max(...points.map(({ runs }) => runs))), ...shared, ...coincidenceNote(rows)];
+  const notes = [...boundsNote(Math.max(...points.map(({ runs }) => runs))), ...shared];
   const title = `${pooled("Response latency", setting)} over throughput: ${loads}`;
   return { ...body, ...frame(title, setting, medium, { notes, parts }) };
 }

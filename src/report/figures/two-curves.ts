@@ -8,14 +8,13 @@ import type { Setting } from "../series/setting.ts";
 import type { MeasuredRun } from "../series/source.ts";
 import type { Medium } from "./medium.ts";
 import { panels, widthAmong } from "./panels.ts";
-import { twoKinds, frame, pooled, seriesColour, unit } from "./theme.ts";
+import { anyLatency, axisTitle, twoKinds, frame, pooled, seriesColour } from "./theme.ts";
 import { withGaps } from "../series/plotted.ts";
 import { meanMeasure } from "../series/measures.ts";
 
 /** Shows how much later commands are executed than they are committed. */
 export const latencyCommitExecute = twoCurves.bind(null, {
   title: "Latency to commit and to execution, by percentile",
-  latency: "latency, ms",
   field: "kind",
   names: ["execute", "commit"],
   curvesOf: ({ curves, result }) => [curves.execute, curves.commit].map((one) => trusted(one, unansweredIn(result))),
@@ -24,7 +23,6 @@ export const latencyCommitExecute = twoCurves.bind(null, {
 /** Shows latency from the intended send, beside what a closed-loop client would have measured. */
 export const latencyOpenLoop = twoCurves.bind(null, {
   title: "Open loop: response latency, and what coordinated omission hides of it",
-  latency: "response latency, ms",
   field: "clock",
   names: ["from the intended send", "as a closed loop shows it"],
   curvesOf: ({ result, result: { openLoop, latencyMs, failed, unknown } }) =>
@@ -45,8 +43,6 @@ const curveOf = (summary: LatencySummary) => ({
 
 interface CurvePair {
   readonly title: string;
-  /** The title of the latency axis. */
-  readonly latency: string;
   /** The field of the points that names their curve. */
   readonly field: string;
   readonly names: readonly [solid: string, dotted: string];
@@ -59,7 +55,7 @@ interface CurvePair {
  * many lines. Returns null if there are no points.
  */
 function twoCurves(pair: CurvePair, setting: Setting, medium: Medium): TopLevelSpec | null {
-  const { title, latency, field, curvesOf } = pair;
+  const { title, field, curvesOf } = pair;
   const points = setting.series.flatMap(({ label: series, runs }) =>
     runs.flatMap((one, run) =>
       curvesOf(one).flatMap((all, i) => all.map((at) => ({ series, run, [field]: pair.names[i], ...at }))),
@@ -67,7 +63,7 @@ function twoCurves(pair: CurvePair, setting: Setting, medium: Medium): TopLevelS
   );
   if (points.length === 0) return null;
   const names = setting.series.map((one) => one.label).filter((label) => points.some(({ series }) => series === label));
-  const axis = latencyAxis(unit(latency, setting, medium), points);
+  const axis = latencyAxis(axisTitle(anyLatency, setting), points);
   const width = widthAmong(Math.min(2, names.length), medium);
   const grid = { field: "series", names, columns: 2, width, height: medium.paper ? 90 : 160, y: axis };
   const { body, parts } = panels(points, grid, medium, (y) => ({

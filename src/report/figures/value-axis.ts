@@ -11,8 +11,8 @@ const doublingFrom = 16;
 /** If the first step between shares is a smaller part of their range than this, their axis is a square root. */
 const crowdedFrom = 12;
 
-/** The room in px at both ends of a varied key's axis, for marks that stand side by side. */
-const endRoom = 14;
+/** The room in px for the marks at both ends of a varied key's axis. */
+const endRoom = 8;
 
 /** The maximum number of steps on a linear axis, which ends on a step. */
 const maxSteps = 7;
@@ -67,7 +67,7 @@ export function fractionOf({ logarithmic, ticks, tops }: Range, value: number, p
 }
 
 /** Returns an axis of latencies, rates or counts that covers `values`. */
-export function valueAxis(field: string, title: string | string[], values: Iterable<number>, format = ",~r") {
+export function valueAxis(field: string, title: string, values: Iterable<number>, format = ",~r") {
   return axisOver(field, title, rangeOf(values), format);
 }
 
@@ -84,14 +84,13 @@ export function tailAxis(field: string, title: string, values: readonly number[]
   });
 }
 
-export function axisOver(field: string, title: string | string[], range: Range, format = ",~r") {
+export function axisOver(field: string, title: string, range: Range, format = ",~r") {
   const { logarithmic, ticks, tops } = range;
-  const [first = "", ...more] = [title].flat();
   return {
     field,
     type: "quantitative" as const,
     axis: {
-      title: logarithmic || tops ? [first, tops ? "scales differ" : "logarithmic", ...more] : title,
+      title: title + (logarithmic ? ", log\u00a0scale" : tops ? ", scales\u00a0differ" : ""),
       ...(!tops && { values: [...ticks] }),
       tickCount: tops ? 5 : ticks.length,
       labelOverlap: logarithmic ? ("greedy" as const) : ("parity" as const),
@@ -114,17 +113,27 @@ export function scaleOf(key: string, xs: readonly number[]): "linear" | "logarit
   return xs[1]! - low < (high - low) / crowdedFrom && xs[1]! < high / 2 ? "square-root" : "linear";
 }
 
+/** These keys have their units in their titles, which an axis puts into brackets. */
+const keyTitles: Readonly<Record<string, string>> = {
+  rate: "offered load (ops/s)",
+  valueBytes: "size of values (bytes)",
+  epsilon: "clock uncertainty (ms)",
+  staleness: "staleness (ms)",
+  versions: "lifetime of old versions (ms)",
+};
+
+function keyTitle(key: string): string {
+  const unit = isInPercent(key) ? "%" : unitOf(key);
+  return Object.hasOwn(keyTitles, key) ? keyTitles[key]! : titleOf(key) + (unit ? ` (${unit})` : "");
+}
+
 /** Returns the axis of the varied key, with a tick at each value if there are few. `xs` must be ascending. */
 export function numericAxis(key: string, xs: readonly number[]) {
   const [low, high] = [xs[0]!, xs.at(-1)!];
-  const [isShare, unit] = [isInPercent(key), unitOf(key)];
   const [doubling, crowded] = [scaleOf(key, xs) === "logarithmic", scaleOf(key, xs) === "square-root"];
   const axis = {
-    title:
-      titleOf(key) +
-      (unit === undefined ? "" : `, ${unit}`) +
-      (doubling ? ", logarithmic" : crowded ? ", square-root scale" : ""),
-    labelExpr: isShare ? "datum.value === 0 ? '0' : format(100 * datum.value, '.6~r') + ' %'" : labelled(",~r"),
+    title: keyTitle(key) + (doubling ? ", log scale" : crowded ? ", square-root scale" : ""),
+    labelExpr: labelled(isInPercent(key) ? ".6~%" : ",~r"),
     labelOverlap: "greedy" as const,
     labelSeparation: 4,
     ...(xs.length <= 12 ? { values: [...xs] } : {}),
@@ -140,9 +149,9 @@ export function numericAxis(key: string, xs: readonly number[]) {
   };
 }
 
-/** Prints every digit of a tick. Vega's own format rounds to the step between ticks, and turns 0.75 into 0.8. */
+/** Prints every digit of a tick. Vega's own format rounds to the step between ticks, and turns 0.75 into 0.8. The title has any % sign. */
 function labelled(format: string): string {
-  return `replace(format(datum.value, '${format}'), '%', ' %')`;
+  return `replace(format(datum.value, '${format}'), '%', '')`;
 }
 
 /** Returns ticks in steps of 1, 2 or 5 times a power of ten that enclose `low` and `high`. */

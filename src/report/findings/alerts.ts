@@ -15,6 +15,11 @@ export interface Alert {
   readonly text: string;
 }
 
+/** These explain the result, and are no reason to doubt it. */
+const plainKinds: readonly Alert["kind"][] = ["fastPath", "split", "borrowedCosts", "unbounded"];
+
+export const isDoubt = ({ kind }: Alert): boolean => !plainKinds.includes(kind);
+
 /** `showsRate` says whether the answer has a throughput, and `isCapacity` whether that is one at a bound on latency. */
 export function doubtsAbout(setting: Setting, key: string | null, showsRate: boolean, isCapacity: boolean): Alert[] {
   const [series, { runs }] = [namedSeries(setting), setting];

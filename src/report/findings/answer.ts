@@ -1,5 +1,4 @@
 /** The answer to an experiment's question. The terminal, the page, findings.md and papers only format it. */
-import type { RunResult } from "../../bench/result/result.ts";
 import type { Asked } from "../../bench/sweep/plan-file.ts";
 import { median } from "../list.ts";
 import { p50Measure, p99Measure, sitesDiffer, throughputMeasure } from "../series/measures.ts";
@@ -71,7 +70,7 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
   const replaced = `The plan asks for ${asked.measure}, which these runs did not measure.`;
   return {
     question: (!isReplaced && asked.question) || questionFor(metric, all),
-    conditions: conditionsIn(setting.runs),
+    conditions: briefPhrases(setting.runs),
     metric,
     alerts: [
       ...outages(all),
@@ -84,13 +83,6 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
     isMap: isMap && capacity === null,
     ...(capacity && { capacities: capacity.capacities }),
   };
-}
-
-export function conditionsIn(runs: readonly RunResult[]): string[] {
-  const hasSeveral = runs.some(({ scenario }) => scenario !== runs[0]!.scenario);
-  return briefPhrases(runs)
-    .filter((text) => !(hasSeveral && text.startsWith("scenario ")))
-    .map((text) => text.replaceAll(/\bsim(?= on )/g, "simulated"));
 }
 
 const standingsAt = ({ measure }: Metric, some: readonly Point[], all: readonly Point[]): Standing[] =>

@@ -92,7 +92,14 @@ function metricNamed(name: string, runs: readonly RunResult[]): Metric | undefin
     : `${pooled && runs.some(sitesDiffer) ? "pooled " : ""}${name}`;
   const axis = metric.unit === "" ? name : `${name}, ${metric.unit}`;
   const [measure, noun] = namedMeasures(runs)[name] ?? [
-    { ...metric, title: name, axis, timed: metric.unit !== "", pooled },
+    {
+      ...metric,
+      title: name,
+      axis,
+      label: metric.unit === "" ? title : `${title} (${metric.unit})`,
+      timed: metric.unit !== "",
+      pooled,
+    },
     title,
   ];
   const best = name.startsWith("longest") ? "shortest" : measure.better === "less" ? "lowest" : "highest";
@@ -103,13 +110,16 @@ const isBusy = ({ openLoop, simulated, costs, sites, limit }: RunResult): boolea
   !openLoop &&
   (limit?.by === "network" || ((!simulated || costs !== null) && sites.every(({ floorMs }) => !(floorMs! > farMs))));
 
+/** Returns whether a failure began during the measurement. */
+export const hadFailure = (run: RunResult): boolean =>
+  disturbancesOf(run).some(({ fault, inWarmup }) => !inWarmup && isFailure(fault) && fault.type !== "heal");
+
 /**
  * After a failure the outage matters most. Throughput says more than latency only where work takes time and clients wait for
  * nothing else. Otherwise it is the offered rate, or the inverse of the latency.
  */
 function usualMeasure(runs: readonly RunResult[]): string {
-  const faults = runs.flatMap(disturbancesOf).flatMap(({ fault, inWarmup }) => (inWarmup ? [] : fault));
-  if (faults.some((fault) => isFailure(fault) && fault.type !== "heal")) return "longestWait";
+  if (runs.some(hadFailure)) return "longestWait";
   if (runs.every(isBusy)) return ratesOf(runs).length > 1 ? "commitsPerSec" : "throughput";
   // Paired runs store the ratios of their medians.
   return runs.some(({ pairing }) => pairing) ? "response.p50" : "siteMean.mean";

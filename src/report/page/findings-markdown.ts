@@ -1,11 +1,13 @@
 /** Formats a report's findings as Markdown. */
 import { type Figure, metaOf } from "../figures/figures.ts";
+import { isDoubt } from "../findings/alerts.ts";
 import type { Finding } from "../findings/finding.ts";
 import { isUrgent, notices } from "../findings/verdict.ts";
 import type { Source } from "../series/source.ts";
 import { gridOf } from "../tables/answer.ts";
 import { markdownTable } from "../tables/table.ts";
 import { inMarkdown } from "../text.ts";
+import { scenarioLines } from "./scenarios.ts";
 import { headingOf, type Section } from "./sections.ts";
 
 /** Returns the text of `findings.md`, in the order of the page. Below a finding are the numbers that support it. */
@@ -23,16 +25,20 @@ export function markdownFindings(sections: readonly Section[], sources: readonly
   return `${blocks.filter((block) => block !== "").join("\n\n")}\n`;
 }
 
-function blocksOf({ setup, answer, figures, findings, certainty }: Section): string[] {
+function blocksOf({ setting, setup, answer, figures, findings, certainty }: Section): string[] {
   const { alerts, headline, parts } = answer!;
   return [
     inMarkdown(setup.brief),
-    ...alerts.map(({ text }) => `**${inMarkdown(text)}**`),
+    ...alerts.filter(isDoubt).map(({ text }) => `**${inMarkdown(text)}**`),
     headline.map(([value, label]) => `**${value}** ${label}`).join(" · "),
     ...parts.flatMap(({ table, sentences }) => [
       ...(table ? [`${inMarkdown(table.title)}:`, markdownTable(gridOf(table)), ...table.notes.map(inMarkdown)] : []),
       inMarkdown(sentences.map(({ text }) => text).join(" ")),
     ]),
+    ...alerts.flatMap((alert) => (isDoubt(alert) ? [] : inMarkdown(alert.text))),
+    scenarioLines(setting.runs)
+      .map(([name, line]) => `- ${inMarkdown(`${name}: ${line}`)}`)
+      .join("\n"),
     ...figures.slice(0, 1).map(image),
     findings.flatMap((one) => (one.isNotice ? [] : item(one))).join("\n"),
     ...[`${setup.rest}.`, certainty].map(inMarkdown),

@@ -2,14 +2,15 @@
 import { readFileSync } from "node:fs";
 import type { RunResult } from "../../bench/result/result.ts";
 import { requestDiagrams } from "../explanation/diagrams.ts";
-import type { Answer } from "../findings/answer.ts";
+import { isDoubt } from "../findings/alerts.ts";
+import type { Answer, Part } from "../findings/answer.ts";
 import type { Finding } from "../findings/finding.ts";
 import { isUrgent, notices } from "../findings/verdict.ts";
-import { breakdown, type Figure, metaOf } from "../figures/figures.ts";
+import { type Figure, metaOf } from "../figures/figures.ts";
 import { Html, html } from "../html.ts";
 import { distinct } from "../list.ts";
 import { kneeTable, nodeTable, openLoopTable } from "../tables/load.ts";
-import type { NarrowDrawing } from "./narrow.ts";
+import { scenarioLines } from "./scenarios.ts";
 import { headingOf, type Section } from "./sections.ts";
 import { namedRuns } from "../series/notes.ts";
 import { namer } from "../series/setting.ts";
@@ -31,15 +32,13 @@ const violationsShown = 10;
 const runsShown = 24;
 const rowsShown = 80;
 
-/** The maximum width in px of a figure that shares its row with another, or with the answer. */
-const widest = { figure: 680, answer: 1100 };
-
 /** For each run whose history is not linearizable, the page that shows why. */
 export type Timelines = ReadonlyMap<RunResult, string>;
 
-export interface Drawing extends NarrowDrawing {
+export interface Drawing {
   /** The SVG for wide screens and print, without its title. */
   readonly wide: string;
+  readonly narrow: string;
 }
 
 export interface Content {
@@ -71,7 +70,7 @@ ${sections.map((section, index) => sectionOf(section, drawings, index === 0 ? { 
 ${sections.length === 0 ? checks : ""}${runs.length === 0 ? "" : appendix(sources, timelines, runs)}
 ${drawings.size === 0 ? "" : html`<script type="module">${new Html(script)}</script>`}
 `;
-  return documentOf(title, figureStyle, body);
+  return documentOf(title, figureStyle, withWholeFlags(body));
 }
 
 function appendix(sources: readonly Source[], timelines: Timelines, runs: readonly RunResult[]): Html {
@@ -120,6 +119,15 @@ function measuredTables(sources: readonly Source[], ofRuns: boolean): (Table | n
 
 const unbroken = ({ text }: Html): Html => new Html(text.replaceAll(/(?<=\d) (?=%|ms\b)/g, "\u00a0"));
 
+/** A browser would break a flag after its dashes, or between it and a short value. Tags, figures and the script are skipped. */
+const withWholeFlags = ({ text }: Html): Html =>
+  new Html(
+    text.replaceAll(
+      /<svg[^]*?<\/svg>|<script[^]*?<\/script>|<[^>]*>|(?<![\w-])(--[a-z][\w-]*(?: (?:\d[\w.]{0,11}\b|(?<=--(?:plan|set) )[\w.=-]{1,28}\b))?)/g,
+      (whole, flag?: string) => (flag === undefined ? whole : `<span class="flag">${flag}</span>`),
+    ),
+  );
+
 const fold = (line: string, rest: Html | string): Html =>
   html`<details><summary>${line}</summary><div class="small">${rest}</div></details>`;
 
@@ -134,7 +142,7 @@ function protocolList(sections: readonly Section[]): Html | string {
   return html`<div class="protocols" role="group" aria-label="Protocols shown in all figures" hidden>
 ${names.map(
   ([name, own]) =>
-    html`<span><label><input type="checkbox" checked value="${JSON.stringify(distinct(own.map(({ label }) => label)))}"><b style="background:${own[0]!.colour}"></b>${name}</label> <button type="button" aria-label="only ${name}">only</button></span>
+    html`<span><label><input type="checkbox" checked value="${JSON.stringify(distinct(own.map(({ label }) => label)))}"> ${name}</label> <button type="button" aria-label="only ${name}">only</button></span>
 `,
 )}</div>`;
 }
@@ -145,42 +153,53 @@ interface Opening {
   readonly protocols: Html | string;
 }
 
-/** Shows the answer with its figure and caveats first, then the other findings, figures and tables. */
+/** Shows the answer and the figures that bear on it in one grid, then the findings, the other figures and the tables. */
 function sectionOf(section: Section, drawings: Content["drawings"], opening: Opening | null): Html {
-  const { setup, answer, certainty, findings, figures, tables } = section;
-  const [explained, others] = [true, false].map((wanted) =>
-    figures
-      .filter(({ name, isOnlyFile }) => !isOnlyFile && name.startsWith(breakdown) === wanted)
-      .map((figure) => figureOf(figure, drawings.get(figure.name)!)),
-  ) as [Html[], Html[]];
-  const top = answer
-    ? html`${answer.alerts.map(({ text }) => html`<p class="notice alert">${text}</p>`)}
-<div class="opening"><div class="said">${answerOf(answer)}</div>
-${others.shift() ?? ""}</div>
-${opening?.checks ?? ""}<ul class="findings small">${items(findings.filter(({ isNotice }) => !isNotice))}</ul>`
-    : "";
+  const { setting, setup, answer, certainty, findings, figures, tables } = section;
+  const drawn = (isShown: boolean): Html[] =>
+    figures.flatMap((one) => (one.isShown === isShown ? figureOf(one, drawings.get(one.name)!) : []));
+  const [shown, others] = [drawn(true), drawn(false)];
+  const conditions = html`<div class="setup small">${fold(setup.brief, html`${setup.rest}<br>${certainty}`)}</div>`;
+  // The section of its sweep has the answer for this point.
+  if (answer === null)
+    return html`<details class="more"><summary>${headingOf(section)}</summary>${conditions}${grid([...shown, ...others])}${tables.map(tableWithTitle)}</details>
+`;
+  const { doubts = [], notes = [] } = Object.groupBy(answer.alerts, (alert) => (isDoubt(alert) ? "doubts" : "notes"));
+  const scenarios = scenarioLines(setting.runs).map(([name, line]) => html`<li><b>${name}</b>: ${line}</li>`);
+  const parts = answer.parts.flatMap(partOf);
+  const isBeside = parts.length > 0 && !answer.isMap;
   return html`${opening ? "" : html`<h2>${headingOf(section)}</h2>`}
-<div class="setup small">${fold(setup.brief, html`${setup.rest}<br>${certainty}`)}</div>
-${top}${opening?.protocols ?? ""}${explained}${answer ? requestDiagrams(section.setting) : ""}
-<div class="figures">
-${others}</div>
+${conditions}
+${headlineOf(answer)}${opening?.checks ?? ""}${doubts.map(({ text }) => html`<p class="notice alert">${text}</p>`)}
+${notes.map(({ text }) => html`<p class="note small">${text}</p>`)}${scenarios.length > 0 ? html`<ul class="scenarios small">${scenarios}</ul>` : ""}
+${opening?.protocols ?? ""}${grid([...(isBeside ? [html`<div class="said">${parts}</div>`] : []), ...shown])}
+${answer.isMap ? html`<details class="more"><summary>The map as a table</summary>${parts}</details>` : ""}${requestDiagrams(setting)}
+<ul class="findings small">${items(findings.filter(({ isNotice }) => !isNotice))}</ul>
+${others.length > 0 ? html`<details class="more"><summary>${plural(others.length, "more figure")}</summary>${grid(others)}</details>` : ""}
 ${tables.map(tableWithTitle)}
 `;
 }
 
-function answerOf({ headline, parts }: Answer): Html {
-  const numbers = headline.map(([value, label]) => html`<p class="headline"><b>${value}</b> ${label}</p>`);
-  const shown = parts.map(({ table, sentences }) => {
-    const values = table
-      ? html`<div class="answer"><p class="small">${table.title}</p>${htmlOf(gridOf(table))}${table.notes.map((note) => html`<p class="small">${note}</p>`)}</div>`
-      : "";
-    return html`${values}${sentences.map(({ text }) => html`<p>${text}</p>`)}`;
-  });
-  return unbroken(html`${numbers}${shown}`);
+const grid = (cells: readonly Html[]): Html => html`<div class="figures">
+${cells}</div>`;
+
+const headlineOf = ({ headline }: Answer): Html | string =>
+  headline.length === 0
+    ? ""
+    : unbroken(
+        html`<div class="headline">${headline.map(([value, label]) => html`<p><b>${value}</b> ${label}</p>`)}</div>`,
+      );
+
+function partOf({ table, sentences }: Part): Html[] {
+  const notes = (table?.notes ?? []).map((note) => html`<p class="small">${note}</p>`);
+  return [
+    ...(table ? [html`<div class="answer"><h3>${table.title}</h3>${htmlOf(gridOf(table))}${notes}</div>`] : []),
+    ...sentences.map(({ text }) => html`<p>${text}</p>`),
+  ].map(unbroken);
 }
 
-function figureOf(figure: Figure, { wide, narrow, notes }: Drawing): Html {
-  const { name } = figure;
+function figureOf(figure: Figure, { wide, narrow }: Drawing): Html {
+  const [{ name }, { title, notes }] = [figure, metaOf(figure)];
   // Each drawing numbers its ids from one, and all drawings in a page share one namespace.
   const frames = [wide, narrow].map((svg, index) => {
     const own = svg.replaceAll(/<[^>]+>/g, (tag) =>
@@ -189,10 +208,8 @@ function figureOf(figure: Figure, { wide, narrow, notes }: Drawing): Html {
     return html`<div class="${index === 0 ? "on-wide" : "on-narrow"}">${new Html(own)}</div>
 `;
   });
-  const [, width = 0, height = 0] = /width="(\d+)" height="(\d+)"/.exec(wide)?.map(Number) ?? [];
-  return html`<figure id="${name}" class="${width > widest.figure ? "whole" : ""}${width > widest.answer ? " broad" : ""}" style="--width:${width}px;--height:${height}px"><h3>${metaOf(figure).title}</h3>
-${frames}<p class="on-narrow small">${notes.join(" ")}</p>
-<figcaption>Files with title and conditions<span class="all">, and also the protocols hidden here (<code>paxbench report -p</code> leaves them out)</span>: ${links("plots", name, { svg: "SVG", png: "PNG", "vl.json": "Vega-Lite" })}</figcaption></figure>
+  return html`<figure id="${name}"><h3>${title}</h3>
+${frames}<figcaption>${notes.join(" ")} <span class="files">Files with title and conditions<span class="all">, and also the protocols hidden here (<code>paxbench report -p</code> leaves them out)</span>: ${links("plots", name, { svg: "SVG", png: "PNG", "vl.json": "Vega-Lite" })}</span></figcaption></figure>
 `;
 }
 

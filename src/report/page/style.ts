@@ -7,7 +7,7 @@ export const style = `
 @media screen and (prefers-color-scheme: dark) {
   :root { color-scheme: dark; --ink: #e8e8e8; --muted: #a6a6a6; --paper: #1a1a1a; --shade: #2a2a2a; --line: #444;
     --bad: #ff8a95; --good: #4fc3a1; --link: #7cc0f0; }
-  svg, .protocols b, .spot { filter: invert(.9) hue-rotate(180deg); }
+  svg, .spot { filter: invert(.9) hue-rotate(180deg); }
 }
 * { box-sizing: border-box; }
 body { margin: 1rem auto; padding: 0 1.5rem; max-width: 84rem; color: var(--ink); background: var(--paper);
@@ -19,13 +19,18 @@ h3 { font-size: 1rem; margin: 1.2rem 0 .3rem; }
 .bad { border-color: var(--bad); color: var(--bad); font-weight: 600; }
 .good { border-color: var(--good); color: var(--good); font-weight: 600; }
 .minor { margin: .1rem 0; padding: 0 .8rem; border-color: transparent; background: none; color: var(--muted); font-size: 13px; }
-.wide { overflow-x: auto; }
+/* Some systems hide scrollbars, so a shadow at the edge shows that there is more. */
+.wide { overflow-x: auto; background: linear-gradient(to left, var(--paper) 1rem, transparent) right / 2.5rem 100% no-repeat local,
+  linear-gradient(to left, #80808099, transparent) right / 1rem 100% no-repeat; }
+.wide::-webkit-scrollbar { height: 8px; background: var(--shade); }
+.wide::-webkit-scrollbar-thumb { border-radius: 4px; background: #8a8a8a; }
+.flag { white-space: nowrap; }
 table { border-collapse: collapse; font-size: 13px; font-variant-numeric: tabular-nums; }
 th, td { padding: .35rem .4rem; border-bottom: 1px solid var(--line); text-align: right; vertical-align: bottom; }
 th { font-weight: 500; color: var(--muted); }
 td { white-space: nowrap; vertical-align: baseline; }
 th:first-child, td:first-child { text-align: left; white-space: normal; min-width: 8rem; }
-.words th, .words td { text-align: left; vertical-align: top; white-space: normal; overflow-wrap: anywhere; }
+.words th, .words td { text-align: left; vertical-align: top; white-space: normal; min-width: 6rem; overflow-wrap: anywhere; }
 .held { color: var(--good); }
 .failed { color: var(--bad); font-weight: 700; }
 .unknown { color: var(--muted); }
@@ -51,44 +56,41 @@ pre { padding: .8rem; background: var(--shade); font-size: 13px; white-space: pr
   h2, h3 { break-after: avoid; }
   li, tr, h3 + p { break-inside: avoid; }
   thead { display: table-header-group; }
-  .files, figcaption { display: none; }
+  .files { display: none; }
 }
 `;
 
-/**
- * Puts figures side by side if there is room, but never so small that they are unreadable, and styles their tooltips.
- */
+/** Lays out the answer and the figures in two equal columns, or in one on a narrow screen, and styles the tooltips. */
 export const figureStyle = `
-.figures { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 31rem), 1fr)); gap: 0 1.5rem; }
+.figures { display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: 0 1.5rem; margin-top: .6rem; }
 .chains { display: flex; flex-wrap: wrap; gap: .5rem 3rem; margin-bottom: .6rem; }
 .chains p { margin: .2rem 0; }
-.figures .whole { grid-column: 1 / -1; }
-figure svg { display: block; }
-.on-wide { overflow-x: auto; }
-.on-wide svg { min-width: calc(.8 * var(--width)); }
+.chains svg { max-width: none; }
+/* The reader's font may be wider than the one with which the text was measured. */
+figure svg { display: block; overflow: visible; }
 .on-narrow { display: none; margin: .5rem 0; }
 .on-narrow text { font-family: inherit; }
-figure h3 { margin-top: .3rem; }
+.figures h3 { margin-top: .3rem; }
 .notice:not(.bad, .alert) { font-size: 13px; }
 .alert { border-color: #b86e00; font-weight: 600; }
-.headline b { font-size: 2.2em; }
-.opening, .findings, .setup { margin: .3rem 0 .7rem; overflow-wrap: anywhere; }
-.said > p { margin: .2rem 0 .7rem; font-size: 1.15em; line-height: 1.35; }
-@media screen and (min-width: 1100px) {
-  .opening:not(:has(.broad)) { display: grid; grid-template-columns: minmax(27rem, 1fr) auto; gap: 0 2rem; }
-  .opening figure:not(.broad) { width: min(var(--width), 56vw, 48rem); margin: 0; }
-  .opening .on-wide svg { min-width: 0; max-height: max(100vh - 12rem, .7 * var(--height)); }
-}
+.note, .scenarios { margin: .3rem 0; }
+.headline { display: flex; gap: 0 min(5vw, 4rem); margin: .6rem 0; }
+.headline p { margin: 0; color: var(--muted); }
+.headline b { display: block; color: var(--ink); font-size: min(6.2vw, 2.2em); line-height: 1.2; white-space: nowrap; }
+.said, .findings, .setup { margin: .3rem 0 .7rem; overflow-wrap: anywhere; }
+.said { margin-top: 0; }
+.said > p { margin: .5rem 0 .9rem; font-size: 1.1em; line-height: 1.35; }
+.more { margin: .6rem 0; }
+.more > summary { font-weight: 600; }
 .findings li { margin-bottom: .25rem; }
 .all { display: none; }
 body:has(.protocols input:not(:checked)) .all { display: inline; }
-.answer tr th, .answer td { min-width: 0; padding: .2rem .7rem .2rem 0; overflow-wrap: break-word; }
+.answer tr th, .answer td { padding: .2rem .7rem .2rem 0; overflow-wrap: normal; }
 .answer table { font-size: 13.5px; }
 .answer p { margin: .3rem 0; }
 .protocols { position: sticky; top: 0; z-index: 1; display: flex; flex-wrap: wrap; gap: .1rem .9rem; margin: .8rem 0 .4rem;
   padding: .3rem .8rem; border: 1px solid var(--line); background: var(--paper); font-size: 13px; }
 .protocols[hidden], .tip[hidden], .spot[hidden] { display: none; }
-.protocols b { display: inline-block; width: .8em; height: .8em; margin: 0 .4em; }
 .protocols button { font: inherit; padding: 0 .4em; }
 [data-label] { pointer-events: all; cursor: pointer; user-select: none; touch-action: manipulation; }
 [data-series].off { visibility: hidden; }
@@ -98,6 +100,7 @@ body:has(.protocols input:not(:checked)) .all { display: inline; }
 .tip i { color: var(--muted); }
 .spot { position: fixed; width: 14px; height: 14px; margin: -7px; border: 2px solid #1a1a1a; border-radius: 50%;
   pointer-events: none; }
+@media screen and (max-width: 1050px) { .figures { grid-template-columns: minmax(0, 1fr); } }
 @media screen and (max-width: 600px) {
   .on-wide { display: none; }
   .on-narrow { display: block; }
@@ -111,6 +114,6 @@ body:has(.protocols input:not(:checked)) .all { display: inline; }
   .protocols, .tip, .spot { display: none; }
   .figures { display: block; }
   figure h3 { font-size: 12px; }
-  figure svg { zoom: .75; min-width: 0; }
+  figure svg { zoom: .75; }
 }
 `;

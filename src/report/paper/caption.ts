@@ -1,12 +1,28 @@
-/** Writes the captions of a paper, which hold everything that its figures and tables leave out. */
+/** Writes the captions of a paper. They are short, and comments in their files have everything else. */
 import type { RunResult } from "../../bench/result/result.ts";
+import { capitalized } from "../findings/words.ts";
 import { distinct } from "../list.ts";
 import { namedSeries, warningNotes } from "../series/notes.ts";
+import { briefPhrases } from "../series/phrases.ts";
 import type { Setting } from "../series/setting.ts";
-import { conditionsOf } from "../series/subtitle.ts";
+import { conditionsOf, doubtsIn } from "../series/subtitle.ts";
 import { toleranceKey, toleranceOf } from "../series/tolerance.ts";
 import { checksThat, checkTitle } from "../verdict.ts";
 import { inLatex } from "./latex.ts";
+
+/** Returns the main conditions and the reasons for doubt, in a reader's words. */
+export function inBrief(setting: Setting): string[] {
+  const series = namedSeries(setting);
+  const doubts = doubtsIn(setting);
+  return [
+    capitalized(briefPhrases(setting.runs).join("; ")),
+    ...(toleranceKey(series.map(({ runs }) => runs)).length > 0
+      ? ["Labels give the number f of tolerated failures"]
+      : []),
+    ...(doubts.length > 0 ? [`Warning: ${doubts.join("; ")}`] : []),
+    ...series.flatMap(({ name, runs }) => failures(name, runs)),
+  ];
+}
 
 /** Returns the sentences that state how the runs of a setting were made, and every reason to doubt them. */
 export function aboutSetting(setting: Setting): string[] {
@@ -15,12 +31,7 @@ export function aboutSetting(setting: Setting): string[] {
   // The conditions state the tolerated failures only if the series differ in them.
   const isEqual = tolerated !== null && toleranceKey(series.map(({ runs }) => runs)).length === 0;
   const conditions = [...conditionsOf(setting), ...(isEqual ? [`failures tolerated: ${tolerated}`] : [])];
-  return [
-    ...origin(setting.runs),
-    `Conditions: ${conditions.join("; ")}.`,
-    ...warningNotes(series, setting.omissions),
-    ...series.flatMap(({ name, runs }) => failures(name, runs)),
-  ];
+  return [...origin(setting.runs), `Conditions: ${conditions.join("; ")}.`, ...warningNotes(series, setting.omissions)];
 }
 
 /** Says whether the runs were simulated or measured. */
@@ -43,7 +54,7 @@ export function failures(name: string, runs: readonly RunResult[]): string[] {
 }
 
 /** Returns the LaTeX of a caption and its label, with one sentence on a line so that it is easy to edit. */
-export function captionOf(sentences: readonly string[], label: string): string {
+export function captionOf(sentences: readonly string[], label: string, comments: readonly string[] = []): string {
   const lines = sentences.map((sentence) => inLatex(sentence.endsWith(".") ? sentence : `${sentence}.`));
-  return `\\caption{${lines.join("\n  ")}}\n\\label{${label}}\n`;
+  return `\\caption{${lines.join("\n  ")}}\n\\label{${label}}\n${comments.map((text) => `% ${inLatex(text)}\n`).join("")}`;
 }

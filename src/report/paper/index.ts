@@ -11,7 +11,7 @@ import { suffix } from "../series/setting.ts";
 import { allRuns, type Source } from "../series/source.ts";
 import { spreadName } from "../series/spread.ts";
 import type { Table } from "../tables/table.ts";
-import { aboutSetting, captionOf, failures, origin } from "./caption.ts";
+import { aboutSetting, captionOf, failures, inBrief, origin } from "./caption.ts";
 import { compactTables } from "./compact-tables.ts";
 import { fitsPage, toPdf } from "./pdf.ts";
 import { paperFilesIn, sampleOf } from "./sample.ts";
@@ -38,7 +38,7 @@ export async function renderPaper(
   const sentencesOf = ({ title, parts, notes, setting }: ColumnFigure, part: number): string[] => [
     parts === 1 ? title : `${title} (part ${part + 1} of ${parts})`,
     ...notes,
-    ...aboutSetting(setting),
+    ...inBrief(setting),
     ...incomplete,
   ];
   const figures: string[] = [];
@@ -49,24 +49,24 @@ export async function renderPaper(
     for (const [part, one] of drawn.entries()) {
       const name = nameOf(part === 0 ? figure.name : `${figure.name}-part-${part + 1}`);
       files.set(`${name}.pdf`, await toPdf(one.svg));
-      files.set(`${name}-caption.tex`, captionOf(sentencesOf(one, part), `fig:${name}`));
+      files.set(`${name}-caption.tex`, captionOf(sentencesOf(one, part), `fig:${name}`, aboutSetting(one.setting)));
       figures.push(name);
     }
   }
 
   const tables: string[] = [];
-  const addTable = (table: Table, sentences: readonly string[]): void => {
+  const addTable = (table: Table, sentences: readonly string[], comments: readonly string[]): void => {
     if (table.rows.length === 0) return;
     const name = nameOf(`table-${table.name}`);
-    files.set(`${name}.tex`, latexOf(table, name.replace("table-", ""), [...sentences, ...incomplete]));
+    files.set(`${name}.tex`, latexOf(table, name.replace("table-", ""), [...sentences, ...incomplete], comments));
     tables.push(name);
   };
   for (const { setting, key, answer, tables: own } of sections) {
-    const about = aboutSetting(setting);
+    const [about, comments] = [inBrief(setting), aboutSetting(setting)];
     const name = `best${key === null ? "" : endingOf({ key })}${suffix(setting)}`;
     for (const { table } of answer?.parts ?? [])
-      if (table) addTable({ ...gridOf(table), name, title: "" }, [table.title, ...table.notes, ...about]);
-    for (const table of [...compactTables(setting, key), ...own]) addTable(table, [titleOf(table), ...about]);
+      if (table) addTable({ ...gridOf(table), name, title: "" }, [table.title, ...table.notes, ...about], comments);
+    for (const table of [...compactTables(setting, key), ...own]) addTable(table, [titleOf(table), ...about], comments);
   }
   const runs = allRuns(sources);
   const failed = namedRuns(runs).flatMap(({ name, runs: own }) => failures(name, own));
@@ -74,7 +74,7 @@ export async function renderPaper(
     const [title, ...terms] = table.title.split(" · ");
     const [warnings, notes] = [true, false].map((is) => table.notes.filter((one) => one.startsWith("Warning") === is));
     const conditions = [...terms.filter((term) => !term.endsWith("simulated")), ...notes!].join("; ");
-    addTable(table, [title!, ...origin(runs), `Conditions: ${conditions}`, ...warnings!, ...failed]);
+    addTable(table, [title!, ...origin(runs), ...warnings!, ...failed], [`Conditions: ${conditions}.`]);
   }
   files.set("sample.tex", sampleOf(figures, tables));
 

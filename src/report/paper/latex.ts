@@ -63,6 +63,7 @@ const signs: ReadonlyMap<string, string> = new Map([
     "−": math("-"),
     "∞": math("\\infty"),
     "†": math("\\dagger"),
+    "‡": math("\\ddagger"),
     "°": math("^\\circ"),
     "²": math("^2"),
     "³": math("^3"),

@@ -27,7 +27,12 @@ interface Column {
 }
 
 /** Returns one or more floats. The first of `sentences` is the title, and `name` is part of the label. */
-export function latexOf(table: Table, name: string, sentences: readonly string[]): string {
+export function latexOf(
+  table: Table,
+  name: string,
+  sentences: readonly string[],
+  comments: readonly string[] = [],
+): string {
   const columnsUpTo = (widest: number): Column[] =>
     table.columns.map(({ title }, index) =>
       columnOf(
@@ -58,6 +63,7 @@ export function latexOf(table: Table, name: string, sentences: readonly string[]
           ...rest,
         ],
         `tab:${name}${index === 0 ? "" : `-${index + 1}`}`,
+        comments,
       );
       return `\\begin{${float}}[tp]\n${caption}${tabular(table.words ? withGroupAt(rows[0]!, own) : own, rows)}\\end{${float}}\n`;
     })

@@ -17,9 +17,9 @@ type Runs = readonly RunResult[];
 interface Wording {
   /** The terminal's first line uses this short form. Sites, costs and terms have lines of their own below it. */
   readonly header?: (runs: Runs) => string[];
-  /** The page and the captions of a paper use the full form. */
+  /** The page and the descriptions of figures use the full form. */
   readonly caption?: (runs: Runs) => string[];
-  /** The two lines above a figure use this form, which by default is the full one. */
+  /** Answers, figures and their captions use this form, which by default is the full one. */
   readonly brief?: (runs: Runs) => string[];
 }
 
@@ -27,8 +27,8 @@ const usualTerms = ["read by log", "durability none"];
 
 const wordings: Readonly<Record<ConditionName, Wording>> = {
   network: {
-    header: network,
-    brief: network,
+    header: (runs) => network(runs, "sim"),
+    brief: (runs) => network(runs, "simulated"),
     caption: (runs) => [
       `${either(runs, (run) => run.transport)} transport`,
       either(runs, ({ topology }) => (topology === null ? "no topology" : `topology ${topology}`)),
@@ -69,15 +69,17 @@ const wordings: Readonly<Record<ConditionName, Wording>> = {
   },
   workload: {
     header: shortWorkloads,
-    brief: shortWorkloads,
+    brief: spokenWorkloads,
     caption: (runs) => [workload(runs), ...measuredConflict(runs)],
   },
-  options: { caption: unequalOptions, brief: () => [] }, // A figure has them among its warnings.
+  options: { caption: unequalOptions, brief: () => [] },
   costs: { caption: costs },
   scenario: {
     header: (runs) =>
       runs.some(({ scenario }) => scenario) ? [`scenario ${either(runs, ({ scenario }) => scenario ?? "none")}`] : [],
-    caption: (runs) => distinct(runs.flatMap(({ scenario }) => (scenario ? [`scenario ${scenario}`] : []))),
+    caption: scenarios,
+    // A table or a figure of several scenarios names them itself.
+    brief: (runs) => (runs.every(({ scenario }) => scenario === runs[0]!.scenario) ? scenarios(runs) : []),
   },
   duration: {
     header: (runs) => [`${range(runs.map(({ durationMs }) => Number((durationMs / 1000).toPrecision(4))))} s`],
@@ -87,6 +89,10 @@ const wordings: Readonly<Record<ConditionName, Wording>> = {
   terms: { caption: terms, brief: (runs) => terms(runs).filter((term) => !usualTerms.includes(term)) },
   computer: {}, // The report's table of conditions names it.
 };
+
+function scenarios(runs: Runs): string[] {
+  return distinct(runs.flatMap(({ scenario }) => (scenario ? [`scenario ${scenario}`] : [])));
+}
 
 function generators(runs: Runs): string[] {
   const counts = runs.map(({ environment }) => environment.generators ?? 1);
@@ -110,12 +116,13 @@ export function briefPhrases(runs: Runs): string[] {
 }
 
 /** The defaults in which protocols differ concern elections. Older results have no list of non-default options. */
-export function unequalOptions(runs: Runs): string[] {
+function unequalOptions(runs: Runs): string[] {
   return runs.some(({ faults, nonDefault }) => faults || nonDefault === undefined) ? unlikeOptions(runs) : [];
 }
 
-function network(runs: Runs): string[] {
-  return [either(runs, ({ transport, topology }) => (topology === null ? transport : `${transport} on ${topology}`))];
+function network(runs: Runs, simulator: string): string[] {
+  const nameOf = ({ simulated, transport }: RunResult): string => (simulated ? simulator : transport);
+  return [either(runs, (run) => nameOf(run) + (run.topology === null ? "" : ` on ${run.topology}`))];
 }
 
 /** Protocols without a leader ignore --leader, unless their clients are sent there. External systems elect their own. */
@@ -138,6 +145,13 @@ function warmup(run: RunResult, runs: Runs): string {
 
 function shortWorkloads(runs: Runs): string[] {
   return [either([...Map.groupBy(runs, (run) => run.workload.name).values()], shortWorkload)];
+}
+
+function spokenWorkloads(runs: Runs): string[] {
+  const rates = runs.map(({ workload, conflictRate }) => (workload.name === "conflict" ? conflictRate?.nominal : null));
+  return rates.every((rate) => typeof rate === "number")
+    ? [`${range(rates, (rate) => number(100 * rate))} % conflicts`]
+    : shortWorkloads(runs).map((name) => `workload ${name}`);
 }
 
 function shortWorkload(runs: Runs): string {

@@ -2,7 +2,7 @@
 import { execNotes, routingNotes } from "../../bench/result/caveats.ts";
 import type { ResultFile, RunResult } from "../../bench/result/result.ts";
 import { traitorNotes } from "../../bench/result/traitors.ts";
-import type { Alert } from "../findings/alerts.ts";
+import { type Alert, isDoubt } from "../findings/alerts.ts";
 import { type Answer, answerTo, type Part, sentencesIn } from "../findings/answer.ts";
 import { missedThresholds, withoutFaults } from "../findings/verdict.ts";
 import { distinct } from "../list.ts";
@@ -31,8 +31,10 @@ export function answersOf(result: ResultFile): Answer[] {
 const wrapped = (text: string, width = answerWidth()): string => folded(text, width).join("\n");
 
 const alertsIn = (answers: readonly Answer[], applies: (kind: Alert["kind"]) => boolean, width: number): string[] =>
-  distinct(answers.flatMap(({ alerts }) => alerts.flatMap(({ kind, text }) => (applies(kind) ? text : [])))).map(
-    (text) => prose(`! ${text}`, width),
+  distinct(
+    answers
+      .flatMap(({ alerts }) => alerts.filter(({ kind }) => applies(kind)))
+      .map((alert) => prose(isDoubt(alert) ? `! ${alert.text}` : alert.text, width)),
   );
 
 /** `run` has its own table and warnings, so it needs only the sentences and two kinds of alert. */

@@ -7,6 +7,7 @@ import { planOf } from "../../../src/bench/plan/plan.ts";
 import { theoryOf } from "../../../src/extras/studies/rank/latency.ts";
 import { listPlugins, loadProtocol, loadWorkload } from "../../../src/hosts/plugins/modules.ts";
 import { explanations } from "../../../src/report/explanation/terminal.ts";
+import { chainsOf } from "../../../src/report/explanation/words.ts";
 import { prepareCase } from "../../../src/extras/fuzz/run-case.ts";
 import { limitsOf } from "../../../src/extras/fuzz/task.ts";
 import { timedCaseOf } from "../../../src/extras/fuzz/timed.ts";
@@ -49,6 +50,7 @@ test("Raft's request goes to the leader, to a majority and back, and the types a
   expect(requests[0]!.steps.map(({ ms }) => ms)).toEqual([10, 10, 10, 10]);
   expect(meanMs).toMatchObject({ leader: 20, rounds: 20, commands: 0, unknown: 0 });
   expect(messages["forward"]!.count).toBe(run.completed);
+  expect(chainsOf(requests).map(({ names }) => names)).toEqual([["median", "p99"]]);
 });
 
 test("a slow request of EPaxos begins with its own way, and then waits for a command from another site", async () => {

@@ -13,7 +13,7 @@ test.each([
   const figures = figuresOf(source);
   expect(figures.length).toBeGreaterThan(2);
   for (const { spec } of figures) {
-    const { title: _title, ...untitled } = spec;
+    const { title: _title, description: _description, ...untitled } = spec;
     const drawn = await toSvgs(spec);
     expect(drawn).toEqual({ whole: await toSvg(spec), bare: await toSvg({ ...untitled, padding: 4 }) });
   }

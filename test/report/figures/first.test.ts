@@ -47,17 +47,17 @@ test("equal curves are one line, which the page finds by each of their names", (
 });
 
 test.each([
-  [900, "shared", 1],
-  [200, "independent", 2],
-])("beside 1,000 ops/s, a panel with %i has a %s axis from zero", simulation, async (rate, scale, zeros) => {
+  [900, "shared"],
+  [200, "independent"],
+])("beside 1,000 ops/s, a panel with %i has a %s axis from zero", simulation, async (rate, scale) => {
   const runsAt = ({ valueBytes }) => [run(0, { throughputOpsPerSec: valueBytes === 16 ? 1000 : rate })];
   const [{ spec }] = figuresOf(sweep({ clients: [1, 2], valueBytes: [16, 4096] }, runsAt, "throughput"));
   const svg = await toSvg(spec);
-  expect([spec.resolve.scale.y, svg.match(/>0</g).length]).toEqual([scale, zeros]);
+  expect([spec.resolve.scale.y, svg.match(/>0</g).length]).toEqual([scale, 2]);
   expect(svg).toMatch(/>16-byte values<.*>4 KiB values</s);
 });
 
-test("a protocol that stopped serving has no bar, and says never", () => {
+test("a protocol that stopped serving has no bar, and says so", () => {
   const events = [{ atMs: 1000, fault: { type: "crash", replica: 0 } }];
   const timeline = { windowMs: 1000, completed: [500, 0, 0, 0, 0, 0, 0, 0, 0, 0] };
   const runsAt = ({ scenario }) =>
@@ -69,12 +69,22 @@ test("a protocol that stopped serving has no bar, and says never", () => {
       }),
     );
   const [first] = figuresOf(sweep({ scenario: ["a", "b"] }, runsAt, "longestStall"));
-  expect(rowsOf(first).map(({ text }) => text)).toEqual(["400 ms", "400 ms", "400 ms", "never"]);
+  expect(rowsOf(first).map(({ text }) => text)).toEqual(["400 ms", "400 ms", "400 ms", "stopped"]);
   expect(rowsOf(first).at(-1).median).toBe(0);
 });
 
-test("the charts with one bar of a single run are only files", () => {
-  const figures = figuresOf(sourceOf(resultOf(run(0))));
-  expect(figures.filter(({ isOnlyFile }) => isOnlyFile).map(({ name }) => name)).toEqual(["throughput", "messages"]);
-  expect(figures[0].name).toBe("latency-by-site");
+const shownOf = (source) => figuresOf(source).flatMap(({ name, isShown }) => (isShown ? name : []));
+
+test("a single run does not show the charts that have one bar", () =>
+  expect(shownOf(sourceOf(resultOf(run(0))))).toEqual(["latency-by-site", "latency-cdf", "throughput-over-time"]));
+
+test.each([
+  ["conflict", "throughput"],
+  ["conflict", "response.p99"],
+  ["clients", "throughput"],
+  ["clients", "siteMean.mean"],
+])("a sweep over %s that asks for %s shows latency and throughput, in at most five figures", (key, measure) => {
+  const shown = shownOf(sweep({ [key]: [0.5, 1] }, () => [run(0), run(1)], measure));
+  expect(shown).toEqual(expect.arrayContaining([`site-mean-mean-by-${key}`, `throughput-by-${key}`]));
+  expect(shown.length).toBeLessThanOrEqual(5);
 });

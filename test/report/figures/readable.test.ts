@@ -1,7 +1,7 @@
 /** Checks the drawn figures for what makes them readable: room for low rates, and marks that are not hidden. */
 import { expect, test } from "vitest";
 import { toSvg } from "../../../src/report/figures/draw.ts";
-import { nested, sideBySide } from "../../../src/report/figures/lines.ts";
+import { nested } from "../../../src/report/figures/lines.ts";
 import { numericAxis } from "../../../src/report/figures/value-axis.ts";
 import { figuresOf, resultOf, run, sourceOf } from "../fixture.ts";
 import { simulation } from "../../support/kinds.ts";
@@ -13,34 +13,29 @@ const runs = values.flatMap((conflict) =>
 const figures = figuresOf(sourceOf({ ...resultOf(...runs), sweep: { vary: [{ key: "conflict", values }] } }, []));
 const specOf = (name) => figures.find((figure) => figure.name === name).spec;
 
-test("low conflict rates have room and labels in per cent, and close series have their marks side by side", async () => {
+test("low conflict rates have room and labels in per cent, and close series have their marks at their true position", async () => {
   const svg = await toSvg(specOf("throughput-by-conflict"));
   const ticks = [
     ...svg.matchAll(/<text text-anchor="middle" transform="translate\(([\d.]+),[^>]*opacity="1">([\d %]+)</g),
   ];
-  expect(ticks.map(([, , text]) => text)).toEqual(["0", "2 %", "10 %", "100 %"]);
+  expect(ticks.map(([, , text]) => text)).toEqual(["0", "2", "10", "100"]);
   expect(ticks[1][1] - ticks[0][1]).toBeGreaterThan(50);
   const marks = [...svg.matchAll(/<path[^>]*data-tip="conflict rate 2 %[^>]*>/g)].map(([mark]) =>
     /translate\(([\d.]+),([\d.]+)\)/.exec(mark).slice(1).map(Number),
   );
-  expect(marks.map(([x]) => Math.round(2 * (x - marks[1][0])) / 2)).toEqual([-8.5, 0, 8.5]);
+  expect(marks.map(([x]) => Math.round(x - marks[1][0]))).toEqual([0, 0, 0]);
 });
 
 test.each([
-  ["conflict", [0, 0.25, 0.5, 1], "linear", "conflict rate"],
-  ["conflict", [0, 0.02, 1], "sqrt", "conflict rate, square-root scale"],
-  ["clients", [1, 4, 64], "log", "clients per site, logarithmic"],
-  ["epsilon", [0, 4, 7], "linear", "clock uncertainty in ms"],
+  ["conflict", [0, 0.25, 0.5, 1], "linear", "conflict rate (%)"],
+  ["conflict", [0, 0.02, 1], "sqrt", "conflict rate (%), square-root scale"],
+  ["clients", [1, 4, 64], "log", "clients per site, log scale"],
+  ["epsilon", [0, 4, 7], "linear", "clock uncertainty (ms)"],
 ])("the axis of %s over %j is %s, and says so", (key, xs, type, title) => {
   expect(numericAxis(key, xs)).toMatchObject({ scale: { type }, axis: { title } });
 });
 
 const placed = (line, ...ys) => ys.map((y, i) => ({ panel: "", line, x: 50 * i, y }));
-
-test("a line that crosses a flat one keeps its mark in place", () => {
-  const points = sideBySide([...placed("flat", 50, 50, 50), ...placed("steep", 0, 51, 100)], (place) => place);
-  expect(points.map(({ dx }) => dx)).toEqual([undefined, 8.5, undefined, undefined, 0, undefined]);
-});
 
 test("nested marks get smaller towards the top, and other panels do not count", () => {
   const points = [...placed("a", 0), ...placed("b", 1), { ...placed("c", 0)[0], panel: "other" }];
@@ -61,7 +56,7 @@ test("bars by site give way to marks on a logarithmic axis if the tails would dw
   const [usual, tailed] = [run(0), run(0, { sites })].map((one) =>
     JSON.stringify(figuresOf(sourceOf(resultOf(one)))[0]),
   );
-  expect([usual, tailed].map((spec) => [spec.includes('"bar"'), spec.includes("logarithmic")])).toEqual([
+  expect([usual, tailed].map((spec) => [spec.includes('"bar"'), /log\sscale/.test(spec)])).toEqual([
     [true, false],
     [false, true],
   ]);

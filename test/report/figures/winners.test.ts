@@ -81,13 +81,10 @@ test("no figure grows with the sweep, and its title says what it shows", simulat
   expect(spec.facet.sort.at(-1)).toBe("40 clients per site, conflict rate 100 %");
 });
 
-test.each([
-  [20, 3, false],
-  [60, 4, true],
-])("with %i options, conditions take %i lines, which say if some are left out", (length, count, isCut) => {
-  const nonDefault = Object.fromEntries(Array.from({ length }, (_, index) => [`key${index}`, 1]));
-  const { subtitle } = figuresOf(sourceOf(resultOf(run(0, { nonDefault }))))[0].spec.title;
-  expect([subtitle.length, subtitle.at(-1).endsWith("see the report)")]).toEqual([count, isCut]);
+test("a figure has one line of conditions, however many options its description lists", () => {
+  const nonDefault = Object.fromEntries(Array.from({ length: 60 }, (_, index) => [`key${index}`, 1]));
+  const { title, description } = figuresOf(sourceOf(resultOf(run(0, { nonDefault }))))[0].spec;
+  expect([title.subtitle.length, description.match(/key\d+/g).length]).toEqual([1, 60]);
 });
 
 test("a figure that shows only a leaderless protocol names no leader", () => {

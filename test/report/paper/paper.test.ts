@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { inColumn, sizeOf } from "../../../src/report/figures/column.ts";
-import { aboutSetting } from "../../../src/report/paper/caption.ts";
+import { aboutSetting, inBrief } from "../../../src/report/paper/caption.ts";
 import { compactTables } from "../../../src/report/paper/compact-tables.ts";
 import { renderPaper } from "../../../src/report/paper/index.ts";
 import { inLatex } from "../../../src/report/paper/latex.ts";
@@ -60,7 +60,17 @@ const tolerant = (id, toleratedFailures) => run(id, { toleratedFailures });
 
 const captionOf = (...runs) => aboutSetting(sectionsOf(sourceOf(resultOf(...runs)))[0].setting).join(" ");
 
-test("a caption says whether its runs were simulated, and how many failures they tolerate", () => {
+test("a caption is short and has no names of options, which its comments have", () => {
+  const warnings = [{ rule: "warmup", detail: "" }];
+  const [{ setting }] = sectionsOf(sourceOf(resultOf(run(0, { nonDefault: { jitter: 7 }, warnings }), run(1))));
+  const caption = inBrief(setting).join(" ");
+  expect(caption).toMatch(/^Simulated .*5 replicas.*Warning: warm-up/);
+  expect(caption).not.toContain("jitter");
+  expect(caption.split(" ").length).toBeLessThan(35);
+  expect(aboutSetting(setting).join(" ")).toContain("jitter=7");
+});
+
+test("the comments of a caption say whether its runs were simulated, and how many failures they tolerate", () => {
   expect(captionOf(tolerant(0, 2), tolerant(1, 2))).toMatch(/^Simulated: .* 5 replicas.*failures tolerated: 2\.$/);
   expect(captionOf(tolerant(0, 1), tolerant(1, 2))).toContain("f: failures tolerated, 2 unless stated");
   expect(captionOf(run(0, { simulated: false, transport: "tcp" }))).toMatch(/^Measured on A processor \(2 cores\)/);

@@ -72,7 +72,11 @@ test("in grey, EPaxos differs from the leaders, and so do the two chains", () =>
   for (const other of ["omnipaxos", "raft", "multipaxos", "swiftpaxos"])
     expect(apart("epaxos", other)).toBeGreaterThan(20);
   expect(apart("craq", "chain")).toBeGreaterThan(20);
-  expect(styleOf(styles.get("omnipaxos")).dash).toEqual([]);
+});
+
+test("MultiPaxos is dark and solid", () => {
+  const { colour, dash } = styleOf(assignStyles([], styledProtocols).get("multipaxos"));
+  expect([distance(colour, "#000000", grey) < distance(colour, "#ffffff", grey) / 2, dash]).toEqual([true, []]);
 });
 
 test("the catalog names existing protocols, and further ones do not shift them", () => {

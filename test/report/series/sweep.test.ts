@@ -34,26 +34,26 @@ describe("figures of a sweep", () => {
     expect(drawn.map(({ name }) => name)).toEqual([
       "site-mean-mean-by-conflict",
       "throughput-by-conflict",
+      "site-mean-p99-by-conflict",
+      "fast-path-by-conflict",
       "p50-by-conflict",
       "p99-by-conflict",
       "p999-by-conflict",
-      "fast-path-by-conflict",
       "messages-by-conflict",
       "bytes-by-conflict",
       "site-mean-p50-by-conflict",
-      "site-mean-p99-by-conflict",
       "latency-by-site-by-conflict",
       "latency-commit-execute-by-conflict",
     ]);
     expect(pointsIn(drawn[0]!.spec).map(({ series, x }) => `${series} ${x}`)).toEqual(
       [0, 0.5, 1].flatMap((x) => ["A", "B"].map((p) => `Protocol ${p} ${x}`)),
     );
-    expect(new Set(pointsIn(drawn[5]!.spec).map(({ series }) => series))).toEqual(new Set(["Protocol A"]));
+    expect(new Set(pointsIn(drawn[3]!.spec).map(({ series }) => series))).toEqual(new Set(["Protocol A"]));
   });
 
   test("a panel for each value of what else varies", () => {
     const points = ["a", "b"].flatMap((mix) => byConflict.map((point) => ({ mix, ...point })));
-    const first = figuresOf(sourceOf(swept([mixes, conflict], points), []))[3];
+    const first = figuresOf(sourceOf(swept([mixes, conflict], points), []))[1];
     expect(first).toMatchObject({ name: "throughput-by-conflict", spec: { facet: { sort: ["mix a", "mix b"] } } });
     expect(pointsIn(first!.spec)).toHaveLength(12);
   });
@@ -98,9 +98,7 @@ describe("figures of a sweep", () => {
     const [figure] = figuresOf(
       sourceOf({ ...resultOf(...runs), sweep: { vary: [{ key: "topology", values: ["one", "two"] }] } }, []),
     );
-    expect((figure!.spec.title as { subtitle: string[] }).subtitle.join(" · ")).toMatch(
-      /sim on one or sim on two · .* · one 0.3 or two 0.3 · 1 s or 2 s /,
-    );
+    expect(figure!.spec.description).toMatch(/topology one or topology two.*one or two workload.*1 s.* or 2 s/);
   });
 
   test("words, and replicas beside them, make bars", () => {
@@ -109,9 +107,10 @@ describe("figures of a sweep", () => {
     expect(drawn.map(({ name }) => name)).toEqual(
       [
         "site-mean-mean",
+        "throughput",
+        "site-mean-p99",
         "winners",
         "winners-throughput",
-        "throughput",
         "p50",
         "p99",
         "p999",
@@ -119,7 +118,6 @@ describe("figures of a sweep", () => {
         "messages",
         "bytes",
         "site-mean-p50",
-        "site-mean-p99",
         "latency-by-site",
       ].map((name) => `${name}-by-replicas`),
     );
@@ -140,8 +138,7 @@ describe("figures of a sweep", () => {
         [],
       ),
     );
-    expect(drawn[1]).toMatchObject({
-      name: "latency-over-throughput-by-clients",
+    expect(drawn.find(({ name }) => name === "latency-over-throughput-by-clients")).toMatchObject({
       spec: { facet: { sort: ["median", "99th percentile"] } },
     });
   });

@@ -41,7 +41,6 @@ test("the terminal says so, of a run and of a sweep", () => {
 
 test("each figure says so, and the page", () => {
   const source = sourceOf(resultOf(...runs));
-  for (const { spec } of figuresOf(source))
-    expect((spec.title as { subtitle: string[] }).subtitle.join(" · ")).toContain(told);
+  for (const { spec } of figuresOf(source)) expect(spec.description).toContain(told);
   expect(pageOf(source)).toContain(told);
 });

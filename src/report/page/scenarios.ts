@@ -1,0 +1,17 @@
+/** Describes the scenarios of a section, each in one line. */
+import { scenarioNames, scenarioSummary } from "../../bench/plan/scenario.ts";
+import type { RunResult } from "../../bench/result/result.ts";
+import { faultText } from "../faults.ts";
+import { duration } from "../text.ts";
+
+const mostSteps = 6;
+
+/** A result does not store the summary of a user's scenario, so the faults of its first run describe it. */
+export const scenarioLines = (runs: readonly RunResult[]): [name: string, line: string][] =>
+  [...Map.groupBy(runs, ({ scenario }) => scenario)].flatMap(([name, [first]]) => {
+    if (!name) return [];
+    if (first!.steps === undefined && scenarioNames().includes(name)) return [[name, scenarioSummary(name)]];
+    const steps = (first!.faults?.events ?? []).map(({ atMs, fault }) => `at ${duration(atMs)} ${faultText(fault)}`);
+    const more = steps.length > mostSteps ? [`${steps.length - mostSteps} more steps`] : [];
+    return [[name, [...steps.slice(0, mostSteps), ...more].join("; ") || "no fault was injected"]];
+  });
