@@ -65,7 +65,7 @@ const columnOf = (texts: readonly string[], room: number, left: boolean): Column
   return {
     cells,
     width: Math.max(...cells.flat().map(({ length }) => length)),
-    left: left || cells.some(({ length }) => length > 1) || texts.every((text) => /^\p{L}/u.test(text)),
+    left: left || cells.some(({ length }) => length > 1) || texts.slice(1).every((text) => /^\p{L}/u.test(text)),
   };
 };
 
