@@ -255,6 +255,24 @@ test("a terminal gets each condition and warning once", () => {
   expect(screen).toMatchSnapshot();
 });
 
+test("a terminal's answer names changed options, and a tolerance that changes along the axis", () => {
+  const runs = overConflicts(run(0), run(1)).map((one) => ({
+    ...one,
+    nonDefault: { thrifty: true },
+    toleratedFailures: one.varied.conflict === 0 ? 2 : 1,
+  }));
+  inTerminal();
+  const screen = screenOf(decidedBy(undefined, runs));
+  for (const once of [/thrifty=true/g, /tolerated failures change/g]) expect(screen.match(once)).toHaveLength(1);
+});
+
+test("a table with one row has no marks", () => {
+  const [{ table }] = answerOf(
+    decidedBy(undefined, overConflicts(run(0), run(0, { protocol: "b", title: "B" }))),
+  ).parts;
+  expect([table.cells.length, table.notes, String(table.cells).includes("*")]).toEqual([2, [], false]);
+});
+
 test("a sweep over clients shows throughput beside latency, and names the plan in which it saturates", () => {
   const runs = [1, 2].flatMap((clients) => [0, 1].map((id) => run(id, { varied: { clients } })));
   const { parts, alerts } = answerOf(decidedBy("siteMean.p99", runs));

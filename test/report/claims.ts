@@ -128,7 +128,7 @@ function checkTable(
     );
     const numbers = cells.map((cell) => Number(cell.replaceAll(/[*,]/g, "")));
     claim("cell", others.length === 0 && String(numbers) === String(expected.map((values) => printed(middle(values)))));
-    claim("mark", cells.at(-1)!.startsWith("*") === best.includes(title));
+    claim("mark", cells.at(-1)!.startsWith("*") === (table!.cells.length > 2 && best.includes(title)));
   }
 }
 

@@ -83,7 +83,7 @@ sampled(test, [100, 400])(
         const marked = table.cells.flatMap(([who, cell]) => (cell.startsWith("*") ? who.split(", ") : []));
         const best = standing.best.map((one) => one.name);
         expect(best.length === 1 ? best[0] : undefined).toBe(winner);
-        expect(marked.sort()).toEqual(best.sort());
+        expect(marked.sort()).toEqual(table.cells.length > 2 ? best.sort() : []);
         expect(text).toContain(reason ?? "");
         expect(winnersOf(standing).who.startsWith("Protocol")).toBe(winner !== undefined);
         // Only `compare` decides differences below the report's margin.

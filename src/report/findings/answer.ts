@@ -73,7 +73,7 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
     conditions: briefPhrases(setting.runs),
     metric,
     alerts: [
-      ...outages(all),
+      ...outages(withTolerances(all)),
       ...(capacity?.alerts ?? []),
       ...(isReplaced ? [{ kind: "measure", text: replaced } as const] : []),
       ...doubtsAbout(setting, key, isAboutRates || addsRate, capacity !== null),

@@ -89,9 +89,7 @@ export const shownValue = ({ key, x }: Point): string => valueWord(key!, x);
 /** Returns, for example, "with 5 or 20 clients per site", or "" if the sweep has one panel. */
 export function withPanels(points: readonly Point[]): string {
   const names = distinct(points.map(({ settings }) => settings)).filter(Boolean);
-  const areCounts = names.every((name) => /^[\d,]+ clients? per site$/.test(name));
-  const short = names.map((name, index) => (areCounts && index < names.length - 1 ? name.split(" ")[0]! : name));
-  return names.length === 0 ? "" : `with ${list(short, "or")}`;
+  return names.length === 0 ? "" : `with ${list(names, "or")}`;
 }
 
 function placed(key: string, values: string): string {

@@ -64,7 +64,8 @@ export async function renderPaper(
   for (const { setting, key, answer, tables: own } of sections) {
     const [about, comments] = [inBrief(setting), aboutSetting(setting)];
     const name = `best${key === null ? "" : endingOf({ key })}${suffix(setting)}`;
-    for (const { table } of answer?.parts ?? [])
+    // The first table gets the plain name, so it must be the one that decides, which has the sentences.
+    for (const { table } of (answer?.parts ?? []).toSorted((a, b) => +!a.sentences[0] - +!b.sentences[0]))
       if (table) addTable({ ...gridOf(table), name, title: "" }, [table.title, ...table.notes, ...about], comments);
     for (const table of [...compactTables(setting, key), ...own]) addTable(table, [titleOf(table), ...about], comments);
   }

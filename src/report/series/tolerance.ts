@@ -1,4 +1,5 @@
 /** Shows how many failures each series tolerates, where that makes a comparison unequal. */
+import { type NamedRuns, scopeOf } from "../../bench/result/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { isLabelled } from "./selection.ts";
@@ -70,3 +71,12 @@ export const toleranceLine = (runs: readonly Tolerant[]): string[] => {
     });
   return parts.length === 0 ? [] : [`tolerated failures differ: ${parts.join("; ")}`];
 };
+
+/** A name cannot say how many failures its series tolerates if that changes from point to point, with equally many replicas. */
+export function varyingTolerance(series: readonly NamedRuns[]): string[] {
+  const varying = series.filter(({ runs }) => areUnequal(runs));
+  const parts = known(varying.flatMap(({ runs }) => runs))
+    .sort((a, b) => a - b)
+    .map((f) => `${f} for ${scopeOf(varying, ({ toleratedFailures }) => toleratedFailures === f)}`);
+  return parts.length === 0 ? [] : [`tolerated failures change: ${parts.join("; ")}`];
+}

@@ -43,8 +43,10 @@ export const bestMark = { sign: "*", note: "* the best of its column, or too clo
 
 const headingOf = (point: Point): string => withUnit(point.key!, shownValue(point));
 
-/** `columns` are the points of one panel. */
-export function answerTable(metric: Metric, columns: readonly Standing[]): AnswerTable {
+/** `ranked` are the points of one panel. */
+export function answerTable(metric: Metric, ranked: readonly Standing[]): AnswerTable {
+  // In a single row, the marks would seem to compare the columns.
+  const columns = curvesIn(metric, ranked).length > 1 ? ranked : ranked.map((one) => ({ ...one, best: [] }));
   const { measure, noun } = metric;
   const points = columns.map(({ point }) => point);
   const { key } = points[0]!;
@@ -56,9 +58,11 @@ export function answerTable(metric: Metric, columns: readonly Standing[]): Answe
     isRepeated && "medians of the repeats",
   ];
   const flaws = distinct(columns.flatMap(({ flawed }) => flawed.map(({ flaw }) => flaw!)));
-  // A sentence gives the doubt about the last column.
-  const doubts = columns.flatMap(({ doubt }) => (doubt?.reason === columns.at(-1)!.doubt?.reason ? [] : (doubt ?? [])));
-  const ties = columns.slice(0, -1).flatMap(({ best }) => reasonsAmong(best).slice(0, 1));
+  // A sentence explains the last column, unless it is about an outage.
+  const unsaid = points.some(({ entries }) => entries.some(hasStopped)) ? columns : columns.slice(0, -1);
+  const said = unsaid === columns ? undefined : columns.at(-1)!.doubt?.reason;
+  const doubts = unsaid.flatMap(({ doubt }) => (doubt?.reason === said ? [] : (doubt ?? [])));
+  const ties = unsaid.flatMap(({ best }) => reasonsAmong(best).slice(0, 1));
   return {
     title: title.filter(Boolean).join(", "),
     cells: [

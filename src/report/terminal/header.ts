@@ -30,19 +30,17 @@ import { toleranceLine } from "../series/tolerance.ts";
 /** `more` has further lines to append. */
 export const header = (runs: readonly RunResult[], more: readonly string[] = [], form: Form = "full"): string => {
   const isBrief = form === "brief";
-  // The defaults in which protocols differ concern elections, and the list of non-default options has the rest.
-  const unlike = isBrief && !runs.some(({ faults }) => faults) ? [] : unlikeOptions(runs);
   const all = [
     ...(isBrief ? headerPhrases(runs) : [lines(headerPhrases(runs), " · ", terminalWidth() - 2).join("\n  ")]),
     ...placementLines(runs.flatMap(placementOf)),
     [...terms(runs), ...chosenWarmup(runs)].join(" · "),
     ...distinct(runs.flatMap(({ chosen }) => (chosen === undefined ? [] : `chosen to fit your flags: ${chosen}`))),
     ...unstretched(runs),
-    ...optionsNote(withUnits(namedByProtocol(runs.map(withoutConflict)))),
+    ...changedOptions(runs),
     ...distinct(
       runs.filter(({ external, exec }) => external && !exec).map(({ title }) => `${title}: seen by its clients alone`),
     ),
-    ...unlike.map((line) => `options differ: ${line}`),
+    ...differingOptions(runs, form),
     ...toleranceLine(runs),
     ...[traitorNotes, detectionNote, multicastNote, routingNotes, execNotes, generatorsNote, clientsNote].flatMap(
       (notesOf) => notesOf(namedByProtocol(runs)),
@@ -53,6 +51,15 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
   ];
   return (isBrief ? lines(all, " · ", terminalWidth()) : all).map((line) => prose(line)).join("\n");
 };
+
+export const changedOptions = (runs: readonly RunResult[]): string[] =>
+  optionsNote(withUnits(namedByProtocol(runs.map(withoutConflict))));
+
+/** The defaults in which protocols differ concern elections, and the list of non-default options has the rest. */
+export const differingOptions = (runs: readonly RunResult[], form: Form): string[] =>
+  form === "brief" && !runs.some(({ faults }) => faults)
+    ? []
+    : unlikeOptions(runs).map((line) => `options differ: ${line}`);
 
 /**
  * A live run with a scenario cannot wait for the compiler, the repeats of a fault warm up for different times, and a crash
