@@ -12,7 +12,7 @@ const started = async (words, folder) => {
   return service;
 };
 
-const single = "-p raft --replicas 1 --spares 0 --data data";
+const single = "-p raft --replicas 1 --spares 0 --data data --timeout 60s";
 const write = async (service) => (await service.ask("PUT", "/v1/kv/k", "v")).headers.get("Paxbench-Cursor");
 const read = (service, more = "") => service.ask("GET", `/v1/kv/k?consistency=sequential${more}`);
 const etagAt = async (service) => (await service.ask("GET", "/v1/kv/k")).headers.get("ETag");
@@ -55,7 +55,7 @@ test("a store keeps its identity over a restart, and loses it with its data", as
 test("a gateway that outlives its store ends its subscriptions, and serves the new store", async () => {
   const folder = folderWith();
   const first = await started(`${single} --durability none`, folder);
-  const gateway = await started("--cluster data/cluster.yaml", folder);
+  const gateway = await started("--cluster data/cluster.yaml --timeout 60s", folder);
   await write(gateway);
   const old = await write(gateway);
   expect(await etagAt(first)).toBe(`"${old}"`);
@@ -63,7 +63,7 @@ test("a gateway that outlives its store ends its subscriptions, and serves the n
   expect((await events.next()).value).toMatchObject({ type: "progress", id: old });
   await first.stop();
 
-  const second = await started("--cluster data/cluster.yaml --id 0", folder);
+  const second = await started("--cluster data/cluster.yaml --id 0 --timeout 60s", folder);
   expect((await events.next()).value).toMatchObject({ error: "gone", otherStore: true });
   const cursor = await write(gateway);
   expect([Number(cursor), cursor.slice(1) === old.slice(1)]).toEqual([1, false]);
