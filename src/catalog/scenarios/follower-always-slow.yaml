@@ -1,4 +1,4 @@
 name: follower-always-slow
-summary: "like follower-slow, but from the start of the warm-up, so that the onset is not measured"
+summary: "the messages of a follower arrive 300 ms late, from the start of the warm-up, so that the onset is not measured"
 steps:
   - { at: warmup, delay: { from: follower, to: all, extra: 300ms } }

@@ -153,6 +153,9 @@ function drawn(title: string, panels: Panel[], across: number, setting: Setting,
       ? ["A protocol that stopped did not serve again while the fault lasted."]
       : []),
   ];
-  const framed = frame(isRepeated ? `${title}: median, and every run` : title, setting, medium, { notes, parts });
+  const framed = frame(isRepeated && !medium.paper ? `${title}: median, and every run` : title, setting, medium, {
+    notes,
+    parts,
+  });
   return { ...framed, columns, spacing: { row: 12, column: hasAxis ? 30 : 10 }, concat } as TopLevelSpec;
 }

@@ -25,11 +25,11 @@ export interface Grid {
   readonly ownAxis?: number;
 }
 
-const gap = { column: 16, row: 10 };
+const gapIn = ({ paper }: Medium) => (paper ? { column: 16, row: 10 } : { column: 44, row: 14 });
 
 /** Returns the width of each of several panels that together are as wide as a single plot. */
-export const widthAmong = (columns: number, { width }: Medium): number =>
-  Math.floor((width - gap.column * (columns - 1)) / columns);
+export const widthAmong = (columns: number, medium: Medium): number =>
+  Math.floor((medium.width - gapIn(medium).column * (columns - 1)) / columns);
 
 /** Returns the body of a figure, in which `plot` draws a panel with the given vertical axis. */
 export function panels(rows: readonly object[], grid: Grid, medium: Medium, plot: (y: Drawn) => object) {
@@ -39,7 +39,7 @@ export function panels(rows: readonly object[], grid: Grid, medium: Medium, plot
     return { body: body as TopLevelSpec, parts: 1 };
   }
   const columns = Math.min(grid.columns, names.length);
-  const { shown, parts } = partOf(names, height + gap.row + 20 + (ownAxis ?? 0), medium, columns);
+  const { shown, parts } = partOf(names, height + gapIn(medium).row + 20 + (ownAxis ?? 0), medium, columns);
   const texts = names.map((name) => wrap(spoken(name.trimEnd(), series), width / boldRatio));
   const body = {
     data: { values: rows.filter((row) => shown.includes((row as Record<string, string>)[field]!)) },
@@ -51,7 +51,7 @@ export function panels(rows: readonly object[], grid: Grid, medium: Medium, plot
       header: { labelAnchor: "start", labelExpr: lookUp(names, texts), titleOrient: "left" },
     },
     columns,
-    spacing: gap,
+    spacing: gapIn(medium),
     spec: { width, height, ...plot(fitted(y, [], height)) },
     resolve: {
       scale: { x: ownAxis === undefined ? "shared" : "independent", y: y.axis.values ? "shared" : "independent" },

@@ -150,7 +150,7 @@ export function numericAxis(key: string, xs: readonly number[]) {
 }
 
 /** Prints every digit of a tick. Vega's own format rounds to the step between ticks, and turns 0.75 into 0.8. The title has any % sign. */
-function labelled(format: string): string {
+export function labelled(format: string): string {
   return `replace(format(datum.value, '${format}'), '%', '')`;
 }
 

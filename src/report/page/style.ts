@@ -104,7 +104,8 @@ body:has(.protocols input:not(:checked)) .all { display: inline; }
 @media screen and (max-width: 600px) {
   .on-wide { display: none; }
   .on-narrow { display: block; }
-  h1, .said > p { font-size: 15px; }
+  h1 { font-size: 1.15rem; }
+  .said > p { font-size: 15px; }
   h2 { margin-top: 1.2rem; }
   .protocols { position: static; padding: .3rem; }
   .protocols button { display: none; }

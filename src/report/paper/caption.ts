@@ -3,19 +3,22 @@ import type { RunResult } from "../../bench/result/result.ts";
 import { capitalized } from "../findings/words.ts";
 import { distinct } from "../list.ts";
 import { namedSeries, warningNotes } from "../series/notes.ts";
-import { briefPhrases } from "../series/phrases.ts";
+import { mainPhrases } from "../series/phrases.ts";
 import type { Setting } from "../series/setting.ts";
 import { conditionsOf, doubtsIn } from "../series/subtitle.ts";
 import { toleranceKey, toleranceOf } from "../series/tolerance.ts";
 import { checksThat, checkTitle } from "../verdict.ts";
 import { inLatex } from "./latex.ts";
 
+/** The conditions in a caption should have at most this many characters. */
+const conditionsRoom = 140;
+
 /** Returns the main conditions and the reasons for doubt, in a reader's words. */
 export function inBrief(setting: Setting): string[] {
   const series = namedSeries(setting);
   const doubts = doubtsIn(setting);
   return [
-    capitalized(briefPhrases(setting.runs).join("; ")),
+    capitalized(mainPhrases(setting.runs, conditionsRoom).phrases.join("; ")),
     ...(toleranceKey(series.map(({ runs }) => runs)).length > 0
       ? ["Labels give the number f of tolerated failures"]
       : []),

@@ -112,8 +112,21 @@ export function captionPhrases(runs: Runs): string[] {
 export function briefPhrases(runs: Runs): string[] {
   return reportOrder
     .toSorted((a, b) => Number(a === "sites") - Number(b === "sites"))
-    .flatMap((name) => (wordings[name].brief ?? wordings[name].caption)?.(runs) ?? []);
+    .flatMap((name) => briefly(name, runs));
 }
+
+/** No figure can be read without these conditions. */
+const essentials: readonly ConditionName[] = ["network", "replicas", "load", "workload"];
+
+/** Returns the brief phrases if they have at most `room` characters, and otherwise only the essential ones. */
+export function mainPhrases(runs: Runs, room: number): { phrases: string[]; isCut: boolean } {
+  const all = briefPhrases(runs);
+  if (all.join(" · ").length <= room) return { phrases: all, isCut: false };
+  return { phrases: essentials.flatMap((name) => briefly(name, runs)), isCut: true };
+}
+
+const briefly = (name: ConditionName, runs: Runs): string[] =>
+  (wordings[name].brief ?? wordings[name].caption)?.(runs) ?? [];
 
 /** The defaults in which protocols differ concern elections. Older results have no list of non-default options. */
 function unequalOptions(runs: Runs): string[] {

@@ -1,4 +1,5 @@
 /** Selects the runs of a setting that its figures show. */
+import { outageIn } from "../../bench/result/outage.ts";
 import { accidentsText, hadAccident, shownRepeats } from "../../bench/result/accidents.ts";
 import { accidentNotes } from "../../bench/result/caveats.ts";
 import { withRuns } from "./excerpt.ts";
@@ -41,4 +42,14 @@ export function plotted(setting: Setting): Setting | null {
   const shown = new Set(series.flatMap(({ runs }) => runs.map(({ result }) => result)));
   const omissions = accidentNotes(namedSeries(setting), "left out", (run) => !shown.has(run));
   return { ...setting, series, runs: setting.runs.filter((run) => shown.has(run)), omissions };
+}
+
+/** A line cannot show that its series stopped serving, so its label says so. */
+export function withStopsNamed(setting: Setting): Setting {
+  const series = setting.series.map((one) => {
+    const stops = one.runs.filter(({ result }) => outageIn(result)).length;
+    const remark = stops < one.runs.length ? `stopped in ${stops} of ${one.runs.length} runs` : "stopped";
+    return stops === 0 ? one : { ...one, label: `${one.label} (${remark})` };
+  });
+  return { ...setting, series };
 }

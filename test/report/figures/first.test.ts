@@ -71,6 +71,11 @@ test("a protocol that stopped serving has no bar, and says so", () => {
   const [first] = figuresOf(sweep({ scenario: ["a", "b"] }, runsAt, "longestStall"));
   expect(rowsOf(first).map(({ text }) => text)).toEqual(["400 ms", "400 ms", "400 ms", "stopped"]);
   expect(rowsOf(first).at(-1).median).toBe(0);
+  const overClients = sweep({ clients: [1, 2, 3] }, () => runsAt({ scenario: "b" }), "throughput");
+  const { spec } = figuresOf(overClients).find(({ name }) => name === "throughput-by-clients");
+  expect(new Set(spec.data.values.map(({ series }) => series))).toEqual(
+    new Set(["Protocol A", "Protocol B (stopped)"]),
+  );
 });
 
 const shownOf = (source) => figuresOf(source).flatMap(({ name, isShown }) => (isShown ? name : []));

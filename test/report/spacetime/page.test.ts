@@ -152,7 +152,7 @@ describe("a space-time diagram", () => {
       runOf([...many, violated, ...many.map((event) => ({ ...event, at: event.at + 2_000_000 }))]),
       caption,
     );
-    expect(text).toContain("the part up to the violation");
+    expect(text).toContain("Shown: ");
     expect(text).toContain("invariants: too long");
     expect(count(text, /class="note"/g)).toBeLessThan(700);
   });
