@@ -64,7 +64,11 @@ test("a gateway that outlives its store ends its subscriptions, and serves the n
   await first.stop();
 
   const second = await started("--cluster data/cluster.yaml --id 0 --timeout 60s", folder);
-  expect((await events.next()).value).toMatchObject({ error: "gone", otherStore: true });
+  // A stream reports its progress every few seconds, also while it waits.
+  let event;
+  do ({ value: event } = await events.next());
+  while (event?.type === "progress" && event.id === old);
+  expect(event).toMatchObject({ error: "gone", otherStore: true });
   const cursor = await write(gateway);
   expect([Number(cursor), cursor.slice(1) === old.slice(1)]).toEqual([1, false]);
   expect([await etagAt(second), await etagAt(gateway)]).toEqual([`"${cursor}"`, `"${cursor}"`]);
