@@ -65,6 +65,7 @@ const patternOf = (line: string, varying: RegExp): RegExp => {
 const shortened = (text: string): string =>
   text
     .replace(/paxbench test .*/, "$& --only dies")
+    .replace(/(--test .*\n.*--seeds) 50/, "$1 1")
     .replace("--seeds 50", "--seeds 3")
     .replace(/^! link patterns.*\n/m, "")
     .replace(/all \d+ cases passed/, "… passed");

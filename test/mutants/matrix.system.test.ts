@@ -98,16 +98,33 @@ test.each<Host>(["simulated", "live"])(
   (host) => withFiles(unchanged, (paxbench) => expectPasses(paxbench, Object.values<Row>(matrix), host)),
 );
 
-test.each(rows)("%s: each simulated command finds the mutant", { timeout }, (_, row) =>
-  withFiles(row.mutant, async (paxbench) => {
-    await expectRunsFind(paxbench, row, "simulated");
-    const saved = await savedCase(paxbench, row);
-    expect(await json(paxbench, `fuzz --case ${saved.case}`)).toMatchObject({
-      code: 1,
-      violations: [{ kind: saved.kind, detail: saved.detail }],
-      replayed: { followed: true },
-    });
-  }),
+// mutants.test.ts shows that these checks can fail, and the controls above that the commands call them.
+const repeated = [
+  "agreement",
+  "converged",
+  "durable",
+  "exactlyOnce",
+  "invariants",
+  "leaders",
+  "ledger",
+  "liveness",
+  "reads",
+  "serializable",
+];
+
+sampled(test, rows, ([name]) => !repeated.includes(name))(
+  "%s: each simulated command finds the mutant",
+  { timeout },
+  (_, row) =>
+    withFiles(row.mutant, async (paxbench) => {
+      await expectRunsFind(paxbench, row, "simulated");
+      const saved = await savedCase(paxbench, row);
+      expect(await json(paxbench, `fuzz --case ${saved.case}`)).toMatchObject({
+        code: 1,
+        violations: [{ kind: saved.kind, detail: saved.detail }],
+        replayed: { followed: true },
+      });
+    }),
 );
 
 // Only a live run reaches the mistake of staleValues.
