@@ -114,7 +114,7 @@ describe("the planner", () => {
   it.each([
     ["paxbench rnu", /no command rnu/],
     ["npx paxbench check h.jsonl --seeds 3", /no flag --seeds/],
-    ["paxbench run --conflict 0.1", /--protocol/],
+    ["paxbench run --conflict 2", /--conflict/],
     ["paxbench run -p raft --watch --durability none --scenario leader-crash", /--durability/],
     ["paxbench run -p raft --transport sim --watch", /--watch/],
     ["paxbench run -p raft --topology absent.csv", /--topology absent.csv/],
