@@ -126,7 +126,7 @@ describe("paxbench sweep", () => {
     expect(
       again.stdout
         .split("\n")
-        .filter((line) => /^[1-3] /.test(line))
+        .filter((line) => /^[1-3] +raft /.test(line))
         .map((line) => line.split(/ +/).slice(0, 3)),
     ).toEqual([
       ["1", "raft", before],
