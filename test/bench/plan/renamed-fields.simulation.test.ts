@@ -79,7 +79,7 @@ const samples: Record<string, Sample> = {
   "a plan": {
     content: { name: "x", run: { protocol: "raft", duration: "3s", set: { batch: 8 } }, vary: { valueBytes: [8, 9] } },
     read: (plan) => planSweep({ flags: flagsOf({ protocol: [] }), typed: new Set(), vary: [], plan }, "."),
-    optional: ["duration", "set", "batch", "valueBytes"],
+    optional: ["run", "protocol", "duration", "set", "batch", "valueBytes"],
   },
   "a cost file": {
     content: { name: "x", source: "a guess", costs: { turn: 1, read: 2 }, load: { write: 3 } },
