@@ -24,8 +24,11 @@ const start = (file: string, args: string[], cwd: string) => {
   return program;
 };
 
-/** No election in these tests can come from a timeout, which is ten minutes. */
-const clusterFile = (options = "electionTimeout: 600000") =>
+/**
+ * No election in these tests can come from a timeout, which is ten minutes, so a split vote would last as long. Candidates
+ * wait for a random part of a heartbeat, which must therefore be far longer than a message takes on a busy machine.
+ */
+const clusterFile = (options = "electionTimeout: 600000, heartbeat: 5000") =>
   `{ name: lab, protocol: raft, options: { ${options} }, replicas: 4, spares: 1, durability: wal }`;
 
 const labAt = (url: string, name = "lab") => {
