@@ -1,4 +1,4 @@
-/** What a reader must know beside an answer: who stopped serving, and the reasons to doubt its numbers. */
+/** Collects the warnings and notes that accompany an answer, such as outages and noisy measurements. */
 import { type Caveat, caveatsIn, isShapedBySplits, splitNote } from "../../bench/result/caveats.ts";
 import { fastPathNotes, isTooSmallForSlowPath } from "../../bench/result/fast-path.ts";
 import { type Outage, outageIn } from "../../bench/result/outage.ts";

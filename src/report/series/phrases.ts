@@ -19,7 +19,7 @@ interface Wording {
   readonly header?: (runs: Runs) => string[];
   /** The page and the descriptions of figures use the full form. */
   readonly caption?: (runs: Runs) => string[];
-  /** Answers, figures and their captions use this form, which by default is the full one. */
+  /** Returns the short text for an answer, a subtitle or a LaTeX caption. If it is missing, `caption` is used. */
   readonly brief?: (runs: Runs) => string[];
 }
 
