@@ -4,7 +4,7 @@ import { defineConfig, type TestUserConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { expensiveFiles } from "./support/expensive-files.ts";
 import { firstCommand } from "./support/kinds.ts";
-import { filesOutsideSlice } from "./support/slice.ts";
+import { filesOutsideSlice, filesThat } from "./support/slice.ts";
 import { longRunOptions, shortRunOptions } from "./support/v8-options.ts";
 
 const all = "test/**/*.test.ts";
@@ -56,13 +56,19 @@ const common: TestUserConfig = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
 };
 
-/** V8 optimizes the simulator worse once it has seen many tests, so these files gain more from a new worker than it costs. */
+/**
+ * V8 optimizes the simulator worse once it has seen many tests, and one test searches the whole heap. Only for these files does
+ * that cost more than a new worker.
+ */
 const longFiles = [
-  "test/**/*.simulation.test.ts",
   "test/bench/run/partitions.test.ts",
   "test/conformance.test.ts",
-  "test/extras/studies/rank/*.test.ts",
+  "test/extras/studies/rank/placements.test.ts",
+  "test/mutants/recorded-seeds.simulation.test.ts",
 ];
+
+/** Loading these only to skip their tests would take a minute. */
+const onlyQuick = filesThat(root, (text) => !/@module[-]tag|\b(?:kinds|wide)\.ts"/.test(text));
 
 const simulations = (name: string, own: TestUserConfig) => ({
   root,
@@ -81,7 +87,7 @@ const kinds: Record<string, TestUserConfig> = {
   simulation: {
     projects: [
       simulations("long", { include: longFiles, isolate: true }),
-      simulations("short", { exclude: [...common.exclude!, system, ...longFiles] }),
+      simulations("short", { exclude: [...common.exclude!, system, ...longFiles, ...onlyQuick] }),
     ],
   },
   system: { include: [system], exclude: [firstCommand, ...outsideSlice] },

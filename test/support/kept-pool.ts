@@ -1,18 +1,21 @@
 /**
- * In a shared terminal, the simulator gets this module in place of "piscina". Its thread then serves the next command
- * too, because starting one costs ten times as much as a short simulation.
+ * In a shared terminal, paxbench gets this module in place of "piscina". The thread of the simulator or the fuzzer then serves
+ * the next command too, because starting one costs ten times as much as a short simulation.
  */
 import { Piscina as Pool } from "piscina";
 
-const idle: Pool[] = [];
+const idle: Record<string, Pool[]> = {};
 
 export class Piscina {
   readonly #pool: Pool;
+  /** A pool without `minThreads` is meant for one task, which may rely on a new thread. So nobody inherits it. */
+  readonly #idle: Pool[] | undefined;
   /** A task that was aborted or has failed may have left its thread in any state. */
   #unfinished = 0;
 
   constructor(options: ConstructorParameters<typeof Pool>[0]) {
-    this.#pool = idle.pop() ?? new Pool(options);
+    if (options.minThreads !== undefined) this.#idle = idle[options.filename] ??= [];
+    this.#pool = this.#idle?.pop() ?? new Pool(options);
   }
 
   async run(...task: Parameters<Pool["run"]>): Promise<unknown> {
@@ -23,7 +26,7 @@ export class Piscina {
   }
 
   async destroy(): Promise<void> {
-    if (this.#unfinished === 0) idle.push(this.#pool);
+    if (this.#idle !== undefined && this.#unfinished === 0) this.#idle.push(this.#pool);
     else await this.#pool.destroy();
   }
 }

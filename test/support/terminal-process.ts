@@ -11,8 +11,8 @@ const plugins: string[] = [];
 
 registerHooks({
   resolve(specifier, context, next) {
-    const isSimulator = specifier === "piscina" && context.parentURL === `${home}src/bench/run/simulator.ts`;
-    return next(isSimulator ? `${home}test/support/kept-pool.ts` : specifier, context);
+    const isPool = specifier === "piscina" && context.parentURL?.startsWith(`${home}src/`);
+    return next(isPool ? `${home}test/support/kept-pool.ts` : specifier, context);
   },
   load(url, context, next) {
     if (url.startsWith("file:") && !url.startsWith(home)) plugins.push(url);

@@ -1,8 +1,10 @@
 /** Runs many commands in one process, because starting paxbench costs more than most commands of a test. */
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, relative, resolve, sep } from "node:path";
+import { fileURLToPath } from "node:url";
 import { withoutProgress, type Ended } from "./command.ts";
 import { shortRunOptions } from "./v8-options.ts";
 
@@ -15,6 +17,12 @@ export interface CommandOptions {
 
 const contentOf = (url: string): string | null =>
   existsSync(new URL(url)) ? readFileSync(new URL(url), "latin1") : null;
+
+/** Returns whether a module was in a temporary folder that is gone, and whose name no command will use again. */
+const isAbandoned = (url: string): boolean => {
+  const [folder] = relative(realpathSync(tmpdir()), fileURLToPath(url)).split(sep);
+  return !existsSync(join(tmpdir(), folder));
+};
 
 /** This process runs one command at a time, and ends with its parent. */
 export class Terminal {
@@ -41,7 +49,8 @@ export class Terminal {
 
   /** Returns whether a command would meet the same code as in a new process. */
   get isCurrent(): boolean {
-    return !this.#hasEnded && this.#plugins.entries().every(([url, content]) => contentOf(url) === content);
+    const plugins = this.#plugins.entries().filter(([url]) => !isAbandoned(url));
+    return !this.#hasEnded && plugins.every(([url, content]) => contentOf(url) === content);
   }
 
   /** `words` is what a user would type after `paxbench`. */
