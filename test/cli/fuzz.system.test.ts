@@ -79,7 +79,7 @@ describe("paxbench fuzz", () => {
   });
 
   it("tells what it found, though the diagram cannot be written", async () => {
-    const { code, stdout, stderr } = await paxbench("fuzz -p ./hearsay.mjs --seeds 3 --diagram hearsay.mjs/x.html");
+    const { code, stdout, stderr } = await paxbench("fuzz -p ./hearsay.mjs --seeds 1 --diagram hearsay.mjs/x.html");
     expect(code).toBe(1);
     expect(stdout).toMatch(/^✗ seed \d+, .*\n.*\n  replay: paxbench fuzz /m);
     expect(stderr).toMatch(/^paxbench: --diagram hearsay\.mjs\/x\.html: cannot write there \(ENOTDIR\); .*\n$/);

@@ -117,7 +117,7 @@ it(
     });
     await start("manager 0", "manager 1", "replica 0 0", "replica 0 1", "load 0");
     const served = async (): Promise<boolean[]> => {
-      const [run] = (await paxbench("run --duration 1s --warmup 0s --clients 4 --no-report")).runs;
+      const [run] = (await paxbench("run --duration 1s --warmup 0s --clients 4 --set think=10 --no-report")).runs;
       expect(run).toMatchObject({
         unknown: 0,
         gone: [],

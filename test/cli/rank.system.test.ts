@@ -13,7 +13,7 @@ const paxbench = (words: string) => runCommand(words.split(" "), folder());
 const ranking = async (words: string) => JSON.parse((await paxbench(`rank --json ${words}`)).stdout).ranking;
 
 test("the site in the middle should lead, and the best row of each protocol is simulated", async () => {
-  const rows = await ranking("--topology line.csv -p raft,atlas --conflict 0 --duration 2s");
+  const rows = await ranking("--topology line.csv -p raft,atlas --conflict 0 --clients 1 --duration 2s");
   expect(rows).toMatchObject([
     {
       protocol: "atlas",
@@ -30,7 +30,7 @@ test("the site in the middle should lead, and the best row of each protocol is s
     { leader: "A", simulated: null, replay: null },
     { leader: "C", simulated: null },
   ]);
-  const again = await paxbench(`${rows[1].replay.replace("paxbench ", "")} --json`);
+  const again = await paxbench(`${rows[1].replay.replace("paxbench ", "")} --json --no-report`);
   expect(JSON.parse(again.stdout).runs).toMatchObject([{ protocol: "raft", leader: "B" }]);
 });
 
@@ -63,7 +63,9 @@ test("a chosen placement and its worst loss replay exactly, and a missed target 
   const row = JSON.parse(stdout).ranking.find(({ worstLoss }) => worstLoss);
   expect(row.placement).toHaveLength(3);
   for (const { replay, simulated } of [row, row.worstLoss]) {
-    const [run] = JSON.parse((await paxbench(`${replay.replaceAll(/^paxbench |'/g, "")} --json`)).stdout).runs;
+    const [run] = JSON.parse(
+      (await paxbench(`${replay.replaceAll(/^paxbench |'/g, "")} --json --no-report`)).stdout,
+    ).runs;
     const means = run.sites.map(({ site, latencyMs }) => [site, Number(latencyMs.response.mean?.toFixed(3))]);
     expect(Object.fromEntries(means)).toMatchObject(simulated.bySite);
   }

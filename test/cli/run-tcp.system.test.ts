@@ -31,7 +31,7 @@ const until = async (holds: () => boolean): Promise<void> => {
 describe.skipIf(process.platform !== "linux")("paxbench run --transport tcp", () => {
   it("runs protocols in processes of their own, checks what clients saw, and leaves no process or folder behind", async () => {
     const words =
-      "run -p multipaxos,atlas --transport tcp --workload mixed --duration 300ms --warmup 200ms --clients 2 --set think=2 --history --json --no-report --out clean";
+      "run -p multipaxos,atlas --transport tcp --workload mixed --duration 300ms --warmup 200ms --clients 2 --set think=10 --history --json --no-report --out clean";
     const { code, stdout, stderr } = await runCommand(words.split(" "), folder, { replies: 300 });
     expect([code, stderr]).toEqual([0, ""]);
     const { runs } = JSON.parse(stdout) as ResultFile;
@@ -95,7 +95,7 @@ export default defineProtocol({
     expect(nodes()).toEqual([]);
   });
 
-  it.each([
+  sampled(it, [
     ["tcp", "raft"],
     ["inproc", "epaxos"],
   ])(
@@ -105,7 +105,7 @@ export default defineProtocol({
         join(folder, "pause.yaml"),
         "name: pause\nsteps:\n  - { at: 200ms, pause: { replica: leader, for: 300ms } }\n  - { at: 700ms, cut: [follower1, leader] }\n",
       );
-      const words = `run -p ${protocol} --transport ${transport} --workload mixed --scenario pause.yaml --duration 1s --warmup 200ms --clients 2 --set think=2 --history --json --no-report --out paused-${transport}`;
+      const words = `run -p ${protocol} --transport ${transport} --workload mixed --scenario pause.yaml --duration 1s --warmup 200ms --clients 2 --set think=10 --history --json --no-report --out paused-${transport}`;
       const { code, stdout, stderr } = await runCommand(words.split(" "), folder);
       expect([code, stderr]).toEqual([0, ""]);
       for (const { faults, timeline, checks, unknown } of (JSON.parse(stdout) as ResultFile).runs) {
@@ -132,7 +132,7 @@ export default defineProtocol({
       "name: kill\nsteps:\n  - { at: 300ms, crash: leader }\n  - { at: 600ms, restart: all }\n",
     );
     const words =
-      "run -p raft --transport tcp --durability fsync --workload mixed --scenario kill.yaml --duration 2s --warmup 1s --clients 2 --set think=2 --set requestTimeout=300 --history --json --no-report --out killed";
+      "run -p raft --transport tcp --durability fsync --workload mixed --scenario kill.yaml --duration 2s --warmup 1s --clients 2 --set think=10 --set requestTimeout=300 --history --json --no-report --out killed";
     const { code, stdout, stderr } = await runCommand(words.split(" "), folder, { replies: 100 });
     expect([code, stderr]).toEqual([0, ""]);
     const { faults, checks, unknown, completed } = (JSON.parse(stdout) as ResultFile).runs[0]!;

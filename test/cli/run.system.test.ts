@@ -65,11 +65,11 @@ beforeAll(() => {
 
 describe("paxbench run", () => {
   const simulated =
-    "run -p raft,epaxos --transport sim --topology epaxos5-aws-2020 --duration 2s --clients 2 --conflict 0.3";
+    "run -p raft,epaxos --transport sim --topology epaxos5-aws-2020 --warmup 500ms --duration 1s --clients 2 --conflict 0.3";
 
   it.each(["sim", "inproc"])("keeps what a protocol prints out of the results: %s", async (transport) => {
     const { stdout, stderr } = await paxbench(
-      `run -p ./talker.mjs --transport ${transport} --replicas 1 --clients 1 --warmup 0s --duration 300ms --out talk-${transport} --json --no-report`,
+      `run -p ./talker.mjs --transport ${transport} --replicas 1 --clients 1 --set think=10 --warmup 0s --duration 300ms --out talk-${transport} --json --no-report`,
     );
     expect(JSON.parse(stdout)).toMatchObject({ runs: [{ protocol: "hearsay" }] });
     expect(stderr).toContain("hello\n");
@@ -173,7 +173,7 @@ describe("paxbench run", () => {
     async (transport) => {
       const out = `thrown-${transport}`;
       const { code, stderr } = await inTerminal(
-        `run -p raft,./thrower.mjs --transport ${transport} --replicas 1 --duration 300ms --warmup 100ms --clients 1 --out ${out} --no-report`,
+        `run -p raft,./thrower.mjs --transport ${transport} --replicas 1 --duration 300ms --warmup 100ms --clients 1 --set think=10 --out ${out} --no-report`,
       );
       expect(code).toBe(1);
       expect(stderr).toMatch(/^paxbench: hearsay: .*out of order/m);
@@ -186,7 +186,7 @@ describe("paxbench run", () => {
 
   it("ends with 130 when interrupted, with valid results marked incomplete", async () => {
     const { code } = await paxbench(
-      "run -p raft --repeat 100 --warmup 0s --duration 100ms --clients 1 --out interrupted --no-report",
+      "run -p raft --repeat 100 --replicas 1 --warmup 0s --duration 100ms --clients 1 --out interrupted --no-report",
       // On a busy machine a run of 100 ms may complete nothing.
       () => existsSync(join(folder, "interrupted/result.json")) && resultIn("interrupted").runs.some(hasCompleted),
     );

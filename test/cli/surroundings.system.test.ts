@@ -29,7 +29,7 @@ const start = (words: string, before = "") => {
 const accidentsIn = (out: string) =>
   (JSON.parse(readFileSync(join(folder, out, "result.json"), "utf8")) as ResultFile).runs.map(accidentOf);
 
-const journaled = "-p raft --transport tcp --durability wal --topology even-20ms --replicas 3 --warmup 0s";
+const journaled = "-p raft --transport tcp --durability wal --replicas 1 --set think=20 --warmup 0s";
 
 /** Waits until a journal has grown by many requests. Its file is filled with zeros in advance. */
 const underLoad = (out: string): Promise<void> => {

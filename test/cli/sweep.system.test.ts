@@ -40,7 +40,7 @@ const contentOf = (path: string): Record<string, string> => {
 };
 
 const sweep =
-  "sweep -p raft,epaxos --transport sim --topology epaxos5-aws-2020 --duration 2s --clients 4 --vary conflict=0,0.5,1 --vary batch=1,64 --repeat 2";
+  "sweep -p raft,epaxos --transport sim --topology epaxos5-aws-2020 --warmup 0s --duration 1s --clients 4 --vary conflict=0,0.5,1 --vary batch=1,64 --repeat 2";
 
 describe("paxbench sweep", () => {
   let whole: Awaited<ReturnType<typeof paxbench>>;

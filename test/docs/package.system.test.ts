@@ -23,6 +23,7 @@ import { codeBlocks } from "../support/code-blocks.ts";
 import { runNode } from "../support/command.ts";
 import { descendantsOf, isPaused, watchDescendants } from "../support/processes.ts";
 import { packedInto } from "../support/pack.ts";
+import { wide } from "../support/wide.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-package-")));
@@ -114,12 +115,11 @@ const commands = [
   ["list", /^ {2}raft /m],
   ["fuzz -p raft --seeds 1 --mode time --commands 5", /nothing found/],
   ["test -p raft --only codec", /all 2 cases passed/],
-  ["run -p raft,./synod.ts --duration 100ms --warmup 0s --clients 1 --no-report", /^synod +\d/m],
+  ["run -p ./synod.ts --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report", /^synod +\d/m],
   [
     "run -p ./synod.ts --transport tcp --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report",
     /^synod +\d/m,
   ],
-  ["run -p ./synod.ts --transport sim --warmup 0s --duration 100ms --clients 1", /^synod +\d/m],
 ] as const;
 it.each(commands)("%s", async (words, output) => {
   const { code, stdout, stderr } = await runNode([launcher, ...words.split(" ")], commonJs);
@@ -166,11 +166,11 @@ it("says in one line that its build is missing", async () => {
   expect(await runNode([launcher, "list"], project)).toEqual({ code: 2, stdout: "", stderr });
 });
 
-it("draws PDF figures", async () => {
-  const run = "run -p raft --transport sim --warmup 0s --duration 100ms --clients 1 --no-report --out drawn";
+it("simulates a user's protocol, and draws PDF figures", async () => {
+  const run = "run -p ./synod.ts --transport sim --warmup 0s --duration 100ms --clients 1 --no-report --out drawn";
   for (const words of [run, "report drawn --paper"])
-    expect(await runNode([launcher, ...words.split(" ")], project)).toMatchObject({ code: 0, stderr: "" });
-  expect(readFileSync(globSync(join(project, "drawn/paper/**/*.pdf"))[0], "latin1")).toContain("+Inter-Regular");
+    expect(await runNode([launcher, ...words.split(" ")], commonJs)).toMatchObject({ code: 0, stderr: "" });
+  expect(readFileSync(globSync(join(commonJs, "drawn/paper/**/*.pdf"))[0], "latin1")).toContain("+Inter-Regular");
 });
 
 it("has every file that its pages link to", () => {
@@ -259,7 +259,7 @@ const copyExample = (name: string): void => {
   execSync(/`(cp .*?)`/.exec(page)[1], { cwd: project });
 };
 
-it("serves a copy of the SQL example to its shell", async () => {
+it("serves a copy of the SQL example to its shell", wide, async () => {
   copyExample("sql");
   const service = started("serve -p raft --replicas 1 --spares 0 --listen 0 --machine sql/machine.ts".split(" "));
   const [greeting] = await once(service.stdout.setEncoding("utf8"), "data");

@@ -61,11 +61,11 @@ const patternOf = (line: string, varying: RegExp): RegExp => {
   return new RegExp(flexible.replaceAll("…", ".*"), "m");
 };
 
-/** The brief form of a guide runs one case of `test`, and only the first seeds. */
+/** The brief form of a guide runs few cases of the conformance suite, and only the first seeds. */
 const shortened = (text: string): string =>
   text
     .replace(/paxbench test .*/, "$& --only dies")
-    .replace(/(--test .*\n.*--seeds) 50/, "$1 1")
+    .replace(/(--test .*\n.*--seeds) 50/, "--test-name-pattern=decided|dies.*disk $1 1")
     .replace("--seeds 50", "--seeds 3")
     .replace(/^! link patterns.*\n/m, "")
     .replace(/all \d+ cases passed/, "… passed");

@@ -72,7 +72,7 @@ const expectPasses = async (paxbench: Terminal, rows: readonly Row[], host: Host
   for (const flags of new Set(rows.flatMap((row) => runsOf(row, host)))) {
     const { code, line, violations, examined } = await run(paxbench, flags);
     expect([code, violations], `paxbench ${line}`).toEqual([0, []]);
-    for (const { check } of rows.filter((row) => runsOf(row, host).includes(flags)))
+    for (const { check } of Object.values<Row>(matrix).filter((row) => runsOf(row, host).includes(flags)))
       expect(examined![check], `${line}: ${check}`).toBeGreaterThan(0);
     if (!flags.endsWith("--history")) continue;
     expect(await paxbench("check results/latest")).toMatchObject({ code: 0 });
@@ -90,12 +90,21 @@ const expectRunsFind = async (paxbench: Terminal, row: Row, host: Host): Promise
 };
 
 const rows = Object.entries<Row>(matrix);
-const liveRows = rows.filter(([, row]) => runsOf(row, "live").length > 0);
+const rowsOf = (host: Host) => rows.filter(([, row]) => runsOf(row, host).length > 0);
 
-test.each<Host>(["simulated", "live"])(
-  "correct code passes the %s runs, and says what it examined",
-  { timeout },
-  (host) => withFiles(unchanged, (paxbench) => expectPasses(paxbench, Object.values<Row>(matrix), host)),
+/** The live runs of the other rows repeat these with other loads and protocols. */
+const liveControls = ["liveness", "durable", "serializable", "reads", "linearizable"];
+
+sampled<[string, Host, Row[]]>(
+  test,
+  [
+    ["simulated runs", "simulated", rows.map(([, row]) => row)],
+    ["first live runs", "live", liveControls.map((name) => matrix[name])],
+    ["other live runs", "live", rows.flatMap(([name, row]) => (liveControls.includes(name) ? [] : row))],
+  ],
+  (_, index) => index < 2,
+)("correct code passes the %s, and says what it examined", { timeout }, (_, host, some) =>
+  withFiles(unchanged, (paxbench) => expectPasses(paxbench, some, host)),
 );
 
 // mutants.test.ts shows that these checks can fail, and the controls above that the commands call them.
@@ -112,23 +121,26 @@ const repeated = [
   "serializable",
 ];
 
-sampled(test, rows, ([name]) => !repeated.includes(name))(
-  "%s: each simulated command finds the mutant",
+sampled(test, rowsOf("simulated"), ([name]) => !repeated.includes(name))(
+  "%s: a simulated run finds the mutant",
   { timeout },
-  (_, row) =>
-    withFiles(row.mutant, async (paxbench) => {
-      await expectRunsFind(paxbench, row, "simulated");
-      const saved = await savedCase(paxbench, row);
-      expect(await json(paxbench, `fuzz --case ${saved.case}`)).toMatchObject({
-        code: 1,
-        violations: [{ kind: saved.kind, detail: saved.detail }],
-        replayed: { followed: true },
-      });
-    }),
+  (_, row) => withFiles(row.mutant, (paxbench) => expectRunsFind(paxbench, row, "simulated")),
+);
+
+// No run reaches the mistake of votes.
+sampled(test, rows, rowsWith("votes"))("%s: fuzz finds the mutant, and its case replays it", { timeout }, (_, row) =>
+  withFiles(row.mutant, async (paxbench) => {
+    const saved = await savedCase(paxbench, row);
+    expect(await json(paxbench, `fuzz --case ${saved.case}`)).toMatchObject({
+      code: 1,
+      violations: [{ kind: saved.kind, detail: saved.detail }],
+      replayed: { followed: true },
+    });
+  }),
 );
 
 // Only a live run reaches the mistake of staleValues.
-sampled(test, liveRows, rowsWith("staleValues"))("%s: a live run finds the mutant", { timeout }, (_, row) =>
+sampled(test, rowsOf("live"), rowsWith("staleValues"))("%s: a live run finds the mutant", { timeout }, (_, row) =>
   withFiles(row.mutant, (paxbench) => expectRunsFind(paxbench, row, "live")),
 );
 

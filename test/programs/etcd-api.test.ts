@@ -12,7 +12,7 @@ import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
 import { bytes, EtcdClient } from "./etcd-client.ts";
 import { Requests } from "./etcd-requests.ts";
-import { wide } from "../support/wide.ts";
+import { sampled, wide } from "../support/wide.ts";
 
 const startEtcd = async (): Promise<string> => {
   const members = await localMembers(etcd.program!, { file: "etcd", version: "unknown" }, 1, folderWith());
@@ -94,11 +94,11 @@ const watch = async (client: EtcdClient, create, compacted: number) => {
 /** ETCD_API_SEED repeats a sequence that has failed. */
 const seed = Number(process.env.ETCD_API_SEED ?? Math.floor(Math.random() * 2 ** 32));
 
-test("random calls get etcd's answers", async () => {
+sampled(test, [240, 600])("%i random calls get etcd's answers", async (calls) => {
   const same = await startBoth("raft");
   const requests = new Requests(createRandom(seed, "requests"));
   let compacted = 0;
-  for (let step = 1; step <= 600; step++) {
+  for (let step = 1; step <= calls; step++) {
     const about = (method, request) =>
       `ETCD_API_SEED=${seed}, step ${step}: ${method} ${JSON.stringify(request, asText)}`;
     const [method, request] = requests.next();

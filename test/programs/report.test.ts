@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { renderReport } from "../../src/report/index.ts";
 import { resultOf, run, sourceOf } from "../report/fixture.ts";
 import { browserOfFile } from "../support/browser.ts";
+import { sampled } from "../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-report-page-"));
 const browser = browserOfFile();
@@ -55,7 +56,7 @@ test.each([400, 1280])("at %i px the answer and the figures are on the screen, a
   expect(names.map(({ height }) => height >= 12)).toEqual([true, true, true]);
 });
 
-test.each([400, 1280])(
+sampled(test, [400, 1280])(
   "at %i px a click hides a protocol, and the links say that they still have it",
   async (width) => {
     const page = await opened(width);

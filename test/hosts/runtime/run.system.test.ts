@@ -10,8 +10,14 @@ import { endless, prepared, settingsWith, writes } from "./fixtures/settings.ts"
 import { runUntilServed } from "../../support/windows.ts";
 
 describe("a run in worker threads", () => {
-  test("measures, executes everything everywhere and is clean", async () => {
-    const { recorder, ...outcome } = await runUntilServed(threads, settingsWith({ duration: 1_000_000, think: 1000 }));
+  test("reports its progress, measures, executes everything everywhere and is clean", async () => {
+    const measuring: Progress[] = [];
+    const { recorder, ...outcome } = await runUntilServed(threads, settingsWith({ think: 5000 }), {
+      progress: (progress) => progress.phase === "measure" && measuring.push(progress),
+      after: () => measuring.length >= 3 && measuring.at(-1)!.completed > 200,
+    });
+    const elapsed = measuring.map((progress) => progress.elapsed);
+    expect(elapsed).toEqual(elapsed.toSorted((a, b) => a - b));
     expect(outcome).toMatchObject({
       violations: [],
       unknown: 0,
@@ -65,7 +71,7 @@ describe("a run in worker threads", () => {
     for (const openLoop of [null, { rate: 2000, arrivals: "fixed", outstanding: 4 } as const]) {
       const { violations, unknown, history } = await runUntilServed(
         threads,
-        settingsWith({ workload, workloadOptions, openLoop, history: true }),
+        settingsWith({ workload, workloadOptions, openLoop, think: openLoop ? 0 : 10_000, history: true }),
       );
       expect({ violations, unknown }).toEqual({ violations: [], unknown: 0 });
       const events = history!
@@ -82,21 +88,9 @@ describe("a run in worker threads", () => {
 
   test("carries values that are larger than a ring", async () => {
     const workloadOptions = { ...writes, conflict: 0.5, valueBytes: 1_048_576 };
-    const outcome = await runUntilServed(threads, settingsWith({ workloadOptions, clientsPerSite: 2 }));
+    const outcome = await runUntilServed(threads, settingsWith({ workloadOptions, clientsPerSite: 2, think: 200_000 }));
     expect(outcome).toMatchObject({ violations: [], unknown: 0 });
     expect(outcome.recorder.counts.completed).toBeGreaterThan(0);
-  });
-
-  test("reports its progress", async () => {
-    const measuring: Progress[] = [];
-    await runUntilServed(threads, settingsWith({ think: 1000 }), {
-      progress: (progress) => progress.phase === "measure" && measuring.push(progress),
-      after: () => measuring.length >= 3,
-    });
-    expect(measuring.length).toBeGreaterThan(0);
-    expect(measuring.at(-1)!.completed).toBeGreaterThan(0);
-    const elapsed = measuring.map((progress) => progress.elapsed);
-    expect(elapsed).toEqual(elapsed.toSorted((a, b) => a - b));
   });
 
   test("checks: two commands that one replica executes in another order are seen", async () => {

@@ -71,7 +71,7 @@ describe.each(places)("a run in %s", (place, placed) => {
     const left = [...steps];
     return runUntilServed(
       (given, listener) => (cluster = create(given, listener)),
-      { ...settings, think: 1000 },
+      { ...settings, think: 10_000 },
       {
         after: () => left.length === 0,
         progress: ({ phase }) => {

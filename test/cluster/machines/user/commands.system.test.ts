@@ -23,7 +23,7 @@ writeFileSync(
 writeFileSync(join(folder, "bank.ts"), `export { default } from "${new URL("bank.ts", import.meta.url).href}";\n`);
 
 const paxbench = (line) => runCommand(line.split(" "), folder);
-const briefly = "--duration 500ms --warmup 0s --no-report --json";
+const briefly = "--duration 500ms --warmup 0s --set think=10 --no-report --json";
 
 sampled(
   test,
