@@ -10,13 +10,16 @@ const hasPatterns = ({ name }: ConformanceCase): boolean => name.startsWith("lin
 /** With these cases, the quick tests take every protocol through conflicts, a crash and all checkers. */
 const quick = /survive the codec|^three replicas$|every command on one key|a leader that dies, with a disk/;
 
-/** These cases repeat others with more replicas, clients or time. Only Raft and EPaxos meet them every time. */
-const repeated =
-  /^(?:four|seven) replicas|many clients|two of five|each replica down|the same run with|a follower that re|conflicts and|reads under faults/;
+/**
+ * Every protocol meets these cases every time, and the random faults among them draw what most other cases are about. Only Raft
+ * and EPaxos meet all. mutants/conformance.simulation.test.ts has overlapping reads and changes of members for some others.
+ */
+const always =
+  /^random faults|are refused|^two replicas|a leader that (?:stays|dies)|a follower that dies|the whole cluster|cut off for a while|several requests|^progress under load: links/;
 
 const optionsOf = (protocol: string, { name }: ConformanceCase): object => {
   if (quick.test(name)) return {};
-  return repeated.test(name) && !raftAndEPaxos(protocol) ? wide : simulation;
+  return always.test(name) || raftAndEPaxos(protocol) ? simulation : wide;
 };
 
 describe.each(listPlugins("protocol"))("%s", async (name) => {

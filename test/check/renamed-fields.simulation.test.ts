@@ -1,7 +1,7 @@
 /** Renames and drops the fields of good and broken histories in every format. No verdict may change in silence. */
 // @module-tag simulation
 import { createRandom, type Random } from "paxbench";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { fieldMapOf, Names } from "../../src/check/foreign/names.ts";
 import { HistoryReader } from "../../src/check/history-reader.ts";
 import type { KeyOperation } from "../../src/check/history.ts";
@@ -9,9 +9,10 @@ import { checkLinearizability, checkTransactions, kv } from "../../src/check/ind
 import { transactionModels } from "../../src/check/serializability/models.ts";
 import { TransactionReader } from "../../src/check/serializability/reader.ts";
 import { UsageError } from "../../src/sdk/core/errors.ts";
-import { seeds } from "../support/seeds.ts";
+import { seedGroups } from "../support/seeds.ts";
 import { formats, type Format, type Json } from "./formats.ts";
 import { linearizableHistory } from "./linearizability/histories.ts";
+import { sampled } from "../support/wide.ts";
 
 type Case = Format & { readonly model: "kv" | "rw-register" | "list-append" };
 
@@ -95,9 +96,9 @@ const isUnnoticeable = (format: Format, path: string, isEverywhere: boolean): bo
   /^\/Output\/(?:Exists|Unknown)$/.test(path) ||
   (format.name === "etcd" && path.endsWith("/Value/Value"));
 
-test.each(cases)("$name, $model: a renamed or dropped field gives the same verdict, or a refusal", (format) => {
+const expectSameVerdicts = (format: Case, seeds: readonly number[]) => {
   const verdicts = new Set<unknown>();
-  for (const seed of seeds(15)) {
+  for (const seed of seeds) {
     const random = createRandom(seed, format.name);
     const good = format.history(random);
     const records = format.records(seed % 2 === 0 ? broken(random, good, seed === 2) : good);
@@ -135,5 +136,13 @@ test.each(cases)("$name, $model: a renamed or dropped field gives the same verdi
       }
     }
   }
-  expect(verdicts).toEqual(new Set([true, false]));
+  return verdicts;
+};
+
+describe.each(cases)("$name, $model: a renamed or dropped field gives the same verdict, or a refusal", (format) => {
+  sampled(test, seedGroups(4, 15))("with $name", ({ seeds }) => {
+    expect([...expectSameVerdicts(format, seeds)]).toEqual(
+      seeds.includes(2) ? [true, false] : expect.arrayContaining([true]),
+    );
+  });
 });

@@ -8,6 +8,7 @@ import { orderByPosition } from "../../src/check/sequential/replay.ts";
 import { Search } from "../../src/check/sequential/search.ts";
 import { createRandom, type Random } from "../../src/sdk/core/random.ts";
 import { simulation } from "../support/kinds.ts";
+import { rowsWith, sampled } from "../support/wide.ts";
 
 const access = (f: Access["f"], key: string, value: Value, seen: Value): Access => ({
   f,
@@ -110,11 +111,17 @@ const hasOrder = (left: readonly HistoryOperation[], state: unknown = Store.of([
     return after !== undefined && hasOrder(left.toSpliced(place, 1), after);
   });
 
-test.each([false, true])(
-  "verdicts are those of trying all orders, with and without inference (mismatches: %s)",
+sampled(
+  test,
+  [1000, 3000].flatMap((count) => [
+    [count, false],
+    [count, true],
+  ]),
+  rowsWith(1000),
+)(
+  "verdicts on %i histories are those of trying all orders, with and without inference (mismatches: %s)",
   simulation,
-  (mismatches) => {
-    const count = 3000;
+  (count, mismatches) => {
     let held = 0;
     for (let seed = 1; seed <= count; seed++) {
       const history = drawn(createRandom(seed, "sequential"), mismatches);

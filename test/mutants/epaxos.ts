@@ -285,7 +285,7 @@ export const epaxos: readonly Mutant[] = [
     bound: null,
     schedule: {
       file: "test/protocols/epaxos/execution.test.ts",
-      test: "keep their order through proposed no-ops, trimming, restarts and snapshots",
+      test: "keep their order through proposed no-ops, trimming, restarts and snapshots, with the first seeds",
     },
     why: "the no-op must be accepted by a minority and not chosen, and there the commit of what depends on the command come before the command's",
   },

@@ -1,10 +1,13 @@
 /** Mistakes in the execution of a pruned dependency graph. */
 import type { Mutant } from "./mutant.ts";
 
-const drawnGraphs = { file: "test/protocols/epaxos/execution.test.ts", test: "are executed as the definition says" };
+const drawnGraphs = {
+  file: "test/protocols/epaxos/execution.test.ts",
+  test: "are executed as the definition says, with the first seeds",
+};
 const interruptedGraphs = {
   ...drawnGraphs,
-  test: "keep their order through proposed no-ops, trimming, restarts and snapshots",
+  test: "keep their order through proposed no-ops, trimming, restarts and snapshots, with the first seeds",
 };
 
 const mutant = (

@@ -9,6 +9,7 @@ import raft from "../../protocols/raft/index.ts";
 import { readFrame } from "../../src/cluster/engine/frames.ts";
 import { summarize } from "../../src/cluster/measure/latency.ts";
 import { topologyFor } from "../../src/bench/plan/topology.ts";
+import { sampled } from "../support/wide.ts";
 
 const { topology } = topologyFor("epaxos5-aws-2020", null);
 const shift = 10 * second;
@@ -25,7 +26,7 @@ const run = (protocol, given, hooks = {}) => {
   return { leaders, ...summarize(outcome.recorder.total("response")) };
 };
 
-describe.each([multipaxos, raft, omnipaxos])("$name", (protocol) => {
+sampled(describe, [raft, multipaxos, omnipaxos])("$name", (protocol) => {
   test.each(["log", "lease"])(
     "the leader follows the load, and no request waits for a timeout; reads by %s",
     (readBy) => {

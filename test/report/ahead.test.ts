@@ -4,10 +4,11 @@ import { contenders, isAhead } from "../../src/report/findings/rank.ts";
 import { p50Measure, siteP50Measure, throughputMeasure } from "../../src/report/series/measures.ts";
 import { flagsOf } from "../support/flags.ts";
 import { simulatedResults } from "../support/simulated-result.ts";
-import { seeds } from "../support/seeds.ts";
+import { seedGroups } from "../support/seeds.ts";
 import { challengeLeads } from "./ahead.ts";
 import { run } from "./fixture.ts";
 import { simulation } from "../support/kinds.ts";
+import { sampled } from "../support/wide.ts";
 
 const leads = (measure, ...pair): boolean => {
   const [a, b] = contenders(
@@ -50,14 +51,17 @@ test("a run that leaves requests unanswered can be behind in latency, but not ah
   expect(leads(p50Measure, run(0, { unknown: 50 }), run(1))).toBe(false);
 });
 
-test("other seeds and another order of the sites reverse no lead", simulation, async () => {
-  const experiments = seeds(12, [43]);
-  let total = 0;
-  for (const seed of experiments) {
-    const { leads: count, reversed } = await challengeLeads(seed);
-    expect(reversed).toEqual([]);
-    total += count;
-  }
-  // A rule that never names a winner would also pass.
-  expect(total).toBeGreaterThanOrEqual(experiments.length / 2);
-});
+sampled(test, seedGroups(3, 12, [43]))(
+  "other seeds and another order of the sites reverse no lead, with $name",
+  simulation,
+  async ({ seeds }) => {
+    let total = 0;
+    for (const seed of seeds) {
+      const { leads: count, reversed } = await challengeLeads(seed);
+      expect(reversed).toEqual([]);
+      total += count;
+    }
+    // A rule that never names a winner would also pass.
+    expect(total).toBeGreaterThanOrEqual(seeds.length / 2);
+  },
+);

@@ -8,7 +8,7 @@ import { briefSummary } from "../../src/report/terminal/brief.ts";
 import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
 import { simulation } from "../support/kinds.ts";
-import { seeds } from "../support/seeds.ts";
+import { seedGroups } from "../support/seeds.ts";
 import {
   alertsIn,
   baseline,
@@ -24,6 +24,7 @@ import {
 } from "./fixture.ts";
 import { around, localRun, pairedRuns } from "./live-runs.ts";
 import { expectTexts } from "../support/texts.ts";
+import { sampled } from "../support/wide.ts";
 
 const { isTTY, columns } = process.stdout;
 afterEach(() => void Object.assign(process.stdout, { isTTY, columns }));
@@ -225,26 +226,30 @@ function crowdedSweep(seed: number) {
   return { ...result, sweep: { ...result.sweep, ...pick({}, { question: "Who is the best, and why? ".repeat(9) }) } };
 }
 
-test("an answer is 80 columns wide, and has every cell of its tables", simulation, () => {
-  inTerminal();
-  for (const seed of seeds(30)) {
-    const result = crowdedSweep(seed);
-    const screen = stripVTControlCharacters(screenOf(result));
-    const replay = `crowdedSweep(${seed})\n${screen}`;
-    // A name is never broken, and a command stays on one line.
-    const long = screen.split("\n").filter((line) => line.length > 80 && !line.startsWith("  replay"));
-    expect(screen.includes("-and-no-space") ? [] : long, `replay: ${replay}`).toEqual([]);
-    expect(/^✗ .*checks failed/m.test(screen.replaceAll("\n  ", " ")), `replay: ${replay}`).toBe(
-      result.runs.some(({ checks }) => !checks.ledger),
-    );
-    const words = new Set(screen.split(/\s+/));
-    const cells = answerOf(result).parts.flatMap(({ table }) => table.cells.flat());
-    expect(
-      cells.flatMap((cell) => cell.split(/\s/)).filter((word) => word && !words.has(word)),
-      `replay: ${replay}`,
-    ).toEqual([]);
-  }
-});
+sampled(test, seedGroups(10, 30))(
+  "an answer is 80 columns wide, and has every cell of its tables, with $name",
+  simulation,
+  ({ seeds }) => {
+    inTerminal();
+    for (const seed of seeds) {
+      const result = crowdedSweep(seed);
+      const screen = stripVTControlCharacters(screenOf(result));
+      const replay = `crowdedSweep(${seed})\n${screen}`;
+      // A name is never broken, and a command stays on one line.
+      const long = screen.split("\n").filter((line) => line.length > 80 && !line.startsWith("  replay"));
+      expect(screen.includes("-and-no-space") ? [] : long, `replay: ${replay}`).toEqual([]);
+      expect(/^✗ .*checks failed/m.test(screen.replaceAll("\n  ", " ")), `replay: ${replay}`).toBe(
+        result.runs.some(({ checks }) => !checks.ledger),
+      );
+      const words = new Set(screen.split(/\s+/));
+      const cells = answerOf(result).parts.flatMap(({ table }) => table.cells.flat());
+      expect(
+        cells.flatMap((cell) => cell.split(/\s/)).filter((word) => word && !words.has(word)),
+        `replay: ${replay}`,
+      ).toEqual([]);
+    }
+  },
+);
 
 test("a terminal gets each condition and warning once", () => {
   const warnings = [{ rule: "machine", detail: "noisy: other programs used 1.2 cores" }];

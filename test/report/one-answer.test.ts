@@ -152,18 +152,18 @@ async function inFiveRegions(changes) {
   return [runs, ...flags.protocol.map((name) => runs.filter(({ protocol }) => protocol === name))];
 }
 
-test("one run with too few requests for a p99 marks nobody as the best", simulation, async () => {
-  const [runs] = await inFiveRegions({});
-  const single = runs.filter(({ repeat }) => repeat === 0);
-  const [{ standing }] = answersOf(decidedBy("siteMean.p99", single))[0].parts[0].sentences;
-  expect(standing).toMatchObject({ best: [], doubt: { reason: "fewRequests" } });
-});
-
-test("three repeats decide a p99 for which each run has too few requests", simulation, async () => {
-  const [runs, a, b] = await inFiveRegions({});
-  expect(verdictsIn(answersOf(decidedBy("siteMean.p99", runs))[0])).toMatchObject([{ best: "MultiPaxos" }]);
-  expect(compared("siteMean.p99", a, b).verdict).toBe("worse");
-});
+test(
+  "if each run has too few requests for a p99, one marks nobody as the best, but three repeats decide",
+  simulation,
+  async () => {
+    const [runs, a, b] = await inFiveRegions({});
+    const single = runs.filter(({ repeat }) => repeat === 0);
+    const [{ standing }] = answersOf(decidedBy("siteMean.p99", single))[0].parts[0].sentences;
+    expect(standing).toMatchObject({ best: [], doubt: { reason: "fewRequests" } });
+    expect(verdictsIn(answersOf(decidedBy("siteMean.p99", runs))[0])).toMatchObject([{ best: "MultiPaxos" }]);
+    expect(compared("siteMean.p99", a, b).verdict).toBe("worse");
+  },
+);
 
 test("dropped requests leave every latency undecided, and miss a threshold", simulation, async () => {
   const [runs, a, b] = await inFiveRegions({ rate: "400", clients: "1", set: ["outstanding=4"] });

@@ -27,6 +27,7 @@ import {
 import { around, localRun, pairedRuns, pairedSweep } from "./live-runs.ts";
 import { simulation } from "../support/kinds.ts";
 import { expectTexts } from "../support/texts.ts";
+import { sampled } from "../support/wide.ts";
 
 const folder = (runs: readonly RunResult[], name = "one"): Source =>
   sourceOf(resultOf(...runs), [], `/results/${name}`);
@@ -229,7 +230,7 @@ describe("unpaired live runs", () => {
     expect(sweepSummary(source.result)).toContain("--paired");
   });
 
-  test.each([2, 3, 4])(
+  sampled(test, [2, 3, 4])(
     "%d repeats seldom separate equal protocols, and mostly very different ones",
     simulation,
     (length) => {

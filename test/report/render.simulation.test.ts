@@ -14,8 +14,9 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true }));
 
 const read = (file: string) => readFile(join(folder, file), "utf8");
+const contentsOf = (files: string[]) => Promise.all(files.map((file) => readFile(join(folder, file), "base64")));
 
-test("each figure as SVG, PNG and specification, with the labels one expects, without a warning", async () => {
+test("each figure as SVG, PNG and specification, with the labels one expects, without a warning, and in the same bytes each time", async () => {
   const warn = vi.spyOn(console, "warn");
   const { files } = await renderReport([sourceOf(world)], folder);
   expect(warn.mock.calls).toEqual([]);
@@ -41,10 +42,9 @@ test("each figure as SVG, PNG and specification, with the labels one expects, wi
   const [, width, height] = /width="(\d+)" height="(\d+)"/.exec(await read("plots/throughput.svg"))!.map(Number);
   const png = await readFile(join(folder, "plots/throughput.png"));
   expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([width! * 2, height! * 2]);
-});
 
-test("the same bytes each time", async () => {
-  expect(await rendered()).toEqual(await rendered());
+  const first = await contentsOf(files);
+  expect(await contentsOf((await renderReport([sourceOf(world)], folder)).files), "a second time").toEqual(first);
 });
 
 test("a report without samples is a page without figures", async () => {
@@ -80,8 +80,3 @@ test("widths are those of the font", () => {
   expect(advance("iiii", 10)).toBeLessThan(advance("MMMM", 10) / 2);
   expect(advance("M", 20)).toBeCloseTo(2 * advance("M", 10));
 });
-
-async function rendered(): Promise<string[]> {
-  const { files } = await renderReport([sourceOf(world)], folder);
-  return Promise.all(files.map((file) => readFile(join(folder, file), "base64")));
-}

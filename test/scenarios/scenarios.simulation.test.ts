@@ -42,7 +42,7 @@ const of = <K extends keyof Measured>(runs: readonly Measured[], what: K): Measu
   runs.map((run) => run[what]);
 const worst = (values: readonly number[]): number => Math.max(...values);
 
-sampled(describe, seedGroups(2, 5))("with $name", ({ seeds }) => {
+sampled(describe, seedGroups(1, 5))("with $name", ({ seeds }) => {
   describe("Omni-Paxos is back within 5 T", () => {
     test.each(["quorum-loss", "constrained", "chained"])("%s", (scenario) => {
       const runs = measured("omnipaxos", scenario, seeds);

@@ -10,6 +10,7 @@ import { isDegraded, signOfFailover } from "../../../src/bench/result/degraded.t
 import { briefSummary } from "../../../src/report/terminal/brief.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResults } from "../../support/simulated-result.ts";
+import { sampled } from "../../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-degraded-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -23,18 +24,22 @@ const runsOf = async (steps: string[], flags = {}) => {
 const leader = "at: warmup, crash: leader";
 const rulesOf = ({ warnings }) => warnings.map(({ rule }) => rule);
 
-test.each([{}, { rate: "60" }, { warmup: "100ms" }, { warmup: "auto" }])(
-  "with %j no failover is measured",
-  async (flags) => {
-    for (const run of await runsOf([leader], { protocol: ["all"], ...flags })) {
-      expect([run.protocol, isDegraded(run), run.leaderChanges, run.violations]).toEqual([run.protocol, true, 0, []]);
-      // Every protocol's shortest timeout is a second.
-      expect(run.latencyMs.response.max).toBeLessThan(1000);
-      expect(run.sites.map(({ healthy }) => healthy)).toEqual([false, true, true, true, true]);
-      expect(run.sites[0].latencyMs.response.count).toBeGreaterThan(0);
-    }
-  },
-);
+const two = { protocol: ["raft", "epaxos"] };
+const loads = [{ rate: "60" }, { warmup: "100ms" }, { warmup: "auto" }];
+
+sampled(
+  test,
+  [{}, ...loads.map((load) => ({ ...two, ...load })), ...loads],
+  (_, index) => index <= loads.length,
+)("with %j no failover is measured", async (flags) => {
+  for (const run of await runsOf([leader], { protocol: ["all"], ...flags })) {
+    expect([run.protocol, isDegraded(run), run.leaderChanges, run.violations]).toEqual([run.protocol, true, 0, []]);
+    // Every protocol's shortest timeout is a second.
+    expect(run.latencyMs.response.max).toBeLessThan(1000);
+    expect(run.sites.map(({ healthy }) => healthy)).toEqual([false, true, true, true, true]);
+    expect(run.sites[0].latencyMs.response.count).toBeGreaterThan(0);
+  }
+});
 
 test("a degraded cluster is ranked like a steady one", async () => {
   const runs = await runsOf([leader, "at: warmup, crash: 4"], { protocol: ["omnipaxos", "epaxos"], rate: "100" });

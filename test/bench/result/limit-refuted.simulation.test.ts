@@ -8,7 +8,7 @@ import { drawnCluster } from "../../support/drawn-cluster.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 import { seeds } from "../../support/seeds.ts";
-import { wide } from "../../support/wide.ts";
+import { rowsWith, sampled, wide } from "../../support/wide.ts";
 
 const measured = async (flags) => simulatedResult(await planOf(flags, "."));
 
@@ -33,12 +33,13 @@ const expectUnrefuted = async (seed: number) => {
   return by;
 };
 
-test.each(seeds(4, [3033]))(
-  "twice the load helps if latency is the limit, and otherwise relief does: seed %i",
-  async (seed) => {
-    await expectUnrefuted(seed);
-  },
-);
+sampled(
+  test,
+  seeds(4, [3033]),
+  rowsWith(2, 3033),
+)("twice the load helps if latency is the limit, and otherwise relief does: seed %i", async (seed) => {
+  await expectUnrefuted(seed);
+});
 
 test("the same holds for thirty clusters, of which most name a limit", wide, async () => {
   const verdicts = [];

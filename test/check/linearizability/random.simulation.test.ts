@@ -8,6 +8,8 @@ import { kv } from "../../../src/check/linearizability/kv.ts";
 import { linearizableHistory } from "./histories.ts";
 import { hasOrder, hasOrderRemembering, valueAfter } from "./oracle.ts";
 import { appends, from, registers, shapes } from "./shapes.ts";
+import { sampled } from "../../support/wide.ts";
+import { seedGroups } from "../../support/seeds.ts";
 
 const check = (history: readonly HistoryOperation[]): Verdict<HistoryOperation> =>
   checkLinearizability(history, kv, { clock: () => 0, deadline: 1, memory: 1e9 });
@@ -59,27 +61,30 @@ describe.each(shapes)("%s", (_, shape) => {
   });
 });
 
-test("verdicts are those of a plain search on histories of some dozens", () => {
-  for (let seed = 0; seed < 600; seed++) {
-    const random = createRandom(seed, "dozens");
-    const unique = random.below(2) === 0;
-    const value = (random: Random, n: number): Value => (unique ? n : random.below(4));
-    const text = (random: Random, n: number): Value => (unique ? `${n}.` : "ab"[random.below(2)]!);
-    const append = random.below(3) === 0;
-    const shape = {
-      operations: 24,
-      clients: 2 + random.below(4),
-      keys: 1,
-      mix: append ? appends : registers,
-      value: append ? text : value,
-      unknown: random.below(4) / 10,
-      mismatches: seed % 2 === 1,
-    };
-    let history = linearizableHistory(random, shape);
-    for (let mutations = random.below(3); mutations > 0; mutations--) history = mutated(random, history);
-    expect(check(history).linearizable, `seed ${seed}`).toBe(hasOrderRemembering(history));
-  }
-});
+sampled(test, seedGroups(200, 600))(
+  "verdicts are those of a plain search on histories of some dozens, with $name",
+  ({ seeds }) => {
+    for (const seed of seeds) {
+      const random = createRandom(seed, "dozens");
+      const unique = random.below(2) === 0;
+      const value = (random: Random, n: number): Value => (unique ? n : random.below(4));
+      const text = (random: Random, n: number): Value => (unique ? `${n}.` : "ab"[random.below(2)]!);
+      const append = random.below(3) === 0;
+      const shape = {
+        operations: 24,
+        clients: 2 + random.below(4),
+        keys: 1,
+        mix: append ? appends : registers,
+        value: append ? text : value,
+        unknown: random.below(4) / 10,
+        mismatches: seed % 2 === 1,
+      };
+      let history = linearizableHistory(random, shape);
+      for (let mutations = random.below(3); mutations > 0; mutations--) history = mutated(random, history);
+      expect(check(history).linearizable, `seed ${seed}`).toBe(hasOrderRemembering(history));
+    }
+  },
+);
 
 /** The history as it was known just before `end`, or with `last` just after. */
 const known = (history: readonly KeyOperation[], end: number, last: boolean): KeyOperation[] =>

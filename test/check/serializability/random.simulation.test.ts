@@ -6,9 +6,10 @@ import { checkTransactions } from "../../../src/check/serializability/check.ts";
 import { readTransactions } from "../../../src/check/serializability/reader.ts";
 import { isolationLevels, transactionModels, type IsolationLevel } from "../../../src/check/serializability/models.ts";
 import { createRandom } from "../../../src/sdk/core/random.ts";
-import { seeds } from "../../support/seeds.ts";
+import { seedGroups } from "../../support/seeds.ts";
 import { isValid } from "./oracle.ts";
 import { generate, type Event, type Load, type Micro } from "./store.ts";
+import { sampled } from "../../support/wide.ts";
 
 const stores = ["atomic", "stale", "snapshot", "unchecked"] as const;
 
@@ -59,22 +60,25 @@ describe.each([
   ["damaged registers", "rw-register", (seed: number) => damaged("rw-register", seed)],
   ["blind writes", "rw-register", blind],
 ] as const)("on small histories with %s", (_, model, eventsOf) => {
-  it("agrees with brute force, and names only anomalies of the levels that are violated", () => {
-    const counts = new Set<number>();
-    for (const seed of seeds(2500)) {
-      const events = eventsOf(seed);
-      const history = readTransactions(events, model);
-      const violated = isolationLevels.filter((level) => !isValid(events, level));
-      counts.add(violated.length);
-      isolationLevels.forEach((consistency, i) => {
-        const { valid, anomalies } = checkTransactions(history, { consistency });
-        const wrong = anomalies.filter((each) => !isClosed(each) || !violated.slice(i).includes(levelOf(each)));
-        const expected = !violated.includes(consistency);
-        expect([valid, anomalies.length === 0, wrong], `seed ${seed}`).toEqual([expected, expected, []]);
-      });
-    }
-    expect(counts.size).toBeGreaterThan(2);
-  });
+  sampled(it, seedGroups(1000, 2500))(
+    "agrees with brute force, and names only anomalies of the levels that are violated, with $name",
+    ({ seeds }) => {
+      const counts = new Set<number>();
+      for (const seed of seeds) {
+        const events = eventsOf(seed);
+        const history = readTransactions(events, model);
+        const violated = isolationLevels.filter((level) => !isValid(events, level));
+        counts.add(violated.length);
+        isolationLevels.forEach((consistency, i) => {
+          const { valid, anomalies } = checkTransactions(history, { consistency });
+          const wrong = anomalies.filter((each) => !isClosed(each) || !violated.slice(i).includes(levelOf(each)));
+          const expected = !violated.includes(consistency);
+          expect([valid, anomalies.length === 0, wrong], `seed ${seed}`).toEqual([expected, expected, []]);
+        });
+      }
+      expect(counts.size).toBeGreaterThan(2);
+    },
+  );
 });
 
 describe.each(transactionModels)("%s", (model) => {

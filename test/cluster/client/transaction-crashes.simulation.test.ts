@@ -99,19 +99,22 @@ describe.each(protocols)("with $name, a transaction takes effect once in both ra
   const crashes = crashesOf(protocol);
 
   // Replica 0 leads its group if any does, and otherwise it is the one that the client asks. It stays down.
-  test("if the replica that proposes its calls is killed at any message", () => {
-    expect(crashes.length).toBeGreaterThan(80);
-    for (const step of crashes) {
-      const outcome = run(protocol, { scenario: { name: "crash", steps: [step] } });
-      expect(outcome, `with ${JSON.stringify(step)}`).toMatchObject({
-        violations: [],
-        unknown: 0,
-        crashes: 1,
-        returned: true,
-      });
-      expect(new Set(outcome.reads), `with ${JSON.stringify(step)}`).toEqual(new Set(["1,1"]));
-    }
-  });
+  sampled(test, [0, 1, 2])(
+    "if the replica that proposes its calls is killed at every third moment from number %i on",
+    (first) => {
+      expect(crashes.length).toBeGreaterThan(80);
+      for (const step of crashes.filter((_, index) => index % 3 === first)) {
+        const outcome = run(protocol, { scenario: { name: "crash", steps: [step] } });
+        expect(outcome, `with ${JSON.stringify(step)}`).toMatchObject({
+          violations: [],
+          unknown: 0,
+          crashes: 1,
+          returned: true,
+        });
+        expect(new Set(outcome.reads), `with ${JSON.stringify(step)}`).toEqual(new Set(["1,1"]));
+      }
+    },
+  );
 
   sampled(
     test,

@@ -15,8 +15,9 @@ import { simulate } from "../../../src/hosts/sim/simulation.ts";
 import { Draw } from "../../../src/extras/walk/draw.ts";
 import { settle } from "../../../src/extras/walk/settle.ts";
 import { Walk } from "../../../src/extras/walk/walk.ts";
-import { seeds } from "../../support/seeds.ts";
+import { seedGroups } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
+import { sampled } from "../../support/wide.ts";
 
 const programOf = (protocol) => ({ protocol, options: parseOptions(protocol.name, protocol.options, new Map()) });
 
@@ -140,21 +141,25 @@ describe("in the simulator", () => {
   });
 });
 
-test("in a walk, the partitions and the manager settle after random steps", simulation, () => {
-  let answered = 0;
-  for (const seed of seeds(60)) {
-    const history = new RecordedHistory();
-    const { protocolOptions: options, workload, workloadOptions, manager } = base;
-    const settings = { protocol: raft, options, workload, workloadOptions, replicas: 3, clients: 6, batch: 4, seed };
-    const walk = new Walk({ ...settings, partitioning, manager }, history);
-    const draw = new Draw(walk, createRandom(seed, "steps"), []);
-    for (let step = 0; step < 600; step++) {
-      const next = step === 300 ? { type: "crash", replica: seed % 3, records: 0 } : draw.next();
-      if (next !== null) walk.do(next);
+sampled(test, seedGroups(15, 60))(
+  "in a walk, the partitions and the manager settle after random steps, with $name",
+  simulation,
+  ({ seeds }) => {
+    let answered = 0;
+    for (const seed of seeds) {
+      const history = new RecordedHistory();
+      const { protocolOptions: options, workload, workloadOptions, manager } = base;
+      const settings = { protocol: raft, options, workload, workloadOptions, replicas: 3, clients: 6, batch: 4, seed };
+      const walk = new Walk({ ...settings, partitioning, manager }, history);
+      const draw = new Draw(walk, createRandom(seed, "steps"), []);
+      for (let step = 0; step < 600; step++) {
+        const next = step === 300 ? { type: "crash", replica: seed % 3, records: 0 } : draw.next();
+        if (next !== null) walk.do(next);
+      }
+      expect([settle(walk), walk.violation], `seed ${seed}`).toEqual([true, undefined]);
+      expect(checkLinearizability(history.operations, kv).linearizable, `seed ${seed}`).toBe(true);
+      answered += history.operations.length;
     }
-    expect([settle(walk), walk.violation], `seed ${seed}`).toEqual([true, undefined]);
-    expect(checkLinearizability(history.operations, kv).linearizable, `seed ${seed}`).toBe(true);
-    answered += history.operations.length;
-  }
-  expect(answered).toBeGreaterThan(60);
-});
+    expect(answered).toBeGreaterThan(seeds.length);
+  },
+);

@@ -11,7 +11,7 @@ import { statesOf } from "../../../src/hosts/sim/coverage.ts";
 import { simulateProtocol } from "../../../src/extras/testing/simulation.ts";
 import { goals, reach } from "./coverage.ts";
 import { simulation } from "../../support/kinds.ts";
-import { raftAndEPaxos, sampled } from "../../support/wide.ts";
+import { sampled } from "../../support/wide.ts";
 
 const workload = await loadWorkload(resolvePlugin("workload", "mixed", "."));
 const load = (name: string): Promise<Protocol> => loadProtocol(resolvePlugin("protocol", name, "."));
@@ -72,6 +72,10 @@ test("the harness expects only those of its states that a protocol can reach", a
 });
 
 // If this is slow, the recorded seeds are out of date: run test/mutants/record.ts.
-sampled(test, goals, raftAndEPaxos)("$id reaches each of its rare states", simulation, async (goal) => {
-  expect((await reach(goal)).missed).toEqual([]);
-});
+sampled(test, goals, ({ id }) => id === "raft" || id.startsWith("mode"))(
+  "$id reaches each of its rare states",
+  simulation,
+  async (goal) => {
+    expect((await reach(goal)).missed).toEqual([]);
+  },
+);

@@ -34,7 +34,7 @@ import {
   type EPaxosCluster,
   type Known,
 } from "./support.ts";
-import { seeds } from "../../support/seeds.ts";
+import { seedGroups } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
 import { sampled } from "../../support/wide.ts";
 
@@ -335,13 +335,17 @@ const interruptedFailureOf = (rule: Rule, seed: number): string | null => {
 describe.each(rules)(
   "%s: random graphs with reads, commands on several keys and on all, no-ops, any order of arrival",
   (rule) => {
-    test("are executed as the definition says", simulation, () => {
-      for (const seed of seeds(300)) expect(failureOf(rule, seed)).toBeNull();
+    sampled(test, seedGroups(100, 300))("are executed as the definition says, with $name", simulation, ({ seeds }) => {
+      for (const seed of seeds) expect(failureOf(rule, seed)).toBeNull();
     });
 
-    test("keep their order through proposed no-ops, trimming, restarts and snapshots", simulation, () => {
-      for (const seed of seeds(1000)) expect(interruptedFailureOf(rule, seed), `seed ${seed}`).toBeNull();
-    });
+    sampled(test, seedGroups(300, 1000))(
+      "keep their order through proposed no-ops, trimming, restarts and snapshots, with $name",
+      simulation,
+      ({ seeds }) => {
+        for (const seed of seeds) expect(interruptedFailureOf(rule, seed), `seed ${seed}`).toBeNull();
+      },
+    );
   },
 );
 

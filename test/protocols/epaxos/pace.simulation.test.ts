@@ -8,6 +8,7 @@ import { Reader } from "../../../src/sdk/core/bytes.ts";
 import { readFrame } from "../../../src/cluster/engine/frames.ts";
 import type { Message } from "../../../protocols/epaxos/messages.ts";
 import { committed, messagesOf, newCluster, sweep } from "./support.ts";
+import { sampled } from "../../support/wide.ts";
 
 test("the open instances of a crashed leader are recovered as fast as replies arrive, 1024 at a time", () => {
   const open = 2500;
@@ -38,7 +39,7 @@ const cutOffs = [
   [5, 10],
 ] as const;
 
-test.each(cutOffs)(
+sampled(test, cutOffs, ([replicas, seconds]) => (replicas === 3 ? seconds > 1 : seconds === 1))(
   "one of %i replicas, cut off for %i s, learns what it missed in three sweeps, once",
   (replicas, seconds) => {
     const cutOff = replicas - 1;

@@ -6,6 +6,7 @@ import multipaxos from "../../../protocols/multipaxos/index.ts";
 import { simulateProtocol, traceOf, type TestRun } from "paxbench/testing";
 import { expectCorrect, scenario } from "../../support/leader-runs.ts";
 import { seeds } from "../../support/seeds.ts";
+import { sampled } from "../../support/wide.ts";
 
 const cutBoth = (at: number, pairs: readonly (readonly [number, number])[]) =>
   pairs.flatMap(
@@ -28,7 +29,7 @@ test("a command costs an accept, a vote and a decision a follower, and a forward
 });
 
 describe("a follower crashes and returns without stalling the others", () => {
-  test.each(seeds(3))("seed %i", (seed) => {
+  sampled(test, seeds(3))("seed %i", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       ...rough,
@@ -43,7 +44,7 @@ describe("a follower crashes and returns without stalling the others", () => {
 });
 
 describe("links are cut and healed", () => {
-  test.each(seeds(3))("around a follower, which catches up (seed %i)", (seed) => {
+  sampled(test, seeds(3))("around a follower, which catches up (seed %i)", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       ...rough,
@@ -56,7 +57,7 @@ describe("links are cut and healed", () => {
     expect(outcome.recorder.counts.leaderChanges).toBe(0);
   });
 
-  test.each(seeds(3))("between a minority with the leader and a majority without (seed %i)", (seed) => {
+  sampled(test, seeds(3))("between a minority with the leader and a majority without (seed %i)", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       ...rough,
@@ -80,7 +81,7 @@ describe("links are cut and healed", () => {
     expect(outcome.recorder.counts.leaderChanges).toBeGreaterThanOrEqual(1);
   });
 
-  test.each(seeds(3))("one way, from the leader to a follower (seed %i)", (seed) => {
+  sampled(test, seeds(3))("one way, from the leader to a follower (seed %i)", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       ...rough,
@@ -92,7 +93,7 @@ describe("links are cut and healed", () => {
     expect(outcome.recorder.counts.leaderChanges).toBe(0); // though the follower hears no leader
   });
 
-  test.each(seeds(3))("one way, from all to the leader: another one leads (seed %i)", (seed) => {
+  sampled(test, seeds(3))("one way, from all to the leader: another one leads (seed %i)", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       ...rough,
@@ -105,7 +106,7 @@ describe("links are cut and healed", () => {
     expect(outcome.recorder.counts.longestStall).toBeLessThan(4 * second);
   });
 
-  test.each(seeds(3))("one way, from all to a follower: the leader stays (seed %i)", (seed) => {
+  sampled(test, seeds(3))("one way, from all to a follower: the leader stays (seed %i)", (seed) => {
     const outcome = simulateProtocol(multipaxos, {
       seed,
       ...rough,

@@ -12,6 +12,7 @@ import { readFrame } from "../../../src/cluster/engine/frames.ts";
 import type { Step } from "../../../src/cluster/faults/scenario.ts";
 import { evenTopology, simulateProtocol } from "paxbench/testing";
 import { seeds } from "../../support/seeds.ts";
+import { rowsWith, sampled } from "../../support/wide.ts";
 
 /** An election timeout: T. µs. */
 const T = 100_000;
@@ -66,7 +67,11 @@ const proposersAtEnd = (proposed: readonly Proposed[]): Set<string> =>
 describe("§7.2", () => {
   const others = ["BC", "BD", "BE", "CD", "CE", "DE"];
 
-  test.each(seeds(10))("quorum loss: all are linked to A alone; A takes over within 5 T (seed %i)", (seed) => {
+  sampled(
+    test,
+    seeds(10),
+    rowsWith(1, 2, 3),
+  )("quorum loss: all are linked to A alone; A takes over within 5 T (seed %i)", (seed) => {
     const { longestStall, leaderChanges, proposed } = observe(5, cut(cutAt, ...others), seed);
     expect(longestStall).toBeGreaterThan(T); // else the cut did not hurt
     expect(longestStall).toBeLessThan(5 * T);
@@ -74,33 +79,35 @@ describe("§7.2", () => {
     expect(proposersAtEnd(proposed)).toEqual(new Set("A"));
   });
 
-  test.each(seeds(10))(
-    "constrained election: only A reaches a majority, and its log lags; A takes over within 5 T (seed %i)",
-    (seed) => {
-      const steps = [...cut(cutAt, "AC"), ...cut(cutAt + T / 2, ...others)];
-      const { longestStall, leaderChanges, proposed } = observe(5, steps, seed);
-      // B, D and E got what A did not: without that a log-bound election would do as well.
-      const missed = proposed.filter(({ at, by }) => by === "C" && at > cutAt && at < cutAt + T / 2 - 25_000);
-      expect(missed.length).toBeGreaterThan(0);
-      // A has missed the leader for T/2 when the second cut stops service.
-      expect(longestStall).toBeGreaterThan(T / 2);
-      expect(longestStall).toBeLessThan(5 * T);
-      expect(leaderChanges).toBe(1);
-      // C, isolated, is not told that it was deposed, and goes on proposing without effect.
-      expect(proposersAtEnd(proposed)).toEqual(new Set("AC"));
-    },
-  );
+  sampled(
+    test,
+    seeds(10),
+    rowsWith(1, 2, 3),
+  )("constrained election: only A reaches a majority, and its log lags; A takes over within 5 T (seed %i)", (seed) => {
+    const steps = [...cut(cutAt, "AC"), ...cut(cutAt + T / 2, ...others)];
+    const { longestStall, leaderChanges, proposed } = observe(5, steps, seed);
+    // B, D and E got what A did not: without that a log-bound election would do as well.
+    const missed = proposed.filter(({ at, by }) => by === "C" && at > cutAt && at < cutAt + T / 2 - 25_000);
+    expect(missed.length).toBeGreaterThan(0);
+    // A has missed the leader for T/2 when the second cut stops service.
+    expect(longestStall).toBeGreaterThan(T / 2);
+    expect(longestStall).toBeLessThan(5 * T);
+    expect(leaderChanges).toBe(1);
+    // C, isolated, is not told that it was deposed, and goes on proposing without effect.
+    expect(proposersAtEnd(proposed)).toEqual(new Set("AC"));
+  });
 
-  test.each(seeds(10))(
-    "chained: C and A cannot reach each other, B reaches both; one change of leader, no livelock (seed %i)",
-    (seed) => {
-      const { longestStall, leaderChanges, proposed } = observe(3, cut(cutAt, "AC"), seed);
-      expect(longestStall).toBeLessThan(5 * T);
-      expect(leaderChanges).toBe(1);
-      // C is not told by B, either: no gossip about leaders, hence no contest.
-      expect(proposersAtEnd(proposed)).toEqual(new Set("AC"));
-    },
-  );
+  sampled(
+    test,
+    seeds(10),
+    rowsWith(1, 2, 3),
+  )("chained: C and A cannot reach each other, B reaches both; one change of leader, no livelock (seed %i)", (seed) => {
+    const { longestStall, leaderChanges, proposed } = observe(3, cut(cutAt, "AC"), seed);
+    expect(longestStall).toBeLessThan(5 * T);
+    expect(leaderChanges).toBe(1);
+    // C is not told by B, either: no gossip about leaders, hence no contest.
+    expect(proposersAtEnd(proposed)).toEqual(new Set("AC"));
+  });
 });
 
 describe("relatives", () => {
@@ -116,7 +123,11 @@ describe("relatives", () => {
     },
   };
   for (const [name, { steps, changes }] of Object.entries(cases)) {
-    test.each(seeds(5))(`${name} (seed %i)`, (seed) => {
+    sampled(
+      test,
+      seeds(5),
+      rowsWith(1, 2),
+    )(`${name} (seed %i)`, (seed) => {
       const { longestStall, leaderChanges } = observe(5, steps, seed);
       expect(longestStall).toBeLessThan(changes === 0 ? T : 5 * T);
       expect(leaderChanges).toBe(changes);

@@ -5,6 +5,7 @@ import { toSvg } from "../../../src/report/figures/draw.ts";
 import { metaOf } from "../../../src/report/figures/figures.ts";
 import { simulation } from "../../support/kinds.ts";
 import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "../fixture.ts";
+import { sampled } from "../../support/wide.ts";
 
 const sweep = (axes, runsAt, measure?) => {
   const vary = Object.entries(axes).map(([key, values]) => ({ key, values }));
@@ -19,7 +20,7 @@ const sweep = (axes, runsAt, measure?) => {
 const rowsOf = ({ spec }) => spec.data?.values ?? spec.concat.flatMap(({ data }) => data.values);
 const faults = { injected: {}, excluded: {}, recoveredAfterMs: null, events: [] };
 
-test.each([{}, { conflict: [0, 0.5, 1] }, { mix: ["a", "b"] }])(
+sampled(test, [{}, { conflict: [0, 0.5, 1] }, { mix: ["a", "b"] }], (_, index) => index < 2)(
   "every measure has its figure over %j",
   simulation,
   (axes) => {

@@ -12,6 +12,7 @@ import type { RunResult } from "../../../../src/bench/result/result.ts";
 import { run } from "../../../report/fixture.ts";
 import { flagsOf } from "../../../support/flags.ts";
 import { simulation } from "../../../support/kinds.ts";
+import { sampled } from "../../../support/wide.ts";
 
 const kinds = ["log", "index", "lease", "quorum"] as const;
 const regions = "us-east-1,eu-west-1,ap-northeast-1";
@@ -144,7 +145,7 @@ const checkAdvice = ([first, second]: string[], lines: Record<string, string>[],
   );
 };
 
-test("the table and the advice are true of random matrices", simulation, async () => {
+sampled(test, [40, 200])("the table and the advice are true of %i random matrices", simulation, async (numRuns) => {
   const plans = await Promise.all(
     [
       { replicas: "3", set: ["reads=0.9"] },
@@ -174,7 +175,7 @@ test("the table and the advice are true of random matrices", simulation, async (
       checkTable(ranking, linesOf(text), sites);
       checkAdvice(advice, linesOf(text), sites);
     }),
-    { seed: 1, numRuns: 200 },
+    { seed: 1, numRuns },
   );
 });
 
