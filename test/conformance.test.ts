@@ -15,7 +15,7 @@ const quick = /survive the codec|^three replicas$|every command on one key|a lea
  * and EPaxos meet all. mutants/conformance.simulation.test.ts has overlapping reads and changes of members for some others.
  */
 const always =
-  /^random faults|are refused|^two replicas|a leader that (?:stays|dies)|a follower that dies|the whole cluster|cut off for a while|several requests|^progress under load: links/;
+  /^random faults|are refused|^two replicas|a leader that (?:stays|dies)|a follower that dies|the whole cluster|cut off for a while|several requests|^link patterns|^progress under load: links|narrow link/;
 
 const optionsOf = (protocol: string, { name }: ConformanceCase): object => {
   if (quick.test(name)) return {};

@@ -68,7 +68,7 @@ const longFiles = [
 ];
 
 /** Loading these only to skip their tests would take a minute. */
-const onlyQuick = filesThat(root, (text) => !/@module[-]tag|\b(?:kinds|wide)\.ts"/.test(text));
+const onlyQuick = filesThat(root, (text) => !/@module[-]tag|\btags:|\b(?:kinds|wide)\.ts"/.test(text));
 
 const simulations = (name: string, own: TestUserConfig) => ({
   root,

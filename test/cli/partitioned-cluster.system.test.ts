@@ -8,7 +8,7 @@ import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
 import { NodeProcess, until, written } from "../support/cluster.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { keysOf } from "../support/stored-keys.ts";
-import { runCommand } from "../support/terminal.ts";
+import { runCommand, type CommandOptions } from "../support/terminal.ts";
 import { wide } from "../support/wide.ts";
 
 let folder: string;
@@ -31,10 +31,11 @@ const start = async (...names: string[]): Promise<void> => {
   await Promise.all(nodes.map((node) => node.listening()));
 };
 
-const paxbench = async (words: string) => {
+const paxbench = async (words: string, options?: CommandOptions) => {
   const { code, stdout, stderr } = await runCommand(
     [...words.split(" "), "--cluster", file, "--json", "--quiet"],
     folder,
+    options,
   );
   expect([code, stderr], `${words}: ${stdout}`).toEqual([0, ""]);
   return JSON.parse(stdout);
@@ -117,7 +118,9 @@ it(
     });
     await start("manager 0", "manager 1", "replica 0 0", "replica 0 1", "load 0");
     const served = async (): Promise<boolean[]> => {
-      const [run] = (await paxbench("run --duration 1s --warmup 0s --clients 4 --set think=10 --no-report")).runs;
+      const [run] = (
+        await paxbench("run --duration 1s --warmup 0s --clients 4 --set think=10 --no-report", { replies: 100 })
+      ).runs;
       expect(run).toMatchObject({
         unknown: 0,
         gone: [],

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runCommand } from "../support/terminal.ts";
 import { hearsay } from "../support/hearsay.ts";
 import { rowsWith, sampled } from "../support/wide.ts";
+import { launcher, runNode } from "../support/command.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-shards-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -81,7 +82,8 @@ describe("shards of fuzz", () => {
     ],
     rowsWith("raft"),
   )("merge into the bytes of one campaign that %s", async (_, name, flags, code, violations) => {
-    expect((await paxbench(`fuzz ${flags} --out ${name}`)).code).toBe(code);
+    // The shards share a thread, which the whole campaign must not.
+    expect((await runNode([launcher, ...`fuzz ${flags} --out ${name}`.split(" ")], folder)).code).toBe(code);
     for (const part of [1, 2, 3]) expect((await paxbench(`fuzz ${flags} --shard ${part}/3`)).code).toBe(code);
     const [first, second, third] = [1, 2, 3].map((part) => `results/fuzz/${name}-shard-${part}-of-3`);
     const merged = await paxbench(`report ${third} ${first} ${second} --out ${name}-merged --json`);

@@ -29,7 +29,7 @@ const start = (words: string, before = "") => {
 const accidentsIn = (out: string) =>
   (JSON.parse(readFileSync(join(folder, out, "result.json"), "utf8")) as ResultFile).runs.map(accidentOf);
 
-const journaled = "-p raft --transport tcp --durability wal --replicas 1 --set think=20 --warmup 0s";
+const journaled = "-p raft --transport tcp --durability wal --replicas 1 --clients 30 --set think=100 --warmup 0s";
 
 /** Waits until a journal has grown by many requests. Its file is filled with zeros in advance. */
 const underLoad = (out: string): Promise<void> => {
@@ -95,7 +95,9 @@ describe.skipIf(process.platform !== "linux")("a command", () => {
   });
 
   test("goes on after a hangup if its output is a file, and without stderr", async () => {
-    const { signal, ended } = start(`run ${journaled} --duration 3s --out detached >log 2>/dev/full`);
+    const { signal, ended } = start(
+      `run ${journaled} --set valueBytes=500 --duration 3s --out detached >log 2>/dev/full`,
+    );
     await underLoad("detached");
     signal("SIGHUP");
     expect([(await ended)[0], accidentsIn("detached")]).toEqual([0, [null]]);

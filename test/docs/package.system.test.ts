@@ -115,7 +115,7 @@ const commands = [
   ["list", /^ {2}raft /m],
   ["fuzz -p raft --seeds 1 --mode time --commands 5", /nothing found/],
   ["test -p raft --only codec", /all 2 cases passed/],
-  ["run -p ./synod.ts --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report", /^synod +\d/m],
+  ["run -p raft,./synod.ts --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report", /^synod +\d/m],
   [
     "run -p ./synod.ts --transport tcp --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report",
     /^synod +\d/m,

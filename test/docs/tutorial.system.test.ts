@@ -104,6 +104,8 @@ sampled(
           ended.push(await run(line));
           output += ended.at(-1)!.stdout;
         }
+        // A pattern that chooses no test would also give the exit code 0.
+        if (text.includes("--test ")) assert.match(output, /leader that dies[^]*proposed again/);
         replay = /replay: (.*)$/m.exec(output)?.[1] ?? replay;
         assert.deepEqual(
           ended.map(({ code, stderr }) => [code, stderr]),

@@ -51,7 +51,7 @@ describe("the catalog", () => {
   });
 
   test.each(scripted)("$id: its schedule is there", ({ protocol, schedule }) => {
-    const test = schedule!.test.replace(/: (slow|refuted)$/, "").replace(`${protocol} `, "");
+    const test = schedule!.test.replace(/: (slow|refuted)$|, with the first seeds$/, "").replace(`${protocol} `, "");
     const text = readFileSync(new URL(`../../${schedule!.file}`, import.meta.url), "utf8");
     expect(text).toContain(test);
     expect(text).not.toMatch(/@module[-]tag wide/);

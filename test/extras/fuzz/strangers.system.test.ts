@@ -135,10 +135,11 @@ describe("fuzz finds a protocol that", () => {
   it.each(cases)("%s", async (_, parts, kind, detail) => {
     const source = stranger(parts);
     // Only a hang may meet the deadline, however busy the machine is. Its second seed shows that the campaign goes on.
-    const failure = ["hang", "exception"].includes(kind)
-      ? (await fuzzed(source, kind === "hang" ? { timeout: 3000 } : { seeds: 1 })).failures[0]
-      : await failureOf(source);
-    expect(failure).toMatchObject({ seed: 5, finding: { kind, detail: expect.stringMatching(detail) } });
+    const { failures, interrupted } = ["hang", "exception"].includes(kind)
+      ? await fuzzed(source, kind === "hang" ? { timeout: 3000 } : { seeds: 1 })
+      : { failures: [await failureOf(source)] };
+    expect(interrupted).toBeFalsy();
+    expect(failures[0]).toMatchObject({ seed: 5, finding: { kind, detail: expect.stringMatching(detail) } });
   });
 
   it("does not return, when interrupted: which seeds were under way", async () => {
