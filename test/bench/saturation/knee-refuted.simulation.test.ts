@@ -12,7 +12,6 @@ import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 import { seeds } from "../../support/seeds.ts";
 import { rowsWith, sampled } from "../../support/wide.ts";
-import { saved } from "../../support/saved.ts";
 
 const rule = { factor: 10, thresholds: [] };
 const short = { clients: "1", warmup: "400ms", duration: "600ms" };
@@ -62,14 +61,10 @@ test("a limit that the user has set stays, and is not taken for the protocol's",
 });
 
 test("a knee from short steps between distant sites is sustained", { timeout: 240_000 }, async () => {
-  // These are four times the costs of even-serial, so that fewer requests saturate the leader.
-  const costs = saved(
-    "{ name: slow, source: test, costs: { inputs: 1, receive: 100, send: 4, request: 104, byteIn: 0.033, byteOut: 0.033 } }",
-  );
-  const flags = { ...distant, costs, warmup: "500ms", duration: "1s" };
-  const [{ rateOpsPerSec: rate }] = (await ramped(flags, 1675, 2000)).knees;
+  const flags = { ...distant, warmup: "500ms", duration: "1s" };
+  const [{ rateOpsPerSec: rate }] = (await ramped(flags, 6700, 8000)).knees;
   const long = await simulatedResult(await planAt({ ...flags, clients: "64", seed: "9", duration: "6s" }, rate, "."));
-  expect(rate).toBeGreaterThanOrEqual(1675);
+  expect(rate).toBeGreaterThanOrEqual(6700);
   expect(long.throughputOpsPerSec).toBeGreaterThan(0.98 * rate);
   expect(long.latencyMs.response.p50).toBeLessThan(300);
 });
