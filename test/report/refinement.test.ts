@@ -1,7 +1,9 @@
 /** Bisection on curves whose crossings are known. */
+import { parse } from "csv-parse/sync";
 import { expect, test } from "vitest";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import { crossingSentences, nextPoints } from "../../src/report/findings/refinement.ts";
+import { csvOfTable } from "../../src/report/tables/table.ts";
 import { resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 import { simulation } from "../support/kinds.ts";
 
@@ -42,6 +44,13 @@ test("a logarithmic axis is refined as it is drawn", () =>
 test("where repeats disagree, the range stays as wide as their disagreement", simulation, () => {
   const { ranges } = refined("conflict", [0, 1], (x, repeat) => 13_000 + 4000 * repeat - 10_000 * x, [0, 1]);
   expect(ranges).toEqual([[expect.closeTo(29, -0.5), expect.closeTo(71, -0.5)]]);
+});
+
+test("the table of crossings has the median of the repeats between their extremes", simulation, () => {
+  const { result } = refined("conflict", [0, 1], (x, repeat) => 13_000 + 1000 * repeat - 10_000 * x, [0, 1, 2]);
+  const table = sectionsOf(sourceOf(result, []))[0].tables.find(({ name }) => name === "crossings-by-conflict");
+  const [row] = parse(csvOfTable(table), { columns: true, cast: true });
+  expect([row["at.low"], row.at, row["at.high"]]).toEqual([0.3, 0.4, 0.5].map((x) => expect.closeTo(x, 1)));
 });
 
 test("curves that do not cross get no further runs", () =>

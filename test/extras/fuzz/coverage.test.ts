@@ -11,7 +11,6 @@ import { statesOf } from "../../../src/hosts/sim/coverage.ts";
 import { simulateProtocol } from "../../../src/extras/testing/simulation.ts";
 import { goals, reach } from "./coverage.ts";
 import { simulation } from "../../support/kinds.ts";
-import { sampled } from "../../support/wide.ts";
 
 const workload = await loadWorkload(resolvePlugin("workload", "mixed", "."));
 const load = (name: string): Promise<Protocol> => loadProtocol(resolvePlugin("protocol", name, "."));
@@ -71,11 +70,8 @@ test("the harness expects only those of its states that a protocol can reach", a
   expect(statesOf(abd).filter((state) => ofLogs.includes(state))).toEqual([]);
 });
 
+// These seeds meet bugs that the first seeds miss, so none is wide.
 // If this is slow, the recorded seeds are out of date: run test/mutants/record.ts.
-sampled(test, goals, ({ id }) => id === "raft" || id.startsWith("mode"))(
-  "$id reaches each of its rare states",
-  simulation,
-  async (goal) => {
-    expect((await reach(goal)).missed).toEqual([]);
-  },
-);
+test.each(goals)("$id reaches each of its rare states", simulation, async (goal) => {
+  expect((await reach(goal)).missed).toEqual([]);
+});

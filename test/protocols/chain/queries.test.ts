@@ -175,6 +175,13 @@ describe("CRAQ", () => {
     expect(cluster.seenBy(query)).toEqual(namesOf(acknowledged));
   });
 
+  test("a query of several keys asks the tail if one of them is dirty", () => {
+    const cluster = leased();
+    write(cluster, 0, 2, sentTo(2, "update"));
+    cluster.read(0, [1, 2], "lease");
+    expect(cluster.inFlight.map(({ to, message }) => [to, message.type])).toEqual([[2, "askVersion"]]);
+  });
+
   test("a removed server does not treat its keys as clean", () => {
     const cluster = leased();
     runUntil(cluster, () => orderAt(cluster, 0) === "0 2", around(1));
