@@ -17,7 +17,7 @@ import { csvOf } from "../../../src/bench/result/result-csv.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 import { simulation } from "../../support/kinds.ts";
-import { sampled } from "../../support/wide.ts";
+import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-partitions-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -121,7 +121,7 @@ const perGroup = async (groups) => {
 };
 
 describe("with CPU costs and nodes of their own", () => {
-  sampled(test, ["raft", "epaxos", "multipaxos"])(
+  sampled(test, ["raft", "epaxos", "multipaxos"], raftAndEPaxos)(
     "four groups of %s give 3.5 times the throughput of one",
     simulation,
     async (name) => {
@@ -132,12 +132,8 @@ describe("with CPU costs and nodes of their own", () => {
     },
   );
 
-  sampled(test, [24, 64])(
-    "work and routes grow linearly up to %i groups and their load",
-    simulation,
-    async (groups) => {
-      const [few, many] = [await perGroup(4), await perGroup(groups)];
-      for (const [index, count] of few.entries()) expect(Math.abs(many[index] / count - 1)).toBeLessThan(0.25);
-    },
-  );
+  test("work and routes grow linearly with groups and load", simulation, async () => {
+    const [few, many] = [await perGroup(4), await perGroup(64)];
+    for (const [index, count] of few.entries()) expect(Math.abs(many[index] / count - 1)).toBeLessThan(0.25);
+  });
 });

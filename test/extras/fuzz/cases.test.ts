@@ -20,7 +20,7 @@ import { rowsWith, sampled } from "../../support/wide.ts";
 const stored = (kept: Kept) =>
   readCase(saved(caseText({ protocol: "any", workload: "mixed", set: [] }, { kept, findings: [] }), "case.json"));
 
-sampled(it, listPlugins("protocol"), rowsWith("raft", "pbft"))(
+sampled(it, listPlugins("protocol"), rowsWith("raft", "epaxos", "pbft"))(
   "drawn cases of %s come back equal from their files",
   simulation,
   async (name) => {

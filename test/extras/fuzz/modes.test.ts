@@ -21,7 +21,7 @@ import { Walk } from "../../../src/extras/walk/walk.ts";
 import { saved } from "../../support/saved.ts";
 import { seeds } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
-import { sampled } from "../../support/wide.ts";
+import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 
 const subjectOf = async (name: string): Promise<Subject> => {
   const protocol = await loadProtocol(resolvePlugin("protocol", name, "."));
@@ -38,7 +38,7 @@ const subjectOf = async (name: string): Promise<Subject> => {
 const copied = <T>(value: T): T => JSON.parse(JSON.stringify(value)) as T;
 
 describe("time decides", () => {
-  sampled(test, ["raft", "epaxos"])(
+  test.each(["raft", "epaxos"])(
     "a run is played again from what was kept of it, whatever is drawn anew (%s)",
     simulation,
     async (name) => {
@@ -121,7 +121,7 @@ describe("chance decides", () => {
     }
   });
 
-  sampled(test, ["raft", "multipaxos", "omnipaxos", "epaxos"])(
+  sampled(test, ["raft", "multipaxos", "omnipaxos", "epaxos"], raftAndEPaxos)(
     "%s: a walk goes the same way again from what was kept of it",
     simulation,
     async (name) => {

@@ -18,7 +18,7 @@ import { spacetimePage } from "../../../src/report/spacetime/page.ts";
 import { statesOf } from "../../../src/hosts/sim/coverage.ts";
 import { Trace } from "../../../src/hosts/sim/trace.ts";
 import { simulation } from "../../support/kinds.ts";
-import { rowsWith, sampled } from "../../support/wide.ts";
+import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 
 const workloadUrl = resolvePlugin("workload", "mixed", ".");
 const workload = await loadWorkload(workloadUrl);
@@ -97,7 +97,7 @@ test("a message takes time even between two replicas of the manager at one site"
   expect(new Set(sent.map(({ at, due }) => due - at))).toEqual(new Set([50]));
 });
 
-sampled(test, listPlugins("protocol"), rowsWith("raft"))(
+sampled(test, listPlugins("protocol"), raftAndEPaxos)(
   "%s passes with partitions, and reaches their rare states",
   simulation,
   async (name) => {

@@ -6,7 +6,6 @@ import { pathToFileURL } from "node:url";
 import { UsageError } from "paxbench";
 import { afterAll, describe, expect, it } from "vitest";
 import { fuzz, type FuzzOutcome } from "../../../src/extras/fuzz/fuzz.ts";
-import runTask, { trace } from "../../../src/extras/fuzz/task.ts";
 import { loadProtocol, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
 import { launcher, runNode } from "../../support/command.ts";
 import { until } from "../../support/cluster.ts";
@@ -46,27 +45,18 @@ const fileOf = (source: string): string => {
   return file;
 };
 
-const subjectOf = (source: string) => ({
-  protocol: pathToFileURL(fileOf(source)).href,
-  options: {},
-  workload: resolvePlugin("workload", "mixed", folder),
-  workloadOptions: { keys: 2, reads: 0.5 },
-});
-
-const limits = { replicas: 3 };
-
 const fuzzed = (
   source: string,
   { seeds = 2, timeout = 120_000, signal = new AbortController().signal },
-): Promise<FuzzOutcome> =>
-  fuzz({ subject: subjectOf(source), firstSeed: 5, seeds, limits, trace: false, timeout }, () => undefined, signal);
-
-/** Shrinks and traces a seed as a campaign does, but in this thread. */
-const failureOf = async (source: string) => {
-  const subject = subjectOf(source);
-  const [{ failure }] = await runTask({ subject, seeds: [5], limits, shrink: true });
-  await trace({ subject, ...failure, kept: failure.walk && { walk: failure.walk } });
-  return failure;
+): Promise<FuzzOutcome> => {
+  const protocol = pathToFileURL(fileOf(source)).href;
+  const workload = resolvePlugin("workload", "mixed", folder);
+  const subject = { protocol, options: {}, workload, workloadOptions: { keys: 2, reads: 0.5 } };
+  return fuzz(
+    { subject, firstSeed: 5, seeds, limits: { replicas: 3 }, trace: false, timeout },
+    () => undefined,
+    signal,
+  );
 };
 
 describe("fuzz finds a protocol that", () => {
@@ -133,13 +123,12 @@ describe("fuzz finds a protocol that", () => {
     ],
   ];
   it.each(cases)("%s", async (_, parts, kind, detail) => {
-    const source = stranger(parts);
     // Only a hang may meet the deadline, however busy the machine is. Its second seed shows that the campaign goes on.
-    const { failures, interrupted } = ["hang", "exception"].includes(kind)
-      ? await fuzzed(source, kind === "hang" ? { timeout: 3000 } : { seeds: 1 })
-      : { failures: [await failureOf(source)] };
-    expect(interrupted).toBeFalsy();
-    expect(failures[0]).toMatchObject({ seed: 5, finding: { kind, detail: expect.stringMatching(detail) } });
+    const limits = kind === "hang" ? { timeout: 3000 } : { seeds: 1 };
+    const { failures, interrupted } = await fuzzed(stranger(parts), limits);
+    expect(interrupted).toBeNull();
+    expect(failures[0]).toMatchObject({ seed: 5, finding: { kind } });
+    expect(failures[0]!.finding.detail).toMatch(detail);
   });
 
   it("does not return, when interrupted: which seeds were under way", async () => {

@@ -35,7 +35,7 @@ const settingsFor = (steps, duration, spread = false) =>
     workloadOptions,
     history: true,
     clientsPerSite: 2,
-    think: 10_000,
+    think: 2000,
     duration,
     requestTimeout: second / 2,
     faults: { steps },
@@ -102,7 +102,7 @@ describe("over TCP", () => {
     expect(outcome.gone).toEqual([1, 3]);
   });
 
-  test("after a power cut on all nodes, a range that has moved recovers from the journals alone", wide, async () => {
+  test("after a power cut on all nodes, a range that has moved recovers from the journals alone", async () => {
     expect(await expectCorrect(await run(settingsFor([move(second / 2), ...powerCut], 4 * second)))).toMatchObject(
       moved,
     );

@@ -67,9 +67,7 @@ const within = (bound: string) =>
   ranked({
     topology: onLine(0, 20, 40, 160, 180, 340),
     replicas: "3",
-    clients: "2",
-    duration: "5s",
-    threshold: [`worstSite.response.p50<${bound}`],
+    threshold: [`worstSite.response.p99<${bound}`],
   });
 
 test("a target leads to a placement with a higher mean, or else to the nearest one", simulation, async () => {
@@ -90,12 +88,7 @@ test("a search also advises the best placement that survives the loss of a regio
 });
 
 test("among equals, the advice names the protocol that tolerates more failures", simulation, async () => {
-  const { advice } = await ranked({
-    topology: "epaxos5-aws-2020",
-    protocol: ["atlas", "epaxos"],
-    clients: "2",
-    duration: "3s",
-  });
+  const { advice } = await ranked({ topology: "epaxos5-aws-2020", protocol: ["atlas", "epaxos"] });
   expect(advice[0]).toMatch(/choose epaxos: .* tolerating 2 failures/);
 });
 
@@ -149,7 +142,7 @@ test("the order of the sites changes no row", simulation, async () => {
   for (const [flags, wanted] of [
     [{ protocol: ["all"] }, "none"],
     [{ protocol: ["all"], replicas: "3,4,7" }, "none"],
-    [{ protocol: ["epaxos"], replicas: "3", clients: "2", duration: "3s" }, "best"],
+    [{ protocol: ["epaxos"], replicas: "3" }, "best"],
   ] as const)
     expect(
       await rankingOf(
@@ -201,12 +194,7 @@ test(
   "the advice prefers the size that holds the target after a loss, and says that the other misses it",
   simulation,
   async () => {
-    const flags = {
-      topology: `${onLine(0, 10, 30, 200, 210)}@A+B`,
-      clients: "2",
-      duration: "5s",
-      threshold: ["worstSite.response.p50<100ms"],
-    };
+    const flags = { topology: `${onLine(0, 10, 30, 200, 210)}@A+B`, threshold: ["worstSite.response.p99<100ms"] };
     const { rows, advice } = await ranked({ ...flags, sites: "A,B,D", replicas: "3" });
     expect(rows[0]).toMatchObject({ target: "met", worstLoss: { target: "missed" } });
     expect(advice[0]).toMatch(/Without [AB], the target is missed/);
