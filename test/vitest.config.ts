@@ -57,8 +57,8 @@ const common: TestUserConfig = {
 };
 
 /**
- * V8 optimizes the simulator worse once it has seen many tests, and one test searches the whole heap. Only for these files does
- * that cost more than a new worker.
+ * V8 optimizes the simulator worse once it has seen many tests, and one test searches the whole heap. So these long files get a
+ * worker of their own.
  */
 const longFiles = [
   "test/bench/run/partitions.test.ts",
@@ -67,7 +67,7 @@ const longFiles = [
   "test/mutants/recorded-seeds.simulation.test.ts",
 ];
 
-/** Loading these only to skip their tests would take a minute. */
+/** These files have no simulations, so loading them would be wasted. */
 const onlyQuick = filesThat(root, (text) => !/@module[-]tag|\btags:|\b(?:kinds|wide)\.ts"/.test(text));
 
 const simulations = (name: string, own: TestUserConfig) => ({

@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 
 const require = createRequire(import.meta.url);
-/** Ajv would spend several seconds on optimizing the code for this large schema. */
+/** The schema is large and checks few figures, so these options leave out work of its compilation. */
 const options = {
   strict: false,
   validateFormats: false,
